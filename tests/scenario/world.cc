@@ -98,12 +98,23 @@ Duration World::vary(Duration nominal) {
 
 void World::schedule(Duration after, Scope scope, NodeIndex node, std::function<void()> run) {
   const std::uint64_t life = scope == Scope::agent ? nodes_[node].agent_life : nodes_[node].power_life;
-  queue_.push({now_ + after, ++serial_, scope, node, life, std::move(run)});
+  enqueue({now_ + after, ++serial_, scope, node, life, std::move(run)});
+}
+
+void World::enqueue(Scheduled&& event) {
+  queue_.push_back(std::move(event));
+  std::push_heap(queue_.begin(), queue_.end(), std::greater<>());
+}
+
+World::Scheduled World::dequeue() {
+  std::pop_heap(queue_.begin(), queue_.end(), std::greater<>());
+  Scheduled next = std::move(queue_.back());
+  queue_.pop_back();
+  return next;
 }
 
 void World::run_next() {
-  Scheduled next = queue_.top();
-  queue_.pop();
+  Scheduled next = dequeue();
   now_ = next.at;
   follow_corosync();
   Node& node = nodes_[next.node];
@@ -127,7 +138,7 @@ void World::release_deferred(NodeIndex node) {
   for (Scheduled& event : std::exchange(nodes_[node].deferred, {})) {
     event.at = now_;
     event.serial = ++serial_;
-    queue_.push(std::move(event));
+    enqueue(std::move(event));
   }
 }
 
@@ -140,7 +151,7 @@ bool World::advance_until(const std::function<bool()>& done, Duration at_most) {
   stirred_ = now_;  // by what was done to the world since
   while (!done()) {
     if (options_.leap) leap(end);
-    if (queue_.empty() || queue_.top().at > end) {
+    if (queue_.empty() || queue_.front().at > end) {
       now_ = end;
       return done();
     }

@@ -16,7 +16,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <queue>
 #include <random>
 #include <string>
 #include <vector>
@@ -425,6 +424,8 @@ class World {
   void boot_kernel(NodeIndex node, ccm::BootPhase phase);
   void finish_boot(NodeIndex node, bool with_agent);
   void schedule(Duration after, Scope scope, NodeIndex node, std::function<void()> run);
+  void enqueue(Scheduled&& event);
+  Scheduled dequeue();
   void run_next();
   void release_deferred(NodeIndex node);
   void check();
@@ -437,8 +438,8 @@ class World {
   heartbeat::Observation look(NodeIndex node);
   std::optional<heartbeat::Observation> hear(NodeIndex node);
   void drain(NodeIndex node);
-  void judge(NodeIndex node, heartbeat::Observation seen, Instant posted);
-  void hand_over(NodeIndex node, Seen seen);
+  void judge(NodeIndex node, heartbeat::Observation&& seen, Instant posted);
+  void hand_over(NodeIndex node, Seen&& seen);
   void take_in(NodeIndex node);
 
   // world_disk_beats.cc: beats and notices over the mailbox disks
@@ -541,7 +542,7 @@ class World {
   std::vector<agent::PoolPlan> plans_;
   Instant now_ = Instant(seconds(1000));
   std::uint64_t serial_ = 0;
-  std::priority_queue<Scheduled, std::vector<Scheduled>, std::greater<>> queue_;
+  std::vector<Scheduled> queue_;  // a heap, the next one in front; std::priority_queue gives out only copies
   std::unique_ptr<Rails> rails_;  // outlives what the nodes have of it
   std::array<Node, kNodes> nodes_;
   std::array<MailboxDisk, ccm::kMaxOwnershipDisks> disks_;

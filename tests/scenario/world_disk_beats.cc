@@ -22,6 +22,11 @@ ccm::Key pair_key() {
   return ccm::Key::from_secret(std::as_bytes(std::span(kSecret)));
 }
 
+const ccm::Key& notice_key() {
+  static const ccm::Key key = ccm::notice_key(pair_key());
+  return key;
+}
+
 }  // namespace
 
 void World::limits_of_disk_beats(heartbeat::WatchLimits& limits) const {
@@ -61,7 +66,8 @@ void World::disk_beat_turn(NodeIndex index, std::vector<Seen>& seen) {
   Ccm& own = *nodes_[index].ccm;
   for (std::size_t disk = 0; disk < own.disk_beats.size(); ++disk) {
     DiskBeats& beats = own.disk_beats[disk];
-    if (const auto came = std::exchange(beats.came, std::nullopt)) take_disk_block(index, disk, *came, seen);
+    if (beats.came) take_disk_block(index, disk, *beats.came, seen);
+    beats.came.reset();
     if (own.beat % kEvery == 0 && !beats.under_way) write_disk_beat(index, disk);
   }
 }
@@ -76,7 +82,7 @@ void World::take_disk_block(NodeIndex index, std::size_t disk, const ccm::DiskBl
   told.observation.network = NetworkId(beat->network);
   told.observation.kind = ccm::ObservationKind::beat;
   told.observation.beat = *beat;
-  const auto notice = ccm::open_notice(block, *beat, ccm::notice_key(pair_key()));
+  const auto notice = ccm::open_notice(block, *beat, notice_key());
   if (notice && notice->there) {
     const agent::BlockReading reading{beat->incarnation, beat->news.ccm_beat, beat->boot_id,
                                       beats.exchange.made_after(), now_};
@@ -99,7 +105,7 @@ void World::write_disk_beat(NodeIndex index, std::size_t disk) {
     news.agent_life = own.slot->life;
   }
   ccm::DiskBlock block;
-  ccm::encode_notice(block, beats.exchange.make(now_, news), own.page.agent, ccm::notice_key(pair_key()));
+  ccm::encode_notice(block, beats.exchange.make(now_, news), own.page.agent, notice_key());
   beats.under_way = true;
   const bool answers = disk_answers(index, disk);
   const Duration time = answers ? vary(kWriteTime) + stall() : kDeadline;

@@ -98,15 +98,15 @@ bool World::steady(NodeIndex index) const {
 }
 
 void World::leap(Instant end) {
-  if (now_ - stirred_ < kSettled || !steady()) return;
+  if (queue_.empty() || queue_.front().scope != Scope::beat || now_ - stirred_ < kSettled || !steady()) return;
   std::vector<Scheduled> rounds;
-  while (rounds.size() < kNodes && !queue_.empty() && queue_.top().scope == Scope::beat) {
-    rounds.push_back(queue_.top());
-    queue_.pop();
+  rounds.reserve(kNodes);
+  while (rounds.size() < kNodes && !queue_.empty() && queue_.front().scope == Scope::beat) {
+    rounds.push_back(dequeue());
   }
   Duration length{};
   if (rounds.size() == kNodes && rounds[0].node != rounds[1].node) {
-    Instant next = queue_.empty() ? end : std::min(end, queue_.top().at);
+    Instant next = queue_.empty() ? end : std::min(end, queue_.front().at);
     for (const Node& node : nodes_) next = std::min(next, node.fed_until.value_or(next));
     length = std::max((next - rounds[1].at) / kStep, Duration::rep{0}) * kStep;
   }
@@ -116,7 +116,7 @@ void World::leap(Instant end) {
       round.serial = ++serial_;  // the round before it would have scheduled it, after all events that wait
       skip(round.node, length, round.at - kCcmPace);
     }
-    queue_.push(std::move(round));
+    enqueue(std::move(round));
   }
   leapt_ += length;
 }

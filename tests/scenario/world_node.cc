@@ -74,9 +74,11 @@ void World::ccm_tick(NodeIndex index, Incarnation incarnation) {
     }
   }
   ++own.beat;
-  own.page.pair = *PairName::parse("pair");
-  own.page.node = *NodeName::parse(name(index));
-  own.page.incarnation = own.incarnation;
+  if (own.page.incarnation != own.incarnation) {  // its first page
+    own.page.pair = *PairName::parse("pair");
+    own.page.node = *NodeName::parse(name(index));
+    own.page.incarnation = own.incarnation;
+  }
   own.page.boot_id = node.boot_id;
   own.page.phase = node.phase;
   own.page.phase_since = now_ - node.phase_since;
@@ -88,7 +90,8 @@ void World::ccm_tick(NodeIndex index, Incarnation incarnation) {
     if (!own.storage_hangs) ++own.storage->beat;
     own.page.clients.push_back(*own.storage);
   }
-  own.page.agent = own.block.value_or(ccm::AgentBlockLayout{});
+  static constexpr ccm::AgentBlockLayout kNoBlock{};
+  own.page.agent = own.block ? *own.block : kNoBlock;
 
   own.poison_answer = own.poison_taker.answer();
   publish_over_rails(index);  // before they answer the partner, which then reads this very beat
@@ -120,7 +123,7 @@ void World::ccm_tick(NodeIndex index, Incarnation incarnation) {
   arm_rails();
 }
 
-void World::hand_over(NodeIndex index, Seen seen) {
+void World::hand_over(NodeIndex index, Seen&& seen) {
   std::deque<Seen>& inbox = nodes_[index].agent->inbox;
   inbox.push_back(std::move(seen));
   if (inbox.size() > kRing) inbox.pop_front();
@@ -255,7 +258,7 @@ void World::drain(NodeIndex index) {
   }
 }
 
-void World::judge(NodeIndex index, heartbeat::Observation seen, Instant posted) {
+void World::judge(NodeIndex index, heartbeat::Observation&& seen, Instant posted) {
   Agent& own = *nodes_[index].agent;
   const Instant when = std::exchange(seen.when, own.clock.judge_time(seen.when));
   const auto assessment = own.watch.observe(seen);
