@@ -71,6 +71,14 @@ class WorldTest(unittest.TestCase):
         self.assertEqual(done.returncode, 0, f"{script}: {done.stderr}")
         return done.stdout
 
+    def beta_serves_with_what_alpha_had(self):
+        """Both lose their power, and beta alone is back: it gets the lowest numbers of loop devices and namespaces."""
+        self.alpha.cut_power()
+        self.beta.cut_power()
+        self.beta.power_on()
+        self.assertTrue(self.beta.wait_for("up", PATIENCE_S))
+        start_pool(self.beta, self.pool)
+
 
 class TheWatcher(WorldTest):
     def watch(self):
@@ -110,6 +118,14 @@ class TheWatcher(WorldTest):
         self.assertEqual(result["pools"]["pool-a"]["two_owners_ms"], 0)
         self.assertGreater(result["samples"], 100)
 
+    def test_holds_nothing_against_a_dead_node_that_another_does_with_its_devices(self):
+        self.watch()
+        start_pool(self.alpha, self.pool, only=["fs"])
+        wait_until(lambda: self.seen("alpha", "mount"), "alpha's mount is seen")
+        self.beta_serves_with_what_alpha_had()
+        wait_until(lambda: self.seen("beta", "mount") and self.seen("beta", "lun"), "beta is seen with the pool")
+        self.assertEqual(self.world.watcher.finish()["pools"]["pool-a"]["two_owners_ms"], 0)
+
 
 class PowerOff(WorldTest):
     def fence(self, action, node="alpha"):
@@ -145,6 +161,12 @@ class PowerOff(WorldTest):
         self.assertFalse(self.world.network.is_plugged_in("alpha"))
         self.assertEqual(self.fence("status"), 2)
         self.assertEqual(self.fence("off"), 0, "a node that is off can be switched off again")
+
+    def test_of_a_dead_node_leaves_alone_who_has_its_devices_now(self):
+        self.beta_serves_with_what_alpha_had()
+        self.assertEqual(self.fence("off"), 0)
+        for pool in POOLS:
+            self.assertEqual(disks.backing_file(self.beta.devices[pool.name]), self.world.layout.image(pool))
 
     def test_works_on_a_node_that_is_frozen(self):
         start_pool(self.alpha, self.pool)

@@ -23,6 +23,7 @@ namespace hapair::demo {
 namespace {
 
 constexpr std::size_t kMaxPowerFileBytes = 65536;
+constexpr std::size_t kMaxSequenceBytes = 32;
 constexpr Duration kSearchEvery = std::chrono::milliseconds(100);
 
 ino_t inode_of(const std::string& path) {
@@ -57,6 +58,14 @@ void for_names(const std::string& path, auto&& each) {
 
 }  // namespace
 
+std::string NodeView::Disk::sequence_now() const { return read_file(sequence_file, kMaxSequenceBytes).value_or(""); }
+
+bool NodeView::Disk::mounted() const {
+  if (::access(superblock.c_str(), F_OK) != 0) return false;
+  const std::string now = sequence_now();
+  return now.empty() || sequence.empty() || now == sequence;
+}
+
 NodeView::NodeView(const WatchedNode& node, const std::vector<WatchedPool>& pools)
     : node_(node), pools_(pools), held_(pools.size()), disks_(pools.size()) {}
 
@@ -90,9 +99,14 @@ void NodeView::follow_power() {
   const auto disks = json.value("disks", nlohmann::json::object());
   for (std::size_t i = 0; i < pools_.size(); ++i) {
     const std::string device = disks.value(pools_[i].name, "");
-    disks_[i].superblock = "/sys/fs/" + pools_[i].filesystem + "/" + device.substr(device.rfind('/') + 1);
+    const std::string loop = device.substr(device.rfind('/') + 1);
+    disks_[i].superblock = "/sys/fs/" + pools_[i].filesystem + "/" + loop;
+    disks_[i].sequence_file = "/sys/block/" + loop + "/diskseq";
+    disks_[i].sequence = disks_[i].sequence_now();
   }
-  pid_namespace_ = inode_of("/proc/" + std::to_string(json.value("pid", 0)) + "/ns/pid");
+  const std::string pid_namespace = "/proc/" + std::to_string(json.value("pid", 0)) + "/ns/pid";
+  pid_namespace_held_ = Fd(::open(pid_namespace.c_str(), O_RDONLY | O_CLOEXEC));
+  pid_namespace_ = inode_of(pid_namespace);
   tgtd_ = 0;
   open_address_socket(json.value("netns", ""));
 }
@@ -184,8 +198,7 @@ void NodeView::look_at_luns(Instant now) {
 void NodeView::look(Instant now, bool with_luns) {
   follow_power();
   for (std::size_t i = 0; i < pools_.size(); ++i) {
-    held_[i][static_cast<std::size_t>(Holding::mount)] =
-        power_inode_ != 0 && ::access(disks_[i].superblock.c_str(), F_OK) == 0;
+    held_[i][static_cast<std::size_t>(Holding::mount)] = power_inode_ != 0 && disks_[i].mounted();
   }
   look_at_addresses();
   if (with_luns) look_at_luns(now);

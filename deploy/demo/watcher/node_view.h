@@ -28,6 +28,12 @@ class NodeView {
  private:
   struct Disk {
     std::string superblock;  // the path under /sys/fs that is there while the kernel has the file system in use
+    // A loop device that was detached goes to whoever asks next, and its diskseq rises (Linux 5.15; before that, a
+    // stranger's file system is held against the node).
+    std::string sequence_file;
+    std::string sequence;  // while it is this node's
+    [[nodiscard]] std::string sequence_now() const;
+    [[nodiscard]] bool mounted() const;
   };
   // Follows the node to its next life: another power file means other namespaces and loop devices. A power file that
   // is gone changes nothing: what the last life left behind is watched until the next one begins.
@@ -43,7 +49,8 @@ class NodeView {
   std::vector<Disk> disks_;                               // by pool
   ino_t power_inode_ = 0;
   std::int64_t power_written_ns_ = 0;
-  Fd addresses_;  // an rtnetlink socket in the node's network namespace
+  Fd addresses_;           // an rtnetlink socket in the node's network namespace
+  Fd pid_namespace_held_;  // so that no later namespace gets its number
   ino_t pid_namespace_ = 0;
   pid_t tgtd_ = 0;
   Instant next_search_;

@@ -170,6 +170,7 @@ class Machine:
             status = self.supply.wait()
             self.last_steps = []
             self._clear_away()
+            self._forget_life()
             self.off_since_ns = now_ns()
         return status == WANTS_REBOOT
 
@@ -209,11 +210,12 @@ class Machine:
 
     def cut_power(self):
         """Takes the power away as a power failure does, and returns once it is proven that nothing of the node is
-        left. A second call finds the node off and proves the same again. Returns the time at which the cut began."""
+        left. A second call finds the node off. Returns the time at which the cut began."""
         with self.lock:
             if not self.is_on:
                 self._clear_away()
                 self.prove_off()
+                self._forget_life()
                 return self.off_since_ns
             self.last_steps = []
             began_ns = now_ns()
@@ -230,6 +232,7 @@ class Machine:
             self._step("all processes dead")
             self._clear_away()
             self.prove_off()
+            self._forget_life()
             self._step("power off proven")
             self.off_since_ns = began_ns
             return began_ns
@@ -303,6 +306,11 @@ class Machine:
         with contextlib.suppress(FileNotFoundError):
             os.unlink(self.layout.power_file(self.node))
         self.supply = None
+
+    def _forget_life(self):
+        """The kernel gives the numbers of its loop devices and namespaces to whoever asks next, who may be the partner."""
+        self.devices = {}
+        self.pid_namespace = self.mount_namespace = None
 
     def _busy_disks(self):
         busy = []
