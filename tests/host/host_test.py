@@ -134,6 +134,14 @@ class PowerOff(WorldTest):
                               capture_output=True, text=True, check=False, timeout=60)
         return done.returncode
 
+    def assert_nothing_is_left_of_alpha(self, devices, pid_namespace):
+        self.assertEqual(processes.in_namespace(pid_namespace, "pid"), [])
+        for pool in POOLS:
+            self.assertFalse(os.path.exists(disks.superblock(pool, devices[pool.name])))
+            self.assertIsNone(disks.backing_file(devices[pool.name]))
+        self.assertFalse(os.path.exists(self.world.layout.netns_path("alpha")))
+        self.assertFalse(self.world.network.is_plugged_in("alpha"))
+
     def test_loses_what_was_not_flushed_and_keeps_what_was(self):
         for pool in POOLS:
             start_pool(self.alpha, pool, only=["fs"])
@@ -153,12 +161,7 @@ class PowerOff(WorldTest):
         pid_namespace = self.alpha.pid_namespace
         self.assertEqual(self.fence("status"), 0)
         self.assertEqual(self.fence("off"), 0)
-        self.assertEqual(processes.in_namespace(pid_namespace, "pid"), [])
-        for pool in POOLS:
-            self.assertFalse(os.path.exists(disks.superblock(pool, devices[pool.name])))
-            self.assertIsNone(disks.backing_file(devices[pool.name]))
-        self.assertFalse(os.path.exists(self.world.layout.netns_path("alpha")))
-        self.assertFalse(self.world.network.is_plugged_in("alpha"))
+        self.assert_nothing_is_left_of_alpha(devices, pid_namespace)
         self.assertEqual(self.fence("status"), 2)
         self.assertEqual(self.fence("off"), 0, "a node that is off can be switched off again")
 
@@ -198,10 +201,11 @@ class PowerOff(WorldTest):
 
     def test_in_order_lets_the_pools_go_and_says_whether_to_boot_again(self):
         for reboot in (False, True):
+            devices, pid_namespace = dict(self.alpha.devices), self.alpha.pid_namespace
             self.alpha.shut_down(reboot=reboot)
             self.alpha.supply.wait(PATIENCE_S)
             self.assertEqual(self.alpha.finish_end(), reboot)
-            self.alpha.prove_off()
+            self.assert_nothing_is_left_of_alpha(devices, pid_namespace)
             self.alpha.power_on()
             self.assertTrue(self.alpha.wait_for("up", PATIENCE_S))
 
