@@ -24,6 +24,9 @@ constexpr Untaken kUntaken[] = {
     {agent::PoolState::acquiring, agent::PoolEvent::poisoned,
      "a write takes 2 ms here and is over before the next round of the CCM, which brings the poison; "
      "tests/unit/agent/core/engine_poison_test.cc takes it"},
+    {agent::PoolState::unsettled, agent::PoolEvent::partner_wants,
+     "the same page is tried as partner-holds and partner-vacant first, which lead to elsewhere, where the request is "
+     "answered; it takes one that comes while both are held back, as by a poison"},
 };
 
 // In so many runs each row is taken that can be.
