@@ -36,6 +36,8 @@ bool PartnerFence::become(State state, std::string reason) {
 }
 
 bool PartnerFence::find_over() {
+  // The partner obeyed the order. The reason must not depend on how far its boot has got.
+  if (state_ == State::taken) return hear({.progress = ccm::PoisonProgress::rebooted});
   return under_way() && become(State::done, "the life of " + partner_.text() +
                                                 " in which anything ran is over, and in this one nothing but its "
                                                 "ccmd does: there is nothing to reset");

@@ -57,6 +57,13 @@ TEST_F(APartnerFence, IsDoneWhereOnlyTheCcmRunsThere) {
   EXPECT_FALSE(fence_.find_over()) << "it was answered";
 }
 
+TEST_F(APartnerFence, ReportsTheResetIfThePartnerIsFirstSeenInItsInitramfs) {
+  hear(PoisonProgress::accepted);
+  EXPECT_TRUE(fence_.find_over());
+  EXPECT_EQ(fence_.state(), State::done);
+  EXPECT_EQ(fence_.reason(), "beta is seen in another life of its kernel");
+}
+
 TEST_F(APartnerFence, FailsAtOnceWhereNothingWasTold) {
   for (const auto& [progress, sentence] : {std::pair{PoisonProgress::no_rail, "no rail to beta"},
                                            {PoisonProgress::not_known, "does not know such an order"},
