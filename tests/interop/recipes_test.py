@@ -24,6 +24,8 @@ mkdir -p /run/work /run/upper/sbin /run/upper/lib/ocf/resource.d/hapair
 cp "$0/storage-pair" /run/upper/lib/ocf/resource.d/hapair
 cat >/run/upper/sbin/fence_ipmilan <<'AGENT'
 #!/bin/sh
+# Pacemaker writes the action to standard input, and dies of SIGPIPE if the agent has exited by then.
+[ $# -gt 0 ] || cat >/dev/null
 echo '<resource-agent name="fence_ipmilan" shortdesc="IPMI"><longdesc>IPMI</longdesc><parameters>'
 for name in ip username password_script lanplus; do echo "<parameter name='$name'><content type='string'/></parameter>"; done
 echo '</parameters><actions><action name="monitor"/><action name="off"/><action name="reboot"/></actions></resource-agent>'
