@@ -26,6 +26,7 @@ DRACUT_SYSTEMD = "systemd systemd-initrd dracut-systemd"
 INITRAMFS = {"initramfs-tools": [], "dracut": ["--omit", DRACUT_SYSTEMD, "--modules", DRACUT_BASE],
              "dracut-systemd": ["--modules", f"{DRACUT_SYSTEMD} {DRACUT_BASE} shutdown"]}
 
+# The NUL byte blocks until the host connects, as in tests/vm/init.
 SHELL = """[Unit]
 Description=the lab's shell
 DefaultDependencies=no
@@ -33,7 +34,7 @@ After=systemd-udevd.service
 [Service]
 KillMode=process
 ExecStart=/bin/sh -c 'modprobe virtio_console; until ls /dev/vport*p1 >/dev/null 2>&1; do sleep .1; done; \
-exec 3<>$(ls /dev/vport*p1); while :; do cat <&3 | setsid sh >&3 2>&1; sleep .1; done'
+exec 3<>$(ls /dev/vport*p1); while :; do head -c 1 /dev/zero >&3; cat <&3 | setsid sh >&3 2>&1; sleep .1; done'
 [Install]
 WantedBy=basic.target
 """
