@@ -1,4 +1,5 @@
 add_subdirectory(base)
+add_subdirectory(arguments)
 add_subdirectory(wire)
 add_subdirectory(handshake)
 add_subdirectory(session)

@@ -1,72 +1,61 @@
-# One target a folder. Links are private unless a public header of the folder shows the other folder's types:
-# hapair_library(NAME [OPTIMISED] SOURCES ... LINKS ... PUBLIC_LINKS ...)
-# Tests, and all that runs under sanitizers, are compiled without optimisation, which halves the time that it takes; OPTIMISED is
-# for what explorations and fuzzers call millions of times, where it is the run that takes long.
-add_library(hapair_options INTERFACE)
-target_compile_options(hapair_options INTERFACE
-  -Wall -Wextra -Wpedantic -Werror -Wshadow -Wconversion -Wsign-conversion -Wswitch-enum -Wformat=2
-  $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor> $<$<COMPILE_LANGUAGE:CXX>:-Wold-style-cast>
-  $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual>
-  # gcc 12 sees an overlap in every "literal" + string at -O3 (its bug 105651); -Wall brings this warning.
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
-  # ibv_access_flags is spread over two enums by rdma-core itself; clang is the compiler of the fuzz targets only.
-  $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-enum-enum-conversion>)
-# With its own bound for the first collection gcc sweeps a heap that would fit ten times over: a sixth of a compilation.
-target_compile_options(hapair_options INTERFACE
-  $<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CXX_COMPILER_ID:GNU>>:SHELL:--param ggc-min-heapsize=400000>)
-target_include_directories(hapair_options INTERFACE ${PROJECT_SOURCE_DIR})
+# One target per folder. Links are private unless a public header of the folder shows the other folder's types.
+#
+#   hapair_library(NAME [OPTIMISED | FRONT_END] [UNITY] [HEADERS protobuf json] SOURCES ... LINKS ... PUBLIC_LINKS ...)
+#   hapair_program(NAME [FRONT_END] [UNITY] [HEADERS ...] SOURCES ... LINKS ...)
+#   hapair_test(NAME [OPTIMISED] [UNITY] [HEADERS ...] SOURCES ... LINKS ... LABELS ...)
+#
+# OPTIMISED  Explorations and fuzzers call it millions of times, so it is optimized in tests and under sanitizers too.
+# FRONT_END  No heartbeat or takeover waits for it, so HAPAIR_QUICK_FRONT_ENDS compiles it without optimization.
+# UNITY      Its sources are compiled in batches, which share template instantiations. File-local names must be unique.
+#            Not for code that has simulator mutants, which replace single object files.
+# HEADERS    Large headers to precompile in addition to the standard library.
+include(HapairOptions)
+include(HapairPrecompiled)
 
-# Under sanitizers the headers that nearly every file reads are read once: without that they are half of the time that it takes to
-# build. Everywhere else each file stands by its own includes, so one that is missing is found there.
-if(HAPAIR_SANITIZER)
-  find_package(GTest REQUIRED)
-  foreach(level 0 1)
-    add_library(hapair_precompiled_O${level} OBJECT ${CMAKE_CURRENT_LIST_DIR}/precompiled.cc)
-    target_compile_options(hapair_precompiled_O${level} PRIVATE -O${level})
-    target_link_libraries(hapair_precompiled_O${level} PRIVATE hapair_options GTest::gtest GTest::gmock)
-    target_precompile_headers(hapair_precompiled_O${level} PRIVATE
-      <gmock/gmock.h> <gtest/gtest.h> <fmt/core.h>
-      <algorithm> <array> <chrono> <cstring> <deque> <expected> <filesystem> <fstream> <functional> <map> <memory> <optional> <set> <span>
-      <sstream> <string> <string_view> <utility> <variant> <vector>)
-  endforeach()
-endif()
-
-# hapair_sanitized(TARGET OPTIMISED): how one target is compiled under sanitizers.
-function(hapair_sanitized name optimised)
-  if(NOT HAPAIR_SANITIZER)
-    return()
+# Applies the caller's ARG_OPTIMISED, ARG_FRONT_END, ARG_UNITY and ARG_HEADERS.
+function(hapair_compile name)
+  set(level "")
+  if(HAPAIR_SANITIZER AND ARG_OPTIMISED)
+    set(level -O1)
+  elseif(HAPAIR_SANITIZER OR (ARG_FRONT_END AND HAPAIR_QUICK_FRONT_ENDS) OR (gtest IN_LIST ARG_HEADERS AND NOT ARG_OPTIMISED))
+    set(level -O0)
   endif()
-  set(level 0)
-  if(optimised)
-    set(level 1)
+  target_compile_options(${name} PRIVATE ${level})
+  target_link_libraries(${name} PRIVATE hapair_options)
+  if(ARG_UNITY AND HAPAIR_UNITY)
+    set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 24)
   endif()
-  target_compile_options(${name} PRIVATE -O${level})
-  target_precompile_headers(${name} REUSE_FROM hapair_precompiled_O${level})
+  hapair_precompile(${name} "${level}" ${ARG_HEADERS})
 endfunction()
 
 function(hapair_library name)
-  cmake_parse_arguments(ARG "OPTIMISED" "" "SOURCES;LINKS;PUBLIC_LINKS" ${ARGN})
+  cmake_parse_arguments(ARG "UNITY;OPTIMISED;FRONT_END" "" "HEADERS;SOURCES;LINKS;PUBLIC_LINKS" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
-  hapair_sanitized(${name} ${ARG_OPTIMISED})
-  target_link_libraries(${name} PUBLIC ${ARG_PUBLIC_LINKS} PRIVATE hapair_options ${ARG_LINKS})
+  hapair_compile(${name})
+  target_link_libraries(${name} PUBLIC ${ARG_PUBLIC_LINKS} PRIVATE ${ARG_LINKS})
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR})
 endfunction()
 
 function(hapair_program name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
+  cmake_parse_arguments(ARG "UNITY;FRONT_END" "" "HEADERS;SOURCES;LINKS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
-  hapair_sanitized(${name} FALSE)
-  target_link_libraries(${name} PRIVATE hapair_options ${ARG_LINKS})
+  hapair_compile(${name})
+  target_link_libraries(${name} PRIVATE ${ARG_LINKS})
 endfunction()
 
 # A test program mirrors one source folder; every TEST in it becomes a ctest entry of its own.
 function(hapair_test name)
-  cmake_parse_arguments(ARG "OPTIMISED" "" "SOURCES;LINKS;LABELS" ${ARGN})
+  cmake_parse_arguments(ARG "UNITY;OPTIMISED" "" "HEADERS;SOURCES;LINKS;LABELS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
-  hapair_sanitized(${name} ${ARG_OPTIMISED})
-  if(NOT HAPAIR_SANITIZER AND NOT ARG_OPTIMISED AND NOT CMAKE_BUILD_TYPE STREQUAL "Release")
-    target_compile_options(${name} PRIVATE -O0)
-  endif()
-  target_link_libraries(${name} PRIVATE hapair_options ${ARG_LINKS} GTest::gtest GTest::gtest_main GTest::gmock)
+  list(APPEND ARG_HEADERS gtest)
+  hapair_compile(${name})
+  target_link_libraries(${name} PRIVATE ${ARG_LINKS} GTest::gtest GTest::gtest_main GTest::gmock)
   gtest_discover_tests(${name} PROPERTIES LABELS "${ARG_LABELS}" DISCOVERY_TIMEOUT 60)
+endfunction()
+
+# hapair_host_test(NAME SCRIPT ARGUMENTS...): a Python test on real namespaces and devices, in a world named after the
+# test.
+function(hapair_host_test name script)
+  add_test(NAME ${name} COMMAND /usr/bin/python3 -B -E -s ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${PROJECT_BINARY_DIR} ${ARGN})
+  set_tests_properties(${name} PROPERTIES LABELS host ENVIRONMENT HAPAIR_WORLD=${name} SKIP_RETURN_CODE 77 TIMEOUT 400)
 endfunction()

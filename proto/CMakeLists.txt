@@ -9,6 +9,6 @@ add_library(hapair_proto_generated STATIC ${generated})
 target_include_directories(hapair_proto_generated SYSTEM PUBLIC ${PROJECT_BINARY_DIR})
 target_link_libraries(hapair_proto_generated PUBLIC protobuf::libprotobuf)
 
-hapair_library(hapair_proto
+hapair_library(hapair_proto HEADERS protobuf
   SOURCES framing.cc
   PUBLIC_LINKS hapair_proto_generated)

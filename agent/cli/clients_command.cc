@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view kName = "hapair-clients";
 // Three beats of an agent, which takes a tenth of a second for one, and some more for reading them late.
 constexpr Duration kApart = std::chrono::milliseconds(350);
-constexpr useconds_t kLookEvery = 5'000;
+constexpr useconds_t kClientsPollUs = 5'000;
 
 // The CCM's word of itself, and the partner's newest page that is proved to be its own.
 struct Look {
@@ -34,7 +34,7 @@ void look_for(ccm::Client& client, Duration length, Look& look) {
     }
     if (const auto self = client.self(); self && self->beat != 0) look.self = self;
     if (clock.now() >= end) return;
-    ::usleep(kLookEvery);
+    ::usleep(kClientsPollUs);
   }
 }
 

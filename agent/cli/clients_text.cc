@@ -10,7 +10,6 @@ namespace hapair::cli {
 namespace {
 
 constexpr std::int64_t kNsPerUs = 1000;
-constexpr std::int64_t kNsPerMs = 1'000'000;
 
 std::string time_text(std::uint64_t us) { return duration_text(static_cast<std::int64_t>(us) * kNsPerUs); }
 

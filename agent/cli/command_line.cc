@@ -8,36 +8,26 @@
 namespace hapair::cli {
 namespace {
 
+constexpr const char* kDescription = "See and steer a storage pair.";
+
 std::string footer_of(const Help& help) {
   return (help.notes.empty() ? "" : help.notes + "\n\n") + "Example:\n  " + help.example + "\n\nExit status:\n" +
          endings_text(help.endings, "  ");
 }
 
-// Those that are told of, in their order.
-std::vector<const CLI::App*> shown_below(const CLI::App& app) {
-  return app.get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); });
-}
-
-OptionWords words_of(const CLI::Option& option) {
-  OptionWords words{.names = {}, .value = {}, .usual = option.get_default_str(), .what = option.get_description()};
-  if (option.get_positional()) {
-    words.names.push_back(option.get_name(true, false));
-  } else {
-    for (const std::string& name : option.get_snames()) words.names.push_back("-" + name);
-    for (const std::string& name : option.get_lnames()) words.names.push_back("--" + name);
-  }
-  // Behind a colon stands what its checks allow.
-  if (option.get_type_size() != 0) words.value = option.get_type_name().substr(0, option.get_type_name().find(':'));
-  words.required = option.get_required();
-  words.many = option.get_expected_max() >= CLI::detail::expected_max_vector_size;
-  return words;
+std::string joined(const std::vector<std::string>& words, const std::string& separator) {
+  std::string text;
+  for (const std::string& word : words) text += (&word == words.data() ? "" : separator) + word;
+  return text;
 }
 
 // Behind what was not expected: which of the command's options is like it.
-std::string likely_option(const CLI::App& command, const std::vector<std::string>& rest) {
+std::string likely_option(arguments::Command command, const std::vector<std::string>& rest) {
   std::vector<std::string> known;
-  for (const CLI::Option* option : command.get_options()) {
-    for (const std::string& name : option->get_lnames()) known.push_back("--" + name);
+  for (const arguments::OptionInfo& option : command.options()) {
+    for (const std::string& name : option.names) {
+      if (name.starts_with("--")) known.push_back(name);
+    }
   }
   for (const std::string& word : rest) {
     if (!word.starts_with("--")) continue;
@@ -48,21 +38,19 @@ std::string likely_option(const CLI::App& command, const std::vector<std::string
 }
 
 // What was wrong with the arguments, in one line, and where to look.
-std::string usage_sentence(const CLI::App* app, const CLI::Error& error) {
-  const CLI::App* chosen = app;
+std::string usage_sentence(arguments::Command chosen, const arguments::UsageError& error) {
   std::string name;
-  while (!chosen->get_subcommands().empty()) {
-    chosen = chosen->get_subcommands().front();
-    name += chosen->get_name() + " ";
+  while (const auto below = chosen.chosen_subcommand()) {
+    chosen = *below;
+    name += chosen.name() + " ";
   }
   std::vector<std::string> known;
-  for (const CLI::App* command : shown_below(*chosen)) known.push_back(command->get_name());
-  const auto rest = app->remaining(true);
-  std::string what = error.what();
+  for (const arguments::Command command : chosen.visible_subcommands()) known.push_back(command.name());
+  const auto& rest = error.unparsed;
+  std::string what = error.message;
   if (known.empty()) {
     // It takes no command: what CLI11 says of its arguments is a sentence, but tells what is left over backwards.
-    if (dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr)
-      what = "not expected: " + CLI::detail::join(rest, " ") + likely_option(*chosen, rest);
+    if (error.caused_by_unparsed) what = "not expected: " + joined(rest, " ") + likely_option(chosen, rest);
   } else if (!rest.empty() && !rest.front().starts_with('-')) {
     const std::string nearest = ccm::nearest_word(rest.front(), known);
     what = "there is no command \"" + name + rest.front() + "\"";
@@ -71,7 +59,7 @@ std::string usage_sentence(const CLI::App* app, const CLI::Error& error) {
     what = "there is no option \"" + rest.front() + "\" before a command";
   } else {
     what = name.empty() ? "which command? (status is a good first one)"
-                        : "which command? One of: " + name + CLI::detail::join(known, ", " + name);
+                        : "which command? One of: " + name + joined(known, ", " + name);
   }
   return "hapair: " + what + "\nSee: hapair " + name + "--help\n";
 }
@@ -86,51 +74,54 @@ std::vector<Ending> usual_endings() {
           {78, "the configuration is wrong"}};
 }
 
-CommandLine::CommandLine() : app_("See and steer a storage pair.", "hapair") {
-  Help help{.what = app_.get_description(), .example = "hapair status"};
-  app_.footer(footer_of(help));
-  help_[&app_] = std::move(help);
-  app_.add_option("--config", common_.config, "the node's configuration")
-      ->type_name("FILE")
-      ->envname("HAPAIR_CONFIG")
-      ->capture_default_str();
-  app_.add_option("--socket", common_.socket, "the agent's control socket (default: as the configuration says)")
-      ->type_name("FILE");
-  app_.set_version_flag("--version", "hapair " HAPAIR_VERSION, "as `hapair version`");
-  app_.require_subcommand(1);
-  app_.failure_message(usage_sentence);
-  app_.fallthrough();
+CommandLine::CommandLine() : parser_(kDescription, "hapair") {
+  arguments::Command app = parser_.root();
+  Help help{.what = kDescription, .example = "hapair status"};
+  app.footer(footer_of(help));
+  help_[app] = std::move(help);
+  app.add_option("--config", common_.config, "the node's configuration")
+      .type_name("FILE")
+      .from_environment("HAPAIR_CONFIG")
+      .show_default();
+  app.add_option("--socket", common_.socket, "the agent's control socket (default: as the configuration says)")
+      .type_name("FILE");
+  parser_.version("hapair " HAPAIR_VERSION, "as `hapair version`");
+  app.require_subcommand();
+  parser_.format_errors([app](const arguments::UsageError& error) { return usage_sentence(app, error); });
+  app.share_options();
 }
 
-CLI::App* CommandLine::add_below(CLI::App* above, const std::string& name, Help help) {
-  CLI::App* command = (above == nullptr ? app_ : *above).add_subcommand(name, help.what);
-  command->footer(footer_of(help));
+arguments::Command CommandLine::add_below(arguments::Command above, const std::string& name, Help help) {
+  arguments::Command command = above.add_subcommand(name, help.what);
+  command.footer(footer_of(help));
   help_[command] = std::move(help);
   return command;
 }
 
-CLI::App* CommandLine::add(const std::string& name, Help help, std::function<Exit()> run, CLI::App* above) {
+arguments::Command CommandLine::add(const std::string& name, Help help, std::function<Exit()> run,
+                                    std::optional<arguments::Command> above) {
   const bool json = help.json;
-  CLI::App* command = add_below(above, name, std::move(help));
-  if (json) command->add_flag("--json", common_.json, "answer in JSON");
-  command->callback([this, run = std::move(run)] { chosen_ = run; });
+  arguments::Command command = add_below(above.value_or(parser_.root()), name, std::move(help));
+  if (json) command.add_flag("--json", common_.json, "answer in JSON");
+  command.on_chosen([this, run = std::move(run)] { chosen_ = run; });
   return command;
 }
 
-CLI::App* CommandLine::add_group(const std::string& name, Help help) {
-  CLI::App* group = add_below(nullptr, name, std::move(help));
-  group->require_subcommand(1);
+arguments::Command CommandLine::add_group(const std::string& name, Help help) {
+  arguments::Command group = add_below(parser_.root(), name, std::move(help));
+  group.require_subcommand();
   return group;
 }
 
-CLI::App* CommandLine::add_hidden(const std::string& name, std::function<Exit()> run) {
-  CLI::App* command = app_.add_subcommand(name)->group("");
-  command->callback([this, run = std::move(run)] { chosen_ = run; });
+arguments::Command CommandLine::add_hidden(const std::string& name, std::function<Exit()> run) {
+  arguments::Command command = parser_.root().add_subcommand(name);
+  command.hide();
+  command.on_chosen([this, run = std::move(run)] { chosen_ = run; });
   return command;
 }
 
-CommandWords CommandLine::words_of(const CLI::App& app, const std::string& name) const {
-  const Help& help = help_.at(&app);
+CommandWords CommandLine::words_of(arguments::Command app, const std::string& name) const {
+  const Help& help = help_.at(app);
   CommandWords words{.name = name,
                      .what = help.what,
                      .notes = help.notes,
@@ -139,21 +130,23 @@ CommandWords CommandLine::words_of(const CLI::App& app, const std::string& name)
                      .options = {},
                      .arguments = {},
                      .commands = {}};
-  for (const CLI::Option* option : app.get_options()) {
-    (option->get_positional() ? words.arguments : words.options).push_back(cli::words_of(*option));
+  for (const arguments::OptionInfo& option : app.options()) {
+    auto& list = option.positional ? words.arguments : words.options;
+    list.push_back({.names = option.names,
+                    .value = option.type_name,
+                    .usual = option.default_value,
+                    .what = option.description,
+                    .required = option.required,
+                    .many = option.repeatable});
   }
-  for (const CLI::App* below : shown_below(app)) {
-    words.commands.push_back(words_of(*below, name.empty() ? below->get_name() : name + " " + below->get_name()));
+  for (const arguments::Command below : app.visible_subcommands()) {
+    words.commands.push_back(words_of(below, name.empty() ? below.name() : name + " " + below.name()));
   }
   return words;
 }
 
 int CommandLine::run(int argc, char** argv) {
-  try {
-    app_.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app_.exit(error) == 0 ? 0 : static_cast<int>(Exit::usage);
-  }
+  if (const auto status = parser_.parse(argc, argv)) return *status == 0 ? 0 : static_cast<int>(Exit::usage);
   return static_cast<int>(chosen_());
 }
 

@@ -2,14 +2,15 @@
 // of, by a function like those of agent/cli/definitions.h, and that by one line in main.cc.
 #pragma once
 
-#include <CLI/CLI.hpp>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "agent/cli/command_words.h"
 #include "agent/cli/contact.h"
+#include "ccm/arguments/arguments.h"
 
 namespace hapair::cli {
 
@@ -33,27 +34,28 @@ class CommandLine {
 
   // `run` is the command; it is called when all was parsed. `above`: the one that it belongs to, as `init` to
   // `mailbox`.
-  CLI::App* add(const std::string& name, Help help, std::function<Exit()> run, CLI::App* above = nullptr);
+  arguments::Command add(const std::string& name, Help help, std::function<Exit()> run,
+                         std::optional<arguments::Command> above = {});
   // One that only has others below it.
-  CLI::App* add_group(const std::string& name, Help help);
+  arguments::Command add_group(const std::string& name, Help help);
   // For hapair's own use: nobody is told of it.
-  CLI::App* add_hidden(const std::string& name, std::function<Exit()> run);
+  arguments::Command add_hidden(const std::string& name, std::function<Exit()> run);
 
   // What every command is told besides; as it was parsed when that runs.
   [[nodiscard]] Common& common() { return common_; }
   [[nodiscard]] const Common& common() const { return common_; }
-  [[nodiscard]] CommandWords words() const { return words_of(app_, ""); }
+  [[nodiscard]] CommandWords words() const { return words_of(parser_.root(), ""); }
 
   // The program's exit status.
   int run(int argc, char** argv);
 
  private:
-  CLI::App* add_below(CLI::App* above, const std::string& name, Help help);
-  [[nodiscard]] CommandWords words_of(const CLI::App& app, const std::string& name) const;
+  arguments::Command add_below(arguments::Command above, const std::string& name, Help help);
+  [[nodiscard]] CommandWords words_of(arguments::Command app, const std::string& name) const;
 
-  CLI::App app_;
+  arguments::Parser parser_;
   Common common_;
-  std::map<const CLI::App*, Help> help_;
+  std::map<arguments::Command, Help> help_;
   std::function<Exit()> chosen_;
 };
 

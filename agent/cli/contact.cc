@@ -17,7 +17,7 @@ std::expected<std::string, Failure> run_dir_of(const Common& common) {
                                                             " (give another file with --config, or the agent's "
                                                             "socket with --socket)"});
   }
-  ccm::ConfigObject root(&document->root, "", document->problems);
+  ccm::ConfigObject root(document->root.get(), "", document->problems);
   std::string run_dir = root.text("run_dir", "/run/hapair");
   if (!document->problems.empty())
     return std::unexpected(Failure{Exit::configuration, document->problems.lines().front()});

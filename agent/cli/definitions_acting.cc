@@ -27,12 +27,11 @@ bool names_one(const Common& common, const std::string& what) {
 
 void add_inhibiting(CommandLine& line) {
   const auto given = std::make_shared<InhibitOptions>();
-  const auto with_reason = [given](CLI::App* command) {
-    command->add_option("--reason", given->reason, "for whoever finds it in force; it is required")->type_name("TEXT");
-    command->add_option("--for", given->length, "how long: 30m, 2h, 1d (default: until it is ended)")
-        ->type_name("TIME");
+  const auto with_reason = [given](arguments::Command command) {
+    command.add_option("--reason", given->reason, "for whoever finds it in force; it is required").type_name("TEXT");
+    command.add_option("--for", given->length, "how long: 30m, 2h, 1d (default: until it is ended)").type_name("TIME");
   };
-  CLI::App* maintenance =
+  arguments::Command maintenance =
       line.add_group("maintenance", {.what = "leave everything as it is, on both nodes",
                                      .example = "hapair maintenance on --reason \"new controller\" --for 2h"});
   with_reason(line.add(
@@ -43,16 +42,17 @@ void add_inhibiting(CommandLine& line) {
   line.add(
       "off", {.what = "it is watched and acted for again", .example = "hapair maintenance off"},
       [&line] { return allow(line.common(), "maintenance"); }, maintenance);
-  const auto what = [given](CLI::App* command) {
-    command->add_option("what", given->what, "takeover or giveback")->type_name("takeover|giveback");
+  const auto what = [given](arguments::Command command) {
+    command.add_option("what", given->what, "takeover or giveback").type_name("takeover|giveback");
   };
-  CLI::App* disable = line.add("disable",
-                               {.what = "this node takes nothing over, or gives nothing back, by itself",
-                                .example = "hapair disable giveback --reason \"not before the night\" --for 8h"},
-                               [&line, given] {
-                                 if (!names_one(line.common(), given->what)) return Exit::usage;
-                                 return forbid(line.common(), *given, given->what);
-                               });
+  arguments::Command disable =
+      line.add("disable",
+               {.what = "this node takes nothing over, or gives nothing back, by itself",
+                .example = "hapair disable giveback --reason \"not before the night\" --for 8h"},
+               [&line, given] {
+                 if (!names_one(line.common(), given->what)) return Exit::usage;
+                 return forbid(line.common(), *given, given->what);
+               });
   what(disable);
   with_reason(disable);
   what(line.add("enable", {.what = "it does so again", .example = "hapair enable giveback"}, [&line, given] {
@@ -64,39 +64,39 @@ void add_inhibiting(CommandLine& line) {
 
 void add_acting(CommandLine& line) {
   const auto move = std::make_shared<MoveOptions>();
-  CLI::App* takeover =
+  arguments::Command takeover =
       line.add("takeover", {.what = "serve pools on this node", .example = "hapair takeover pool-b --wait"},
                [&line, move] { return take_over(line.common(), *move); });
-  takeover->add_option("pools", move->pools, "which (default: every pool that is not served here)")->type_name("POOL");
-  takeover->add_flag("--force", move->force, "by a fence of the partner, though it may be well");
-  takeover->add_flag("--ignore-vetoes", move->ignore_vetoes,
-                     "whatever the partner's veto programs say; it is recorded");
-  takeover->add_flag("--wait", move->wait, kWait);
-  CLI::App* giveback =
+  takeover.add_option("pools", move->pools, "which (default: every pool that is not served here)").type_name("POOL");
+  takeover.add_flag("--force", move->force, "by a fence of the partner, though it may be well");
+  takeover.add_flag("--ignore-vetoes", move->ignore_vetoes, "whatever the partner's veto programs say; it is recorded");
+  takeover.add_flag("--wait", move->wait, kWait);
+  arguments::Command giveback =
       line.add("giveback", {.what = "give pools back to the partner", .example = "hapair giveback --wait"},
                [&line, move] { return give_back(line.common(), *move); });
-  giveback->add_option("pools", move->pools, "which (default: every pool of the partner that is served here)")
-      ->type_name("POOL");
-  giveback->add_flag("--ignore-vetoes,--force", move->ignore_vetoes,
-                     "whatever the pool's veto programs say; it is recorded");
-  giveback->add_flag("--wait", move->wait, kWait);
+  giveback.add_option("pools", move->pools, "which (default: every pool of the partner that is served here)")
+      .type_name("POOL");
+  giveback.add_flag("--ignore-vetoes,--force", move->ignore_vetoes,
+                    "whatever the pool's veto programs say; it is recorded");
+  giveback.add_flag("--wait", move->wait, kWait);
 
   const auto partner = std::make_shared<std::string>();
-  CLI::App* confirm = line.add("confirm-down",
-                               {.what = "say that the partner is down: its pools are taken without a fence",
-                                .example = "hapair confirm-down beta --wait"},
-                               [&line, partner, move] { return confirm_down(line.common(), *partner, move->wait); });
-  confirm->add_option("partner", *partner, "its name, after its power was seen to be off")
-      ->type_name("PARTNER")
-      ->required();
-  confirm->add_flag("--wait", move->wait, kWait);
+  arguments::Command confirm =
+      line.add("confirm-down",
+               {.what = "say that the partner is down: its pools are taken without a fence",
+                .example = "hapair confirm-down beta --wait"},
+               [&line, partner, move] { return confirm_down(line.common(), *partner, move->wait); });
+  confirm.add_option("partner", *partner, "its name, after its power was seen to be off")
+      .type_name("PARTNER")
+      .required();
+  confirm.add_flag("--wait", move->wait, kWait);
   add_inhibiting(line);
 
   const auto certain = std::make_shared<bool>(false);
   line.add("reset-state",
            {.what = "discard an ownership record that cannot be read", .example = "hapair reset-state --yes"},
            [&line, certain] { return reset_state(line.common(), *certain); })
-      ->add_flag("--yes", *certain, "it is certain which node serves the pools");
+      .add_flag("--yes", *certain, "it is certain which node serves the pools");
 
   const auto phase = std::make_shared<std::string>();
   line.add("phase",
@@ -108,9 +108,9 @@ void add_acting(CommandLine& line) {
                         {3, "ccmd does not run on this node"},
                         {78, "the configuration is wrong"}}},
            [&line, phase] { return set_phase(line.common(), *phase); })
-      ->add_option("phase", *phase, "such as root or shutting-down")
-      ->type_name("early|root|awaiting-giveback|storage-starting|storage-active|storage-stopping|shutting-down")
-      ->required();
+      .add_option("phase", *phase, "such as root or shutting-down")
+      .type_name("early|root|awaiting-giveback|storage-starting|storage-active|storage-stopping|shutting-down")
+      .required();
 }
 
 }  // namespace hapair::cli

@@ -15,25 +15,23 @@ std::string no_plain_number(const std::string& given) {
   return "found \"" + given + "\"; allowed: a number of 0 or more, in digits";
 }
 
-CLI::Option* add_timeout(CLI::App* command, ClusterOptions& options, int least, int most) {
-  return command->add_option("--timeout-s", options.timeout_s, "how long it is waited for")
-      ->type_name("SECONDS")
-      ->check(no_plain_number)
-      ->check(CLI::Range(least, most))
-      ->capture_default_str();
+arguments::Option add_timeout(arguments::Command command, ClusterOptions& options, int least, int most) {
+  return command.add_option("--timeout-s", options.timeout_s, "how long it is waited for")
+      .type_name("SECONDS")
+      .check(no_plain_number)
+      .range(least, most)
+      .show_default();
 }
 
 // For the fence agent.
-void add_fencing(CommandLine& line, CLI::App* cluster, const std::shared_ptr<ClusterOptions>& options) {
+void add_fencing(CommandLine& line, arguments::Command cluster, const std::shared_ptr<ClusterOptions>& options) {
   const auto node = std::make_shared<std::string>();
-  CLI::App* fence = line.add(
+  arguments::Command fence = line.add(
       "fence",
       {.what = "have the partner's node reset, and wait for its next life",
        .example = "hapair cluster fence --node beta --timeout-s 60"},
       [&line, options, node] { return fence_partner(line.common(), *node, options->timeout_s); }, cluster);
-  fence->add_option("--node", *node, "which: the partner is the only one that can be")
-      ->type_name("PARTNER")
-      ->required();
+  fence.add_option("--node", *node, "which: the partner is the only one that can be").type_name("PARTNER").required();
   add_timeout(fence, *options, 1, 3600);
   line.add(
           "power",
@@ -41,8 +39,8 @@ void add_fencing(CommandLine& line, CLI::App* cluster, const std::shared_ptr<Clu
            .example = "hapair cluster power --node beta",
            .endings = {{0, "the partner runs"}, {1, "that cannot be told"}, {2, "wrong usage"}}},
           [&line, node] { return partner_power(line.common(), *node); }, cluster)
-      ->add_option("--node", *node, "which (default: the partner)")
-      ->type_name("PARTNER");
+      .add_option("--node", *node, "which (default: the partner)")
+      .type_name("PARTNER");
   line.add(
       "fence-list", {.what = "the node that can be fenced from here", .example = "hapair cluster fence-list"},
       [&line] { return list_partner(line.common()); }, cluster);
@@ -52,17 +50,17 @@ void add_fencing(CommandLine& line, CLI::App* cluster, const std::shared_ptr<Clu
 }
 
 // For the resource agent.
-void add_pools(CommandLine& line, CLI::App* cluster, const std::shared_ptr<ClusterOptions>& options) {
-  const auto of_pool = [&options](CLI::App* command) {
-    command->add_option("pool", options->pool, "which")->type_name("POOL")->required();
+void add_pools(CommandLine& line, arguments::Command cluster, const std::shared_ptr<ClusterOptions>& options) {
+  const auto of_pool = [&options](arguments::Command command) {
+    command.add_option("pool", options->pool, "which").type_name("POOL").required();
     return command;
   };
-  const auto above = [&options](CLI::App* command) {
-    command->add_option("--above", options->above, "the highest epoch that the cluster keeps of it")
-        ->type_name("EPOCH")
-        ->check(no_plain_number);
+  const auto above = [&options](arguments::Command command) {
+    command.add_option("--above", options->above, "the highest epoch that the cluster keeps of it")
+        .type_name("EPOCH")
+        .check(no_plain_number);
   };
-  CLI::App* promoted = of_pool(line.add(
+  arguments::Command promoted = of_pool(line.add(
       "promote", {.what = "serve it here, as the cluster wants", .example = "hapair cluster promote pool-a --above 7"},
       [&line, options] { return promote(line.common(), *options); }, cluster));
   add_timeout(promoted, *options, 0, kLongestWaitS);
@@ -78,7 +76,7 @@ void add_pools(CommandLine& line, CLI::App* cluster, const std::shared_ptr<Clust
           {.what = "stop it here, for the cluster to have it elsewhere", .example = "hapair cluster demote pool-a"},
           [&line, options] { return demote(line.common(), *options); }, cluster)),
       *options, 0, kLongestWaitS);
-  CLI::App* monitor = of_pool(line.add(
+  arguments::Command monitor = of_pool(line.add(
       "monitor",
       {.what = "exit status of an OCF agent's monitor: 8 promoted, 0 not promoted, ...",
        .example = "hapair cluster monitor pool-a",
@@ -91,17 +89,17 @@ void add_pools(CommandLine& line, CLI::App* cluster, const std::shared_ptr<Clust
                    {9, "promoted and failed"}}},
       [&line, options] { return cluster_monitor(line.common(), *options); }, cluster));
   add_timeout(monitor, *options, 0, kLongestWaitS);
-  monitor->add_flag("--started", options->started,
-                    "it was started here: a hapaird that does not run is waited for, some seconds");
-  monitor->add_option("--node", options->node, "what the cluster calls this node: 2 where hapair calls it otherwise")
-      ->type_name("NODE");
+  monitor.add_flag("--started", options->started,
+                   "it was started here: a hapaird that does not run is waited for, some seconds");
+  monitor.add_option("--node", options->node, "what the cluster calls this node: 2 where hapair calls it otherwise")
+      .type_name("NODE");
 }
 
 }  // namespace
 
 void add_cluster(CommandLine& line) {
   const auto options = std::make_shared<ClusterOptions>(ClusterOptions{.pool = {}, .timeout_s = 60, .node = {}});
-  CLI::App* cluster = line.add_group(
+  arguments::Command cluster = line.add_group(
       "cluster", {.what = "for Pacemaker's resource, fence and alert agents, where the arbiter is pacemaker",
                   .example = "hapair cluster monitor pool-a"});
   add_fencing(line, cluster, options);

@@ -12,21 +12,22 @@ namespace {
 
 void add_records(CommandLine& line) {
   const auto decision = std::make_shared<std::uint64_t>(0);
-  CLI::App* why = line.add("why",
-                           {.what = "a decision as a timeline: what was observed, what was done, how long it took",
-                            .example = "hapair why 12"},
-                           [&line, decision] { return show_why(line.common(), *decision); });
-  why->add_option("decision", *decision, "its number (default: the last one that mattered)")->type_name("NUMBER");
+  arguments::Command why =
+      line.add("why",
+               {.what = "a decision as a timeline: what was observed, what was done, how long it took",
+                .example = "hapair why 12"},
+               [&line, decision] { return show_why(line.common(), *decision); });
+  why.add_option("decision", *decision, "its number (default: the last one that mattered)").type_name("NUMBER");
 
   const auto events = std::make_shared<EventsOptions>();
-  CLI::App* command =
+  arguments::Command command =
       line.add("events", {.what = "the node's records, one a line", .example = "hapair events --follow --pool pool-a"},
                [&line, events] { return show_events(line.common(), *events); });
-  command->add_flag("--follow,-f", events->follow, "go on with what comes");
-  command->add_option("--last", events->last, "at most so many, the newest (default: 50)")->type_name("NUMBER");
-  command->add_option("--since", events->since, "not older than 30s, 10m, 2h, 1d")->type_name("TIME");
-  command->add_option("--decision", events->decision, "of this decision")->type_name("NUMBER");
-  command->add_option("--pool", events->pool, "about this pool")->type_name("POOL");
+  command.add_flag("--follow,-f", events->follow, "go on with what comes");
+  command.add_option("--last", events->last, "at most so many, the newest (default: 50)").type_name("NUMBER");
+  command.add_option("--since", events->since, "not older than 30s, 10m, 2h, 1d").type_name("TIME");
+  command.add_option("--decision", events->decision, "of this decision").type_name("NUMBER");
+  command.add_option("--pool", events->pool, "about this pool").type_name("POOL");
 }
 
 Exit show_fsm(const Common& common, const std::string& format) {
@@ -78,9 +79,9 @@ void add_looking(CommandLine& line) {
             .example = "hapair fsm --format dot | dot -Tsvg -o fsm.svg",
             .endings = {{0, "done"}, {2, "wrong usage"}}},
            [&line, format] { return show_fsm(line.common(), *format); })
-      ->add_option("--format", *format, "a table, or a diagram for Graphviz or Mermaid")
-      ->type_name("text|dot|mermaid")
-      ->capture_default_str();
+      .add_option("--format", *format, "a table, or a diagram for Graphviz or Mermaid")
+      .type_name("text|dot|mermaid")
+      .show_default();
 }
 
 }  // namespace hapair::cli

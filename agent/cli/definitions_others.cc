@@ -16,7 +16,7 @@
 namespace hapair::cli {
 
 void add_mailbox(CommandLine& line) {
-  CLI::App* mailbox =
+  arguments::Command mailbox =
       line.add_group("mailbox", {.what = "the disks of ccm.mailbox_disks", .example = "hapair mailbox check"});
   const std::vector<Ending> endings{{0, "done"},
                                     {1, "refused, or something is to be corrected"},
@@ -24,17 +24,17 @@ void add_mailbox(CommandLine& line) {
                                     {78, "the configuration is wrong"}};
   const auto device = std::make_shared<std::string>();
   const auto overwrite = std::make_shared<bool>(false);
-  CLI::App* init = line.add(
+  arguments::Command init = line.add(
       "init",
       {.what = "prepare one, once for both nodes",
        .example = "hapair mailbox init /dev/disk/by-partlabel/hapair-mailbox",
        .endings = endings},
       [&line, device, overwrite] { return init_mailbox(line.common(), *device, *overwrite); }, mailbox);
-  init->add_option("device", *device, "as the configuration names it")->type_name("DEVICE")->required();
-  init->add_flag("--overwrite", *overwrite, "also where its first 160 KiB hold something");
+  init.add_option("device", *device, "as the configuration names it").type_name("DEVICE").required();
+  init.add_flag("--overwrite", *overwrite, "also where its first 160 KiB hold something");
   const auto devices = std::make_shared<std::vector<std::string>>();
-  const auto which = [devices](CLI::App* command) {
-    command->add_option("devices", *devices, "which (default: all of the configuration)")->type_name("DEVICE");
+  const auto which = [devices](arguments::Command command) {
+    command.add_option("devices", *devices, "which (default: all of the configuration)").type_name("DEVICE");
   };
   which(line.add(
       "show",
@@ -60,9 +60,9 @@ void add_others(CommandLine& line) {
              if (files->size() == 2) return check_pair(line.common(), files->front(), files->back());
              return check(line.common(), files->empty() ? line.common().config : files->front());
            })
-      ->add_option("file", *files, "which (default: as --config); two: whether they belong together")
-      ->type_name("FILE")
-      ->expected(0, 2);
+      .add_option("file", *files, "which (default: as --config); two: whether they belong together")
+      .type_name("FILE")
+      .value_count(0, 2);
   line.add("version",
            {.what = "which release this is", .example = "hapair version", .endings = {{0, "done"}, {2, "wrong usage"}}},
            [&line] { return show_version(line.common()); });
@@ -107,14 +107,15 @@ Exit generate(const CommandLine& line, const std::string& folder, const std::str
 void add_hidden(CommandLine& line) {
   const auto kind = std::make_shared<std::string>();
   line.add_hidden("complete", [&line, kind] { return print_names(line.common(), *kind); })
-      ->add_option("kind", *kind)
-      ->required()
-      ->check(CLI::IsMember({"POOL", "PARTNER"}));
+      .add_option("kind", *kind)
+      .required()
+      .one_of({"POOL", "PARTNER"});
   const auto folder = std::make_shared<std::string>();
   const auto proto = std::make_shared<std::string>();
-  CLI::App* generated = line.add_hidden("generate", [&line, folder, proto] { return generate(line, *folder, *proto); });
-  generated->add_option("folder", *folder)->required();
-  generated->add_option("proto", *proto)->required();
+  arguments::Command generated =
+      line.add_hidden("generate", [&line, folder, proto] { return generate(line, *folder, *proto); });
+  generated.add_option("folder", *folder).required();
+  generated.add_option("proto", *proto).required();
 }
 
 }  // namespace hapair::cli

@@ -14,8 +14,8 @@ namespace {
 using control::v1::Request;
 using control::v1::StatusReply;
 
-constexpr useconds_t kLookEvery = 50'000;
-constexpr std::uint32_t kOutlivesWaitS = 3;
+constexpr useconds_t kFencePollUs = 50'000;
+constexpr std::uint32_t kFenceReplyMarginS = 3;
 
 // An empty name means the partner.
 std::optional<Failure> not_the_partner(const StatusReply& status, const std::string& node) {
@@ -43,7 +43,7 @@ Exit fence_partner(const Common& common, const std::string& node, std::uint32_t 
   if (!before) return complain(common, before.error());
   if (const auto wrong = not_the_partner(*before, node)) return complain(common, *wrong);
   Request request;
-  request.mutable_cluster_fence()->set_seconds(timeout_s + kOutlivesWaitS);
+  request.mutable_cluster_fence()->set_seconds(timeout_s + kFenceReplyMarginS);
   const auto reply = ask(common, request);
   if (!reply) return complain(common, reply.error());
   if (!reply->command().accepted()) {
@@ -70,7 +70,7 @@ Exit fence_partner(const Common& common, const std::string& node, std::uint32_t 
       return complain(common, {Exit::failed, fmt::format("after {} s {} was not seen in another life (the order is {})",
                                                          timeout_s, status->partner(), state)});
     }
-    ::usleep(kLookEvery);
+    ::usleep(kFencePollUs);
   }
 }
 

@@ -9,7 +9,7 @@
 namespace hapair::cli {
 namespace {
 
-constexpr Duration kPatience = std::chrono::seconds(5);
+constexpr Duration kMetadataTimeout = std::chrono::seconds(5);
 
 // <action name="status"/>, in either kind of quotes.
 bool names_action(std::string_view metadata, std::string_view action) {
@@ -37,7 +37,7 @@ std::vector<std::string> look_at_fence_agents(const agent::AgentConfig& config) 
   std::vector<std::string> sentences;
   for (const agent::FenceDeviceConfig& device : config.fencing.devices) {
     if (device.kind != agent::FenceKind::agent) continue;
-    const auto ran = run_program({device.program, "-o", "metadata"}, Output::words, kPatience);
+    const auto ran = run_program({device.program, "-o", "metadata"}, Output::words, kMetadataTimeout);
     if (!ran) continue;  // that it can be run was looked at with the configuration
     const std::string missing = actions_missing(ran->said, device.action);
     if (missing.empty()) continue;

@@ -9,10 +9,10 @@
 namespace hapair::cli {
 namespace {
 
-constexpr std::size_t kIndent = 4;
+constexpr std::size_t kForecastIndent = 4;
 
 std::string row(const std::string& head, const std::string& text, const Style& style) {
-  return "  " + head + "\n" + std::string(kIndent, ' ') + wrapped(text, kIndent, style.width) + "\n";
+  return "  " + head + "\n" + std::string(kForecastIndent, ' ') + wrapped(text, kForecastIndent, style.width) + "\n";
 }
 
 }  // namespace

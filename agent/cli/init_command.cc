@@ -412,7 +412,7 @@ Exit initialise(const Common& common, const InitOptions& options) {
 
 void add_init(CommandLine& line) {
   const auto options = std::make_shared<InitOptions>();
-  CLI::App* init = line.add(
+  arguments::Command init = line.add(
       "init",
       {.what = "write both nodes' configurations and the pair's key",
        .example = "hapair init --node alpha --partner beta --link 10.11.0.1=10.11.0.2 --mailbox "
@@ -427,8 +427,8 @@ void add_init(CommandLine& line) {
                 "  --pool name=pool-a,home=alpha,device=/dev/disk/by-id/wwn-0x5000c500a1b2c3d4,directory=/srv/a,"
                 "ip=192.0.2.10/24"},
       [&line, options] { return initialise(line.common(), *options); });
-  const auto add = [init](const char* name, auto& value, const char* what, const char* type) {
-    return init->add_option(name, value, what)->type_name(type);
+  const auto add = [&init](const char* name, auto& value, const char* what, const char* type) {
+    return init.add_option(name, value, what).type_name(type);
   };
   add("--pair", options->pair, "a name for the pair (default: pair)", "NAME");
   add("--node", options->node, "this node's name (default: the host's)", "NAME");
@@ -440,8 +440,8 @@ void add_init(CommandLine& line) {
       "DEVICE");
   add("--pool", options->pools,
       "a file system and its address: name=,home=,device=,directory=,ip=,fstype=", "KEY=VALUE,...");
-  add("--dir", options->folder, "where they are written", "FILE")->capture_default_str();
-  init->add_flag("--force", options->force, "replace what is there; the old files are kept as FILE~");
+  add("--dir", options->folder, "where they are written", "FILE").show_default();
+  init.add_flag("--force", options->force, "replace what is there; the old files are kept as FILE~");
 }
 
 }  // namespace hapair::cli

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <iterator>
+#include <nlohmann/json.hpp>
 
 #include "agent/cli/answer.h"
 #include "agent/config/pair_comparison.h"
@@ -65,8 +66,8 @@ std::vector<std::string> key_problems(const agent::AgentConfig& config) {
 std::vector<std::string> key_problems_of_refused(const std::string& file) {
   const auto document = ccm::load_document(file);
   if (!document) return {};
-  const auto named = document->root.find("key_file");
-  const bool given = named != document->root.end();
+  const auto named = document->root->find("key_file");
+  const bool given = named != document->root->end();
   // What is no path was told with the rest.
   if (given && (!named->is_string() || !named->get_ref<const std::string&>().starts_with('/'))) return {};
   const auto key = ccm::load_key(given ? named->get<std::string>() : ccm::kUsualKeyFile);

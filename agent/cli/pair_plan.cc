@@ -43,7 +43,7 @@ std::vector<std::string> split(std::string_view text, char at) {
   return parts;
 }
 
-std::string joined(const std::vector<std::string>& lines) {
+std::string comma_lines(const std::vector<std::string>& lines) {
   std::string text;
   for (const std::string& line : lines) text += (text.empty() ? "" : ",\n") + line;
   return text;
@@ -66,7 +66,7 @@ std::string links_text(const PairPlan& plan, Side side, bool rails) {
     lines.push_back(fmt::format("      {{\"name\": {}, {}\"address\": {}, \"partner_address\": {}}}",
                                 in_json(link.name), fabric, in_json(own), in_json(other)));
   }
-  return joined(lines);
+  return comma_lines(lines);
 }
 
 std::string ccm_text(const PairPlan& plan, Side side, bool leases) {
@@ -86,14 +86,14 @@ std::string ccm_text(const PairPlan& plan, Side side, bool leases) {
   }
   if (!disks.empty()) {
     parts.push_back("    // Prepared once, for both nodes: hapair mailbox init DEVICE\n    \"mailbox_disks\": [\n" +
-                    joined(disks) + "\n    ]");
+                    comma_lines(disks) + "\n    ]");
   }
   if (leases) {
     parts.emplace_back(
         "    // Resets this node where it cannot stop its pools in time: its partner relies on it\n"
         "    \"watchdog\": {\"device\": \"/dev/watchdog0\", \"timeout_ms\": 10000}");
   }
-  return "  \"ccm\": {\n" + joined(parts) + "\n  }";
+  return "  \"ccm\": {\n" + comma_lines(parts) + "\n  }";
 }
 
 std::string fence_text(const PlannedFence& fence, Side side) {
@@ -122,7 +122,7 @@ std::string pool_text(const PlannedPool& pool) {
         in_json(pool.address), length));
   }
   return fmt::format("    {{\n      \"name\": {},\n      \"home\": {},\n      \"resources\": [\n{}\n      ]\n    }}",
-                     in_json(pool.name), in_json(pool.home), joined(resources));
+                     in_json(pool.name), in_json(pool.home), comma_lines(resources));
 }
 
 }  // namespace
@@ -154,10 +154,10 @@ std::string configuration_of(const PairPlan& plan, Side side) {
   std::vector<std::string> pools;
   pools.reserve(plan.pools.size());
   for (const PlannedPool& pool : plan.pools) pools.push_back(pool_text(pool));
-  parts.push_back("  // The same on both nodes, in the same order\n  \"pools\": [\n" + joined(pools) + "\n  ]");
+  parts.push_back("  // The same on both nodes, in the same order\n  \"pools\": [\n" + comma_lines(pools) + "\n  ]");
   return "// Made by hapair init. Every key, with its default: share/doc/hapair/hapair.example.json. After a change:\n"
          "// hapair check, and hapair reload or a restart, as that says.\n{\n" +
-         joined(parts) + "\n}\n";
+         comma_lines(parts) + "\n}\n";
 }
 
 Taken<std::string> take_name(std::string_view text) {

@@ -9,7 +9,7 @@
 namespace hapair::cli {
 namespace {
 
-constexpr Duration kPatience = std::chrono::seconds(5);  // hapaird's own is three
+constexpr Duration kQuorumTimeout = std::chrono::seconds(5);  // hapaird's own is three
 
 }  // namespace
 
@@ -19,7 +19,7 @@ QuorumLook look_at_quorum(const agent::AgentConfig& config) {
   if (agent.empty()) return std::unexpected("hapaird, which asks Corosync, is neither beside hapair nor in /usr/sbin");
   const auto lease = std::to_string(config.lease.duration / std::chrono::milliseconds(1));
   const auto ran = run_program({agent, "--ask-corosync", config.pair.node.text(), config.pair.partner.text(), lease},
-                               Output::words, kPatience);
+                               Output::words, kQuorumTimeout);
   if (!ran) return std::unexpected(ran.error());
   const Json said = Json::parse(ran->said, nullptr, false);
   if (!said.is_object()) return std::unexpected(fmt::format("{} was asked about Corosync and gave no answer", agent));

@@ -19,6 +19,8 @@ bool shows_colour(const char* term, const char* no_color);
 enum class Tone : std::uint8_t { plain, good, wary, bad, dim };
 std::string toned(std::string_view text, Tone tone, const Style& style);
 
+inline constexpr std::int64_t kNsPerMs = 1'000'000;
+
 // "850 ms", "12.3 s", "3 min 12 s", "4 h 5 min", "12 d 3 h".
 std::string duration_text(std::int64_t ns);
 // "2026-11-22 22:50:01.123" in UTC; `with_date` false: the time alone.

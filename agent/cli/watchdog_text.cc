@@ -5,8 +5,6 @@
 namespace hapair::cli {
 namespace {
 
-constexpr std::int64_t kNsPerMs = 1'000'000;
-
 // Until when it is fed, and what then.
 std::string feeding(const WatchdogWords& watchdog, std::int64_t now_ns, const Style& style) {
   if (watchdog.fed_until_ns == 0) return "fed as long as ccmd runs";

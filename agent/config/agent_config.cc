@@ -365,7 +365,7 @@ std::expected<AgentConfig, ccm::ConfigProblems> load_agent_config(const std::str
   auto document = ccm::load_document(file);
   if (!document) return std::unexpected(document.error());
   ccm::ConfigProblems& problems = document->problems;
-  ConfigObject root(&document->root, "", problems);
+  ConfigObject root(document->root.get(), "", problems);
   AgentConfig config;
   config.places = places;
   config.pair = ccm::read_pair_config(root);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <expected>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -42,8 +43,8 @@ struct AgentConfig {
   std::uint64_t record_file_bytes = 0;  // of each of the two record files
   std::vector<PoolConfig> pools;
   AgentPlaces places;
-  ccm::ConfigSource source;  // for what is said of it later
-  nlohmann::json document;   // as it was written
+  ccm::ConfigSource source;                        // for what is said of it later
+  std::shared_ptr<const nlohmann::json> document;  // as it was written
 
   [[nodiscard]] std::string control_socket() const { return pair.run_dir + "/hapair.sock"; }
   // Where Pacemaker's alert agent, which runs as hacluster, tells what it was told.

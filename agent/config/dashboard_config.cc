@@ -96,7 +96,7 @@ std::expected<DashboardConfig, ccm::ConfigProblems> load_dashboard_config(const 
   auto document = ccm::load_document(file);
   if (!document) return std::unexpected(document.error());
   ccm::ConfigProblems& problems = document->problems;
-  ConfigObject root(&document->root, "", problems);
+  ConfigObject root(document->root.get(), "", problems);
   DashboardConfig config;
   config.run_dir = root.text("run_dir", "/run/hapair");
   config.state_dir = root.text("state_dir", "/var/lib/hapair");

@@ -48,7 +48,7 @@ std::expected<DrillConfig, ccm::ConfigProblems> load_drill_config(const std::str
   auto document = ccm::load_document(file);
   if (!document) return std::unexpected(document.error());
   ccm::ConfigProblems& problems = document->problems;
-  ConfigObject root(&document->root, "", problems);
+  ConfigObject root(document->root.get(), "", problems);
   DrillConfig drills = read_drills(root);
   if (!problems.empty()) return std::unexpected(problems);
   return drills;

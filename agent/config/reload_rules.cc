@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <nlohmann/json.hpp>
 #include <set>
 #include <string_view>
 
@@ -74,7 +75,7 @@ void differences(const json& one, const json& other, const std::string& path, st
 
 ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next) {
   std::vector<std::string> keys;
-  differences(in_force.document, next.document, "", keys);
+  differences(*in_force.document, *next.document, "", keys);
   ConfigChange change;
   for (const std::string& key : keys) {
     if (is_in(key, "dashboard") || is_in(key, "drills")) continue;  // hapaird has no use for them

@@ -3,7 +3,6 @@
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-event.h>
 
-#include <CLI/CLI.hpp>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
@@ -17,6 +16,7 @@
 #include "agent/config/programs_missing.h"
 #include "agent/corosync/quorum_watch.h"
 #include "agent/daemon/agent.h"
+#include "ccm/arguments/arguments.h"
 #include "ccm/config/pair_config.h"
 #include "ccm/wire/mac.h"
 
@@ -143,24 +143,21 @@ void ask_corosync(const QuorumSides& sides) {
 }  // namespace hapair::agent
 
 int main(int argc, char** argv) {
-  CLI::App app{
+  hapair::arguments::Parser parser{
       "hapaird: the agent of one node of a storage pair\n"
       "exit status: 0 ended as asked, 1 failed, 2 usage, 3 already running, 78 configuration"};
+  hapair::arguments::Command app = parser.root();
   std::string file = "/etc/hapair/hapair.json";
   bool check = false;
-  app.add_option("--config", file, "the node's configuration")->capture_default_str();
+  app.add_option("--config", file, "the node's configuration").show_default();
   app.add_flag("--check", check, "validate the configuration, then exit");
   std::tuple<std::string, std::string, std::int64_t> corosync;
-  const auto* asks = app.add_option("--ask-corosync", corosync,
-                                    "for hapair check: what leases of so long rest on here, as JSON, then exit")
-                         ->type_name("NODE PARTNER LEASE_MS");
-  app.set_version_flag("--version", "hapaird " HAPAIR_VERSION);
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? 0 : 2;
-  }
-  if (*asks) {
+  const auto asks = app.add_option("--ask-corosync", corosync,
+                                   "for hapair check: what leases of so long rest on here, as JSON, then exit")
+                        .type_name("NODE PARTNER LEASE_MS");
+  parser.version("hapaird " HAPAIR_VERSION);
+  if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
+  if (asks.given()) {
     const auto& [node, partner, lease_ms] = corosync;
     hapair::agent::ask_corosync({.self = node, .partner = partner, .lease = std::chrono::milliseconds(lease_ms)});
     return 0;

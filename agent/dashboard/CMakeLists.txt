@@ -1,5 +1,5 @@
 # Includes of httplib.h see what the library was built with: its classes have the same members then.
-hapair_library(hapair_agent_dashboard
+hapair_library(hapair_agent_dashboard FRONT_END UNITY HEADERS protobuf json
   SOURCES access.cc dashboard.cc decisions.cc drill_list.cc fleet_pages.cc live.cc local_user.cc login.cc page.cc web_server.cc wire.cc
   LINKS hapair_agent_metrics hapair_ccm_wire
   PUBLIC_LINKS hapair_agent_cli hapair_agent_config hapair_agent_drills PkgConfig::HTTPLIB PkgConfig::OPENSSL PkgConfig::SODIUM)
@@ -8,5 +8,5 @@ set_source_files_properties(page.cc PROPERTIES
   COMPILE_DEFINITIONS "HAPAIR_PAGE=\"${CMAKE_CURRENT_SOURCE_DIR}/page\""
   OBJECT_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/page/page.html;${CMAKE_CURRENT_SOURCE_DIR}/page/page.css;${CMAKE_CURRENT_SOURCE_DIR}/page/page.js")
 
-hapair_program(hapair-dashboard SOURCES main.cc LINKS hapair_agent_dashboard CLI11::CLI11)
+hapair_program(hapair-dashboard FRONT_END HEADERS protobuf json SOURCES main.cc LINKS hapair_agent_dashboard hapair_arguments)
 target_compile_definitions(hapair-dashboard PRIVATE HAPAIR_VERSION="${PROJECT_VERSION}")

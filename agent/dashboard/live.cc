@@ -18,7 +18,7 @@ using control::v1::Request;
 using std::chrono::milliseconds;
 
 constexpr Duration kAtMostEvery = milliseconds(40);  // hapaird is asked, whatever happens and whoever wants to know
-constexpr Duration kPatience = std::chrono::seconds(3);
+constexpr Duration kPollTimeout = std::chrono::seconds(3);
 constexpr Duration kRetry = milliseconds(250);
 constexpr Duration kIdlePace = std::chrono::seconds(1);
 constexpr Duration kFleetPace = std::chrono::seconds(2);  // as each node tells the others
@@ -84,7 +84,7 @@ void Live::run() {
     const Instant now = clock_.now();
     if (!agent_ && now >= retry_at_) follow(now);
     if (agent_) take_replies(now);
-    if (agent_ && asked_at_ && now - *asked_at_ > kPatience) {
+    if (agent_ && asked_at_ && now - *asked_at_ > kPollTimeout) {
       lose(now, {cli::Exit::failed,
                  "hapaird has taken the connection and gives no answer: it hangs, and its watchdog restarts it"});
     }
@@ -279,7 +279,7 @@ void Live::take_new_pages() {
 // When hapaird is to be asked again, or to be connected to.
 Instant Live::next_due() const {
   if (!agent_) return retry_at_;
-  if (asked_at_) return *asked_at_ + kPatience + milliseconds(1);
+  if (asked_at_) return *asked_at_ + kPollTimeout + milliseconds(1);
   const std::scoped_lock lock(mutex_);
   if ((news_ && !pages_.empty()) || served_ != wanted_) return last_ask_ + kAtMostEvery;
   return last_ask_ + (pages_.empty() ? kIdlePace : options_.pace);

@@ -4,13 +4,13 @@
 #include <termios.h>
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <csignal>
 #include <cstdio>
 #include <iostream>
 #include <string>
 
 #include "agent/dashboard/dashboard.h"
+#include "ccm/arguments/arguments.h"
 
 namespace {
 
@@ -60,24 +60,21 @@ int hash_password() {
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app{
+  hapair::arguments::Parser parser{
       "hapair-dashboard: this node's web page, as the section \"dashboard\" of the configuration says\n"
       "exit status: 0 ended by a signal, 1 failed, 2 usage, 78 configuration",
       "hapair-dashboard"};
+  hapair::arguments::Command app = parser.root();
   std::string config_file = "/etc/hapair/hapair.json";
   std::string socket;
   std::string state_dir;
   bool hash = false;
-  app.add_option("--config", config_file, "the node's configuration")->envname("HAPAIR_CONFIG")->capture_default_str();
+  app.add_option("--config", config_file, "the node's configuration").from_environment("HAPAIR_CONFIG").show_default();
   app.add_option("--socket", socket, "the agent's control socket (default: as the configuration says)");
   app.add_option("--state-dir", state_dir, "where the reports of drills are (default: as the configuration says)");
   app.add_flag("--hash-password", hash, "ask for a password and print what dashboard.users is to hold of it");
-  app.set_version_flag("--version", "hapair-dashboard " HAPAIR_VERSION);
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? 0 : 2;
-  }
+  parser.version("hapair-dashboard " HAPAIR_VERSION);
+  if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   if (hash) return hash_password();
 
   // Before the first thread, which inherits both.

@@ -5,14 +5,13 @@
 #include <algorithm>
 
 #include "agent/config/limits.h"
+#include "agent/drills/json_fields.h"
 #include "agent/shell/resource_call.h"
 
 namespace hapair::drills {
 namespace {
 
 using cli::Json;
-
-std::string text(const Json& json, const char* key) { return json.value(key, std::string()); }
 
 void add(std::vector<Point>& points, std::string what, bool holds, std::string missing) {
   points.push_back({std::move(what), holds ? std::string() : std::move(missing)});

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "agent/drills/json_fields.h"
 #include "agent/drills/setting.h"
 
 namespace hapair::drills {
@@ -18,11 +19,9 @@ using cli::Json;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr Duration kPace = milliseconds(500);
+constexpr Duration kRecoveryPoll = milliseconds(500);
 constexpr Duration kLate = seconds(5);  // of a giveback by itself
-constexpr Duration kOnPatience = seconds(10);
-
-std::string text(const Json& json, const char* key) { return json.value(key, std::string()); }
+constexpr Duration kPowerOnTimeout = seconds(10);
 
 bool is_one_of(const std::string& state, std::initializer_list<std::string_view> states) {
   return std::ranges::find(states, state) != states.end();
@@ -58,7 +57,7 @@ Recovery::Recovery(const cli::Common& common, const agent::AgentConfig& config, 
 bool Recovery::look() {
   const Instant now = clock_.now();
   if (now < next_) return false;
-  next_ = now + kPace;
+  next_ = now + kRecoveryPoll;
   std::string silence;
   const Json status = status_here(common_, silence);
   if (!status.is_object()) {
@@ -87,7 +86,7 @@ void Recovery::give_power(const Json& status) {
   const std::int64_t fenced_ns = fence.is_object() ? fence.value("when_ns", std::int64_t{0}) : 0;
   const bool fenced = fenced_ns > fence_seen_ns_ && text(fence, "result") == "confirmed";
   if ((!owes_power_ && !fenced) || !power_.reachable()) return;
-  const auto done = power_.on_again(kOnPatience);
+  const auto done = power_.on_again(kPowerOnTimeout);
   if (!done) return;  // again at the next look
   owes_power_ = false;
   fence_seen_ns_ = std::max(fence_seen_ns_, fenced_ns);
@@ -105,7 +104,7 @@ void Recovery::send_home(const Json& pools) {
 
 void Recovery::until_well(Duration patience) {
   const Instant until = clock_.now() + patience;
-  while (!look() && clock_.now() < until) std::this_thread::sleep_for(kPace);
+  while (!look() && clock_.now() < until) std::this_thread::sleep_for(kRecoveryPoll);
 }
 
 std::expected<void, std::string> send_pools_home(const cli::Common& common, const std::string& partner,

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "agent/cli/text.h"
+#include "agent/drills/json_fields.h"
 #include "agent/shell/printable.h"
 
 namespace hapair::drills {
@@ -18,13 +19,6 @@ using cli::Json;
 
 constexpr std::size_t kMaxTextBytes = 4000;
 constexpr std::size_t kEnoughEarlier = 3;
-
-std::string text(const Json& json, const char* key) { return json.value(key, std::string()); }
-
-std::optional<double> number(const Json& json, const char* key) {
-  const auto it = json.find(key);
-  return it != json.end() && it->is_number() ? std::optional(it->get<double>()) : std::nullopt;
-}
 
 void check(Json& drill, const char* name, bool ok, std::string sentence) {
   drill["checks"].push_back({{"name", name}, {"ok", ok}, {"text", std::move(sentence)}});

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string_view>
 
+#include "agent/drills/json_fields.h"
 #include "agent/drills/report.h"
 
 namespace hapair::drills {
@@ -53,13 +54,6 @@ th.n{text-align:right}.legend{color:var(--dim);font-size:13px}.legend i:first-ch
 main{max-width:none;padding:0}section,tr,.tile{break-inside:avoid}table{font-size:10px}h2{margin-top:18px}
 @page{margin:14mm}}
 )css";
-
-std::string text(const Json& json, const char* key) { return json.value(key, std::string()); }
-
-std::optional<double> number(const Json& json, const char* key) {
-  const auto it = json.find(key);
-  return it != json.end() && it->is_number() ? std::optional(it->get<double>()) : std::nullopt;
-}
 
 // A bar of the drawing.
 struct Bar {

@@ -19,14 +19,14 @@ using cli::Exit;
 
 constexpr const char* kService = "/etc/systemd/system/hapair-drill.service";
 constexpr const char* kTimer = "/etc/systemd/system/hapair-drill.timer";
-constexpr Duration kPatience = std::chrono::seconds(30);
+constexpr Duration kSystemctlTimeout = std::chrono::seconds(30);
 
 std::expected<void, std::string> run_systemd(std::vector<std::string> words) {
   const std::string program = words.front();
   const auto result = run_to_end({.argv = std::move(words),
                                   .environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
                                   .input = "",
-                                  .timeout = kPatience});
+                                  .timeout = kSystemctlTimeout});
   if (result.end == agent::ProcessResult::End::exited && result.code == 0) return {};
   return std::unexpected(agent::objection_of(result, program));
 }

@@ -14,7 +14,7 @@ using control::v1::NetworkStatus;
 using control::v1::RailStatus;
 using prometheus::MetricType;
 
-constexpr Metric kUp{"hapair_ccm_up", "Whether this node's ccmd answers its agent."};
+constexpr Metric kCcmUp{"hapair_ccm_up", "Whether this node's ccmd answers its agent."};
 constexpr Metric kPhase{"hapair_boot_phase", "Where this node is in its boot."};
 constexpr Metric kCost{"hapair_beat_cpu_seconds_total", "Processor time that beating has cost since ccmd started.",
                        MetricType::Counter};
@@ -104,7 +104,7 @@ void show_watchdog(const control::v1::WatchdogStatus& watchdog, Exposition& page
 }  // namespace
 
 void show_ccm(const CcmStatus& ccm, Exposition& page) {
-  page.add(kUp, {}, ccm.running() ? 1 : 0);
+  page.add(kCcmUp, {}, ccm.running() ? 1 : 0);
   if (!ccm.running()) return;
   page.add_states(kPhase, {}, "phase", words_to(ccm::BootPhase::panicked), ccm.phase());
   page.add(kCost, {}, seconds_of_ns(static_cast<double>(ccm.beat_cost_ns())));

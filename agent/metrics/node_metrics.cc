@@ -37,7 +37,7 @@ constexpr Metric kAlerts{"hapair_cluster_alerts_total", "What Pacemaker told ale
                          MetricType::Counter};
 
 constexpr Metric kVerdict{"hapair_partner_verdict", "What this node holds of its partner."};
-constexpr Metric kPhase{"hapair_partner_boot_phase", "Where the partner is in its boot, as it last proved."};
+constexpr Metric kPartnerPhase{"hapair_partner_boot_phase", "Where the partner is in its boot, as it last proved."};
 constexpr Metric kSuspicion{"hapair_partner_suspicion_ratio",
                             "How long the partner was silent, as a share of what is borne; 1 is silence."};
 constexpr Metric kLimit{"hapair_silence_limit_seconds", "How much silence of these beats is borne at this time."};
@@ -117,7 +117,7 @@ void show_partner(const control::v1::StatusReply& status, Exposition& page) {
   const Words verdicts = words_to(heartbeat::Verdict::unreachable);
   page.add_states(kVerdict, {}, "verdict", verdicts, partner.verdict());
   if (!partner.phase().empty()) {
-    page.add_states(kPhase, {}, "phase", words_to(ccm::BootPhase::panicked), partner.phase());
+    page.add_states(kPartnerPhase, {}, "phase", words_to(ccm::BootPhase::panicked), partner.phase());
   }
   page.add(kSuspicion, {}, partner.suspicion());
   for (const control::v1::Limit& limit : partner.limits()) {

@@ -10,7 +10,7 @@ using control::v1::PoolStatus;
 using control::v1::StatusReply;
 using prometheus::MetricType;
 
-constexpr Metric kState{"hapair_pool_state", "The pool's state on this node, as in hapair status."};
+constexpr Metric kPoolState{"hapair_pool_state", "The pool's state on this node, as in hapair status."};
 constexpr Metric kOwner{"hapair_pool_owner", "Which node has the pool, as far as this one knows."};
 constexpr Metric kAway{"hapair_pool_away_from_home", "Whether the pool is its home node's and served here."};
 constexpr Metric kEpoch{"hapair_pool_epoch", "Counts the owners of the pool; the higher one holds."};
@@ -58,7 +58,7 @@ void show_pools(const StatusReply& status, Exposition& page) {
   for (const PoolStatus& pool : status.pools()) {
     const Labels of_pool{{"pool", pool.name()}};
     const bool serving = pool.state() == text_of(agent::PoolState::serving);
-    page.add_states(kState, of_pool, "state", words_to(agent::PoolState::failed), pool.state());
+    page.add_states(kPoolState, of_pool, "state", words_to(agent::PoolState::failed), pool.state());
     page.add_states(kOwner, of_pool, "owner", {status.node(), status.partner()}, pool.owner());
     page.add(kAway, of_pool, serving && pool.home() != status.node() ? 1 : 0);
     page.add(kEpoch, of_pool, static_cast<double>(pool.epoch()));

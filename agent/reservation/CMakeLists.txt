@@ -3,5 +3,5 @@ hapair_library(hapair_agent_reservation
   SOURCES held_record.cc key.cc orders.cc persistent_reserve.cc scsi_disk.cc taking.cc
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire Threads::Threads)
 
-hapair_program(hapair-reserve SOURCES main.cc LINKS hapair_agent_reservation hapair_ccm_config CLI11::CLI11)
+hapair_program(hapair-reserve SOURCES main.cc LINKS hapair_agent_reservation hapair_ccm_config hapair_arguments)
 target_compile_definitions(hapair-reserve PRIVATE HAPAIR_VERSION="${PROJECT_VERSION}")

@@ -1,6 +1,5 @@
 // hapair-reserve: takes, watches and gives up the disks of a pool by SCSI-3 persistent reservations. hapaird runs it as
 // it runs the agents of others, so that a disk which hangs in the kernel hangs this program alone.
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
 #include <expected>
@@ -16,6 +15,7 @@
 #include "agent/reservation/held_record.h"
 #include "agent/reservation/orders.h"
 #include "agent/reservation/scsi_disk.h"
+#include "ccm/arguments/arguments.h"
 #include "ccm/config/pair_config.h"
 
 namespace hapair::agent {
@@ -135,19 +135,18 @@ int answer(const Arguments& given, const Order& order) {
   return answered.code;
 }
 
-void add_options(CLI::App& app, Arguments& given) {
-  app.add_option("--pair", given.pair, "the pair's name")->required();
-  app.add_option("--node", given.node, "this node's")->required();
-  app.add_option("--partner", given.partner, "its partner's")->required();
-  app.add_option("--key-file", given.key_file, "the pair's key, from which the keys at the disks are made")->required();
-  app.add_option("--boot-id-file", given.boot_id_file, "of this node's kernel")->required();
-  app.add_option("--run-dir", given.run_dir, "where it is written down which disks this node has taken")
-      ->capture_default_str();
+void add_options(arguments::Command app, Arguments& given) {
+  app.add_option("--pair", given.pair, "the pair's name").required();
+  app.add_option("--node", given.node, "this node's").required();
+  app.add_option("--partner", given.partner, "its partner's").required();
+  app.add_option("--key-file", given.key_file, "the pair's key, from which the keys at the disks are made").required();
+  app.add_option("--boot-id-file", given.boot_id_file, "of this node's kernel").required();
+  app.add_option("--run-dir", given.run_dir, "where it is written down which disks this node has taken").show_default();
   app.add_option("--title", given.title, "of start and stop: for whom");
   app.add_option("--command-timeout-ms", given.command_timeout_ms, "of each SCSI command")
-      ->capture_default_str()
-      ->check(CLI::Range(100, 3'600'000));
-  app.add_option("devices", given.devices, "the disks, each as a whole")->required();
+      .show_default()
+      .range(100, 3'600'000);
+  app.add_option("devices", given.devices, "the disks, each as a whole").required();
 }
 
 }  // namespace
@@ -155,14 +154,15 @@ void add_options(CLI::App& app, Arguments& given) {
 
 int main(int argc, char** argv) {
   using namespace hapair::agent;
-  CLI::App app{
+  hapair::arguments::Parser parser{
       "hapair-reserve: the disks of a pool by SCSI-3 persistent reservations; hapaird runs it\n"
       "exit status: 0 done, 1 failed, 3 of a fence: unclear, 7 of monitor: not held, 190 of monitor: held, and "
       "something\n"
       "is amiss; of fence with action=status on standard input 2: the partner's writes are refused; 64 usage",
       "hapair-reserve"};
-  app.set_version_flag("--version", "hapair-reserve " HAPAIR_VERSION);
-  app.require_subcommand(1);
+  hapair::arguments::Command app = parser.root();
+  parser.version("hapair-reserve " HAPAIR_VERSION);
+  app.require_subcommand();
   Arguments given;
   Order chosen;
   const std::vector<std::tuple<const char*, const char*, Order>> orders{
@@ -172,14 +172,10 @@ int main(int argc, char** argv) {
       {"check", "whether they can be taken; changes nothing", check},
       {"fence", "take the partner's disks, so that its writes are refused (action=off on standard input)", fence}};
   for (const auto& [name, what, order] : orders) {
-    CLI::App* command = app.add_subcommand(name, what);
-    add_options(*command, given);
-    command->callback([&chosen, order] { chosen = order; });
+    hapair::arguments::Command command = app.add_subcommand(name, what);
+    add_options(command, given);
+    command.on_chosen([&chosen, order] { chosen = order; });
   }
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? 0 : kReserveUsage;
-  }
+  if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : kReserveUsage;
   return answer(given, chosen);
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <nlohmann/json.hpp>
 #include <utility>
 #include <vector>
 
@@ -303,11 +304,11 @@ std::expected<Document, ConfigProblems> load_document(const std::string& file) {
     return std::unexpected(problems);
   }
   try {
-    Document document{nlohmann::json::parse(*content, nullptr, true, true),
+    Document document{std::make_shared<const nlohmann::json>(nlohmann::json::parse(*content, nullptr, true, true)),
                       ConfigProblems(ConfigSource(file, Positions(*content)))};
-    if (!document.root.is_object()) {
-      document.problems.add_sentence("",
-                                     "found " + shown(document.root) + " at the top; allowed: one JSON object { ... }");
+    if (!document.root->is_object()) {
+      document.problems.add_sentence(
+          "", "found " + shown(*document.root) + " at the top; allowed: one JSON object { ... }");
       return std::unexpected(document.problems);
     }
     for (const auto& [path, first] : document.problems.source().positions().repeated()) {

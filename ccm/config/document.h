@@ -5,7 +5,8 @@
 
 #include <cstdint>
 #include <expected>
-#include <nlohmann/json.hpp>
+#include <memory>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <set>
 #include <span>
@@ -102,7 +103,7 @@ class ConfigObject {
 
 // The whole file as an object. It must outlive the ConfigObjects of it.
 struct Document {
-  nlohmann::json root;
+  std::shared_ptr<const nlohmann::json> root;
   ConfigProblems problems;  // keys that stand twice; who reads the rest adds to it
 };
 // The error: it cannot be read, or is no such object; a syntax error has line and column.

@@ -62,7 +62,7 @@ struct Startup {
 void load_config(const Options& options, Startup& startup) {
   auto document = load_document(options.config);
   if (document) {
-    ConfigObject root(&document->root, "", document->problems);
+    ConfigObject root(document->root.get(), "", document->problems);
     for (const char* key : kAgentKeys) root.leave(key);
     startup.identity.config = read_pair_config(root);
     root.finish();

@@ -22,7 +22,7 @@ from world.timeline import Entry, from_client, from_power, from_records, from_st
 from world.world import CLUSTER_PROGRAMS, WORLD_PROGRAMS, Lock, World, check_machine
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-PRESET = "release"
+PRESET = "dev"  # shared with tests/run
 START_PATIENCE_S = 60
 TAKEOVER_PATIENCE_S = 60
 GIVEBACK_PATIENCE_S = 90
@@ -67,19 +67,18 @@ def prepare_machine():
 
 def build(build_folder):
     """Builds what the demonstration runs; returns the folder."""
-    targets = ["--target", *WORLD_PROGRAMS, *CLUSTER_PROGRAMS, DASHBOARD_PROGRAM]
     if build_folder is None:
         build_folder = f"{ROOT}/build/{PRESET}"
-        say(f"Building (preset {PRESET}) ...")
-        steps = [["cmake", "--preset", PRESET], ["cmake", "--build", "--preset", PRESET, *targets]]
-    else:
-        build_folder = os.path.abspath(build_folder)
-        say(f"Building in {build_folder} ...")
-        steps = [["cmake", "--build", build_folder, *targets]]
-    for step in steps:
-        done = subprocess.run(step, cwd=ROOT, capture_output=True, text=True, check=False)
+        done = subprocess.run(["cmake", "--preset", PRESET], cwd=ROOT, capture_output=True, text=True, check=False)
         if done.returncode != 0:
-            raise WorldError(f"{' '.join(step)} failed:\n{(done.stdout + done.stderr)[-4000:]}")
+            raise WorldError(f"cmake --preset {PRESET} failed:\n{(done.stdout + done.stderr)[-4000:]}")
+    build_folder = os.path.abspath(build_folder)
+    say(f"Building in {build_folder} ...")
+    jobs = os.environ.get("HAPAIR_JOBS", str(len(os.sched_getaffinity(0))))
+    done = subprocess.run(["cmake", "--build", build_folder, "--parallel", jobs, "--target", *WORLD_PROGRAMS, *CLUSTER_PROGRAMS,
+                           DASHBOARD_PROGRAM], cwd=ROOT, check=False)
+    if done.returncode != 0:
+        raise WorldError("the build failed; see its output above")
     return build_folder
 
 

@@ -10,7 +10,7 @@ hapair_library(hapair_test_world OPTIMISED
   PUBLIC_LINKS hapair_test_sim hapair_agent_core hapair_heartbeat hapair_ccm_daemon hapair_ccm_handshake hapair_ccm_network
     hapair_ccm_session hapair_ccm_poison hapair_ccm_wire hapair_ccm_base)
 
-hapair_program(run_scenario SOURCES run_scenario.cc script.cc LINKS hapair_test_world fmt::fmt)
+hapair_program(run_scenario FRONT_END SOURCES run_scenario.cc script.cc LINKS hapair_test_world fmt::fmt)
 file(GLOB scenarios CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.scenario)
 foreach(scenario ${scenarios})
   get_filename_component(name ${scenario} NAME_WE)

@@ -13,17 +13,16 @@ endif()
 # sim: two whole nodes' thinking through random schedules.
 hapair_library(hapair_simulator OPTIMISED
   SOURCES program.cc coverage.cc crew.cc mutants.cc run.cc shrink.cc tally.cc
-  LINKS hapair_agent_core fmt::fmt CLI11::CLI11
+  LINKS hapair_agent_core fmt::fmt hapair_arguments
   PUBLIC_LINKS hapair_test_world)
 target_compile_definitions(hapair_simulator PRIVATE
   HAPAIR_MUTANTS="${CMAKE_CURRENT_SOURCE_DIR}/mutants" HAPAIR_BUILD="${PROJECT_BINARY_DIR}" HAPAIR_CMAKE="${CMAKE_COMMAND}")
 hapair_program(sim SOURCES sim.cc LINKS hapair_simulator)
 set_target_properties(sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
 hapair_test(leap_test OPTIMISED SOURCES leap_test.cc LINKS hapair_test_world fmt::fmt LABELS scenario)
-add_test(NAME sim.runs COMMAND sim --runs 400 --no-quiet)
 add_test(NAME sim.usage COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/usage_test $<TARGET_FILE:sim>)
 add_test(NAME sim.mutants_can_be_made COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mutants/make_mutant --check)
-set_tests_properties(sim.runs sim.usage sim.mutants_can_be_made PROPERTIES LABELS scenario)
+set_tests_properties(sim.usage sim.mutants_can_be_made PROPERTIES LABELS scenario)
 
 # One target a mutant, none of them in `all`. Its mutated source comes before the library that has the right one, so the linker
 # takes every symbol of that file from the mutant.
@@ -38,5 +37,6 @@ foreach(mutant ${mutants})
     DEPENDS ${mutant} ${PROJECT_SOURCE_DIR}/${source} ${CMAKE_CURRENT_SOURCE_DIR}/mutants/make_mutant VERBATIM)
   add_executable(sim-${name} EXCLUDE_FROM_ALL sim.cc ${mutated})
   set_target_properties(sim-${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/mutants)
-  target_link_libraries(sim-${name} PRIVATE hapair_options hapair_simulator hapair_agent_core fmt::fmt)
+  target_link_libraries(sim-${name} PRIVATE hapair_simulator hapair_agent_core fmt::fmt)
+  hapair_compile(sim-${name})
 endforeach()

@@ -28,6 +28,8 @@ constexpr int kViolated = 1;
 // Memory of all processes of a crew.
 struct Board {
   std::atomic<std::uint64_t> failing = UINT64_MAX;
+  std::atomic<std::uint64_t> started = 0;
+  std::atomic<std::uint64_t> finished = 0;
   std::array<std::atomic<std::uint64_t>, kMostJobs> seed{};  // that each runs
 
   void found(std::uint64_t at) {
@@ -92,10 +94,13 @@ std::string read_all(int fd) {
 // Each seed below the lowest that fails is run, so what is found does not depend on the number of processes.
 void run_share(const Crew& crew, unsigned job, SharedBoard& board, int out) {
   Tally tally;
-  for (std::uint64_t i = job; i < crew.runs && crew.first + i < board->failing.load(); i += crew.jobs) {
+  for (std::uint64_t i = board->started++; i < crew.runs && crew.first + i < board->failing.load();
+       i = board->started++) {
     const std::uint64_t seed = crew.first + i;
     board->seed.at(job) = seed;
     if (!run_counted(crew.plan(seed), tally).empty()) board->found(seed);
+    const std::uint64_t finished = ++board->finished;
+    if (crew.on_progress) crew.on_progress(finished);
   }
   write_all(out, tally.text());
 }

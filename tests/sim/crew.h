@@ -15,6 +15,8 @@ struct Crew {
   std::uint64_t runs = 1;
   unsigned jobs = 1;
   std::function<world::Plan(std::uint64_t seed)> plan = world::draw_plan;
+  // Called in a worker process after each run, with the number of runs that all workers have finished.
+  std::function<void(std::uint64_t finished)> on_progress = {};
 };
 struct CrewResult {
   Tally tally;

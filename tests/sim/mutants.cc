@@ -84,6 +84,7 @@ std::expected<std::vector<Mutant>, std::string> read_mutants() {
 bool find_mutants(const std::vector<Mutant>& mutants, unsigned jobs) {
   std::string targets;
   for (const Mutant& mutant : mutants) targets += " sim-" + mutant.name;
+  fmt::print("building {} mutants\n", mutants.size());
   const Ended built =
       call(fmt::format("'{}' --build '{}' --parallel {} --target{}", HAPAIR_CMAKE, HAPAIR_BUILD, jobs, targets));
   if (built.status != 0) {

@@ -3,13 +3,13 @@
 #include <fmt/core.h>
 #include <sys/resource.h>
 
-#include <CLI/CLI.hpp>
 #include <chrono>
 #include <cstdint>
 #include <exception>
 #include <optional>
 #include <string>
 
+#include "ccm/arguments/arguments.h"
 #include "tests/sim/coverage.h"
 #include "tests/sim/crew.h"
 #include "tests/sim/mutants.h"
@@ -26,6 +26,7 @@ constexpr int kOk = 0;
 constexpr int kViolated = 1;
 constexpr int kUsage = 2;
 constexpr double kMsPerHour = 3'600'000;
+constexpr std::uint64_t kRunsPerProgressLine = 100;
 constexpr std::uint64_t kMostRuns = 1'000'000'000;
 
 struct Arguments {
@@ -113,9 +114,15 @@ std::string first_violation(std::uint64_t seed, const Arguments& arguments) {
 }
 
 int run_many(const Arguments& arguments) {
-  const Crew crew{arguments.first, *arguments.runs, arguments.jobs,
-                  [&](std::uint64_t seed) { return plan_of(seed, arguments); }};
   const auto began = std::chrono::steady_clock::now();
+  const auto show_progress = [&](std::uint64_t finished) {
+    if (arguments.brief || finished % kRunsPerProgressLine != 0) return;
+    const double elapsed_s = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+    const double left_s = elapsed_s * static_cast<double>(*arguments.runs - finished) / static_cast<double>(finished);
+    fmt::print(stderr, "[{}/{}] runs, about {:.0f} s left\n", finished, *arguments.runs, left_s);
+  };
+  const Crew crew{arguments.first, *arguments.runs, arguments.jobs,
+                  [&](std::uint64_t seed) { return plan_of(seed, arguments); }, show_progress};
   const CrewResult result = hapair::sim::run_crew(crew);
   const double wall_s = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
   const bool explained = arguments.brief || print_summary(result.tally, wall_s, cpu_seconds_of_children());
@@ -167,31 +174,29 @@ int run(const Arguments& arguments) {
 }  // namespace
 
 int hapair::sim::run_program(int argc, char** argv) {
-  CLI::App app{
+  hapair::arguments::Parser parser{
       "sim: two nodes' shipped engines and judges in a simulated world, under checkers\n"
       "exit status: 0 no violation (of --mutants: each is found), 1 a violation (a mutant survives; in very many runs "
       "a "
       "row of the transition table was not taken, and nothing says why), 2 usage",
       "sim"};
+  hapair::arguments::Command app = parser.root();
   Arguments arguments;
   app.add_option("seed", arguments.seed,
                  "run this one and tell what was done, what the operator reads, what was violated");
   app.add_option("--runs", arguments.runs, "so many seeds; counts at the end, the shortest schedule of a violation")
-      ->check(CLI::Range(std::uint64_t{1}, kMostRuns));
-  app.add_option("--first", arguments.first, "the first of them")->capture_default_str();
-  app.add_option("--jobs", arguments.jobs, "processes at a time")->check(CLI::Range(1, 64))->capture_default_str();
+      .range(std::uint64_t{1}, kMostRuns);
+  app.add_option("--first", arguments.first, "the first of them").show_default();
+  app.add_option("--jobs", arguments.jobs, "processes at a time").range(1, 64).show_default();
   app.add_flag("--every-beat", arguments.every_beat, "leap over nothing: slower, and the same");
   app.add_flag("--no-quiet", arguments.no_quiet, "leave out the hours in which all is well: more faults a minute");
   app.add_flag("--brief", arguments.brief, "of --runs: one line at the end");
   app.add_option("--mutant", arguments.mutant, "build a simulator with this seeded bug and show that it is found");
   app.add_flag("--mutants", arguments.mutants, "likewise all of them, listed");
-  app.failure_message(
-      [](const CLI::App*, const CLI::Error& error) { return fmt::format("sim: {}\nSee: sim --help\n", error.what()); });
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? kOk : kUsage;
-  }
+  parser.format_errors([](const hapair::arguments::UsageError& error) {
+    return fmt::format("sim: {}\nSee: sim --help\n", error.message);
+  });
+  if (const auto status = parser.parse(argc, argv)) return *status == 0 ? kOk : kUsage;
   try {
     return run(arguments);
   } catch (const std::exception& error) {

@@ -11,7 +11,7 @@
 namespace hapair::demo {
 namespace {
 
-constexpr std::uint64_t kMagic = 0x3152474c4d454448;  // "HDEMLGR1"
+constexpr std::uint64_t kLedgerMagic = 0x3152474c4d454448;  // "HDEMLGR1"
 constexpr std::size_t kMaxLedgerBytes = std::size_t{1} << 32U;
 constexpr std::uint64_t kMaxSlots = std::uint64_t{1} << 28U;
 
@@ -31,7 +31,7 @@ std::expected<Ledger, std::string> Ledger::create(const std::string& file, const
   Fd fd(::open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0644));
   if (!fd.valid()) return std::unexpected(errno_text("the ledger " + file));
   LedgerHead whole = head;
-  whole.magic = kMagic;
+  whole.magic = kLedgerMagic;
   if (const auto written = write_whole(fd, std::as_bytes(std::span(&whole, 1))); !written) {
     return std::unexpected(written.error());
   }
@@ -54,7 +54,7 @@ std::expected<Demands, std::string> read_ledger(const std::string& file) {
   LedgerHead head{};
   if (content->size() < sizeof(head)) return std::unexpected(file + ": is no ledger");
   std::memcpy(&head, content->data(), sizeof(head));
-  if (head.magic != kMagic || head.slots == 0 || head.slots > kMaxSlots) {
+  if (head.magic != kLedgerMagic || head.slots == 0 || head.slots > kMaxSlots) {
     return std::unexpected(file + ": is no ledger");
   }
   Demands demands{head.run, head.pool, 0, std::vector<std::uint64_t>(head.slots)};

@@ -4,12 +4,12 @@
 // Standard output: one JSON object a line. Exit status: 0 nothing lost, 1 something lost or not verifiable, 2 usage.
 #include <sys/random.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "ccm/arguments/arguments.h"
 #include "ccm/base/fd.h"
 #include "deploy/demo/client/ledger.h"
 #include "deploy/demo/client/load.h"
@@ -114,40 +114,34 @@ int run_load(const hapair::demo::LoadPlan& plan, const std::string& result_file)
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app("writes numbered blocks to an iSCSI LUN and proves that every acknowledged one is there");
-  app.require_subcommand(1);
+  hapair::arguments::Parser parser(
+      "writes numbered blocks to an iSCSI LUN and proves that every acknowledged one is there");
+  hapair::arguments::Command app = parser.root();
+  app.require_subcommand();
   hapair::demo::LoadPlan plan;
   plan.target.initiator = "iqn.2026-01.org.hapair.demo:client";
   std::string result_file;
-  const auto common = [&](CLI::App* command) {
-    command->add_option("--portal", plan.target.portal, "ADDRESS:PORT of the target")->required();
-    command->add_option("--target", plan.target.name, "the target's IQN")->required();
-    command->add_option("--lun", plan.target.lun, "number of the LUN")->capture_default_str();
-    command->add_option("--ledger", plan.ledger_file, "file of acknowledged writes")->required();
+  const auto common = [&](hapair::arguments::Command command) {
+    command.add_option("--portal", plan.target.portal, "ADDRESS:PORT of the target").required();
+    command.add_option("--target", plan.target.name, "the target's IQN").required();
+    command.add_option("--lun", plan.target.lun, "number of the LUN").show_default();
+    command.add_option("--ledger", plan.ledger_file, "file of acknowledged writes").required();
   };
-  CLI::App* load = app.add_subcommand("load", "write until SIGTERM, then read everything back");
+  hapair::arguments::Command load = app.add_subcommand("load", "write until SIGTERM, then read everything back");
   common(load);
-  load->add_option("--pool", plan.pool, "name of the pool, part of every block")->required();
-  load->add_option("--slots", plan.slots, "blocks of 4096 bytes to write to, in turn")
-      ->required()
-      ->check(CLI::Range(1, 1 << 28));
-  load->add_option("--rate", plan.writes_per_second, "writes a second")
-      ->capture_default_str()
-      ->check(CLI::Range(1, 100000));
-  load->add_option("--depth", plan.depth, "writes under way at once")->capture_default_str()->check(CLI::Range(1, 64));
-  load->add_flag("!--without-fua", plan.durable, "let the target acknowledge what is not on its disk yet");
-  load->add_option("--result", result_file, "file for the result, as JSON");
-  CLI::App* verify = app.add_subcommand("verify", "read back what a ledger demands");
+  load.add_option("--pool", plan.pool, "name of the pool, part of every block").required();
+  load.add_option("--slots", plan.slots, "blocks of 4096 bytes to write to, in turn").required().range(1, 1 << 28);
+  load.add_option("--rate", plan.writes_per_second, "writes a second").show_default().range(1, 100000);
+  load.add_option("--depth", plan.depth, "writes under way at once").show_default().range(1, 64);
+  load.add_flag("!--without-fua", plan.durable, "let the target acknowledge what is not on its disk yet");
+  load.add_option("--result", result_file, "file for the result, as JSON");
+  hapair::arguments::Command verify = app.add_subcommand("verify", "read back what a ledger demands");
   common(verify);
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? 0 : 2;
-  }
+  if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   std::signal(SIGTERM, on_signal);
   std::signal(SIGINT, on_signal);
   std::signal(SIGPIPE, SIG_IGN);
-  if (load->parsed()) return run_load(plan, result_file);
+  if (load.chosen()) return run_load(plan, result_file);
   const auto demands = hapair::demo::read_ledger(plan.ledger_file);
   if (!demands) return fail(demands.error());
   return report({{"event", "result"}, {"run", demands->run}, {"writes_acknowledged", demands->acknowledged}},

@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include <nlohmann/json.hpp>
+
 #include "tests/unit/agent/config/agent_config_file.h"
 
 namespace hapair::agent {

@@ -1,6 +1,8 @@
 // A pair with a network of beats and a fence agent, seen from alpha, and what both of its nodes say when all is well.
 #pragma once
 
+#include <nlohmann/json.hpp>
+
 #include "agent/drills/readiness.h"
 #include "tests/unit/agent/config/agent_config_file.h"
 

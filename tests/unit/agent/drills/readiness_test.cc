@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include <nlohmann/json.hpp>
+
 #include "tests/unit/agent/drills/pair_fixture.h"
 
 namespace hapair::drills {
