@@ -171,6 +171,18 @@ class PowerOff(WorldTest):
         for pool in POOLS:
             self.assertEqual(disks.backing_file(self.beta.devices[pool.name]), self.world.layout.image(pool))
 
+    def test_ends_only_the_visitors_of_its_own_mount_namespace(self):
+        """A freed namespace number goes to the next namespace, here played by beta's."""
+        start_pool(self.alpha, self.pool, only=["fs"])
+        own, self.alpha.mount_namespace = self.alpha.mount_namespace, self.beta.mount_namespace
+        self.assertEqual(self.alpha._visitors(), [])
+        self.alpha.mount_namespace = own
+        with subprocess.Popen(["nsenter", f"--mount=/proc/{self.alpha.pid}/ns/mnt", "sh", "-c", "echo in; read line"],
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE) as visitor:
+            self.assertEqual(visitor.stdout.readline(), b"in\n")
+            self.assertEqual(self.fence("off"), 0)
+            self.assertEqual(visitor.wait(PATIENCE_S), -signal.SIGKILL)
+
     def test_works_on_a_node_that_is_frozen(self):
         start_pool(self.alpha, self.pool)
         self.alpha.freeze()

@@ -47,8 +47,14 @@ def backing_file(device):
     try:
         with open(f"/sys/block/{os.path.basename(device)}/loop/backing_file", encoding="utf-8") as file:
             return file.read().strip()
-    except FileNotFoundError:
-        return None
+    except OSError as error:
+        if error.errno in (errno.ENOENT, errno.ENODEV):  # ENODEV: detached between open and read
+            return None
+        raise
+
+
+def is_attached_below(device, folder):
+    return (backing_file(device) or "").startswith(folder + "/")
 
 
 def detach(device):
@@ -85,7 +91,7 @@ def attached_below(folder):
     found = []
     for entry in glob.glob("/sys/block/loop*/loop/backing_file"):
         device = "/dev/" + entry.split("/")[3]
-        if (backing_file(device) or "").startswith(folder + "/"):
+        if is_attached_below(device, folder):
             found.append(device)
     return found
 

@@ -3,6 +3,7 @@ killed run left behind can be found again and nothing else is ever touched."""
 
 import dataclasses
 import os
+import re
 import time
 
 NODES = ("alpha", "beta")
@@ -67,9 +68,13 @@ def partner_of(node):
 
 
 class Layout:
-    """The places of one world. `name` tells a test's world from the demonstration's."""
+    """The places of one world. `name` tells a test's world from the demonstration's. HAPAIR_WORLD overrides it, so
+    that tests which run at the same time each get their own."""
 
     def __init__(self, name="demo"):
+        name = os.environ.get("HAPAIR_WORLD") or name
+        if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9._-]{0,39}", name):
+            raise WorldError(f"invalid world name {name!r}: use up to 40 letters, digits, dots, dashes and underscores")
         self.name = name
         self.prefix = f"hapair-{name}"
         self.base = f"/var/tmp/{self.prefix}"

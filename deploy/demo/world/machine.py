@@ -54,6 +54,7 @@ class Machine:
         self.pid = None         # the node's PID 1, as this machine counts
         self.devices = {}       # name of a pool or of another shared disk: this node's loop device
         self.pid_namespace = None
+        self.pid_namespace_fd = None  # while it is open, the kernel gives the namespace's number to no other world
         self.mount_namespace = None
         self.last_steps = []
         self.off_since_ns = None
@@ -120,6 +121,8 @@ class Machine:
                 raise WorldError(f"node {self.node} could not be powered on; its console says why: "
                                  f"{self.layout.node(self.node, 'console.log')}")
             self.pid = int(word[1])
+            self._release_pid_namespace()
+            self.pid_namespace_fd = os.open(f"/proc/{self.pid}/ns/pid", os.O_RDONLY | os.O_CLOEXEC)
             self.pid_namespace = processes.namespace(self.pid, "pid")
             self._write_power_file()
             self.off_since_ns = None
@@ -293,7 +296,7 @@ class Machine:
         until = time.monotonic() + PROOF_PATIENCE_S
         while self._busy_disks():
             # A process that entered the node's mount namespace from outside dies with the node.
-            processes.kill_and_wait(processes.in_namespace(self.mount_namespace, "mnt"))
+            processes.kill_and_wait(self._visitors())
             if time.monotonic() > until:
                 raise WorldError(f"node {self.node} is dead, but the kernel still uses {', '.join(self._busy_disks())}")
             time.sleep(0.002)
@@ -301,7 +304,7 @@ class Machine:
             self._step("superblocks gone")
         self.network.unplug(self.node)
         for device in self.devices.values():
-            if (disks.backing_file(device) or "").startswith(self.layout.images + "/"):
+            if disks.is_attached_below(device, self.layout.images):
                 disks.detach(device)
         with contextlib.suppress(FileNotFoundError):
             os.unlink(self.layout.power_file(self.node))
@@ -311,12 +314,28 @@ class Machine:
         """The kernel gives the numbers of its loop devices and namespaces to whoever asks next, who may be the partner."""
         self.devices = {}
         self.pid_namespace = self.mount_namespace = None
+        self._release_pid_namespace()
+
+    def _release_pid_namespace(self):
+        if self.pid_namespace_fd is not None:
+            os.close(self.pid_namespace_fd)
+            self.pid_namespace_fd = None
+
+    def _visitors(self):
+        """Processes in the node's mount namespace. Its number alone proves nothing: once the namespace is gone, the next
+        one on this machine gets that number."""
+        found = []
+        for pid in processes.in_namespace(self.mount_namespace, "mnt"):
+            with contextlib.suppress(OSError):
+                if os.path.samefile(f"/proc/{pid}/root/etc", self.layout.node(self.node, "etc")):
+                    found.append(pid)
+        return found
 
     def _busy_disks(self):
         busy = []
         for pool in POOLS:
             device = self.devices.get(pool.name)
-            if device is None or not (disks.backing_file(device) or "").startswith(self.layout.images + "/"):
+            if device is None or not disks.is_attached_below(device, self.layout.images):
                 continue
             if os.path.exists(disks.superblock(pool, device)) or disks.in_use(device):
                 busy.append(device)
@@ -328,7 +347,7 @@ class Machine:
         if self.pid_namespace is not None and self.pids():
             left.append("processes")
         left += [f"the loop device {device}" for device in self.devices.values()
-                 if (disks.backing_file(device) or "").startswith(self.layout.images + "/")]
+                 if disks.is_attached_below(device, self.layout.images)]
         if os.path.exists(self.layout.netns_path(self.node)):
             left.append("its network namespace")
         if self.network.is_plugged_in(self.node):

@@ -56,9 +56,11 @@ def sweep(layout):
     devices = disks.attached_below(layout.images)
     until = time.monotonic() + PATIENCE_S
     for device in devices:
-        while disks.in_use(device) and time.monotonic() < until:
+        # A device that detaches itself meanwhile may be given to another world.
+        while disks.is_attached_below(device, layout.images) and disks.in_use(device) and time.monotonic() < until:
             time.sleep(0.005)
-        disks.detach(device)
+        if disks.is_attached_below(device, layout.images):
+            disks.detach(device)
     if devices:
         found.append(f"{len(devices)} loop devices")
     switch = layout.netns("net")
