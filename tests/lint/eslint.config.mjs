@@ -1,0 +1,11 @@
+import { createRequire } from "node:module";
+
+// tests/npm-install keeps the packages in the build folder.
+const require = createRequire(new URL("../../build/lint/", import.meta.url));
+const globals = require("globals");
+
+export default [
+  require("@eslint/js").configs.recommended,
+  { languageOptions: { globals: globals.browser }, rules: { eqeqeq: "error", "no-var": "error", "prefer-const": "error" } },
+  { files: ["tests/**"], languageOptions: { globals: globals.node } },
+];
