@@ -69,7 +69,7 @@ def remove_stale_headers() -> None:
             header.unlink()
 
 
-def run(stages: list[Stage]) -> int:
+def run(stages: list[Stage], skipped: int) -> int:
     began = time.monotonic()
     os.chdir(ROOT)
     install_packages(stages)
@@ -82,9 +82,9 @@ def run(stages: list[Stage]) -> int:
     execution = Execution(LOGS)
     execution.run(stages)
     print_tests([report for report in reports if report.exists()])
-    result = f"FAILED: {', '.join(execution.failed)}" if execution.failed else "all stages passed"
+    result = f"FAILED: {', '.join(execution.failed)}" if execution.failed else f"{len(stages)} stages passed"
     print(f"tests/run: {result} ({time.monotonic() - began:.0f} s)")
-    print(f"stages: {len(execution.passed)} passed, {len(execution.failed)} failed")
+    print(f"stages: {len(execution.passed)} passed, {len(execution.failed)} failed, {skipped} skipped")
     return int(bool(execution.failed))
 
 
@@ -103,7 +103,8 @@ def main() -> int:
         return 0
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
-        return run(permitted(stages, may_skip=options.tier == Tier.FAST))
+        runnable = permitted(stages, may_skip=options.tier == Tier.FAST)
+        return run(runnable, skipped=len(stages) - len(runnable))
     except KeyboardInterrupt:
         sys.exit("\ntests/run: interrupted.")
     except OSError as error:
