@@ -5,7 +5,7 @@
 #   hapair_test(NAME [OPTIMISED] [UNITY] [HEADERS ...] SOURCES ... LINKS ... LABELS ...)
 #
 # OPTIMISED  Explorations and fuzzers call it millions of times, so it is optimized in tests and under sanitizers too.
-# FRONT_END  No heartbeat or takeover waits for it, so HAPAIR_QUICK_FRONT_ENDS compiles it without optimization.
+# FRONT_END  It is outside the heartbeat and decision loops, so HAPAIR_QUICK_FRONT_ENDS compiles it without optimization.
 # UNITY      Its sources are compiled in batches, which share template instantiations. File-local names must be unique.
 #            Not for code that has simulator mutants, which replace single object files.
 # HEADERS    Large headers to precompile in addition to the standard library.
