@@ -205,12 +205,15 @@ bool PortEnd::post_send(Instant now, OperationId id, std::span<const std::byte> 
 void PortEnd::give_pieces() {
   while (link_ == Link::up && first_to_give_ < operations_.size() && !works_.full()) {
     Operation& operation = operations_.at(first_to_give_);
+    // A write or message waits for earlier reads, which may fill its source. IBV_SEND_FENCE is not enough: unregistered
+    // memory is copied when the work is posted, and soft-iWARP was seen to ignore the flag.
+    const bool follows_read = first_to_give_ > 0 && operations_.at(first_to_give_ - 1).what == What::read;
+    if (follows_read && operation.what != What::read) return;
     if (!give_piece(operation)) return;
     if (operation.all_given) ++first_to_give_;
   }
 }
 
-// Behind a read that is not answered yet a write or message waits (the fence): else it could overtake it.
 bool PortEnd::give_piece(Operation& operation) {
   const bool read = operation.what == What::read;
   const std::byte* const at = (read ? operation.into : operation.from) + operation.given;

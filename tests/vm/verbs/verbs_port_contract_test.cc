@@ -101,6 +101,18 @@ TEST_P(VerbsPorts, CarriesWhatLiesInsideAndAcrossTheEdgesOfMemoryThatItWasToldOf
   EXPECT_TRUE(std::ranges::equal(expected, memory_.bytes().first(kBytes / 4)));
 }
 
+TEST_P(VerbsPorts, AWriteFromUnregisteredMemoryWaitsForTheReadThatFillsIt) {
+  expect_connected_with({});
+  const std::vector<std::byte> expected(64, std::byte{7});
+  ASSERT_TRUE(own().post_write(clock_.now(), kPort, OperationId(1), 100, expected));
+  expect_done(1, FabricError::none, FabricError::none);
+  std::vector<std::byte> buffer(expected.size());
+  ASSERT_TRUE(own().post_read(clock_.now(), kPort, OperationId(1), 100, buffer));
+  ASSERT_TRUE(own().post_write(clock_.now(), kPort, OperationId(2), 0, buffer));
+  expect_done(2, FabricError::none, FabricError::none);
+  EXPECT_TRUE(std::ranges::equal(expected, memory_.bytes().first(expected.size())));
+}
+
 TEST_P(VerbsPorts, OutliveADeviceThatIsRemovedAndComesBack) {
   expect_connected_with({});
   ASSERT_TRUE(begin_to_remove_device(given("FABRIC")));
