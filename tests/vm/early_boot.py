@@ -60,6 +60,7 @@ class EarlyBootPair(Pair):
 
     def configuration(self, node):
         config = super().configuration(node)
+        config["giveback"]["limit"] = 0  # these suites reboot beta more than three times an hour
         if node == "beta":
             config["key_file"] = "/etc/hapair/pair.key"
             early = {"interface": "mac:52:54:00:00:00:02", "modules": ["virtio_pci", "virtio_net"]}
