@@ -1,5 +1,6 @@
 #include "ccm/daemon/fabrics.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "ccm/fabric/iwarp/iwarp_fabric.h"
@@ -22,7 +23,8 @@ IwarpSettings iwarp_settings(const RailConfig& rail, std::uint16_t port) {
           .partner_address = rail.partner_address,
           .service_port = port,
           .retry_timeout = rail.retry_timeout,
-          .crc = rail.crc};
+          .crc = rail.crc,
+          .stall_timeout = stall_timeout_of(rail)};
 }
 
 VerbsSettings verbs_settings(const RailConfig& rail, std::size_t number, std::uint16_t port) {
@@ -82,6 +84,10 @@ std::expected<std::vector<std::unique_ptr<One>>, std::string> open_all(const Pai
 }
 
 }  // namespace
+
+Duration stall_timeout_of(const RailConfig& rail) {
+  return rail.fabric == FabricKind::iwarp ? std::max(rail.retry_timeout, kTcpStallTimeout) : Duration{};
+}
 
 std::expected<std::vector<std::unique_ptr<Fabric>>, std::string> open_fabrics(const PairConfig& config, bool trace) {
   return open_all<Fabric>(config, [trace](const PairConfig& pair, std::size_t number) {

@@ -17,4 +17,7 @@ namespace hapair::ccm {
 std::expected<std::vector<std::unique_ptr<Fabric>>, std::string> open_fabrics(const PairConfig& config, bool trace);
 std::expected<std::vector<std::unique_ptr<PortFabric>>, std::string> open_port_fabrics(const PairConfig& config);
 
+// How long the rail's transport may need to recover from packet loss; zero if the operation deadline covers it.
+Duration stall_timeout_of(const RailConfig& rail);
+
 }  // namespace hapair::ccm

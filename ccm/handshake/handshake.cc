@@ -387,8 +387,8 @@ std::optional<Instant> Handshake::next_wake() const {
     case Link::up:
       break;
   }
-  Instant wake = read_out_ ? *read_out_ + settings_.operation_deadline : next_read_;
-  if (write_out_) wake = std::min(wake, write_out_->posted + settings_.operation_deadline);
+  Instant wake = read_out_ ? *read_out_ + settings_.answer_deadline() : next_read_;
+  if (write_out_) wake = std::min(wake, write_out_->posted + settings_.answer_deadline());
   return wake;
 }
 
@@ -429,8 +429,8 @@ void Handshake::establish_if_complete(Instant now, HandshakeOutput& out) {
 }
 
 void Handshake::enforce_deadline(Instant now, HandshakeOutput& out) {
-  const auto late = [&](Instant posted) { return now - posted >= settings_.operation_deadline; };
-  if (link_ == Link::connecting && late(attempt_at_)) {
+  const auto late = [&](Instant posted) { return now - posted >= settings_.answer_deadline(); };
+  if (link_ == Link::connecting && now - attempt_at_ >= settings_.operation_deadline) {
     give_up_attempt(now + settings_.pace, FabricError::deadline, out);
   }
   if (link_ == Link::up && ((read_out_ && late(*read_out_)) || (write_out_ && late(write_out_->posted)))) {

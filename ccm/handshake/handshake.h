@@ -34,6 +34,8 @@ namespace hapair::ccm {
 struct HandshakeSettings {
   Duration pace{};                // between two reads while connected; the longest wait between two attempts
   Duration operation_deadline{};  // an operation or attempt without an answer for this long ends the connection
+  Duration stall_timeout{};       // an operation gets this much longer, for the transport's retransmissions
+  [[nodiscard]] Duration answer_deadline() const { return operation_deadline + stall_timeout; }
 };
 
 enum class SessionEnd : std::uint8_t {

@@ -71,7 +71,7 @@ void IwarpFabric::connect(Instant now) {
   link_checked_at_ = now;
   if (!service_->link.up()) return end_outbound(FabricError::link_down);
   if (outbound_.dial(service_->local, service_->partner, {ConnectService::early_channel, {}}, settings_.crc,
-                     settings_.retry_timeout, now)) {
+                     settings_.stall_timeout, now)) {
     outbound_.watch(service_->epoll, kOutbound);
   } else {
     end_outbound(outbound_.error());
@@ -146,7 +146,8 @@ void IwarpFabric::check_times(Instant now) {
     if (!service_->link.up()) return end_outbound(FabricError::link_down);
   }
   if (!since) return;
-  if (now - *since >= settings_.retry_timeout) return end_outbound(FabricError::retry_exceeded);
+  const Duration allowed = own_.up() ? settings_.stall_timeout : settings_.retry_timeout;
+  if (now - *since >= allowed) return end_outbound(FabricError::retry_exceeded);
   if (own_.up() && !nudged_ && late) {
     nudged_ = true;
     outbound_.stream().nudge(remote(RemotePage::mailbox, 0));
@@ -173,7 +174,7 @@ void IwarpFabric::accept_all(Instant now) {
     Inbound* place = place_for_newcomer(now);
     if (place->connection.phase() != Connection::Phase::idle) ++counters_.refused_limit;
     close_inbound(*place);
-    place->connection.take(std::move(newcomer->socket), settings_.crc, settings_.retry_timeout, now);
+    place->connection.take(std::move(newcomer->socket), settings_.crc, settings_.stall_timeout, now);
     place->active = now;
     place->moved = place->answered = 0;
     place->connection.watch(service_->epoll, static_cast<std::uint64_t>(place - inbound_.data()));

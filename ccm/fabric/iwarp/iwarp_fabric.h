@@ -5,7 +5,7 @@
 //
 // | what is found                                     | connect          | operation, and then the connection   |
 // | no interface has our address, or it has no link   | link_down        | link_down, lost (link_down)          |
-// | no answer within retry_timeout                    | retry_exceeded   | retry_exceeded, lost (retry_exceeded)|
+// | no answer within retry_timeout or stall_timeout   | retry_exceeded   | retry_exceeded, lost (retry_exceeded)|
 // | the host refuses the port                         | not_listening    |                                      |
 // | the other end rejects, or speaks something else   | refused          |                                      |
 // | it ends the connection, or dies                   | disconnected     | disconnected, lost (disconnected)    |
@@ -35,12 +35,17 @@ namespace hapair::ccm {
 inline constexpr std::uint32_t kStatusStag = 0x4841'0001;
 inline constexpr std::uint32_t kMailboxStag = 0x4841'0002;
 
+// TCP needs at least 200 ms to resend a lost segment, and may need several attempts. Beyond this time its backoff is so
+// long that a new connection recovers sooner.
+inline constexpr Duration kTcpStallTimeout = std::chrono::seconds(2);
+
 struct IwarpSettings {
   std::string address;  // numeric, IPv4 or IPv6
   std::string partner_address;
   std::uint16_t service_port = 7480;
-  Duration retry_timeout = std::chrono::milliseconds(50);
+  Duration retry_timeout = std::chrono::milliseconds(50);  // of a connection attempt
   bool crc = true;
+  Duration stall_timeout = kTcpStallTimeout;  // of an established connection
 };
 
 struct IwarpCounters {

@@ -54,7 +54,7 @@ std::uint64_t IwarpPortFabric::number_of(const PortEnd& port) const {
 }
 
 PortEnd::Way IwarpPortFabric::way_of(const PortEnd& port) {
-  return {service_->local, service_->partner, settings_.crc, settings_.retry_timeout, service_->epoll, number_of(port)};
+  return {service_->local, service_->partner, settings_.crc, settings_.stall_timeout, service_->epoll, number_of(port)};
 }
 
 std::expected<void, std::string> IwarpPortFabric::add(PortId port, const PortToken& own_token,
@@ -127,7 +127,7 @@ void IwarpPortFabric::accept_all(Instant now) {
       return std::pair(one->phase() != Connection::Phase::idle, one->since());
     });
     if ((*place)->phase() != Connection::Phase::idle) ++counters_.refused_limit;
-    (*place)->take(std::move(newcomer->socket), settings_.crc, settings_.retry_timeout, now);
+    (*place)->take(std::move(newcomer->socket), settings_.crc, settings_.stall_timeout, now);
     (*place)->watch(service_->epoll, kFirstNewcomer + static_cast<std::uint64_t>(place - newcomers_.begin()));
   }
 }
@@ -196,7 +196,7 @@ void IwarpPortFabric::check_times(Instant now) {
     // A post may have met the end of the connection before epoll told of it.
     if (port->own_ended()) port->work_own(now, way_of(*port), link_up_);
     if (!link_up_) port->end_own(FabricError::link_down, FabricError::link_down);
-    port->check_time(now, settings_.retry_timeout);
+    port->check_time(now, settings_.retry_timeout, settings_.stall_timeout);
   }
   for (std::size_t i = 0; i < newcomers_.size(); ++i) {
     if (newcomers_.at(i)->phase() != Connection::Phase::idle) work_newcomer(now, i);

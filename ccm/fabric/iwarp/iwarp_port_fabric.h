@@ -18,7 +18,7 @@ namespace hapair::ccm {
 
 class IwarpPortFabric final : public PortFabric {
  public:
-  // `service_port` is the ports' own. `retry_timeout`: without an answer, and without a byte moved.
+  // `service_port` is the ports' own. `stall_timeout`: without an answer, and without a byte moved.
   explicit IwarpPortFabric(IwarpSettings settings);
   ~IwarpPortFabric() override;
 

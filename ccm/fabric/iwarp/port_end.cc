@@ -31,7 +31,7 @@ void PortEnd::connect(Instant now, const PortToken& partner_token, const Way& wa
   book_.begin();
   progress_ = now;
   moved_ = 0;
-  if (own_->dial(way.local, way.partner, {ConnectService::port, partner_token}, way.crc, way.retry_timeout, now)) {
+  if (own_->dial(way.local, way.partner, {ConnectService::port, partner_token}, way.crc, way.stall_timeout, now)) {
     own_->watch(way.epoll, way.number);
   } else {
     end_own(own_->error(), own_->error());
@@ -114,11 +114,12 @@ void PortEnd::collect(Instant now, bool link_up) {
 }
 
 // Bulk data may take as long as it needs, while bytes move.
-void PortEnd::check_time(Instant now, Duration retry_timeout) {
+void PortEnd::check_time(Instant now, Duration retry_timeout, Duration stall_timeout) {
   if (book_.none()) return;
   if (std::exchange(moved_, own_->moved()) != own_->moved()) progress_ = now;
   const bool waiting = book_.attempting() || book_.outstanding();
-  if (waiting && now - progress_ >= retry_timeout) end_own(FabricError::retry_exceeded, FabricError::retry_exceeded);
+  const Duration allowed = book_.attempting() ? retry_timeout : stall_timeout;
+  if (waiting && now - progress_ >= allowed) end_own(FabricError::retry_exceeded, FabricError::retry_exceeded);
 }
 
 // ---- the partner's connection ------------------------------------------------------------------------------------

@@ -30,7 +30,7 @@ class PortEnd {
     const Endpoint& local;
     const Endpoint& partner;
     bool crc;
-    Duration retry_timeout;
+    Duration stall_timeout;
     const Fd& epoll;
     std::uint64_t number;
   };
@@ -43,7 +43,7 @@ class PortEnd {
   void flush(const Way& way);
   // What its socket has; and then whether it takes too long.
   void work_own(Instant now, const Way& way, bool link_up);
-  void check_time(Instant now, Duration retry_timeout);
+  void check_time(Instant now, Duration retry_timeout, Duration stall_timeout);
   [[nodiscard]] bool own_ended() const { return own_->phase() == Connection::Phase::ended; }
 
   // The partner's connection.

@@ -66,6 +66,8 @@ std::expected<Fd, FabricError> dial(const Endpoint& local, const Endpoint& remot
 
 void tune(const Fd& socket, Duration user_timeout) {
   (void)set(socket, IPPROTO_TCP, TCP_NODELAY, 1);
+  // With few segments in flight, the first six retransmissions come without exponential backoff.
+  (void)set(socket, IPPROTO_TCP, TCP_THIN_LINEAR_TIMEOUTS, 1);
   const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(user_timeout).count();
   (void)set(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<unsigned>(std::max<std::int64_t>(ms, 1)));
   // A connection that is given up says so at once, whatever is still unsent.
