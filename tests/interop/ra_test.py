@@ -351,11 +351,16 @@ class KeptEpoch(World):
         super().setUp()
         self.write("crm_attribute", f"""case "$*" in
   *--promotion*) ;;
-  *stonith-enabled*) echo true ;;
+  *-enabled*) echo true ;;
   *--query*) . {self.pair.path("bin/answer")} ;;
   *) printf '%s\\n' "$*" >>{self.pair.path("kept")} ;;
 esac""")
         self.expect("alpha", "start", SUCCESS)
+
+    def test_start_refuses_if_fencing_is_off_under_either_name(self):
+        for name in ("fencing-enabled", "stonith-enabled"):
+            self.write("crm_attribute", f'case "$*" in *{name}*) echo false ;; *-enabled*) echo true ;; esac')
+            self.expect("alpha", "start", 6)
 
     def write(self, name, text):
         place = self.pair.path(f"bin/{name}")
