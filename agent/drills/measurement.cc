@@ -121,8 +121,20 @@ class Measurement {
     return found;
   }
 
+  // Healthy machines miss a few heartbeats now and then. That shows in the timeline, and fails no drill.
+  [[nodiscard]] bool brief_silence(const Entry& verdict) const {
+    constexpr std::int64_t kBriefNs = 1'000'000'000;
+    const std::string word = verdict.field("verdict");
+    if (word != "hung" && word != "unreachable" && word != "interconnect-lost") return false;
+    const Entry* back =
+        first(node_, "verdict", [](const Entry& entry) { return entry.field("verdict") == "alive"; }, verdict.at_ns);
+    return back != nullptr && back->at_ns - verdict.at_ns < kBriefNs;
+  }
+
   void tell_detection(Json& figures) {
-    const auto unwell = [](const Entry& entry) { return entry.field("verdict") != "alive"; };
+    const auto unwell = [this](const Entry& entry) {
+      return entry.field("verdict") != "alive" && !brief_silence(entry);
+    };
     const auto meant = [this](const Entry& entry) { return expects(*fault_, entry.field("verdict")); };
     const Entry* verdict = first(node_, "verdict", meant, seen_->fault_ns);
     if (verdict == nullptr) verdict = first(node_, "verdict", unwell, seen_->fault_ns);
@@ -136,6 +148,7 @@ class Measurement {
       phase("until the claim is on disk", node_, verdict->at_ns, claim->at_ns);
     }
     const Entry* fence = first(node_, "fence-started");
+    if (fence == nullptr) fence = first(node_, "claim-durable");  // the power was off already
     const Entry* fenced = first(node_, "fence-confirmed");
     if (fence != nullptr && fenced != nullptr) {
       phase("fence by " + fenced->field("device"), node_, fence->at_ns, fenced->at_ns);

@@ -58,6 +58,15 @@ TEST_F(APairForDrills, IsMeasuredFromTheFaultToThePoolsReturn) {
   EXPECT_EQ(measured.at("outages").size(), 1U);
 }
 
+TEST_F(APairForDrills, OverlooksOnlyABriefSilence) {
+  for (const auto& [back_ms, verdict] : {std::pair(180, "alive"), std::pair(2000, "hung")}) {
+    Seen seen{.fault_ns = kFaultNs, .here = Json::array(), .there = Json::array(), .partner = {}, .tries = {}};
+    seen.here = Json::array(
+        {record(100, "verdict", "", {{"verdict", "hung"}}), record(back_ms, "verdict", "", {{"verdict", "alive"}})});
+    EXPECT_EQ(measure(*fault_named("planned"), configured(), seen).at("figures").at("verdict"), verdict);
+  }
+}
+
 TEST_F(APairForDrills, TellsOfAClientWhatTheFaultDidToItAndNothingElse) {
   Seen seen{.fault_ns = kFaultNs, .here = Json::array(), .there = Json::array(), .partner = {}, .tries = {}};
   const auto figures = [&](auto ok) {
