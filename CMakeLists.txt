@@ -21,6 +21,7 @@ pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(SYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
 pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
 pkg_check_modules(HTTPLIB REQUIRED IMPORTED_TARGET cpp-httplib)
+pkg_check_modules(PUGIXML REQUIRED IMPORTED_TARGET pugixml)
 pkg_check_modules(OPENSSL REQUIRED IMPORTED_TARGET openssl)
 pkg_check_modules(ISCSI REQUIRED IMPORTED_TARGET libiscsi)
 pkg_check_modules(COROSYNC IMPORTED_TARGET libcpg libcmap libcorosync_common)  # agent/corosync does without
@@ -68,5 +69,5 @@ install(FILES ${words}/hapair.bash DESTINATION share/bash-completion/completions
 install(FILES ${words}/_hapair DESTINATION share/zsh/vendor-completions COMPONENT words)  # where Debian's zsh looks
 install(DIRECTORY ${words}/schema DESTINATION share/hapair COMPONENT words)
 install(FILES deploy/config/hapair.schema.json DESTINATION share/hapair)
-install(FILES deploy/config/hapair.example.json deploy/config/migration DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES deploy/config/hapair.example.json deploy/config/migration docs/fencing.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(PROGRAMS deploy/config/pacemaker-crm deploy/config/pacemaker-pcs DESTINATION ${CMAKE_INSTALL_DOCDIR})

@@ -1,6 +1,7 @@
 add_subdirectory(core)
 add_subdirectory(config)
 add_subdirectory(shell)
+add_subdirectory(fencing)
 add_subdirectory(corosync)
 add_subdirectory(metrics)
 add_subdirectory(daemon)

@@ -141,6 +141,7 @@ std::optional<Assessment> PartnerWatch::observe(const Observation& seen) {
 
 void PartnerWatch::note_rail(const Observation& seen) {
   Rail& rail = rails_.at(seen.rail.value());
+  rail.late = !seen.page && seen.when - rail.last_page >= rail_.limit();
   if (seen.kind == ccm::ObservationKind::failed) {
     rail.last_error = seen.error;
     rail.failed_at = seen.when;

@@ -81,6 +81,8 @@ class PartnerWatch {
   [[nodiscard]] const std::optional<Sighting>& sighting() const { return sighting_; }
   [[nodiscard]] double suspicion() const;
   [[nodiscard]] const Detector& rail_detector() const { return rail_; }
+  // The rail's last answer is older than the heartbeat timeout.
+  [[nodiscard]] bool rail_late(RailId rail) const { return rails_.at(rail.value()).late; }
   [[nodiscard]] const Detector& ccm_detector() const { return ccm_; }
   [[nodiscard]] const Detector& agent_detector() const { return agent_; }
   [[nodiscard]] const ClientWatch& clients() const { return clients_; }
@@ -96,6 +98,7 @@ class PartnerWatch {
     bool host_answers = false;  // the last failure was the host's own answer
     bool sealed = false;        // its last page carried the session's MAC
     Instant last_page;
+    bool late = false;
     Instant written;         // the partner's last beat into this node's memory, which came while no page did
     Instant written_since;   // the first such one in a row
     Instant unsealed_since;  // the first page in a row without it

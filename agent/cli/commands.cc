@@ -12,7 +12,7 @@
 
 #include "agent/cli/answer.h"
 #include "agent/cli/decision_watch.h"
-#include "agent/cli/fence_look.h"
+#include "agent/cli/fence_check.h"
 #include "agent/cli/fleet_text.h"
 #include "agent/cli/forecast_text.h"
 #include "agent/cli/json.h"
@@ -338,8 +338,9 @@ void add_watchdog(const agent::AgentConfig& config, Json& json) {
 }
 
 // What is wrong on this node as it runs now, and may be right in a minute; and what is allowed, and better known.
-std::vector<std::string> warnings_of(const agent::AgentConfig& config, const QuorumLook& quorum) {
-  std::vector<std::string> warnings;
+std::vector<std::string> warnings_of(const agent::AgentConfig& config, const QuorumLook& quorum,
+                                     const FenceCheck& fences) {
+  std::vector<std::string> warnings = fences.warnings;
   const auto& watchdog = config.pair.watchdog;
   if (watchdog && !watchdog->names_container() && ::access(watchdog->device.c_str(), F_OK) != 0) {
     warnings.push_back(
@@ -356,7 +357,6 @@ std::vector<std::string> warnings_of(const agent::AgentConfig& config, const Quo
         network.device, config.arbiter == agent::ArbiterKind::mailbox ? ", and no lease rests on it" : ""));
   }
   if (std::string quorums = quorum_warning(quorum); !quorums.empty()) warnings.push_back(std::move(quorums));
-  std::ranges::move(look_at_fence_agents(config), std::back_inserter(warnings));
   std::ranges::move(agent::short_stop_bounds(config), std::back_inserter(warnings));
   return warnings;
 }
@@ -381,6 +381,7 @@ std::string reservations_text(const ReservationLook& look) {
 Exit check(const Common& common, const std::string& file) {
   std::vector<std::string> problems;
   ReservationLook reservations;
+  FenceCheck fences;
   const Style style = style_of_terminal();
   const auto config = agent::load_agent_config(file);
   if (config) {
@@ -390,6 +391,8 @@ Exit check(const Common& common, const std::string& file) {
     if (problems.empty()) reservations = look_at_reservations(*config);
     for (std::string& problem : reservations.problems) problems.push_back(problem.insert(0, file + ": "));
     check_boot_id(*config, problems);
+    fences = check_fence_devices(*config);
+    std::ranges::move(fences.problems, std::back_inserter(problems));
     std::ranges::move(agent::programs_missing(*config), std::back_inserter(problems));
   } else {
     problems = config.error().lines();
@@ -409,7 +412,7 @@ Exit check(const Common& common, const std::string& file) {
     json["reserved_disks"] = {{"count", reservations.disks}, {"asked", reservations.asked}};
     if (problems.empty()) {
       const auto quorum = look_at_quorum(*config);
-      json["warnings"] = warnings_of(*config, quorum);
+      json["warnings"] = warnings_of(*config, quorum, fences);
       add_watchdog(*config, json);
       json.update(forecast_json(*config));
       json.update(quorum_json(quorum));
@@ -417,7 +420,7 @@ Exit check(const Common& common, const std::string& file) {
     print_json(json);
   } else if (problems.empty()) {
     const auto quorum = look_at_quorum(*config);
-    print(verdict_text(file, warnings_of(*config, quorum), style) + "the pair's key: " +
+    print(verdict_text(file, warnings_of(*config, quorum, fences), style) + "the pair's key: " +
           key_fingerprint(config->pair.key_file) + " (the same on both nodes)\n" + reservations_text(reservations) +
           watchdog_limits_text(*config, file, style) + forecast_text(*config, style) + quorum_text(quorum, style));
   }

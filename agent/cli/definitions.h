@@ -12,6 +12,7 @@ void add_acting(
 void add_mailbox(CommandLine& line);
 void add_cluster(CommandLine& line);  // for Pacemaker's agents
 void add_others(CommandLine& line);   // check, version
+void add_fence(CommandLine& line);
 void add_init(CommandLine& line);
 void add_reload(CommandLine& line);
 void add_metrics(CommandLine& line);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "agent/config/forecast.h"
+#include "agent/config/limits.h"
 
 namespace hapair::cli {
 namespace {
@@ -18,9 +19,16 @@ std::string row(const std::string& head, const std::string& text, const Style& s
 }  // namespace
 
 std::string forecast_text(const agent::AgentConfig& config, const Style& style) {
-  std::string out =
-      "\n" + toned(fmt::format("What each failure leads to (arbiter {}):", text_of(config.arbiter)), Tone::dim, style) +
-      "\n";
+  const agent::Tolerance tolerance = agent::tolerance(config);
+  const std::string survives = fmt::format(
+      "Without fencing or moving a pool, this configuration survives a pause of {} and a link outage of {} "
+      "(limited by {}).{}",
+      duration_text(tolerance.pause.count()), duration_text(tolerance.link_outage.count()), tolerance.limited_by,
+      config.arbiter == agent::ArbiterKind::pacemaker ? " Corosync's own timeouts apply as well." : "");
+  std::string out = "\n" + wrapped(survives, 0, style.width) + "\n";
+  out += "\n" +
+         toned(fmt::format("What each failure leads to (arbiter {}):", text_of(config.arbiter)), Tone::dim, style) +
+         "\n";
   for (const agent::Forecast& row_of : agent::forecast(config)) {
     const std::string head =
         row_of.failure + (row_of.by_itself ? "" : toned(" - an operator is needed", Tone::bad, style));
@@ -46,7 +54,13 @@ Json forecast_json(const agent::AgentConfig& config) {
     if (step.at_most) one["at_most_ms"] = ms_of(*step.at_most);
     timeline.push_back(std::move(one));
   }
-  return {{"failures", std::move(failures)}, {"takeover", std::move(timeline)}};
+  const agent::Tolerance tolerance = agent::tolerance(config);
+  return {{"failures", std::move(failures)},
+          {"takeover", std::move(timeline)},
+          {"tolerance",
+           {{"pause_ms", ms_of(tolerance.pause)},
+            {"link_outage_ms", ms_of(tolerance.link_outage)},
+            {"limited_by", tolerance.limited_by}}}};
 }
 
 }  // namespace hapair::cli

@@ -145,11 +145,11 @@ void plan_fences(const InitOptions& options, const NodeSurvey& survey, Dialog& d
   if (options.fence.empty()) {
     std::string agents;
     for (const std::string& agent : survey.fence_agents) agents += (agents.empty() ? "" : ", ") + agent;
-    dialog.say(
-        fmt::format("\nHow can a node be switched off from the other one? A fence agent with its options, such as\n"
-                    "  fence_ipmilan ip=10.0.0.12 username=hapair password_script=/etc/hapair/ipmi lanplus=1\n"
-                    "Installed here: {}.",
-                    agents.empty() ? "none (Debian: package fence-agents)" : agents));
+    dialog.say(fmt::format(
+        "\nHow can a node be switched off from the other one? Enter \"ipmi\" or a fence agent, with options:\n"
+        "  ipmi ip=10.0.0.12 username=hapair password_file=/etc/hapair/ipmi\n"
+        "Installed here: {}.",
+        agents.empty() ? "none (Debian: package fence-agents)" : agents));
   }
   const auto partner = dialog.flag_or_ask("--fence", options.fence, "  " + plan.partner + " is switched off by",
                                           std::string(kNoneWord), take);
@@ -434,7 +434,8 @@ void add_init(CommandLine& line) {
   add("--node", options->node, "this node's name (default: the host's)", "NAME");
   add("--partner", options->partner, "the other node's name", "NAME");
   add("--link", options->links, "a network that both are on: the two addresses; up to 4", "OWN=PARTNER");
-  add("--fence", options->fence, "against the partner: the agent and its parameters", "'AGENT NAME=VALUE...'");
+  add("--fence", options->fence, "against the partner: \"ipmi\" or a fence agent, and its options",
+      "'AGENT NAME=VALUE...'");
   add("--partner-fence", options->partner_fence, "against this node, for the partner's file", "'AGENT NAME=VALUE...'");
   add("--mailbox", options->mailboxes, "a partition that both reach, for beats; without a fence device also for leases",
       "DEVICE");

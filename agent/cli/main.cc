@@ -10,6 +10,7 @@ int main(int argc, char** argv) {
   add_looking(line);
   add_acting(line);
   add_mailbox(line);
+  add_fence(line);
   add_cluster(line);
   add_others(line);
   add_init(line);

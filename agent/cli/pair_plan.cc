@@ -12,6 +12,7 @@
 #include "agent/cli/json.h"
 #include "agent/config/resource_config.h"
 #include "ccm/base/ids.h"
+#include "ccm/wire/beat_datagram.h"
 
 namespace hapair::cli {
 namespace {
@@ -58,8 +59,11 @@ bool is_rail(const PairPlan& plan, const PlannedLink& link) {
 
 std::string links_text(const PairPlan& plan, Side side, bool rails) {
   std::vector<std::string> lines;
+  // A rail gets UDP heartbeats too, as far as the other links and the mailbox disks leave room.
+  const auto others = std::ranges::count_if(plan.links, [&](const PlannedLink& link) { return !is_rail(plan, link); });
+  auto room = static_cast<std::ptrdiff_t>(ccm::kMaxNetworks) - others - std::ssize(plan.mailboxes);
   for (const PlannedLink& link : plan.links) {
-    if (is_rail(plan, link) != rails) continue;
+    if (rails ? !is_rail(plan, link) : is_rail(plan, link) && room-- <= 0) continue;
     const auto& [own, other] = side == Side::node ? std::tie(link.address, link.partner_address)
                                                   : std::tie(link.partner_address, link.address);
     const std::string fabric = rails ? fmt::format("\"fabric\": \"{}\", ", link.rdma ? "verbs" : "iwarp") : "";
@@ -74,8 +78,10 @@ std::string ccm_text(const PairPlan& plan, Side side, bool leases) {
       "    // How the two see each other's memory, in the same order on both nodes\n    \"rails\": [\n" +
       links_text(plan, side, true) + "\n    ]"};
   if (const std::string networks = links_text(plan, side, false); !networks.empty()) {
-    parts.push_back("    // What tells a cut rail from a partner that is down\n    \"networks\": [\n" + networks +
-                    "\n    ]");
+    parts.push_back(
+        "    // UDP heartbeats: they show that the partner is alive while a rail is late or cut\n    \"networks\": "
+        "[\n" +
+        networks + "\n    ]");
   }
   std::vector<std::string> disks;
   disks.reserve(plan.mailboxes.size());
@@ -96,17 +102,16 @@ std::string ccm_text(const PairPlan& plan, Side side, bool leases) {
   return "  \"ccm\": {\n" + comma_lines(parts) + "\n  }";
 }
 
-std::string fence_text(const PlannedFence& fence, Side side) {
+std::string fence_text(const PlannedFence& fence) {
   std::vector<std::string> options;
   options.reserve(fence.options.size());
   for (const auto& [name, value] : fence.options) options.push_back(in_json(name) + ": " + in_json(value));
   std::string all;
   for (const std::string& option : options) all += (all.empty() ? "" : ", ") + option;
-  // Where every link is cut both nodes reach for the switch, and the one that waits goes second.
   return fmt::format(
       "  // Against the partner\n  \"fencing\": {{\n    \"devices\": [\n"
-      "      {{\"name\": \"power\", \"agent\": {}, \"options\": {{{}}}, \"delay_ms\": {}}}\n    ]\n  }}",
-      in_json(fence.agent), all, side == Side::node ? 0 : 2000);
+      "      {{\"name\": \"power\", \"{}\": {}, \"options\": {{{}}}}}\n    ]\n  }}",
+      fence.agent == "ipmi" ? "type" : "agent", in_json(fence.agent), all);
 }
 
 std::string pool_text(const PlannedPool& pool) {
@@ -144,7 +149,7 @@ std::string configuration_of(const PairPlan& plan, Side side) {
         "  // No fence device: a partner that is silent has stopped when its lease on the mailbox disk is over\n"
         "  \"arbiter\": \"mailbox\"");
   }
-  if (fence) parts.push_back(fence_text(*fence, side));
+  if (fence) parts.push_back(fence_text(*fence));
   if (!fence && !leases) {
     parts.emplace_back(
         "  // Nothing can prove that a silent partner has stopped: an operator decides (hapair confirm-down).\n"
@@ -184,12 +189,15 @@ Taken<PlannedFence> take_fence(std::string_view text) {
   if (words.empty())
     return std::unexpected(not_allowed("", "an agent and its options: fence_ipmilan ip=10.0.0.12 lanplus=1"));
   PlannedFence fence{words.front(), {}};
-  const std::string program = fence.agent.starts_with('/') ? fence.agent : "/usr/sbin/" + fence.agent;
+  const bool ipmi = fence.agent == "ipmi";
+  const std::string program = ipmi                           ? "/usr/bin/ipmitool"
+                              : fence.agent.starts_with('/') ? fence.agent
+                                                             : "/usr/sbin/" + fence.agent;
   if (const std::string why = agent::why_not_runnable(program); !why.empty()) {
     return std::unexpected(
         fmt::format("found \"{}\", and {} {}; allowed: a fence agent that is installed (Debian: "
-                    "package fence-agents)",
-                    fence.agent, program, why));
+                    "package {})",
+                    fence.agent, program, why, ipmi ? "ipmitool" : "fence-agents"));
   }
   words.erase(words.begin());
   for (const std::string& word : words) {

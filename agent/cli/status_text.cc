@@ -163,7 +163,7 @@ std::string early_channel(const StatusReply& status, const Style& style) {
   for (const auto& rail : ccm.rails()) {
     std::string text = fmt::format("{} ({})", rail.handshake(), rail.fabric());
     if (rail.handshake() == "connected") {
-      text = joined({text, round_trip_text(rail.round_trip_ns(), rail.round_trip_mean_ns()),
+      text = joined({text, rail.late() ? "late" : "", round_trip_text(rail.round_trip_ns(), rail.round_trip_mean_ns()),
                      fmt::format("the handshake took {:.1f} ms", static_cast<double>(rail.connected_in_us()) / 1000)});
     } else if (rail.last_error() != "none") {
       text += ", " + rail.last_error();
@@ -268,7 +268,27 @@ std::string fencing(const StatusReply& status, const Style& style) {
     text += fmt::format("; {} was fenced so often of late that this node does it no more by itself (fencing.limit)",
                         status.partner());
   }
-  return line("fencing", text, style);
+  std::string out = line("fencing", text, style);
+  for (const auto& device : status.fence_health()) {
+    std::string health = device.needs_repair() ? "WARNING: " + device.health() : device.health();
+    if (device.reading() == "on" || device.reading() == "off") {
+      health += fmt::format(", read {} {} ago", device.reading(), duration_text(status.now_ns() - device.queried_ns()));
+    }
+    out += line("  " + device.name(), device.problem().empty() ? health : health + ": " + device.problem(), style);
+  }
+  return out;
+}
+
+std::string silence(const StatusReply& status, const Style& style) {
+  if (status.silence_timeout_ns() == 0) return "";
+  std::string text =
+      fmt::format("timeout {}; longest so far: {}", duration_text(status.silence_timeout_ns()),
+                  status.longest_silence_ns() == 0 ? "none" : duration_text(status.longest_silence_ns()));
+  if (status.tie_break_delay_ns() > 0) {
+    text += fmt::format("; in a split {} fences first, and this node waits {} longer", status.partner(),
+                        duration_text(status.tie_break_delay_ns()));
+  }
+  return line("silence", text, style);
 }
 
 // One line where all resources are alike, else one each.
@@ -366,7 +386,7 @@ std::string pools(const StatusReply& status, const Style& style) {
 std::string status_text(const StatusReply& status, const Style& style) {
   return head(status, style) + early_channel(status, style) + watchdog(status, style) + partner(status, style) +
          configuration(status, style) + inhibitions(status, style) + arbiter(status, style) + fencing(status, style) +
-         pools(status, style);
+         silence(status, style) + pools(status, style);
 }
 
 }  // namespace hapair::cli

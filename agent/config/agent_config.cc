@@ -13,6 +13,7 @@
 
 #include "agent/config/alert_config.h"
 #include "agent/config/container_promise.h"
+#include "agent/config/fence_config.h"
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/reservation_config.h"
 #include "agent/config/resource_config.h"
@@ -67,6 +68,7 @@ TakeoverConfig read_takeover(ConfigObject& root) {
   TakeoverConfig takeover;
   takeover.automatic = object.boolean("automatic", true);
   takeover.hold = object.milliseconds("hold_ms", 25, 0, kHourMs);
+  takeover.silence = object.milliseconds("silence_ms", 4000, 0, kHourMs);
   takeover.agent_silent = object.milliseconds("agent_silent_ms", 30'000, 0, kHourMs);
   takeover.ccm_silent = object.milliseconds("ccm_silent_ms", 30'000, 0, kHourMs);
   object.leave("storage_stalled_ms");  // known, also where it is not given
@@ -90,10 +92,11 @@ GivebackConfig read_giveback(ConfigObject& root) {
   return giveback;
 }
 
-LeaseConfig read_lease(ConfigObject& root, ArbiterKind arbiter) {
+LeaseConfig read_lease(ConfigObject& root, ArbiterKind arbiter, Duration silence) {
   constexpr double kLongestMs = 600'000;
   // One of Corosync's is to outlast a ring that is formed anew, and what its quorum device takes to miss a node.
-  const double usual = arbiter == ArbiterKind::corosync ? 20'000 : 5'000;
+  const double shortest = arbiter == ArbiterKind::corosync ? 20'000 : 5'000;
+  const double usual = std::clamp(ms_of(silence) + 1'000, shortest, kLongestMs);
   ConfigObject object = root.object("lease", false);
   LeaseConfig lease;
   lease.duration = object.milliseconds("duration_ms", usual, 1'000, kLongestMs);
@@ -323,6 +326,7 @@ bool switches_power(const FenceDeviceConfig& device) {
   constexpr std::array<std::string_view, 6> kTakeOnlyTheWay{"fence_scsi",      "fence_mpath",   "fence_brocade",
                                                             "fence_cisco_mds", "fence_sanbox2", "fence_ifmib"};
   const std::string_view program = device.program;
+  if (device.kind == FenceKind::ipmi) return true;
   return device.kind == FenceKind::agent &&
          std::ranges::find(kTakeOnlyTheWay, program.substr(program.rfind('/') + 1)) == kTakeOnlyTheWay.end();
 }
@@ -375,12 +379,12 @@ std::expected<AgentConfig, ccm::ConfigProblems> load_agent_config(const std::str
   const std::size_t problems_before = problems.lines().size();
   config.arbiter = static_cast<ArbiterKind>(root.choice("arbiter", 0, kArbiters));
   const bool arbiter_known = problems.lines().size() == problems_before;
-  config.lease = read_lease(root, config.arbiter);
   config.pacemaker = read_pacemaker(root);
   config.corosync = read_corosync(root);
   config.alerts = read_alerts(root);
   config.fencing = read_fencing(root, config.pair, places);
   config.takeover = read_takeover(root);
+  config.lease = read_lease(root, config.arbiter, config.takeover.silence);
   config.giveback = read_giveback(root);
   ConfigObject shutdown = root.object("shutdown", false);
   config.hand_over_at_shutdown = shutdown.boolean("hand_over", true);

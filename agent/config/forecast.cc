@@ -8,7 +8,9 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
+#include "agent/core/fencing/tie_break.h"
 #include "agent/core/lease.h"
 #include "ccm/wire/watchdog_layout.h"
 
@@ -54,6 +56,17 @@ std::string channel_names(const AgentConfig& config, bool disks) {
     names += (names.empty() ? "" : " or ") + network.title();
   }
   return names;
+}
+
+Duration silence_timeout(const AgentConfig& config) { return std::max(config.takeover.silence, config.takeover.hold); }
+
+bool wins_ties(const AgentConfig& config) { return config.pair.node.view() < config.pair.partner.view(); }
+
+// If both nodes have the same timings. With Corosync, quorum decides instead.
+Duration losers_delay(const AgentConfig& config) {
+  const SplitTimes times = split_times(config.fencing);
+  if (config.arbiter == ArbiterKind::corosync || times.acting == Duration{}) return {};
+  return times.acting + kSplitMargin;
 }
 
 // From what the wait for a lease's end is counted.
@@ -142,11 +155,13 @@ Forecast all_links_lost(const AgentConfig& config) {
   if (!config.takeover.automatic || device_names(config).empty()) {
     return {failure, "each takes the other for dead and does nothing by itself; both go on serving", false};
   }
-  return {
-      failure,
-      "each takes the other for dead and fences it; the first confirmed fence wins. Different delay_ms of the devices "
-      "on the two nodes keep both from going off",
-      true};
+  return {failure,
+          fmt::format(
+              "after {} the node with the shorter delay_ms fences the other. With equal delays {} fences first, and "
+              "its partner waits {} longer",
+              time_text(silence_timeout(config)), std::min(config.pair.node.view(), config.pair.partner.view()),
+              time_text(losers_delay(config))),
+          true};
 }
 
 Forecast fence_fails(const AgentConfig& config) {
@@ -155,12 +170,12 @@ Forecast fence_fails(const AgentConfig& config) {
     return {fmt::format("{} is dead, and no fence device answers", partner),
             fmt::format("its lease is waited for: its pools are served here {}", wait_text(config, *wait)), true};
   }
-  return {
-      fmt::format("{} is dead, and no fence device answers", partner),
-      fmt::format("{} rounds through the devices, {} apart, then nothing is taken; whoever sees that {} has no power "
-                  "runs here: hapair confirm-down {}",
-                  config.fencing.attempts, time_text(config.fencing.retry), partner, partner),
-      false};
+  return {fmt::format("{} is dead, and no fence device answers", partner),
+          fmt::format(
+              "nothing is taken. After {} rounds, {} apart, fencing is retried with backoff until a device answers. "
+              "If you know that {} has no power, run here: hapair confirm-down {}",
+              config.fencing.attempts, time_text(config.fencing.retry), partner, partner),
+          false};
 }
 
 // What becomes of the pools of a node that stopped them because it saw neither its partner nor the arbiter.
@@ -300,10 +315,10 @@ std::optional<Forecast> poisoned(const AgentConfig& config) {
 }
 
 std::string who_fences(const PacemakerConfig& pacemaker) {
-  if (pacemaker.request_fence) return "Pacemaker, asked by this node at once (pacemaker.request_fence), fences it";
+  if (pacemaker.request_fence) return "Pacemaker, asked by this node (pacemaker.request_fence), fences it";
   if (!pacemaker.look_at_once) return "Pacemaker fences it when Corosync's token is lost";
   return fmt::format(
-      "Corosync, asked by this node to look at once (pacemaker.look_at_once), gives it up within {} "
+      "Corosync, asked by this node to check its membership (pacemaker.look_at_once), gives it up within {} "
       "(pacemaker.consensus_ms), so Pacemaker fences it",
       time_text(pacemaker.consensus));
 }
@@ -315,8 +330,9 @@ std::vector<Forecast> under_pacemaker(const AgentConfig& config) {
   return {
       {partner + " is dead, or everything in it stands",
        fmt::format(
-           "known here {} after its last beat; {} and promotes the clone of its pools here, which this node obeys",
-           known, who_fences(config.pacemaker)),
+           "known here {} after its last heartbeat. Once a fence device reports its power off, or after {} of silence, "
+           "{} and promotes the clone of its pools here, which this node obeys",
+           known, time_text(silence_timeout(config)), who_fences(config.pacemaker)),
        true},
       {partner + " boots, panics or was reset", "as above: Pacemaker fences it, or sees it leave", true},
       {partner + " shuts down in an orderly way", "Pacemaker demotes the clones there, and promotes them here", true},
@@ -339,6 +355,8 @@ std::vector<Forecast> under_pacemaker(const AgentConfig& config) {
 
 // All that could prove that the partner has stopped.
 void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
+  steps.push_back(
+      {"without proof: it stays silent for takeover.silence_ms", silence_timeout(config) - config.takeover.hold});
   Duration round{};
   for (const FenceDeviceConfig& device : config.fencing.devices) {
     if (device.kind == FenceKind::poison) {
@@ -346,15 +364,18 @@ void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
       round += device.delay + config.pair.operation_deadline;
       continue;
     }
-    round += device.delay + 2 * device.timeout;  // off, and a question for the status
+    round += device.delay + (device.kind == FenceKind::scsi ? 2 : 3) * device.timeout;  // status, off, status
   }
   const std::string devices = device_names(config);
   const auto wait = lease_wait(config);
   if (!devices.empty()) {
     const int rounds = config.fencing.attempts;
-    steps.push_back(
-        {fmt::format("a fence is confirmed by {} (its own time; given up after {} rounds)", devices, rounds),
-         rounds * round + (rounds - 1) * config.fencing.retry});
+    if (!wins_ties(config) && split_times(config.fencing).delay == Duration{} && losers_delay(config) > Duration{}) {
+      steps.push_back({"without proof: the tie-break delay, unless the partner has a delay_ms", losers_delay(config)});
+    }
+    steps.push_back({fmt::format("a fence is confirmed by {} (its own time; retried with backoff after {} rounds)",
+                                 devices, rounds),
+                     rounds * round + (rounds - 1) * config.fencing.retry});
   }
   if (wait) {
     // Both are under way at once, and the first proof counts.
@@ -385,8 +406,14 @@ std::vector<Forecast> forecast(const AgentConfig& config) {
   const std::string node = config.pair.node.text();
   const TakeoverConfig& takeover = config.takeover;
   std::vector<Forecast> all;
-  all.push_back(taken(config, partner + " is dead, or everything in it stands",
-                      fmt::format("known {} after its last beat;", time_text(silent_after(config) + takeover.hold))));
+  all.push_back(
+      taken(config, partner + " is dead, or everything in it stands",
+            fmt::format("known {} after its last heartbeat; after {} of silence",
+                        time_text(silent_after(config) + takeover.hold), time_text(silence_timeout(config)))));
+  if (takeover.automatic && std::ranges::any_of(config.fencing.devices, switches_power)) {
+    all.push_back({partner + " is powered off",
+                   "takeover starts at once if every device of one level is verified and reports power off", true});
+  }
   if (!device_names(config).empty()) all.push_back(fence_fails(config));
   if (auto poison = poisoned(config)) all.push_back(std::move(*poison));
   if (auto fenced = storage_fenced(config)) all.push_back(std::move(*fenced));

@@ -48,4 +48,28 @@ std::optional<Duration> lease_wait(const AgentConfig& config) {
   return expiry_wait(std::chrono::ceil<std::chrono::milliseconds>(over));
 }
 
+Tolerance tolerance(const AgentConfig& config) {
+  using std::chrono::milliseconds;
+  Duration limit = std::max(config.takeover.silence, config.takeover.hold);
+  std::string_view key = config.takeover.silence >= config.takeover.hold ? "takeover.silence_ms" : "takeover.hold_ms";
+  const auto at_most = [&](Duration other, std::string_view other_key) {
+    if (other >= limit) return;
+    limit = other;
+    key = other_key;
+  };
+  if (lease_wait(config)) {
+    const Duration lease = config.lease.duration;
+    // Corosync needs time to form a new ring after the disturbance.
+    at_most(lease - (config.arbiter == ArbiterKind::mailbox ? renewal_interval(lease) : lease / 2),
+            "lease.duration_ms");
+  }
+  // UDP heartbeats return at once. A rail waits for a TCP retransmission or a new connection.
+  const bool udp =
+      std::ranges::any_of(config.pair.networks, [](const auto& network) { return network.device.empty(); });
+  const Duration resume = std::max<Duration>(silent_after(config), milliseconds(100));
+  const Duration link_outage = limit - resume - (udp ? Duration{} : milliseconds(700));
+  if (config.pair.watchdog) at_most(config.pair.watchdog->timeout * 3 / 4, "ccm.watchdog.timeout_ms");
+  return {std::max(limit - resume, Duration{}), std::max(link_outage, Duration{}), key};
+}
+
 }  // namespace hapair::agent

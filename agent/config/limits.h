@@ -22,4 +22,12 @@ Duration silent_after(const AgentConfig& config);
 // or its node reset. Nothing: there are no leases.
 std::optional<Duration> lease_wait(const AgentConfig& config);
 
+// The longest disturbances that cause no fence and stop no pool.
+struct Tolerance {
+  Duration pause{};             // of a whole node
+  Duration link_outage{};       // of every link between the nodes
+  std::string_view limited_by;  // a configuration key
+};
+Tolerance tolerance(const AgentConfig& config);
+
 }  // namespace hapair::agent

@@ -213,13 +213,16 @@ class Comparison {
     const bool decides = one_->arbiter == ArbiterKind::none && other_->arbiter == ArbiterKind::none;
     const bool disk = without_disks(*one_) < one_->pair.networks.size();
     const auto& [one, other] = std::pair(one_->fencing.devices, other_->fencing.devices);
-    if (!decides || disk || one.empty() || other.empty() || one.front().delay != other.front().delay) return;
+    if (!decides || disk || one.empty() || other.empty()) return;
+    // Equal delays are resolved by the tie-break.
+    const Duration gap = std::chrono::abs(one.front().delay - other.front().delay);
+    if (gap == Duration{} || gap >= std::chrono::seconds(2)) return;
     found_.remarks.push_back(other_->source.remark(
         "fencing.devices",
-        fmt::format("delay_ms of {} is {:g}, and so is that of {} in {}: where every link is cut and both nodes live, "
-                    "each may switch the other off; give one of them more, such as 2000, or the pair a mailbox disk",
-                    other.front().name, ms_of(other.front().delay), one.front().name,
-                    one_->source.place("fencing.devices"))));
+        fmt::format(
+            "delay_ms differs by only {:g} from that in {}, so a split may power off both nodes; remove delay_ms "
+            "from both files to use the automatic tie-break",
+            ms_of(gap), one_->source.place("fencing.devices"))));
   }
 
   const AgentConfig* one_;

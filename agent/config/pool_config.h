@@ -63,6 +63,7 @@ enum class FenceKind : std::uint8_t {
   agent,   // of the fence-agents package, or of the same form
   scsi,    // hapair-reserve: takes the disks of all pools, and stops nothing but writes to them
   poison,  // no device: the partner's ccmd is told over a rail to stop its pools, or to reset itself
+  ipmi,    // the partner's BMC, through ipmitool
 };
 
 struct FenceDeviceConfig {
@@ -76,6 +77,7 @@ struct FenceDeviceConfig {
   Duration delay{};    // before its first call
   // Those of one level stand together in FencingConfig::devices, and confirm a fence only all together.
   int level = 0;
+  std::size_t position = 0;  // in the configuration file
 };
 // A fence agent that ends the node, and not only its way to the disks (fence_scsi) or out of it (fence_ifmib).
 bool switches_power(const FenceDeviceConfig& device);
@@ -148,6 +150,7 @@ struct TakeoverConfig {
   Duration ccm_silent{};                    // the same of its CCM
   std::optional<Duration> storage_stalled;  // the same of a storage that stands still; nothing: an operator decides
   Duration reboot_silent{};  // the same of all of it, where it went down in an orderly way and keeps its pools
+  Duration silence{};        // how long a partner may be silent before it is fenced without proof
 };
 
 struct GivebackConfig {

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 
+#include "agent/config/config_words.h"
 #include "agent/config/reservation_config.h"
 #include "ccm/wire/status_page.h"
 
@@ -18,25 +19,8 @@ using ccm::ConfigObject;
 
 constexpr double kHourMs = 3'600'000;
 constexpr std::size_t kMaxResources = 64;  // of one pool
-constexpr std::string_view kNameRule = "1 to 31 letters, digits, '-', '_' or '.', beginning with a letter or digit";
-
-std::string in_quotes(std::string_view text) { return "\"" + std::string(text) + "\""; }
 
 std::string whole_ms(Duration d) { return std::to_string(d / std::chrono::milliseconds(1)); }
-
-template <class NameType>
-NameType name_of(ConfigObject& object, std::string_view key) {
-  const std::string text = object.text(key, std::nullopt);
-  const auto name = NameType::parse(text);
-  if (!name && !text.empty()) object.problems().add(object.path(key), in_quotes(text), std::string(kNameRule));
-  return name.value_or(NameType{});
-}
-
-bool letters_and(std::string_view text, std::string_view others) {
-  return !text.empty() && std::ranges::all_of(text, [others](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || others.contains(c);
-  });
-}
 
 bool is_systemd_unit(std::string_view unit) {
   constexpr std::array<std::string_view, 7> kSuffixes{".service", ".socket", ".mount", ".automount",
@@ -245,31 +229,6 @@ void refuse_shared(ConfigObject& root, const std::vector<PoolConfig>& pools) {
   }
 }
 
-std::string fence_program(ConfigObject& device, const AgentPlaces& places) {
-  std::string given = device.text("agent", std::nullopt);
-  if (given.empty()) return given;
-  if (given.contains('/')) {
-    if (given.front() != '/') {
-      device.problems().add(device.path("agent"), in_quotes(given), "a bare name or an absolute path");
-      return given;
-    }
-    const std::string why = why_not_runnable(given);
-    if (!why.empty()) device.problems().add(device.path("agent"), in_quotes(given) + ", which " + why, "a fence agent");
-    return given;
-  }
-  std::string places_text;
-  for (const std::string& folder : places.fence_path) {
-    std::string program = folder + '/';
-    program += given;
-    if (why_not_runnable(program).empty()) return program;
-    if (!places_text.empty()) places_text += ':';
-    places_text += folder;
-  }
-  device.problems().add(device.path("agent"), in_quotes(given) + ", which is no executable file in " + places_text,
-                        "an installed fence agent (Debian: package fence-agents), or its absolute path");
-  return given;
-}
-
 std::vector<VetoConfig> read_vetoes(ConfigObject& pool) {
   std::vector<VetoConfig> vetoes;
   for (ConfigObject& object : pool.objects("vetoes", false)) {
@@ -288,47 +247,6 @@ std::vector<VetoConfig> read_vetoes(ConfigObject& pool) {
     vetoes.push_back(std::move(veto));
   }
   return vetoes;
-}
-
-void check_fence_options(ConfigObject& device, const ParameterList& options, const ccm::PairConfig& pair) {
-  for (const auto& [name, value] : options) {
-    const std::string where = device.path("options") + "." + name;
-    if (name == "action" || name == "option") {
-      device.problems().add_sentence(where, "hapair itself says what to do; use the device's key \"action\"");
-    }
-    const bool names_target = name == "plug" || name == "port" || name == "nodename";
-    if (names_target && !pair.node.empty() && value == pair.node.view()) {
-      device.problems().add(where, in_quotes(value) + ", which is this node: the device would switch off the survivor",
-                            "the partner's plug; each node's devices are against its partner");
-    }
-    if (!letters_and(name, "_-"))
-      device.problems().add(where, "the name " + in_quotes(name), "letters, digits, '_', '-'");
-    if (value.find_first_of(std::string_view("\n\r\0", 3)) != std::string::npos) {
-      device.problems().add(where, "a value of several lines", "one line: an agent reads its options line by line");
-    }
-  }
-}
-
-// Where one of them has a level, a device without one has no place among them.
-void check_levels(ConfigObject& fencing, const std::vector<FenceDeviceConfig>& devices, std::size_t with_level) {
-  if (with_level != 0 && with_level != devices.size()) {
-    fencing.problems().add_sentence(fencing.path("devices"),
-                                    "some devices have a level and some have none, so it is open when these have their "
-                                    "turn; give each a level, or none");
-    return;
-  }
-  for (const FenceDeviceConfig& device : devices) {
-    if (device.kind != FenceKind::poison) continue;
-    for (const FenceDeviceConfig& other : devices) {
-      if (other.level != device.level || other.name == device.name) continue;
-      fencing.problems().add_sentence(
-          fencing.path("devices"),
-          device.name + " and " + other.name + " are of one level (" + std::to_string(device.level) +
-              "), and must confirm both; " + device.name +
-              " is confirmed by a partner that lives, which leaves nothing to prove for another device; give " +
-              device.name + " a level of its own");
-    }
-  }
 }
 
 }  // namespace
@@ -402,44 +320,6 @@ std::vector<PoolConfig> read_pools(ConfigObject& root, const ccm::PairConfig& pa
   }
   refuse_shared(root, pools);
   return pools;
-}
-
-FencingConfig read_fencing(ConfigObject& root, const ccm::PairConfig& pair, const AgentPlaces& places) {
-  FencingConfig fencing;
-  ConfigObject object = root.object("fencing", false);
-  std::size_t with_level = 0;
-  for (ConfigObject& device : object.objects("devices", false)) {
-    FenceDeviceConfig config;
-    config.name = name_of<Name<struct FenceDeviceNameTag>>(device, "name").text();
-    static constexpr std::array<std::string_view, 3> kKinds{"agent", "scsi", "poison"};
-    config.kind = static_cast<FenceKind>(device.choice("type", 0, kKinds));
-    if (config.kind == FenceKind::agent) {
-      config.program = fence_program(device, places);
-      config.options = device.text_map("options");
-      check_fence_options(device, config.options, pair);
-      static constexpr std::array<std::string_view, 2> kActions{"off", "reboot"};
-      config.action = static_cast<FenceAction>(device.choice("action", 0, kActions));
-    }
-    config.timeout = device.milliseconds("timeout_ms", 20'000, 100, kHourMs);
-    config.delay = device.milliseconds("delay_ms", 0, 0, kHourMs);
-    if (device.has("level")) ++with_level;
-    const auto own_level = static_cast<std::int64_t>(fencing.devices.size()) + 1;
-    config.level = static_cast<int>(device.integer("level", own_level, 1, 9));
-    device.finish();
-    const auto same = [&](const FenceDeviceConfig& other) { return other.name == config.name; };
-    if (!config.name.empty() && std::ranges::any_of(fencing.devices, same)) {
-      device.problems().add(device.path("name"), in_quotes(config.name) + " for a second time", "names that differ");
-    }
-    fencing.devices.push_back(std::move(config));
-  }
-  check_levels(object, fencing.devices, with_level);
-  fencing.off_time = object.milliseconds("off_ms", 5000, 1000, kHourMs);
-  fencing.attempts = static_cast<int>(object.integer("attempts", 3, 1, 1000));
-  fencing.limit = static_cast<int>(object.integer("limit", 3, 0, std::int64_t{kFencesKept}));
-  fencing.limit_within = object.milliseconds("limit_within_ms", kHourMs, 60'000, 24 * kHourMs);
-  fencing.retry = object.milliseconds("retry_ms", 2000, 0, kHourMs);
-  object.finish();
-  return fencing;
 }
 
 }  // namespace hapair::agent

@@ -1,4 +1,4 @@
-// Reads the pools and the fence devices of the configuration. Problems go to the object they were found in.
+// Reads the pools of the configuration. Problems go to the object they were found in.
 #pragma once
 
 #include <vector>
@@ -9,7 +9,6 @@
 namespace hapair::agent {
 
 std::vector<PoolConfig> read_pools(ccm::ConfigObject& root, const ccm::PairConfig& pair, const AgentPlaces& places);
-FencingConfig read_fencing(ccm::ConfigObject& root, const ccm::PairConfig& pair, const AgentPlaces& places);
 
 // Why `program` cannot be run; empty where it can.
 std::string why_not_runnable(const std::string& program);

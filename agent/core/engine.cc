@@ -36,7 +36,7 @@ Engine::Engine(EngineConfig config)
 
 EngineOutput Engine::step(Instant now, const Event& event) {
   out_ = EngineOutput{};
-  ++steps_;
+  if (config_.policy.silence > Duration{}) silence_.on_step(now, next_wakeup());
   last_step_ = now;
   std::visit([this, now](const auto& e) { on(now, e); }, event);
   if (const auto* command = std::get_if<OperatorCommand>(&event)) {
@@ -179,12 +179,13 @@ void Engine::on(Instant now, const PartnerAssessed& event) {
     }
   }
   note_going_down(before);
+  silence_.on_verdict(assessment_, sighting_ ? sighting_->boot_id : BootId());
   record_assessment(now, event.assessment);
   record_stall(now, stalled_before);
   note_running(now, before);
-  if (doubted_fence_ && blind_since_)
-    doubted_until_ = std::max(doubted_until_, *blind_since_ + config_.policy.beats_end);
-  if (doubted_fence_ && !partner_runs(now)) end_of_partner_seen(now);
+  if (fence_.phase() != FenceCoordinator::Phase::verifying) return;
+  if (blind_since_) fence_.verify_until(std::max(*fence_.deadline(), *blind_since_ + config_.policy.beats_end));
+  if (!partner_runs(now)) end_of_partner_seen(now);
 }
 
 void Engine::on(Instant now, const PartnerBlock& event) {
@@ -383,11 +384,7 @@ void Engine::on(Instant now, const ShutdownAsked& /*event*/) {
 
 void Engine::on(Instant now, const Tick& /*event*/) {
   if (offline_) return;
-  if (doubted_fence_ && now >= doubted_until_) end_doubt(now);
-  if (fence_retry_at_ && now >= *fence_retry_at_ && !fence_in_flight_) {
-    fence_retry_at_.reset();
-    fence_if_wanted(now);
-  }
+  if (fence_.phase() == FenceCoordinator::Phase::verifying && now >= *fence_.deadline()) end_doubt(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) take_sequence(now, i, pools_[i].sequence.tick(now));
 }
 
@@ -406,8 +403,9 @@ std::optional<Instant> Engine::next_wakeup() const {
   if (const auto end = end_of(Inhibited::maintenance); end && *end > last_step_) {
     consider(*end - (*end - last_step_ - Duration(1)) / kMinute * kMinute);
   }
-  if (!fence_in_flight_) consider(fence_retry_at_);
-  if (doubted_fence_) consider(doubted_until_);
+  consider(fence_.deadline());
+  consider(power_.next_wakeup());
+  if (silence_.recovered_at() > last_step_) consider(silence_.recovered_at());
   if (shutting_down_ && leaves_bound(last_step_)) consider(shutdown_at_ + kLeaveBound);
   const std::optional<Instant> down = down_at();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
@@ -415,6 +413,7 @@ std::optional<Instant> Engine::next_wakeup() const {
     consider(pools_[i].bound);
     consider(pools_[i].order_until);
     consider(lease_due(i));
+    if (pools_[i].state == PoolState::fencing && fence_at(i) > last_step_) consider(fence_at(i));
     const Instant again = pools_[i].since + kStopAgain;
     if (pools_[i].state == PoolState::failed && partner_runs_above(i) && again > last_step_) consider(again);
     if (!pools_[i].move) consider(giveback_at(i));

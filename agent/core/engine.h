@@ -5,7 +5,8 @@
 //  state
 //    which it was not told to be durable (event Durable). The shell may write and run commands in any order.
 //  - `publish` true: publish block() on the status page. It shows durable epochs only.
-//  - Commands are run in order as far as they are of one kind; each RunAction and each StartFence is answered once.
+//  - Commands are run in order as far as they are of one kind; each RunAction, StartFence and QueryPower is answered
+//  once.
 //  - Records are told in order.
 //  - next_wakeup(): step(now, Tick{}) is due then, if nothing else comes first.
 #pragma once
@@ -18,13 +19,16 @@
 #include <vector>
 
 #include "agent/core/engine_events.h"
+#include "agent/core/fencing/fence_coordinator.h"
+#include "agent/core/fencing/power_poll.h"
+#include "agent/core/fencing/silence.h"
+#include "agent/core/fencing/tie_break.h"
 #include "agent/core/model.h"
 #include "agent/core/ownership_ballot.h"
 #include "agent/core/ownership_look.h"
 #include "agent/core/partner_view.h"
 #include "agent/core/permit.h"
 #include "agent/core/pool_sequence.h"
-#include "agent/core/standstill.h"
 #include "agent/core/transitions.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
@@ -68,6 +72,9 @@ class Engine {
   [[nodiscard]] const std::optional<FenceReport>& last_fence() const { return last_fence_; }
   // How many times more it fences its partner by itself; nothing where there is no limit, or no device.
   [[nodiscard]] std::optional<std::uint32_t> fences_left(Instant now) const;
+  [[nodiscard]] Duration longest_silence() const { return silence_.longest(); }
+  // How much longer than the silence timeout this node would wait before fencing in a split.
+  [[nodiscard]] Duration tie_break_delay() const;
   [[nodiscard]] bool configuration_differs() const { return config_differs_; }  // as the partner's last page says
   // What the verdict means for this node's next act, in one sentence.
   [[nodiscard]] std::string implication() const;
@@ -161,6 +168,7 @@ class Engine {
     Instant claimed_at;             // since when the claim is durable
     Epoch partner_known;            // the highest epoch that an earlier life of the partner's kernel showed
     std::uint64_t fence_round = 0;  // the first round whose answer counts for this pool
+    std::uint64_t power_query = 0;  // likewise the first power query
     StopCause stop_cause = StopCause::none;
     ClaimCause claim_cause = ClaimCause::verdict;
     std::optional<Instant> bound;
@@ -170,8 +178,8 @@ class Engine {
     std::optional<Instant> veto_until;
     bool vetoes_request = false;  // of the partner's; until it is withdrawn
     bool requests_now = false;    // this node's request overrides vetoes
-    bool fence_counted = false;   // its claim counts as a fence by itself, and none has begun yet
-    bool fence_over = false;      // no fence was confirmed; the end of the partner's lease is waited for
+    bool claimed_in_silence = false;
+    bool fence_over = false;  // no fence was confirmed; the end of the partner's lease is waited for
     Lease lease;
     bool ordered = false;   // the cluster wants it here, and it was not lost since
     bool unwanted = false;  // the cluster has said that it does not, in this life of the agent
@@ -209,7 +217,18 @@ class Engine {
   void finish(Instant now);
 
   // engine_fencing.cc: when the partner is fenced, and whether the answer is believed
+  void on(Instant now, const PowerQueried& event);
+  void on(Instant now, const FenceDeviceBack& event);
+  void resume_fencing(Instant now);
+  void settle_fence(Instant now);
+  [[nodiscard]] bool needs_fence(Instant now, PoolIndex index) const;
+  [[nodiscard]] Duration silence_timeout() const;
+  [[nodiscard]] Instant silence_over_at() const;
+  [[nodiscard]] Instant automatic_fence_at() const;
+  [[nodiscard]] Instant fence_at(PoolIndex index) const;
+  [[nodiscard]] bool wants_power_state() const;
   void fence_if_wanted(Instant now);
+  void give_up_fence(Instant now, const std::vector<PoolIndex>& concerned);
   void start_fence_round(Instant now);
   void take_fence_report(Instant now, const FenceReport& report);
   void conclude_fence(Instant now, const FenceReport& report, const std::vector<PoolIndex>& concerned);
@@ -222,10 +241,7 @@ class Engine {
   [[nodiscard]] bool operator_word_holds() const;
   void look_whether_it_was_down(Instant now);
   [[nodiscard]] bool fence_limit_reached(Instant now) const;
-  [[nodiscard]] bool fence_counted() const;
-  [[nodiscard]] bool fence_under_way() const;
   void count_fence(Instant now);
-  void uncount_fence(PoolIndex index);
   void refuse_fence(Instant now, PoolIndex index);
 
   // engine_lease.cc: this node's leases
@@ -359,6 +375,7 @@ class Engine {
   void on(Instant now, const ClusterTold& event);
   void tell_cluster(Instant now);
   [[nodiscard]] std::string cluster_words(ClusterWord word) const;
+  [[nodiscard]] bool cluster_needs_news() const;
   [[nodiscard]] std::optional<Instant> tell_cluster_at() const;
 
   // engine_commands.cc: what an operator may ask, and why not
@@ -384,12 +401,6 @@ class Engine {
   [[nodiscard]] bool partner_holds(PoolIndex index) const;
   [[nodiscard]] bool partner_runs_above(PoolIndex index) const;
   [[nodiscard]] std::optional<Instant> down_at() const;
-  // How long a verdict that the partner is down must stand before it costs a takeover. One that panicked does not go on
-  // as if nothing had been.
-  [[nodiscard]] Duration hold() const {
-    const bool may_go_on = assessment_.verdict != heartbeat::Verdict::panicked;
-    return std::max(config_.policy.takeover_hold, may_go_on ? standstill_.borne(assessment_.since) : Duration{});
-  }
   [[nodiscard]] bool claim_carried(Instant now, PoolIndex index) const;
   [[nodiscard]] std::optional<Instant> giveback_at(PoolIndex index) const;
   [[nodiscard]] bool giveback_limit_reached(Instant now, PoolIndex index);
@@ -469,7 +480,6 @@ class Engine {
   Instant wall_at_;
   int strain_ = 1;  // by how much this node's own state widens its limits
   std::string strain_fact_;
-  Standstill standstill_;
 
   heartbeat::Assessment assessment_;
   std::optional<PartnerView> partner_;
@@ -500,15 +510,10 @@ class Engine {
   };
   DownWord down_word_;  // the one by which it is proven
 
-  bool fence_in_flight_ = false;
-  std::uint64_t fence_round_ = 0;
-  std::uint64_t fence_round_step_ = 0;  // the step in which that round began
-  std::uint64_t steps_ = 0;
+  FenceCoordinator fence_;
+  PowerPoll power_;
+  Silence silence_;
   Instant last_step_;
-  int fence_tries_ = 0;
-  bool fence_series_counted_ = false;   // the attempts that are under way count as a fence by itself
-  bool fence_series_doubtful_ = false;  // one of them may have done something
-  std::optional<Instant> fence_retry_at_;
   std::optional<FenceReport> last_fence_;
   std::optional<ccm::PoisonOrder> poison_;  // the partner's, that is not answered yet
   ccm::PoisonOrder poison_known_;           // the last one
@@ -517,12 +522,10 @@ class Engine {
   std::string unlisted_;        // a pool that this node had started and its configuration no longer has; else empty
   // An operator's word that the partner is down, while the verdict stays what it was when it was given.
   std::optional<FenceReport> operator_word_;
-  std::optional<FenceReport> doubted_fence_;                       // confirmed, while the partner was still seen to run
   bool runs_ = false;                                              // when it was last looked at
   heartbeat::Verdict seen_running_ = heartbeat::Verdict::unknown;  // by which verdict
   // Since when this node has seen nothing: its own CCM was gone, and the partner was not seen since.
   std::optional<Instant> blind_since_;
-  Instant doubted_until_;
 
   std::uint64_t next_decision_;
   std::uint64_t serial_ = 1;

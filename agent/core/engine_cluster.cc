@@ -226,15 +226,19 @@ bool Engine::follow_cluster(Instant now, PoolIndex index) {
   return false;
 }
 
-// When the cluster is to be told what this node knows of its partner; nothing: not at all. A pool must hang on it: of a
-// partner that left in good order the cluster has stopped them all, and it may well be switched off on purpose.
-std::optional<Instant> Engine::tell_cluster_at() const {
-  const EnginePolicy& policy = config_.policy;
+// Only while the partner owns a pool. One that left the cluster cleanly may be switched off on purpose.
+bool Engine::cluster_needs_news() const {
   const bool has_pool = std::ranges::any_of(wanted_.pools, [this](const PoolDurable& record) {
     return record.owner == config_.partner && !record.released && !record.earlier_life;
   });
   // One of the two files may name a third node of the cluster as the partner.
-  if (!policy.cluster_decides || shutting_down_ || !has_pool || config_differs_) return std::nullopt;
+  return config_.policy.cluster_decides && !shutting_down_ && has_pool && !config_differs_;
+}
+
+// A forced membership check can split a healthy cluster, so it needs proof or the full silence timeout.
+std::optional<Instant> Engine::tell_cluster_at() const {
+  const EnginePolicy& policy = config_.policy;
+  if (!cluster_needs_news()) return std::nullopt;
   switch (assessment_.verdict) {
     case Verdict::rebooted:
     case Verdict::panicked:
@@ -246,9 +250,10 @@ std::optional<Instant> Engine::tell_cluster_at() const {
       // One whose own link is down may itself be the one that is cut off; one that has never seen its partner run knows
       // nothing.
       if (!policy.asks_for_fences && !policy.has_cluster_look) return std::nullopt;
+      if (power_.reads_off()) return assessment_.since;
       // What a strained node misses may be its own doing, and its Corosync, too, may stand when it is to listen.
       if (assessment_.own_link_down || seen_running_ == Verdict::unknown || strain_ > 1) return std::nullopt;
-      return assessment_.since + hold();
+      return silence_over_at();
     case Verdict::unknown:
     case Verdict::unproven:
     case Verdict::alive:
@@ -278,11 +283,13 @@ void Engine::tell_cluster(Instant now) {
 std::string Engine::cluster_words(ClusterWord word) const {
   const std::string_view partner = config_.partner.view();
   const std::string_view seen = heartbeat::text_of(assessment_.verdict);
+  const std::string why =
+      power_.reads_off() ? "its power is off" : fmt::format("it is {} on every channel of hapair's", seen);
   switch (word) {
     case ClusterWord::look:
-      return fmt::format("Corosync is asked to look for {} now: it is {} on every channel of hapair's", partner, seen);
+      return fmt::format("Corosync is asked to look for {} now: {}", partner, why);
     case ClusterWord::fence:
-      return fmt::format("the cluster is asked to fence {} now: it is {} on every channel of hapair's", partner, seen);
+      return fmt::format("the cluster is asked to fence {} now: {}", partner, why);
     case ClusterWord::down:
       return fmt::format("the cluster is told that {} is down: it {}, so the life of it that had its pools is over",
                          partner, assessment_.verdict == Verdict::panicked ? "panicked" : "rebooted");

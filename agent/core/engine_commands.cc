@@ -135,6 +135,8 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
     case PoolState::starting:
     case PoolState::stopping:
     case PoolState::releasing:
+      if (pool.state == PoolState::fencing && !fence_.in_flight() && needs_fence(last_step_, index))
+        return std::nullopt;
       if (quorum_withholds(last_step_, index)) return std::nullopt;  // the operator decides what this node does not
       return fmt::format("{} is {}: {}", name, text_of(pool.state), pool.reason);
   }
@@ -194,6 +196,7 @@ void Engine::command_takeover(Instant now, const OperatorCommand& command) {
     if (pools_[i].state == PoolState::fencing) {
       pools_[i].claim_cause = command.force ? ClaimCause::force : ClaimCause::operator_;
       pools_[i].decision = decision;
+      fence_.hurry(now);
       continue;
     }
     const bool retry = pools_[i].state == PoolState::failed;
@@ -219,6 +222,10 @@ std::optional<std::string> Engine::giveback_refusal(PoolIndex index) const {
     return fmt::format("{}: its vetoes are being asked already", name);
   }
   if (!here) return fmt::format("{} is not served here: it is {} ({})", name, text_of(pool.state), pool.reason);
+  if (fence_.in_flight()) {
+    return fmt::format("{}: a power-off may still reach {}. Try again when the fence device has answered", name,
+                       config_.partner.view());
+  }
   if (!partner_can_take()) {
     return fmt::format("{}: {} cannot take it: the verdict is {}{}{}", name, config_.partner.view(),
                        heartbeat::text_of(assessment_.verdict), deaf_text(),

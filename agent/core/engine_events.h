@@ -1,6 +1,7 @@
 // What an engine is configured with, what it is told, and what it asks for (agent/core/engine.h).
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -8,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "agent/core/fencing/tie_break.h"
 #include "agent/core/model.h"
 #include "agent/core/ownership_ballot.h"
 #include "agent/core/ownership_look.h"
@@ -68,9 +70,20 @@ struct EnginePolicy {
   bool asks_for_fences = false;
   LeaseArbiter lease_arbiter = LeaseArbiter::none;
   // What follows counts only with one.
-  Duration lease{};       // how long a look at the mailbox disks, or at Corosync, lets a pool run
-  Duration lease_stop{};  // so long its stop may take after that, before the watchdog ends this node
+  Duration lease{};            // how long a look at the mailbox disks, or at Corosync, lets a pool run
+  Duration lease_stop{};       // so long its stop may take after that, before the watchdog ends this node
+  Duration silence{};          // without proof, nothing destructive starts before the partner has been silent this long
+  Duration fence_delay{};      // the configured delay before the first device that works in a split
+  Duration fence_acting{};     // FenceTiming::acting
+  bool queries_power = false;  // a device may be able to report the partner's power state
 };
+
+inline FenceTiming fence_timing(const EnginePolicy& policy) {
+  using std::chrono::ceil;
+  using std::chrono::milliseconds;
+  return {ceil<milliseconds>(std::max(policy.silence, policy.takeover_hold) + policy.fence_delay),
+          ceil<milliseconds>(policy.fence_acting)};
+}
 
 struct EngineConfig {
   NodeName self;
@@ -124,6 +137,12 @@ struct FenceProgress {  // what a device did on the way; recorded, nothing else
 struct FenceDone {
   FenceReport report;
 };
+struct PowerQueried {  // answers QueryPower
+  bool off = false;    // every device of one level is trusted and reads off
+  std::string device{};
+  Duration took{};
+};
+struct FenceDeviceBack {};  // a device that did not answer does again, and reads on
 struct ActionDone {
   ResourceId resource;
   ResourceAction action = ResourceAction::monitor;
@@ -189,10 +208,10 @@ struct ClusterTold {  // answers TellCluster: for `look` where it was to look fi
 };
 struct ShutdownAsked {};
 struct Tick {};
-using Event =
-    std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable, NotDurable,
-                 FenceProgress, FenceDone, ActionDone, OperatorCommand, VetoDone, LeaseGround, OwnershipSeen,
-                 QuorumSeen, BallotDone, Poisoned, PoisonOver, ClusterTold, ShutdownAsked, Tick>;
+using Event = std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable,
+                           NotDurable, FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, ActionDone,
+                           OperatorCommand, VetoDone, LeaseGround, OwnershipSeen, QuorumSeen, BallotDone, Poisoned,
+                           PoisonOver, ClusterTold, ShutdownAsked, Tick>;
 
 // Commands.
 struct RunResource {
@@ -202,6 +221,12 @@ struct RunResource {
 };
 struct StartFence {};    // of the partner; one round through the configured devices
 struct AbandonFence {};  // that is under way: its answer is not waited for, and no further device is tried
+// The round in flight starts no further destructive step. It still answers.
+struct CancelFence {
+  bool withdraw_poison = false;  // no claim is left that an answer from the partner could prove
+};
+struct QueryPower {};    // switches nothing; one at a time
+struct RestorePower {};  // the last query proved a takeover: its devices with action reboot switch the partner on
 struct AskVetoes {       // all of the pool's, while it is served on; once at a time
   PoolIndex pool = 0;
 };
@@ -229,8 +254,9 @@ struct AnswerPoison {
   ccm::PoisonOrder order;
   bool obeyed = false;
 };
-using Command = std::variant<RunResource, StartFence, AbandonFence, AskVetoes, SetPhase, DiscardRecord, RunBallot,
-                             LookAtDisks, LookAtQuorum, FeedUntil, AnswerPoison, TellCluster>;
+using Command =
+    std::variant<RunResource, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower, AskVetoes, SetPhase,
+                 DiscardRecord, RunBallot, LookAtDisks, LookAtQuorum, FeedUntil, AnswerPoison, TellCluster>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;

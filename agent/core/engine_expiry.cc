@@ -138,14 +138,7 @@ bool Engine::take_expiry(Instant now, PoolIndex index) {
   if (!at || now < *at) return false;
   // The last look of a vigil is yet to come.
   if (by_quorum() && pools_[index].lease.vigil->newest < *at) return false;
-  if (!fire(now, index, PoolEvent::lease_expired, pools_[index].decision)) return false;
-  // No device is to switch off a machine that has stopped what is taken from it, and may be on its way back.
-  const bool more = std::ranges::any_of(pools_, [](const Pool& pool) { return pool.state == PoolState::fencing; });
-  if (more || !fence_in_flight_) return true;
-  fence_in_flight_ = false;
-  doubted_fence_.reset();
-  out_.commands.emplace_back(AbandonFence{});
-  return true;
+  return fire(now, index, PoolEvent::lease_expired, pools_[index].decision);
 }
 
 }  // namespace hapair::agent

@@ -17,26 +17,142 @@ constexpr Duration kHeardAll = std::chrono::milliseconds(10);     // what was wa
 
 }  // namespace
 
-// A fence is asked for where a claim that is still carried needs one; not while a page of a later life of the partner
-// is about to prove it.
+// Not while a status block with a new boot ID is about to prove the claim.
+bool Engine::needs_fence(Instant now, PoolIndex index) const {
+  const Pool& pool = pools_[index];
+  if (pool.state != PoolState::fencing || config_.policy.cluster_decides || operator_word_holds()) return false;
+  if (!claim_carried(now, index) || reboot_awaited(index)) return false;
+  if (shutting_down_ && pool.claim_cause != ClaimCause::force) return false;
+  if (quorum_withholds(now, index)) return false;
+  return !expiry_possible(index) || (config_.policy.fences && !pool.fence_over);
+}
+
+// Stalled storage is reported by a partner that is not silent, and has a timeout of its own.
+Duration Engine::silence_timeout() const {
+  if (assessment_.verdict == Verdict::storage_stalled) return {};
+  return std::max(config_.policy.silence, config_.policy.takeover_hold);
+}
+
+Instant Engine::silence_over_at() const {
+  return std::max(silence_.since() + silence_timeout(), silence_.recovered_at());
+}
+
+Duration Engine::tie_break_delay() const {
+  // Only the side with quorum fences an unreachable partner.
+  const bool reachable = assessment_.verdict == Verdict::ccm_gone || assessment_.verdict == Verdict::storage_stalled;
+  if (by_quorum() && !reachable && ground_.problem.empty() && corosync_answers()) return {};
+  const EnginePolicy& policy = config_.policy;
+  EnginePolicy assumed = policy;  // of a partner that has published no timing
+  assumed.fence_delay = {};
+  return split_delay({.own = fence_timing(policy),
+                      .partner = partner_ && partner_->fence_timing ? *partner_->fence_timing : fence_timing(assumed),
+                      .name_sorts_first = own_side_ == ccm::PairSide::lower,
+                      .delay_configured = policy.fence_delay > Duration{},
+                      .own_link_down = assessment_.own_link_down});
+}
+
+// The tie-break applies wherever the partner's daemon may be running and may see this node in the same state.
+Instant Engine::automatic_fence_at() const {
+  const Verdict verdict = assessment_.verdict;
+  Instant due = silence_.since() + silence_timeout();
+  if (!is_silent(verdict)) due = std::max(due, down_at().value_or(due));
+  const bool mutual =
+      verdict == Verdict::unreachable || verdict == Verdict::ccm_gone || verdict == Verdict::storage_stalled;
+  if (mutual && !partner_down_proven_) due += tie_break_delay();
+  return std::max(due, silence_.recovered_at());
+}
+
+Instant Engine::fence_at(PoolIndex index) const {
+  switch (pools_[index].claim_cause) {
+    case ClaimCause::force:
+      return {};
+    case ClaimCause::operator_:
+      return is_silent(assessment_.verdict) ? automatic_fence_at() : silence_over_at();
+    case ClaimCause::request:
+    case ClaimCause::verdict:
+      break;
+  }
+  return automatic_fence_at();
+}
+
+void Engine::resume_fencing(Instant now) {
+  if (!fence_.tick(now)) return;
+  for (Pool& pool : pools_) {
+    pool.takeover_refused = pool.takeover_refused && pool.disk_refused;
+    pool.fence_over = false;
+  }
+}
+
+void Engine::settle_fence(Instant now) {
+  fence_if_wanted(now);
+  FenceCoordinator::Claims claims{.partner_down = down_at().has_value()};
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    claims.any |= pools_[i].state == PoolState::fencing;
+    claims.need_fence |= needs_fence(now, i);
+  }
+  const FenceCoordinator::Actions actions = fence_.set_claims(claims);
+  if (actions.cancel) out_.commands.emplace_back(*actions.cancel);
+  if (actions.refund && !wanted_.fences.empty()) {
+    dirty_ = true;
+    wanted_.fences.pop_back();
+  }
+  if (power_.update(now, wants_power_state())) out_.commands.emplace_back(QueryPower{});
+}
+
 void Engine::fence_if_wanted(Instant now) {
-  if (fence_in_flight_ || fence_retry_at_ || operator_word_holds() || config_.policy.cluster_decides) return;
+  if (!fence_.may_start()) return;
+  if (power_.reads_off() && wants_power_state()) return;  // the next query is about to prove the claims
   if (one_way_at()) return;  // it is heard, and may be about to say that it hears: then it is asked, not fenced
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (pools_[i].state != PoolState::fencing || !claim_carried(now, i) || reboot_awaited(i)) continue;
-    if (quorum_withholds(now, i)) continue;
-    const bool expires = expiry_possible(i);
-    if (expires && (pools_[i].fence_over || !config_.policy.fences)) continue;
-    const bool first =
-        pools_[i].claim_cause == ClaimCause::verdict && fence_tries_ == 0 && !fence_counted() && !partner_down_proven_;
-    if (!first || !fence_limit_reached(now)) return start_fence_round(now);
-    if (expires) {
+    if (!needs_fence(now, i) || now < fence_at(i)) continue;
+    const bool counts = pools_[i].claim_cause == ClaimCause::verdict && !fence_.counted() && !partner_down_proven_;
+    if (!counts || !fence_limit_reached(now)) return start_fence_round(now);
+    const FenceStamp& oldest = *(wanted_.fences.end() - config_.policy.fence_limit);
+    fence_.back_off_until(std::max(oldest.when + config_.policy.fence_window, now + std::chrono::seconds(1)));
+    if (expiry_possible(i)) {
       pools_[i].fence_over = true;
       continue;
     }
     fire(now, i, PoolEvent::fence_given_up, pools_[i].decision);
     refuse_fence(now, i);
   }
+}
+
+bool Engine::wants_power_state() const {
+  const EnginePolicy& policy = config_.policy;
+  if (!policy.queries_power || assessment_.verdict != Verdict::unreachable) return false;
+  if (policy.cluster_decides) {
+    return cluster_needs_news() && (policy.has_cluster_look || policy.asks_for_fences) &&
+           told_cluster_ != assessment_.since;
+  }
+  return fence_.phase() == FenceCoordinator::Phase::backing_off ||
+         std::ranges::any_of(pools_, [this](const Pool& pool) {
+           return pool.state == PoolState::fencing || (pool.state == PoolState::claiming && power_.reads_off());
+         });
+}
+
+void Engine::on(Instant now, const PowerQueried& event) {
+  const bool off = event.off && !partner_runs(now);
+  if (!power_.on_answer(now, off) || !off || config_.policy.cluster_decides) return;
+  fence_.hurry(now);  // pools that were given up are claimed again
+  std::vector<PoolIndex> proven;
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (pools_[i].state == PoolState::fencing && pools_[i].power_query <= power_.number()) proven.push_back(i);
+  }
+  if (proven.empty()) return;
+  conclude_fence(
+      now,
+      {.result = FenceResult::confirmed, .device = event.device, .reason = "", .took = event.took, .by_query = true},
+      proven);
+  out_.commands.emplace_back(RestorePower{});
+}
+
+// The outage that hid the device may have hidden the partner too. Its heartbeats get time to return, and in a lasting
+// split both nodes take their turns from this moment.
+void Engine::on(Instant now, const FenceDeviceBack& /*event*/) {
+  if (!silence_.restart(now)) return;
+  fence_.hurry(now);
+  if (fence_.cancel()) out_.commands.emplace_back(CancelFence{});
 }
 
 // Two nodes that cannot see each other, and come up again each time, would go on shooting each other for ever.
@@ -50,29 +166,17 @@ std::optional<std::uint32_t> Engine::fences_left(Instant now) const {
   return recent >= policy.fence_limit ? 0U : static_cast<std::uint32_t>(policy.fence_limit - recent);
 }
 
-bool Engine::fence_counted() const { return std::ranges::any_of(pools_, &Pool::fence_counted); }
-
-// Of this very death of the partner: whatever else is claimed from it belongs to the same fence.
-bool Engine::fence_under_way() const { return partner_down_proven_ || fence_in_flight_ || fence_retry_at_.has_value(); }
-
 void Engine::count_fence(Instant now) {
   dirty_ = true;
   wanted_.fences.push_back({wall(now), now});
   if (wanted_.fences.size() > kFencesKept) wanted_.fences.erase(wanted_.fences.begin());
 }
 
-// It was counted in the same write as the claim, which is withdrawn or proved in another way.
-void Engine::uncount_fence(PoolIndex index) {
-  if (!std::exchange(pools_[index].fence_counted, false)) return;
-  dirty_ = true;
-  wanted_.fences.pop_back();
-}
-
 void Engine::refuse_fence(Instant now, PoolIndex index) {
   Pool& pool = pools_[index];
   const Verdict verdict = assessment_.verdict;
-  const bool silent = verdict == Verdict::unreachable || verdict == Verdict::hung || verdict == Verdict::panicked;
-  const std::string command = fmt::format("hapair takeover {}{}", plan(index).name.view(), silent ? "" : " --force");
+  const std::string command =
+      fmt::format("hapair takeover {}{}", plan(index).name.view(), is_silent(verdict) ? "" : " --force");
   pool.takeover_refused = true;
   pool.reason = fmt::format(
       "{} was fenced, or may have been, {} within {:.0f} min by this node, which fences it no more by itself ({} "
@@ -91,7 +195,7 @@ void Engine::on(Instant now, const FenceProgress& event) {
 }
 
 void Engine::on(Instant now, const FenceDone& event) {
-  if (!fence_in_flight_ || doubted_fence_) return;
+  if (fence_.phase() != FenceCoordinator::Phase::running) return;
   // By poison it is the partner itself who says what it has stopped, under the session's key: it may well be seen to
   // run.
   const bool confirmed = event.report.result == FenceResult::confirmed;
@@ -107,12 +211,11 @@ void Engine::on(Instant now, const FenceDone& event) {
   if (!confirmed || event.report.by_partner || !partner_runs(now)) return take_fence_report(now, event.report);
   // A device that switched off another plug confirms it as well, and here is evidence against it: what is off answers
   // no more. It is waited for, since it takes a moment to be seen.
-  doubted_fence_ = event.report;
-  doubted_until_ = std::max(now, blind_since_.value_or(now)) + config_.policy.beats_end;
+  fence_.verify(event.report, std::max(now, blind_since_.value_or(now)) + config_.policy.beats_end);
   record(now, Severity::info, "fence-doubted", std::nullopt, partner_decision_,
          fmt::format("device {} says that {} is off, and it was still seen to run ({}): that must end within {:.0f} ms",
                      event.report.device, config_.partner.view(), heartbeat::text_of(seen_running_),
-                     ms_of(doubted_until_ - now)));
+                     ms_of(*fence_.deadline() - now)));
 }
 
 // What the verdict says of the partner's machine: whether something was seen of it that only a running one does. A host
@@ -163,13 +266,13 @@ bool Engine::partner_runs(Instant now) const {
 // silent for a moment proves nothing while word of its next beat may be waiting. So late a verdict is looked at again
 // when all of that was heard.
 void Engine::end_of_partner_seen(Instant now) {
-  if (now - assessment_.since <= kLateVerdict) return take_fence_report(now, FenceReport(*doubted_fence_));
-  doubted_until_ = now + kHeardAll;
+  if (now - assessment_.since <= kLateVerdict) return take_fence_report(now, FenceReport(fence_.unverified()));
+  fence_.verify_until(now + kHeardAll);
 }
 
 // The time in which it must have been seen to stop has passed.
 void Engine::end_doubt(Instant now) {
-  FenceReport report = *doubted_fence_;
+  FenceReport report = fence_.unverified();
   if (partner_runs(now)) {
     report.result = FenceResult::unknown;
     report.reason =
@@ -187,14 +290,35 @@ void Engine::end_doubt(Instant now) {
 }
 
 void Engine::take_fence_report(Instant now, const FenceReport& report) {
-  doubted_fence_.reset();
-  fence_in_flight_ = false;
+  using Outcome = FenceCoordinator::Outcome;
   std::vector<PoolIndex> concerned;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (pools_[i].state == PoolState::fencing && pools_[i].fence_round <= fence_round_) concerned.push_back(i);
+    if (pools_[i].state == PoolState::fencing && pools_[i].fence_round <= fence_.round()) concerned.push_back(i);
+  }
+  const Outcome outcome = fence_.on_result(now, report.result, config_.policy);
+  if (outcome == Outcome::cancelled && report.result == FenceResult::failed) {
+    return record(now, Severity::notice, "fence-cancelled", std::nullopt, partner_decision_,
+                  fmt::format("fencing of {} was cancelled before it took effect", config_.partner.view()));
   }
   conclude_fence(now, report, concerned);
-  fence_if_wanted(now);
+  if (outcome == Outcome::give_up) return give_up_fence(now, concerned);
+  if (outcome != Outcome::retry) return;
+  for (const PoolIndex i : concerned) fire(now, i, PoolEvent::fence_failed, pools_[i].decision);
+}
+
+// Until the backoff ends.
+void Engine::give_up_fence(Instant now, const std::vector<PoolIndex>& concerned) {
+  for (const PoolIndex i : concerned) {
+    if (expiry_possible(i)) {
+      pools_[i].fence_over = true;
+      record(now, Severity::warning, "lease-waited-for", i, pools_[i].decision,
+             fmt::format("{}: no fence was confirmed, so it is taken when the lease of {} is over", plan(i).name.view(),
+                         config_.partner.view()));
+      continue;
+    }
+    pools_[i].takeover_refused = true;
+    fire(now, i, PoolEvent::fence_given_up, pools_[i].decision);
+  }
 }
 
 bool Engine::operator_word_holds() const { return operator_word_ && assessment_.verdict == Verdict::unreachable; }
@@ -207,22 +331,19 @@ void Engine::heed_operator(Instant now) {
     if (pools_[i].state == PoolState::fencing) concerned.push_back(i);
   }
   if (concerned.empty()) return;
-  fence_retry_at_.reset();
-  doubted_fence_.reset();
-  // No device is to switch off a machine that is repaired by the time its turn comes.
-  if (std::exchange(fence_in_flight_, false)) out_.commands.emplace_back(AbandonFence{});
   conclude_fence(now, FenceReport(*operator_word_), concerned);
 }
 
 void Engine::conclude_fence(Instant now, const FenceReport& report, const std::vector<PoolIndex>& concerned) {
   last_fence_ = report;
   const bool confirmed = report.result == FenceResult::confirmed;
-  fence_series_doubtful_ |= report.result == FenceResult::unknown;
   const std::uint64_t decision = concerned.empty() ? partner_decision_ : pools_[concerned.front()].decision;
   record(
       now, confirmed ? Severity::notice : Severity::warning, confirmed ? "fence-confirmed" : "fence-failed",
       std::nullopt, decision,
       report.by_operator ? fmt::format("{} is down by the word of {}", config_.partner.view(), report.device)
+      : report.by_query
+          ? fmt::format("fence device {} reports that {} is already powered off", report.device, config_.partner.view())
       : report.by_partner
           ? fmt::format("{}, told by {}, answered after {:.0f} ms that it has stopped every pool, and goes on",
                         config_.partner.view(), report.device, ms_of(report.took))
@@ -232,7 +353,6 @@ void Engine::conclude_fence(Instant now, const FenceReport& report, const std::v
        {"device", report.device},
        {"took_ms", fmt::format("{:.3f}", ms_of(report.took))}});
   if (confirmed) {
-    fence_tries_ = 0;
     if (!report.by_partner) {
       keep_partner_epochs();
       unheeded_boot_ = partner_boot_;
@@ -245,27 +365,6 @@ void Engine::conclude_fence(Instant now, const FenceReport& report, const std::v
     for (const PoolIndex i : concerned) {
       if (fire(now, i, PoolEvent::fence_confirmed, pools_[i].decision) && !report.by_partner)
         down_word_.pools.push_back(i);
-    }
-  } else if (++fence_tries_ < config_.policy.fence_attempts) {
-    fence_retry_at_ = now + config_.policy.fence_retry;
-    for (const PoolIndex i : concerned) fire(now, i, PoolEvent::fence_failed, pools_[i].decision);
-  } else {
-    fence_tries_ = 0;
-    // Where every device says that it did nothing, nothing was done.
-    if (std::exchange(fence_series_counted_, false) && !fence_series_doubtful_ && !wanted_.fences.empty()) {
-      dirty_ = true;
-      wanted_.fences.pop_back();
-    }
-    for (const PoolIndex i : concerned) {
-      if (expiry_possible(i)) {
-        pools_[i].fence_over = true;
-        record(now, Severity::warning, "lease-waited-for", i, pools_[i].decision,
-               fmt::format("{}: no fence was confirmed, so it is taken when the lease of {} is over",
-                           plan(i).name.view(), config_.partner.view()));
-        continue;
-      }
-      pools_[i].takeover_refused = true;
-      fire(now, i, PoolEvent::fence_given_up, pools_[i].decision);
     }
   }
 }
@@ -309,10 +408,6 @@ void Engine::look_whether_it_was_down(Instant now) {
 }
 
 void Engine::start_fence_round(Instant now) {
-  fence_in_flight_ = true;
-  fence_retry_at_.reset();
-  ++fence_round_;
-  fence_round_step_ = steps_;
   std::uint64_t decision = partner_decision_;
   bool by_itself = false;
   for (const Pool& pool : pools_) {
@@ -320,18 +415,9 @@ void Engine::start_fence_round(Instant now) {
     decision = pool.decision;
     by_itself |= pool.claim_cause == ClaimCause::verdict;
   }
-  if (fence_tries_ == 0) {
-    const bool counted = std::ranges::any_of(
-        pools_, [](const Pool& pool) { return pool.state == PoolState::fencing && pool.fence_counted; });
-    fence_series_counted_ = counted || (by_itself && !fence_counted() && !partner_down_proven_);
-    fence_series_doubtful_ = false;
-    if (fence_series_counted_ && !counted) count_fence(now);
-  }
-  for (Pool& pool : pools_) {
-    if (pool.state == PoolState::fencing) pool.fence_counted = false;
-  }
+  if (fence_.start(by_itself && !partner_down_proven_)) count_fence(now);
   record(now, Severity::notice, "fence-started", std::nullopt, decision,
-         fmt::format("fence of {}: attempt {} of {}", config_.partner.view(), fence_tries_ + 1,
+         fmt::format("fence of {}: attempt {} of {}", config_.partner.view(), fence_.attempt(),
                      config_.policy.fence_attempts));
   out_.commands.emplace_back(StartFence{});
 }

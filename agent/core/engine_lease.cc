@@ -18,8 +18,6 @@ constexpr Duration kBallotAgain = std::chrono::seconds(1);
 // An agent that restarts has so long to come to a lease where its configuration has none any more.
 constexpr Duration kLeaseAnyway = std::chrono::seconds(5);
 
-constexpr int kLooksALease = 4;
-
 }  // namespace
 
 bool Engine::bound(PoolIndex index) const { return wanted_.pools[index].leased || durable(index).leased; }
@@ -214,7 +212,7 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
     forget_lease(index);
   }
   free_from_lease(index);
-  if (looks_count(index) && now - lease.looked >= lease_time() / 2) {
+  if (looks_count(index) && now - lease.looked >= lease_time() / 2 && now >= silence_.recovered_at()) {
     if (by_quorum()) {
       tell_quorum_trouble(now, index, no_quorum_text(now));
     } else {
@@ -371,12 +369,14 @@ void Engine::offer_lease(Instant now, PoolIndex index) {
   Lease& lease = pool.lease;
   const bool stays = !shutting_down_ || (hands_over() && pool.state != PoolState::failed);
   if (lease.offered) {
+    // After a pause of this node the lease is old, but its renewal has had no chance yet.
+    const bool renewing = grounded() && now < std::min(silence_.recovered_at(), lease.until);
     const std::string why = !stays ? std::string("its agent leaves and the pool runs on")
                             : partner_ && other_mailbox(ground_.mailbox, partner_->mailbox)
                                 ? fmt::format("the two nodes do not {}", by_quorum() ? "see the same Corosync cluster"
                                                                                      : "look at the same mailbox disks")
-                            : !lease_good(now, index) ? why_no_lease(now, index)
-                                                      : std::string();
+                            : !lease_good(now, index) && !renewing ? why_no_lease(now, index)
+                                                                   : std::string();
     if (!why.empty()) set_offered(now, index, false, why);
     return;
   }
@@ -460,11 +460,12 @@ Engine::Lease::Ballot Engine::ballot_wanted(PoolIndex index) const {
 }
 
 // A claim that is decided stands, also against an owner that was silent for a moment and then stops its pool. So it is
-// withheld for a while that is short beside the lease: a false failover costs more than a late one.
+// withheld until the silence timeout has passed: a false failover costs more than a late one.
 Instant Engine::ballot_at(PoolIndex index, Lease::Ballot wanted) const {
   const Pool& pool = pools_[index];
-  return wanted == Lease::Ballot::claims ? std::max(pool.lease.ballot_at, pool.claimed_at + kClaimRests)
-                                         : pool.lease.ballot_at;
+  if (wanted != Lease::Ballot::claims) return pool.lease.ballot_at;
+  const Instant rested = std::max(pool.lease.ballot_at, pool.claimed_at + kClaimRests);
+  return pool.claim_cause == ClaimCause::force ? rested : std::max(rested, silence_over_at());
 }
 
 void Engine::ask_disks(Instant now, PoolIndex index) {
@@ -485,7 +486,7 @@ void Engine::ask_disks(Instant now, PoolIndex index) {
     out_.commands.emplace_back(run);
   }
   if (!lease.mine || !may_run_here(index) || now < lease.look_at) return;
-  lease.look_at = now + lease_time() / kLooksALease;
+  lease.look_at = now + renewal_interval(lease_time());
   prepare_lease(now, index);
   out_.commands.emplace_back(LookAtDisks{index});
 }

@@ -61,11 +61,7 @@ void Engine::obey_poison(Instant now) {
     fire(now, i, PoolEvent::poisoned, poison_decision_);
   }
   const bool claims = std::ranges::any_of(pools_, [](const Pool& pool) { return pool.state == PoolState::fencing; });
-  if (!claims) {
-    fence_retry_at_.reset();
-    doubted_fence_.reset();
-    if (std::exchange(fence_in_flight_, false)) out_.commands.emplace_back(AbandonFence{});
-  }
+  if (!claims && fence_.abandon()) out_.commands.emplace_back(AbandonFence{});
   answer_poison(now);
 }
 

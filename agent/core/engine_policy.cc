@@ -7,7 +7,7 @@
 namespace hapair::agent {
 
 std::string Engine::under_way() const {
-  if (fence_in_flight_) return fmt::format("{} is being fenced", config_.partner.view());
+  if (fence_.in_flight()) return fmt::format("{} is being fenced", config_.partner.view());
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const Pool& pool = pools_[i];
     switch (pool.state) {

@@ -13,8 +13,6 @@ using heartbeat::Verdict;
 
 // What a request may take besides the partner's own stop timeouts.
 constexpr Duration kRequestMargin = std::chrono::seconds(5);
-// How much longer a node whose own link is down waits before it claims: the time of a partner's verdict and fence.
-constexpr Duration kOwnLinkDownHold = std::chrono::seconds(2);
 
 // States in which what the partner's page says begins something; in the others it belongs to what is under way. That
 // the partner has taken a released pool is the end of the release.
@@ -90,7 +88,6 @@ bool Engine::fire(Instant now, PoolIndex index, PoolEvent event, std::uint64_t d
       pool.lease.claim_decided.reset();
       pool.lease.vigil.reset();
     }
-    if (row.to != PoolState::fencing) uncount_fence(index);
     pool.state = row.to;
     pool.since = now;
     pool.reason = row.sentence;
@@ -252,24 +249,16 @@ void Engine::enter(Instant now, PoolIndex index) {
       return;
     case PoolState::claiming: {
       draft(index).claim = epoch_to_claim(index);
-      // With Corosync's quorum it may never come to a fence: there it is counted as it begins.
-      if (config_.policy.fences && !by_quorum() && pool.claim_cause == ClaimCause::verdict && !reboot_awaited(index) &&
-          !fence_counted() && !fence_under_way()) {
-        pool.fence_counted = true;
-        count_fence(now);
-      }
+      pool.claimed_in_silence = is_silent(assessment_.verdict);
       pool.awaits_generation = generation_ + 1;
       return;
     }
     case PoolState::fencing:
       pool.lease.trouble_told = false;  // what was told of looks before says nothing of this claim
-      if (std::ranges::count(pools_, PoolState::fencing, &Pool::state) == 1 && !fence_in_flight_ && !fence_retry_at_) {
-        fence_tries_ = 0;
-      }
       pool.lease.ballot_at = now;
-      fence_if_wanted(now);
-      // A round that began before this claim was durable proves nothing for it; one of this very step does.
-      pool.fence_round = fence_in_flight_ && fence_round_step_ == steps_ ? fence_round_ : fence_round_ + 1;
+      // A round or query that began before this claim was durable proves nothing for it.
+      pool.fence_round = fence_.round() + 1;
+      pool.power_query = power_.request(now);
       return;
     case PoolState::acquiring: {
       HAPAIR_CHECK(pool.permit.has_value(), "no way into this state without a permit");
@@ -330,6 +319,7 @@ void Engine::enter(Instant now, PoolIndex index) {
 void Engine::settle(Instant now) {
   end_inhibitions(now);
   tell_heard(now);
+  resume_fencing(now);
   obey_poison(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     int rounds = 0;
@@ -338,7 +328,7 @@ void Engine::settle(Instant now) {
   }
   obey_poison(now);
   heed_operator(now);
-  fence_if_wanted(now);
+  settle_fence(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) ask_disks(now, i);
   ask_quorum(now);
   feed();
@@ -360,9 +350,6 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
   if (down && now >= *down && !waits && !(by_itself && pool.takeover_refused)) {
     if (by_itself && holds(Guard::automatic_may_take, index) && !provable(index)) {
       refuse_unprovable(now, index);
-    } else if (by_itself && holds(Guard::automatic_may_take, index) && !fence_under_way() && !fence_counted() &&
-               fence_limit_reached(now) && !expiry_possible(index)) {
-      refuse_fence(now, index);
     } else if (fire(now, index, PoolEvent::partner_down, partner_decision_)) {
       return true;
     }
@@ -373,16 +360,14 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
     return true;
   }
   const bool claims = pool.state == PoolState::claiming || pool.state == PoolState::fencing;
-  if (claims && !fence_in_flight_ && !claim_carried(now, index) &&
+  if (claims && !fence_.in_flight() && !claim_carried(now, index) &&
       fire(now, index, PoolEvent::partner_back, pool.decision)) {
     return true;
   }
   if (take_expiry(now, index)) return true;
-  // One that shuts down waits for no disk.
-  const bool only_lease =
-      pool.state == PoolState::fencing && (pool.fence_over || !config_.policy.fences || quorum_withholds(now, index));
-  if (shutting_down_ && only_lease && !pool.lease.claim_decided &&
-      fire(now, index, PoolEvent::fence_given_up, pool.decision)) {
+  // A node that shuts down waits neither for a disk nor for its turn to fence.
+  if (shutting_down_ && pool.state == PoolState::fencing && !fence_.in_flight() && !needs_fence(now, index) &&
+      !pool.lease.claim_decided && fire(now, index, PoolEvent::fence_given_up, pool.decision)) {
     return true;
   }
   if (pool.bound && now >= *pool.bound) {
@@ -442,13 +427,19 @@ bool Engine::claim_carried(Instant now, PoolIndex index) const {
       // Without a fence there is only the end of its lease, and that never comes while it renews it in the same ring.
       return !by_quorum() || (config_.policy.fences && !pools_[index].fence_over) || !hears_partner() ||
              !partner_in_ring();
-    case ClaimCause::operator_:
+    case ClaimCause::operator_: {
+      const bool heard_again =
+          pools_[index].claimed_in_silence && (verdict == Verdict::interconnect_lost || verdict == Verdict::leaving);
+      return !hears_partner() && verdict != Verdict::rebooted && !heard_again;
+    }
     case ClaimCause::request:
-      return !hears_partner() && verdict != Verdict::rebooted;
+      if (hears_partner()) return false;
+      break;
     case ClaimCause::verdict:
+      if (takeover_inhibited() && !pools_[index].lease.claim_decided && !operator_word_holds()) return false;
       break;
   }
-  const bool down = verdict == Verdict::unreachable || verdict == Verdict::hung || verdict == Verdict::panicked;
+  const bool down = is_silent(verdict);
   const std::optional<Instant> due = down_at();
   return down || (due && now >= *due && !renews_at_corosync());
 }
@@ -512,7 +503,7 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   if (!wanted || now_at_once) pool.vetoes_request = false;
   if (pool.state != PoolState::serving) return try_event(wanted, PoolEvent::partner_wants);
   const bool asked_already = pool.move && (pool.move->ignore_vetoes || !now_at_once);
-  if (!wanted || asked_already || pool.vetoes_request) return false;
+  if (!wanted || asked_already || pool.vetoes_request || fence_.in_flight()) return false;
   if (!vetted(index, {PoolEvent::partner_wants, decision, now_at_once})) {
     if (decision == next_decision_) ++next_decision_;
     return false;
@@ -559,12 +550,11 @@ std::optional<Instant> Engine::down_at() const {
   const EnginePolicy& policy = config_.policy;
   switch (assessment_.verdict) {
     case Verdict::unreachable:
-      // With its own link down this node may be the one that is cut off: a partner that still has its link goes first.
-      return assessment_.since + std::max(hold(), went_down_with_pools_ ? policy.reboot_silent : Duration{}) +
-             (assessment_.own_link_down ? kOwnLinkDownHold : Duration{});
+      return assessment_.since +
+             std::max(policy.takeover_hold, went_down_with_pools_ ? policy.reboot_silent : Duration{});
     case Verdict::hung:
     case Verdict::panicked:
-      return assessment_.since + hold();
+      return assessment_.since + policy.takeover_hold;
     case Verdict::agent_hung:
       if (assessment_.agent_left) return std::nullopt;  // an operator stopped it on purpose; its pools run on
       return assessment_.since + policy.agent_silent;
@@ -590,8 +580,8 @@ std::optional<Instant> Engine::giveback_at(PoolIndex index) const {
   const Pool& pool = pools_[index];
   const PartnerPool* partner = partner_pool(index);
   if (pool.state != PoolState::serving || at_home(index) || !config_.policy.automatic_giveback ||
-      giveback_inhibited() || shutting_down_ || pool.giveback_refused || !partner_able() || partner == nullptr ||
-      partner->failed_there || partner->state != PoolState::elsewhere) {
+      giveback_inhibited() || shutting_down_ || fence_.in_flight() || pool.giveback_refused || !partner_able() ||
+      partner == nullptr || partner->failed_there || partner->state != PoolState::elsewhere) {
     return std::nullopt;
   }
   const Instant due = std::max(assessment_.since, pool.since) + config_.policy.giveback_stable;

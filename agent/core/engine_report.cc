@@ -140,13 +140,6 @@ void Engine::on(Instant now, const LocalStrained& event) {
   const heartbeat::Strain& strain = event.strain;
   strain_ = strain.factor;
   strain_fact_ = strain.fact;
-  if (standstill_.note(now, strain.latest) && strain.latest > config_.policy.takeover_hold) {
-    record(now, Severity::notice, "local-health", std::nullopt, 0,
-           fmt::format("this node did nothing for {0:.0f} ms, and went on: for an hour {1} is given as long before its "
-                       "pools are claimed (takeover.hold_ms is {2:.0f})",
-                       ms_of(strain.latest), config_.partner.view(), ms_of(config_.policy.takeover_hold)),
-           {{"cause", std::string(text_of(strain.cause))}, {"factor", std::to_string(strain.factor)}});
-  }
   if (strain.cause == heartbeat::StrainCause::none) {
     return record(now, Severity::notice, "local-health", std::nullopt, 0,
                   "this node is well again: its usual limits are in force", {{"cause", "none"}, {"factor", "1"}});
@@ -208,15 +201,15 @@ std::string Engine::implication() const {
         return "the life of it that had its pools is over: they are claimed, and started on its next page; no fence";
       }
       if (assessment_.verdict == Verdict::rebooted) return "it boots: it is not fenced, and it asks before it serves";
-      return automatic.empty()
-                 ? fmt::format("its pools are claimed {}; they start when a fence is confirmed", after(hold()))
-                 : automatic;
+      return automatic.empty() ? fmt::format("its pools are claimed {}; they start when a fence is confirmed",
+                                             after(policy.takeover_hold))
+                               : automatic;
     case Verdict::unreachable:
     case Verdict::hung:
       if (automatic.empty() && !policy.fences) {
         return fmt::format(
             "its pools are claimed {}; they start when its lease must be over, where it serves under one",
-            after(hold()));
+            after(policy.takeover_hold));
       }
       if (went_down_with_pools_ && automatic.empty()) {
         return fmt::format(
@@ -224,9 +217,13 @@ std::string Engine::implication() const {
             "or by a fence {}",
             after(policy.reboot_silent));
       }
-      return automatic.empty()
-                 ? fmt::format("its pools are claimed {}; they start when a fence is confirmed", after(hold()))
-                 : automatic;
+      if (automatic.empty() && policy.silence > policy.takeover_hold) {
+        return fmt::format("takeover starts as soon as it is proven down; without proof it is fenced {}",
+                           after(std::max(automatic_fence_at() - assessment_.since, Duration{})));
+      }
+      return automatic.empty() ? fmt::format("its pools are claimed {}; they start when a fence is confirmed",
+                                             after(policy.takeover_hold))
+                               : automatic;
     case Verdict::ccm_restarted:
       return fmt::format(
           "says nothing about its storage: no takeover while its agent may come back; its pools are taken {}",
@@ -248,6 +245,7 @@ PublishedView Engine::published(Instant now) const {
   view.keeps_pools = shutting_down_ && !hands_over();
   view.maintenance_left_s = view.node_state == NodeState::maintenance ? maintenance_left_s(now) : 0;
   view.lease_over = lease_over();
+  view.fence_timing = fence_timing(config_.policy);
   view.mailbox = config_.policy.lease_arbiter != LeaseArbiter::none ? ground_.mailbox : 0;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const Pool& pool = pools_[i];
@@ -416,6 +414,12 @@ NodeReason Engine::node_reason() const {
   }
   if (const NodeReason waits = cluster_reason(); config_.policy.cluster_decides) return waits;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    const bool claims = pools_[i].state == PoolState::claiming || pools_[i].state == PoolState::fencing;
+    const bool retried = fence_.failing() && holds(Guard::automatic_may_take, i) && !expiry_possible(i);
+    if (retried && (claims || pools_[i].takeover_refused) && !pools_[i].disk_refused) {
+      return {fmt::format("{} is not taken over: no fence was confirmed", plan(i).name.view()),
+              "repair the fence device (hapair fence test); fencing is retried automatically" + way_without_a_fence()};
+    }
     if (!pools_[i].takeover_refused) continue;
     return {fmt::format("{} is not taken over: {}", plan(i).name.view(), pools_[i].reason),
             takes_a_witness(i)

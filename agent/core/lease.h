@@ -31,6 +31,7 @@
 // that.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <vector>
@@ -45,6 +46,11 @@ inline constexpr int kDrift = 100;  // a hundredth
 inline constexpr std::chrono::milliseconds kLongestLeaseOver = std::chrono::hours(1);
 // From a durable claim to its ballot on the mailbox disks.
 inline constexpr Duration kClaimRests = std::chrono::seconds(1);
+
+// How often an owner renews its lease on the mailbox disks. It survives a pause of the rest of the lease.
+constexpr Duration renewal_interval(Duration lease) {
+  return std::min<Duration>(lease / 4, std::chrono::milliseconds(500));
+}
 
 constexpr Duration expiry_wait(std::chrono::milliseconds lease_over) { return lease_over + lease_over / kDrift; }
 

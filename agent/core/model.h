@@ -51,6 +51,7 @@ struct FenceReport {
   bool by_operator = false;  // `device` is who said so
   bool by_partner = false;   // confirmed by the partner itself: it lives, and has stopped every pool (poison)
   bool by_disks = false;     // only its disks were taken from it: it may run on
+  bool by_query = false;     // the power was off already; nothing was switched
 };
 
 // No pool comes to an epoch above it: there is room over it for what is added.

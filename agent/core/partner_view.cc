@@ -14,6 +14,7 @@ constexpr std::uint8_t kFlagArmed = 16;
 constexpr std::uint8_t kFlagUnleased = 32;
 constexpr std::uint8_t kFlagLeaving = 1;
 constexpr std::uint8_t kFlagKeepsPools = 2;
+constexpr std::uint8_t kFlagFenceTiming = 4;
 
 std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry) {
   if (entry.owner > static_cast<std::uint8_t>(PoolOwner::reader) || entry.state >= kPoolStates ||
@@ -116,6 +117,10 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   view.maintenance_left_s = block.maintenance_left_s;
   view.lease_over = std::chrono::milliseconds(block.lease_over_ms);
   view.mailbox = block.mailbox;
+  if ((block.flags & kFlagFenceTiming) != 0) {
+    view.fence_timing = FenceTiming{std::chrono::milliseconds(block.pools[0].fence_wait_ms),
+                                    std::chrono::milliseconds(block.pools[0].fence_acting_ms)};
+  }
   view.pools.resize(pools.size());
   for (std::size_t i = 0; i < block.pool_count; ++i) {
     const auto entry = read_entry(block.pools[i]);
@@ -142,6 +147,11 @@ ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t seria
   block.maintenance_left_s = view.maintenance_left_s;
   block.lease_over_ms = static_cast<std::uint64_t>(view.lease_over.count());
   block.mailbox = view.mailbox;
+  if (view.fence_timing) {
+    block.flags |= kFlagFenceTiming;
+    block.pools[0].fence_wait_ms = static_cast<std::uint32_t>(view.fence_timing->wait.count());
+    block.pools[0].fence_acting_ms = static_cast<std::uint32_t>(view.fence_timing->acting.count());
+  }
   for (std::size_t i = 0; i < view.pools.size(); ++i) {
     const PublishedPool& pool = view.pools[i];
     ccm::PoolEntryLayout& entry = block.pools[i];

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/core/fencing/tie_break.h"
 #include "agent/core/model.h"
 #include "agent/core/transitions.h"
 #include "ccm/base/ids.h"
@@ -72,9 +73,10 @@ struct PartnerView {
   bool keeps_pools = false;  // and keeps its pools while it does (shutdown.hand_over false)
   std::uint32_t maintenance_left_s =
       0;  // of a node in maintenance: from the publication on, rounded up to minutes; 0: no end
-  std::chrono::milliseconds lease_over{};  // from a decided claim until a lease of its is over; 0: it has no leases
-  std::uint64_t mailbox = 0;               // mailbox_digest(); 0: it looks at none
-  std::vector<PartnerPool> pools;          // in this node's order; a pool that the partner does not list is `probing`
+  std::chrono::milliseconds lease_over{};   // from a decided claim until a lease of its is over; 0: it has no leases
+  std::uint64_t mailbox = 0;                // mailbox_digest(); 0: it looks at none
+  std::vector<PartnerPool> pools;           // in this node's order; a pool that the partner does not list is `probing`
+  std::optional<FenceTiming> fence_timing;  // older nodes publish none
 };
 
 // Reads the partner's block; nothing where it has published none yet or a field has no meaning.
@@ -104,6 +106,7 @@ struct PublishedView {
   std::chrono::milliseconds lease_over{};
   std::uint64_t mailbox = 0;
   std::vector<PublishedPool> pools;
+  std::optional<FenceTiming> fence_timing;
   bool operator==(const PublishedView&) const = default;
 };
 

@@ -76,6 +76,10 @@ std::optional<TakeoverPermit> TakeoverPermit::from_fence(const PoolDurable& dura
         fmt::format("the partner, told by {}, answered after {:.0f} ms that it has stopped every pool", report.device,
                     ms_of(report.took)));
   }
+  if (report.by_query) {
+    return TakeoverPermit(PermitKind::fenced, durable.pool, epoch,
+                          fmt::format("fence device {} reports that the partner's power is off", report.device));
+  }
   return TakeoverPermit(PermitKind::fenced, durable.pool, epoch,
                         fmt::format("fence device {} confirmed that the partner is down, after {:.0f} ms",
                                     report.device, ms_of(report.took)));

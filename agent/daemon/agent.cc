@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/programs_missing.h"
@@ -77,7 +78,11 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t life, std::u
                 .cluster_decides = config.arbiter == ArbiterKind::pacemaker,
                 .lease_arbiter = lease_arbiter_of(config.arbiter),
                 .lease = config.lease.duration,
-                .lease_stop = config.lease.stop};
+                .lease_stop = config.lease.stop,
+                .silence = config.takeover.silence,
+                .fence_delay = split_times(config.fencing).delay,
+                .fence_acting = split_times(config.fencing).acting,
+                .queries_power = std::ranges::any_of(config.fencing.devices, switches_power)};
   if (out.policy.cluster_decides) {
     out.policy.automatic_takeover = out.policy.automatic_giveback = out.policy.hand_over_at_shutdown = false;
     out.policy.fences = false;
@@ -139,7 +144,6 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
       vetoes_(loop, runner_, config_.pools, config_.pair.node, config_.pair.partner,
               [this](PoolIndex pool, std::vector<std::string> said) { step(VetoDone{pool, std::move(said)}); }),
       link_(loop, clock, config_.pair.ccm_socket(), watch_limits(config_), *this),
-      fencer_(runner_, loop, clock, config_.fencing, link_),
       cluster_(
           {.loop = loop, .clock = &clock, .runner = &runner_, .config = &config_.pacemaker}, config_.pair.partner,
           [this](const ClusterTold& told) { step(told); },
@@ -151,6 +155,9 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
       key_fingerprint_(ccm::fingerprint_of(parts.pair_key)),
       configured_wall_us_(clock.wall_us()) {
   open_alert_agents();
+  fencing_.emplace(loop, clock, runner_, config_, link_,
+                   FenceService::Outputs{.step = [this](const Event& event) { step(event); },
+                                         .log = [this](Record record) { log(std::move(record)); }});
   start_arbiter(parts.life, parts.pair_key, std::move(parts.lock));
 }
 
@@ -228,6 +235,7 @@ std::expected<void, std::string> Agent::start(const std::expected<std::optional<
     if (!state.error().kept_at.empty()) *started.record_problem += "; a copy is kept at " + state.error().kept_at;
   }
   step(started);
+  fencing_->test({});
   return {};
 }
 
@@ -284,8 +292,7 @@ void Agent::apply(EngineOutput output) {
 
 void Agent::run(const Command& command) {
   if (const auto* resource = std::get_if<RunResource>(&command)) return run_resource(*resource);
-  if (std::holds_alternative<StartFence>(command)) return start_fence();
-  if (std::holds_alternative<AbandonFence>(command)) return fencer_.abandon();
+  if (fencing_->run(command)) return;
   if (const auto* vetoes = std::get_if<AskVetoes>(&command)) return vetoes_.ask(vetoes->pool);
   if (const auto* phase = std::get_if<SetPhase>(&command)) return set_phase(phase->phase);
   if (const auto* feed = std::get_if<FeedUntil>(&command)) return link_.feed(feed->until);
@@ -317,20 +324,6 @@ void Agent::run_resource(const RunResource& command) {
   resources_.run(command.resource, command.action, recurring ? resource.monitor_interval : Duration::zero());
 }
 
-void Agent::start_fence() {
-  fencer_.fence(
-      config_.pair.partner,
-      [this](const FenceStep& done) {
-        if (done.kind == FenceStep::Kind::left_off) return tell(Severity::warning, "left-off", sentence_of(done));
-        step(FenceProgress{sentence_of(done)});
-      },
-      [this](const FenceReport& report) {
-        fenced_at_ = clock_->now();
-        link_.look();  // whether the partner was still seen to run
-        step(FenceDone{report});
-      });
-}
-
 void Agent::set_phase(ccm::BootPhase phase) {
   const auto set = link_.set_phase(phase);
   if (!set) {
@@ -357,7 +350,10 @@ void Agent::arm_wakeup() {
 
 void Agent::shut_down() { step(ShutdownAsked{}); }
 
-void Agent::partner_assessed(const heartbeat::Assessment& assessment) { step(PartnerAssessed{assessment}); }
+void Agent::partner_assessed(const heartbeat::Assessment& assessment) {
+  step(PartnerAssessed{assessment});
+  fencing_->partner_changed();
+}
 void Agent::partner_published(const ccm::AgentBlockLayout& block, const BootId& boot_id, const std::string& channel,
                               bool heard) {
   step(PartnerBlock{block, boot_id, channel, heard});
@@ -454,6 +450,7 @@ CommandReply Agent::drill(const DrillNote& note) {
 }
 
 void Agent::log(Record record) {
+  if (record.kind == "fence-confirmed" || record.kind == "fence-failed") fenced_at_ = record.when;
   const LoggedRecord& kept = log_->append(std::move(record));
   const control::v1::RecordEntry entry = entry_of(kept);
   count_record(entry, tally_);

@@ -13,6 +13,7 @@
 #include "agent/config/agent_config.h"
 #include "agent/core/engine.h"
 #include "agent/corosync/fleet.h"
+#include "agent/daemon/fence_service.h"
 #include "agent/daemon/mailbox_arbiter.h"
 #include "agent/daemon/partner_link.h"
 #include "agent/daemon/quorum_arbiter.h"
@@ -22,7 +23,6 @@
 #include "agent/shell/cluster_teller.h"
 #include "agent/shell/control_server.h"
 #include "agent/shell/event_source.h"
-#include "agent/shell/fencer.h"
 #include "agent/shell/pair_alerts.h"
 #include "agent/shell/partner_fence.h"
 #include "agent/shell/process.h"
@@ -89,6 +89,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   CommandReply cluster_alert(const ClusterAlert& alert) override;
   // Reads the configuration anew (agent/config/reload_rules.h). `by`: who asked.
   CommandReply reload(const std::string& by) override;
+  CommandReply test_fence(const std::string& device) override { return fencing_->test(device); }
   CommandReply drill(const DrillNote& note) override;
 
  private:
@@ -96,7 +97,6 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void apply(EngineOutput output);
   void run(const Command& command);
   void run_resource(const RunResource& command);
-  void start_fence();
   void set_phase(ccm::BootPhase phase);
   void forget_reservations() const;
   void tell(Severity severity, const std::string& kind, const std::string& text);
@@ -137,7 +137,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   Resources resources_;
   Vetoes vetoes_;
   PartnerLink link_;
-  Fencer fencer_;
+  std::optional<FenceService> fencing_;  // made last, because it may log
   ClusterTeller cluster_;
   PartnerFence partner_fence_;  // that the cluster asked for
   EventSource fence_limit_;

@@ -44,7 +44,7 @@ CommandReply Agent::refuse_reload(const std::string& by, const std::string& why)
 // Programs run with what they were begun with, and places in lists are kept for them.
 std::string Agent::why_not_now() const {
   if (std::string moves = engine_.under_way(); !moves.empty()) return moves;
-  if (!fencer_.at_rest()) return "a fence device is being used";
+  if (!fencing_->at_rest()) return "a fence device is being used";
   return vetoes_.idle() ? "" : "a veto program is being asked";
 }
 
@@ -67,12 +67,15 @@ CommandReply Agent::reload(const std::string& by) {
   configured_wall_us_ = clock_->wall_us();
   if (change.at_once.empty()) {
     config_.source = next->source;  // comments and lines may be others
+    fencing_->test({});
     return {.accepted = true, .text = "nothing has changed in " + config_.source.file()};
   }
   const std::string changed = some_of(change.at_once);
   const bool alerts = concerns(change.at_once, "alerts");
   take_configuration(std::move(*next), concerns(change.at_once, "fencing") || concerns(change.at_once, "takeover"));
   if (alerts) open_alert_agents();
+  if (concerns(change.at_once, "fencing")) fencing_->reconfigure();
+  fencing_->test({});
   log(Record{.when = clock_->now(),
              .severity = Severity::notice,
              .kind = "reloaded",

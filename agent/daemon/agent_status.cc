@@ -139,6 +139,10 @@ control::v1::StatusReply Agent::status() {
   describe_partner(reply);
   describe_pools(reply);
   for (const FenceDeviceConfig& device : config_.fencing.devices) reply.add_fence_devices(device.name);
+  fencing_->describe(reply);
+  reply.set_silence_timeout_ns(std::max(config_.takeover.silence, config_.takeover.hold).count());
+  reply.set_longest_silence_ns(engine_.longest_silence().count());
+  if (engine_.config().policy.fences) reply.set_tie_break_delay_ns(engine_.tie_break_delay().count());
   if (const auto left = engine_.fences_left(clock_->now())) reply.set_fences_left(*left);
   if (const auto& last = engine_.last_fence()) {
     control::v1::FenceStatus& fence = *reply.mutable_last_fence();
@@ -216,6 +220,8 @@ void Agent::describe_ccm(control::v1::StatusReply& reply) const {
     describe_times(link_.beat_times().rail(i), out);
     out.set_unanswered(rail.unanswered);
     out.set_turned_away(rail.turned_away + rail.ports_turned_away);
+    out.set_late(static_cast<ccm::HandshakeState>(rail.handshake) == ccm::HandshakeState::connected &&
+                 link_.watch().rail_late(RailId(i)));
     out.set_one_way(ccm::is_one_way(rail, clock_->now()));
   }
   for (std::size_t i = 0; i < std::min<std::size_t>(self->network_count, config_.pair.networks.size()); ++i) {

@@ -8,25 +8,22 @@
 #include <utility>
 
 #include "agent/drills/run_to_end.h"
-#include "agent/shell/resource_call.h"
+#include "agent/fencing/fence_call.h"
 
 namespace hapair::drills {
 namespace {
 
 using agent::FenceDeviceConfig;
 using agent::ProcessResult;
-using agent::ProcessSpec;
 
 constexpr Duration kAgainAfter = std::chrono::seconds(2);
 
 ProcessResult ask_device(const FenceDeviceConfig& device, std::string_view action) {
-  ProcessSpec spec{.argv = {device.program},
-                   .environment = usual_environment(),
-                   .input = fmt::format("action={}\n", action),
-                   .timeout = device.timeout};
-  spec.argv.insert(spec.argv.end(), device.arguments.begin(), device.arguments.end());
-  for (const auto& [name, value] : device.options) spec.input += fmt::format("{}={}\n", name, value);
-  return run_to_end(std::move(spec));
+  return agent::redacted(device, run_to_end(agent::fence_call(device, action)));
+}
+
+bool reads_on(const FenceDeviceConfig& device) {
+  return agent::power_state_of(device, run_to_end(agent::fence_call(device, "status"))) == agent::PowerState::on;
 }
 
 bool succeeded(const ProcessResult& result) { return result.end == ProcessResult::End::exited && result.code == 0; }
@@ -57,7 +54,7 @@ std::expected<void, std::string> PartnerPower::all(std::string_view action) cons
 
 bool PartnerPower::first_level_is_on() const {
   return std::ranges::all_of(devices_, [this](const FenceDeviceConfig& device) {
-    return device.level != devices_.front().level || succeeded(ask_device(device, "status"));
+    return device.level != devices_.front().level || reads_on(device);
   });
 }
 
@@ -68,7 +65,7 @@ std::expected<bool, std::string> PartnerPower::on_again(Duration patience) const
   while (true) {
     std::expected<void, std::string> done;
     for (const FenceDeviceConfig& device : devices_ | std::views::reverse) {
-      if (succeeded(ask_device(device, "status"))) continue;
+      if (reads_on(device)) continue;
       const auto on = order(device, "on");
       switched |= on.has_value();
       if (!on) done = on;

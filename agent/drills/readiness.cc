@@ -23,6 +23,7 @@ std::string broken_link(const Json& ccm) {
     if (text(rail, "handshake") != "connected") {
       return fmt::format("rail {} is {}", text(rail, "name"), text(rail, "handshake"));
     }
+    if (rail.value("late", false)) return fmt::format("rail {} is late", text(rail, "name"));
   }
   for (const Json& network : ccm.value("networks", Json::array())) {
     if (text(network, "state") != "beats") {
@@ -55,6 +56,12 @@ void look_at_node(const Json& status, std::vector<Point>& points) {
   for (const Json& trouble : status.value("mailbox_troubles", Json::array())) {
     add(points, fmt::format("the mailbox disks of {} do their work", node), false,
         fmt::format("on {}: {}", node, trouble.get<std::string>()));
+  }
+  for (const Json& device : status.value("fence_health", Json::array())) {
+    const std::string name = text(device, "name");
+    const std::string health = text(device, "health");
+    add(points, fmt::format("fence device {} of {} is healthy", name, node), health == "ok" || health == "unmonitored",
+        fmt::format("fence device {} of {} is {}: run hapair fence test there", name, node, health));
   }
   const std::string to_do = text(status, "to_do");
   add(points, fmt::format("{} needs no operator", node), to_do.empty(),
@@ -199,6 +206,11 @@ std::vector<Point> readiness(const Fault& fault, const agent::AgentConfig& confi
       "the arbiter is pacemaker: drill with the cluster's own commands");
   if (fault.pools != Pools::stay) look_at_takeover(fault, config, view, points);
   if (fault.name == "resource-fail") look_at_restarts(config, view.there, points);
+  if (fault.name == "ccmd-hang") {
+    const agent::Tolerance tolerance = agent::tolerance(config);
+    add(points, "the pair survives this pause", tolerance.pause > fault.lasts,
+        fmt::format("this pause would cost a takeover, because {} is too short", tolerance.limited_by));
+  }
   look_at_ways(fault, config, points);
   return points;
 }

@@ -3,6 +3,7 @@
 
 #include "agent/core/model.h"
 #include "agent/core/partner_view.h"
+#include "agent/fencing/fence_device.h"
 #include "agent/metrics/metrics.h"
 #include "agent/shell/record_tally.h"
 #include "heartbeat/clock_watch.h"
@@ -58,9 +59,26 @@ constexpr Metric kRefusals{"hapair_refusals_total", "What was not done, by the k
                            MetricType::Counter};
 constexpr Metric kFences{"hapair_fences_total", "Fences of the partner, by the device that answered last.",
                          MetricType::Counter};
+constexpr Metric kFenceHealthy{"hapair_fence_device_healthy",
+                               "0 if the fence device needs repair; see hapair fence test."};
+constexpr Metric kFenceHealth{"hapair_fence_device_state", "The health of the fence device: 1 for the current state."};
+constexpr Metric kSilenceTimeout{"hapair_silence_timeout_seconds",
+                                 "How long the partner may be silent before it is fenced without proof."};
+constexpr Metric kLongestSilence{"hapair_longest_silence_seconds",
+                                 "The longest silence that the partner came back from since hapaird started."};
 constexpr Metric kSteps{"hapair_takeover_phase_seconds",
                         "How long each phase took of pools that came to be served here; all: the whole way.",
                         MetricType::Histogram};
+
+void show_fencing(const control::v1::StatusReply& status, Exposition& page) {
+  for (const auto& device : status.fence_health()) {
+    const Labels labels{{"device", device.name()}};
+    page.add(kFenceHealthy, labels, device.needs_repair() ? 0 : 1);
+    page.add_states(kFenceHealth, labels, "state", words_to(agent::DeviceHealth::unusable), device.health());
+  }
+  page.add(kSilenceTimeout, {}, seconds_of_ns(static_cast<double>(status.silence_timeout_ns())));
+  page.add(kLongestSilence, {}, seconds_of_ns(static_cast<double>(status.longest_silence_ns())));
+}
 
 void show_inhibitions(const control::v1::StatusReply& status, Exposition& page) {
   for (const std::string_view what : words_to(agent::Inhibited::partner_maintenance)) {
@@ -109,6 +127,7 @@ void show_node(const control::v1::StatusReply& status, Exposition& page) {
   for (const auto& each : health.clock_jumps()) jumps[each.kind()] = each.count();
   page.add_counts(kJumps, {}, "kind", words_to(heartbeat::ClockJump::suspended), jumps);
   show_inhibitions(status, page);
+  show_fencing(status, page);
   show_control(status, page);
 }
 

@@ -106,7 +106,7 @@ ReserveAnswer fence_by_reservation(Disks& held, Disks& others, const Keyring& ke
   if (taken.code != kReserveDone) return {kReserveUnclear, taken.words};
   if (const std::string lost = lost_of(held, keys); !lost.empty()) {
     return {kReserveUnclear, partner + " preempted this node at the same moment: " + lost +
-                                 ". Give the two nodes' devices different delay_ms"};
+                                 ". Widen the gap between the two nodes' delay_ms, or remove both"};
   }
   return taken;
 }

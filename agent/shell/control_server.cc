@@ -314,6 +314,10 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
     case Request::kReload:
       if (may_act(connection, reply)) tell(handler_->reload(connection.peer().name), reply);
       break;
+    case Request::kFenceTest:
+      if (may_act(connection, reply))
+        tell(handler_->test_fence(printable_line(request.fence_test().device(), 64)), reply);
+      break;
     case Request::kDrill:
       if (may_act(connection, reply)) {
         tell(handler_->drill({.by = connection.peer().name,

@@ -51,6 +51,8 @@ class ControlHandler {
   virtual CommandReply cluster_alert(const ClusterAlert& alert) = 0;
   // The configuration is read anew.
   virtual CommandReply reload(const std::string& by) = 0;
+  // Starts the queries; status() has the results.
+  virtual CommandReply test_fence(const std::string& /*device*/) { return {}; }
   // How a drill goes, for the records; likewise.
   virtual CommandReply drill(const DrillNote& note) = 0;
 

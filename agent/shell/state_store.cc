@@ -52,22 +52,24 @@ std::expected<void, std::string> sync_folder(const std::string& folder) {
 
 class DiskStateFile final : public StateFile {
  public:
-  explicit DiskStateFile(std::string state_dir) : dir_(std::move(state_dir)) {}
+  DiskStateFile(std::string state_dir, const std::string& name)
+      : dir_(std::move(state_dir)), path_(dir_ + "/" + name) {}
 
   std::expected<void, std::string> replace(std::span<const std::byte> bytes) override {
-    const std::string next = state_path(dir_) + ".new";
+    const std::string next = path_ + ".new";
     const Fd fd(::open(next.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
     if (!fd.valid()) return std::unexpected(errno_text(next + " cannot be opened"));
     if (auto written = write_all(fd, bytes, next); !written) return written;
     if (::fsync(fd.get()) != 0) return std::unexpected(errno_text(next + " cannot be synced"));
-    if (::rename(next.c_str(), state_path(dir_).c_str()) != 0) {
-      return std::unexpected(errno_text(next + " cannot be renamed to " + state_path(dir_)));
+    if (::rename(next.c_str(), path_.c_str()) != 0) {
+      return std::unexpected(errno_text(next + " cannot be renamed to " + path_));
     }
     return sync_folder(dir_);
   }
 
  private:
   std::string dir_;
+  std::string path_;
 };
 
 // A copy of the file beside it. The same bytes are kept once, however often the node starts with them.
@@ -150,8 +152,8 @@ std::expected<void, std::string> reset_state(const std::string& state_dir) {
   return sync_folder(state_dir);
 }
 
-std::unique_ptr<StateFile> state_file_in(const std::string& state_dir) {
-  return std::make_unique<DiskStateFile>(state_dir);
+std::unique_ptr<StateFile> state_file_in(const std::string& state_dir, const std::string& name) {
+  return std::make_unique<DiskStateFile>(state_dir, name);
 }
 
 StateWriter::StateWriter(sd_event* loop, std::unique_ptr<StateFile> file, StateIdentity identity, OnAnswer on_answer)
@@ -174,9 +176,12 @@ StateWriter::~StateWriter() {
 }
 
 void StateWriter::write(std::uint64_t generation, const DurableState& state) {
+  write_bytes(generation, encode_state(identity_, state));
+}
+
+void StateWriter::write_bytes(std::uint64_t generation, std::vector<std::byte> bytes) {
   HAPAIR_CHECK(generation > last_generation_, "generations rise");
   last_generation_ = generation;
-  auto bytes = encode_state(identity_, state);
   {
     const std::lock_guard lock(mutex_);
     waiting_.emplace(generation, std::move(bytes));

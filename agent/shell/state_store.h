@@ -54,7 +54,7 @@ class StateFile {
  protected:
   StateFile() = default;
 };
-std::unique_ptr<StateFile> state_file_in(const std::string& state_dir);
+std::unique_ptr<StateFile> state_file_in(const std::string& state_dir, const std::string& name = "state");
 
 // Writes states by a thread of its own, so that a stalled disk stalls nothing else. Of states that wait, only the
 // newest is written: it contains the others.
@@ -75,6 +75,7 @@ class StateWriter {
 
   // Never blocks. Generations rise.
   void write(std::uint64_t generation, const DurableState& state);
+  void write_bytes(std::uint64_t generation, std::vector<std::byte> bytes);
 
  private:
   void work();

@@ -79,7 +79,9 @@ struct PoolEntryLayout {
   std::uint8_t state;
   std::uint8_t request;
   std::uint8_t flags;
-  std::uint64_t zero;
+  // The publisher's fence timing, in the first entry only. Valid if the block's flags say so.
+  std::uint32_t fence_wait_ms;
+  std::uint32_t fence_acting_ms;
 };
 static_assert(sizeof(PoolEntryLayout) == 64);
 static_assert(offsetof(PoolEntryLayout, epoch) == 32);

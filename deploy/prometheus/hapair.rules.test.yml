@@ -6,6 +6,7 @@ tests:
   - name: 'A healthy pair fires nothing.'
     interval: 1m
     input_series:
+      - {series: 'hapair_fence_device_healthy{pair="tank", node="alpha", device="power"}', values: '1x90'}
       - {series: 'hapair_up{instance="alpha:9100"}', values: '1x90'}
       - {series: 'hapair_ccm_up{pair="tank", node="alpha", instance="alpha:9100"}', values: '1x90'}
       - {series: 'hapair_partner_verdict{pair="tank", node="alpha", instance="alpha:9100", verdict="alive"}', values: '1x90'}
@@ -66,6 +67,7 @@ tests:
       - {alertname: HapairNetworkLost, eval_time: 90m}
       - {alertname: HapairMailboxDiskLost, eval_time: 90m}
       - {alertname: HapairNoLeases, eval_time: 90m}
+      - {alertname: HapairFenceDeviceUnhealthy, eval_time: 90m}
       - {alertname: HapairFenceFailing, eval_time: 90m}
       - {alertname: HapairFencingStopped, eval_time: 90m}
       - {alertname: HapairWatchdogUnprotected, eval_time: 90m}
@@ -452,3 +454,17 @@ tests:
                 alpha waits for an operator
               description: >-
                 It cannot go on by itself. What happened, and what to do, says there: hapair status
+
+  - name: 'A fence device fails its status queries.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_fence_device_healthy{pair="tank", node="alpha", device="power"}', values: '1 0 1 0x10'}
+    alert_rule_test:
+      - {alertname: HapairFenceDeviceUnhealthy, eval_time: 4m}
+      - alertname: HapairFenceDeviceUnhealthy
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, pair: tank, node: alpha, device: power}
+            exp_annotations:
+              summary: fence device power of alpha needs repair
+              description: 'A takeover that depends on this device would fail. Run on alpha: hapair fence test'

@@ -137,6 +137,15 @@ groups:
             Too many mailbox disks, or Corosync's votes, are missing for leases: a takeover takes a confirmed fence or an operator until they are back.
             See what is wrong: hapair status; hapair check
 
+      - alert: HapairFenceDeviceUnhealthy
+        expr: hapair_fence_device_healthy == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'fence device {{ $labels.device }} of {{ $labels.node }} needs repair'
+          description: >-
+            A takeover that depends on this device would fail. Run on {{ $labels.node }}: hapair fence test
+
       - alert: HapairFenceFailing
         expr: sum without (result) (increase(hapair_fences_total{result!="confirmed"}[15m])) > 0
         labels: {severity: critical}

@@ -53,7 +53,8 @@ class Flags(Start):
         self.assertIn("\nThen:\n  hapair check ", done.stdout)
         self.assertEqual(stat.S_IMODE(os.stat(os.path.join(self.to, "pair.key")).st_mode), 0o600)
         self.assertEqual(os.path.getsize(os.path.join(self.to, "pair.key")), 32)
-        self.assertNotIn("delay_ms", self.assert_belong_together(), "of two nodes that reach for the switch one waits")
+        self.assertNotIn("delay_ms", self.assert_belong_together() + self.read("hapair.beta.json"), "the tie-break needs none")
+        self.assertIn('"networks"', self.read("hapair.json"), "a rail gets UDP heartbeats")
         self.assertIn('"fstype": "ext4"', self.read("hapair.json"))
 
     def test_without_a_fence_a_mailbox_disk_decides(self):

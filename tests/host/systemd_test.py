@@ -35,10 +35,11 @@ case $1 in
 esac
 """
 
-# Says off of a node that was never on: nothing runs as beta here.
+# An outlet with nothing behind it: nothing runs as beta here.
 FENCE = """#!/bin/sh
 while read -r line; do case $line in action=*) action=${line#action=} ;; esac; done
-[ "$action" = status ] && exit 2
+[ "$action" = off ] && touch "$0.off"
+[ "$action" = status ] && [ -e "$0.off" ] && exit 2
 exit 0
 """
 

@@ -84,8 +84,8 @@ HOME = """<rsc_location id="{pool}-home" rsc="{pool}-clone"><rule id="{pool}-rul
 
 
 def configure(_node, configuration):
-    """Pacemaker decides, and fences."""
-    return configuration | {"arbiter": "pacemaker", "fencing": {"devices": []}}
+    """Pacemaker decides, and fences. hapair only queries the fence device."""
+    return configuration | {"arbiter": "pacemaker"}
 
 
 # A token as short as this one and shorter has Corosync drop its link every few seconds by itself, unless that has timers of its own.
@@ -101,6 +101,7 @@ LINK_OF_A_SHORT_TOKEN = """  interface {
 class ClusterWorld(Demonstration):
     """`FENCES`, `TOPOLOGY`, `PROPERTIES`, `ALERTS`: of the CIB; `START`: what a node's boot runs once it is ready for the cluster."""
     PROPERTIES = ""
+    WORLD = World
     FENCES = FENCING
     TOPOLOGY = ""
     ALERTS = ALERTS
@@ -108,7 +109,8 @@ class ClusterWorld(Demonstration):
 
     def __init__(self, options, build_folder, token_ms=None, shape=Shape(configure=configure), name="pacemaker", with_hapair=True):
         """`token_ms`: Corosync's; nothing: its default."""
-        super().__init__(options, World(build_folder, name, cluster=with_hapair, shape=shape))
+        super().__init__(options, self.WORLD(build_folder, name, cluster=with_hapair, shape=shape))
+        self.world.power.status_fences = False
         self.token_ms = token_ms
         self.started = {}   # node: the PID 1 in which the cluster was started
         self.ending = False

@@ -23,7 +23,8 @@ class Checker {
   Checker& operator=(const Checker&) = delete;
 
   virtual void on_action(World& /*world*/, NodeIndex /*node*/, const agent::RunResource& /*action*/) {}
-  virtual void on_fence(World& /*world*/, NodeIndex /*asker*/) {}
+  virtual void on_fence(World& /*world*/, NodeIndex /*asker*/) {}  // a destructive step starts
+  virtual void on_power_query(World& /*world*/, NodeIndex /*asker*/) {}
   // What is on the node's disk changed, from what anyone relied on before.
   virtual void on_disk(World& /*world*/, NodeIndex /*node*/, const std::optional<agent::DurableState>& /*before*/) {}
   virtual void on_published(World& /*world*/, NodeIndex /*node*/, const ccm::AgentBlockLayout& /*block*/) {}
@@ -47,6 +48,7 @@ std::unique_ptr<Checker> fault_checker();           // no fault, no fence
 std::unique_ptr<Checker> resource_order_checker();  // after what it needs, before what needs it, one action at a time
 std::unique_ptr<Checker> ports_checker();           // no write into what was closed, ready only what is, and in time
 std::unique_ptr<Checker> session_checker();         // no two sessions of a node share a key
+std::unique_ptr<Checker> tolerance_checker();       // no fence of a partner that is back, or before the silence timeout
 std::unique_ptr<Checker>
 fence_checker();  // a claim on disk first, of nobody that is well, its answer only for that claim
 

@@ -68,6 +68,11 @@ class Fences final : public Checker {
     }
   }
 
+  void on_power_query(World& world, NodeIndex asker) override {
+    for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool)
+      queried_for_[asker][pool] = claim_on_disk(world, asker, pool);
+  }
+
   void after_event(World& world) override {
     for (NodeIndex n = 0; n < World::kNodes; ++n) {
       if (!world.corosync_withholds(n)) {
@@ -118,14 +123,16 @@ class Fences final : public Checker {
       world.violation(fmt::format("{} takes {} by a fence while it sees its partner {}", name, told.record.pool.view(),
                                   text_of(engine->assessment().verdict)));
     }
+    const auto& claims = engine->last_fence()->by_query ? queried_for_ : fenced_for_;
     for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
-      if (world.plan(pool).name != told.record.pool || fenced_for_[told.node][pool].value() != 0) continue;
+      if (world.plan(pool).name != told.record.pool || claims[told.node][pool].value() != 0) continue;
       world.violation(
           fmt::format("{} takes {} by a fence that began before its claim was on disk", name, told.record.pool.view()));
     }
   }
 
-  std::array<std::array<Epoch, 2>, World::kNodes> fenced_for_{};  // the claims on disk when the last fence began
+  std::array<std::array<Epoch, 2>, World::kNodes> fenced_for_{};   // the claims on disk when the last fence began
+  std::array<std::array<Epoch, 2>, World::kNodes> queried_for_{};  // likewise of the last power query
   std::optional<Instant> in_touch_since_;
   std::array<std::optional<Instant>, World::kNodes> withheld_since_{};
   std::size_t read_ = 0;

@@ -37,6 +37,8 @@ void add_rails(Plan& plan, std::uint64_t seed);
 void add_cluster(Plan& plan, std::uint64_t seed);
 // Likewise: mailbox disks that are bad at writes.
 void add_bad_writes(Plan& plan, std::uint64_t seed);
+// Likewise: a silence timeout, a tie-break and power queries.
+void add_tolerance(Plan& plan, std::uint64_t seed);
 // The same, and where hours would pass it goes on as soon as all is well: many times as fast.
 Plan without_quiet(Plan plan);
 // What the seed drew besides the acts, in one line.

@@ -547,6 +547,7 @@ Plan draw_plan(std::uint64_t seed) {
   add_rare(plan, seed);
   add_cluster(plan, seed);
   add_bad_writes(plan, seed);
+  add_tolerance(plan, seed);
   return plan;
 }
 
@@ -566,14 +567,15 @@ std::string describe(const WorldOptions& options) {
       "{}), giveback by itself {} (bound {:.0f} s), hands over at a shutdown {}, writes outlive their agent {}, failed "
       "writes "
       "land {}, rails {}, beats on the mailbox disks {}, leases on the quorum of a Corosync {} (slack {:.0f} ms), "
-      "Pacemaker decides {}",
+      "Pacemaker decides {}, silence timeout {:.0f} ms, power queries {}",
       ms_of(options.monitor_interval) / 1000, yes(options.network), yes(options.vetoes), yes(policy.automatic_takeover),
       ms_of(policy.takeover_hold),
       policy.storage_stalled ? fmt::format("{:.0f} ms", ms_of(*policy.storage_stalled)) : "no",
       yes(policy.automatic_giveback), ms_of(policy.giveback_bound) / 1000, yes(policy.hand_over_at_shutdown),
       yes(options.write_survives), yes(options.failed_write_lands),
       options.rails == 0 ? "stood in for" : std::to_string(options.rails), yes(options.mailbox_beats),
-      yes(options.corosync), ms_of(options.device_slack), yes(options.pacemaker));
+      yes(options.corosync), ms_of(options.device_slack), yes(options.pacemaker), ms_of(policy.silence),
+      yes(policy.queries_power));
 }
 
 }  // namespace hapair::world

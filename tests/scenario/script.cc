@@ -279,6 +279,8 @@ void Script::begin_anew() {
   options.network = network_;
   options.rails = rails_;
   options.vetoes = vetoes_;
+  options.bmc = bmc_;
+  options.fence_delays = fence_delays_;
   options.mailbox_disks = mailbox_disks_;
   options.corosync = corosync_;
   options.device_slack = device_slack_;
@@ -348,6 +350,28 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     } else {
       return std::unexpected("no such policy");
     }
+    begin_anew();
+    return {};
+  }
+  if (what == "with-defaults") {
+    // Before the first boot and after the arbiter: the shipped timings, with a device of type ipmi.
+    bmc_ = true;
+    policy_.takeover_hold = milliseconds(25);
+    policy_.silence = seconds(4);
+    policy_.fence_retry = seconds(2);
+    policy_.fence_acting = seconds(policy_.fences ? 10 : 0);
+    policy_.queries_power = policy_.fences || policy_.cluster_decides;
+    policy_.lease = seconds(corosync_ ? 20 : 5);
+    policy_.lease_stop = seconds(10);
+    begin_anew();
+    return {};
+  }
+  if (what == "fence-delay") {
+    // Before the first boot: fence-delay a 2s.
+    const auto node = node_of(words);
+    const auto delay = duration_of(words.size() > 2 ? words[2] : "");
+    if (!node || !delay) return std::unexpected("fence-delay NODE TIME");
+    fence_delays_.at(*node) = *delay;
     begin_anew();
     return {};
   }

@@ -41,6 +41,8 @@ class Script {
   bool mailbox_beats_ = false;
   ccm::PoisonReset poison_reset_ = ccm::PoisonReset::watchdog;
   bool vetoes_ = false;
+  bool bmc_ = false;
+  std::array<Duration, 2> fence_delays_{};
   std::vector<std::string> hidden_;
   Instant began_;
 };

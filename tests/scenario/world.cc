@@ -66,6 +66,7 @@ World::World(const WorldOptions& options)
   checkers_.push_back(fault_checker());
   checkers_.push_back(resource_order_checker());
   checkers_.push_back(fence_checker());
+  checkers_.push_back(tolerance_checker());
   if (options_.pacemaker) {
     pacemaker_.emplace(*this, options_.seed);
     schedule(PacemakerModel::kTurn, Scope::world, 0, [this] { pacemaker_turn(); });
@@ -336,6 +337,7 @@ void World::start_agent(NodeIndex index) {
   config.partner = *NodeName::parse(name(1 - index));
   config.pools = plans_;
   config.policy = options_.policy;
+  config.policy.fence_delay = options_.fence_delays[index];
   config.shared_config_hash = 7;
   config.life = next_life_++;
   const std::uint64_t config_life = config.life;

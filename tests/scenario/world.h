@@ -80,6 +80,9 @@ struct WorldOptions {
   bool mailbox_beats = false;  // beats and notices go over the mailbox disks too (world_disk_beats.cc)
   ccm::PoisonReset poison_reset = ccm::PoisonReset::watchdog;  // of a node that is poisoned and does not stop
   agent::EnginePolicy policy;
+  // The fence device is queried before it acts, and completes a power-off even if the sender dies meanwhile.
+  bool bmc = false;
+  std::array<Duration, 2> fence_delays{};  // delay_ms on each node
 };
 agent::EnginePolicy scenario_policy();
 
@@ -330,6 +333,8 @@ class World {
     std::optional<ccm::AgentBlockLayout> block;
     std::optional<ccm::BootPhase> phase;
     bool leaves = false;
+    bool fence_waits = false;  // a round has started and has sent nothing yet
+    bool query_failed = false;
     Instant disk_free_at;
     LeapClock clock;
     LookNotes looks;
@@ -468,9 +473,15 @@ class World {
   // All that the resource comes after runs there: without it a start fails, as a LUN's does without its target.
   [[nodiscard]] bool stands(NodeIndex node, agent::ResourceId id) const;
   void finish_action(NodeIndex node, const agent::RunResource& action, bool hung, Duration time);
-  void fence(NodeIndex asker);
   void ask_vetoes(NodeIndex node, agent::PoolIndex pool);
   [[nodiscard]] agent::WallTime wall(NodeIndex node) const;
+
+  // world_fence.cc
+  void fence(NodeIndex asker);
+  void send_fence(NodeIndex asker);
+  void answer_fence(NodeIndex asker, const agent::FenceReport& report);
+  void cancel_fence(NodeIndex asker, const agent::CancelFence& cancel);
+  void query_power(NodeIndex asker);
 
   // world_mailbox.cc: the mailbox disks and the watchdog
   [[nodiscard]] std::unique_ptr<Mailbox> mailbox_of(NodeIndex node, std::uint64_t life) const;

@@ -12,13 +12,11 @@ namespace {
 
 using agent::ActionOutcome;
 using agent::ActionResult;
-using agent::FenceResult;
 using agent::ResourceAction;
 using ccm::BootPhase;
 
 constexpr Duration kDeadline = milliseconds(50);  // of one operation on the partner's memory
 constexpr int kHandshakeReads = 3;
-constexpr Duration kFenceTime = milliseconds(200);
 constexpr Duration kWriteTime = milliseconds(2);
 constexpr std::size_t kRing = ccm::kObservationSlots;
 
@@ -340,6 +338,12 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
     } else if (std::holds_alternative<agent::AbandonFence>(command)) {
       ++node.fence_rounds;
       node.agent->poison_asked = 0;
+    } else if (const auto* cancel = std::get_if<agent::CancelFence>(&command)) {
+      cancel_fence(index, *cancel);
+    } else if (std::holds_alternative<agent::QueryPower>(command)) {
+      query_power(index);
+    } else if (std::holds_alternative<agent::RestorePower>(command)) {
+      continue;  // the simulated devices have action off
     } else if (const auto* answer = std::get_if<agent::AnswerPoison>(&command)) {
       answer_poison(index, *answer);
     } else if (const auto* vetoes = std::get_if<agent::AskVetoes>(&command)) {
@@ -458,7 +462,6 @@ void World::finish_action(NodeIndex index, const agent::RunResource& action, boo
            [this, index, action, result] { step(index, agent::ActionDone{action.resource, action.action, result}); });
 }
 
-// The device acts at the end of its time, if whoever asked still runs then.
 // Set by whoever sets clocks, at each boot, where a seed makes the world.
 agent::WallTime World::wall(NodeIndex node) const {
   return agent::WallTime(1'800'000'000'000) + nodes_[node].wall_error +
@@ -470,58 +473,6 @@ void World::ask_vetoes(NodeIndex index, agent::PoolIndex pool) {
     agent::VetoDone done{.pool = pool, .said = {}};
     if (const std::string& said = nodes_[index].vetoes[pool]; !said.empty()) done.said = {"mirror says: " + said};
     step(index, done);
-  });
-}
-
-void World::fence(NodeIndex asker) {
-  if (!options_.policy.fences) {  // as the fencer answers
-    agent::FenceReport report;
-    report.result = agent::FenceResult::failed;
-    report.reason = "no fencing device is configured";
-    schedule(Duration{}, Scope::agent, asker, [this, asker, report] { step(asker, agent::FenceDone{report}); });
-    return;
-  }
-  for (const auto& checker : checkers_) checker->on_fence(*this, asker);
-  Node& node = nodes_[asker];
-  const FenceBehaviour behaviour = node.fence.front();
-  if (node.fence.size() > 1) node.fence.pop_front();
-  const std::uint64_t life = node.agent_life;
-  const std::uint64_t round = ++node.fence_rounds;
-  if (behaviour == FenceBehaviour::poison) return poison(asker);
-  const Duration time = vary(kFenceTime);
-  schedule(time, Scope::node, asker, [this, asker, life, round, behaviour, time] {
-    if (nodes_[asker].agent_life != life || nodes_[asker].fence_rounds != round) return;
-    agent::FenceReport report;
-    report.device = "ipmi";
-    report.took = time;
-    switch (behaviour) {
-      case FenceBehaviour::confirmed:
-        power_off(1 - asker);
-        report.result = FenceResult::confirmed;
-        break;
-      case FenceBehaviour::confirmed_but_lies:
-        fence_lied_ = true;
-        report.result = FenceResult::confirmed;
-        break;
-      case FenceBehaviour::failed:
-        report.result = FenceResult::failed;
-        report.reason = "the device refused";
-        break;
-      case FenceBehaviour::unknown:
-        report.reason = "no answer from the device";
-        break;
-      case FenceBehaviour::poison:
-        break;
-      case FenceBehaviour::unknown_but_done:
-        power_off(1 - asker);
-        report.reason = "no answer from the device";
-        break;
-    }
-    // Whether the partner is still seen to run is looked at before, as agent/daemon does.
-    schedule(Duration{}, Scope::agent, asker, [this, asker, report] {
-      drain(asker);
-      if (nodes_[asker].agent) step(asker, agent::FenceDone{report});
-    });
   });
 }
 

@@ -151,6 +151,9 @@ function troubles() {
     const until = held.left_ns === null ? "until it is ended" : `for another ${duration(held.left_ns)}`;
     add("wary", "Held back", `${status.node} ${words[held.what] || held.what}, ${until} (${held.by}: ${held.reason})`);
   }
+  for (const device of status.fence_health) {
+    add(device.needs_repair ? "bad" : "wary", `Fence device ${device.name}`, device.problem && `${device.health}: ${device.problem}`);
+  }
   const fence = status.last_fence;
   if (fence && fence.result !== "confirmed") add("bad", "Last fence", `${fence.result} by ${fence.device}: ${fence.reason}`);
   if (ccm.watchdog && ccm.watchdog.problem) add("wary", "Watchdog", ccm.watchdog.problem);

@@ -76,7 +76,8 @@ class Outcome:
         return rounded(takeover), rounded(giveback)
 
     def fence(self):
-        started, confirmed = self._first("fence-started"), self._first("fence-confirmed")
+        started = self._first("fence-started") or self._first("claim-durable")  # a power query starts no fence
+        confirmed = self._first("fence-confirmed")
         return ms_between(started and started["when_ns"], confirmed and confirmed["when_ns"])
 
     def resources_ms(self):
@@ -180,8 +181,7 @@ class Outcome:
                 points.append(("the fence was confirmed before the permit", numbers["fence_ms"] is not None))
         else:
             points += [
-                ("no takeover began and nobody was fenced", self.permit is None and self._first("fence-started") is None
-                 and self._first("claim-durable") is None),
+                ("no takeover began and nobody was fenced", self.permit is None and self._first("fence-started") is None),
                 ("no pool was stopped, nowhere", not self.moved()),
             ]
         return points

@@ -18,11 +18,13 @@ class PowerController:
     def __init__(self, layout, machines, on_fenced):
         self.layout = layout
         self.machines = machines
-        self.on_fenced = on_fenced  # called with the node's name and the action after its power was cut on request
+        self.on_fenced = on_fenced  # called with the node's name once it is fenced or found to have lost power
         self.lock = threading.Lock()
         self.log = []  # of finished requests: a dictionary each
         self.silent = False  # a dead device, to the nodes
         self.socket = None
+        self.status_fences = True  # False where a cluster manager still sends "off" to a node that reads off
+        self.found_off = {}  # node: the start of the power failure that was last reported
 
     def start(self):
         if os.path.exists(self.layout.power_socket):
@@ -68,6 +70,15 @@ class PowerController:
             except OSError:
                 pass  # who asked is gone: its own node may be the one that was switched off
 
+    def _status(self, machine):
+        with machine.lock:  # a power cut in progress is not yet proven
+            if machine.is_on:
+                return "ok on"
+            if self.status_fences and machine.last_steps and self.found_off.get(machine.node) != machine.off_since_ns:
+                self.found_off[machine.node] = machine.off_since_ns
+                self.on_fenced(machine.node)
+            return "ok off"
+
     def handle(self, action, node):
         if action not in ACTIONS:
             return f"failed unknown action \"{action}\"; known are {', '.join(ACTIONS)}"
@@ -79,7 +90,7 @@ class PowerController:
         if machine is None:
             return f"failed there is no plug \"{node}\"; there are {', '.join(NODES)}"
         if action == "status":
-            return "ok on" if machine.is_on else "ok off"
+            return self._status(machine)
         began_ns = now_ns()
         with self.lock:
             was_on = machine.is_on

@@ -7,7 +7,6 @@
 
 #include <optional>
 
-#include "agent/cli/fence_look.h"
 #include "agent/cli/json.h"
 #include "agent/shell/control_server.h"
 #include "agent/shell/process.h"
@@ -469,22 +468,13 @@ TEST_F(TheHapairCommand, SaysBesideOkWhatIsWrongOnTheNodeAsItRuns) {
   EXPECT_THAT(missing.err, HasSubstr("alerts[0].path: /nowhere/alert.sh does not exist on this node"));
 }
 
-TEST(ActionsMissing, AreThoseThatAFenceNeedsAndTheMetadataDoesNotName) {
-  using agent::FenceAction;
-  const std::string whole =
-      "<actions><action name=\"on\" automatic=\"0\"/><action name=\"off\"/><action name='status'/>";
-  EXPECT_EQ(actions_missing(whole, FenceAction::reboot), "");
-  EXPECT_EQ(actions_missing("<action name=\"off\"/><action name=\"list-status\"/>", FenceAction::off), "status");
-  EXPECT_EQ(actions_missing("<action name=\"reboot\"/>", FenceAction::reboot), "off, status, on");
-  EXPECT_EQ(actions_missing("<action name=\"off\"/><action name=\"status\"/>", FenceAction::reboot), "on");
-  EXPECT_EQ(actions_missing("no metadata", FenceAction::reboot), "") << "then nothing is known";
-}
-
 TEST_F(TheHapairCommand, SaysWhereAFenceAgentHasNoStatus) {
   folder_.write("key", std::string(32, 'k'));
   std::filesystem::permissions(folder_ / "key", std::filesystem::perms::owner_read);
-  const std::string agent = folder_.write_script(
-      "fence_blind", "[ \"$*\" = '-o metadata' ] || exit 1; echo '<action name=\"off\"/><action name=\"on\"/>'");
+  const std::string agent =
+      folder_.write_script("fence_blind",
+                           "[ \"$*\" = '-o metadata' ] || exit 1; echo '<resource-agent><actions><action "
+                           "name=\"off\"/></actions></resource-agent>'");
   const std::string file =
       folder_.write("fenced.json",
                     "{\"pair\":\"lab\",\"node\":\"alpha\",\"partner\":\"beta\",\"ccm\":{\"rails\":[{\"name\":\"r0\","
@@ -495,7 +485,7 @@ TEST_F(TheHapairCommand, SaysWhereAFenceAgentHasNoStatus) {
   const Json json = Json::parse(run({"check", file, "--json"}).out);
   ASSERT_EQ(json["warnings"].size(), 1U) << json;
   EXPECT_THAT(json["warnings"][0].get<std::string>(),
-              HasSubstr("fence device power (" + agent + ") does not name the action status in its metadata"));
+              HasSubstr("fencing.devices[0].agent: " + agent + " has no action \"status\""));
 }
 
 TEST_F(TheHapairCommand, ChecksAContainersWatchdogBeforeTheContainerRuns) {

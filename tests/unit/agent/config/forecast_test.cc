@@ -24,7 +24,8 @@ class AForecast : public ::testing::Test {
                         .agent_silent = seconds(30),
                         .ccm_silent = seconds(30),
                         .storage_stalled = std::nullopt,
-                        .reboot_silent = seconds(180)};
+                        .reboot_silent = seconds(180),
+                        .silence = seconds(4)};
     config_.fencing.attempts = 3;
     config_.fencing.retry = seconds(2);
     add_device("power");
@@ -62,10 +63,10 @@ class AForecast : public ::testing::Test {
 
 TEST_F(AForecast, of_a_death_names_the_time_and_the_devices_in_order) {
   add_device("pdu");
-  EXPECT_EQ(
-      of("beta is dead, or"),
-      "known 65 ms after its last beat; it is fenced by power, then pdu, and its pools are served here once that is "
-      "confirmed");
+  EXPECT_EQ(of("beta is dead, or"),
+            "known 65 ms after its last heartbeat; after 4000 ms of silence it is fenced by power, then pdu, and its "
+            "pools are served here once that is "
+            "confirmed");
 }
 
 TEST_F(AForecast, names_together_the_devices_that_must_confirm_together) {
@@ -79,11 +80,11 @@ TEST_F(AForecast, names_together_the_devices_that_must_confirm_together) {
 TEST_F(AForecast, under_pacemaker_leaves_everything_to_it) {
   config_.arbiter = ArbiterKind::pacemaker;
   config_.pacemaker.consensus = milliseconds(500);
-  EXPECT_EQ(
-      of("beta is dead"),
-      "known here 40 ms after its last beat; Corosync, asked by this node to look at once (pacemaker.look_at_once), "
-      "gives it up within 500 ms (pacemaker.consensus_ms), so Pacemaker fences it and promotes the clone of its pools "
-      "here, which this node obeys");
+  EXPECT_EQ(of("beta is dead"),
+            "known here 40 ms after its last heartbeat. Once a fence device reports its power off, or after 4000 ms of "
+            "silence, Corosync, asked by this node to check its membership (pacemaker.look_at_once), gives it up "
+            "within 500 ms (pacemaker.consensus_ms), so Pacemaker fences it and promotes the clone of its pools here, "
+            "which this node obeys");
   config_.pacemaker.look_at_once = false;
   EXPECT_NE(of("beta is dead").find("when Corosync's token is lost"), std::string::npos);
   EXPECT_EQ(of("every link of hapair's").find("operator: "), std::string::npos);
@@ -102,9 +103,9 @@ TEST_F(AForecast, under_pacemaker_leaves_everything_to_it) {
 
 TEST_F(AForecast, of_a_death_is_an_operators_where_nothing_is_taken_by_itself) {
   config_.takeover.automatic = false;
-  EXPECT_TRUE(
-      of("beta is dead, or")
-          .starts_with("operator: known 65 ms after its last beat; an operator decides, for takeover.automatic"));
+  EXPECT_TRUE(of("beta is dead, or")
+                  .starts_with("operator: known 65 ms after its last heartbeat; after 4000 ms of silence an operator "
+                               "decides, for takeover.automatic"));
   config_.fencing.devices.clear();
   EXPECT_NE(of("beta is dead, or").find("hapair confirm-down beta"), std::string::npos);
   EXPECT_EQ(of("beta is dead, and no fence device"), "no such failure");
@@ -112,10 +113,12 @@ TEST_F(AForecast, of_a_death_is_an_operators_where_nothing_is_taken_by_itself) {
 
 TEST_F(AForecast, of_cut_links_depends_on_what_else_is_left) {
   EXPECT_TRUE(of("every rail is cut").starts_with("cannot be told from a death"));
-  EXPECT_NE(of("every rail and network is cut").find("the first confirmed fence wins"), std::string::npos);
+  EXPECT_NE(of("every rail and network is cut").find("alpha fences first, and its partner waits 21 s"),
+            std::string::npos);
   add_channel("lan", "", milliseconds(20));
   EXPECT_TRUE(of("every rail is cut").starts_with("each is still seen over network lan: interconnect-lost"));
-  EXPECT_NE(of("every rail and network is cut").find("the first confirmed fence wins"), std::string::npos);
+  EXPECT_NE(of("every rail and network is cut").find("alpha fences first, and its partner waits 21 s"),
+            std::string::npos);
   EXPECT_EQ(of("the mailbox disk"), "no such failure");
   add_channel("m", "/dev/sdx", milliseconds(100));
   EXPECT_TRUE(of("every rail is cut").starts_with("each is still seen over network lan or disk m: interconnect-lost"));
@@ -132,12 +135,13 @@ TEST_F(AForecast, of_a_storage_that_stands_still_follows_the_rule) {
 
 TEST_F(AForecast, has_the_arithmetic_of_a_takeover) {
   const auto steps = takeover_timeline(config_);
-  ASSERT_EQ(steps.size(), 5U);
+  ASSERT_EQ(steps.size(), 6U);
   EXPECT_EQ(steps[0].at_most, milliseconds(40));
   EXPECT_EQ(steps[1].at_most, milliseconds(25));
   EXPECT_FALSE(steps[2].at_most);
-  EXPECT_EQ(steps[3].at_most, 3 * seconds(41) + 2 * seconds(2)) << "a delay, off, and the question whether it is off";
-  EXPECT_EQ(steps[4].at_most, seconds(120));
+  EXPECT_EQ(steps[3].at_most, milliseconds(3975));
+  EXPECT_EQ(steps[4].at_most, 3 * seconds(61) + 2 * seconds(2)) << "a delay, status, off, status";
+  EXPECT_EQ(steps[5].at_most, seconds(120));
 }
 
 // Where a disk is one of the channels, it is the slowest to fall silent.
@@ -161,10 +165,10 @@ TEST_F(AForecast, with_the_arbiter_mailbox_counts_on_the_end_of_a_lease) {
   EXPECT_TRUE(of("beta is dead, and no fence device answers").starts_with("its lease is waited for"));
   EXPECT_TRUE(of("beta is dead, and the mailbox disks").starts_with("where beta is fenced by then, alpha serves all"));
   const auto both = takeover_timeline(config_);
-  ASSERT_EQ(both.size(), 7U) << "the fence, and what counts without one";
-  EXPECT_TRUE(both[3].what.starts_with("a fence is confirmed by power"));
-  EXPECT_EQ(both[4].what, "or, without a fence: it stayed silent, and the claim is decided on the mailbox disks");
-  EXPECT_EQ(both[5].at_most, milliseconds(36'360));
+  ASSERT_EQ(both.size(), 8U) << "the fence, and what counts without one";
+  EXPECT_TRUE(both[4].what.starts_with("a fence is confirmed by power"));
+  EXPECT_EQ(both[5].what, "or, without a fence: it stayed silent, and the claim is decided on the mailbox disks");
+  EXPECT_EQ(both[6].at_most, milliseconds(36'360));
   config_.fencing.devices.clear();
   EXPECT_TRUE(of("beta is dead, and the mailbox disks")
                   .starts_with("operator: alpha stops its own pools too, 5000 ms after its last look at the disks"));
@@ -175,8 +179,8 @@ TEST_F(AForecast, with_the_arbiter_mailbox_counts_on_the_end_of_a_lease) {
   EXPECT_EQ(of("one of the three"), "no such failure");
   EXPECT_TRUE(of("alpha is cut off from beta").starts_with("it stops its pools when its lease is over"));
   const auto steps = takeover_timeline(config_);
-  ASSERT_EQ(steps.size(), 6U);
-  EXPECT_EQ(steps[4].at_most, milliseconds(36'360));
+  ASSERT_EQ(steps.size(), 7U);
+  EXPECT_EQ(steps[5].at_most, milliseconds(36'360));
   EXPECT_NE(of("alpha is cut off from beta").find("they are served there then"), std::string::npos);
   config_.takeover.automatic = false;
   EXPECT_TRUE(of("beta is dead").starts_with("operator: "));
@@ -259,7 +263,20 @@ TEST_F(AForecastWithPoison, leaves_a_death_to_the_devices_behind_it) {
   const auto steps = takeover_timeline(config_);
   const auto fence = std::ranges::find_if(steps, [](const TimelineStep& s) { return s.what.contains("a fence is"); });
   ASSERT_NE(fence, steps.end());
-  EXPECT_EQ(fence->at_most, 3 * (seconds(1) + milliseconds(50) + seconds(1) + 2 * seconds(20)) + 2 * seconds(2));
+  EXPECT_EQ(fence->at_most, 3 * (seconds(1) + milliseconds(50) + seconds(1) + 3 * seconds(20)) + 2 * seconds(2));
+}
+
+TEST_F(AForecast, StatesTheShortestToleranceAndWhatLimitsIt) {
+  EXPECT_EQ(tolerance(config_).pause, milliseconds(3900));
+  EXPECT_EQ(tolerance(config_).link_outage, milliseconds(3200));
+  add_channel("lan", "", milliseconds(20));
+  EXPECT_EQ(tolerance(config_).link_outage, milliseconds(3900));
+  config_.pair.watchdog.emplace().timeout = seconds(4);
+  EXPECT_EQ(tolerance(config_).pause, milliseconds(2900));
+  config_.arbiter = ArbiterKind::mailbox;
+  config_.lease.duration = seconds(2);
+  EXPECT_EQ(tolerance(config_).pause, milliseconds(1400));
+  EXPECT_EQ(tolerance(config_).limited_by, "lease.duration_ms");
 }
 
 }  // namespace

@@ -52,7 +52,7 @@ TEST_F(EngineObeys, counts_a_claim_that_was_withdrawn_as_no_fence) {
   for (int i = 0; i < 10; ++i) {
     const EngineOutput down = verdict(Verdict::unreachable);
     ASSERT_TRUE(down.persist);
-    EXPECT_EQ(down.persist->state.fences.size(), 1U) << "it is on disk before the fence is asked for";
+    EXPECT_EQ(down.persist->state.fences.size(), 0U);
     const EngineOutput back = verdict(Verdict::alive);
     step(Durable{UINT64_MAX});
     step(Tick{});
@@ -61,7 +61,7 @@ TEST_F(EngineObeys, counts_a_claim_that_was_withdrawn_as_no_fence) {
   }
   const EngineOutput down = verdict(Verdict::unreachable);
   ASSERT_TRUE(down.persist);
-  EXPECT_EQ(down.persist->state.fences.size(), 1U);
+  EXPECT_EQ(step(Durable{UINT64_MAX}).persist.value().state.fences.size(), 1U) << "it is written as the round starts";
 }
 
 class EngineRemembers : public EngineObeys {
@@ -93,14 +93,15 @@ TEST_F(EngineRemembers, the_fences_of_earlier_lives_of_the_agent_until_the_windo
   // The wall clock was set since: it counts for nothing in the same boot.
   for (const int ago : {60, 30, 10}) record.fences.push_back({WallTime(5), now_ - seconds(ago)});
   start(record, wall_);
-  const EngineOutput down = verdict(Verdict::unreachable);
+  verdict(Verdict::unreachable);
+  const EngineOutput down = step(Durable{UINT64_MAX});
   EXPECT_EQ(state(), PoolState::elsewhere);
   EXPECT_TRUE(std::ranges::any_of(down.records, [](const Record& r) { return r.kind == "fence-limit"; }));
   EXPECT_FALSE(engine_->node_reason().empty());
-  verdict(Verdict::alive);
+  step(Durable{UINT64_MAX});
   now_ += std::chrono::hours(1);
-  verdict(Verdict::unreachable);
-  EXPECT_EQ(state(), PoolState::claiming);
+  step(Tick{});
+  EXPECT_EQ(count<StartFence>(step(Durable{UINT64_MAX})), 1) << "the partner is still silent";
 }
 
 TEST_F(EngineRemembers, the_fences_of_an_earlier_boot_by_the_wall_clock_and_none_in_the_future) {
@@ -108,11 +109,12 @@ TEST_F(EngineRemembers, the_fences_of_an_earlier_boot_by_the_wall_clock_and_none
   record.fences = {{wall_ - seconds(60), now_}, {wall_ - seconds(30), now_}, {wall_ + seconds(99), now_}};
   start(record, wall_);
   verdict(Verdict::unreachable);
+  step(Durable{UINT64_MAX});
   EXPECT_EQ(state(), PoolState::elsewhere);
-  verdict(Verdict::alive);
+  step(Durable{UINT64_MAX});
   now_ += std::chrono::hours(1);
-  verdict(Verdict::unreachable);
-  EXPECT_EQ(state(), PoolState::claiming);
+  step(Tick{});
+  EXPECT_EQ(count<StartFence>(step(Durable{UINT64_MAX})), 1) << "the partner is still silent";
 }
 
 TEST_F(EngineRemembers, no_fence_of_hours_ago) {
@@ -120,7 +122,7 @@ TEST_F(EngineRemembers, no_fence_of_hours_ago) {
   record.fences.assign(kFencesKept, {wall_ - std::chrono::hours(2), now_});
   start(record, wall_);
   verdict(Verdict::unreachable);
-  EXPECT_EQ(state(), PoolState::claiming);
+  EXPECT_EQ(count<StartFence>(step(Durable{UINT64_MAX})), 1);
 }
 
 Inhibition order(WallTime wall, WallTime length, Instant ends) {

@@ -108,7 +108,7 @@ TEST_F(APoisonedEngine, WithdrawsItsClaimBeforeItAnswersAndNoFenceCountsForIt) {
   now_ += seconds(1);
   const EngineOutput claims = verdict(Verdict::unreachable);
   ASSERT_EQ(state(), PoolState::claiming);
-  durable(claims);
+  durable(durable(claims));
   ASSERT_EQ(state(), PoolState::fencing);
   const EngineOutput poisoned = poison();
   EXPECT_EQ(state(), PoolState::elsewhere);

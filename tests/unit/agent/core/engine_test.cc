@@ -35,23 +35,23 @@ TEST_F(EngineContract, with_its_own_link_down_lets_a_partner_that_may_be_well_go
   blind.verdict = Verdict::unreachable;
   blind.since = now_;
   blind.own_link_down = true;
-  step(PartnerAssessed{blind});
-  EXPECT_EQ(state(), PoolState::elsewhere);
-  const Instant claims_at = now_ + seconds(2);
-  while (now_ < claims_at) {  // it wakes in between to publish that it does not hear the partner
-    EXPECT_EQ(state(), PoolState::elsewhere);
-    const auto wakeup = engine_->next_wakeup();
-    ASSERT_TRUE(wakeup && *wakeup > now_ && *wakeup <= claims_at);
-    now_ = *wakeup;
-    step(Tick{});
-  }
-  EXPECT_EQ(state(), PoolState::claiming) << "a partner that is dead takes its link down with it on a direct cable";
+  EngineConfig next = engine_->config();
+  next.policy.fence_acting = seconds(1);
+  engine_->take_policy(now_, next, false);
+  EXPECT_EQ(count<StartFence>(step(Durable{step(PartnerAssessed{blind}).persist->generation})), 0);
+  EXPECT_EQ(state(), PoolState::fencing) << "on a direct cable the link dies with the partner: proof is not delayed";
+  now_ += milliseconds(3999);
+  EXPECT_EQ(count<StartFence>(step(Tick{})), 0);
+  now_ = engine_->next_wakeup().value();
+  EXPECT_EQ(now_, blind.since + seconds(4));
+  EXPECT_EQ(count<StartFence>(step(Tick{})), 1);
 }
 
 TEST_F(EngineContract, starts_nothing_before_the_epoch_is_durable) {
   settle();
   const EngineOutput down = verdict(Verdict::unreachable);
   step(Durable{down.persist->generation});
+  step(Durable{UINT64_MAX});  // the count of fences
   const EngineOutput fenced = step(FenceDone{{FenceResult::confirmed, "ipmi", "", Duration{}}});
   ASSERT_TRUE(fenced.persist);
   EXPECT_TRUE(fenced.persist->state.pools[0].held);
@@ -67,6 +67,7 @@ TEST_F(EngineContract, starts_nothing_when_the_epoch_cannot_be_written) {
   settle();
   const EngineOutput down = verdict(Verdict::unreachable);
   step(Durable{down.persist->generation});
+  step(Durable{UINT64_MAX});  // the count of fences
   const EngineOutput fenced = step(FenceDone{{FenceResult::confirmed, "ipmi", "", Duration{}}});
   const EngineOutput failed = step(NotDurable{fenced.persist->generation, "no space left on device"});
   EXPECT_EQ(count<RunResource>(failed), 0);
@@ -106,6 +107,7 @@ TEST_F(EngineContract, tries_a_write_that_failed_again) {
 TEST_F(EngineContract, takes_unknown_for_not_confirmed) {
   settle();
   step(Durable{verdict(Verdict::unreachable).persist->generation});
+  step(Durable{UINT64_MAX});  // the count of fences
   EngineOutput answer = step(FenceDone{{FenceResult::unknown, "ipmi", "no answer", Duration{}}});
   EXPECT_EQ(state(), PoolState::fencing);
   EXPECT_FALSE(answer.persist);
@@ -114,8 +116,9 @@ TEST_F(EngineContract, takes_unknown_for_not_confirmed) {
   answer = step(FenceDone{{FenceResult::failed, "ipmi", "refused", Duration{}}});
   EXPECT_EQ(state(), PoolState::elsewhere) << "no attempt is left";
   EXPECT_FALSE(engine_->node_reason().empty());
-  now_ += seconds(60);
-  EXPECT_EQ(count<StartFence>(step(Tick{})), 0) << "not again before something changes";
+  step(Durable{answer.persist.value().generation});
+  now_ += seconds(5);
+  EXPECT_EQ(count<StartFence>(step(Durable{step(Tick{}).persist.value().generation})), 1) << "after the backoff";
 }
 
 TEST_F(EngineContract, takes_another_policy_while_nothing_is_under_way_and_tries_anew) {
@@ -127,11 +130,12 @@ TEST_F(EngineContract, takes_another_policy_while_nothing_is_under_way_and_tries
   const EngineOutput down = verdict(Verdict::unreachable);
   EXPECT_EQ(engine_->under_way(), "pool-b is claiming");
   step(Durable{down.persist->generation});
+  step(Durable{UINT64_MAX});  // the count of fences
   EXPECT_EQ(engine_->under_way(), "b is being fenced");
   const EngineOutput failed = step(FenceDone{{FenceResult::failed, "ipmi", "wrong password", Duration{}}});
   EXPECT_EQ(state(), PoolState::elsewhere) << "one attempt, as the new policy says";
   if (failed.persist) step(Durable{failed.persist->generation});
-  now_ += seconds(60);
+  now_ += seconds(1);
   engine_->take_policy(now_, next, false);
   step(Tick{});
   EXPECT_EQ(state(), PoolState::elsewhere) << "what was changed has nothing to do with it";
@@ -349,35 +353,6 @@ TEST_F(EngineSeesReboot, forgets_the_partners_life_when_its_own_kernel_booted) {
   seen(2, ccm::BootPhase::early);
   verdict(Verdict::rebooted);
   EXPECT_EQ(state(), PoolState::unsettled) << "it asks; it takes nothing on what it knew before it was away";
-}
-
-TEST_F(EngineContract, bears_as_long_a_standstill_of_its_partner_as_it_had_itself) {
-  settle();
-  LocalStrained late{{heartbeat::StrainCause::late, 4, 3.3, "looked or beat 98.0 ms late", milliseconds(98)}};
-  EXPECT_NE(step(late).records.front().text.find("for an hour b is given as long"), std::string::npos);
-  step(LocalStrained{});
-  EXPECT_FALSE(verdict(Verdict::hung).persist);
-  EXPECT_EQ(engine_->next_wakeup(), now_ + milliseconds(98));
-  verdict(Verdict::alive);
-  EXPECT_FALSE(verdict(Verdict::unreachable).persist);
-  now_ += milliseconds(98);
-  EXPECT_TRUE(step(Tick{}).persist) << "no standstill: its pool is claimed";
-  EXPECT_EQ(state(), PoolState::claiming);
-}
-
-TEST_F(EngineContract, bears_no_standstill_of_a_partner_that_panicked) {
-  settle();
-  step(LocalStrained{{heartbeat::StrainCause::late, 4, 3.3, "late", milliseconds(98)}});
-  EXPECT_TRUE(verdict(Verdict::panicked).persist) << "its pool is claimed at once";
-}
-
-TEST_F(EngineContract, forgets_its_own_standstills_after_an_hour_and_learns_nothing_of_outages) {
-  settle();
-  step(LocalStrained{{heartbeat::StrainCause::late, 4, 3.3, "late", milliseconds(98)}});
-  step(LocalStrained{{heartbeat::StrainCause::late, 4, 100, "late", seconds(3)}});
-  step(LocalStrained{});
-  now_ += std::chrono::hours(1);
-  EXPECT_TRUE(verdict(Verdict::hung).persist) << "takeover.hold_ms is 0 here";
 }
 
 TEST_F(EngineSeesReboot, tells_once_that_a_boot_stalls_and_once_that_it_goes_on) {

@@ -97,6 +97,8 @@ inline control::v1::StatusReply example_status() {
   fill_ccm(*status.mutable_ccm());
   fill_pools(status);
   fill_tally(*status.mutable_tally());
+  status.add_fence_health()->set_name("ipmi");
+  status.mutable_fence_health(0)->set_health("ok");
   return status;
 }
 

@@ -172,6 +172,7 @@ TEST_F(TheTallyOfAnEngine, HasEachStepOfItsTakeover) {
   ASSERT_TRUE(claimed.persist);
   now_ += milliseconds(2);
   tell(step(Durable{claimed.persist->generation}));
+  step(Durable{UINT64_MAX});  // the count of fences
   now_ += milliseconds(200);
   const EngineOutput fenced = tell(step(FenceDone{{FenceResult::confirmed, "ipmi", "", milliseconds(200)}}));
   ASSERT_TRUE(fenced.persist);

@@ -1,4 +1,4 @@
-#include "agent/shell/fencer.h"
+#include "agent/fencing/fencer.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,8 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "tests/unit/agent/shell/event_loop.h"
-#include "tests/unit/agent/temp_folder.h"
+#include "tests/unit/agent/fencing/monitor_rig.h"
 
 namespace hapair::agent {
 namespace {
@@ -47,25 +46,24 @@ class FakePoisoner final : public Poisoner {
   OnNews on_news_;
 };
 
-class AFencer : public testing::Test {
+class AFencer : public MonitorRig {
  protected:
-  // A device whose agent is this script; it finds its input in $INPUT and the action in $ACTION.
+  // It reads on before each power-off. `body` answers every other call, and calls() lists those.
   FenceDeviceConfig& add_device(const std::string& name, const std::string& body) {
-    FenceDeviceConfig device;
-    device.name = name;
-    device.program = folder_.write_script(name, "INPUT=$(cat); ACTION=$(sed -n s/^action=//p <<<\"$INPUT\"); echo \"" +
-                                                    name + " $ACTION\" >>" + (folder_ / "calls") + "\n" + body);
-    device.options = {{"ip", "10.0.0.9"}, {"plug", "beta"}};
-    device.timeout = std::chrono::seconds(20);
-    device.level = static_cast<int>(config_.devices.size()) + 1;
-    config_.devices.push_back(device);
-    return config_.devices.back();
+    return add_agent(name,
+                     "case $ACTION in off) touch $0.sent ;; status) rm $0.sent 2>/dev/null || exit 0 ;; esac\n"
+                     "echo \"${0##*/} $ACTION\" >>$CALLS\n" +
+                         body);
+  }
+  void begin(Fencer::OnStep on_step, Fencer::Done done) {
+    if (fencer_.at_rest()) monitor_.configure(config_.devices);
+    for (const FenceDeviceConfig& device : config_.devices) std::filesystem::remove(folder_ / (device.name + ".sent"));
+    fencer_.fence(*NodeName::parse("beta"), std::move(on_step), std::move(done));
   }
   FenceReport fence() {
     std::optional<FenceReport> report;
     steps_.clear();
-    fencer_.fence(
-        *NodeName::parse("beta"),
+    begin(
         [this](const FenceStep& step) {
           const std::string sentence = sentence_of(step);
           steps_.push_back(sentence.substr(0, sentence.find(" after ")));
@@ -76,15 +74,9 @@ class AFencer : public testing::Test {
     EXPECT_TRUE(fencer_.idle());
     return report.value_or(FenceReport{});
   }
-  std::string calls() { return test::content_of(folder_ / "calls"); }
 
-  test::TempFolder folder_;
-  test::EventLoop loop_;
-  SystemClock clock_;
-  SystemProcessRunner runner_{loop_.get(), clock_};
-  FencingConfig config_;
   FakePoisoner poisoner_;
-  Fencer fencer_{runner_, loop_.get(), clock_, config_, poisoner_};
+  Fencer fencer_{runner_, loop_.get(), clock_, config_, poisoner_, monitor_};
   std::vector<std::string> steps_;
 };
 
@@ -108,7 +100,7 @@ TEST_F(AFencer, ConfirmsWhenTheDeviceSaysOffAfterwards) {
 }
 
 TEST_F(AFencer, SaysWhetherOnlyTheDisksWereTaken) {
-  add_device("fence_scsi", kTellsOff);
+  add_device("fence_brocade", kTellsOff);
   EXPECT_TRUE(fence().by_disks) << "the partner may run on";
   add_device("power", kTellsOff).level = 1;
   EXPECT_FALSE(fence().by_disks);
@@ -120,7 +112,7 @@ TEST_F(AFencer, ProvesARebootByThatItWasOffAndSwitchesOnAfterwards) {
   EXPECT_EQ(fence().result, FenceResult::confirmed);
   ASSERT_TRUE(loop_.run_until([&] { return steps_.size() == 4; }));
   EXPECT_EQ(calls(), "power off\npower status\npower on\n");
-  EXPECT_EQ(steps_.back(), "power: switched on again, as its action is reboot");
+  EXPECT_EQ(steps_.back(), "power: switched on again");
 }
 
 TEST_F(AFencer, DoesNotBelieveARebootThatWasNeverOff) {
@@ -149,8 +141,7 @@ TEST_F(AFencer, BeginsNoRoundWhileADeviceIsSwitchedOn) {
   EXPECT_EQ(fence().result, FenceResult::confirmed);
   ASSERT_TRUE(loop_.run_until([&] { return calls().ends_with("power on\n"); }));
   bool confirmed = false;
-  fencer_.fence(*NodeName::parse("beta"), nullptr,
-                [&](const FenceReport& report) { confirmed = report.result == FenceResult::confirmed; });
+  begin(nullptr, [&](const FenceReport& report) { confirmed = report.result == FenceResult::confirmed; });
   folder_.write("go", "");
   ASSERT_TRUE(loop_.run_until([&] { return confirmed; }));
   EXPECT_EQ(calls(), "power off\npower status\npower on\nis on\npower off\npower status\n");
@@ -201,8 +192,7 @@ TEST_F(AFencer, MayBeAbandonedByWhoeverHearsOfAStep) {
   add_device("power", kTellsOff);
   for (const FenceStep::Kind kind : {FenceStep::Kind::acting, FenceStep::Kind::checking, FenceStep::Kind::answered}) {
     bool heard = false;
-    fencer_.fence(
-        *NodeName::parse("beta"),
+    begin(
         [&](const FenceStep& step) {
           if (step.kind != kind) return;
           heard = true;
@@ -244,7 +234,7 @@ TEST_F(AFencer, TakesOneThatSaysNoAndIsOffForUnknown) {
 }
 
 TEST_F(AFencer, TakesAnAgentThatHangsForUnknown) {
-  add_device("power", "sleep 600").timeout = milliseconds(200);
+  add_device("power", "sleep 600").timeout = milliseconds(1000);
   const FenceReport report = fence();
   EXPECT_EQ(report.result, FenceResult::unknown);
   EXPECT_THAT(report.reason, HasSubstr("power: \"off\" gave no answer ("));
@@ -264,7 +254,7 @@ TEST_F(AFencer, TakesAnExitCodeThatNobodyKnowsForUnknown) {
 
 TEST_F(AFencer, TriesTheNextDeviceUntilOneConfirms) {
   add_device("first", "exit 1");
-  add_device("second", "sleep 600").timeout = milliseconds(200);
+  add_device("second", "sleep 600").timeout = milliseconds(1000);
   add_device("third", "[ $ACTION = status ] && exit 2; exit 0");
   add_device("fourth", "exit 0");
   const FenceReport report = fence();
@@ -303,9 +293,8 @@ TEST_F(AFencer, WaitsItsDelayFirst) {
 TEST_F(AFencer, RunsNothingBeforeItsDelayIsOver) {
   add_device("power", kTellsOff);
   config_.devices[0].delay = std::chrono::hours(1);
-  fencer_.fence(
-      *NodeName::parse("beta"), [this](const FenceStep& step) { steps_.push_back(sentence_of(step)); },
-      [](const FenceReport&) { ADD_FAILURE() << "an answer before the delay was over"; });
+  begin([this](const FenceStep& step) { steps_.push_back(sentence_of(step)); },
+        [](const FenceReport&) { ADD_FAILURE() << "an answer before the delay was over"; });
   ASSERT_TRUE(loop_.run_until([this] { return !steps_.empty(); }));
   for (int turn = 0; turn < 5; ++turn) ASSERT_GE(sd_event_run(loop_.get(), 1000), 0);
   EXPECT_THAT(steps_, ElementsAre("power: waits its configured delay"));
@@ -321,7 +310,7 @@ TEST_F(AFencer, WithoutDevicesFails) {
 
 TEST_F(AFencer, MayBeAbandonedAndUsedAgain) {
   add_device("power", "[ -e " + (folder_ / "again") + " ] || sleep 600; " + kTellsOff);
-  fencer_.fence(*NodeName::parse("beta"), nullptr, [](const FenceReport&) { FAIL() << "abandoned"; });
+  begin(nullptr, [](const FenceReport&) { FAIL() << "abandoned"; });
   EXPECT_FALSE(fencer_.idle());
   ASSERT_TRUE(loop_.run_until([&] { return calls() == "power off\n"; }));
   fencer_.abandon();
@@ -334,9 +323,9 @@ TEST_F(AFencer, MayBeginTheNextRoundFromItsAnswer) {
   add_device("power", "exit 1");
   int rounds = 0;
   std::function<void(const FenceReport&)> again = [&](const FenceReport&) {
-    if (++rounds < 3) fencer_.fence(*NodeName::parse("beta"), nullptr, again);
+    if (++rounds < 3) begin(nullptr, again);
   };
-  fencer_.fence(*NodeName::parse("beta"), nullptr, again);
+  begin(nullptr, again);
   EXPECT_TRUE(loop_.run_until([&] { return rounds == 3; }));
   EXPECT_TRUE(fencer_.idle());
 }
@@ -354,8 +343,7 @@ class AFencerByPoison : public AFencer {
   FenceReport fence_and_hear(const std::vector<PoisonNews>& all) {
     std::optional<FenceReport> report;
     steps_.clear();
-    fencer_.fence(
-        *NodeName::parse("beta"),
+    begin(
         [this](const FenceStep& step) {
           const std::string sentence = sentence_of(step);
           steps_.push_back(sentence.substr(0, sentence.find(" after ")));
@@ -422,8 +410,19 @@ TEST_F(AFencerByPoison, FailsWithoutTheOwnCcmAndGoesOnToTheNextDevice) {
   EXPECT_EQ(poisoner_.orders, 0);
 }
 
+TEST_F(AFencerByPoison, AwaitsTheAnswerOfACancelledRoundUntilTheOrderIsWithdrawn) {
+  std::optional<FenceResult> result;
+  begin(nullptr, [&](const FenceReport& report) { result = report.result; });
+  ASSERT_TRUE(loop_.run_until([&] { return poisoner_.waits(); }));
+  fencer_.cancel(false);
+  EXPECT_TRUE(poisoner_.waits());
+  fencer_.cancel(true);
+  EXPECT_FALSE(poisoner_.waits());
+  EXPECT_TRUE(loop_.run_until([&] { return result == FenceResult::unknown; }));
+}
+
 TEST_F(AFencerByPoison, WithdrawsItsOrderWhereTheRoundIsAbandoned) {
-  fencer_.fence(*NodeName::parse("beta"), nullptr, [](const FenceReport&) { ADD_FAILURE(); });
+  begin(nullptr, [](const FenceReport&) { ADD_FAILURE(); });
   ASSERT_TRUE(loop_.run_until([&] { return poisoner_.waits(); }));
   fencer_.abandon();
   EXPECT_FALSE(poisoner_.waits());

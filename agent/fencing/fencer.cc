@@ -1,4 +1,4 @@
-#include "agent/shell/fencer.h"
+#include "agent/fencing/fencer.h"
 
 #include <algorithm>
 #include <cstring>
@@ -14,10 +14,12 @@ namespace {
 // FenceAgentAPI, "Return codes".
 constexpr int kSuccess = 0;
 constexpr int kGenericError = 1;
-constexpr int kStatusOff = 2;
+constexpr Duration kBmcPollInterval = std::chrono::milliseconds(100);
 
 std::string words_of(const ProcessResult& result) {
-  std::string line = printable_line(last_line(result.err));
+  constexpr std::size_t kKeptBytes = 400;
+  const std::string_view errors = result.err;
+  std::string line = printable_line(errors.substr(errors.size() - std::min(errors.size(), kKeptBytes)));
   if (line.empty()) line = printable_line(last_line(result.out));
   return line.empty() ? "" : ": " + line;
 }
@@ -94,7 +96,7 @@ std::string sentence_of(const FenceStep& step) {
     case FenceStep::Kind::checking:
       return step.device + ": reports success; it is asked for the status";
     case FenceStep::Kind::on_again:
-      return step.device + ": switched on again, as its action is reboot";
+      return step.device + ": switched on again";
     case FenceStep::Kind::left_off:
       return step.device + ": may still be off, which was to reboot the partner: " + step.reason +
              "; look, and switch it on by hand";
@@ -108,8 +110,21 @@ std::string sentence_of(const FenceStep& step) {
 }
 
 Fencer::Fencer(ProcessRunner& runner, sd_event* loop, const Clock& clock, const FencingConfig& config,
-               Poisoner& poisoner)
-    : runner_(&runner), loop_(loop), clock_(&clock), config_(&config), poisoner_(&poisoner) {}
+               Poisoner& poisoner, FenceMonitor& monitor)
+    : runner_(&runner), loop_(loop), clock_(&clock), config_(&config), poisoner_(&poisoner), monitor_(&monitor) {}
+
+template <void (Fencer::*Next)()>
+void Fencer::call_after(Duration delay) {
+  timer_ = call_at(
+      loop_, clock_->now() + delay,
+      [](sd_event_source*, std::uint64_t, void* context) {
+        auto* self = static_cast<Fencer*>(context);
+        self->timer_.reset();
+        (self->*Next)();
+        return 0;
+      },
+      this);
+}
 
 void Fencer::fence(const NodeName& target, OnStep on_step, Done done) {
   HAPAIR_CHECK(idle(), "one round of fencing at a time");
@@ -126,6 +141,7 @@ void Fencer::fence(const NodeName& target, OnStep on_step, Done done) {
 int Fencer::on_begin(sd_event_source*, void* context) {
   auto* self = static_cast<Fencer*>(context);
   self->timer_.reset();
+  self->round_->begun = true;
   if (self->config_->devices.empty()) {
     self->round_->reasons = "no fencing device is configured";
     self->finish(FenceResult::failed);
@@ -142,34 +158,96 @@ void Fencer::abandon() {
   poisoner_->withdraw_poison();
   round_.reset();
   ++rounds_;
+  release_devices();
   switch_on_later();
 }
 
 void Fencer::begin_device() {
+  if (round_->cancelled) return finish_cancelled();
+  release_devices();
+  round_->sent_at.reset();
   round_->device_started_at = clock_->now();
   round_->last_device = device().name;
-  if (device().delay == Duration::zero()) {
-    act();
-    return;
-  }
-  if (!report_step(FenceStep::Kind::waiting)) return;
-  timer_ = call_at(loop_, round_->device_started_at + device().delay, on_timer, this);
+  if (device().delay == Duration::zero()) return prepare();
+  if (report_step(FenceStep::Kind::waiting) && !round_->cancelled) call_after<&Fencer::prepare>(device().delay);
 }
 
-int Fencer::on_timer(sd_event_source*, std::uint64_t, void* context) {
-  auto* self = static_cast<Fencer*>(context);
-  self->timer_.reset();
-  self->act();
-  return 0;
+void Fencer::prepare() {
+  FenceDevice& by = monitored();
+  const bool untrusted = by.needs_trust() && by.trust().trust() == Trust::untrusted;
+  if (untrusted || by.contract().status == StatusMeaning::unusable)
+    return device_answered(FenceResult::failed, by.problem());
+  by.reserve();
+  monitor_->wake();
+  if (!by.needs_trust() && by.contract().status != StatusMeaning::message) return act();
+  by.begin_reading();
+  run_agent(device(), "status", &Fencer::prepared);
+}
+
+void Fencer::prepared(const ProcessResult& status) {
+  const std::uint64_t round = rounds_;
+  const PowerState state = monitored().take_reading(status);
+  if (rounds_ != round || round_->cancelled) return;
+  if (state == PowerState::on) return act();
+  if (state == PowerState::unknown) {
+    return device_answered(FenceResult::failed, "the status query failed: " + failure_of(device(), status));
+  }
+  // With an old pill on the disk, fence_sbd would report success without waiting for msgwait.
+  if (monitored().contract().status == StatusMeaning::message) return run_agent(device(), "on", &Fencer::cleared);
+  if (!monitored().trust().off_is_proof()) {
+    return device_answered(FenceResult::failed,
+                           "it reads \"off\" already, which is no proof: it has never read \"on\" while " +
+                               round_->target.text() + " was alive");
+  }
+  if (device().action == FenceAction::reboot) remember_to_switch_on(round_->device);
+  device_answered(FenceResult::confirmed, "");
+}
+
+void Fencer::cleared(const ProcessResult& result) {
+  if (result.end == ProcessResult::End::exited && result.code == kSuccess) return act();
+  device_answered(FenceResult::failed, "the old SBD message could not be cleared: " + failure_of(device(), result));
 }
 
 void Fencer::act() {
-  if (!report_step(FenceStep::Kind::acting)) return;
+  const std::uint64_t round = rounds_;
+  monitor_->refresh_partner();
+  if (rounds_ != round || round_->cancelled) return;
+  if (!report_step(FenceStep::Kind::acting) || round_->cancelled) return;
+  round_->sent_at = clock_->now();
   if (device().kind == FenceKind::poison) return give_poison();
-  if (device().action == FenceAction::reboot && std::ranges::find(off_, round_->device) == off_.end()) {
-    off_.push_back(round_->device);
-  }
+  if (device().action == FenceAction::reboot) remember_to_switch_on(round_->device);
+  monitored().trust().on_switched_off();
   run_agent(device(), "off", &Fencer::acted);
+}
+
+void Fencer::check() {
+  monitored().begin_reading();
+  run_agent(device(), "status", &Fencer::checked);
+}
+
+void Fencer::cancel(bool withdraw_poison) {
+  if (idle()) return;
+  round_->cancelled = true;
+  if (!round_->begun) return;
+  if (round_->sent_at) {
+    if (device().kind != FenceKind::poison || !withdraw_poison) return;
+    poisoner_->withdraw_poison();
+    round_->any_unknown = true;
+    round_->reasons = device().name + ": the order was withdrawn, because it is no longer needed";
+  }
+  running_.reset();
+  call_after<&Fencer::finish_cancelled>({});
+}
+
+// A partner that stays up gets back the power supplies that an incomplete level switched off.
+void Fencer::finish_cancelled() {
+  for (const std::size_t switched : round_->switched) remember_to_switch_on(switched);
+  finish(round_->any_unknown ? FenceResult::unknown : FenceResult::failed);
+}
+
+void Fencer::release_devices() {
+  for (std::size_t i = 0; i < monitor_->size(); ++i) monitor_->device(i).release();
+  monitor_->wake();
 }
 
 // ---- poison --------------------------------------------------------------------------------------------------------
@@ -207,25 +285,14 @@ void Fencer::hear_of_poison(const PoisonNews& news) {
 
 void Fencer::run_agent(const FenceDeviceConfig& by, std::string_view action,
                        void (Fencer::*next)(const ProcessResult&)) {
-  ProcessSpec spec{.argv = {by.program},
-                   .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
-                   .input = "action=" + std::string(action) + "\n",
-                   .timeout = by.timeout,
-                   .what = "fence by " + by.name + ": " + std::string(action)};
-  spec.argv.insert(spec.argv.end(), by.arguments.begin(), by.arguments.end());
-  for (const auto& [name, value] : by.options) {
-    spec.input += name;
-    spec.input += '=';
-    spec.input += value;
-    spec.input += '\n';
-  }
-  running_ = runner_->run(std::move(spec), [this, next](const ProcessResult& result) {
+  running_ = runner_->run(fence_call(by, action), [this, next](const ProcessResult& result) {
     const auto ended = std::move(running_);  // lives until its callback, this one, is over
     (this->*next)(result);
   });
 }
 
-void Fencer::acted(const ProcessResult& result) {
+void Fencer::acted(const ProcessResult& raw) {
+  const ProcessResult result = redacted(device(), raw);
   if (const auto why = without_answer("off", result)) {
     const bool nothing_ran = result.end == ProcessResult::End::could_not_start;
     if (nothing_ran) std::erase(off_, round_->device);
@@ -238,24 +305,34 @@ void Fencer::acted(const ProcessResult& result) {
     if (device().level != config_->devices.back().level) return device_answered(FenceResult::failed, round_->objection);
     // Agents answer so too where the plug did not go off in time, and may be off by now. Asked of the last ones alone:
     // a device that is not there takes its time to say so, and the next one waits for that.
-    return run_agent(device(), "status", &Fencer::checked);
+    return check();
   }
-  if (report_step(FenceStep::Kind::checking)) run_agent(device(), "status", &Fencer::checked);
+  if (report_step(FenceStep::Kind::checking)) check();
 }
 
-void Fencer::checked(const ProcessResult& result) {
+void Fencer::checked(const ProcessResult& raw) {
+  const std::uint64_t round = rounds_;
+  const PowerState state = monitored().take_reading(raw);
+  if (rounds_ != round) return;
+  const ProcessResult result = redacted(device(), raw);
   if (!round_->objection.empty()) {
-    const bool is_off = !without_answer("status", result) && result.code == kStatusOff;
+    const bool is_off = state == PowerState::off;
     // No proof, for the device contradicts itself; the next round has one.
     return is_off ? device_answered(FenceResult::unknown, round_->objection + ", and \"status\" says that " +
                                                               round_->target.text() + " is off now")
                   : device_answered(FenceResult::failed, round_->objection);
   }
+  // A BMC acknowledges the command before the power drops. Fence agents wait for that themselves.
+  if (device().kind == FenceKind::ipmi && state != PowerState::off) {
+    if (clock_->now() - *round_->sent_at < device().timeout) return call_after<&Fencer::check>(kBmcPollInterval);
+    return device_answered(FenceResult::unknown,
+                           "the BMC accepted \"off\", but did not report power off within timeout_ms");
+  }
   if (const auto why = without_answer("status", result)) {
     device_answered(FenceResult::unknown, "\"off\" succeeded, but " + *why);
-  } else if (result.code == kStatusOff) {
+  } else if (state == PowerState::off) {
     device_answered(FenceResult::confirmed, "");
-  } else if (result.code == kSuccess) {
+  } else if (state == PowerState::on) {
     device_answered(FenceResult::failed, "\"off\" succeeded, but \"status\" says that " + round_->target.text() +
                                              " is still on; check the device's plug and wiring");
   } else {
@@ -282,10 +359,12 @@ void Fencer::device_answered(FenceResult result, const std::string& reason) {
   const auto& devices = config_->devices;
   if (result == FenceResult::confirmed) {
     round_->by_partner = device().kind == FenceKind::poison;
-    round_->by_disks = (round_->confirmed.empty() || round_->by_disks) && !switches_power(device());
+    round_->by_disks = (round_->confirmed.empty() || round_->by_disks) &&
+                       (monitored().contract().status == StatusMeaning::access || !switches_power(device()));
     const std::size_t next = round_->device + 1;
     if (next == devices.size() || devices[next].level != device().level) return finish(FenceResult::confirmed);
     round_->confirmed += (round_->confirmed.empty() ? "" : ", ") + name;
+    if (round_->sent_at && monitored().needs_trust()) round_->switched.push_back(round_->device);
     round_->device = next;
     return begin_device();
   }
@@ -300,6 +379,7 @@ void Fencer::device_answered(FenceResult result, const std::string& reason) {
 void Fencer::next_level() {
   const auto& devices = config_->devices;
   const int level = device().level;
+  if (round_->cancelled) return finish_cancelled();
   round_->confirmed.clear();
   while (round_->device < devices.size() && devices[round_->device].level == level) ++round_->device;
   if (round_->device < devices.size()) {
@@ -311,6 +391,8 @@ void Fencer::next_level() {
 
 void Fencer::finish(FenceResult result) {
   const auto round = std::move(round_);
+  timer_.reset();
+  release_devices();
   switch_on_later();  // before `done`, which may begin the next round
   round->done({.result = result,
                .device = round->last_device,
@@ -324,22 +406,30 @@ void Fencer::finish(FenceResult result) {
 
 // Not at once: a power supply bridges a short cut, and then nothing was off.
 void Fencer::switch_on_later() {
-  if (!off_.empty()) timer_ = call_at(loop_, clock_->now() + config_->off_time, on_off_time, this);
+  if (!off_.empty()) call_after<&Fencer::switch_on>(config_->off_time);
 }
 
-int Fencer::on_off_time(sd_event_source*, std::uint64_t, void* context) {
-  auto* self = static_cast<Fencer*>(context);
-  self->timer_.reset();
-  self->switch_on();
-  return 0;
+void Fencer::remember_to_switch_on(std::size_t device) {
+  if (std::ranges::count(off_, device) == 0) off_.push_back(device);
+}
+
+void Fencer::restore(int level, OnStep on_step) {
+  for (std::size_t i = 0; i < config_->devices.size(); ++i) {
+    if (config_->devices[i].level == level && config_->devices[i].action == FenceAction::reboot)
+      remember_to_switch_on(i);
+  }
+  if (!idle() || running_) return;
+  on_step_ = std::move(on_step);
+  switch_on_later();
 }
 
 void Fencer::switch_on() {
-  if (!off_.empty()) run_agent(config_->devices[off_.front()], "on", &Fencer::switched_on);
+  if (!off_.empty()) run_agent(monitor_->device(off_.front()).config(), "on", &Fencer::switched_on);
 }
 
-void Fencer::switched_on(const ProcessResult& result) {
+void Fencer::switched_on(const ProcessResult& raw) {
   const FenceDeviceConfig& by = config_->devices[off_.front()];
+  const ProcessResult result = redacted(by, raw);
   off_.erase(off_.begin());
   std::string reason = without_answer("on", result).value_or("");
   if (reason.empty() && result.code != kSuccess) {

@@ -6,6 +6,9 @@
 // "status" says off afterwards. An agent that hangs, dies or answers anything else leaves the result unknown: the
 // partner may be off, or not.
 //
+// Each device is asked for its status first. "Already off" confirms only if the device is trusted. If it reads on, the
+// partner's heartbeats are checked once more, so that the round can be cancelled just before the power-off.
+//
 // A device that is to reboot the partner is asked for "off" like any other: that it was off is the proof. When the
 // round is over, whatever came of it, and all that it switched off has been off for a while, each of these is switched
 // on again, in order. Nobody waits for that, and it ends with this process.
@@ -25,6 +28,7 @@
 
 #include "agent/config/pool_config.h"
 #include "agent/core/model.h"
+#include "agent/fencing/fence_monitor.h"
 #include "agent/shell/event_source.h"
 #include "agent/shell/poisoner.h"
 #include "agent/shell/process.h"
@@ -60,7 +64,8 @@ class Fencer {
   using Done = std::function<void(FenceReport)>;
 
   // All of the arguments outlive this.
-  Fencer(ProcessRunner& runner, sd_event* loop, const Clock& clock, const FencingConfig& config, Poisoner& poisoner);
+  Fencer(ProcessRunner& runner, sd_event* loop, const Clock& clock, const FencingConfig& config, Poisoner& poisoner,
+         FenceMonitor& monitor);
 
   // Only while idle. `on_step` and `done` are called from the loop, never from inside fence(); `done` once, and it may
   // call fence(). `on_step` may be called after it, until the next fence().
@@ -70,6 +75,11 @@ class Fencer {
   [[nodiscard]] bool at_rest() const { return !round_ && off_.empty() && !running_; }
   // Ends the round, and the agent that runs; no answer will come. May be called from `on_step`.
   void abandon();
+  // Starts no further destructive step. A power-off that was sent is awaited, and so is a poison order unless it is
+  // withdrawn. The round still answers. May be called from `on_step`.
+  void cancel(bool withdraw_poison);
+  // The devices of this level were found off: those with action reboot switch the partner on.
+  void restore(int level, OnStep on_step);
 
  private:
   struct Round {
@@ -85,15 +95,29 @@ class Fencer {
     std::string last_device;
     std::string confirmed;  // of this level, so far: "a, b"
     std::string objection;  // of the device's "off", where it answered that it failed
+    bool begun = false;
+    bool cancelled = false;
+    std::optional<Instant> sent_at;     // of the current device's destructive step
+    std::vector<std::size_t> switched;  // off, without completing their level
   };
 
-  [[nodiscard]] const FenceDeviceConfig& device() const { return config_->devices[round_->device]; }
+  [[nodiscard]] FenceDevice& monitored() const { return monitor_->device(round_->device); }
+  [[nodiscard]] const FenceDeviceConfig& device() const { return monitored().config(); }
   void begin_device();
+  void prepare();
+  void prepared(const ProcessResult& status);
+  void cleared(const ProcessResult& result);
   void act();
+  void check();
+  void release_devices();
+  void remember_to_switch_on(std::size_t device);
+  void finish_cancelled();
+  template <void (Fencer::*Next)()>
+  void call_after(Duration delay);
   void give_poison();
   void hear_of_poison(const PoisonNews& news);
-  void acted(const ProcessResult& result);
-  void checked(const ProcessResult& result);
+  void acted(const ProcessResult& raw);
+  void checked(const ProcessResult& raw);
   void run_agent(const FenceDeviceConfig& by, std::string_view action, void (Fencer::*next)(const ProcessResult&));
   [[nodiscard]] bool tell(const FenceStep& step);
   [[nodiscard]] bool report_step(FenceStep::Kind kind);
@@ -102,17 +126,16 @@ class Fencer {
   void finish(FenceResult result);
   void switch_on_later();
   void switch_on();
-  void switched_on(const ProcessResult& result);
+  void switched_on(const ProcessResult& raw);
   static int on_begin(sd_event_source* source, void* context);
   static int on_poison_timeout(sd_event_source* source, std::uint64_t when_us, void* context);
-  static int on_timer(sd_event_source* source, std::uint64_t when_us, void* context);
-  static int on_off_time(sd_event_source* source, std::uint64_t when_us, void* context);
 
   ProcessRunner* runner_;
   sd_event* loop_;
   const Clock* clock_;
   const FencingConfig* config_;
   Poisoner* poisoner_;
+  FenceMonitor* monitor_;
   std::unique_ptr<Round> round_;
   std::uint64_t rounds_ = 0;
   OnStep on_step_;                // of the last round

@@ -1,0 +1,31 @@
+// Helpers for reading names from the configuration.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include "ccm/config/document.h"
+
+namespace hapair::agent {
+
+inline constexpr std::string_view kNameRule =
+    "1 to 31 letters, digits, '-', '_' or '.', beginning with a letter or digit";
+
+inline std::string in_quotes(std::string_view text) { return "\"" + std::string(text) + "\""; }
+
+template <class NameType>
+NameType name_of(ccm::ConfigObject& object, std::string_view key) {
+  const std::string text = object.text(key, std::nullopt);
+  const auto name = NameType::parse(text);
+  if (!name && !text.empty()) object.problems().add(object.path(key), in_quotes(text), std::string(kNameRule));
+  return name.value_or(NameType{});
+}
+
+inline bool letters_and(std::string_view text, std::string_view others) {
+  return !text.empty() && std::ranges::all_of(text, [others](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || others.contains(c);
+  });
+}
+
+}  // namespace hapair::agent

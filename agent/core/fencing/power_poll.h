@@ -1,0 +1,34 @@
+// Paces the power queries about a silent partner: one at a time, often at first and then less often.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+class PowerPoll {
+ public:
+  // Called after every step. Returns true if a query starts now.
+  bool update(Instant now, bool wanted);
+  // Returns false if polling was interrupted since this query began; its answer is then void.
+  bool on_answer(Instant now, bool off);
+  // A new claim needs a new query. Returns the number of the first query that counts for it.
+  std::uint64_t request(Instant now);
+
+  [[nodiscard]] std::uint64_t number() const { return number_; }
+  [[nodiscard]] bool reads_off() const { return off_; }
+  [[nodiscard]] std::optional<Instant> next_wakeup() const;
+
+ private:
+  std::optional<Instant> wanted_since_;
+  Instant next_at_;
+  std::uint64_t number_ = 0;
+  bool in_flight_ = false;
+  bool interrupted_ = false;
+  bool requested_ = false;
+  bool off_ = false;
+};
+
+}  // namespace hapair::agent

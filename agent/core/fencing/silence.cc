@@ -1,0 +1,45 @@
+#include "agent/core/fencing/silence.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace hapair::agent {
+namespace {
+
+constexpr Duration kStall = std::chrono::milliseconds(200);
+constexpr Duration kRecovery = std::chrono::milliseconds(300);
+
+}  // namespace
+
+void Silence::on_verdict(const heartbeat::Assessment& assessment, const BootId& boot) {
+  const bool was_silent = std::exchange(silent_, is_silent(assessment.verdict));
+  if (was_silent && silent_) return;
+  const Instant previous = std::exchange(since_, assessment.since);
+  restarted_ = false;
+  if (silent_) {
+    boot_ = boot;
+    // Evidence older than the verdict is the last heartbeat of one link.
+    last_heard_ = previous;
+    for (const heartbeat::Evidence& evidence : assessment.because) {
+      if (evidence.when < since_) last_heard_ = std::max(last_heard_, evidence.when);
+    }
+    if (last_heard_ == previous) last_heard_ = since_;
+    return;
+  }
+  if (was_silent) ended_ = std::max(ended_, since_ - last_heard_);
+  if (!boot.known() || boot != boot_) ended_ = {};
+  if (heartbeat::answers(assessment.verdict)) longest_ = std::max(longest_, std::exchange(ended_, {}));
+}
+
+void Silence::on_step(Instant now, std::optional<Instant> due) {
+  // A stall during a recovery does not extend it, so an overloaded node still acts.
+  if (due && now - *due > kStall && *due > recovered_at_) recovered_at_ = now + kRecovery;
+}
+
+bool Silence::restart(Instant now) {
+  if (!silent_ || std::exchange(restarted_, true)) return false;
+  since_ = now;
+  return true;
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,44 @@
+// Measures how long the partner has been silent, and notices when this node was stalled itself.
+#pragma once
+
+#include <optional>
+
+#include "ccm/base/ids.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+
+// No heartbeat of the kernel that served the partner's pools arrives on any link.
+constexpr bool is_silent(heartbeat::Verdict verdict) {
+  using heartbeat::Verdict;
+  return verdict == Verdict::unreachable || verdict == Verdict::hung || verdict == Verdict::panicked;
+}
+
+class Silence {
+ public:
+  // `boot` is the partner's last known boot ID.
+  void on_verdict(const heartbeat::Assessment& assessment, const BootId& boot);
+  // `due` is the wakeup that was pending before this step.
+  void on_step(Instant now, std::optional<Instant> due);
+  // Starts the wait again, at most once per silence. Returns whether it did.
+  bool restart(Instant now);
+
+  // The start of the current silence, or of the current verdict if the partner is not silent.
+  [[nodiscard]] Instant since() const { return since_; }
+  // After a local stall, heartbeats and lease renewals have until then to arrive.
+  [[nodiscard]] Instant recovered_at() const { return recovered_at_; }
+  // The longest silence that the partner came back from without a reboot.
+  [[nodiscard]] Duration longest() const { return longest_; }
+
+ private:
+  bool silent_ = false;
+  bool restarted_ = false;
+  Instant since_;
+  Instant last_heard_;
+  BootId boot_;       // before the silence
+  Duration ended_{};  // counts once the partner shows the same boot ID
+  Duration longest_{};
+  Instant recovered_at_;
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,31 @@
+// Decides which node fences first when both are healthy and cannot hear each other. Each node publishes its timing
+// while the links work, so both derive the same order.
+#pragma once
+
+#include <chrono>
+
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+struct FenceTiming {
+  std::chrono::milliseconds wait{};    // from the start of a silence to the first device, without the tie-break
+  std::chrono::milliseconds acting{};  // from then until the last device must have acted
+  bool operator==(const FenceTiming&) const = default;
+};
+
+struct TieBreak {
+  FenceTiming own;
+  FenceTiming partner;
+  bool name_sorts_first = false;
+  bool delay_configured = false;  // own.wait includes a delay_ms
+  bool own_link_down = false;     // this node may be the isolated one
+};
+
+// Allows for the two nodes noticing a split at different times.
+inline constexpr Duration kSplitMargin = std::chrono::seconds(1);
+
+// How much longer than own.wait this node waits.
+Duration split_delay(const TieBreak& tie);
+
+}  // namespace hapair::agent

@@ -1,0 +1,98 @@
+#include "agent/daemon/fence_service.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "agent/config/fence_config.h"
+#include "agent/config/limits.h"
+#include "agent/fencing/device_status.h"
+
+namespace hapair::agent {
+
+FenceService::FenceService(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config,
+                           PartnerLink& link, Outputs outputs)
+    : clock_(&clock),
+      config_(&config),
+      link_(&link),
+      outputs_(std::move(outputs)),
+      store_(loop, config.state_dir, config.pair.partner,
+             [this](const std::string& text) { log(Severity::warning, "fence-trust-file", text); }),
+      monitor_(loop, runner, clock, store_, beats_end(config),
+               {.refresh = [this] { link_->look(); },
+                .partner = [this] { return presence(); },
+                .step = outputs_.step,
+                .health_changed = [this](const FenceDevice& device) { log_health(device); }}),
+      fencer_(runner, loop, clock, config.fencing, link, monitor_) {
+  reconfigure();
+}
+
+bool FenceService::run(const Command& command) {
+  if (std::holds_alternative<StartFence>(command)) {
+    start_round();
+  } else if (std::holds_alternative<AbandonFence>(command)) {
+    fencer_.abandon();
+  } else if (const auto* cancel = std::get_if<CancelFence>(&command)) {
+    fencer_.cancel(cancel->withdraw_poison);
+  } else if (std::holds_alternative<QueryPower>(command)) {
+    monitor_.query_power();
+  } else if (std::holds_alternative<RestorePower>(command)) {
+    fencer_.restore(monitor_.proven_level(), [this](const FenceStep& step) { log_step(step); });
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void FenceService::start_round() {
+  fencer_.fence(
+      config_->pair.partner, [this](const FenceStep& step) { log_step(step); },
+      [this](const FenceReport& report) {
+        link_->look();  // the engine compares the report with the latest heartbeats
+        outputs_.step(FenceDone{report});
+      });
+}
+
+void FenceService::log_step(const FenceStep& step) const {
+  if (step.kind == FenceStep::Kind::left_off) return log(Severity::warning, "left-off", sentence_of(step));
+  outputs_.step(FenceProgress{sentence_of(step)});
+}
+
+CommandReply FenceService::test(const std::string& device) {
+  if (monitor_.test(device)) return {.accepted = true, .text = "the test has started"};
+  return {.accepted = false, .text = no_such_device(config_->fencing, device)};
+}
+
+Presence FenceService::presence() const {
+  using heartbeat::Verdict;
+  const heartbeat::Assessment& seen = link_->watch().assessment();
+  const auto& sighting = link_->watch().sighting();
+  // Boot IDs are read over the rails.
+  const bool rails_lost = seen.verdict == Verdict::interconnect_lost;
+  return {.alive = heartbeat::answers(seen.verdict) || seen.verdict == Verdict::agent_hung || rails_lost,
+          .since = seen.since,
+          .boot = sighting && !rails_lost ? sighting->boot_id : BootId()};
+}
+
+void FenceService::log(Severity severity, std::string kind, std::string text, ParameterList fields) const {
+  outputs_.log({clock_->now(), severity, std::move(kind), {}, 0, std::move(text), std::move(fields)});
+}
+
+void FenceService::log_health(const FenceDevice& device) const {
+  const std::string problem = device.problem();
+  const std::string health(text_of(device.health()));
+  log(needs_repair(device.health()) ? Severity::error
+      : problem.empty()             ? Severity::notice
+                                    : Severity::warning,
+      "fence-device-health",
+      fmt::format("fence device {}: {}{}{}", device.config().name, health, problem.empty() ? "" : ": ", problem),
+      {{"device", device.config().name}, {"health", health}});
+}
+
+void FenceService::describe(control::v1::StatusReply& reply) const {
+  for (std::size_t i = 0; i < monitor_.size(); ++i) {
+    *reply.add_fence_health() = status_of(monitor_.device(i), monitor_.testing(i));
+  }
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,51 @@
+// Carries out the engine's fencing commands, and reports the devices' health.
+#pragma once
+
+#include <functional>
+
+#include "agent/config/agent_config.h"
+#include "agent/daemon/partner_link.h"
+#include "agent/fencing/fence_monitor.h"
+#include "agent/fencing/fencer.h"
+#include "proto/control.pb.h"
+
+namespace hapair::agent {
+
+class FenceService {
+ public:
+  struct Outputs {
+    std::function<void(const Event&)> step;
+    std::function<void(Record)> log;
+  };
+
+  // Everything passed by pointer or reference outlives this.
+  FenceService(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config, PartnerLink& link,
+               Outputs outputs);
+
+  // Returns false if the command is not about fencing.
+  bool run(const Command& command);
+  // After config.fencing has changed. Only while at_rest().
+  void reconfigure() { monitor_.configure(config_->fencing.devices); }
+  CommandReply test(const std::string& device);
+  void partner_changed() { monitor_.wake(); }
+
+  [[nodiscard]] bool at_rest() const { return fencer_.at_rest(); }
+  void describe(control::v1::StatusReply& reply) const;
+
+ private:
+  void start_round();
+  void log(Severity severity, std::string kind, std::string text, ParameterList fields = {}) const;
+  void log_step(const FenceStep& step) const;
+  void log_health(const FenceDevice& device) const;
+  [[nodiscard]] Presence presence() const;
+
+  const Clock* clock_;
+  const AgentConfig* config_;
+  PartnerLink* link_;
+  Outputs outputs_;
+  TrustStore store_;
+  FenceMonitor monitor_;
+  Fencer fencer_;
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,57 @@
+// Decides whether a device's "off" is about the partner, by comparing its readings with the partner's heartbeats. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "agent/fencing/fence_call.h"
+#include "ccm/base/ids.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+// The numbers are stored on disk.
+enum class Trust : std::uint8_t {
+  unverified = 0,  // until it is read while the partner is alive
+  trusted = 1,     // it read on for a live partner; until it reads off for one
+  untrusted = 2,   // it read off for a live partner; until it reads on for one
+};
+
+struct Presence {
+  bool alive = false;  // authenticated heartbeats arrive
+  Instant since{};     // without interruption
+  BootId boot{};       // the partner's last known boot ID; unknown if it may have changed unseen
+};
+
+class DeviceTrust {
+ public:
+  // `settle` is the longest time that a partner still appears alive after it lost power.
+  DeviceTrust(Trust stored, Duration settle) : trust_(stored), settle_(settle) {}
+
+  void begin_query(Instant now, const Presence& partner);
+  void on_reading(Instant now, PowerState state, const Presence& partner);
+  // hapair sends a power-off to a device that has just read on.
+  void on_switched_off() { switched_off_ = true; }
+  // Called when the partner's presence changes, and at review_at().
+  void review(Instant now, const Presence& partner);
+
+  [[nodiscard]] Trust trust() const { return trust_; }
+  [[nodiscard]] bool off_is_proof() const {
+    return trust_ == Trust::trusted || (trust_ == Trust::unverified && switched_off_);
+  }
+  [[nodiscard]] std::optional<Instant> review_at() const;
+
+ private:
+  struct Query {
+    Instant began;
+    Presence partner;
+  };
+  Trust trust_;
+  Duration settle_;
+  Query query_;
+  std::optional<Query> read_off_;  // not yet compared with the heartbeats
+  Instant review_at_;
+  bool switched_off_ = false;
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,68 @@
+// Queries all fence devices: at start, after a reload, periodically, on request, and while the partner is silent.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/core/engine_events.h"
+#include "agent/fencing/fence_device.h"
+#include "agent/fencing/trust_store.h"
+#include "agent/shell/event_source.h"
+
+namespace hapair::agent {
+
+class FenceMonitor {
+ public:
+  struct Hooks {
+    std::function<void()> refresh;  // takes in pending heartbeats
+    std::function<Presence()> partner;
+    std::function<void(const Event&)> step;  // PowerQueried and FenceDeviceBack
+    std::function<void(const FenceDevice&)> health_changed;
+  };
+
+  // `loop`, `runner`, `clock` and `store` outlive this. `settle`: see DeviceTrust.
+  FenceMonitor(sd_event* loop, ProcessRunner& runner, const Clock& clock, TrustStore& store, Duration settle,
+               Hooks hooks);
+
+  // Replaces the devices. Not while a fence round uses one.
+  void configure(const std::vector<FenceDeviceConfig>& devices);
+  // Tests the named device, or all if the name is empty, and from then on periodically. False: there is no such device.
+  bool test(std::string_view name = {});
+  // Answered once, from the loop, with PowerQueried. Only queries that begin after this call count.
+  void query_power();
+  // The partner's presence changed, or a fence round took or released a device.
+  void wake();
+  void refresh_partner() const { hooks_.refresh(); }
+
+  [[nodiscard]] std::size_t size() const { return devices_.size(); }
+  [[nodiscard]] FenceDevice& device(std::size_t index) const { return *devices_[index].device; }
+  // A query or its comparison with the heartbeats is still pending.
+  [[nodiscard]] bool testing(std::size_t index) const;
+  // The level that read off in the last answer.
+  [[nodiscard]] int proven_level() const { return proven_level_; }
+
+ private:
+  struct Entry {
+    std::unique_ptr<FenceDevice> device;
+    std::optional<Instant> tested_at{};
+    std::optional<DeviceHealth> reported{};  // the problem that was last logged
+  };
+  void turn();
+  [[nodiscard]] static std::optional<Instant> due_at(const Entry& entry, const Presence& partner);
+  void report_health(Entry& entry) const;
+  void answer_power(Instant now);
+
+  sd_event* loop_;
+  TrustStore* store_;
+  Hooks hooks_;
+  FenceDevice::Context context_;
+  std::vector<Entry> devices_;
+  std::optional<Instant> power_asked_;
+  int proven_level_ = 0;
+  EventSource timer_;
+};
+
+}  // namespace hapair::agent

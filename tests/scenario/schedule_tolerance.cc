@@ -1,0 +1,86 @@
+// Gives a share of the seeds a silence timeout, a tie-break and BMCs. Some begin with disturbances and a split of a
+// healthy pair, where the right outcome is known.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <random>
+
+#include "tests/scenario/schedule.h"
+
+namespace hapair::world {
+namespace {
+
+constexpr Duration kDeviceTimeout = seconds(1);  // the simulated BMC takes up to 660 ms
+constexpr Duration kResume = milliseconds(100);
+constexpr Duration kWatchdogPause = seconds(2);
+
+void connect(World& world, bool up) {
+  world.set_link(up);
+  world.set_network(up);
+}
+
+Act disturbance(std::optional<NodeIndex> paused, Duration length) {
+  const std::string kind = paused ? "short pause" : "short outage";
+  return {Act::Sort::fault, kind, fmt::format("{} of {:.0f} ms", kind, ms_of(length)), [=](World& world) {
+            if (!world.settled()) return;
+            const std::size_t before = world.told().size();
+            paused ? world.pause(*paused) : connect(world, false);
+            world.advance(length);
+            paused ? world.resume(*paused) : connect(world, true);
+            world.advance(seconds(3));
+            for (std::size_t i = before; i < world.told().size(); ++i) {
+              const agent::Record& record = world.told()[i].record;
+              const bool harm = record.kind == "fence-confirmed" || record.kind == "resource-stopped" ||
+                                record.kind == "claim-decided" || record.kind == "lease-given-up";
+              if (harm) world.violation(fmt::format("a {} led to: {}", kind, record.text));
+            }
+          }};
+}
+
+Act split(Duration length, bool someone_fences) {
+  return {Act::Sort::fault, "lasting split", "lasting split", [=](World& world) {
+            if (!world.settled()) return;
+            connect(world, false);
+            world.advance(length);
+            if (!world.powered(0) && !world.powered(1)) world.violation("a split powered off both nodes");
+            if (someone_fences && world.powered(0) && world.powered(1))
+              world.violation("a lasting split was not resolved");
+            connect(world, true);
+          }};
+}
+
+}  // namespace
+
+void add_tolerance(Plan& plan, std::uint64_t seed) {
+  std::mt19937_64 random(seed ^ 0x73696c656e6365ULL);
+  const auto pick = [&random](int below) { return std::uniform_int_distribution<int>(0, below - 1)(random); };
+  if (pick(100) >= 40) return;
+  WorldOptions& options = plan.options;
+  agent::EnginePolicy& policy = options.policy;
+  policy.silence = milliseconds(pick(2) == 0 ? 4000 : 300 + pick(700));
+  options.bmc = true;
+  policy.queries_power = (policy.fences || policy.cluster_decides) && pick(4) != 0;
+  if (policy.fences) policy.fence_acting = kDeviceTimeout;
+  for (Duration& delay : options.fence_delays) delay = seconds(pick(4) == 0 ? 2 : 0);
+  if (options.pacemaker || pick(2) == 0) return;
+
+  Duration limit = policy.silence;
+  if (policy.lease_arbiter != agent::LeaseArbiter::none) limit = std::min(limit, policy.lease * 3 / 4);
+  const auto within = [&](Duration most) { return (most - kResume) * (1 + pick(100)) / 100; };
+  std::vector<Act> acts{{Act::Sort::repair, "boot", "boot a, boot b",
+                         [](World& world) {
+                           world.boot(0);
+                           world.boot(1);
+                         },
+                         seconds(8)}};
+  acts.push_back(disturbance(std::nullopt, within(policy.silence)));
+  // The simulated Corosync needs as long for a new ring as these worlds' leases last.
+  if (!options.corosync) {
+    acts.push_back(disturbance(pick(2), within(options.mailbox_disks > 0 ? std::min(limit, kWatchdogPause) : limit)));
+  }
+  acts.push_back(split(policy.silence + seconds(6),
+                       policy.fences && policy.automatic_takeover && options.mailbox_disks == 0 && !options.corosync));
+  plan.acts.insert(plan.acts.begin(), acts.begin(), acts.end());
+}
+
+}  // namespace hapair::world
