@@ -17,8 +17,6 @@ from world.observers import Follower
 from world.shape import Shape
 
 WIRE = __file__.replace("soak_world.py", "wire.py")
-# Of the fence against alpha: two nodes that cannot see each other do not shoot each other.
-FENCE_DELAY_MS = 2000
 SAME_SAMPLE_NS = 1_000_000  # the watcher looks at one node after the other
 
 
@@ -26,13 +24,10 @@ def configure(node, configuration):
     partner = partner_of(node)
     configuration["ccm"] |= {
         "rails": [{"name": "rail", "fabric": "iwarp", "address": RAIL_ADDRESSES[node], "partner_address": RAIL_ADDRESSES[partner]}],
-        "mailbox_disks": [{"name": MAILBOX, "device": f"/run/disks/{MAILBOX}", "pace_ms": 200}]}
-    configuration["fencing"]["devices"][0]["delay_ms"] = 0 if node == NODES[0] else FENCE_DELAY_MS
+        "mailbox_disks": [{"name": MAILBOX, "device": f"/run/disks/{MAILBOX}"}]}
     # Faults come by the minute here; on a real pair so many would be an operator's matter.
     configuration["fencing"]["limit"] = 0
     configuration["giveback"]["limit"] = 0
-    # Wide: what a busy machine does to a process is not what is tested.
-    configuration["heartbeat"] = {"floor_ms": 100, "agent_floor_ms": 300, "ceiling_ms": 1500}
     for pool in configuration["pools"]:
         for resource in pool["resources"]:
             resource["monitor_interval_ms"] = 2000
