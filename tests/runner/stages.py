@@ -34,9 +34,10 @@ UNFIT_FOR_TSAN = (r"^(BeatGrid\.|Ccmd\.ARailThatHasNoDevice|EarlyInterfaces\.Hav
 
 
 def all_stages(jobs: int, logs: Path) -> list[Stage]:
+    # Ninja is called directly, because cmake --build does not pass SIGTERM on.
     def build(name: str, tier: Tier, preset: str) -> Stage:
         return Stage(name, tier, f"build the {preset} preset",
-                     [["cmake", "--preset", preset], ["cmake", "--build", "--preset", preset, f"-j{jobs}"]], after=None)
+                     [["cmake", "--preset", preset], ["ninja", "-C", f"build/{preset}", f"-j{jobs}"]], after=None)
 
     def ctest(name: str, preset: str, *selection: str, parallel: int = jobs) -> list[str]:
         return ["ctest", "--preset", preset, f"-j{parallel}", "--output-junit", f"{logs}/{name}.xml", *selection]
@@ -52,10 +53,15 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         return Stage(f"interop-{suite}", Tier.FULL, description, [["tests/interop/run", suite, *options]],
                      packages=("tests", "demo", "cluster"), root=True)
 
+    def fencing(name: str, description: str, group: str) -> Stage:
+        return Stage(name, Tier.FULL, description,
+                     [["/usr/bin/python3", "-B", "tests/host/fencing_test.py", "build/dev", group]],
+                     packages=("tests", "demo"), root=True)
+
     sim = ["build/dev/tests/sim", "--jobs", str(jobs)]
     return [
         Stage("lint", Tier.FAST, "clang-format, shellcheck, flake8, mypy and ESLint",
-              [["cmake", "--preset", "dev"], ["cmake", "--build", "--preset", "dev", f"-j{jobs}", "--target", "check"]],
+              [["cmake", "--preset", "dev"], ["ninja", "-C", "build/dev", f"-j{jobs}", "check"]],
               after=None),
         build("build", Tier.FAST, "dev"),
         Stage("tidy", Tier.DEFAULT, "clang-tidy on recently changed files", [["tests/lint/tidy", "--recent"]],
@@ -92,6 +98,8 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
               packages=("demo",), root=True),
         Stage("split", Tier.FULL, "every split-brain case", [["tests/host/run", "split"]],
               packages=("tests", "demo"), root=True),
+        fencing("fence-devices", "fence_ipmilan with an unreachable BMC, fence_sbd, and action reboot", "Slow"),
+        fencing("released", "a current node paired with one of the first release", "Released"),
         interop("pacemaker", "every Pacemaker case"),
         interop("fencing", "fence_hapair in a fencing topology"),
         interop("quorum", "leases with a Corosync quorum device"),
