@@ -1,5 +1,5 @@
 """What is compared: who keeps the demonstration's pools served, on the demonstration's two nodes (deploy/demo/world). Nodes, disks, OCF agents,
-clients, watcher and fence agent are the same for all, and one contender has them at a time."""
+clients, watcher and BMCs are the same for all, and one contender has them at a time."""
 
 import contextlib
 import os
@@ -7,15 +7,14 @@ import re
 import signal
 import time
 
-from cluster_world import FENCE_DELAYS, ClusterWorld
+import bmc
+from cluster_world import ClusterWorld
 from demonstration import Demonstration
 from world import processes
 from world.config import resources_of
-from world.layout import NODES, POOLS, WorldError, now_ns, partner_of
+from world.layout import NODES, POOLS, WorldError, now_ns
 from world.shape import Shape
-from world.world import World
 
-NAME = "failover"  # of the world
 VICTIM, SURVIVOR, POOL = "beta", "alpha", "pool-b"  # whose fence has no delay
 PATIENCE_S = 120
 MONITOR_S = 10  # between two looks at a resource, of all alike
@@ -127,21 +126,19 @@ def actions_in_records(pair, since_ns):
 
 # --- hapair alone ---
 
-def configure(node, configuration):
-    # As Pacemaker has it; and so many faults in an hour would be an operator's matter.
-    delays = dict(part.split(":") for part in FENCE_DELAYS.split(";"))
-    configuration["fencing"]["devices"][0]["delay_ms"] = 1000 * int(delays[partner_of(node)].removesuffix("s"))
+def configure(_node, configuration):
+    """The timings stay as hapair init leaves them. A benchmark causes more faults than the hourly limits allow."""
     configuration["fencing"]["limit"] = 0
-    configuration["giveback"]["limit"] = 0
+    configuration["giveback"] = {"limit": 0}
     for pool in configuration["pools"]:
         for resource in pool["resources"]:
             resource["monitor_interval_ms"] = 1000 * MONITOR_S
-    return configuration
 
 
 class Hapair(Contender):
-    def __init__(self, name, options):
-        super().__init__(name, Demonstration(options, World(options.build_dir, NAME, shape=Shape(configure=configure))))
+    def __init__(self, name, options, agent="ipmi"):
+        shape = bmc.init_shape(options.build_dir, agent, configure)
+        super().__init__(name, Demonstration(options, bmc.BmcWorld(options.build_dir, options.world, shape=shape)))
 
     def move(self):
         done = self.pair.machines[SURVIVOR].execute("hapair", "takeover", POOL)
@@ -157,6 +154,20 @@ class Hapair(Contender):
 
 
 # --- under Pacemaker ---
+
+def ipmilan(node):
+    """With action off, as hapair has it. Only a fence of the survivor is delayed."""
+    options = bmc.options_for(node, "fence_ipmilan") | {"pcmk_host_list": node, "pcmk_reboot_action": "off",
+                                                        "pcmk_delay_base": "5s" if node == SURVIVOR else "0s"}
+    pairs = "".join(f'<nvpair id="bmc-{node}-{key}" name="{key}" value="{value}"/>' for key, value in options.items())
+    return (f'<primitive id="bmc-{node}" class="stonith" type="fence_ipmilan">'
+            f'<instance_attributes id="bmc-{node}-i">{pairs}</instance_attributes></primitive>')
+
+
+class IpmiCluster(ClusterWorld):
+    WORLD = bmc.BmcWorld
+    FENCES = "".join(ipmilan(node) for node in NODES)
+
 
 class UnderPacemaker(Contender):
     """`moved`: what is moved for a pool to follow; `role`: how the cluster is told that it is to be served."""
@@ -188,7 +199,8 @@ class UnderPacemaker(Contender):
 
 class PacemakerWithHapair(UnderPacemaker):
     def __init__(self, name, options):
-        super().__init__(name, ClusterWorld(options, options.build_dir, name=NAME), "{pool}-clone", "--promoted")
+        shape = bmc.init_shape(options.build_dir, change=lambda _node, configuration: configuration.update(arbiter="pacemaker"))
+        super().__init__(name, IpmiCluster(options, options.build_dir, shape=shape, name=options.world), "{pool}-clone", "--promoted")
 
     def actions(self, since_ns):
         return actions_in_records(self.pair, since_ns)
@@ -205,12 +217,12 @@ FINISHED = re.compile(r"(\w{3} \d\d \d\d:\d\d:\d\d)(\.\d+)? .*\s(\S+) (?:start|s
                       r"\(execution time ([\d.]+)(ms|s)")
 
 
-class PlainCluster(ClusterWorld):
+class PlainCluster(IpmiCluster):
     """Pacemaker has the pool's resources themselves: in the same order as hapair, and what hapair starts side by side it may too."""
     ALERTS = ""
 
     def __init__(self, options, token_ms):
-        super().__init__(options, options.build_dir, token_ms, shape=Shape(), name=NAME, with_hapair=False)
+        super().__init__(options, options.build_dir, token_ms, shape=Shape(), name=options.world, with_hapair=False)
 
     def is_ready(self, node):
         return "up" in self.machines[node].boot_words()
@@ -290,7 +302,7 @@ class AddressWorld(ClusterWorld):
         OWN_TARGET.format(mib=pool.lun_mib, pool=pool.name, tid=pool.tid, iqn=pool.iqn) for pool in POOLS) + "keepalived --vrrp </dev/null >/dev/null 2>&1\n"
 
     def __init__(self, options):
-        super().__init__(options, options.build_dir, shape=Shape(), name=NAME, with_hapair=False)
+        super().__init__(options, options.build_dir, shape=Shape(), name=options.world, with_hapair=False)
 
     def is_ready(self, node):
         return "up" in self.machines[node].boot_words()
@@ -332,6 +344,7 @@ class Keepalived(Contender):
 
 ALL = {
     "hapair": ("hapair alone", Hapair),
+    "hapair-ipmilan": ("hapair, fence_ipmilan", lambda name, options: Hapair(name, options, "fence_ipmilan")),
     "pacemaker": ("Pacemaker defaults", Pacemaker),
     "pacemaker-short": ("Pacemaker token {token}", lambda name, options: Pacemaker(name, options, options.token_ms)),
     "pacemaker-hapair": ("Pacemaker with hapair", PacemakerWithHapair),
