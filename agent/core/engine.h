@@ -219,6 +219,7 @@ class Engine {
   // engine_fencing.cc: when the partner is fenced, and whether the answer is believed
   void on(Instant now, const PowerQueried& event);
   void on(Instant now, const FenceDeviceBack& event);
+  [[nodiscard]] TieBreak tie_break() const;
   void resume_fencing(Instant now);
   void settle_fence(Instant now);
   [[nodiscard]] bool needs_fence(Instant now, PoolIndex index) const;

@@ -219,7 +219,10 @@ struct RunResource {
   ResourceAction action = ResourceAction::monitor;
   Duration timeout{};
 };
-struct StartFence {};    // of the partner; one round through the configured devices
+// Of the partner; one round through the configured devices.
+struct StartFence {
+  bool in_turn = false;  // the partner's turn may follow: all calls of a device share one timeout
+};
 struct AbandonFence {};  // that is under way: its answer is not waited for, and no further device is tried
 // The round in flight starts no further destructive step. It still answers.
 struct CancelFence {

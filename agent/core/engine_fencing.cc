@@ -37,24 +37,26 @@ Instant Engine::silence_over_at() const {
   return std::max(silence_.since() + silence_timeout(), silence_.recovered_at());
 }
 
-Duration Engine::tie_break_delay() const {
+TieBreak Engine::tie_break() const {
   // Only the side with quorum fences an unreachable partner.
   const bool reachable = assessment_.verdict == Verdict::ccm_gone || assessment_.verdict == Verdict::storage_stalled;
   if (by_quorum() && !reachable && ground_.problem.empty() && corosync_answers()) return {};
   const EnginePolicy& policy = config_.policy;
   EnginePolicy assumed = policy;  // of a partner that has published no timing
   assumed.fence_delay = {};
-  return split_delay({.own = fence_timing(policy),
-                      .partner = partner_ && partner_->fence_timing ? *partner_->fence_timing : fence_timing(assumed),
-                      .name_sorts_first = own_side_ == ccm::PairSide::lower,
-                      .delay_configured = policy.fence_delay > Duration{},
-                      .own_link_down = assessment_.own_link_down});
+  return {.own = fence_timing(policy),
+          .partner = partner_ && partner_->fence_timing ? *partner_->fence_timing : fence_timing(assumed),
+          .name_sorts_first = own_side_ == ccm::PairSide::lower,
+          .delay_configured = policy.fence_delay > Duration{},
+          .own_link_down = silence_.own_link_was_down()};
 }
+
+Duration Engine::tie_break_delay() const { return split_delay(tie_break()); }
 
 // The tie-break applies wherever the partner's daemon may be running and may see this node in the same state.
 Instant Engine::automatic_fence_at() const {
   const Verdict verdict = assessment_.verdict;
-  Instant due = silence_.since() + silence_timeout();
+  Instant due = silence_.turns_since() + silence_timeout();
   if (!is_silent(verdict)) due = std::max(due, down_at().value_or(due));
   const bool mutual =
       verdict == Verdict::unreachable || verdict == Verdict::ccm_gone || verdict == Verdict::storage_stalled;
@@ -148,9 +150,11 @@ void Engine::on(Instant now, const PowerQueried& event) {
 }
 
 // The outage that hid the device may have hidden the partner too. Its heartbeats get time to return, and in a lasting
-// split both nodes take their turns from this moment.
+// split both nodes take turns again. A turn that is still to come stays where the partner expects it.
 void Engine::on(Instant now, const FenceDeviceBack& /*event*/) {
-  if (!silence_.restart(now)) return;
+  if (now < automatic_fence_at() + config_.policy.fence_delay) return;
+  const bool mutual = assessment_.verdict == Verdict::unreachable;
+  if (!silence_.restart(now, mutual ? split_cycle(tie_break()) : Duration{})) return;
   fence_.hurry(now);
   if (fence_.cancel()) out_.commands.emplace_back(CancelFence{});
 }
@@ -419,7 +423,8 @@ void Engine::start_fence_round(Instant now) {
   record(now, Severity::notice, "fence-started", std::nullopt, decision,
          fmt::format("fence of {}: attempt {} of {}", config_.partner.view(), fence_.attempt(),
                      config_.policy.fence_attempts));
-  out_.commands.emplace_back(StartFence{});
+  const bool first = fence_.attempt() == 1 && !fence_.failing();
+  out_.commands.emplace_back(StartFence{.in_turn = first && assessment_.verdict == Verdict::unreachable});
 }
 
 }  // namespace hapair::agent

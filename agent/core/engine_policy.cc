@@ -10,6 +10,7 @@ std::string Engine::under_way() const {
   if (fence_.in_flight()) return fmt::format("{} is being fenced", config_.partner.view());
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const Pool& pool = pools_[i];
+    if (pool.state == PoolState::fencing && pool.fence_over) continue;  // the devices may need a correction
     switch (pool.state) {
       case PoolState::requesting:
       case PoolState::claiming:

@@ -341,7 +341,10 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
   Pool& pool = pools_[index];
   if (settle_lease(now, index)) return true;
   if (look_at_partner(now, index) || look_for_reboot(now, index) || follow_cluster(now, index)) return true;
-  if (shutting_down_ && fire(now, index, PoolEvent::shutdown, pool.decision)) return true;
+  // No pool goes to a partner that a power-off may still reach.
+  const bool runs = pool.state == PoolState::serving || pool.state == PoolState::starting;
+  const bool keeps = runs && fence_.in_flight() && hears_partner();
+  if (shutting_down_ && !keeps && fire(now, index, PoolEvent::shutdown, pool.decision)) return true;
   const std::optional<Instant> down = down_at();
   // One that answers although it counts as down has its bound to answer in.
   const bool asked = pool.state == PoolState::asking || pool.state == PoolState::requesting;

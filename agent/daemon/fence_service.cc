@@ -28,8 +28,8 @@ FenceService::FenceService(sd_event* loop, const Clock& clock, ProcessRunner& ru
 }
 
 bool FenceService::run(const Command& command) {
-  if (std::holds_alternative<StartFence>(command)) {
-    start_round();
+  if (const auto* start = std::get_if<StartFence>(&command)) {
+    start_round(*start);
   } else if (std::holds_alternative<AbandonFence>(command)) {
     fencer_.abandon();
   } else if (const auto* cancel = std::get_if<CancelFence>(&command)) {
@@ -44,13 +44,20 @@ bool FenceService::run(const Command& command) {
   return true;
 }
 
-void FenceService::start_round() {
+void FenceService::start_round(StartFence how) {
   fencer_.fence(
       config_->pair.partner, [this](const FenceStep& step) { log_step(step); },
       [this](const FenceReport& report) {
         link_->look();  // the engine compares the report with the latest heartbeats
         outputs_.step(FenceDone{report});
-      });
+        partner_changed();
+      },
+      how);
+}
+
+void FenceService::partner_changed() {
+  monitor_.wake();
+  if (presence().alive) fencer_.undo_incomplete_levels();
 }
 
 void FenceService::log_step(const FenceStep& step) const {

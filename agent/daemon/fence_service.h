@@ -27,13 +27,13 @@ class FenceService {
   // After config.fencing has changed. Only while at_rest().
   void reconfigure() { monitor_.configure(config_->fencing.devices); }
   CommandReply test(const std::string& device);
-  void partner_changed() { monitor_.wake(); }
+  void partner_changed();
 
   [[nodiscard]] bool at_rest() const { return fencer_.at_rest(); }
   void describe(control::v1::StatusReply& reply) const;
 
  private:
-  void start_round();
+  void start_round(StartFence how);
   void log(Severity severity, std::string kind, std::string text, ParameterList fields = {}) const;
   void log_step(const FenceStep& step) const;
   void log_health(const FenceDevice& device) const;

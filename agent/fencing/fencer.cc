@@ -126,12 +126,13 @@ void Fencer::call_after(Duration delay) {
       this);
 }
 
-void Fencer::fence(const NodeName& target, OnStep on_step, Done done) {
+void Fencer::fence(const NodeName& target, OnStep on_step, Done done, StartFence how) {
   HAPAIR_CHECK(idle(), "one round of fencing at a time");
   on_step_ = std::move(on_step);
   ++rounds_;
   round_ = std::make_unique<Round>();
   round_->target = target;
+  round_->in_turn = how.in_turn;
   round_->done = std::move(done);
   round_->started_at = clock_->now();
   // An "on" of the last round that is under way could come after this one's "off".
@@ -163,7 +164,7 @@ void Fencer::abandon() {
 }
 
 void Fencer::begin_device() {
-  if (round_->cancelled) return finish_cancelled();
+  if (round_->cancelled) return finish_unconfirmed();
   release_devices();
   round_->sent_at.reset();
   round_->device_started_at = clock_->now();
@@ -177,6 +178,7 @@ void Fencer::prepare() {
   const bool untrusted = by.needs_trust() && by.trust().trust() == Trust::untrusted;
   if (untrusted || by.contract().status == StatusMeaning::unusable)
     return device_answered(FenceResult::failed, by.problem());
+  round_->first_call_at = clock_->now();
   by.reserve();
   monitor_->wake();
   if (!by.needs_trust() && by.contract().status != StatusMeaning::message) return act();
@@ -236,14 +238,10 @@ void Fencer::cancel(bool withdraw_poison) {
     round_->reasons = device().name + ": the order was withdrawn, because it is no longer needed";
   }
   running_.reset();
-  call_after<&Fencer::finish_cancelled>({});
+  call_after<&Fencer::finish_unconfirmed>({});
 }
 
-// A partner that stays up gets back the power supplies that an incomplete level switched off.
-void Fencer::finish_cancelled() {
-  for (const std::size_t switched : round_->switched) remember_to_switch_on(switched);
-  finish(round_->any_unknown ? FenceResult::unknown : FenceResult::failed);
-}
+void Fencer::finish_unconfirmed() { finish(round_->any_unknown ? FenceResult::unknown : FenceResult::failed); }
 
 void Fencer::release_devices() {
   for (std::size_t i = 0; i < monitor_->size(); ++i) monitor_->device(i).release();
@@ -283,9 +281,17 @@ void Fencer::hear_of_poison(const PoisonNews& news) {
   device_answered(end->result, end->reason);
 }
 
+// For the current device's next call. SBD acts long before its calls return.
+Duration Fencer::time_left() const {
+  if (!round_->in_turn || monitored().contract().status == StatusMeaning::message) return device().timeout;
+  return std::max(kBmcPollInterval, round_->first_call_at + device().timeout - clock_->now());
+}
+
 void Fencer::run_agent(const FenceDeviceConfig& by, std::string_view action,
                        void (Fencer::*next)(const ProcessResult&)) {
-  running_ = runner_->run(fence_call(by, action), [this, next](const ProcessResult& result) {
+  ProcessSpec call = fence_call(by, action);
+  if (round_ && round_->sent_at) call.timeout = time_left();
+  running_ = runner_->run(std::move(call), [this, next](const ProcessResult& result) {
     const auto ended = std::move(running_);  // lives until its callback, this one, is over
     (this->*next)(result);
   });
@@ -301,6 +307,7 @@ void Fencer::acted(const ProcessResult& raw) {
   round_->objection.clear();
   if (result.code != kSuccess) {
     round_->objection = "\"off\" answered exit code " + std::to_string(result.code) + words_of(result);
+    if (device().kind == FenceKind::ipmi) return check();  // only the reply may have been lost
     if (result.code != kGenericError) return device_answered(FenceResult::unknown, round_->objection);
     if (device().level != config_->devices.back().level) return device_answered(FenceResult::failed, round_->objection);
     // Agents answer so too where the plug did not go off in time, and may be off by now. Asked of the last ones alone:
@@ -315,7 +322,7 @@ void Fencer::checked(const ProcessResult& raw) {
   const PowerState state = monitored().take_reading(raw);
   if (rounds_ != round) return;
   const ProcessResult result = redacted(device(), raw);
-  if (!round_->objection.empty()) {
+  if (!round_->objection.empty() && device().kind != FenceKind::ipmi) {
     const bool is_off = state == PowerState::off;
     // No proof, for the device contradicts itself; the next round has one.
     return is_off ? device_answered(FenceResult::unknown, round_->objection + ", and \"status\" says that " +
@@ -324,7 +331,9 @@ void Fencer::checked(const ProcessResult& raw) {
   }
   // A BMC acknowledges the command before the power drops. Fence agents wait for that themselves.
   if (device().kind == FenceKind::ipmi && state != PowerState::off) {
-    if (clock_->now() - *round_->sent_at < device().timeout) return call_after<&Fencer::check>(kBmcPollInterval);
+    const Instant began = round_->in_turn ? round_->first_call_at : *round_->sent_at;
+    if (clock_->now() - began < device().timeout) return call_after<&Fencer::check>(kBmcPollInterval);
+    if (!round_->objection.empty()) return device_answered(FenceResult::unknown, round_->objection);
     return device_answered(FenceResult::unknown,
                            "the BMC accepted \"off\", but did not report power off within timeout_ms");
   }
@@ -364,7 +373,7 @@ void Fencer::device_answered(FenceResult result, const std::string& reason) {
     const std::size_t next = round_->device + 1;
     if (next == devices.size() || devices[next].level != device().level) return finish(FenceResult::confirmed);
     round_->confirmed += (round_->confirmed.empty() ? "" : ", ") + name;
-    if (round_->sent_at && monitored().needs_trust()) round_->switched.push_back(round_->device);
+    if (round_->sent_at && monitored().needs_trust()) incomplete_.insert(name);
     round_->device = next;
     return begin_device();
   }
@@ -379,13 +388,13 @@ void Fencer::device_answered(FenceResult result, const std::string& reason) {
 void Fencer::next_level() {
   const auto& devices = config_->devices;
   const int level = device().level;
-  if (round_->cancelled) return finish_cancelled();
+  if (round_->cancelled) return finish_unconfirmed();
   round_->confirmed.clear();
   while (round_->device < devices.size() && devices[round_->device].level == level) ++round_->device;
   if (round_->device < devices.size()) {
     begin_device();
   } else {
-    finish(round_->any_unknown ? FenceResult::unknown : FenceResult::failed);
+    finish_unconfirmed();
   }
 }
 
@@ -393,6 +402,10 @@ void Fencer::finish(FenceResult result) {
   const auto round = std::move(round_);
   timer_.reset();
   release_devices();
+  if (result == FenceResult::confirmed) {
+    incomplete_.clear();
+    std::erase_if(off_, [this](std::size_t i) { return config_->devices[i].action != FenceAction::reboot; });
+  }
   switch_on_later();  // before `done`, which may begin the next round
   round->done({.result = result,
                .device = round->last_device,
@@ -411,6 +424,15 @@ void Fencer::switch_on_later() {
 
 void Fencer::remember_to_switch_on(std::size_t device) {
   if (std::ranges::count(off_, device) == 0) off_.push_back(device);
+}
+
+void Fencer::undo_incomplete_levels() {
+  if (!idle() || incomplete_.empty()) return;
+  for (std::size_t i = 0; i < config_->devices.size(); ++i) {
+    if (incomplete_.contains(config_->devices[i].name)) remember_to_switch_on(i);
+  }
+  incomplete_.clear();
+  if (!running_) switch_on_later();
 }
 
 void Fencer::restore(int level, OnStep on_step) {

@@ -23,6 +23,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -69,7 +70,7 @@ class Fencer {
 
   // Only while idle. `on_step` and `done` are called from the loop, never from inside fence(); `done` once, and it may
   // call fence(). `on_step` may be called after it, until the next fence().
-  void fence(const NodeName& target, OnStep on_step, Done done);
+  void fence(const NodeName& target, OnStep on_step, Done done, StartFence how = {});
   [[nodiscard]] bool idle() const { return !round_; }
   // And nothing is to be switched on again: its configuration may be another one from here on.
   [[nodiscard]] bool at_rest() const { return !round_ && off_.empty() && !running_; }
@@ -80,6 +81,8 @@ class Fencer {
   void cancel(bool withdraw_poison);
   // The devices of this level were found off: those with action reboot switch the partner on.
   void restore(int level, OnStep on_step);
+  // The partner is alive: switches on what incomplete levels switched off. Does nothing during a round.
+  void undo_incomplete_levels();
 
  private:
   struct Round {
@@ -97,12 +100,14 @@ class Fencer {
     std::string objection;  // of the device's "off", where it answered that it failed
     bool begun = false;
     bool cancelled = false;
-    std::optional<Instant> sent_at;     // of the current device's destructive step
-    std::vector<std::size_t> switched;  // off, without completing their level
+    std::optional<Instant> sent_at;  // of the current device's destructive step
+    bool in_turn = false;
+    Instant first_call_at;  // of the current device
   };
 
   [[nodiscard]] FenceDevice& monitored() const { return monitor_->device(round_->device); }
   [[nodiscard]] const FenceDeviceConfig& device() const { return monitored().config(); }
+  [[nodiscard]] Duration time_left() const;
   void begin_device();
   void prepare();
   void prepared(const ProcessResult& status);
@@ -111,7 +116,7 @@ class Fencer {
   void check();
   void release_devices();
   void remember_to_switch_on(std::size_t device);
-  void finish_cancelled();
+  void finish_unconfirmed();
   template <void (Fencer::*Next)()>
   void call_after(Duration delay);
   void give_poison();
@@ -138,8 +143,9 @@ class Fencer {
   FenceMonitor* monitor_;
   std::unique_ptr<Round> round_;
   std::uint64_t rounds_ = 0;
-  OnStep on_step_;                // of the last round
-  std::vector<std::size_t> off_;  // devices that are, or may be, off to reboot the partner; also of earlier rounds
+  OnStep on_step_;                    // of the last round
+  std::vector<std::size_t> off_;      // devices that are, or may be, off to reboot the partner; also of earlier rounds
+  std::set<std::string> incomplete_;  // off, without completing their level; by name, to survive a reload
   std::unique_ptr<RunningProcess> running_;
   EventSource timer_;
 };

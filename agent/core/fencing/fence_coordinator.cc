@@ -27,7 +27,7 @@ FenceCoordinator::Actions FenceCoordinator::set_claims(const Claims& claims) {
   actions.refund = !may_have_acted_ && std::exchange(counted_, false);
   if (!claims.partner_down) {
     phase_ = Phase::idle;
-    counted_ = may_have_acted_ = false;
+    holds_claims_back_ = counted_ = may_have_acted_ = false;
     backoff_ = {};
   }
   return actions;
@@ -79,6 +79,7 @@ FenceCoordinator::Outcome FenceCoordinator::on_result(Instant now, FenceResult r
 
 void FenceCoordinator::back_off_until(Instant until) {
   phase_ = Phase::backing_off;
+  holds_claims_back_ = true;
   deadline_ = until;
 }
 
@@ -87,8 +88,9 @@ void FenceCoordinator::hurry(Instant now) {
 }
 
 bool FenceCoordinator::tick(Instant now) {
-  if (in_flight() || now < deadline_) return false;
-  return std::exchange(phase_, Phase::idle) == Phase::backing_off;
+  if (in_flight() || now < deadline().value_or(now)) return false;
+  phase_ = Phase::idle;
+  return std::exchange(holds_claims_back_, false);
 }
 
 std::optional<Instant> FenceCoordinator::deadline() const {

@@ -44,7 +44,7 @@ class FenceCoordinator {
   void back_off_until(Instant until);
   // Ends a retry pause or a backoff at the next tick().
   void hurry(Instant now);
-  // Returns true when a backoff ends.
+  // Returns true when a backoff ends, or the round that interrupted it.
   bool tick(Instant now);
 
   [[nodiscard]] Phase phase() const { return phase_; }
@@ -67,6 +67,7 @@ class FenceCoordinator {
   std::uint64_t round_ = 0;
   int failures_ = 0;  // in this series
   Duration backoff_{};
+  bool holds_claims_back_ = false;
   bool cancelled_ = false;
   bool poison_withdrawn_ = false;
   bool counted_ = false;

@@ -13,8 +13,10 @@ constexpr Duration kRecovery = std::chrono::milliseconds(300);
 
 void Silence::on_verdict(const heartbeat::Assessment& assessment, const BootId& boot) {
   const bool was_silent = std::exchange(silent_, is_silent(assessment.verdict));
+  own_link_was_down_ = assessment.own_link_down || (was_silent && silent_ && own_link_was_down_);
   if (was_silent && silent_) return;
   const Instant previous = std::exchange(since_, assessment.since);
+  turns_since_ = since_;
   restarted_ = false;
   if (silent_) {
     boot_ = boot;
@@ -36,8 +38,9 @@ void Silence::on_step(Instant now, std::optional<Instant> due) {
   if (due && now - *due > kStall && *due > recovered_at_) recovered_at_ = now + kRecovery;
 }
 
-bool Silence::restart(Instant now) {
+bool Silence::restart(Instant now, Duration cycle) {
   if (!silent_ || std::exchange(restarted_, true)) return false;
+  turns_since_ = std::max(now, since_ + cycle);
   since_ = now;
   return true;
 }

@@ -20,11 +20,15 @@ class Silence {
   void on_verdict(const heartbeat::Assessment& assessment, const BootId& boot);
   // `due` is the wakeup that was pending before this step.
   void on_step(Instant now, std::optional<Instant> due);
-  // Starts the wait again, at most once per silence. Returns whether it did.
-  bool restart(Instant now);
+  // Starts the wait again, at most once per silence. Returns whether it did. The new turns to fence begin only after
+  // the first ones, which take `cycle`, because the partner may not have restarted.
+  bool restart(Instant now, Duration cycle);
 
   // The start of the current silence, or of the current verdict if the partner is not silent.
   [[nodiscard]] Instant since() const { return since_; }
+  [[nodiscard]] Instant turns_since() const { return turns_since_; }
+  // At any time in this silence. A carrier returns before the traffic does.
+  [[nodiscard]] bool own_link_was_down() const { return own_link_was_down_; }
   // After a local stall, heartbeats and lease renewals have until then to arrive.
   [[nodiscard]] Instant recovered_at() const { return recovered_at_; }
   // The longest silence that the partner came back from without a reboot.
@@ -33,7 +37,9 @@ class Silence {
  private:
   bool silent_ = false;
   bool restarted_ = false;
+  bool own_link_was_down_ = false;
   Instant since_;
+  Instant turns_since_;
   Instant last_heard_;
   BootId boot_;       // before the silence
   Duration ended_{};  // counts once the partner shows the same boot ID

@@ -27,5 +27,7 @@ inline constexpr Duration kSplitMargin = std::chrono::seconds(1);
 
 // How much longer than own.wait this node waits.
 Duration split_delay(const TieBreak& tie);
+// How long the turns of the winner and the loser take together.
+Duration split_cycle(const TieBreak& tie);
 
 }  // namespace hapair::agent

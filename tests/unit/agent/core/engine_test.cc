@@ -41,7 +41,8 @@ TEST_F(EngineContract, with_its_own_link_down_lets_a_partner_that_may_be_well_go
   EXPECT_EQ(count<StartFence>(step(Durable{step(PartnerAssessed{blind}).persist->generation})), 0);
   EXPECT_EQ(state(), PoolState::fencing) << "on a direct cable the link dies with the partner: proof is not delayed";
   now_ += milliseconds(3999);
-  EXPECT_EQ(count<StartFence>(step(Tick{})), 0);
+  blind.own_link_down = false;
+  EXPECT_EQ(count<StartFence>(step(PartnerAssessed{blind})), 0) << "the carrier returns before the traffic does";
   now_ = engine_->next_wakeup().value();
   EXPECT_EQ(now_, blind.since + seconds(4));
   EXPECT_EQ(count<StartFence>(step(Tick{})), 1);

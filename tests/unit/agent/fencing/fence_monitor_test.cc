@@ -205,8 +205,46 @@ TEST_F(FenceDevices, ACancelledLevelSparesTheSecondOutletAndRestoresTheFirst) {
     if (step.kind == FenceStep::Kind::checking) fencer_.cancel(false);
   });
   EXPECT_EQ(report().result, FenceResult::failed);
+  fencer_.undo_incomplete_levels();
   wait_for_call("a on");
   EXPECT_EQ(calls(), "a status\na off\na status\na on\n");
+}
+
+TEST_F(FenceDevices, AnOutletOfAnEarlierRoundIsRestoredUnlessItsLevelIsCompleted) {
+  config_.off_time = std::chrono::milliseconds(1);
+  outlet("a");
+  outlet("b", "dead").level = 1;
+  test_all();
+  for (int round = 0; round < 2; ++round) EXPECT_EQ(fence().result, FenceResult::failed);
+  fencer_.undo_incomplete_levels();
+  ASSERT_TRUE(loop_.run_until([&] { return fencer_.at_rest(); }));
+  EXPECT_THAT(calls(), testing::EndsWith("a on\n"));
+
+  EXPECT_EQ(fence().result, FenceResult::failed);
+  fencer_.undo_incomplete_levels();
+  set("b", "on");
+  EXPECT_EQ(fence().result, FenceResult::confirmed);
+  EXPECT_TRUE(fencer_.at_rest()) << "nothing is switched on for a fenced partner";
+}
+
+TEST_F(FenceDevices, DuringATurnThePowerOffGetsOnlyWhatTheStatusQueryLeftOfTheTimeout) {
+  add_agent("slow", "sleep 1; [ $ACTION = status ] || echo switched >>$CALLS").timeout =
+      std::chrono::milliseconds(1300);
+  monitor_.configure(config_.devices);
+  fencer_.fence(*NodeName::parse("beta"), nullptr, [this](const FenceReport& report) { report_ = report; },
+                {.in_turn = true});
+  EXPECT_NE(report().result, FenceResult::confirmed);
+  EXPECT_EQ(calls(), "");
+}
+
+TEST_F(FenceDevices, IpmiAwaitsAPowerOffWhoseReplyWasLost) {
+  add_agent("ipmitool", R"(
+    echo "$*" >>$CALLS
+    [ "${!#}" = off ] && exit 1
+    [ $(wc -l <$CALLS) -gt 3 ] && echo 'Chassis Power is off' || echo 'Chassis Power is on')")
+      .kind = FenceKind::ipmi;
+  monitor_.configure(config_.devices);
+  EXPECT_EQ(fence().result, FenceResult::confirmed);
 }
 
 TEST_F(FenceDevices, IpmiWaitsUntilThePowerHasDroppedAndKeepsThePasswordOffTheCommandLine) {
