@@ -58,7 +58,7 @@ class ReservedPair(Pair):
     def configuration(self, node):
         configuration = super().configuration(node)
         # Different on the two nodes, so that they do not preempt each other.
-        configuration["fencing"] = {"devices": [{"name": "disks", "type": "scsi", "timeout_ms": 30000,
+        configuration["fencing"] = {"devices": [{"name": "disks", "type": "scsi",
                                                  "delay_ms": 12000 if node == "alpha" else 0}], "attempts": 1}
         configuration["pools"] = [
             {"name": pool, "home": home, "resources": [
@@ -225,8 +225,11 @@ class Story:
         refusals = pair.store.must("cat /tmp/pool-a.client").splitlines()
         show(f"its client was refused {len(refusals)} times, {refusals[-1] if refusals else 'never'}")
         pair.wait(lambda: pair.pool_states("alpha").get("pool-a") not in ("serving", "stopping"), "alpha has stopped pool-a")
-        pair.wait(lambda: self.told("alpha", "itself preempted"), "alpha's own fence of beta is refused")
+        # Its own link is down, so its turn comes after both device timeouts.
+        pair.wait(lambda: self.told("alpha", "fence of beta: attempt"), "it is alpha's turn to fence")
+        pair.wait(lambda: self.told("alpha", "fence of beta by device"), "alpha's fence device answers")
         self.show_records("alpha", ("verdict", "fence", "resource", "pool"))
+        self.expect(self.told("alpha", "itself preempted"), "alpha's own fence of beta is refused")
         self.expect(self.told("alpha", "this node is not registered; the disk is reserved under beta's key"),
                     "alpha's records tell of the lost reservation")
         self.owner_is("beta", "pool-a")
