@@ -15,7 +15,7 @@ import command_line
 from by_hand import start_pool, stop_pool
 
 from world import disks, processes, sweep
-from world.layout import BLOCK_BYTES, POOLS, Layout, WorldError, pool_named
+from world.layout import BLOCK_BYTES, POOLS, Layout, WorldError, now_ns, pool_named
 from world.machine import enter_command
 from world.world import World, check_machine
 
@@ -287,18 +287,20 @@ class TheClient(WorldTest):
             self.client.look()
             return self.client.acknowledged() > 300
         wait_until(writes, "the client writes")
-        cut_ns = self.alpha.cut_power()
+        self.alpha.cut_power()
+        off_ns = now_ns()
         start_pool(self.beta, self.pool)
 
         def writes_again():
             self.client.look()
-            return bool(self.client.outages_since(cut_ns))
+            return off_ns < self.client.last("session")["when_ns"] < self.client.last_acknowledged_ns()
         wait_until(writes_again, "the client writes again")
         self.client.ask_to_finish()
         result = self.client.result()
         self.assertTrue(result["verified"])
         self.assertEqual(result["writes_lost"], 0)
-        self.assertEqual(len(result["outages"]), 1)
+        # Any slow write counts as an outage too, so their number depends on the machine's load.
+        self.assertTrue(self.client.outages_since(off_ns))
 
     def test_catches_acknowledgements_that_the_power_failure_made_worthless(self):
         """The same without FUA: the target acknowledges what only its page cache has. This must be seen as lost, or
