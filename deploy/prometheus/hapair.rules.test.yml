@@ -88,10 +88,10 @@ tests:
           - exp_labels: {severity: critical, instance: "alpha:9100"}
             exp_annotations:
               summary: >-
-                hapaird does not answer on alpha:9100
+                hapaird is not responding on alpha:9100
               description: >-
-                Its pools run on, and nobody watches them; the partner fences the node if its agent stays away (takeover.agent_silent_ms). See there:
-                systemctl status hapaird; on its partner: hapair status
+                Its pools keep running unmonitored, and the partner fences the node after takeover.agent_silent_ms. Run systemctl status
+                hapaird there, and on the partner: hapair status
 
   - name: 'Nobody writes the metrics any more.'
     interval: 1m
@@ -105,10 +105,10 @@ tests:
           - exp_labels: {severity: warning, instance: "alpha:9100", file: "/var/lib/prometheus/node-exporter/hapair.prom"}
             exp_annotations:
               summary: >-
-                the metrics of hapair on alpha:9100 are 10m 0s old
+                hapair's metrics on alpha:9100 are 10m 0s old
               description: >-
-                What writes them does not run any more, so nothing here would tell of a failure. See there: systemctl list-timers, and whether this works:
-                hapair metrics
+                The metrics are no longer updated, so a failure would go unnoticed. Check systemctl list-timers there, and run: hapair
+                metrics
 
   - name: 'ccmd is gone.'
     interval: 1m
@@ -122,10 +122,10 @@ tests:
           - exp_labels: {severity: critical, pair: tank, node: alpha, instance: "alpha:9100"}
             exp_annotations:
               summary: >-
-                ccmd does not run on alpha
+                ccmd is not running on alpha
               description: >-
-                alpha cannot see its partner and takes nothing over; the partner sees no beat of it, and fences it if that lasts (takeover.ccm_silent_ms).
-                See there: systemctl status ccmd; hapair status
+                alpha cannot observe its partner or take over, and is fenced after takeover.ccm_silent_ms. Run there: systemctl status ccmd;
+                hapair status
 
   - name: 'Neither node serves a pool; while one does, all is well.'
     interval: 1m
@@ -140,10 +140,10 @@ tests:
           - exp_labels: {severity: critical, pair: tank, pool: pool-a}
             exp_annotations:
               summary: >-
-                pool-a of tank is served by nobody
+                no node serves pool-a of tank
               description: >-
-                No hapaird of tank that answers says that it serves pool-a. Where one does not answer, the pool may run on there. See on both nodes: hapair
-                status (it says what to do); hapair why
+                No responding hapaird of tank reports serving pool-a. It may still be running on a node whose hapaird is down. Run on both
+                nodes: hapair status; hapair why
 
   - name: 'A resource does not start here, and the partner serves the pool.'
     interval: 1m
@@ -158,10 +158,10 @@ tests:
           - exp_labels: {severity: critical, pair: tank, node: alpha, instance: "alpha:9100", pool: pool-a}
             exp_annotations:
               summary: >-
-                alpha could not serve pool-a
+                pool-a failed on alpha
               description: >-
-                A resource of pool-a did not start, stop or stay up on alpha, which does not try it again by itself. See there which, and why: hapair
-                status; hapair why. After the repair: hapair takeover pool-a
+                A resource of pool-a failed to start, stop or stay up on alpha, and is not retried automatically. Run there: hapair status;
+                hapair why. After the repair, run: hapair takeover pool-a
 
   - name: 'A pool was taken over from a partner that was down: told for a quarter of an hour, also after a restart of hapaird.'
     interval: 1m
@@ -175,10 +175,9 @@ tests:
           - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", pool: pool-b}
             exp_annotations:
               summary: >-
-                alpha has taken pool-b over
+                alpha took over pool-b
               description: >-
-                5m 0s ago alpha found its partner down, and then served pool-b. See there on which evidence, and how long each step took: hapair why. Who
-                has it now: hapair status
+                alpha took over pool-b from its failed partner 5m 0s ago. For the evidence and timing, run there: hapair why
 
   - name: 'It has not gone home for an hour.'
     interval: 1m
@@ -192,10 +191,10 @@ tests:
           - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", pool: pool-b}
             exp_annotations:
               summary: >-
-                pool-b is served by alpha, away from its home
+                pool-b is served by alpha, not by its home node
               description: >-
-                One node does the work of two, and nothing has given the pool back for an hour: its home is not well, a veto stands against it, or giveback
-                is not automatic. See what it waits for: hapair status. To move it: hapair giveback pool-b
+                The pool has not been given back for an hour. Its home node is unhealthy, a veto blocks the move, or automatic giveback is
+                off. Run: hapair status. To move it, run: hapair giveback pool-b
 
   - name: 'The partner is not alive.'
     interval: 1m
@@ -209,10 +208,10 @@ tests:
           - exp_labels: {severity: critical, pair: tank, node: alpha, instance: "alpha:9100", verdict: alive}
             exp_annotations:
               summary: >-
-                alpha has no partner that could take its pools over
+                alpha has no healthy partner
               description: >-
-                For five minutes alpha has not found its partner alive: should one of the two fail now, its pools may be served by nobody. See what it rests
-                on: hapair status; hapair rails
+                alpha has not seen its partner healthy for five minutes, so another failure could leave pools unserved. Run: hapair status;
+                hapair rails
 
   - name: 'A rail is cut while the partner is seen over another.'
     interval: 1m
@@ -229,10 +228,10 @@ tests:
           - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", rail: ib0}
             exp_annotations:
               summary: >-
-                rail ib0 of alpha is lost
+                rail ib0 of alpha is down
               description: >-
-                The partner lives and is not reached over ib0: a cable, a port, a switch, or a configuration that differs. The next failure of an
-                interconnect weighs more. See its state and last error: hapair rails
+                The partner is running, but cannot be reached over ib0. Check the cable, port, switch and configuration. For the last error,
+                run: hapair rails
 
   - name: 'The partner is dead: its rails are no news.'
     interval: 1m
@@ -257,7 +256,8 @@ tests:
               summary: >-
                 rail ib0 of alpha works one way only
               description: >-
-                The partner's beats come, and this node does not reach it: most often a firewall that lets one node connect. See both nodes: hapair rails
+                The partner's heartbeats arrive, but this node cannot reach the partner. The usual cause is a firewall. Run on both nodes:
+                hapair rails
 
   - name: 'Beats go one way only over a network.'
     interval: 1m
@@ -273,7 +273,8 @@ tests:
               summary: >-
                 network mgmt of alpha works one way only
               description: >-
-                The partner's beats come, and this node does not reach it: most often a firewall that lets one node connect. See both nodes: hapair rails
+                The partner's heartbeats arrive, but this node cannot reach the partner. The usual cause is a firewall. Run on both nodes:
+                hapair rails
 
   - name: 'A network is silent while the partner lives.'
     interval: 1m
@@ -288,10 +289,10 @@ tests:
           - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", network: mgmt, state: silent}
             exp_annotations:
               summary: >-
-                no beats go over network mgmt of alpha
+                heartbeat network mgmt of alpha is down
               description: >-
-                The partner lives and is not heard there (silent). Without such a network a cut of the rails looks like a death. See its state and what was
-                refused: hapair rails
+                The partner is running, but this network carries no heartbeats (silent). Without it, a failure of the rails looks like a
+                node failure. Run: hapair rails
 
   - name: 'A mailbox disk takes no writes.'
     interval: 1m
@@ -305,9 +306,9 @@ tests:
           - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", disk: shared, state: unsent}
             exp_annotations:
               summary: >-
-                mailbox disk shared carries no beats for alpha
+                mailbox disk shared of alpha carries no heartbeats
               description: >-
-                The disk does not answer, is not this pair's, or is not reached by the partner (unsent). What is to be corrected says, on both nodes: hapair
+                The disk does not respond, belongs to another pair, or cannot be reached by the partner (unsent). Run on both nodes: hapair
                 mailbox check
 
   - name: 'Most of the mailbox disks are lost.'
@@ -322,10 +323,10 @@ tests:
           - exp_labels: {severity: critical, pair: tank, node: alpha, instance: "alpha:9100"}
             exp_annotations:
               summary: >-
-                nothing arbitrates for alpha
+                leases are unavailable on alpha
               description: >-
-                Too many mailbox disks, or Corosync's votes, are missing for leases: a takeover takes a confirmed fence or an operator until they are back.
-                See what is wrong: hapair status; hapair check
+                Too many mailbox disks or Corosync votes are missing, so a takeover needs fencing or an operator. Run: hapair status; hapair
+                check
 
   - name: 'A fence device fails: the first time is told, for nothing had happened before.'
     interval: 1m
@@ -341,10 +342,10 @@ tests:
           - exp_labels: {severity: critical, pair: tank, node: alpha, instance: "alpha:9100", device: ipmi}
             exp_annotations:
               summary: >-
-                fence device ipmi did not confirm to alpha
+                fence device ipmi of alpha did not confirm a fence
               description: >-
-                alpha wanted its partner fenced, and ipmi failed or its answer is not known: pools that wait for it are served by nobody. See what it
-                answered: hapair why. Where you have seen that the partner has no power: hapair confirm-down PARTNER
+                alpha tried to fence its partner, and ipmi failed or gave no result. Pools that wait for it are not served. Run: hapair why.
+                If you know that the partner is powered off, run: hapair confirm-down PARTNER
 
   - name: 'It fences no more by itself.'
     interval: 1m
@@ -358,10 +359,10 @@ tests:
           - exp_labels: {severity: critical, pair: tank, node: alpha, instance: "alpha:9100", reason: fence-limit}
             exp_annotations:
               summary: >-
-                alpha fences its partner no more by itself
+                automatic fencing is suspended on alpha
               description: >-
-                It has fenced it as often as fencing.limit allows, so the two may only not see each other; the partner's pools are not taken over. See why
-                it is lost again and again: hapair why; hapair rails. Then run there: hapair takeover
+                fencing.limit was reached, so the partner's pools are not taken over. Find out why the partner keeps failing: hapair why;
+                hapair rails. Then run there: hapair takeover
 
   - name: 'The watchdog is held by another program.'
     interval: 1m
@@ -375,10 +376,10 @@ tests:
           - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", state: armed}
             exp_annotations:
               summary: >-
-                no watchdog guards alpha
+                alpha is not protected by its watchdog
               description: >-
-                The configured watchdog is missing, held by another program, or cannot be relied upon: should the node hang, nothing resets it, and it gets
-                no leases. See what is wrong with it: hapair status
+                The watchdog is missing, held by another program or unsuitable. A hang would not reset the node, and leases are unavailable.
+                Run: hapair status
 
   - name: 'Maintenance without an end, for more than four hours.'
     interval: 1m
@@ -392,10 +393,10 @@ tests:
           - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", what: maintenance}
             exp_annotations:
               summary: >-
-                alpha has been in maintenance for 4h 10m 0s
+                alpha has had maintenance on for 4h 10m 0s
               description: >-
-                An operator wanted it so, without an end, and may have forgotten it: pools do not move by themselves as long as it lasts. See who, and why:
-                hapair status. To end it: hapair maintenance off
+                This setting has no time limit and blocks automatic moves. To see who set it and why, run: hapair status. To end it, run:
+                hapair maintenance off
 
   - name: 'With an end it ends by itself.'
     interval: 1m
@@ -417,10 +418,10 @@ tests:
           - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", cause: io}
             exp_annotations:
               summary: >-
-                alpha is strained (io)
+                alpha is overloaded (io)
               description: >-
-                For most of the last ten minutes it ran late, was suspended, or waited for processors, memory or disks. It bears more silence of its partner
-                for that, and takes over later. See the figure and what to look at: hapair status
+                For most of the last ten minutes it was suspended or short of CPU, memory or disk bandwidth. Its heartbeat timeouts are
+                extended, so it detects failures later. Run: hapair status
 
   - name: 'The files of the two nodes differ.'
     interval: 1m
@@ -436,8 +437,7 @@ tests:
               summary: >-
                 the configurations of tank differ
               description: >-
-                alpha and its partner have different pools, arbiters or limits in their files, and may decide differently. Compare the two files, and run on
-                both nodes: hapair check
+                alpha and its partner have different pools, arbiters or limits. Compare the two files, and run on both nodes: hapair check
 
   - name: 'Something waits for an operator.'
     interval: 1m
@@ -451,9 +451,9 @@ tests:
           - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100"}
             exp_annotations:
               summary: >-
-                alpha waits for an operator
+                alpha needs an operator
               description: >-
-                It cannot go on by itself. What happened, and what to do, says there: hapair status
+                It cannot recover automatically. For the cause and the next step, run there: hapair status
 
   - name: 'A fence device fails its status queries.'
     interval: 1m

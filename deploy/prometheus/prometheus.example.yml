@@ -1,4 +1,4 @@
-# How to scrape pairs of hapair: both nodes of each. Take one of the two ways for a node.
+# Scrape both nodes of each pair, through the dashboard or through node_exporter.
 global:
   scrape_interval: 15s
 
@@ -18,7 +18,7 @@ scrape_configs:
       - targets: ['alpha:7480', 'beta:7480']
 
   # Or node_exporter with --collector.textfile.directory=/var/lib/prometheus/node-exporter, into which `hapair metrics` is
-  # written (README.md, "Metrics").
+  # written (docs/monitoring.md).
   - job_name: node
     static_configs:
       - targets: ['alpha:9100', 'beta:9100']
