@@ -47,14 +47,14 @@ std::string sentence_of(ClockJump kind, const ClockJumps& jumps) {
   switch (kind) {
     case ClockJump::wall_clock_set:
       return fmt::format(
-          "this node's wall clock was set {:.3f} s {}: the times that its records show jump with it, and what is "
-          "forbidden for a while (--for) ends by it after a reboot. No verdict and no takeover rests on that clock; "
-          "where nobody meant to set it, see what does (chronyc tracking, the hypervisor's guest tools)",
+          "this node's wall clock was set {:.3f} s {}. This affects event timestamps, and --for time limits after a "
+          "reboot, but not failure detection or takeover. If it was not intended, find the cause (chronyc tracking, "
+          "the hypervisor's guest tools)",
           seconds, jumps.by.count() < 0 ? "back" : "forward");
     case ClockJump::suspended:
       return fmt::format(
-          "this node was suspended for {:.3f} s: it saw nothing meanwhile, and no verdict and no takeover of its own "
-          "rests on that time; a partner that did not bear the silence may have taken its pools",
+          "this node was suspended for {:.3f} s. That time does not count against the partner, but the partner may "
+          "have taken over this node's pools",
           seconds);
   }
   return {};

@@ -79,12 +79,12 @@ Strain LocalHealth::judge(const LocalSample& sample) const {
   const Duration suspended = sample.suspended - last_->suspended;
   if (suspended >= kSuspended) {
     consider(StrainCause::suspended, kAfterSuspension, ms_of(suspended) / ms_of(kSuspended),
-             fmt::format("was suspended for {:.3f} s", ms_of(suspended) / 1000));
+             fmt::format("suspension of {:.3f} s", ms_of(suspended) / 1000));
   }
   if (floor_.count() > 0) {
     const double floors = static_cast<double>(sample.latest.count()) / static_cast<double>(floor_.count());
     consider_by(StrainCause::late, kLateFloors, floors,
-                fmt::format("looked or beat {:.1f} ms late", ms_of(sample.latest)));
+                fmt::format("scheduling delay of {:.1f} ms", ms_of(sample.latest)));
   }
   const Duration passed = sample.when - last_->when;
   if (passed < kWindow) return worst;
@@ -98,11 +98,9 @@ Strain LocalHealth::judge(const LocalSample& sample) const {
   };
   const double memory = share(last_->memory_waits, sample.memory_waits);
   const double io = share(last_->io_waits, sample.io_waits);
-  consider_by(StrainCause::stolen, kStolenShare, stolen,
-              "had its processors taken away by its hypervisor for " + of_the_last(stolen));
-  consider_by(StrainCause::memory, kMemoryShare, memory,
-              "could do nothing but wait for memory for " + of_the_last(memory));
-  consider_by(StrainCause::io, kIoShare, io, "could do nothing but wait for its disks for " + of_the_last(io));
+  consider_by(StrainCause::stolen, kStolenShare, stolen, "CPU steal during " + of_the_last(stolen));
+  consider_by(StrainCause::memory, kMemoryShare, memory, "memory pressure during " + of_the_last(memory));
+  consider_by(StrainCause::io, kIoShare, io, "I/O pressure during " + of_the_last(io));
   return worst;
 }
 

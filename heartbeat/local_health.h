@@ -1,6 +1,6 @@
 // Whether this node is in a state in which what it misses of its partner may be its own doing: suspended, run late,
 // robbed of processor time by its hypervisor, short of memory, waiting for its disks. A node first suspects itself
-// (DESIGN.md, section 4), as members of Lifeguard do (Dadgar, Phillips, Currey: Lifeguard: Local Health Awareness for
+// (docs/concepts.md), as members of Lifeguard do (Dadgar, Phillips, Currey: Lifeguard: Local Health Awareness for
 // More Accurate Failure Detection, DSN-W 2018): while it is strained, silence must last a multiple of the usual limit,
 // up to the configured ceiling.
 //

@@ -31,7 +31,7 @@ std::string channel_name(std::string_view kind, std::span<const std::string> nam
 
 // "stands for 31.2 ms (limit 30.0 ms, arrivals every 10.1 ms)"
 std::string standing(const Detector& detector) {
-  return fmt::format("stands for {:.1f} ms (limit {:.1f} ms, before that it moved every {:.1f} ms)",
+  return fmt::format("has been missing for {:.1f} ms (timeout {:.1f} ms, usual interval {:.1f} ms)",
                      ms_of(detector.silence()), ms_of(detector.limit()), ms_of(detector.mean_arrival()));
 }
 
@@ -185,9 +185,8 @@ const PartnerWatch::Rail* PartnerWatch::written_rail(Instant now) const {
 PartnerWatch::Finding PartnerWatch::written_only(const Rail& rail) const {
   const RailId number(static_cast<std::uint64_t>(&rail - rails_.data()));
   return {Verdict::interconnect_lost,
-          {{rail_.last_moved(), last_answering_rail(number), "the last read of the partner's page that was answered"},
-           {rail.written, rail_name(number),
-            "the partner writes its beats into this node's memory, and its page cannot be read"}},
+          {{rail_.last_moved(), last_answering_rail(number), "last successful read of the partner's status"},
+           {rail.written, rail_name(number), "the partner's heartbeats arrive, but its status cannot be read"}},
           false};
 }
 
@@ -246,7 +245,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge(const Observation& seen
   if (seen.kind == ccm::ObservationKind::page && seen.page) return judge_page(seen);
   if (seen.kind == ccm::ObservationKind::unreadable && rail_.silent() && may_be_partner(rails_.at(seen.rail.value()))) {
     return Finding{Verdict::unproven,
-                   {{seen.when, rail_name(seen.rail), "something answers, but it is not a page of the partner"}},
+                   {{seen.when, rail_name(seen.rail), "something answers, but not with the partner's status"}},
                    false};
   }
   return judge_silence(seen);
@@ -297,17 +296,17 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_silence(const Observati
     return Finding{
         Verdict::ccm_gone,
         {{rail->failed_at, rail_name(RailId(number)),
-          fmt::format("the partner's host answers \"{}\": its CCM is not there", text_of(rail->last_error))}},
+          fmt::format("the partner's host answers \"{}\": its ccmd is not running", text_of(rail->last_error))}},
         false};
   }
   if (!rail_.silent() || written != nullptr || may_yet_beat()) return std::nullopt;
   const ccm::FabricError last_error = rails_.at(seen.rail.value()).last_error;
   std::vector<Evidence> because;
   because.push_back(
-      {rail_.last_moved(), last_answering_rail(seen.rail), "the last read of the partner's page that was answered"});
+      {rail_.last_moved(), last_answering_rail(seen.rail), "last successful read of the partner's status"});
   because.push_back(
       {seen.when, channel,
-       fmt::format("no read is answered for {:.1f} ms (limit {:.1f} ms){}", ms_of(rail_.silence()),
+       fmt::format("no read has succeeded for {:.1f} ms (timeout {:.1f} ms){}", ms_of(rail_.silence()),
                    ms_of(rail_.limit()),
                    last_error == ccm::FabricError::none ? "" : fmt::format("; last error {}", text_of(last_error)))});
   if (const Network* network = beating_network()) {
@@ -319,8 +318,8 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_silence(const Observati
   }
   for (const Network& network : networks_) {
     if (network.last) {
-      because.push_back(
-          {network.heard, network_name(network.last->network), fmt::format("the beat {}", standing(network.detector))});
+      because.push_back({network.heard, network_name(network.last->network),
+                         fmt::format("the heartbeat {}", standing(network.detector))});
     }
   }
   // Where any rail's own port still has its link, this node is not the one that is cut off.
@@ -362,15 +361,14 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_page(const Observation&
       if (younger <= 2 * limits_.pace) return std::nullopt;  // the next beat there, or its silence, decides
       return Finding{
           Verdict::interconnect_lost,
-          {{seen.when, channel, "the page is readable, and the CCM's beat " + standing(ccm_)}, beats_of(*network)},
+          {{seen.when, channel, "its status is readable, but ccmd's heartbeat " + standing(ccm_)}, beats_of(*network)},
           false};
     }
-    return Finding{
-        Verdict::hung,
-        {{ccm_.last_moved(), channel, fmt::format("the CCM's beat moved for the last time, to {}", page.ccm_beat)},
-         {seen.when, channel, "the page is readable, and the CCM's beat " + standing(ccm_)},
-         {seen.when, channel, "the agent's beat stands with it"}},
-        false};
+    return Finding{Verdict::hung,
+                   {{ccm_.last_moved(), channel, fmt::format("last heartbeat from ccmd ({})", page.ccm_beat)},
+                    {seen.when, channel, "its status is readable, but ccmd's heartbeat " + standing(ccm_)},
+                    {seen.when, channel, "hapaird's heartbeat has stopped too"}},
+                   false};
   }
   const bool sealed = seen.proof == ccm::PageProof::session;
   if (!sealed && seen.when - rails_.at(seen.rail.value()).unsealed_since < patience_with(seen)) return std::nullopt;
@@ -379,12 +377,12 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_page(const Observation&
     const std::string_view trouble = ccm::text_of_trouble(page.trouble);
     return Finding{Verdict::unproven,
                    {{seen.when, channel,
-                     fmt::format("node {} of pair {} answers, but has not proved that it holds the pair's key{}{}",
-                                 page.node.view(), page.pair.view(), trouble.empty() ? "" : "; it says: ", trouble)}},
+                     fmt::format("node {} of pair {} answers, but is not authenticated{}{}", page.node.view(),
+                                 page.pair.view(), trouble.empty() ? "" : "; it reports: ", trouble)}},
                    false};
   }
   if (phase == ccm::BootPhase::panicked) {
-    return Finding{Verdict::panicked, {{seen.when, channel, "its crash kernel publishes phase panicked"}}, false};
+    return Finding{Verdict::panicked, {{seen.when, channel, "its crash kernel reports phase panicked"}}, false};
   }
   // A node whose agent died or hangs while it was stopping the storage does not get any further by itself.
   const ccm::ClientView* agent = agent_of(page);
@@ -392,8 +390,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_page(const Observation&
       phase == ccm::BootPhase::storage_stopping && agent != nullptr &&
       (agent->state == ccm::ClientState::gone || (agent->state == ccm::ClientState::registered && agent_.silent()));
   if (phase == ccm::BootPhase::shutting_down || (phase == ccm::BootPhase::storage_stopping && !stuck)) {
-    return Finding{
-        Verdict::leaving, {{seen.when, channel, fmt::format("it publishes phase {}", text_of(phase))}}, false};
+    return Finding{Verdict::leaving, {{seen.when, channel, fmt::format("it reports phase {}", text_of(phase))}}, false};
   }
   return judge_agent(seen, phase, channel);
 }
@@ -407,15 +404,16 @@ PartnerWatch::Finding PartnerWatch::alive(const ccm::StatusView& page, std::uint
   if (client != nullptr) {
     finding.because.push_back(
         {client->work->last_moved(), channel,
-         fmt::format("the work of its client {} moved for the last time: {} done", client->name, client->completed)});
+         fmt::format("last I/O progress of consumer {}: {} done", client->name, client->completed)});
   }
   finding.because.push_back(
-      {when, channel, fmt::format("all beats move (CCM {}, agent {})", page.ccm_beat, agent_beat)});
+      {when, channel, fmt::format("all heartbeats are current (ccmd {}, hapaird {})", page.ccm_beat, agent_beat)});
   if (client != nullptr) {
     finding.because.push_back(
         {when, channel,
-         fmt::format("the work of its client {} stands for {:.0f} ms (limit {:.0f} ms): {} outstanding, none completed",
-                     client->name, ms_of(client->work->silence()), ms_of(client->work_limit), client->outstanding)});
+         fmt::format(
+             "I/O of consumer {} has been stalled for {:.0f} ms (timeout {:.0f} ms): {} outstanding, none completed",
+             client->name, ms_of(client->work->silence()), ms_of(client->work_limit), client->outstanding)});
   }
   return finding;
 }
@@ -437,17 +435,16 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_agent(const Observation
   if (new_boot && before_active) {
     return Finding{Verdict::rebooted,
                    {{seen.when, channel,
-                     fmt::format("a new boot id {} (was {}) in phase {}: it serves nothing", page.boot_id.text(),
+                     fmt::format("new boot ID {} (was {}) in phase {}; it serves no pool", page.boot_id.text(),
                                  settled_boot_.text(), text_of(phase))}},
                    false};
   }
   const bool new_ccm = settled_ccm_.value() != 0 && page.incarnation != settled_ccm_;
   if (new_ccm && !new_boot && agent == nullptr) {
-    return Finding{
-        Verdict::ccm_restarted,
-        {{seen.when, channel,
-          fmt::format("a new incarnation {} of its CCM in the same life of its kernel", page.incarnation.value())}},
-        false};
+    return Finding{Verdict::ccm_restarted,
+                   {{seen.when, channel,
+                     fmt::format("its ccmd restarted (incarnation {}) without a reboot", page.incarnation.value())}},
+                   false};
   }
   const bool boots = phase == ccm::BootPhase::early || phase == ccm::BootPhase::root;
   if (agent == nullptr && boots && !settled_boot_.known()) {
@@ -455,26 +452,26 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_agent(const Observation
     // publishes so early a phase.
     return Finding{Verdict::rebooted,
                    {{seen.when, channel,
-                     fmt::format("boot id {} in phase {}, its agent has not started: it boots and serves nothing",
+                     fmt::format("boot ID {} in phase {}; hapaird has not started, so it serves no pool",
                                  page.boot_id.text(), text_of(phase))}},
                    false};
   }
   if (agent == nullptr) {
-    return Finding{Verdict::agent_hung, {{seen.when, channel, "its CCM beats; its agent has not registered"}}, false};
+    return Finding{
+        Verdict::agent_hung, {{seen.when, channel, "its ccmd is running, but hapaird has not registered"}}, false};
   }
   if (agent->state == ccm::ClientState::gone) {
     return Finding{
-        Verdict::agent_hung, {{seen.when, channel, "its CCM beats and says that the agent's process is gone"}}, false};
+        Verdict::agent_hung, {{seen.when, channel, "its ccmd reports that the hapaird process is gone"}}, false};
   }
   if (agent->state == ccm::ClientState::left) {
-    return Finding{Verdict::agent_hung, {{seen.when, channel, "its CCM beats; its agent said goodbye"}}, true};
+    return Finding{Verdict::agent_hung, {{seen.when, channel, "its ccmd reports that hapaird stopped cleanly"}}, true};
   }
   if (!agent_.silent()) return std::nullopt;  // registered a moment ago: its first beat is due
-  return Finding{
-      Verdict::agent_hung,
-      {{agent_.last_moved(), channel, fmt::format("the agent's beat moved for the last time, to {}", agent->beat)},
-       {seen.when, channel, "the CCM's beat moves, and the agent's " + standing(agent_)}},
-      false};
+  return Finding{Verdict::agent_hung,
+                 {{agent_.last_moved(), channel, fmt::format("last heartbeat from hapaird ({})", agent->beat)},
+                  {seen.when, channel, "ccmd's heartbeat is current, but hapaird's " + standing(agent_)}},
+                 false};
 }
 
 std::optional<Assessment> PartnerWatch::take_beat(const Observation& seen) {
@@ -512,7 +509,7 @@ const PartnerWatch::Network* PartnerWatch::beating_network() const {
 Evidence PartnerWatch::beats_of(const Network& network) const {
   const ccm::BeatView& beat = *network.last;
   return {network.heard, network_name(beat.network),
-          fmt::format("the partner beats there (CCM {}, agent {} {}), in phase {}", beat.news.ccm_beat,
+          fmt::format("the partner's heartbeats arrive here (ccmd {}, hapaird {} {}), in phase {}", beat.news.ccm_beat,
                       beat.news.agent_beat, ccm::text_of(beat.news.agent_state), ccm::text_of(beat.news.phase))};
 }
 
@@ -552,7 +549,7 @@ std::optional<Assessment> PartnerWatch::conclude(Instant now, Finding finding) {
   if (stalled_) {
     finding.because.push_back(
         {now, "phase",
-         fmt::format("it is stalled in phase {} for {:.0f} s (bound {:g} s)", text_of(stalled_->phase),
+         fmt::format("it has been stalled in phase {} for {:.0f} s (timeout {:g} s)", text_of(stalled_->phase),
                      ms_of(stalled_->in_phase) / 1000, ms_of(stalled_->bound) / 1000)});
   }
   // A verdict that stands goes on from when it was reached.

@@ -1,6 +1,6 @@
 // The pure judge of one partner: observations in, assessments out. It holds a detector for each thing that must keep
 // moving (the page's answers, the CCM's beat, the agent's beat, the beats of each IP network) and applies the verdict
-// table of DESIGN.md, section 4.
+// table of docs/concepts.md.
 //
 // Only what the partner proved counts for it: a boot id is taken from a page that carries the session's MAC or the
 // handshake's proof, a phase from one with the session's MAC alone. A page without either can show that memory answers

@@ -14,7 +14,7 @@
 
 namespace hapair::heartbeat {
 
-// DESIGN.md, section 4. Each value says when one leaves it.
+// The partner states of docs/concepts.md. Each value says when one leaves it.
 enum class Verdict : std::uint8_t {
   unknown,            // nothing was observed yet, or our own CCM tells us nothing; until the first observation
   unproven,           // something answers, but it has not proved that it is the partner; until the handshake completes

@@ -1,6 +1,6 @@
 hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
   SOURCES alert_command.cc answer.cc clients_command.cc clients_text.cc cluster_commands.cc command_line.cc commands.cc completion.cc
-          contact.cc control_client.cc decision_watch.cc definitions_acting.cc definitions_cluster.cc definitions_looking.cc
+          contact.cc control_client.cc decision_summary.cc decision_watch.cc definitions_acting.cc definitions_cluster.cc definitions_looking.cc
           definitions_others.cc fence_check.cc fence_commands.cc fence_test_command.cc fleet_text.cc forecast_text.cc fsm_text.cc heartbeat_text.cc init_command.cc json.cc
           mailbox_commands.cc mailbox_disk.cc mailbox_pools.cc mailbox_sight.cc manual.cc metrics_command.cc node_survey.cc otherwise.cc pair_check.cc pair_plan.cc program_run.cc quorum_look.cc rails_text.cc
           record_text.cc reload_command.cc reservation_look.cc schema.cc screen.cc status_text.cc text.cc top_command.cc top_text.cc watchdog_text.cc

@@ -33,16 +33,17 @@ std::expected<std::string, Failure> alert_socket(const Common& common) {
 
 // It may run, at a place that only the configuration tells.
 Failure not_at_the_usual_place(const Common& common, const std::string& socket) {
-  return {Exit::not_running,
-          "the configuration " + common.config + " cannot be read by this user, and nobody answers at " + socket +
-              ", where hapaird listens without a run_dir of its own. Where it has one, name a configuration that this "
-              "user may read in HAPAIR_CONFIG (an instance attribute of the cluster's alert), or the socket with "
-              "--socket RUN_DIR/alerts.sock; else hapaird does not run on this node: systemctl start hapaird"};
+  return {
+      Exit::not_running,
+      "the configuration " + common.config +
+          " is not readable by this user, and hapaird does not answer at the default socket " + socket +
+          ". If run_dir is set, name a readable configuration in HAPAIR_CONFIG (an instance attribute of the cluster's "
+          "alert) or pass --socket RUN_DIR/alerts.sock. Otherwise start the daemon: systemctl start hapaird"};
 }
 
 std::expected<control::v1::CommandReply, Failure> told(const Common& common) {
   const auto alert = agent::read_alert(variable);
-  if (!alert) return std::unexpected(Failure{Exit::usage, "this is no alert of Pacemaker's: " + alert.error()});
+  if (!alert) return std::unexpected(Failure{Exit::usage, "not a Pacemaker alert: " + alert.error()});
   const auto socket = alert_socket(common);
   if (!socket) return std::unexpected(socket.error());
   auto client = ControlClient::connect(*socket, kAlertPatience);

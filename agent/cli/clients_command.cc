@@ -49,7 +49,8 @@ Exit show_clients(const Common& common) {
   look_for(*client, kApart, second);
   client->leave();
   if (!first.self || !second.self) {
-    return complain(common, {Exit::failed, "the CCM says nothing of itself: it hangs; systemctl status ccmd"});
+    return complain(common,
+                    {Exit::failed, "ccmd is not publishing its status and may be hung; run: systemctl status ccmd"});
   }
   const AgentsWord agent = agents_word(common);
   NodeClients own{.node = agent ? agent->node() : "",
@@ -63,7 +64,7 @@ Exit show_clients(const Common& common) {
     if (agent) add_judgement(*agent, partners.clients);
   } else {
     partners.problem =
-        "its clients are not known: no page of its CCM is read that it proves to be its own; hapair rails";
+        "unknown, because no authenticated status is being received from this partner; run: hapair rails";
   }
   const std::vector<NodeClients> nodes{std::move(own), std::move(partners)};
   if (common.json) {

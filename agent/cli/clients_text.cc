@@ -20,19 +20,19 @@ std::string bytes_text(std::uint64_t bytes) {
 }
 
 std::string beats_text(const ClientRow& client, const Style& style) {
-  if (client.pace_us == 0) return "none of its own";
+  if (client.pace_us == 0) return "none";
   std::string pace = "every " + time_text(client.pace_us);
-  if (client.silent_after_us > 0) pace += ", silent after " + time_text(client.silent_after_us);
-  if (client.state != "registered") return pace + " until it ended";
-  return client.beats == false ? toned("stands; due " + pace, Tone::bad, style) : pace;
+  if (client.silent_after_us > 0) pace += ", timeout " + time_text(client.silent_after_us);
+  if (client.state != "registered") return pace + " until it exited";
+  return client.beats == false ? toned("stopped; expected " + pace, Tone::bad, style) : pace;
 }
 
 std::string work_text(const ClientRow& client, const Style& style) {
-  if (client.stall_limit_ms == 0) return "tells nothing of its work";
-  std::string text = fmt::format("{} done, {} outstanding, may stand for {}", client.completed, client.outstanding,
+  if (client.stall_limit_ms == 0) return "not reported";
+  std::string text = fmt::format("{} done, {} outstanding, stall timeout {}", client.completed, client.outstanding,
                                  duration_text(static_cast<std::int64_t>(client.stall_limit_ms) * kNsPerMs));
-  if (client.outstanding > 0 && client.limit_us > 0) text += ", last moved " + time_text(client.stands_us) + " ago";
-  return client.stalled ? toned("stands still: " + text, Tone::bad, style) : text;
+  if (client.outstanding > 0 && client.limit_us > 0) text += ", last progress " + time_text(client.stands_us) + " ago";
+  return client.stalled ? toned("stalled: " + text, Tone::bad, style) : text;
 }
 
 std::string port_text(const PortRow& port) {
@@ -130,12 +130,12 @@ std::string clients_text(const std::vector<NodeClients>& nodes, const Style& sty
     const std::string whose = node.partner ? "partner" : "this node";
     out += (out.empty() ? "" : "\n") + (node.node.empty() ? whose : node.node + " (" + whose + ")") + "\n";
     if (!node.problem.empty()) out += "  " + toned(wrapped(node.problem, 2, style.width), Tone::bad, style) + "\n";
-    if (node.problem.empty() && node.clients.empty()) out += "  no client is registered with its CCM\n";
+    if (node.problem.empty() && node.clients.empty()) out += "  no consumer is registered with its CCM\n";
     for (const ClientRow& client : node.clients) {
       const Tone tone = client.state == "registered" ? Tone::good : Tone::wary;
       out += fmt::format("  {}: {}\n", client.name, toned(client.state, tone, style));
-      out += "    " + wrapped("beats: " + beats_text(client, style), kIndent, style.width) + "\n";
-      out += "    " + wrapped("work: " + work_text(client, style), kIndent, style.width) + "\n";
+      out += "    " + wrapped("heartbeat: " + beats_text(client, style), kIndent, style.width) + "\n";
+      out += "    " + wrapped("I/O: " + work_text(client, style), kIndent, style.width) + "\n";
       for (const PortRow& port : client.ports) out += "    " + wrapped(port_text(port), kIndent, style.width) + "\n";
     }
   }

@@ -55,7 +55,7 @@ const PoolStatus* pool_in(const StatusReply& status, const std::string& name) {
 std::string no_such_pool(const StatusReply& status, const std::string& name) {
   std::string known;
   for (const PoolStatus& pool : status.pools()) known += (known.empty() ? "" : ", ") + pool.name();
-  return fmt::format("the pair {} has no pool {}; its pools: {}", status.pair(), name, known);
+  return fmt::format("pair {} has no pool {}; its pools are: {}", status.pair(), name, known);
 }
 
 std::expected<void, Failure> order(const Common& common, const ClusterOptions& options, bool promoted) {
@@ -99,7 +99,7 @@ Progress settling(const PoolStatus& pool) {
 }
 
 std::string where_it_stands(const StatusReply& status, const PoolStatus& pool) {
-  std::string text = fmt::format("{} is {}: {}", pool.name(), pool.state(), pool.reason());
+  std::string text = fmt::format("{} is in state {}: {}", pool.name(), pool.state(), pool.reason());
   if (!status.reason().empty()) text += fmt::format(" ({}; {})", status.reason(), status.to_do());
   return text;
 }
@@ -123,7 +123,7 @@ std::expected<PoolStatus, Failure> await(const Common& common, const ClusterOpti
         break;
     }
     if (clock.now() >= end) {
-      return failed(fmt::format("after {} s {}", options.timeout_s, where_it_stands(*status, *pool)));
+      return failed(fmt::format("timed out after {} s; {}", options.timeout_s, where_it_stands(*status, *pool)));
     }
     ::usleep(kLookEvery);
   }
@@ -131,7 +131,7 @@ std::expected<PoolStatus, Failure> await(const Common& common, const ClusterOpti
 
 // A rail or a mailbox disk is lost, or the CCM: what is served is served with less than was configured.
 std::string degraded(const StatusReply& status) {
-  if (!status.ccm().running()) return "this node's CCM does not run";
+  if (!status.ccm().running()) return "ccmd is not running on this node";
   // One that is alive without a rail is heard by other ways.
   const std::string& verdict = status.partner_status().verdict();
   const bool partner_there = verdict == "alive" || verdict == "interconnect-lost" || verdict == "storage-stalled";
@@ -156,9 +156,9 @@ std::string misnamed(const StatusReply& status, const std::string& node) {
   // Without regard to case, as Pacemaker compares them.
   if (node.empty() || known.empty() || ::strcasecmp(node.c_str(), known.c_str()) == 0) return {};
   return fmt::format(
-      "the cluster calls this node \"{0}\", and hapair's configuration \"{1}\": set \"pacemaker\": "
-      "{{\"node\": \"{0}\"}} here and \"partner_node\" likewise on {2}, and restart hapaird; else the "
-      "cluster could be told that a wrong node is down",
+      "this node is \"{0}\" in the cluster but \"{1}\" in hapair's configuration, so the wrong node could be reported "
+      "as down. Set \"pacemaker\": {{\"node\": \"{0}\"}} here and the same name as \"partner_node\" on {2}, then "
+      "restart hapaird",
       node, known, status.partner());
 }
 
@@ -231,8 +231,7 @@ Exit epoch_to_keep(const Common& common, const ClusterOptions& options) {
   if (pool == nullptr) return complain(common, {Exit::failed, no_such_pool(*status, options.pool)});
   const std::uint64_t known = std::max({options.above, pool->highest_epoch(), pool->epoch(), pool->claim()});
   if (known > agent::kHighestKeptEpoch) {
-    return complain(
-        common, {Exit::failed, fmt::format("epoch {} is none that {} can have been served at", known, options.pool)});
+    return complain(common, {Exit::failed, fmt::format("epoch {} is out of range for {}", known, options.pool)});
   }
   if (common.json) {
     print_json({{"pool", options.pool}, {"epoch", known + agent::kClaimReach}});
@@ -260,15 +259,15 @@ Exit cluster_monitor(const Common& common, const ClusterOptions& options) {
   if (!status && status.error().exit == Exit::not_running) {
     const auto may_run = may_run_by_record(common, options.pool);
     if (may_run && !*may_run) {
-      std::fprintf(stderr, "hapaird does not run, and nothing of %s was left running\n", options.pool.c_str());
+      std::fprintf(stderr, "hapaird is not running, and left no resource of %s running\n", options.pool.c_str());
       return exit_of(ocf::kNotRunning);
     }
     complain(common, status.error());
     return exit_of(ocf::kGeneric);
   }
   if (!status && status.error().other_release) {
-    complain(common, {Exit::failed, status.error().text + "; after an upgrade restart hapaird, which goes on with what "
-                                                          "it serves: systemctl restart hapaird"});
+    complain(common, {Exit::failed,
+                      status.error().text + "; after an upgrade, run systemctl restart hapaird (pools keep running)"});
     return exit_of(ocf::kInstalled);
   }
   if (!status) {
@@ -278,15 +277,19 @@ Exit cluster_monitor(const Common& common, const ClusterOptions& options) {
   const PoolStatus* runs = pool_in(*status, options.pool);
   const bool may_run = runs != nullptr && !at_rest(*runs);
   if (status->arbiter() != "pacemaker" && may_run) {
-    complain(common, {Exit::failed, fmt::format("{} is {} here, and the arbiter of this node's hapair is \"{}\": it "
-                                                "does not obey the cluster",
-                                                options.pool, runs->state(), status->arbiter())});
+    complain(common,
+             {Exit::failed,
+              fmt::format("{} is {} here, but this node's arbiter is \"{}\", so the cluster does not control it",
+                          options.pool, runs->state(), status->arbiter())});
     return exit_of(ocf::kGeneric);
   }
   if (status->arbiter() != "pacemaker") {
-    complain(common, {Exit::failed, fmt::format("the arbiter of this node's hapair is \"{}\": set \"arbiter\": "
-                                                "\"pacemaker\" in its configuration and restart hapaird",
-                                                status->arbiter())});
+    complain(
+        common,
+        {Exit::failed,
+         fmt::format(
+             "this node's arbiter is \"{}\"; set \"arbiter\": \"pacemaker\" in its configuration and restart hapaird",
+             status->arbiter())});
     return exit_of(ocf::kInstalled);
   }
   const PoolStatus* pool = pool_in(*status, options.pool);
@@ -299,7 +302,7 @@ Exit cluster_monitor(const Common& common, const ClusterOptions& options) {
     return exit_of(ocf::kArgs);
   }
   if (status->state() == "offline") {
-    complain(common, {Exit::failed, fmt::format("what runs of {} cannot be told: this node is offline ({}; {})",
+    complain(common, {Exit::failed, fmt::format("the state of {} is unknown because this node is offline ({}; {})",
                                                 options.pool, status->reason(), status->to_do())});
     return exit_of(ocf::kGeneric);
   }

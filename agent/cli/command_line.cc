@@ -8,7 +8,7 @@
 namespace hapair::cli {
 namespace {
 
-constexpr const char* kDescription = "See and steer a storage pair.";
+constexpr const char* kDescription = "Monitor and control a storage failover pair.";
 
 std::string footer_of(const Help& help) {
   return (help.notes.empty() ? "" : help.notes + "\n\n") + "Example:\n  " + help.example + "\n\nExit status:\n" +
@@ -50,16 +50,16 @@ std::string usage_sentence(arguments::Command chosen, const arguments::UsageErro
   std::string what = error.message;
   if (known.empty()) {
     // It takes no command: what CLI11 says of its arguments is a sentence, but tells what is left over backwards.
-    if (error.caused_by_unparsed) what = "not expected: " + joined(rest, " ") + likely_option(chosen, rest);
+    if (error.caused_by_unparsed) what = "unexpected argument: " + joined(rest, " ") + likely_option(chosen, rest);
   } else if (!rest.empty() && !rest.front().starts_with('-')) {
     const std::string nearest = ccm::nearest_word(rest.front(), known);
-    what = "there is no command \"" + name + rest.front() + "\"";
+    what = "unknown command \"" + name + rest.front() + "\"";
     if (!nearest.empty()) what += "; did you mean \"" + name + nearest + "\"?";
   } else if (!rest.empty()) {
-    what = "there is no option \"" + rest.front() + "\" before a command";
+    what = "unknown option \"" + rest.front() + "\" before the command";
   } else {
-    what = name.empty() ? "which command? (status is a good first one)"
-                        : "which command? One of: " + name + joined(known, ", " + name);
+    what = name.empty() ? "a command is required; try hapair status"
+                        : "a command is required; choose one of: " + name + joined(known, ", " + name);
   }
   return "hapair: " + what + "\nSee: hapair " + name + "--help\n";
 }
@@ -67,11 +67,11 @@ std::string usage_sentence(arguments::Command chosen, const arguments::UsageErro
 }  // namespace
 
 std::vector<Ending> usual_endings() {
-  return {{0, "done"},
+  return {{0, "success"},
           {1, "refused or failed"},
-          {2, "wrong usage"},
-          {3, "hapaird does not run on this node"},
-          {78, "the configuration is wrong"}};
+          {2, "usage error"},
+          {3, "hapaird is not running on this node"},
+          {78, "configuration error"}};
 }
 
 CommandLine::CommandLine() : parser_(kDescription, "hapair") {
@@ -79,13 +79,13 @@ CommandLine::CommandLine() : parser_(kDescription, "hapair") {
   Help help{.what = kDescription, .example = "hapair status"};
   app.footer(footer_of(help));
   help_[app] = std::move(help);
-  app.add_option("--config", common_.config, "the node's configuration")
+  app.add_option("--config", common_.config, "this node's configuration file")
       .type_name("FILE")
       .from_environment("HAPAIR_CONFIG")
       .show_default();
-  app.add_option("--socket", common_.socket, "the agent's control socket (default: as the configuration says)")
+  app.add_option("--socket", common_.socket, "hapaird's control socket (default: from the configuration)")
       .type_name("FILE");
-  parser_.version("hapair " HAPAIR_VERSION, "as `hapair version`");
+  parser_.version("hapair " HAPAIR_VERSION, "print the version");
   app.require_subcommand();
   parser_.format_errors([app](const arguments::UsageError& error) { return usage_sentence(app, error); });
   app.share_options();
@@ -102,7 +102,7 @@ arguments::Command CommandLine::add(const std::string& name, Help help, std::fun
                                     std::optional<arguments::Command> above) {
   const bool json = help.json;
   arguments::Command command = add_below(above.value_or(parser_.root()), name, std::move(help));
-  if (json) command.add_flag("--json", common_.json, "answer in JSON");
+  if (json) command.add_flag("--json", common_.json, "print JSON");
   command.on_chosen([this, run = std::move(run)] { chosen_ = run; });
   return command;
 }

@@ -147,9 +147,9 @@ Exit show_why(const Common& common, std::uint64_t decision) {
   const auto differs = otherwise(chosen, agent ? agent->arbiter() : "");
   const std::string text = why_text(reply->records(), decision, style_of_terminal());
   if (text.empty()) {
-    const std::string which = decision == 0 ? "there is no decision in the records yet: nothing was decided"
-                                            : fmt::format("decision {} is not in the records", decision);
-    return complain(common, {Exit::failed, which + " (hapair events shows all that is kept)"});
+    const std::string which = decision == 0 ? "the event log has no decisions yet"
+                                            : fmt::format("decision {} is not in the event log", decision);
+    return complain(common, {Exit::failed, which + "; hapair events lists what is kept"});
   }
   if (common.json) {
     print_json(why_json(reply->records(), decision, agent ? agent->arbiter() : ""));
@@ -193,7 +193,7 @@ Exit show_events(const Common& common, const EventsOptions& options) {
   const Style style = style_of_terminal();
   for (const auto& record : reply->records().records()) print_record(common, record, style);
   if (reply->records().records().empty() && !options.follow) {
-    std::fputs("hapair: no record is like that (hapair events shows the last ones of all)\n", stderr);
+    std::fputs("hapair: no matching events\n", stderr);
   }
   while (options.follow) {
     std::fflush(stdout);
@@ -255,8 +255,8 @@ Exit confirm_down(const Common& common, const std::string& partner, bool wait) {
 Exit reset_state(const Common& common, bool certain) {
   if (!certain) {
     return complain(common, {Exit::usage,
-                             "this discards what the node knows about who serves its pools; first make certain which "
-                             "node serves them (mount, ip address, hapair status on the partner), then say --yes"});
+                             "this discards the node's record of who owns its pools. First verify which node serves "
+                             "them (mount, ip address, hapair status on the partner), then repeat with --yes"});
   }
   Request request;
   request.mutable_reset_state();
@@ -290,7 +290,9 @@ Exit show_rails(const Common& common) {
     self = client->self();
   }
   client->leave();
-  if (!self) return complain(common, {Exit::failed, "the CCM says nothing of itself: it hangs; systemctl status ccmd"});
+  if (!self)
+    return complain(common,
+                    {Exit::failed, "ccmd is not publishing its status and may be hung; run: systemctl status ccmd"});
   const Instant now = clock.now();
   const AgentsWord agent = agents_word(common);
   if (common.json) {
@@ -324,8 +326,8 @@ void check_boot_id(const agent::AgentConfig& config, std::vector<std::string>& p
   if (watchdog_kind_of(config) != ccm::WatchdogKind::container || config.pair.boot_id_file != ccm::kKernelsBootId)
     return;
   problems.push_back(config.source.place("boot_id_file") +
-                     ": boot_id_file is the kernel's, which is the host's and outlives this container: give the file "
-                     "that hapair-node-init draws at each start (/run/hapair-boot-id)");
+                     ": boot_id_file is the host kernel's boot ID, which does not change when this container restarts; "
+                     "use /run/hapair-boot-id, which hapair-node-init creates at each start");
 }
 
 void add_watchdog(const agent::AgentConfig& config, Json& json) {
@@ -344,17 +346,16 @@ std::vector<std::string> warnings_of(const agent::AgentConfig& config, const Quo
   const auto& watchdog = config.pair.watchdog;
   if (watchdog && !watchdog->names_container() && ::access(watchdog->device.c_str(), F_OK) != 0) {
     warnings.push_back(
-        fmt::format("the watchdog {} is not there: ccmd cannot hold it, and no lease rests on it, so nothing is served "
-                    "under one; load its driver (modprobe; softdog does not do, for it dies with the kernel), or give "
-                    "the device that there is in ccm.watchdog.device",
+        fmt::format("the watchdog {} does not exist, so leases are unavailable. Load its driver with modprobe, or "
+                    "correct ccm.watchdog.device. softdog is not enough, because it fails with the kernel",
                     watchdog->device));
   }
   for (const ccm::NetworkConfig& network : config.pair.networks) {
     if (network.device.empty() || ::access(network.device.c_str(), F_OK) == 0) continue;
-    warnings.push_back(fmt::format(
-        "the mailbox disk {0} is not there: this node does not beat on it{1}; connect it, or correct its name in "
-        "ccm.mailbox_disks. One that is new is prepared once for both nodes: hapair mailbox init {0}",
-        network.device, config.arbiter == agent::ArbiterKind::mailbox ? ", and no lease rests on it" : ""));
+    warnings.push_back(
+        fmt::format("the mailbox disk {0} does not exist, so it carries no heartbeats{1}. Connect it, or correct "
+                    "ccm.mailbox_disks. Prepare a new disk once for both nodes: hapair mailbox init {0}",
+                    network.device, config.arbiter == agent::ArbiterKind::mailbox ? " or leases" : ""));
   }
   if (std::string quorums = quorum_warning(quorum); !quorums.empty()) warnings.push_back(std::move(quorums));
   std::ranges::move(agent::short_stop_bounds(config), std::back_inserter(warnings));
@@ -373,7 +374,7 @@ std::string verdict_text(const std::string& file, const std::vector<std::string>
 std::string reservations_text(const ReservationLook& look) {
   if (look.disks == 0) return "";
   const std::string disks = std::to_string(look.disks) + (look.disks == 1 ? " reserved disk" : " reserved disks");
-  return look.asked ? disks + ": this node can take them\n" : disks + ": not asked, which only root may\n";
+  return look.asked ? disks + ": this node can reserve them\n" : disks + ": not checked; run as root\n";
 }
 
 }  // namespace
@@ -420,9 +421,10 @@ Exit check(const Common& common, const std::string& file) {
     print_json(json);
   } else if (problems.empty()) {
     const auto quorum = look_at_quorum(*config);
-    print(verdict_text(file, warnings_of(*config, quorum, fences), style) + "the pair's key: " +
-          key_fingerprint(config->pair.key_file) + " (the same on both nodes)\n" + reservations_text(reservations) +
-          watchdog_limits_text(*config, file, style) + forecast_text(*config, style) + quorum_text(quorum, style));
+    print(verdict_text(file, warnings_of(*config, quorum, fences), style) +
+          "Key fingerprint: " + key_fingerprint(config->pair.key_file) + ". Verify that it matches on the partner.\n" +
+          reservations_text(reservations) + watchdog_limits_text(*config, file, style) + forecast_text(*config, style) +
+          quorum_text(quorum, style));
   }
   for (const std::string& problem : problems) std::fprintf(stderr, "%s\n", problem.c_str());
   return problems.empty() ? Exit::ok : Exit::configuration;

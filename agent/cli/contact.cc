@@ -13,9 +13,9 @@ using control::v1::Request;
 std::expected<std::string, Failure> run_dir_of(const Common& common) {
   auto document = ccm::load_document(common.config);
   if (!document) {
-    return std::unexpected(Failure{Exit::configuration, document.error().lines().front() +
-                                                            " (give another file with --config, or the agent's "
-                                                            "socket with --socket)"});
+    return std::unexpected(
+        Failure{Exit::configuration, document.error().lines().front() +
+                                         " (use --config to name another file, or --socket to name hapaird's socket)"});
   }
   ccm::ConfigObject root(document->root.get(), "", document->problems);
   std::string run_dir = root.text("run_dir", "/run/hapair");
@@ -35,8 +35,7 @@ std::expected<ControlClient, Failure> connect(const Common& common, Duration pat
   static bool told = false;  // a command asks many times
   if (client && !told) {
     told = true;
-    std::fprintf(stderr,
-                 "hapair: %s; the agent that runs at %s was asked: correct the file before hapaird is restarted\n",
+    std::fprintf(stderr, "hapair: %s; using the daemon at %s. Correct the file before hapaird restarts\n",
                  run_dir.error().text.c_str(), kUsualSocket);
   }
   return client;

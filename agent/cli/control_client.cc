@@ -15,13 +15,14 @@ using control::v1::Error;
 using control::v1::Reply;
 
 Failure not_running(const std::string& path) {
-  return {Exit::not_running, "hapaird does not run on this node (nobody answers at " + path +
-                                 "); start it: systemctl start hapaird; why it ended: journalctl -u hapaird -n 50"};
+  return {Exit::not_running,
+          "hapaird is not running on this node (no answer at " + path +
+              "). Start it with systemctl start hapaird, or see why it stopped: journalctl -u hapaird -n 50"};
 }
 
 Failure closed_by_agent(const std::string& path) {
   return {Exit::not_running, "hapaird closed the connection at " + path +
-                                 " without an answer: it stopped or was restarted; look again: hapair status"};
+                                 " without answering; it may have stopped or restarted. Run: hapair status"};
 }
 
 Failure failure_of(const Error& error) {
@@ -30,9 +31,9 @@ Failure failure_of(const Error& error) {
 }
 
 Failure hangs(const std::string& path, Duration patience) {
-  return {Exit::failed, "hapaird at " + path + " took the connection but gave no answer for " +
+  return {Exit::failed, "hapaird at " + path + " accepted the connection but did not answer within " +
                             std::to_string(patience / std::chrono::seconds(1)) +
-                            " s: it hangs, and its watchdog restarts it; look again, or see: "
+                            " s. It appears hung, and systemd's watchdog should restart it. Try again, or run: "
                             "journalctl -u hapaird -n 50"};
 }
 
@@ -42,11 +43,11 @@ std::expected<ControlClient, Failure> ControlClient::connect(const std::string& 
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   if (path.size() >= sizeof address.sun_path) {
-    return std::unexpected(Failure{Exit::usage, "the socket's path " + path + " is longer than a socket's may be"});
+    return std::unexpected(Failure{Exit::usage, "the socket path " + path + " is too long"});
   }
   path.copy(address.sun_path, path.size());
   Fd fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  if (!fd.valid()) return std::unexpected(Failure{Exit::failed, errno_text("no socket can be made")});
+  if (!fd.valid()) return std::unexpected(Failure{Exit::failed, errno_text("cannot create a socket")});
   // Of connect() too, which otherwise waits without end while the queue of an agent that hangs is full.
   const timeval limit{.tv_sec = patience / std::chrono::seconds(1), .tv_usec = 0};
   ::setsockopt(fd.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
@@ -54,12 +55,11 @@ std::expected<ControlClient, Failure> ControlClient::connect(const std::string& 
     if (errno == EAGAIN) return std::unexpected(hangs(path, patience));
     if (errno == ENOENT || errno == ECONNREFUSED) return std::unexpected(not_running(path));
     if (errno == EACCES) {
-      const char* group =
-          path.ends_with("/alerts.sock") ? "haclient" : "hapair, or hapair-view, which may look and change nothing";
+      const char* group = path.ends_with("/alerts.sock") ? "haclient" : "hapair (or hapair-view for read-only access)";
       return std::unexpected(Failure{
           Exit::failed, "not permitted to open " + path + ": run this as root or as a member of the group " + group});
     }
-    return std::unexpected(Failure{Exit::failed, errno_text("no connection to hapaird at " + path)});
+    return std::unexpected(Failure{Exit::failed, errno_text("cannot connect to hapaird at " + path)});
   }
   return ControlClient(std::move(fd), path, patience);
 }
@@ -87,7 +87,7 @@ std::expected<std::optional<Reply>, Failure> ControlClient::next_whole() {
   if (message && !*message) return std::nullopt;
   Reply reply;
   if (!message || !reply.ParseFromString(**message)) {
-    return std::unexpected(Failure{Exit::failed, "what answers at " + path_ + " is no hapaird of this release"});
+    return std::unexpected(Failure{Exit::failed, "the program at " + path_ + " is not a compatible hapaird"});
   }
   if (reply.has_error()) return std::unexpected(failure_of(reply.error()));
   return reply;

@@ -30,7 +30,8 @@ std::optional<DecisionWatch::Outcome> DecisionWatch::outcome() const {
   for (const auto& [pool, state] : pools_) {
     if (!at_rest(state)) return std::nullopt;
     out.succeeded = out.succeeded && state == wanted;
-    out.text += (out.text.empty() ? "" : ", ") + pool + " is " + (state == "elsewhere" ? "with the partner" : state);
+    out.text +=
+        (out.text.empty() ? "" : ", ") + pool + " is " + (state == "elsewhere" ? "assigned to the partner" : state);
   }
   if (!out.succeeded && !trouble_.empty()) out.text += "; " + trouble_;
   return out;

@@ -16,7 +16,7 @@ std::string no_plain_number(const std::string& given) {
 }
 
 arguments::Option add_timeout(arguments::Command command, ClusterOptions& options, int least, int most) {
-  return command.add_option("--timeout-s", options.timeout_s, "how long it is waited for")
+  return command.add_option("--timeout-s", options.timeout_s, "how long to wait")
       .type_name("SECONDS")
       .check(no_plain_number)
       .range(least, most)
@@ -28,24 +28,26 @@ void add_fencing(CommandLine& line, arguments::Command cluster, const std::share
   const auto node = std::make_shared<std::string>();
   arguments::Command fence = line.add(
       "fence",
-      {.what = "have the partner's node reset, and wait for its next life",
+      {.what = "reset the partner and wait for its new boot ID",
        .example = "hapair cluster fence --node beta --timeout-s 60"},
       [&line, options, node] { return fence_partner(line.common(), *node, options->timeout_s); }, cluster);
-  fence.add_option("--node", *node, "which: the partner is the only one that can be").type_name("PARTNER").required();
+  fence.add_option("--node", *node, "the node to reset; it must be the partner").type_name("PARTNER").required();
   add_timeout(fence, *options, 1, 3600);
   line.add(
           "power",
-          {.what = "exit status of a fence agent's status: 0 the partner runs, 1 not known",
+          {.what = "report whether the partner is running, as a fence agent's status action does",
            .example = "hapair cluster power --node beta",
-           .endings = {{0, "the partner runs"}, {1, "that cannot be told"}, {2, "wrong usage"}}},
+           .endings = {{0, "the partner is running"}, {1, "its state is unknown"}, {2, "usage error"}}},
           [&line, node] { return partner_power(line.common(), *node); }, cluster)
-      .add_option("--node", *node, "which (default: the partner)")
+      .add_option("--node", *node, "the node to query (default: the partner)")
       .type_name("PARTNER");
   line.add(
-      "fence-list", {.what = "the node that can be fenced from here", .example = "hapair cluster fence-list"},
+      "fence-list",
+      {.what = "print the name of the node that this node can fence", .example = "hapair cluster fence-list"},
       [&line] { return list_partner(line.common()); }, cluster);
   line.add(
-      "fence-monitor", {.what = "whether the partner could be told now", .example = "hapair cluster fence-monitor"},
+      "fence-monitor",
+      {.what = "check that a reset order could reach the partner", .example = "hapair cluster fence-monitor"},
       [&line] { return fence_monitor(line.common()); }, cluster);
 }
 
@@ -56,42 +58,44 @@ void add_pools(CommandLine& line, arguments::Command cluster, const std::shared_
     return command;
   };
   const auto above = [&options](arguments::Command command) {
-    command.add_option("--above", options->above, "the highest epoch that the cluster keeps of it")
+    command.add_option("--above", options->above, "the pool's highest epoch stored in the cluster")
         .type_name("EPOCH")
         .check(no_plain_number);
   };
   arguments::Command promoted = of_pool(line.add(
-      "promote", {.what = "serve it here, as the cluster wants", .example = "hapair cluster promote pool-a --above 7"},
+      "promote",
+      {.what = "start a pool here on the cluster's request", .example = "hapair cluster promote pool-a --above 7"},
       [&line, options] { return promote(line.common(), *options); }, cluster));
   add_timeout(promoted, *options, 0, kLongestWaitS);
   above(promoted);
   above(of_pool(line.add(
       "epoch",
-      {.what = "prints which epoch the cluster is to keep before it promotes it here",
+      {.what = "print the epoch that the cluster must store before it promotes a pool here",
        .example = "hapair cluster epoch pool-a"},
       [&line, options] { return epoch_to_keep(line.common(), *options); }, cluster)));
   add_timeout(
       of_pool(line.add(
           "demote",
-          {.what = "stop it here, for the cluster to have it elsewhere", .example = "hapair cluster demote pool-a"},
+          {.what = "stop and release a pool on the cluster's request", .example = "hapair cluster demote pool-a"},
           [&line, options] { return demote(line.common(), *options); }, cluster)),
       *options, 0, kLongestWaitS);
   arguments::Command monitor = of_pool(line.add(
       "monitor",
-      {.what = "exit status of an OCF agent's monitor: 8 promoted, 0 not promoted, ...",
+      {.what = "report a pool's state as an OCF monitor exit status",
        .example = "hapair cluster monitor pool-a",
-       .endings = {{0, "not promoted (190: and degraded)"},
-                   {1, "hapaird does not run, and the pool may"},
+       .endings = {{0, "not promoted (190 if also degraded)"},
+                   {1, "hapaird is not running, but the pool may be"},
                    {2, "this node's configuration has no such pool"},
-                   {5, "this node's agent is not for a cluster, or of another release"},
-                   {7, "nothing of it runs, and no agent that could start it"},
-                   {8, "promoted (191: and degraded)"},
+                   {5, "hapaird is not configured for Pacemaker, or has a different version"},
+                   {7, "neither the pool nor hapaird is running"},
+                   {8, "promoted (191 if also degraded)"},
                    {9, "promoted and failed"}}},
       [&line, options] { return cluster_monitor(line.common(), *options); }, cluster));
   add_timeout(monitor, *options, 0, kLongestWaitS);
   monitor.add_flag("--started", options->started,
-                   "it was started here: a hapaird that does not run is waited for, some seconds");
-  monitor.add_option("--node", options->node, "what the cluster calls this node: 2 where hapair calls it otherwise")
+                   "the resource was started here: wait a few seconds for hapaird if it is not running");
+  monitor
+      .add_option("--node", options->node, "this node's name in the cluster; exit 2 if hapair's configuration differs")
       .type_name("NODE");
 }
 
@@ -99,15 +103,15 @@ void add_pools(CommandLine& line, arguments::Command cluster, const std::shared_
 
 void add_cluster(CommandLine& line) {
   const auto options = std::make_shared<ClusterOptions>(ClusterOptions{.pool = {}, .timeout_s = 60, .node = {}});
-  arguments::Command cluster = line.add_group(
-      "cluster", {.what = "for Pacemaker's resource, fence and alert agents, where the arbiter is pacemaker",
-                  .example = "hapair cluster monitor pool-a"});
+  arguments::Command cluster =
+      line.add_group("cluster", {.what = "commands for Pacemaker's resource, fence and alert agents",
+                                 .example = "hapair cluster monitor pool-a"});
   add_fencing(line, cluster, options);
   line.add(
       "alert",
-      {.what = "record what Pacemaker tells its alert agents, in CRM_alert_* of the environment",
+      {.what = "log a Pacemaker alert from the CRM_alert_* environment variables",
        .example = "CRM_alert_kind=node CRM_alert_node=beta CRM_alert_desc=lost hapair cluster alert",
-       .endings = {{0, "recorded"}, {1, "refused"}, {2, "that is no alert"}, {3, "hapaird does not run on this node"}}},
+       .endings = {{0, "logged"}, {1, "refused"}, {2, "not an alert"}, {3, "hapaird is not running on this node"}}},
       [&line] { return tell_alert(line.common()); }, cluster);
   add_pools(line, cluster, options);
 }

@@ -17,54 +17,49 @@ namespace hapair::cli {
 
 void add_mailbox(CommandLine& line) {
   arguments::Command mailbox =
-      line.add_group("mailbox", {.what = "the disks of ccm.mailbox_disks", .example = "hapair mailbox check"});
-  const std::vector<Ending> endings{{0, "done"},
-                                    {1, "refused, or something is to be corrected"},
-                                    {2, "wrong usage"},
-                                    {78, "the configuration is wrong"}};
+      line.add_group("mailbox", {.what = "prepare and inspect the mailbox disks", .example = "hapair mailbox check"});
+  const std::vector<Ending> endings{
+      {0, "success"}, {1, "refused, or a problem was found"}, {2, "usage error"}, {78, "configuration error"}};
   const auto device = std::make_shared<std::string>();
   const auto overwrite = std::make_shared<bool>(false);
   arguments::Command init = line.add(
       "init",
-      {.what = "prepare one, once for both nodes",
+      {.what = "prepare a mailbox disk, once for both nodes",
        .example = "hapair mailbox init /dev/disk/by-partlabel/hapair-mailbox",
        .endings = endings},
       [&line, device, overwrite] { return init_mailbox(line.common(), *device, *overwrite); }, mailbox);
-  init.add_option("device", *device, "as the configuration names it").type_name("DEVICE").required();
-  init.add_flag("--overwrite", *overwrite, "also where its first 160 KiB hold something");
+  init.add_option("device", *device, "the device, as named in ccm.mailbox_disks").type_name("DEVICE").required();
+  init.add_flag("--overwrite", *overwrite, "continue even if its first 160 KiB hold data");
   const auto devices = std::make_shared<std::vector<std::string>>();
   const auto which = [devices](arguments::Command command) {
-    command.add_option("devices", *devices, "which (default: all of the configuration)").type_name("DEVICE");
+    command.add_option("devices", *devices, "the disks (default: all configured ones)").type_name("DEVICE");
   };
   which(line.add(
       "show",
-      {.what = "whose each is, which node beats there, and who owns each pool",
+      {.what = "show each disk's pair, heartbeats and pool owners",
        .example = "hapair mailbox show",
        .endings = endings},
       [&line, devices] { return show_mailboxes(line.common(), *devices); }, mailbox));
   which(line.add(
-      "check",
-      {.what = "whether each can be used, and what is to be corrected",
-       .example = "hapair mailbox check",
-       .endings = endings},
+      "check", {.what = "check that each disk is usable", .example = "hapair mailbox check", .endings = endings},
       [&line, devices] { return check_mailboxes(line.common(), *devices); }, mailbox));
 }
 
 void add_others(CommandLine& line) {
   const auto files = std::make_shared<std::vector<std::string>>();
   line.add("check",
-           {.what = "validate a configuration and its key, or those of both nodes",
+           {.what = "validate a configuration and its key, or compare both nodes' files",
             .example = "hapair check /etc/hapair/hapair.json",
-            .endings = {{0, "it is right; there may be warnings"}, {2, "wrong usage"}, {78, "it is wrong"}}},
+            .endings = {{0, "valid, possibly with warnings"}, {2, "usage error"}, {78, "invalid"}}},
            [&line, files] {
              if (files->size() == 2) return check_pair(line.common(), files->front(), files->back());
              return check(line.common(), files->empty() ? line.common().config : files->front());
            })
-      .add_option("file", *files, "which (default: as --config); two: whether they belong together")
+      .add_option("file", *files, "the file (default: as --config); give two to compare them")
       .type_name("FILE")
       .value_count(0, 2);
   line.add("version",
-           {.what = "which release this is", .example = "hapair version", .endings = {{0, "done"}, {2, "wrong usage"}}},
+           {.what = "print the version", .example = "hapair version", .endings = {{0, "success"}, {2, "usage error"}}},
            [&line] { return show_version(line.common()); });
 }
 

@@ -20,8 +20,8 @@ constexpr std::uint32_t kFenceReplyMarginS = 3;
 // An empty name means the partner.
 std::optional<Failure> not_the_partner(const StatusReply& status, const std::string& node) {
   if (node.empty() || node == status.partner() || node == status.partner_in_cluster()) return std::nullopt;
-  return Failure{Exit::failed, fmt::format("{} is not fenced from here: of the pair {} it is {} that {} can reset",
-                                           node, status.pair(), status.partner(), status.node())};
+  return Failure{Exit::failed, fmt::format("cannot fence {0}: in pair {1}, {3} can reset only {2}", node, status.pair(),
+                                           status.partner(), status.node())};
 }
 
 bool is_seen(const StatusReply& status) {
@@ -54,7 +54,7 @@ Exit fence_partner(const Common& common, const std::string& node, std::uint32_t 
     if (!status) return complain(common, status.error());
     const std::string& state = status->cluster_fence().state();
     if (status->cluster_fence().number() != reply->command().decision()) {
-      return complain(common, {Exit::failed, "a later request took its place, or hapaird was restarted"});
+      return complain(common, {Exit::failed, "the request was replaced by a later one, or hapaird restarted"});
     }
     if (state == "done") {
       const std::string& reason = status->cluster_fence().reason();
@@ -67,8 +67,9 @@ Exit fence_partner(const Common& common, const std::string& node, std::uint32_t 
     }
     if (state == "failed") return complain(common, {Exit::failed, status->cluster_fence().reason()});
     if (clock.now() >= end) {
-      return complain(common, {Exit::failed, fmt::format("after {} s {} was not seen in another life (the order is {})",
-                                                         timeout_s, status->partner(), state)});
+      return complain(
+          common, {Exit::failed, fmt::format("{1} did not report a new boot ID within {0} s (the reset order is {2})",
+                                             timeout_s, status->partner(), state)});
     }
     ::usleep(kFencePollUs);
   }
@@ -83,7 +84,7 @@ Exit partner_power(const Common& common, const std::string& node) {
     return Exit::ok;
   }
   const std::string& verdict = status->partner_status().verdict();
-  return complain(common, {Exit::failed, fmt::format("whether {} runs cannot be told: it is {}", status->partner(),
+  return complain(common, {Exit::failed, fmt::format("cannot tell whether {} is running: it is {}", status->partner(),
                                                      verdict.empty() ? "unknown" : verdict)});
 }
 
@@ -103,19 +104,18 @@ Exit fence_monitor(const Common& common) {
   const auto status = status_of(common);
   if (!status) return complain(common, status.error());
   if (status->arbiter() != "pacemaker") {
-    return complain(common,
-                    {Exit::failed, fmt::format("the arbiter of this node's hapair is \"{}\": fence_hapair is for "
-                                               "\"pacemaker\"",
-                                               status->arbiter())});
+    return complain(
+        common, {Exit::failed,
+                 fmt::format("this node's arbiter is \"{}\"; fence_hapair needs \"pacemaker\"", status->arbiter())});
   }
   if (!status->ccm().running()) {
-    return complain(common, {Exit::failed, "this node's ccmd does not run, so the partner could not be told"});
+    return complain(common, {Exit::failed, "ccmd is not running on this node, so no reset order can be sent"});
   }
   // While nothing is seen of the partner, nothing could be told to it, and the device is in order.
   if (is_seen(*status) && !has_rail(*status)) {
-    return complain(common, {Exit::failed, fmt::format("no rail to {} is connected, so it could not be told: see "
-                                                       "hapair rails",
-                                                       status->partner())});
+    return complain(common, {Exit::failed,
+                             fmt::format("no rail to {} is connected, so no reset order can be sent; run: hapair rails",
+                                         status->partner())});
   }
   if (common.json) print_json({{"node", status->partner()}, {"can_be_told", true}});
   return Exit::ok;

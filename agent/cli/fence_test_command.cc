@@ -82,7 +82,7 @@ void add_fence(CommandLine& line) {
            .example = "hapair fence test",
            .endings = {{0, "no device needs repair"},
                        {1, "a device needs repair, or there is no such device"},
-                       {2, "wrong usage"}},
+                       {2, "usage error"}},
            .notes = "A device is verified once it reads \"on\" while the partner is alive. If hapaird is not running,\n"
                     "the devices are queried directly and stay unverified."},
           [&line, name] { return fence_test(line.common(), *name); }, fence)

@@ -30,7 +30,7 @@ Tone tone_of(const FleetNode& node) {
 std::string pools_of(const FleetNode& node) {
   std::string out;
   for (const auto& pool : node.pools()) {
-    const std::string owner = pool.owner().empty() ? "owner not known" : pool.owner();
+    const std::string owner = pool.owner().empty() ? "owner unknown" : pool.owner();
     out +=
         fmt::format("{}{} {} ({}, epoch {})", out.empty() ? "" : "; ", pool.name(), pool.state(), owner, pool.epoch());
   }
@@ -47,7 +47,7 @@ Cells cells_of(const FleetReply& fleet, const FleetNode& node, bool first_of_pai
 }
 
 std::string table(const FleetReply& fleet, const Style& style) {
-  std::vector<Cells> rows{{"pair", "node", "state", "partner", "news of", "pools"}};
+  std::vector<Cells> rows{{"pair", "node", "state", "partner", "updated", "pools"}};
   for (int i = 0; i < fleet.nodes_size(); ++i) {
     rows.push_back(cells_of(fleet, fleet.nodes(i), i == 0 || fleet.nodes(i).pair() != fleet.nodes(i - 1).pair()));
   }
@@ -78,15 +78,14 @@ std::string head(const FleetReply& fleet, const Style& style) {
   }
   if (fleet.nodes_size() == 0) {
     const std::string why = fmt::format(
-        "{} (group {}): this node has not seen a fleet since hapaird started; see that Corosync runs here (systemctl "
-        "start corosync), and it joins by itself",
+        "{} (group {}): no fleet has been seen since hapaird started. Start Corosync (systemctl start corosync); "
+        "hapaird joins automatically",
         fleet.problem(), fleet.group());
     return toned(why, Tone::bad, style) + "\n";
   }
-  const std::string why =
-      fmt::format("{} (group {}): this node has not seen the fleet for {}; it joins again by itself", fleet.problem(),
-                  fleet.group(), duration_text(fleet.now_ns() - fleet.since_ns()));
-  return toned(why, Tone::bad, style) + "\n" + out + ", as last heard:\n";
+  const std::string why = fmt::format("{} (group {}): no fleet data for {}; hapaird rejoins automatically",
+                                      fleet.problem(), fleet.group(), duration_text(fleet.now_ns() - fleet.since_ns()));
+  return toned(why, Tone::bad, style) + "\n" + out + ", last known state:\n";
 }
 
 }  // namespace
@@ -103,9 +102,9 @@ std::string fleet_text(const FleetReply& fleet, const Style& style) {
   for (const auto& [kind, count] : std::map(fleet.refused().begin(), fleet.refused().end())) {
     refused += fmt::format("{}{} {}", refused.empty() ? "" : ", ", count, kind);
   }
-  if (!refused.empty()) out += fmt::format("\nmessages that were no news: {}\n", refused);
+  if (!refused.empty()) out += fmt::format("\nignored messages: {}\n", refused);
   if (!fleet.keys_problem().empty()) {
-    out += "\nmonitoring's keys are not written: " + toned(fleet.keys_problem(), Tone::wary, style) + "\n";
+    out += "\ncannot write the monitoring keys: " + toned(fleet.keys_problem(), Tone::wary, style) + "\n";
   }
   return out;
 }

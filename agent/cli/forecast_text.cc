@@ -26,18 +26,18 @@ std::string forecast_text(const agent::AgentConfig& config, const Style& style) 
       duration_text(tolerance.pause.count()), duration_text(tolerance.link_outage.count()), tolerance.limited_by,
       config.arbiter == agent::ArbiterKind::pacemaker ? " Corosync's own timeouts apply as well." : "");
   std::string out = "\n" + wrapped(survives, 0, style.width) + "\n";
-  out += "\n" +
-         toned(fmt::format("What each failure leads to (arbiter {}):", text_of(config.arbiter)), Tone::dim, style) +
-         "\n";
+  out +=
+      "\n" +
+      toned(fmt::format("Expected result of each failure (arbiter {}):", text_of(config.arbiter)), Tone::dim, style) +
+      "\n";
   for (const agent::Forecast& row_of : agent::forecast(config)) {
-    const std::string head =
-        row_of.failure + (row_of.by_itself ? "" : toned(" - an operator is needed", Tone::bad, style));
+    const std::string head = row_of.failure + (row_of.by_itself ? "" : toned(" - needs an operator", Tone::bad, style));
     out += row(head, row_of.outcome, style);
   }
-  out += "\n" + toned("A takeover from a partner that died, step by step:", Tone::dim, style) + "\n";
+  out += "\n" + toned("Steps of a takeover after the partner fails:", Tone::dim, style) + "\n";
   for (const agent::TimelineStep& step : agent::takeover_timeline(config)) {
     const std::string most =
-        step.at_most ? "at most " + duration_text(step.at_most->count()) : std::string("its own time");
+        step.at_most ? "at most " + duration_text(step.at_most->count()) : std::string("no fixed limit");
     out += "  " + padded(most, 18) + "  " + wrapped(step.what, 22, style.width) + "\n";
   }
   return out;
@@ -46,7 +46,10 @@ std::string forecast_text(const agent::AgentConfig& config, const Style& style) 
 Json forecast_json(const agent::AgentConfig& config) {
   Json failures = Json::array();
   for (const agent::Forecast& row_of : agent::forecast(config)) {
-    failures.push_back({{"failure", row_of.failure}, {"outcome", row_of.outcome}, {"by_itself", row_of.by_itself}});
+    failures.push_back({{"kind", text_of(row_of.kind)},
+                        {"failure", row_of.failure},
+                        {"outcome", row_of.outcome},
+                        {"by_itself", row_of.by_itself}});
   }
   Json timeline = Json::array();
   for (const agent::TimelineStep& step : agent::takeover_timeline(config)) {

@@ -29,14 +29,15 @@ std::vector<std::string> limits_text(const control::v1::StatusReply& status, con
   std::vector<std::string> out;
   std::string limits;
   for (const auto& limit : status.partner_status().limits()) {
-    limits += fmt::format("{}{} {:.1f} ms ({})", limits.empty() ? "silent after: " : ", ", limit.what(),
+    limits += fmt::format("{}{} {:.1f} ms ({})", limits.empty() ? "heartbeat timeouts: " : ", ", limit.what(),
                           static_cast<double>(limit.limit_us()) / 1000, limit.why());
   }
   if (!limits.empty()) out.push_back(std::move(limits));
   if (const auto& health = status.local_health(); health.factor() > 1) {
-    out.push_back(toned(fmt::format("limits widened {} times (up to heartbeat.ceiling_ms): this node {}",
-                                    health.factor(), health.fact()),
-                        Tone::bad, style));
+    out.push_back(
+        toned(fmt::format("heartbeat timeouts are multiplied by {} (up to heartbeat.ceiling_ms): {} on this node",
+                          health.factor(), health.fact()),
+              Tone::bad, style));
   }
   return out;
 }

@@ -58,7 +58,7 @@ class Dialog {
       std::string line;
       if (!std::getline(std::cin, line)) {
         std::fputc('\n', stderr);
-        failure_ = "the answers ended before the last question: nothing was written";
+        failure_ = "input ended before the last question; nothing was written";
         break;
       }
       line.erase(0, line.find_first_not_of(" \t"));
@@ -96,7 +96,7 @@ std::expected<void, std::string> take_link(const std::string& given, const NodeS
   const auto own = take_address(given.substr(0, equals));
   const auto partner = take_address(given.substr(std::min(equals + 1, given.size())));
   if (!own || !partner || *own == *partner)
-    return std::unexpected("found \"" + given + "\"; allowed: OWN_ADDRESS=PARTNER_ADDRESS, two numeric ones");
+    return std::unexpected("found \"" + given + "\"; allowed: OWN_ADDRESS=PARTNER_ADDRESS, both numeric");
   const auto found = std::ranges::find(survey.interfaces, *own, &FoundInterface::address);
   PlannedLink link{"link" + std::to_string(plan.links.size() + 1), *own, *partner, false, false};
   if (found != survey.interfaces.end()) {
@@ -113,8 +113,7 @@ void plan_links(const InitOptions& options, const NodeSurvey& survey, Dialog& di
     if (const auto taken = take_link(given, survey, plan); !taken) dialog.fail("--link: " + taken.error());
   }
   if (options.links.empty() && dialog.asks()) {
-    dialog.say(fmt::format(
-        "\nOver which networks do the two see each other? {}'s address on each; nothing: not over it.", plan.partner));
+    dialog.say(fmt::format("\nEnter {}'s IP address on each network, or press Enter to skip it.", plan.partner));
     for (const FoundInterface& interface : survey.interfaces) {
       const std::string rdma = interface.rdma.empty() ? "" : ", RDMA device " + interface.rdma;
       dialog.ask(fmt::format("  {} ({}{})", interface.name, interface.address, rdma), "",
@@ -130,7 +129,7 @@ void plan_links(const InitOptions& options, const NodeSurvey& survey, Dialog& di
     }
   }
   constexpr std::size_t kMost = 4;
-  if (plan.links.empty()) dialog.fail("no way between the two nodes was given: --link OWN_ADDRESS=PARTNER_ADDRESS");
+  if (plan.links.empty()) dialog.fail("at least one link is required: --link OWN_ADDRESS=PARTNER_ADDRESS");
   if (plan.links.size() > kMost)
     dialog.fail(fmt::format("found {} links; allowed: at most {}", plan.links.size(), kMost));
 }
@@ -145,25 +144,25 @@ void plan_fences(const InitOptions& options, const NodeSurvey& survey, Dialog& d
   if (options.fence.empty()) {
     std::string agents;
     for (const std::string& agent : survey.fence_agents) agents += (agents.empty() ? "" : ", ") + agent;
-    dialog.say(fmt::format(
-        "\nHow can a node be switched off from the other one? Enter \"ipmi\" or a fence agent, with options:\n"
-        "  ipmi ip=10.0.0.12 username=hapair password_file=/etc/hapair/ipmi\n"
-        "Installed here: {}.",
-        agents.empty() ? "none (Debian: package fence-agents)" : agents));
+    dialog.say(
+        fmt::format("\n"
+                    "How can each node be powered off? Enter \"ipmi\" or a fence agent, with options:\n"
+                    "  ipmi ip=10.0.0.12 username=hapair password_file=/etc/hapair/ipmi\n"
+                    "Installed fence agents: {}.",
+                    agents.empty() ? "none (Debian: package fence-agents)" : agents));
   }
-  const auto partner = dialog.flag_or_ask("--fence", options.fence, "  " + plan.partner + " is switched off by",
+  const auto partner = dialog.flag_or_ask("--fence", options.fence, "  " + plan.partner + " is powered off by",
                                           std::string(kNoneWord), take);
   if (!partner) return;
   plan.against_partner = *partner;
   // One node that can fence and one that cannot would be no pair with one rule.
-  if (!*partner && !options.partner_fence.empty())
-    dialog.fail("--partner-fence without --fence: give both, or neither");
+  if (!*partner && !options.partner_fence.empty()) dialog.fail("--partner-fence needs --fence; give both or neither");
   if (!*partner) return;
   const auto node = dialog.flag_or_ask(
-      "--partner-fence", options.partner_fence, "  " + plan.node + " is switched off by", "",
+      "--partner-fence", options.partner_fence, "  " + plan.node + " is powered off by", "",
       [&take, &plan](const std::string& text) -> Taken<std::optional<PlannedFence>> {
         if (!is_none(text)) return take(text);
-        return std::unexpected("found nothing; allowed: a fence agent, since " + plan.partner + " has one against it");
+        return std::unexpected("found nothing; allowed: a fence device, because " + plan.partner + " has one too");
       });
   if (node) plan.against_node = *node;
 }
@@ -179,13 +178,13 @@ Taken<std::string> take_disk(const std::string& text, const std::vector<FoundDis
 
 void list_disks(const NodeSurvey& survey, const Dialog& dialog) {
   constexpr double kGiB = 1024.0 * 1024 * 1024;
-  dialog.say("\nDisks here that the other node may reach too (which it does, only you know):");
+  dialog.say("\nDisks on this node (choose only ones that the partner can also reach):");
   for (std::size_t i = 0; i < survey.disks.size(); ++i) {
     const FoundDisk& disk = survey.disks[i];
     dialog.say(fmt::format("  {}  {}  {:.1f} GiB{}{}", i + 1, disk.path, static_cast<double>(disk.bytes) / kGiB,
                            disk.file_system.empty() ? "" : "  ", disk.file_system));
   }
-  if (survey.disks.empty()) dialog.say("  none was found; give the path, as both nodes have it");
+  if (survey.disks.empty()) dialog.say("  none found; enter a path that is valid on both nodes");
 }
 
 void plan_mailboxes(const InitOptions& options, const NodeSurvey& survey, Dialog& dialog, PairPlan& plan) {
@@ -195,11 +194,12 @@ void plan_mailboxes(const InitOptions& options, const NodeSurvey& survey, Dialog
     plan.mailboxes.push_back(path.value_or(""));
   }
   if (!options.mailboxes.empty() || !dialog.asks()) return;
-  const auto path = dialog.ask("A partition of 160 KiB or more that both reach, for beats when every network is cut",
-                               std::string(kNoneWord), [&survey](const std::string& text) -> Taken<std::string> {
-                                 if (is_none(text)) return "";
-                                 return take_disk(text, survey.disks);
-                               });
+  const auto path =
+      dialog.ask("Mailbox disk: a shared partition of at least 160 KiB, for heartbeats if all networks fail",
+                 std::string(kNoneWord), [&survey](const std::string& text) -> Taken<std::string> {
+                   if (is_none(text)) return "";
+                   return take_disk(text, survey.disks);
+                 });
   if (path && !path->empty()) plan.mailboxes.push_back(*path);
 }
 
@@ -207,26 +207,26 @@ void ask_pool(const std::string& home, const NodeSurvey& survey, Dialog& dialog,
   PlannedPool pool;
   pool.home = home;
   pool.name = plan.pools.empty() ? "pool-a" : "pool-b";
-  const auto device =
-      dialog.ask(fmt::format("The disk that {} serves when both are well", home),
-                 plan.pools.empty() ? "" : std::string(kNoneWord), [&](const std::string& text) -> Taken<std::string> {
-                   if (text == kNoneWord && !plan.pools.empty()) return "";
-                   auto path = take_disk(text, survey.disks);
-                   const auto same = [&](const PlannedPool& other) { return path && other.device == *path; };
-                   if (!std::ranges::any_of(plan.pools, same)) return path;
-                   return std::unexpected("found the disk of " + plan.pools.front().name + "; allowed: one of its own");
-                 });
+  const auto device = dialog.ask(
+      fmt::format("Disk that {} normally serves", home), plan.pools.empty() ? "" : std::string(kNoneWord),
+      [&](const std::string& text) -> Taken<std::string> {
+        if (text == kNoneWord && !plan.pools.empty()) return "";
+        auto path = take_disk(text, survey.disks);
+        const auto same = [&](const PlannedPool& other) { return path && other.device == *path; };
+        if (!std::ranges::any_of(plan.pools, same)) return path;
+        return std::unexpected("found the disk of " + plan.pools.front().name + "; allowed: a different disk");
+      });
   if (!device || device->empty()) return;
   pool.device = *device;
   const auto known = std::ranges::find(survey.disks, pool.device, &FoundDisk::path);
-  const auto name = dialog.ask("  its name", pool.name, [](const std::string& text) { return take_name(text); });
-  const auto directory = dialog.ask("  where it is mounted", "/srv/" + name.value_or(pool.name),
+  const auto name = dialog.ask("  Pool name", pool.name, [](const std::string& text) { return take_name(text); });
+  const auto directory = dialog.ask("  Mount point", "/srv/" + name.value_or(pool.name),
                                     [](const std::string& text) { return take_path(text); });
   const bool has_type = known != survey.disks.end() && !known->file_system.empty();
-  const auto type = dialog.ask("  its file system", has_type ? known->file_system : "xfs",
+  const auto type = dialog.ask("  File system type", has_type ? known->file_system : "xfs",
                                [](const std::string& text) { return take_name(text); });
-  const auto address = dialog.ask("  the address that its clients use, which moves with it (192.0.2.10/24)",
-                                  std::string(kNoneWord), [&pool](const std::string& text) -> Taken<bool> {
+  const auto address = dialog.ask("  Service address for its clients, such as 192.0.2.10/24", std::string(kNoneWord),
+                                  [&pool](const std::string& text) -> Taken<bool> {
                                     if (is_none(text)) return false;
                                     if (const auto taken = take_service_address(text, pool); !taken)
                                       return std::unexpected(taken.error());
@@ -251,7 +251,7 @@ void plan_pools(const InitOptions& options, const NodeSurvey& survey, Dialog& di
     if (!plan.pools.empty()) ask_pool(plan.partner, survey, dialog, plan);
   }
   if (plan.pools.empty())
-    dialog.fail("no pool was given: --pool name=pool-a,home=" + plan.node +
+    dialog.fail("at least one pool is required: --pool name=pool-a,home=" + plan.node +
                 ",device=/dev/disk/by-id/...,directory=/srv/pool-a");
 }
 
@@ -260,13 +260,13 @@ std::expected<PairPlan, std::string> plan_pair(const InitOptions& options, Dialo
   const auto name = [](const std::string& text) { return take_name(text); };
   PairPlan plan;
   plan.key_file = options.folder + "/pair.key";
-  plan.pair = dialog.flag_or_ask("--pair", options.pair, "A name for the pair", "pair", name).value_or("");
+  plan.pair = dialog.flag_or_ask("--pair", options.pair, "Pair name", "pair", name).value_or("");
   plan.node = dialog.flag_or_ask("--node", options.node, "This node's name", survey.host, name).value_or("");
   plan.partner = dialog
-                     .flag_or_ask("--partner", options.partner, "The other node's name", "",
+                     .flag_or_ask("--partner", options.partner, "Partner's name", "",
                                   [&](const std::string& text) -> Taken<std::string> {
                                     if (text == plan.node)
-                                      return std::unexpected("found this node's name; allowed: the other one's");
+                                      return std::unexpected("found this node's name; allowed: the partner's name");
                                     return take_name(text);
                                   })
                      .value_or("");
@@ -321,9 +321,9 @@ std::expected<void, std::string> write_file(const PlannedFile& file) {
 }
 
 std::vector<PlannedFile> files_of(const PairPlan& plan, const std::string& folder) {
-  return {{plan.key_file, new_key(), 0600, "the pair's key: whoever has it passes for one of the two"},
+  return {{plan.key_file, new_key(), 0600, "the pair's shared key; keep it secret"},
           {folder + "/hapair.json", configuration_of(plan, Side::node), mode_for(plan.against_partner),
-           plan.node + "'s configuration, of this node"},
+           plan.node + "'s configuration (this node)"},
           {folder + "/hapair." + plan.partner + ".json", configuration_of(plan, Side::partner),
            mode_for(plan.against_node), plan.partner + "'s configuration"}};
 }
@@ -339,10 +339,9 @@ std::vector<std::string> next_of(const PairPlan& plan) {
   std::vector<std::string> next;
   next.reserve(plan.mailboxes.size() + 3);
   for (const std::string& disk : plan.mailboxes)
-    next.push_back("hapair mailbox init " + disk + "   # here, once for both");
-  next.emplace_back(
-      "hapair check                        # on both: what is wrong there, and what each failure leads to");
-  next.emplace_back("systemctl enable --now ccmd hapaird # on both");
+    next.push_back("hapair mailbox init " + disk + "   # on this node only");
+  next.emplace_back("hapair check                        # on both nodes");
+  next.emplace_back("systemctl enable --now ccmd hapaird # on both nodes");
   next.emplace_back("hapair status");
   return next;
 }
@@ -375,7 +374,7 @@ Exit initialise(const Common& common, const InitOptions& options) {
       if (!options.force && ::access(path.c_str(), F_OK) == 0) there += (there.empty() ? "" : ", ") + path;
     }
     if (there.empty()) return "";
-    return there + " would be overwritten: nothing was written; --force replaces it, and keeps the old one as FILE~";
+    return there + " already exists; nothing was written. Use --force to replace it and keep a backup as FILE~";
   };
   // Before anything is asked: the answers would be lost.
   if (const std::string there = refuse_existing({own, options.folder + "/pair.key"}); !there.empty())
@@ -383,7 +382,7 @@ Exit initialise(const Common& common, const InitOptions& options) {
   Dialog dialog(::isatty(STDIN_FILENO) == 1);
   const auto plan = plan_pair(options, dialog);
   if (!plan) return complain(common, {Exit::usage, plan.error()});
-  if (!ccm::start_crypto()) return complain(common, {Exit::failed, "this machine gives no randomness for a key"});
+  if (!ccm::start_crypto()) return complain(common, {Exit::failed, "cannot get random data for the key"});
   const std::vector<PlannedFile> files = files_of(*plan, options.folder);
   if (const std::string there = refuse_existing({files.back().path}); !there.empty())
     return complain(common, {Exit::failed, there});
@@ -403,7 +402,7 @@ Exit initialise(const Common& common, const InitOptions& options) {
   } else {
     print(listed("Written:", written) + listed("Copy to " + plan->partner + ":", copies_of(*plan, options.folder)) +
           listed("Then:", next_of(*plan)));
-    if (!problems.empty()) print(listed("To be corrected first (hapair check says the same):", problems));
+    if (!problems.empty()) print(listed("Correct these problems first (hapair check lists them too):", problems));
   }
   return problems.empty() ? Exit::ok : Exit::configuration;
 }
@@ -414,35 +413,37 @@ void add_init(CommandLine& line) {
   const auto options = std::make_shared<InitOptions>();
   arguments::Command init = line.add(
       "init",
-      {.what = "write both nodes' configurations and the pair's key",
+      {.what = "create both nodes' configurations and the shared key",
        .example = "hapair init --node alpha --partner beta --link 10.11.0.1=10.11.0.2 --mailbox "
                   "/dev/disk/by-partlabel/hapair",
-       .endings = {{0, "done"},
+       .endings = {{0, "success"},
                    {1, "refused or failed"},
-                   {2, "wrong usage"},
-                   {78, "written, and something is to be corrected"}},
-       .notes = "What is not given is asked for where standard input is a terminal. With fence devices and a pool:\n"
-                "  --fence 'fence_ipmilan ip=10.0.0.12 lanplus=1' --partner-fence 'fence_ipmilan ip=10.0.0.11 "
-                "lanplus=1'\n"
-                "  --pool name=pool-a,home=alpha,device=/dev/disk/by-id/wwn-0x5000c500a1b2c3d4,directory=/srv/a,"
-                "ip=192.0.2.10/24"},
+                   {2, "usage error"},
+                   {78, "the files were written, but have problems to correct"}},
+       .notes =
+           "At a terminal, init asks for missing values. Options for fence devices and a pool:\n"
+           "  --fence 'ipmi ip=10.0.0.12 username=hapair password_file=/etc/hapair/ipmi-password'\n"
+           "  --partner-fence 'ipmi ip=10.0.0.11 username=hapair password_file=/etc/hapair/ipmi-password'\n"
+           "  --pool "
+           "name=pool-a,home=alpha,device=/dev/disk/by-id/wwn-0x5000c500a1b2c3d4,directory=/srv/a,ip=192.0.2.10/24"},
       [&line, options] { return initialise(line.common(), *options); });
   const auto add = [&init](const char* name, auto& value, const char* what, const char* type) {
     return init.add_option(name, value, what).type_name(type);
   };
-  add("--pair", options->pair, "a name for the pair (default: pair)", "NAME");
-  add("--node", options->node, "this node's name (default: the host's)", "NAME");
-  add("--partner", options->partner, "the other node's name", "NAME");
-  add("--link", options->links, "a network that both are on: the two addresses; up to 4", "OWN=PARTNER");
-  add("--fence", options->fence, "against the partner: \"ipmi\" or a fence agent, and its options",
+  add("--pair", options->pair, "the pair's name (default: pair)", "NAME");
+  add("--node", options->node, "this node's name (default: the host name)", "NAME");
+  add("--partner", options->partner, "the partner's name", "NAME");
+  add("--link", options->links, "both nodes' addresses on a shared network; repeat for up to 4 links", "OWN=PARTNER");
+  add("--fence", options->fence, "the device that powers off the partner: \"ipmi\" or a fence agent, with options",
       "'AGENT NAME=VALUE...'");
-  add("--partner-fence", options->partner_fence, "against this node, for the partner's file", "'AGENT NAME=VALUE...'");
-  add("--mailbox", options->mailboxes, "a partition that both reach, for beats; without a fence device also for leases",
+  add("--partner-fence", options->partner_fence, "the device that powers off this node, for the partner's file",
+      "'AGENT NAME=VALUE...'");
+  add("--mailbox", options->mailboxes, "a shared partition for heartbeats, and for leases if there is no fence device",
       "DEVICE");
   add("--pool", options->pools,
-      "a file system and its address: name=,home=,device=,directory=,ip=,fstype=", "KEY=VALUE,...");
-  add("--dir", options->folder, "where they are written", "FILE").show_default();
-  init.add_flag("--force", options->force, "replace what is there; the old files are kept as FILE~");
+      "a file system and its service address: name=,home=,device=,directory=,ip=,fstype=", "KEY=VALUE,...");
+  add("--dir", options->folder, "the folder to write to", "FILE").show_default();
+  init.add_flag("--force", options->force, "replace existing files, keeping backups as FILE~");
 }
 
 }  // namespace hapair::cli

@@ -71,7 +71,7 @@ std::expected<Chosen, Exit> choose(const Common& common, const std::vector<std::
   for (const std::string& device : devices) {
     if (std::ranges::find(chosen.disks, device, &ccm::NetworkConfig::device) != chosen.disks.end()) continue;
     return std::unexpected(
-        complain(common, {Exit::failed, device + " is no mailbox disk of " + common.config + ", which has " +
+        complain(common, {Exit::failed, device + " is not a mailbox disk in " + common.config + ", which lists " +
                                             (known.empty() ? "none (ccm.mailbox_disks)" : known)}));
   }
   if (chosen.disks.empty()) {
@@ -85,18 +85,18 @@ std::expected<Chosen, Exit> choose(const Common& common, const std::vector<std::
 std::string trouble_of(const ccm::NetworkConfig& disk, const MailboxSight& sight) {
   if (sight.not_ours) {
     return disk.device + ": " + std::string(text_of(*sight.not_ours)) +
-           ". Where it is to be this pair's: hapair mailbox init " + disk.device +
+           ". To prepare it for this pair, run: hapair mailbox init " + disk.device +
            std::string(init_option(*sight.not_ours));
   }
   switch (sight.error) {
     case 0:
       return {};
     case EINVAL:
-      return disk.device + ": what it is on takes no direct I/O; use a block device, or a file on a disk";
+      return disk.device + ": direct I/O is not supported here; use a block device or a file on a disk";
     case EIO:
-      return disk.device + ": cannot be read, or ends before its area does; look at the disk and its path";
+      return disk.device + ": read error, or the disk is too small; check the disk and its path";
     case EACCES:
-      return disk.device + ": " + std::strerror(EACCES) + "; only root may look at it";
+      return disk.device + ": " + std::strerror(EACCES) + "; run as root";
     default:
       return disk.device + ": " + std::strerror(sight.error);
   }
@@ -104,28 +104,27 @@ std::string trouble_of(const ccm::NetworkConfig& disk, const MailboxSight& sight
 
 std::string sentence_of(const BlockSight& block, Duration span) {
   const auto beat_text = [&] {
-    return fmt::format("beat {} of incarnation {}, in phase {}, agent {}", block.last->sequence,
+    return fmt::format("heartbeat {} of incarnation {}, phase {}, hapaird {}", block.last->sequence,
                        block.last->incarnation.value(), ccm::text_of(block.last->news.phase),
                        ccm::text_of(block.last->news.agent_state));
   };
   switch (block.state) {
     case BlockSight::State::blank:
-      return "has never beaten there";
+      return "no heartbeat written yet";
     case BlockSight::State::garbage:
-      return "what stands in its place is no beat of this node";
+      return "its block does not hold a heartbeat of this node";
     case BlockSight::State::forged:
-      return "what stands in its place does not carry the MAC of this pair's key: compare the two key files (what an "
-             "earlier key signed stays until this node beats again)";
+      return "its block failed authentication; compare the two key files. After a key change this lasts until the node "
+             "writes its next heartbeat";
     case BlockSight::State::version:
-      return "beats in another version: install the same hapair on both nodes";
+      return "its heartbeat has a different format version; install the same hapair version on both nodes";
     case BlockSight::State::misdirected:
-      return "beats here as on another disk or network of the pair: list ccm.networks and ccm.mailbox_disks in the "
-             "same "
+      return "its heartbeat belongs to another disk or network; list ccm.networks and ccm.mailbox_disks in the same "
              "order on both nodes";
     case BlockSight::State::beats:
-      return fmt::format("beats: {}", beat_text());
+      return fmt::format("active: {}", beat_text());
     case BlockSight::State::stands:
-      return fmt::format("stands for {:.0f} ms and longer at {}", ms_of(span), beat_text());
+      return fmt::format("no change for at least {:.0f} ms: {}", ms_of(span), beat_text());
   }
   return {};
 }
@@ -172,13 +171,13 @@ void print_sight(const Chosen& chosen, const ccm::NetworkConfig& disk, const Mai
     print(fmt::format("  {}\n", trouble));
     return;
   }
-  print(fmt::format("  the area of pair {}, version {}, {} blocks of {} bytes\n", chosen.pair.pair.view(),
+  print(fmt::format("  mailbox area of pair {}, version {}, {} blocks of {} bytes\n", chosen.pair.pair.view(),
                     ccm::kDiskVersion, ccm::kDiskBlocks, ccm::kDiskBlockBytes));
   const std::size_t columns = std::max(chosen.pair.node.view().size(), chosen.pair.partner.view().size());
   for (const BlockSight& block : sight.blocks) {
     print(fmt::format("  {}  {}\n", padded(block.node.view(), columns), sentence_of(block, sight.span)));
   }
-  print(pools ? text_of(*pools) : "  decides nothing: of an even number of disks one is left out\n");
+  print(pools ? text_of(*pools) : "  not used for arbitration, because the number of disks is even\n");
   print(fmt::format("  a direct read takes {}\n", reads_text(sight.reads)));
 }
 
@@ -189,10 +188,10 @@ std::vector<std::string> problems_of(const ccm::NetworkConfig& disk, const Mailb
   }
   const Duration usual = sight.reads.empty() ? Duration{} : sight.reads[sight.reads.size() / 2];
   if (kAccessesABeat * usual > disk.pace) {
-    problems.push_back(fmt::format(
-        "{}: half of the reads take {:.1f} ms and longer; a beat needs {} accesses, and pace_ms is {:g}: give it a "
-        "longer pace, or a quicker path",
-        disk.device, ms_of(usual), kAccessesABeat, ms_of(disk.pace)));
+    problems.push_back(
+        fmt::format("{}: the median read takes {:.1f} ms, a heartbeat needs {} accesses, and pace_ms is {:g}; raise "
+                    "pace_ms or use a faster path",
+                    disk.device, ms_of(usual), kAccessesABeat, ms_of(disk.pace)));
   }
   for (const BlockSight& block : sight.blocks) {
     const bool right = block.state == BlockSight::State::blank || block.state == BlockSight::State::beats ||
@@ -221,13 +220,14 @@ Exit init_mailbox(const Common& common, const std::string& device, bool overwrit
   if (common.json) {
     print_json({{"device", device}, {"made", !was_there}});
   } else {
-    print(device + (was_there ? " is this pair's already; nothing was changed\n"
-                    : *made == MadeArea::made_anew
-                        ? " was this pair's and is made anew: nothing is known there any more of who owns which pool. "
-                          "Restart hapaird on both nodes, one after the other: until then no lease rests on it\n"
-                        : " is now a mailbox disk of pair " + chosen->pair.pair.text() +
-                              "; both ccmds take it up by themselves. Where it replaces one that was in use, restart "
-                              "hapaird on both nodes, one after the other: until then no lease rests on it\n"));
+    print(device +
+          (was_there ? " already belongs to this pair; nothing was changed\n"
+           : *made == MadeArea::made_anew
+               ? " was reinitialized, and its record of pool owners is erased. Restart hapaird on both nodes, one at a "
+                 "time; until then the disk does not count for leases\n"
+               : " is now a mailbox disk of pair " + chosen->pair.pair.text() +
+                     "; ccmd on both nodes starts using it automatically. If it replaces a disk that was in use, "
+                     "restart hapaird on both nodes, one at a time; until then it does not count for leases\n"));
   }
   return Exit::ok;
 }
@@ -274,13 +274,14 @@ Exit check_mailboxes(const Common& common, const std::vector<std::string>& devic
     }
     for (std::size_t other = 0; other < i; ++other) {
       if (!same_disk(disk.device, chosen->disks[other].device)) continue;
-      found.push_back(disk.device + " and " + chosen->disks[other].device + " are one disk: what fails one fails both");
+      found.push_back(disk.device + " and " + chosen->disks[other].device +
+                      " are the same disk, so they fail together");
     }
     problems.insert(problems.end(), found.begin(), found.end());
     if (name_may_move(disk.device)) {
       notes.push_back(disk.device +
-                      ": may be another disk's name after the next boot; one below /dev/disk/by-id or "
-                      "/dev/mapper stays (nothing is written to a disk that is not this pair's)");
+                      ": this name may change at the next boot; use a name under /dev/disk/by-id or /dev/mapper. "
+                      "hapair never writes to a disk that is not this pair's");
     }
     if (!common.json && found.empty()) {
       print(fmt::format("{}: ok; a direct read takes {}\n", disk.device, reads_text(sight.reads)));

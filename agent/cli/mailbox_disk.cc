@@ -25,13 +25,13 @@ std::expected<Fd, std::string> open_alone(const std::string& device) {
   struct stat st{};
   if (::stat(device.c_str(), &st) != 0) {
     return failed(errno_text(device) + (errno == ENOENT
-                                            ? "; it may be a block device, or a file: fallocate -l 160KiB " + device
+                                            ? "; name a block device, or create a file: fallocate -l 160KiB " + device
                                             : std::string()));
   }
-  if (!S_ISBLK(st.st_mode) && !S_ISREG(st.st_mode)) return failed(device + ": is neither a block device nor a file");
+  if (!S_ISBLK(st.st_mode) && !S_ISREG(st.st_mode)) return failed(device + ": not a block device or a file");
   Fd disk(::open(device.c_str(), O_RDWR | O_CLOEXEC | (S_ISBLK(st.st_mode) ? O_EXCL : 0)));
   if (disk.valid()) return disk;
-  return failed(errno_text(device) + (errno == EBUSY ? "; it is mounted, or part of something that is in use" : ""));
+  return failed(errno_text(device) + (errno == EBUSY ? "; it is mounted or otherwise in use" : ""));
 }
 
 std::expected<void, std::string> write_area(const Fd& disk, const std::string& device, const ccm::DiskPair& of) {
@@ -90,14 +90,14 @@ std::expected<MadeArea, std::string> make_mailbox_area(const std::string& device
     if (!moves) return std::unexpected(moves.error());
     if (*moves)
       return failed(device +
-                    ": a node beats there, so the disk is in use. Nothing was written. Stop the pools and ccmd on both "
+                    ": a node is writing heartbeats to this disk. Nothing was written. Stop the pools and ccmd on both "
                     "nodes first");
   }
   const bool blank = !checked && std::ranges::all_of(there, [](std::byte byte) { return byte == std::byte{}; });
   if (!checked && !blank && !overwrite) {
     const auto what = checked.error() == ccm::DiskError::blank ? ccm::DiskError::no_area : checked.error();
     return failed(device + ": " + std::string(text_of(what)) +
-                  ". Nothing was written. If its first 160 KiB may be lost: add --overwrite");
+                  ". Nothing was written. To erase its first 160 KiB, add --overwrite");
   }
   if (auto written = write_area(*disk, device, of); !written) return std::unexpected(written.error());
   return checked ? MadeArea::made_anew : MadeArea::made;

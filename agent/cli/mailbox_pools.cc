@@ -38,40 +38,38 @@ std::string problem_of(const SlotOnDisk& on) {
     case ccm::SlotError::blank:
       return {};
     case ccm::SlotError::garbage:
-      return "what stands in its place is no slot, or half of one: make the disk anew with hapair mailbox init "
-             "--overwrite, then restart hapaird on both nodes";
+      return "the slot is damaged or partly written; run hapair mailbox init --overwrite, then restart hapaird on both "
+             "nodes";
     case ccm::SlotError::version:
-      return "it is of another version: install the same hapair on both nodes";
+      return "the slot has a different format version; install the same hapair version on both nodes";
     case ccm::SlotError::foreign_pair:
-      return "it is another pair's: see whose the disk is; where it is this pair's, make it anew with hapair mailbox "
-             "init --overwrite, then restart hapaird on both nodes";
+      return "the slot belongs to another pair; if the disk is this pair's, run hapair mailbox init --overwrite, then "
+             "restart hapaird on both nodes";
     case ccm::SlotError::foreign_node:
-      return "another node wrote it: give the nodes the same names in both configurations; where they have changed, "
-             "make the disk anew with hapair mailbox init --overwrite, then restart hapaird on both nodes";
+      return "another node wrote the slot; use the same node names in both configurations. If the names changed, run "
+             "hapair mailbox init --overwrite, then restart hapaird on both nodes";
     case ccm::SlotError::foreign_pool:
-      return "it is another pool's: list the pools in the same order on both nodes";
+      return "the slot belongs to another pool; list the pools in the same order on both nodes";
     case ccm::SlotError::misplaced:
-      return "it was written for another disk: list ccm.mailbox_disks in the same order on both nodes; where their "
-             "number "
-             "has changed, stop the pools and make all of them anew with hapair mailbox init --overwrite";
+      return "the slot was written for another disk; list ccm.mailbox_disks in the same order on both nodes. If the "
+             "number of disks changed, stop the pools and run hapair mailbox init --overwrite on each disk";
     case ccm::SlotError::forged:
-      return "it does not carry the MAC of this pair's key: compare the two key files; where the key has changed, stop "
-             "the pools and make all disks anew with hapair mailbox init --overwrite";
+      return "the slot failed authentication; compare the two key files. If the key changed, stop the pools and run "
+             "hapair mailbox init --overwrite on each disk";
     case ccm::SlotError::malformed:
-      return "its numbers contradict each other: report this as a mistake of hapair";
+      return "the slot's values are inconsistent; please report this as a bug in hapair";
   }
   return {};
 }
 
 std::string problem_text(const PoolOnDisk& pool, const SlotOnDisk& on) {
-  return fmt::format("{}: what {} wrote about its ownership cannot be used: {}", pool.pool.view(), on.node.view(),
-                     problem_of(on));
+  return fmt::format("{}: the ownership slot of {} is unusable: {}", pool.pool.view(), on.node.view(), problem_of(on));
 }
 
 std::string lines_of(const PoolOnDisk& pool) {
   const ccm::OwnershipDecision decided = decided_of(pool);
-  std::string out = decided.instance == 0 ? fmt::format("  {}: nothing is decided yet\n", pool.pool.view())
-                                          : fmt::format("  {}: decided for {} at epoch {} (instance {})\n",
+  std::string out = decided.instance == 0 ? fmt::format("  {}: no owner committed yet\n", pool.pool.view())
+                                          : fmt::format("  {}: committed to {} at epoch {} (instance {})\n",
                                                         pool.pool.view(), name_of(pool, decided.value.owner),
                                                         decided.value.epoch.value(), decided.instance);
   for (const SlotOnDisk& on : pool.slots) {
@@ -80,11 +78,11 @@ std::string lines_of(const PoolOnDisk& pool) {
       continue;
     }
     if (!under_way(*on.slot, decided)) continue;
-    out += fmt::format("  {}: ballot {} of {} is under way in instance {}: {}\n", pool.pool.view(), on.slot->ballot,
+    out += fmt::format("  {}: ballot {} of {} is in progress in instance {}: {}\n", pool.pool.view(), on.slot->ballot,
                        on.node.view(), on.slot->instance,
                        on.slot->voted_in == 0
                            ? "no vote yet"
-                           : fmt::format("a vote for {} at epoch {}, which may be decided",
+                           : fmt::format("a vote for {} at epoch {}, which may be committed",
                                          name_of(pool, on.slot->vote.owner), on.slot->vote.epoch.value()));
   }
   return out;
@@ -139,7 +137,7 @@ PoolsOnDisk look_at_pools(const std::string& device, const ccm::DiskPair& of, co
 }
 
 std::string text_of(const PoolsOnDisk& sight) {
-  if (sight.error != 0) return fmt::format("  the ownership cannot be read: {}\n", std::strerror(sight.error));
+  if (sight.error != 0) return fmt::format("  cannot read the ownership slots: {}\n", std::strerror(sight.error));
   std::string out;
   for (const PoolOnDisk& pool : sight.pools) out += lines_of(pool);
   return out;

@@ -112,7 +112,7 @@ std::vector<std::string> problems_of_device(const std::string& device) {
   struct stat st{};
   if (::stat(device.c_str(), &st) != 0) return {errno_text(device)};
   if (!S_ISBLK(st.st_mode)) {
-    if (!S_ISREG(st.st_mode)) return {device + ": is neither a block device nor a file"};
+    if (!S_ISREG(st.st_mode)) return {device + ": not a block device or a file"};
     if (st.st_size < static_cast<off_t>(ccm::kDiskBytes)) {
       problems.push_back(device + ": has " + std::to_string(st.st_size) + " bytes; a mailbox disk needs " +
                          std::to_string(ccm::kDiskBytes));
@@ -129,11 +129,11 @@ std::vector<std::string> problems_of_device(const std::string& device) {
                        std::to_string(ccm::kDiskBytes));
   }
   if (::ioctl(disk.get(), BLKROGET, &read_only) == 0 && read_only != 0) {
-    problems.push_back(device + ": is read-only: neither node can beat there");
+    problems.push_back(device + ": is read-only, so heartbeats cannot be written");
   }
   if (::ioctl(disk.get(), BLKSSZGET, &sector) == 0 && sector > static_cast<int>(ccm::kDiskBlockBytes)) {
-    problems.push_back(device + ": has sectors of " + std::to_string(sector) + " bytes; up to " +
-                       std::to_string(ccm::kDiskBlockBytes) + " can be used");
+    problems.push_back(device + ": has sectors of " + std::to_string(sector) + " bytes; at most " +
+                       std::to_string(ccm::kDiskBlockBytes) + " is supported");
   }
   return problems;
 }

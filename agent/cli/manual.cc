@@ -106,33 +106,50 @@ std::string endings_text(const std::vector<Ending>& endings, const std::string& 
 
 std::string manual_page(const CommandWords& hapair, const std::string& version) {
   std::string out = fmt::format(
-      ".\\\" Made by hapair when it was built, from the same words as its \\-\\-help.\n"
+      ".\\\" Generated from hapair's command definitions.\n"
       ".TH HAPAIR 1 \"\" \"hapair {}\" \"hapair\"\n"
-      ".nh\n.ad l\n"
-      ".SH NAME\nhapair \\- see and steer a storage pair\n"
-      ".SH SYNOPSIS\n{} {}\n"
+      ".nh\n"
+      ".ad l\n"
+      ".SH NAME\n"
+      "hapair \\- monitor and control a storage failover pair\n"
+      ".SH SYNOPSIS\n"
+      "{} {}\n"
       ".SH DESCRIPTION\n"
-      "Two storage servers stand in for each other, each with its agent, hapaird. This program asks the agent of the\n"
-      "node on which it runs, or tells it what to do. To look takes membership in the group hapair, or root.\n"
-      ".SH OPTIONS\n{}",
+      "hapair provides failover between two storage servers. This command talks to the daemon, hapaird, on the local\n"
+      "node. Root and the group hapair may run every command. The group hapair\\-view has read\\-only access.\n"
+      ".SH OPTIONS\n"
+      "{}",
       plain(version), synopsis(hapair), italic("COMMAND"), paragraphs(hapair.options));
-  out += ".TP\n" + bold("--json") + "\nof every command but top, behind it: answer in JSON, as its schema says\n";
+  out += ".TP\n" + bold("--json") + "\nprint JSON; give it after any command except top and metrics\n";
   out += ".SH COMMANDS\n";
   for (const CommandWords& command : hapair.commands) add_command(command, endings(hapair), out);
-  out += ".SH EXIT STATUS\nWhere a command says nothing else:\n";
+  out += ".SH EXIT STATUS\nUnless a command lists its own:\n";
   for (const Ending& ending : hapair.endings) {
     out += fmt::format(".TP\n{}\n{}\n", bold(std::to_string(ending.status)), plain(ending.when));
   }
   out +=
       ".SH ENVIRONMENT\n"
-      ".TP\n\\fBHAPAIR_CONFIG\\fR\nthe configuration, where \\fB\\-\\-config\\fR is not given\n"
-      ".TP\n\\fBNO_COLOR\\fR\nset to anything: no colours\n"
-      ".TP\n\\fBTERM\\fR\n\\fBdumb\\fR: likewise\n"
+      ".TP\n"
+      "\\fBHAPAIR_CONFIG\\fR\n"
+      "the configuration file, if \\fB\\-\\-config\\fR is not given\n"
+      ".TP\n"
+      "\\fBNO_COLOR\\fR\n"
+      "disables colors if set\n"
+      ".TP\n"
+      "\\fBTERM\\fR\n"
+      "disables colors if set to \\fBdumb\\fR\n"
       ".SH FILES\n"
-      ".TP\n\\fI/etc/hapair/hapair.json\\fR\nthe configuration of the node\n"
-      ".TP\n\\fI/run/hapair/hapair.sock\\fR\nwhere the agent listens\n"
-      ".TP\n\\fI/usr/share/hapair/schema\\fR\nJSON Schemas of what \\fB\\-\\-json\\fR prints\n"
-      ".SH SEE ALSO\n\\fBhapaird\\fR(8), \\fBccmd\\fR(8)\n";
+      ".TP\n"
+      "\\fI/etc/hapair/hapair.json\\fR\n"
+      "this node's configuration\n"
+      ".TP\n"
+      "\\fI/run/hapair/hapair.sock\\fR\n"
+      "hapaird's control socket\n"
+      ".TP\n"
+      "\\fI/usr/share/hapair/schema\\fR\n"
+      "JSON Schemas for the output of \\fB\\-\\-json\\fR\n"
+      ".SH SEE ALSO\n"
+      "\\fBhapaird\\fR(8), \\fBccmd\\fR(8)\n";
   return out;
 }
 

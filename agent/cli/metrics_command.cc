@@ -22,7 +22,7 @@ Exit show_metrics(const Common& common) {
 
 void add_metrics(CommandLine& line) {
   line.add("metrics",
-           {.what = "this node's metrics, as Prometheus reads them", .example = "hapair metrics", .json = false},
+           {.what = "print this node's metrics in Prometheus format", .example = "hapair metrics", .json = false},
            [&line] { return show_metrics(line.common()); });
 }
 

@@ -130,14 +130,13 @@ std::string otherwise_text(const std::vector<Otherwise>& all, const Style& style
   constexpr std::size_t kIndent = 4;
   std::string out;
   for (const Otherwise& each : all) {
-    out +=
-        "\n" +
-        wrapped(each.pool.empty()
-                    ? std::string("No pool was taken. For one of the partner's, one of these would have had to be:")
-                    : fmt::format("{} was {}. For it to be served here, one of these would have had to be:", each.pool,
-                                  each.state),
-                0, style.width) +
-        "\n";
+    out += "\n" +
+           wrapped(each.pool.empty()
+                       ? std::string("No pool was taken over. A takeover needs one of these events:")
+                       : fmt::format("{} was in state {}. Serving it here needed one of these events:", each.pool,
+                                     each.state),
+                   0, style.width) +
+           "\n";
     for (const Transition& way : each.ways) {
       const std::string guard = way.guard == agent::Guard::always ? "" : " [" + std::string(text_of(way.guard)) + "]";
       out += "  - " + wrapped(fmt::format("{}{}: {}", text_of(way.event), guard, way.sentence), kIndent, style.width) +

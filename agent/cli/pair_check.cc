@@ -37,12 +37,15 @@ void compare_keys(const agent::AgentConfig& one, const agent::AgentConfig& other
   if (!problems.empty()) return;
   std::error_code ignored;
   if (std::filesystem::equivalent(key, other_key, ignored)) {
-    remarks.push_back(fmt::format("{} was taken for the key of both: on each node `hapair check` must say {}", key,
-                                  key_fingerprint(key)));
+    remarks.push_back(
+        fmt::format("Both files name the key {}, so the keys were not compared. On each node, `hapair check` must show "
+                    "the fingerprint {}",
+                    key, key_fingerprint(key)));
   } else if (key_fingerprint(key) != key_fingerprint(other_key)) {
     problems.push_back(other.source.remark(
-        "key_file", fmt::format("found the key {} ({}); allowed: {}, as {} has it: copy one node's key to the other",
-                                key_fingerprint(other_key), other_key, key_fingerprint(key), key)));
+        "key_file",
+        fmt::format("found key fingerprint {} ({}); allowed: {}, as in {}. Copy one node's key to the other",
+                    key_fingerprint(other_key), other_key, key_fingerprint(key), key)));
   }
 }
 
@@ -92,9 +95,9 @@ Exit check_pair(const Common& common, const std::string& one, const std::string&
   if (common.json) {
     print_json({{"files", {one, other}}, {"ok", problems.empty()}, {"problems", problems}, {"warnings", remarks}});
   } else if (problems.empty()) {
-    print(fmt::format("{} and {}: ok, they belong together\n", one, other));
+    print(fmt::format("{} and {}: ok, the files match\n", one, other));
     for (const std::string& remark : remarks) print("  " + remark + "\n");
-    print("On each node `hapair check` looks at what only that node can tell, too.\n");
+    print("Also run `hapair check` on each node to check its devices and programs.\n");
   }
   for (const std::string& problem : problems) std::fprintf(stderr, "%s\n", problem.c_str());
   return problems.empty() ? Exit::ok : Exit::configuration;

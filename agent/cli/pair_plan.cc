@@ -75,7 +75,7 @@ std::string links_text(const PairPlan& plan, Side side, bool rails) {
 
 std::string ccm_text(const PairPlan& plan, Side side, bool leases) {
   std::vector<std::string> parts{
-      "    // How the two see each other's memory, in the same order on both nodes\n    \"rails\": [\n" +
+      "    // RDMA links to the partner, in the same order on both nodes\n    \"rails\": [\n" +
       links_text(plan, side, true) + "\n    ]"};
   if (const std::string networks = links_text(plan, side, false); !networks.empty()) {
     parts.push_back(
@@ -91,12 +91,13 @@ std::string ccm_text(const PairPlan& plan, Side side, bool leases) {
                                 in_json(plan.mailboxes[i])));
   }
   if (!disks.empty()) {
-    parts.push_back("    // Prepared once, for both nodes: hapair mailbox init DEVICE\n    \"mailbox_disks\": [\n" +
-                    comma_lines(disks) + "\n    ]");
+    parts.push_back(
+        "    // Prepare each disk once, for both nodes: hapair mailbox init DEVICE\n    \"mailbox_disks\": [\n" +
+        comma_lines(disks) + "\n    ]");
   }
   if (leases) {
     parts.emplace_back(
-        "    // Resets this node where it cannot stop its pools in time: its partner relies on it\n"
+        "    // Resets this node if it cannot stop its pools in time. The partner relies on this.\n"
         "    \"watchdog\": {\"device\": \"/dev/watchdog0\", \"timeout_ms\": 10000}");
   }
   return "  \"ccm\": {\n" + comma_lines(parts) + "\n  }";
@@ -109,8 +110,12 @@ std::string fence_text(const PlannedFence& fence) {
   std::string all;
   for (const std::string& option : options) all += (all.empty() ? "" : ", ") + option;
   return fmt::format(
-      "  // Against the partner\n  \"fencing\": {{\n    \"devices\": [\n"
-      "      {{\"name\": \"power\", \"{}\": {}, \"options\": {{{}}}}}\n    ]\n  }}",
+      "  // Devices that power off the partner\n"
+      "  \"fencing\": {{\n"
+      "    \"devices\": [\n"
+      "      {{\"name\": \"power\", \"{}\": {}, \"options\": {{{}}}}}\n"
+      "    ]\n"
+      "  }}",
       fence.agent == "ipmi" ? "type" : "agent", in_json(fence.agent), all);
 }
 
@@ -146,22 +151,23 @@ std::string configuration_of(const PairPlan& plan, Side side) {
   };
   if (leases) {
     parts.emplace_back(
-        "  // No fence device: a partner that is silent has stopped when its lease on the mailbox disk is over\n"
+        "  // No fence device: a silent partner is taken over when its lease on the mailbox disk expires\n"
         "  \"arbiter\": \"mailbox\"");
   }
   if (fence) parts.push_back(fence_text(*fence));
   if (!fence && !leases) {
     parts.emplace_back(
-        "  // Nothing can prove that a silent partner has stopped: an operator decides (hapair confirm-down).\n"
-        "  // Give a fence device, or a mailbox disk and a watchdog, and take this out\n"
+        "  // Nothing can prove that a silent partner has stopped, so a takeover needs hapair confirm-down.\n"
+        "  // Add a fence device, or a mailbox disk and a watchdog, then remove this setting.\n"
         "  \"takeover\": {\"automatic\": false}");
   }
   std::vector<std::string> pools;
   pools.reserve(plan.pools.size());
   for (const PlannedPool& pool : plan.pools) pools.push_back(pool_text(pool));
   parts.push_back("  // The same on both nodes, in the same order\n  \"pools\": [\n" + comma_lines(pools) + "\n  ]");
-  return "// Made by hapair init. Every key, with its default: share/doc/hapair/hapair.example.json. After a change:\n"
-         "// hapair check, and hapair reload or a restart, as that says.\n{\n" +
+  return "// Created by hapair init. share/doc/hapair/hapair.example.json lists every key and its default.\n"
+         "// After a change, run hapair check and then hapair reload.\n"
+         "{\n" +
          comma_lines(parts) + "\n}\n";
 }
 
@@ -203,7 +209,7 @@ Taken<PlannedFence> take_fence(std::string_view text) {
   for (const std::string& word : words) {
     const std::size_t equals = word.find('=');
     if (equals == 0 || equals == std::string::npos)
-      return std::unexpected(not_allowed(word, "options as NAME=VALUE; " + fence.agent + " --help names them"));
+      return std::unexpected(not_allowed(word, "options as NAME=VALUE; see " + fence.agent + " --help"));
     fence.options.emplace_back(word.substr(0, equals), word.substr(equals + 1));
   }
   return fence;
@@ -240,7 +246,8 @@ Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan) {
     } else if (const auto known = keys.find(key); known != keys.end() && !value.empty()) {
       *known->second = value;
     } else {
-      return std::unexpected(not_allowed(part, "name=, home=, device=, directory=, ip=, fstype=, with commas between"));
+      return std::unexpected(
+          not_allowed(part, "a comma-separated list of name=, home=, device=, directory=, ip=, fstype="));
     }
   }
   if (const auto name = take_name(pool.name); !name) return std::unexpected("name: " + name.error());

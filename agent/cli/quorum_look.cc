@@ -16,13 +16,13 @@ constexpr Duration kQuorumTimeout = std::chrono::seconds(5);  // hapaird's own i
 QuorumLook look_at_quorum(const agent::AgentConfig& config) {
   if (config.arbiter != agent::ArbiterKind::corosync) return std::nullopt;
   const std::string& agent = config.places.agent_program;
-  if (agent.empty()) return std::unexpected("hapaird, which asks Corosync, is neither beside hapair nor in /usr/sbin");
+  if (agent.empty()) return std::unexpected("cannot query Corosync: hapaird is not in hapair's folder or in /usr/sbin");
   const auto lease = std::to_string(config.lease.duration / std::chrono::milliseconds(1));
   const auto ran = run_program({agent, "--ask-corosync", config.pair.node.text(), config.pair.partner.text(), lease},
                                Output::words, kQuorumTimeout);
   if (!ran) return std::unexpected(ran.error());
   const Json said = Json::parse(ran->said, nullptr, false);
-  if (!said.is_object()) return std::unexpected(fmt::format("{} was asked about Corosync and gave no answer", agent));
+  if (!said.is_object()) return std::unexpected(fmt::format("{} gave no answer when asked to query Corosync", agent));
   if (said.contains("error")) return std::unexpected(said.value("error", ""));
   return QuorumFound{.problem = said.value("problem", ""),
                      .trouble = said.value("trouble", ""),
@@ -32,15 +32,15 @@ QuorumLook look_at_quorum(const agent::AgentConfig& config) {
 
 std::string quorum_warning(const QuorumLook& look) {
   if (!look) return {};
-  if (!*look) return look->error() + ": no lease is granted, and what the rows below promise of leases does not hold";
+  if (!*look) return look->error() + "; leases are unavailable, so the results below that rely on them do not apply";
   if ((*look)->problem.empty()) return {};
-  return "Corosync grants no leases, and what the rows below promise of them does not hold: " + (*look)->problem;
+  return "Corosync grants no leases, so the results below that rely on them do not apply: " + (*look)->problem;
 }
 
 std::string quorum_text(const QuorumLook& look, const Style& style) {
   if (!look) return {};
   const auto& found = *look;
-  std::string out = "\n" + toned("Corosync on this node, as it runs now:", Tone::dim, style) + "\n";
+  std::string out = "\n" + toned("Current Corosync state on this node:", Tone::dim, style) + "\n";
   const auto row = [&](const std::string& text, Tone tone) {
     out += "  " + toned(wrapped(text, 2, style.width), tone, style) + "\n";
   };
@@ -52,10 +52,9 @@ std::string quorum_text(const QuorumLook& look, const Style& style) {
   if (!found->problem.empty()) row("no leases: " + found->problem, Tone::bad);
   if (!found->trouble.empty()) row(found->trouble, Tone::bad);
   if (found->slack.count() > 0) {
-    row(fmt::format(
-            "a node may count the quorum device's vote for {} after it was given to others; twice that is waited "
-            "for besides a lease",
-            duration_text(found->slack.count())),
+    row(fmt::format("a node may keep counting the quorum device's vote for {} after losing it; a takeover waits twice "
+                    "that in addition to the lease",
+                    duration_text(found->slack.count())),
         Tone::plain);
   }
   return out;

@@ -92,12 +92,12 @@ std::string session_text(const ccm::CcmSelfLayout& self) {
   const std::string_view software = ccm::name_in(self.partner_software);
   switch (static_cast<ccm::SessionState>(self.session)) {
     case ccm::SessionState::none:
-      return "session: none, the partner has not been heard";
+      return "session: none, no contact with the partner yet";
     case ccm::SessionState::established:
       return fmt::format("session: protocol {}, the partner runs hapair {}", self.protocol, software);
     case ccm::SessionState::refused:
       return fmt::format(
-          "session: refused, no protocol in common with the partner's hapair {}; install versions with one in common",
+          "session: refused, no protocol in common with the partner's hapair {}; install compatible versions",
           software.empty() ? "(older)" : software);
   }
   return {};
@@ -105,15 +105,15 @@ std::string session_text(const ccm::CcmSelfLayout& self) {
 
 // "beats every 10 ms cost 1.9 % of a core"
 std::string cost_text(const ccm::CcmSelfLayout& self) {
-  const std::string beats = fmt::format("beats every {:g} ms", self.pace_us / 1000.0);
-  if (self.beat_cost_ppm == 0) return beats + ": what they cost is known a few seconds after ccmd's start";
-  return beats + fmt::format(" cost {:.1f} % of a core", self.beat_cost_ppm / 10'000.0);
+  const std::string beats = fmt::format("heartbeats every {:g} ms", self.pace_us / 1000.0);
+  if (self.beat_cost_ppm == 0) return beats + "; their CPU cost is measured a few seconds after ccmd starts";
+  return beats + fmt::format(" use {:.1f} % of a core", self.beat_cost_ppm / 10'000.0);
 }
 
 std::string networks_text(const ccm::CcmSelfLayout& self, Instant now, const Style& style) {
   if (networks_of(self).empty()) return {};
-  std::vector<std::array<std::string, 9>> rows{
-      {"NETWORK", "ADDRESS", "STATE", "ROUND TRIP last/min/mean/max", "PACE", "SENT", "HEARD", "LOST", "REFUSED"}};
+  std::vector<std::array<std::string, 9>> rows{{"NETWORK", "ADDRESS", "STATE", "ROUND TRIP last/min/mean/max",
+                                                "INTERVAL", "SENT", "RECEIVED", "LOST", "REJECTED"}};
   for (const ccm::NetworkSelfLayout& network : networks_of(self)) {
     rows.push_back({std::string(ccm::name_in(network.name)), std::string(ccm::name_in(network.address)),
                     std::string(ccm::text_of(ccm::state_of(network, now))), round_trips(network),
@@ -154,7 +154,7 @@ WatchdogWords watchdog_of(const ccm::CcmSelfLayout& self) {
 
 std::string rails_text(const ccm::CcmSelfLayout& self, Instant now, const Style& style) {
   std::vector<std::array<std::string, 9>> rows{
-      {"RAIL", "FABRIC", "DEVICE", "STATE", "FOR", "ROUND TRIP last/min/mean/max", "READS", "TURNED AWAY", "ERRORS"}};
+      {"RAIL", "FABRIC", "DEVICE", "STATE", "FOR", "ROUND TRIP last/min/mean/max", "READS", "REJECTED", "ERRORS"}};
   for (const RailSelfLayout& rail : rails_of(self)) {
     rows.push_back({std::string(ccm::name_in(rail.name)), std::string(ccm::name_in(rail.fabric)),
                     std::string(ccm::name_in(rail.device)), std::string(state_of(rail, now)),
@@ -267,7 +267,7 @@ Json rails_json(const ccm::CcmSelfLayout& self, Instant now) {
 }
 
 std::string judgement_text(const AgentsWord& agent, const Style& style) {
-  if (!agent) return "\nnobody judges the partner by this: " + agent.error() + "\n";
+  if (!agent) return "\nthe partner's state is unavailable: " + agent.error() + "\n";
   const control::v1::PartnerStatus& partner = agent->partner_status();
   std::string out = fmt::format("\n{}: {}, {}\n", agent->partner(), partner.verdict(), suspicion_text(partner));
   for (const std::string& limits : limits_text(*agent, style)) out += limits + "\n";

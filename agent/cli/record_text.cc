@@ -7,6 +7,8 @@
 #include <iterator>
 #include <string_view>
 
+#include "agent/cli/decision_summary.h"
+
 namespace hapair::cli {
 namespace {
 
@@ -37,27 +39,6 @@ std::string step_word(const RecordEntry& record) {
 std::string step_text(const RecordEntry& record) {
   const std::string channel = field_of(record, "channel") + ": ";
   return record.text().starts_with(channel) ? record.text().substr(channel.size()) : record.text();
-}
-
-// What the decision led to, for the head line: where each pool stands at its end, or the verdict alone.
-std::string outcome_of(const std::vector<const RecordEntry*>& records) {
-  std::vector<std::pair<std::string, std::string>> pools;
-  std::string verdict;
-  for (const RecordEntry* record : records) {
-    if (record->kind() == "verdict") verdict = record->text();
-    if (record->kind() != "pool-state") continue;
-    const std::string to = field_of(*record, "to");
-    const auto it = std::ranges::find(pools, record->pool(), &std::pair<std::string, std::string>::first);
-    if (it == pools.end()) {
-      pools.emplace_back(record->pool(), to);
-    } else {
-      it->second = to;
-    }
-  }
-  if (pools.empty()) return verdict.empty() ? "" : verdict + ", and no pool moved";
-  std::string out;
-  for (const auto& [pool, state] : pools) out += fmt::format("{}{} is {}", out.empty() ? "" : ", ", pool, state);
-  return verdict.empty() ? out : verdict + "; " + out;
 }
 
 std::int64_t when_of(const RecordEntry* record) { return record->when_ns(); }
@@ -175,7 +156,7 @@ std::string outcome_text(const RecordsReply& records, std::uint64_t decision) {
     if (decision != 0 && record.decision() == decision) own.push_back(&record);
   }
   std::ranges::stable_sort(own, {}, when_of);
-  return outcome_of(own);
+  return decision_summary(own);
 }
 
 std::string why_text(const RecordsReply& records, std::uint64_t decision, const Style& style) {
@@ -183,7 +164,7 @@ std::string why_text(const RecordsReply& records, std::uint64_t decision, const 
   if (chosen.empty()) return {};
   std::vector<const RecordEntry*> own;
   std::ranges::copy_if(chosen, std::back_inserter(own), [](const RecordEntry* each) { return !is_clusters(*each); });
-  const std::string outcome = outcome_of(own);
+  const std::string outcome = decision_summary(own);
   std::size_t word = 0;
   for (const RecordEntry* record : chosen) word = std::max(word, step_word(*record).size());
   const std::int64_t first_ns = chosen.front()->when_ns();
@@ -192,7 +173,7 @@ std::string why_text(const RecordsReply& records, std::uint64_t decision, const 
 
   std::string out = fmt::format("Decision {} of {}, from {} UTC", decision, records.node(), wall_text(first_us, true));
   if (!outcome.empty()) out += ": " + outcome;
-  out += "\n" + toned(fmt::format("\n{:>12}  {}  what\n", "ms", padded("channel or step", word)), Tone::dim, style);
+  out += "\n" + toned(fmt::format("\n{:>12}  {}  event\n", "ms", padded("link or step", word)), Tone::dim, style);
   const std::size_t indent = 12 + 2 + std::max<std::size_t>(word, 15) + 2;
   for (const RecordEntry* record : chosen) {
     const double ms = static_cast<double>(record->when_ns() - first_ns) / 1e6;
@@ -201,8 +182,8 @@ std::string why_text(const RecordsReply& records, std::uint64_t decision, const 
   }
   const auto took = static_cast<double>(chosen.back()->when_ns() - first_ns) / 1e6;
   const std::size_t clusters = chosen.size() - own.size();
-  return out + fmt::format("\n{} steps in {:.1f} ms{}\n", chosen.size(), took,
-                           clusters == 0 ? "" : fmt::format(", {} of them Pacemaker's", clusters));
+  return out + fmt::format("\n{} {} in {:.1f} ms{}\n", chosen.size(), chosen.size() == 1 ? "step" : "steps", took,
+                           clusters == 0 ? "" : fmt::format(", {} of them by Pacemaker", clusters));
 }
 
 }  // namespace hapair::cli

@@ -15,7 +15,7 @@ Exit reload(const Common& common) {
   const auto& answer = reply->command();
   if (common.json) print_json({{"accepted", answer.accepted()}, {"reason", answer.reason()}});
   if (!answer.accepted()) {
-    std::fprintf(stderr, "hapair: not taken up, %s\n", answer.reason().c_str());
+    std::fprintf(stderr, "hapair: reload rejected; %s\n", answer.reason().c_str());
     return Exit::failed;
   }
   if (!common.json) print(answer.reason() + "\n");
@@ -25,16 +25,15 @@ Exit reload(const Common& common) {
 }  // namespace
 
 void add_reload(CommandLine& line) {
-  line.add("reload",
-           {.what = "have hapaird read its configuration anew, without a restart",
-            .example = "hapair reload",
-            .notes = "At once: alerts, fencing, takeover, giveback, shutdown, and of pools the vetoes and of their\n"
-                     "resources the time-outs, monitor_interval_ms, on_failure and restarts. All else takes a restart, "
-                     "and\n"
-                     "then nothing of the file is taken up: what is in force is always one whole file. hapair status "
-                     "tells\n"
-                     "where one was refused."},
-           [&line] { return reload(line.common()); });
+  line.add(
+      "reload",
+      {.what = "reload the configuration without restarting hapaird",
+       .example = "hapair reload",
+       .notes =
+           "These settings can be reloaded: alerts, fencing, takeover, giveback, shutdown, pool vetoes, and a\n"
+           "resource's timeouts, monitor_interval_ms, on_failure and restarts. Any other change requires a restart.\n"
+           "A reload applies the whole file or nothing; hapair status shows a rejected reload."},
+      [&line] { return reload(line.common()); });
 }
 
 }  // namespace hapair::cli

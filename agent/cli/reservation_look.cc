@@ -34,13 +34,13 @@ ReservationLook look_at_reservations(const agent::AgentConfig& config) {
   }
   if (!ran->ended) {
     look.problems.push_back(
-        "a reserved disk does not answer, and hapair-reserve hangs on it (process state D: ps aux)");
+        "a reserved disk does not respond, and hapair-reserve is blocked on it (state D in ps aux)");
     return look;
   }
   if (WIFEXITED(ran->status) && WEXITSTATUS(ran->status) == 0) return look;
   std::istringstream lines(ran->said);
   for (std::string line; std::getline(lines, line);) look.problems.push_back(line);
-  if (look.problems.empty()) look.problems.emplace_back("hapair-reserve check failed without a word");
+  if (look.problems.empty()) look.problems.emplace_back("hapair-reserve check failed without an error message");
   return look;
 }
 

@@ -31,14 +31,14 @@ void write_all(std::string_view text) {
 }  // namespace
 
 std::string Screen::missing() {
-  if (::isatty(STDIN_FILENO) != 1 || ::isatty(STDOUT_FILENO) != 1) return "there is no terminal here";
-  return shows_colour(std::getenv("TERM"), nullptr) ? "" : "this terminal (TERM) cannot be drawn anew in place";
+  if (::isatty(STDIN_FILENO) != 1 || ::isatty(STDOUT_FILENO) != 1) return "this command needs a terminal";
+  return shows_colour(std::getenv("TERM"), nullptr) ? "" : "this terminal type (TERM) does not support live updates";
 }
 
 std::expected<Screen, std::string> Screen::open() {
   if (std::string why = missing(); !why.empty()) return std::unexpected(std::move(why));
   termios before{};
-  if (::tcgetattr(STDIN_FILENO, &before) != 0) return std::unexpected(errno_text("the terminal does not answer"));
+  if (::tcgetattr(STDIN_FILENO, &before) != 0) return std::unexpected(errno_text("cannot read the terminal settings"));
   sigset_t signals;
   ::sigemptyset(&signals);
   for (const int each : {SIGWINCH, SIGINT, SIGTERM, SIGHUP, SIGQUIT}) ::sigaddset(&signals, each);
@@ -50,7 +50,8 @@ std::expected<Screen, std::string> Screen::open() {
   raw.c_lflag &= static_cast<tcflag_t>(~(ICANON | ECHO | ISIG));
   raw.c_cc[VMIN] = 0;
   raw.c_cc[VTIME] = 0;
-  if (::tcsetattr(STDIN_FILENO, TCSANOW, &raw) != 0) return std::unexpected(errno_text("the terminal does not obey"));
+  if (::tcsetattr(STDIN_FILENO, TCSANOW, &raw) != 0)
+    return std::unexpected(errno_text("cannot change the terminal settings"));
   return Screen(before, std::move(fd), shows_colour(std::getenv("TERM"), std::getenv("NO_COLOR")));
 }
 

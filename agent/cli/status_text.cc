@@ -29,9 +29,13 @@ Tone tone_of_node(std::string_view state) {
   return Tone::wary;
 }
 
+bool runs_on_partner(const PoolStatus& pool) {
+  return pool.state() == "elsewhere" && pool.partner_state() == "serving";
+}
+
 Tone tone_of_pool(const PoolStatus& pool) {
   if (pool.state() == "failed" || pool.failed_here()) return Tone::bad;
-  return pool.state() == "serving" || pool.state() == "elsewhere" ? Tone::good : Tone::wary;
+  return pool.state() == "serving" || runs_on_partner(pool) ? Tone::good : Tone::wary;
 }
 
 std::string line(std::string_view label, std::string_view text, const Style& style) {
@@ -61,11 +65,11 @@ std::string head(const StatusReply& status, const Style& style) {
 }
 
 std::string refusals(const control::v1::CcmStatus& ccm) {
-  const std::array<std::pair<const char*, std::uint64_t>, 5> counters{{{"by key", ccm.refused_key()},
-                                                                       {"by identity", ccm.refused_identity()},
-                                                                       {"by layout", ccm.refused_layout()},
-                                                                       {"as stale", ccm.refused_stale()},
-                                                                       {"as malformed", ccm.refused_malformed()}}};
+  const std::array<std::pair<const char*, std::uint64_t>, 5> counters{{{"wrong key", ccm.refused_key()},
+                                                                       {"wrong identity", ccm.refused_identity()},
+                                                                       {"wrong format", ccm.refused_layout()},
+                                                                       {"stale", ccm.refused_stale()},
+                                                                       {"malformed", ccm.refused_malformed()}}};
   std::vector<std::string> parts;
   for (const auto& [word, count] : counters) {
     if (count > 0) parts.push_back(fmt::format("{} {}", count, word));
@@ -86,7 +90,7 @@ std::string clocks(const StatusReply& status, const Style& style) {
       text += fmt::format("this node was {} {}, last for {}, {} ago; ", jumps.kind(), times, by, ago);
     }
   }
-  return text.empty() ? text : line("  clocks", text + "no verdict rests on that", style);
+  return text.empty() ? text : line("  clocks", text + "failure detection is not affected", style);
 }
 
 // Of the CCM's own words for kinds of refusals, whether this is one that any network or disk causes by itself.
@@ -113,16 +117,16 @@ std::string odd_input(const control::v1::NetworkStatus& network) {
   }
   for (const auto& [kind, count] : std::map(network.notices_refused().begin(), network.notices_refused().end())) {
     const bool known = harmless<ccm::NoticeRefusal, ccm::kNoticeRefusals>(kind);
-    (known ? usual : refused).push_back(fmt::format("{} {} beside a beat", count, kind));
+    (known ? usual : refused).push_back(fmt::format("{} {} notice", count, kind));
   }
-  return (refused.empty() ? "" : "; refused: " + joined(refused)) +
+  return (refused.empty() ? "" : "; rejected: " + joined(refused)) +
          (usual.empty() ? "" : "; harmless: " + joined(usual));
 }
 
 std::string network_text(const control::v1::NetworkStatus& network) {
   std::string text = network.state() + (network.is_disk() ? " (mailbox disk)" : " (UDP)");
   if (network.state() == "unsent") text += ": " + network.send_error();
-  if (network.state() == "one-way") text += ": the partner is heard, and does not hear this node";
+  if (network.state() == "one-way") text += ": the partner is heard, but does not hear this node";
   if (network.round_trip_ns() > 0 && network.state() == "beats") {
     text += ", " + round_trip_text(network.round_trip_ns(), network.round_trip_mean_ns());
   }
@@ -156,22 +160,22 @@ std::string watchdog(const StatusReply& status, const Style& style) {
 std::string early_channel(const StatusReply& status, const Style& style) {
   const auto& ccm = status.ccm();
   if (!ccm.running()) {
-    const std::string what = ccm.problem().empty() ? "this node's CCM does not run" : ccm.problem();
-    return line("early channel", toned(what, Tone::bad, style), style) + clocks(status, style) + early_boot(ccm, style);
+    const std::string what = ccm.problem().empty() ? "ccmd is not running on this node" : ccm.problem();
+    return line("links", toned(what, Tone::bad, style), style) + clocks(status, style) + early_boot(ccm, style);
   }
-  std::string out = line("early channel", joined({ccm.handshake(), with("this node in phase", ccm.phase())}), style);
+  std::string out = line("links", joined({ccm.handshake(), with("local boot phase", ccm.phase())}), style);
   for (const auto& rail : ccm.rails()) {
     std::string text = fmt::format("{} ({})", rail.handshake(), rail.fabric());
     if (rail.handshake() == "connected") {
       text = joined({text, rail.late() ? "late" : "", round_trip_text(rail.round_trip_ns(), rail.round_trip_mean_ns()),
-                     fmt::format("the handshake took {:.1f} ms", static_cast<double>(rail.connected_in_us()) / 1000)});
+                     fmt::format("handshake {:.1f} ms", static_cast<double>(rail.connected_in_us()) / 1000)});
     } else if (rail.last_error() != "none") {
       text += ", " + rail.last_error();
     }
     out += line("  " + rail.name(), text, style);
   }
   for (const auto& network : ccm.networks()) out += line("  " + network.name(), network_text(network), style);
-  if (const std::string refused = refusals(ccm); !refused.empty()) out += line("  refused", refused, style);
+  if (const std::string refused = refusals(ccm); !refused.empty()) out += line("  rejected", refused, style);
   return out + clocks(status, style) + early_boot(ccm, style);
 }
 
@@ -180,11 +184,11 @@ constexpr std::array<std::string_view, 6> kVerdictsWithoutPages{"unknown",  "unp
                                                                 "ccm-gone", "interconnect-lost", "unreachable"};
 
 std::string client_text(const control::v1::PartnerClient& client, const Style& style) {
-  std::string text = client.name() + (client.beats() ? "" : ", whose beat stands");
+  std::string text = client.name() + (client.beats() ? "" : ", no heartbeat");
   if (client.tells_progress()) {
     text += fmt::format(", {} done, {} outstanding", client.completed(), client.outstanding());
     if (client.outstanding() > 0) {
-      text += fmt::format(", last moved {} ago (limit {})",
+      text += fmt::format(", last progress {} ago (timeout {})",
                           duration_text(static_cast<std::int64_t>(client.stands_us()) * 1000),
                           duration_text(static_cast<std::int64_t>(client.limit_us()) * 1000));
     }
@@ -199,7 +203,7 @@ std::string partner(const StatusReply& status, const Style& style) {
       partner.since_ns() > 0 ? " for " + duration_text(status.now_ns() - partner.since_ns()) : std::string();
   const std::string suspicion = suspicion_text(partner);
   const std::string said =
-      joined({with("phase", partner.phase()), with("agent", partner.agent()), with("says", partner.node_state())});
+      joined({with("phase", partner.phase()), with("hapaird", partner.agent()), with("state", partner.node_state())});
   const std::string verdict = toned(partner.verdict(), tone, style) + since;
   // What it said last, where nothing that is proved to be its own comes any more.
   const bool stale = std::ranges::count(kVerdictsWithoutPages, partner.verdict()) > 0 && !said.empty();
@@ -208,11 +212,12 @@ std::string partner(const StatusReply& status, const Style& style) {
   for (const auto& evidence : partner.because()) {
     out += line("", fmt::format("{}: {}", evidence.channel(), evidence.fact()), style);
   }
-  for (const auto& client : partner.clients()) out += line("", "its client " + client_text(client, style), style);
+  for (const auto& client : partner.clients()) out += line("", "consumer " + client_text(client, style), style);
   for (const std::string& limits : limits_text(status, style)) out += line("", limits, style);
   if (status.configuration_differs()) {
-    out += line("", toned("its arbiter or its pools are configured otherwise: compare the two files", Tone::bad, style),
-                style);
+    out +=
+        line("", toned("configuration mismatch: its arbiter or pools differ; compare the two files", Tone::bad, style),
+             style);
   }
   return out;
 }
@@ -220,18 +225,18 @@ std::string partner(const StatusReply& status, const Style& style) {
 // What an operator has forbidden, most important first, for it explains what does not happen.
 std::string inhibitions(const StatusReply& status, const Style& style) {
   static const std::map<std::string, std::string> kTexts = {
-      {"takeover", "takes nothing over by itself"},
-      {"giveback", "gives nothing back by itself"},
-      {"maintenance", "in maintenance: everything is left as it is"},
-      {"partner-maintenance", "its partner is in maintenance: its pools are left alone"}};
+      {"takeover", "automatic takeover is disabled"},
+      {"giveback", "automatic giveback is disabled"},
+      {"maintenance", "in maintenance: automatic failover and resource monitoring are off"},
+      {"partner-maintenance", "the partner is in maintenance: its pools are not taken over automatically"}};
   std::string out;
   for (const auto& inhibition : status.inhibitions()) {
     const auto known = kTexts.find(inhibition.what());
     std::string text = known == kTexts.end() ? inhibition.what() : known->second;
     text += inhibition.has_left_ns() ? fmt::format(", for another {}", duration_text(inhibition.left_ns()))
-                                     : std::string(", until it is ended");
+                                     : std::string(", with no time limit");
     text += fmt::format(" ({}: {})", inhibition.by(), inhibition.reason());
-    out += line(out.empty() ? "held back" : "", toned(text, Tone::bad, style), style);
+    out += line(out.empty() ? "disabled" : "", toned(text, Tone::bad, style), style);
   }
   return out;
 }
@@ -240,22 +245,22 @@ std::string inhibitions(const StatusReply& status, const Style& style) {
 std::string configuration(const StatusReply& status, const Style& style) {
   const auto& configuration = status.configuration();
   if (configuration.refused().empty()) return "";
-  const std::string text = fmt::format("{} was not taken up at {}; what was read at {} stays in force: {}",
-                                       configuration.file(), wall_text(configuration.refused_wall_us(), true),
-                                       wall_text(configuration.read_wall_us(), true), configuration.refused());
+  const std::string text =
+      fmt::format("reload of {} was rejected at {}; the configuration read at {} is still active: {}",
+                  configuration.file(), wall_text(configuration.refused_wall_us(), true),
+                  wall_text(configuration.read_wall_us(), true), configuration.refused());
   return line("configuration", toned(text, Tone::bad, style), style);
 }
 
 std::string fencing(const StatusReply& status, const Style& style) {
   std::string devices;
   for (const std::string& device : status.fence_devices()) devices += (devices.empty() ? "" : ", ") + device;
-  std::string text = status.arbiter() == "pacemaker" ? std::string("by the cluster")
-                     : !devices.empty()              ? "by " + devices
-                     : status.arbiter() == "mailbox" || status.arbiter() == "corosync"
-                         ? std::string(
-                               "no device: only a release, a reboot, the end of a lease or hapair confirm-down "
-                               "permits a takeover")
-                         : std::string("no device: only a release, a reboot or hapair confirm-down permits a takeover");
+  std::string text =
+      status.arbiter() == "pacemaker" ? std::string("by the cluster")
+      : !devices.empty()              ? "by " + devices
+      : status.arbiter() == "mailbox" || status.arbiter() == "corosync"
+          ? std::string("no device: a takeover needs a release, a reboot, an expired lease or hapair confirm-down")
+          : std::string("no device: a takeover needs a release, a reboot or hapair confirm-down");
   if (status.has_last_fence()) {
     const auto& last = status.last_fence();
     text += fmt::format("; last: {}", last.result());
@@ -265,8 +270,7 @@ std::string fencing(const StatusReply& status, const Style& style) {
     if (!last.reason().empty()) text += " (" + last.reason() + ")";
   }
   if (status.has_fences_left() && status.fences_left() == 0) {
-    text += fmt::format("; {} was fenced so often of late that this node does it no more by itself (fencing.limit)",
-                        status.partner());
+    text += fmt::format("; automatic fencing of {} is suspended because fencing.limit was reached", status.partner());
   }
   std::string out = line("fencing", text, style);
   for (const auto& device : status.fence_health()) {
@@ -292,7 +296,7 @@ std::string silence(const StatusReply& status, const Style& style) {
 }
 
 // One line where all resources are alike, else one each.
-std::string resources(const PoolStatus& pool, const Style& style) {
+std::string resources(const PoolStatus& pool, const std::string& partner, const Style& style) {
   constexpr std::size_t kIndent = 4;
   std::set<std::string> states;
   std::string names;
@@ -306,14 +310,17 @@ std::string resources(const PoolStatus& pool, const Style& style) {
   }
   if (states.empty()) return "";
   if (states.size() == 1 && quiet && *states.begin() != "failed") {
-    return std::string(kIndent, ' ') + wrapped(fmt::format("{}: {}", *states.begin(), names), kIndent, style.width) +
-           "\n";
+    std::string state = *states.begin();
+    if (state == "stopped" && pool.state() == "elsewhere") {
+      state = runs_on_partner(pool) ? "running on " + partner : "stopped on this node";
+    }
+    return std::string(kIndent, ' ') + wrapped(fmt::format("{}: {}", state, names), kIndent, style.width) + "\n";
   }
   std::string out;
   for (const auto& resource : pool.resources()) {
     const Tone tone = resource.state() == "failed" ? Tone::bad : Tone::plain;
     std::string text = toned(padded(resource.state(), 9), tone, style) + resource.type();
-    if (!resource.busy().empty()) text += ", " + resource.busy() + " runs";
+    if (!resource.busy().empty()) text += ", " + resource.busy() + " in progress";
     if (resource.restarts() == 1) text += ", restarted once";
     if (resource.restarts() > 1) text += fmt::format(", restarted {} times", resource.restarts());
     if (!resource.last_reason().empty()) text += ": " + resource.last_reason();
@@ -326,17 +333,17 @@ std::string resources(const PoolStatus& pool, const Style& style) {
 
 // Behind how long the pool is in its state.
 std::string lease_text(const PoolStatus& pool, std::int64_t now_ns) {
-  if (pool.has_expiry_ns()) return ", the partner's lease is over in " + duration_text(pool.expiry_ns() - now_ns);
+  if (pool.has_expiry_ns()) return ", the partner's lease expires in " + duration_text(pool.expiry_ns() - now_ns);
   if (!pool.leased()) return "";
   if (!pool.has_lease_over_ns()) return ", under a lease";
   const std::int64_t left = pool.lease_over_ns() - now_ns;
-  return left > 0 ? ", lease for " + duration_text(left) : std::string(", lease over");
+  return left > 0 ? ", lease valid for " + duration_text(left) : std::string(", lease expired");
 }
 
 std::string arbiter(const StatusReply& status, const Style& style) {
   if (status.arbiter() == "corosync") {
     std::string out = line(
-        "arbiter", "corosync: " + (status.quorum().empty() ? std::string("not asked yet") : status.quorum()), style);
+        "arbiter", "corosync: " + (status.quorum().empty() ? std::string("not queried yet") : status.quorum()), style);
     for (const std::string& trouble : status.quorum_troubles())
       out += line("", toned(trouble, Tone::bad, style), style);
     return out;
@@ -369,14 +376,14 @@ std::string pools(const StatusReply& status, const Style& style) {
     std::string since = pool.since_ns() > 0 ? duration_text(status.now_ns() - pool.since_ns()) : "";
     if (pool.claim() > 0) since += fmt::format(", claims epoch {}", pool.claim());
     if (pool.has_giveback_due_ns()) {
-      since += ", goes home in " + duration_text(pool.giveback_due_ns() - status.now_ns());
+      since += ", giveback in " + duration_text(pool.giveback_due_ns() - status.now_ns());
     }
     since += lease_text(pool, status.now_ns());
     out += row(pool.name(), pool.home(), pool.owner().empty() ? "?" : pool.owner(), std::to_string(pool.epoch()),
                toned(padded(pool.state(), state), tone_of_pool(pool), style), since);
     const bool settled = tone_of_pool(pool) == Tone::good;
     if (!settled && !pool.reason().empty()) out += "    " + wrapped(pool.reason(), 4, style.width) + "\n";
-    out += resources(pool, style);
+    out += resources(pool, status.partner(), style);
   }
   return out;
 }

@@ -49,8 +49,7 @@ class Asker {
 
 Exit show_top(const Common& common) {
   if (const std::string why = Screen::missing(); !why.empty()) {
-    return complain(common, {Exit::usage, why + ": use hapair status for how it stands, and hapair events --follow for "
-                                                "what comes"});
+    return complain(common, {Exit::usage, why + "; use hapair status or hapair events --follow instead"});
   }
   Asker asker(common);
   TopView view;

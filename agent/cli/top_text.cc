@@ -103,9 +103,9 @@ std::vector<std::string> top_lines(const TopView& view, std::size_t rows, const 
   const StatusReply& status = view.status;
   std::vector<std::string> lines;
   const Tone tone = status.to_do().empty() ? Tone::good : Tone::bad;
-  lines.push_back(
-      fmt::format("{}: {}   (pair {}; q ends this)", status.node(), toned(status.state(), tone, style), status.pair()));
-  if (!view.problem.empty()) lines.push_back(toned("not as of now: " + view.problem, Tone::bad, style));
+  lines.push_back(fmt::format("{}: {}   (pair {}; press q to quit)", status.node(), toned(status.state(), tone, style),
+                              status.pair()));
+  if (!view.problem.empty()) lines.push_back(toned("out of date: " + view.problem, Tone::bad, style));
   if (!status.to_do().empty()) lines.push_back("to do: " + status.to_do());
   add_partner(status, lines, style);
   lines.emplace_back();
@@ -116,7 +116,7 @@ std::vector<std::string> top_lines(const TopView& view, std::size_t rows, const 
   const auto kept = static_cast<std::size_t>(view.records.records_size());
   const std::size_t room = rows > lines.size() + 1 ? rows - lines.size() - 1 : 0;
   const std::size_t shown = std::min(room, kept);
-  if (shown > 0) lines.push_back(toned("RECORDS, newest last (UTC)", Tone::dim, style));
+  if (shown > 0) lines.push_back(toned("EVENTS, newest last (UTC)", Tone::dim, style));
   for (std::size_t i = kept - shown; i < kept; ++i) {
     lines.push_back(record_line(view.records.records(static_cast<int>(i)), style));
   }

@@ -119,34 +119,34 @@ void check_heartbeat(const AgentConfig& config, std::vector<TimeRelation>& out) 
   const Duration two_paces = 2 * config.pair.pace;
   const std::string two_paces_text =
       "2 x ccm.pace_ms (2 x " + ms_text(config.pair.pace) + " = " + ms_text(two_paces) + ")";
-  out.push_back({"heartbeat.floor_ms", beat.floor, two_paces_text, two_paces,
-                 "one beat that merely comes late would be called silence"});
+  out.push_back(
+      {"heartbeat.floor_ms", beat.floor, two_paces_text, two_paces, "a single late heartbeat would count as silence"});
   out.push_back({"heartbeat.agent_floor_ms", beat.agent_floor, two_paces_text, two_paces,
-                 "the agent's beat is seen through the CCM, at its pace"});
+                 "hapaird's heartbeat is only read once per ccm.pace_ms"});
   out.push_back({"heartbeat.ceiling_ms", beat.ceiling, "heartbeat.floor_ms (" + ms_text(beat.floor) + ")", beat.floor,
-                 "the limit has no room between its floor and its ceiling"});
+                 "the maximum timeout must not be below the minimum"});
   out.push_back({"heartbeat.ceiling_ms", beat.ceiling, "heartbeat.agent_floor_ms (" + ms_text(beat.agent_floor) + ")",
-                 beat.agent_floor, "the limit for the agent's beat has no room below its ceiling"});
+                 beat.agent_floor, "the maximum timeout must not be below the minimum for hapaird's heartbeat"});
   out.push_back({"heartbeat.agent_floor_ms", beat.agent_floor, "heartbeat.floor_ms (" + ms_text(beat.floor) + ")",
-                 beat.floor, "a partner that stopped as a whole would first be called one whose agent hangs"});
+                 beat.floor, "a hung node would first be reported as agent-hung"});
   const Duration give_up = config.pair.operation_deadline + config.pair.pace;
   out.push_back({"heartbeat.ceiling_ms", beat.ceiling,
                  "ccm.operation_deadline_ms + ccm.pace_ms (" + ms_text(config.pair.operation_deadline) + " + " +
                      ms_text(config.pair.pace) + " = " + ms_text(give_up) + ")",
-                 give_up, "the partner would be called silent before the CCM has given up its first unanswered read"});
+                 give_up, "the partner would count as silent before the first unanswered read has timed out"});
 }
 
 void check_policy(const AgentConfig& config, std::vector<TimeRelation>& out) {
   const HeartbeatConfig& beat = config.heartbeat;
   out.push_back({"takeover.agent_silent_ms", config.takeover.agent_silent,
                  "heartbeat.agent_floor_ms (" + ms_text(beat.agent_floor) + ")", beat.agent_floor,
-                 "the partner's agent cannot be known to be silent for less time than it takes to notice"});
+                 "a silent hapaird cannot be detected that quickly"});
   out.push_back({"takeover.ccm_silent_ms", config.takeover.ccm_silent,
                  "heartbeat.floor_ms (" + ms_text(beat.floor) + ")", beat.floor,
-                 "the partner's CCM cannot be known to be silent for less time than it takes to notice"});
+                 "a silent ccmd cannot be detected that quickly"});
   if (config.giveback.automatic) {
     out.push_back({"giveback.stable_ms", config.giveback.stable, "heartbeat.ceiling_ms (" + ms_text(beat.ceiling) + ")",
-                   beat.ceiling, "a partner that has died again could still be given its pool"});
+                   beat.ceiling, "a pool could be given back to a partner that has just failed again"});
   }
 }
 
@@ -157,7 +157,7 @@ void check_poison(const AgentConfig& config, std::vector<TimeRelation>& out) {
     if (device.kind != FenceKind::poison) continue;
     out.push_back({"fencing.devices[" + std::to_string(i) + "].timeout_ms", device.timeout,
                    "ccm.poison.bound_ms (" + ms_text(config.pair.poison.bound) + ")", config.pair.poison.bound,
-                   "the answer of a partner that stops its pools in time would not be waited for"});
+                   "this node would give up before the partner has had time to stop its pools"});
   }
 }
 
@@ -180,9 +180,9 @@ void check_folders(ConfigObject& root, const AgentConfig& config) {
     root.problems().add(root.path("state_dir"), "\"" + state + "\"", "an absolute path");
   }
   if (!run.empty() && (state == run || state.starts_with(run + "/"))) {
-    root.problems().add_sentence(root.path("state_dir"), "state_dir (" + state + ") is inside run_dir (" + run +
-                                                             "), which is gone after a reboot; what a node knows about "
-                                                             "its pools must outlive one");
+    root.problems().add_sentence(
+        root.path("state_dir"), "state_dir (" + state + ") is inside run_dir (" + run +
+                                    "), which is erased at reboot; the ownership record must be on persistent storage");
   }
   // Of the two in run_dir the one with the longer path.
   const std::string socket = std::max(config.control_socket(), config.alert_socket(),
@@ -197,11 +197,9 @@ void check_folders(ConfigObject& root, const AgentConfig& config) {
 // A lease rests on what both look at and on a watchdog that ends whoever cannot stop any more.
 void check_watchdog(ConfigObject& root, const AgentConfig& config) {
   if (config.pair.watchdog) return;
-  root.problems().add_sentence(
-      root.path("arbiter"),
-      "arbiter is \"" + std::string(text_of(config.arbiter)) +
-          "\" and ccm.watchdog is not given: a node that hangs could not stop its pools when its lease is over, so its "
-          "partner may not wait for that; give the watchdog's device");
+  root.problems().add_sentence(root.path("arbiter"), "arbiter is \"" + std::string(text_of(config.arbiter)) +
+                                                         "\", but ccm.watchdog is not set; leases need a watchdog to "
+                                                         "reset a node that hangs. Set ccm.watchdog.device");
 }
 
 // Whose disks are taken runs on, and may take a pool back when a lease that it knows of must be over: by a proof that
@@ -210,10 +208,9 @@ void check_fences_end_nodes(ConfigObject& root, const AgentConfig& config) {
   for (const FenceDeviceConfig& device : config.fencing.devices) {
     if (device.kind == FenceKind::poison || switches_power(device)) continue;
     root.problems().add_sentence(root.path("fencing.devices"),
-                                 "arbiter is \"" + std::string(text_of(config.arbiter)) + "\", and " + device.name +
-                                     " only cuts the partner off, and leaves it running: then a lease that it waits "
-                                     "for proves nothing any more; fence with a power switch or poison, or use arbiter "
-                                     "\"none\" with this device");
+                                 "arbiter is \"" + std::string(text_of(config.arbiter)) + "\", but " + device.name +
+                                     " only blocks the partner's disk access and leaves it running, which makes leases "
+                                     "unsafe; use a power switch or poison, or use arbiter \"none\" with this device");
   }
 }
 
@@ -222,17 +219,16 @@ void check_lease(ConfigObject& root, const AgentConfig& config) {
   check_watchdog(root, config);
   check_fences_end_nodes(root, config);
   if (config.lease.stop != Duration::zero()) return;
-  root.problems().add_sentence(
-      root.path("lease.stop_ms"),
-      "stop_ms is 0, and no pool stops in no time: each lease that ends would end in a reset of this node by its "
-      "watchdog; give it what the resources need to stop");
+  root.problems().add_sentence(root.path("lease.stop_ms"),
+                               "stop_ms is 0, so every expired lease would end in a watchdog reset; set it to the time "
+                               "that the resources need to stop");
 }
 
 void check_mailbox(ConfigObject& root, const AgentConfig& config) {
   if (deciding_disks(config.pair).empty()) {
     root.problems().add_sentence(root.path("arbiter"),
-                                 "arbiter is \"mailbox\" and no mailbox disk is given: name one or three shared disks "
-                                 "in ccm.mailbox_disks");
+                                 "arbiter is \"mailbox\", but no mailbox disk is configured; list one or three shared "
+                                 "disks in ccm.mailbox_disks");
   }
   check_lease(root, config);
 }
@@ -258,10 +254,8 @@ void check_permits(ConfigObject& root, const AgentConfig& config) {
   if (!config.takeover.automatic || !config.fencing.devices.empty()) return;
   root.problems().add_sentence(
       root.path("fencing.devices"),
-      "arbiter is \"none\" and no fencing device is given, but takeover.automatic is true: then nothing can prove that "
-      "a silent partner has stopped, and no takeover would ever be permitted; give a fencing device against the "
-      "partner, "
-      "or set takeover.automatic to false and take pools over by hand (hapair confirm-down)");
+      "takeover.automatic is true, but arbiter is \"none\" and there is no fence device, so nothing can prove that a "
+      "silent partner has stopped; add a fence device, or set takeover.automatic to false and use hapair confirm-down");
 }
 
 // Those of one level stay in the order of the file.

@@ -24,9 +24,9 @@ AlertAgentConfig read_alert(ConfigObject& object) {
   alert.path = object.text("path", std::nullopt);
   // Whether it is there: programs_missing().
   if (!alert.path.empty() && alert.path.front() != '/') {
-    object.problems().add(object.path("path"), "\"" + alert.path + "\", which is no absolute path",
-                          "the absolute path of an alert agent, such as a copy of one of /usr/share/pacemaker/alerts "
-                          "that was made executable");
+    object.problems().add(
+        object.path("path"), "\"" + alert.path + "\", which is not an absolute path",
+        "the absolute path of an alert agent, such as an executable copy of a sample from /usr/share/pacemaker/alerts");
   }
   alert.recipient = object.text("recipient", "");
   if (alert.recipient.size() > kMaxRecipientBytes || !is_one_line(alert.recipient)) {
@@ -38,7 +38,7 @@ AlertAgentConfig read_alert(ConfigObject& object) {
     const std::string where = object.path("options") + "." + name;
     if (!is_option_name(name)) {
       object.problems().add(where, "the name \"" + name + "\"",
-                            "letters, digits and '_', and none of CRM_..., LD_..., PATH and LC_ALL");
+                            "letters, digits and '_', but not CRM_..., LD_..., PATH or LC_ALL");
     }
     if (value.size() > kMaxRecipientBytes || !is_one_line(value)) {
       object.problems().add(where, std::to_string(value.size()) + " bytes",

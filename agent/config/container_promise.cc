@@ -62,11 +62,11 @@ void check_container_promise(ccm::ConfigObject& root, const AgentConfig& config)
       continue;
     const std::vector<std::string> found = resources_in_the_kernel(pool);
     if (found.empty()) continue;
-    root.problems().add_sentence(root.path("ccm.watchdog.container_covers_pools"),
-                                 "it promises that every resource ends with the container's processes, and these of " +
-                                     pool.name.text() + " live in the host's kernel: " + listed(found) +
-                                     "; leave the promise out, or give " + pool.name.text() +
-                                     " a resource of type \"scsi:reservation\", which keeps them from writing");
+    root.problems().add_sentence(
+        root.path("ccm.watchdog.container_covers_pools"),
+        "this setting requires that every resource ends with the container's processes, but these resources of " +
+            pool.name.text() + " run in the host's kernel: " + listed(found) + "; remove the setting, or give " +
+            pool.name.text() + " a resource of type \"scsi:reservation\" to block their writes");
   }
 }
 

@@ -39,7 +39,8 @@ void read_users(ConfigObject& dashboard, DashboardConfig& config) {
       dashboard.problems().add(where, "the name \"" + name + "\"", "at most 64 letters, digits, '-', '_', '.' and '@'");
     }
     if (!hash.starts_with("$argon2")) {
-      dashboard.problems().add(where, "no hash of a password", "what this prints: hapair-dashboard --hash-password");
+      dashboard.problems().add(where, "a value that is not a password hash",
+                               "the output of hapair-dashboard --hash-password");
     }
   }
 }
@@ -63,7 +64,7 @@ void read_fleet(ConfigObject& dashboard, FleetPagesConfig& fleet) {
       std::ranges::any_of(fleet.pages, [](const std::string& page) { return page.starts_with("http:"); });
   if (!fleet.login_file.empty() && plain) {
     object.problems().add_sentence(object.path("login_file"),
-                                   "the password would go over the network as it is: every page must be https:// then");
+                                   "the password would be sent unencrypted; use https:// for every page");
   }
   object.finish();
 }
@@ -71,16 +72,16 @@ void read_fleet(ConfigObject& dashboard, FleetPagesConfig& fleet) {
 void check_reach(ConfigObject& dashboard, const DashboardConfig& config) {
   const auto missing = [&](const char* key, const std::string& what) {
     dashboard.problems().add_sentence(dashboard.path(key),
-                                      "address is " + config.address + ", which other machines reach, and " + what +
-                                          "; give it, or leave the address at 127.0.0.1 and reach the page by ssh -L");
+                                      "address is " + config.address + ", which other machines can reach, but " + what +
+                                          "; set it, or keep the address 127.0.0.1 and connect with ssh -L");
   };
   if (config.certificate.empty() != config.certificate_key.empty()) {
     dashboard.problems().add_sentence(dashboard.path("certificate"),
-                                      "certificate and certificate_key belong together, and one of them is not given");
+                                      "certificate and certificate_key must be set together");
   }
   if (is_loopback(config.address)) return;
-  if (config.certificate.empty()) missing("certificate", "no certificate is given: who listens could read and act");
-  if (config.users.empty()) missing("users", "no user is given: everybody could look at the pair");
+  if (config.certificate.empty()) missing("certificate", "certificate is not set, so traffic would be unencrypted");
+  if (config.users.empty()) missing("users", "users is not set, so anyone could connect");
 }
 
 }  // namespace
@@ -103,14 +104,14 @@ std::expected<DashboardConfig, ccm::ConfigProblems> load_dashboard_config(const 
   ConfigObject dashboard = root.object("dashboard", false);
   config.address = dashboard.text("address", config.address);
   if (!is_address(config.address)) {
-    problems.add(dashboard.path("address"), "\"" + config.address + "\"", "an IP address of this node, as digits");
+    problems.add(dashboard.path("address"), "\"" + config.address + "\"", "a numeric IP address of this node");
   }
   config.port = static_cast<std::uint16_t>(dashboard.integer("port", kDashboardPort, 0, 65'535));
   config.actions = dashboard.boolean("actions", false);
   config.hosts = dashboard.texts("hosts");
   for (std::string& host : config.hosts) {
     if (!is_host_name(host)) {
-      problems.add(dashboard.path("hosts"), "\"" + host + "\"", "names of this node without scheme and port");
+      problems.add(dashboard.path("hosts"), "\"" + host + "\"", "host names of this node, without scheme or port");
     }
     std::ranges::transform(host, host.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   }

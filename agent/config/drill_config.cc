@@ -11,13 +11,13 @@ void check_fault(ConfigObject& object, const std::string& key, const std::string
   if (std::ranges::find(kDrillFaults, fault) != kDrillFaults.end()) return;
   const std::string near = ccm::nearest_word(fault, {kDrillFaults.begin(), kDrillFaults.end()});
   object.problems().add(object.path(key), "\"" + fault + "\"",
-                        "a fault of `hapair drill list`" + (near.empty() ? "" : ", such as " + near));
+                        "a fault listed by `hapair drill list`" + (near.empty() ? "" : ", such as " + near));
 }
 
 void check_program(ConfigObject& object, const std::string& key, const std::vector<std::string>& words) {
   if (!words.empty() && words.front().starts_with('/')) return;
   object.problems().add(object.path(key), words.empty() ? "nothing" : "\"" + words.front() + "\"",
-                        "a program by its absolute path, and its arguments");
+                        "the absolute path of a program, followed by its arguments");
 }
 
 }  // namespace

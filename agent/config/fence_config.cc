@@ -35,7 +35,7 @@ std::string fence_program(ConfigObject& device, const AgentPlaces& places) {
     if (!places_text.empty()) places_text += ':';
     places_text += folder;
   }
-  device.problems().add(device.path("agent"), in_quotes(given) + ", which is no executable file in " + places_text,
+  device.problems().add(device.path("agent"), in_quotes(given) + ", which is not an executable file in " + places_text,
                         "an installed fence agent (Debian: package fence-agents), or its absolute path");
   return given;
 }
@@ -44,17 +44,19 @@ void check_fence_options(ConfigObject& device, const ParameterList& options, con
   for (const auto& [name, value] : options) {
     const std::string where = device.path("options") + "." + name;
     if (name == "action" || name == "option") {
-      device.problems().add_sentence(where, "hapair itself says what to do; use the device's key \"action\"");
+      device.problems().add_sentence(where, "hapair sets this option itself; use the device's \"action\" key");
     }
     const bool names_target = name == "plug" || name == "port" || name == "nodename";
     if (names_target && !pair.node.empty() && value == pair.node.view()) {
-      device.problems().add(where, in_quotes(value) + ", which is this node: the device would switch off the survivor",
-                            "the partner's plug; each node's devices are against its partner");
+      device.problems().add(where,
+                            in_quotes(value) + ", which is this node, so the device would power off the survivor",
+                            "the partner's plug; each node's devices fence its partner");
     }
     if (!letters_and(name, "_-"))
       device.problems().add(where, "the name " + in_quotes(name), "letters, digits, '_', '-'");
     if (value.find_first_of(std::string_view("\n\r\0", 3)) != std::string::npos) {
-      device.problems().add(where, "a value of several lines", "one line: an agent reads its options line by line");
+      device.problems().add(where, "a value with several lines",
+                            "one line, because agents read their options line by line");
     }
   }
 }
@@ -62,9 +64,9 @@ void check_fence_options(ConfigObject& device, const ParameterList& options, con
 // Where one of them has a level, a device without one has no place among them.
 void check_levels(ConfigObject& fencing, const std::vector<FenceDeviceConfig>& devices, std::size_t with_level) {
   if (with_level != 0 && with_level != devices.size()) {
-    fencing.problems().add_sentence(fencing.path("devices"),
-                                    "some devices have a level and some have none, so it is open when these have their "
-                                    "turn; give each a level, or none");
+    fencing.problems().add_sentence(
+        fencing.path("devices"),
+        "only some devices have a level, so their order is unclear; give every device a level, or none");
     return;
   }
   for (const FenceDeviceConfig& device : devices) {
@@ -73,10 +75,10 @@ void check_levels(ConfigObject& fencing, const std::vector<FenceDeviceConfig>& d
       if (other.level != device.level || other.name == device.name) continue;
       fencing.problems().add_sentence(
           fencing.path("devices"),
-          device.name + " and " + other.name + " are of one level (" + std::to_string(device.level) +
-              "), and must confirm both; " + device.name +
-              " is confirmed by a partner that lives, which leaves nothing to prove for another device; give " +
-              device.name + " a level of its own");
+          device.name + " and " + other.name + " have the same level (" + std::to_string(device.level) +
+              "), so both must confirm; but " + device.name +
+              " is confirmed by a partner that keeps running, which no other device can confirm as down; give " +
+              device.name + " its own level");
     }
   }
 }
@@ -137,7 +139,7 @@ FencingConfig read_fencing(ConfigObject& root, const ccm::PairConfig& pair, cons
     device.finish();
     const auto same = [&](const FenceDeviceConfig& other) { return other.name == config.name; };
     if (!config.name.empty() && std::ranges::any_of(fencing.devices, same)) {
-      device.problems().add(device.path("name"), in_quotes(config.name) + " for a second time", "names that differ");
+      device.problems().add(device.path("name"), in_quotes(config.name) + " twice", "unique names");
     }
     fencing.devices.push_back(std::move(config));
   }

@@ -7,12 +7,14 @@
 #include <vector>
 
 #include "agent/config/agent_config.h"
+#include "agent/config/failure_kind.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
 
 struct Forecast {
-  std::string failure;    // "beta is dead"
+  FailureKind kind;
+  std::string failure;    // "beta is down or hung"
   std::string outcome;    // a sentence
   bool by_itself = true;  // false: it stays so until an operator acts
 };

@@ -24,8 +24,7 @@ void check_nodes(ConfigObject& root, const AgentConfig& config) {
        {std::pair("node", pacemaker.node), std::pair("partner_node", pacemaker.partner_node)}) {
     if (name.find_first_of(" \t\r\n") == std::string::npos && !name.starts_with('-')) continue;
     root.problems().add(root.path(std::string("pacemaker.") + key), "\"" + name + "\"",
-                        "the name of a node of the cluster, such as crm_node --list shows it: without blanks, and not "
-                        "beginning with '-'");
+                        "a node name as shown by crm_node --list, without spaces or a leading '-'");
   }
   const auto same = [](const std::string& one, const std::string& other) {
     return ::strcasecmp(one.c_str(), other.c_str()) == 0;  // as Pacemaker compares them
@@ -34,9 +33,8 @@ void check_nodes(ConfigObject& root, const AgentConfig& config) {
   if (!same(partner, name_in_cluster(config, config.pair.node)) && !same(partner, config.pair.node.text())) return;
   root.problems().add_sentence(
       root.path(pacemaker.partner_node.empty() ? "pacemaker.node" : "pacemaker.partner_node"),
-      fmt::format("the cluster would call {0} \"{1}\", which is this node: when {0} reboots it is told that \"{1}\" is "
-                  "down (stonith_admin --confirm), and starts elsewhere what runs here; give each node's own name, as "
-                  "crm_node --list shows it",
+      fmt::format("the cluster name of {0} would be \"{1}\", which is this node, so a reboot of {0} would report this "
+                  "node as down and start its resources elsewhere; set each node's name as shown by crm_node --list",
                   config.pair.partner.view(), partner));
 }
 
@@ -49,12 +47,10 @@ void check_resource_ids(ConfigObject& root, const AgentConfig& config) {
     const std::string id = named == resources.end() ? pool.name.text() : named->second;
     const auto [first, is_new] = pools.try_emplace(id, pool.name.text());
     if (is_new || first->second == pool.name.view()) continue;
-    root.problems().add_sentence(
-        root.path("pacemaker.resources"),
-        fmt::format(
-            "the pools {} and {} would both be the cluster's resource \"{}\", so what it tells of that could be "
-            "of either: give each pool's own, as crm_resource --list shows it",
-            first->second, pool.name.view(), id));
+    root.problems().add_sentence(root.path("pacemaker.resources"),
+                                 fmt::format("pools {} and {} both map to the cluster resource \"{}\"; give each pool "
+                                             "its own resource, as shown by crm_resource --list",
+                                             first->second, pool.name.view(), id));
   }
 }
 
@@ -71,8 +67,7 @@ void check_resources(ConfigObject& root, const AgentConfig& config) {
         resource.find_first_of(" :\t\r\n") != std::string::npos) {
       root.problems().add(
           where, "\"" + resource + "\"",
-          "the id of a resource of the cluster, such as crm_resource --list shows it: without blanks and "
-          "without the \":0\" of a clone's instance");
+          "a resource ID as shown by crm_resource --list, without spaces or a clone suffix such as \":0\"");
     }
   }
 }

@@ -50,7 +50,7 @@ class Comparison {
                  std::string_view found) {
     if (wanted == found) return true;
     found_.problems.push_back(
-        other_->source.remark(key, fmt::format("found {}; allowed: {}, as {} in {} says", in_quotes(found),
+        other_->source.remark(key, fmt::format("found {}; allowed: {}, to match {} in {}", in_quotes(found),
                                                in_quotes(wanted), counterpart, one_->source.place(counterpart))));
     return false;
   }
@@ -60,13 +60,13 @@ class Comparison {
   bool same_number(const std::string& key, std::int64_t wanted, std::int64_t found) {
     if (wanted == found) return true;
     found_.problems.push_back(other_->source.remark(
-        key, fmt::format("found {}; allowed: {}, as {} says", found, wanted, one_->source.place(key))));
+        key, fmt::format("found {}; allowed: {}, to match {}", found, wanted, one_->source.place(key))));
     return false;
   }
   bool same_count(const std::string& key, std::size_t wanted, std::size_t found) {
     if (wanted == found) return true;
     found_.problems.push_back(other_->source.remark(
-        key, fmt::format("found {} of them; allowed: the {} of {}", found, wanted, one_->source.place(key))));
+        key, fmt::format("found {} entries; allowed: {}, to match {}", found, wanted, one_->source.place(key))));
     return false;
   }
   template <class Path>
@@ -182,9 +182,8 @@ class Comparison {
       if (device.kind != FenceKind::poison || device.timeout >= taker.pair.poison.bound) continue;
       found_.problems.push_back(giver.source.remark(
           "fencing.devices",
-          fmt::format("the timeout_ms of {} ({:g}) is shorter than ccm.poison.bound_ms of {} ({:g}, "
-                      "{}): the answer of a partner that stops its pools in time would not be waited "
-                      "for",
+          fmt::format("the timeout_ms of {} ({:g}) is shorter than ccm.poison.bound_ms of {} ({:g}, {}): this node "
+                      "would give up before the partner has had time to stop its pools",
                       device.name, ms_of(device.timeout), taker.pair.node.view(), ms_of(taker.pair.poison.bound),
                       taker.source.place("ccm.poison.bound_ms"))));
     }
@@ -194,9 +193,9 @@ class Comparison {
   void lease_time(const std::string& key, Duration one, Duration other) {
     if (one == other) return;
     found_.remarks.push_back(other_->source.remark(
-        key, fmt::format("{:g}, and {:g} in {}: that is allowed, and the pools of the two nodes are then taken after "
-                         "different times",
-                         ms_of(other), ms_of(one), one_->source.place(key))));
+        key, fmt::format(
+                 "{:g} here and {:g} in {}; this is allowed, but the two nodes then take over after different delays",
+                 ms_of(other), ms_of(one), one_->source.place(key))));
   }
   void leases() {
     if (one_->arbiter != other_->arbiter) return;

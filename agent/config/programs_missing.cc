@@ -23,21 +23,21 @@ class Missing {
 
 void look_for_vetoes(const PoolConfig& pool, std::size_t place, Missing& missing) {
   for (std::size_t i = 0; i < pool.vetoes.size(); ++i) {
-    missing.look_for(fmt::format("pools[{}].vetoes[{}].program", place, i), pool.vetoes[i].program.front(),
-                     fmt::format("veto {} stands against every planned move of {} until it can be run "
-                                 "(--ignore-vetoes passes over it)",
-                                 pool.vetoes[i].name, pool.name.view()));
+    missing.look_for(
+        fmt::format("pools[{}].vetoes[{}].program", place, i), pool.vetoes[i].program.front(),
+        fmt::format("until it can be run, veto {} blocks every planned move of {} (--ignore-vetoes overrides it)",
+                    pool.vetoes[i].name, pool.name.view()));
   }
 }
 
 void look_for_clusters(const PacemakerConfig& pacemaker, Missing& missing) {
   missing.look_for("pacemaker.stonith_admin", pacemaker.stonith_admin,
-                   "the cluster is not told that the partner is down, and not asked to fence it, until it can be run "
-                   "(Debian: package pacemaker-cli-utils)");
+                   "until it can be run, hapair cannot report the partner as down or request fencing (Debian package "
+                   "pacemaker-cli-utils)");
   if (!pacemaker.look_at_once) return;
   missing.look_for("pacemaker.corosync_cmapctl", pacemaker.cmapctl,
-                   "Corosync is not told to look at once for a partner that is silent, which is then lost as late as "
-                   "its token runs out, until it can be run (Debian: package corosync)");
+                   "until it can be run, hapair cannot force a membership check, so failover waits for Corosync's "
+                   "token timeout (Debian package corosync)");
 }
 
 }  // namespace
@@ -46,7 +46,7 @@ std::vector<std::string> programs_missing(const AgentConfig& config) {
   Missing missing(config.source);
   for (std::size_t i = 0; i < config.alerts.size(); ++i) {
     missing.look_for(fmt::format("alerts[{}].path", i), config.alerts[i].path,
-                     "this alert agent is told nothing until it can be run");
+                     "until it can be run, this alert agent receives no alerts");
   }
   for (std::size_t i = 0; i < config.pools.size(); ++i) look_for_vetoes(config.pools[i], i, missing);
   if (config.arbiter == ArbiterKind::pacemaker) look_for_clusters(config.pacemaker, missing);

@@ -86,13 +86,13 @@ ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next
     }
     const bool both = std::ranges::any_of(kOfBoth, covers);
     change.by_restart.push_back(
-        next.source.remark(key, both ? "takes a restart of ccmd and hapaird" : "takes a restart of hapaird"));
+        next.source.remark(key, both ? "requires a restart of ccmd and hapaird" : "requires a restart of hapaird"));
   }
   if (in_force.fencing.devices.empty() != next.fencing.devices.empty()) {
     change.by_restart.push_back(
         next.source.remark("fencing.devices", next.fencing.devices.empty()
-                                                  ? "that there is no fence device any more takes a restart of hapaird"
-                                                  : "the first fence device takes a restart of hapaird"));
+                                                  ? "removing the last fence device requires a restart of hapaird"
+                                                  : "adding the first fence device requires a restart of hapaird"));
   }
   return change;
 }

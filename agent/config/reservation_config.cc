@@ -25,7 +25,7 @@ void check_time(ConfigObject& object, const ResourceConfig& resource, const char
       object.path(key), std::string(key) + " (" + whole_ms(given) + ") is shorter than " + std::to_string(commands) +
                             " x command_timeout_ms (" + std::to_string(commands) + " x " +
                             whole_ms(resource.command_timeout) +
-                            "): it would be ended before a disk that does not answer is given up");
+                            "): the action would be killed before an unresponsive disk has timed out");
 }
 
 }  // namespace
@@ -34,8 +34,9 @@ void read_reservation(ConfigObject& object, const AgentPlaces& places, ResourceC
   into.devices = object.texts("devices");
   into.command_timeout = object.milliseconds("command_timeout_ms", 3000, 100, 60'000);
   if (into.devices.empty() || into.devices.size() > kMaxDisks) {
-    object.problems().add(object.path("devices"), std::to_string(into.devices.size()) + " disks",
-                          "1 to " + std::to_string(kMaxDisks) + " disks that both nodes reach, under the same names");
+    object.problems().add(
+        object.path("devices"), std::to_string(into.devices.size()) + " disks",
+        "1 to " + std::to_string(kMaxDisks) + " disks that both nodes can reach under the same names");
   }
   for (auto it = into.devices.begin(); it != into.devices.end(); ++it) {
     if (!it->starts_with("/dev/") || it->contains('\n') || it->contains('\0')) {
@@ -43,13 +44,13 @@ void read_reservation(ConfigObject& object, const AgentPlaces& places, ResourceC
                             "the path of a disk, such as /dev/disk/by-id/wwn-...");
     }
     if (std::find(into.devices.begin(), it, *it) != it) {
-      object.problems().add(object.path("devices"), "\"" + *it + "\" for a second time", "each disk once");
+      object.problems().add(object.path("devices"), "\"" + *it + "\" twice", "each disk once");
     }
   }
   if (places.reserve_program.empty()) {
-    object.problems().add_sentence(object.path("type"),
-                                   "the program hapair-reserve is neither beside this program nor in /usr/sbin or "
-                                   "/usr/local/sbin; install all of hapair");
+    object.problems().add_sentence(
+        object.path("type"),
+        "hapair-reserve is not in this program's folder, /usr/sbin or /usr/local/sbin; install hapair completely");
   }
   check_time(object, into, "monitor_timeout_ms", into.monitor_timeout, kCommandsOfMonitor);
   check_time(object, into, "start_timeout_ms", into.start_timeout, kCommandsOfAction);
@@ -57,13 +58,12 @@ void read_reservation(ConfigObject& object, const AgentPlaces& places, ResourceC
   if (into.monitor_interval == Duration::zero()) {
     object.problems().add_sentence(
         object.path("monitor_interval_ms"),
-        "monitor_interval_ms is 0 (never): this node would not notice that it was preempted");
+        "monitor_interval_ms is 0 (never), so this node would not notice a lost reservation");
   }
   if (into.on_failure != OnFailure::give_away) {
-    object.problems().add_sentence(
-        object.path("on_failure"),
-        "a lost reservation means that the partner preempted this node, which must not take it "
-        "back by itself; leave on_failure out, or write \"give-away\"");
+    object.problems().add_sentence(object.path("on_failure"),
+                                   "a lost reservation means that the partner preempted this node, so the resource "
+                                   "must not be restarted; remove on_failure or set it to \"give-away\"");
   }
 }
 
@@ -84,9 +84,9 @@ void check_reservation_order(ConfigObject& pool, const std::vector<ResourceConfi
     for (std::size_t other = 0; other < resources.size(); ++other) {
       if (is_reservation(resources[other]) || comes_after(other, reservation)) continue;
       pool.problems().add_sentence(pool.path("resources"),
-                                   resources[other].name + " does not come after " + resources[reservation].name +
-                                       ": it could write to the disks before they are this node's; put " +
-                                       resources[reservation].name + " first, and name it in \"after\"");
+                                   resources[other].name + " does not start after " + resources[reservation].name +
+                                       ", so it could write before the disks are reserved; put " +
+                                       resources[reservation].name + " first and list it in \"after\"");
     }
   }
 }
@@ -102,9 +102,8 @@ void complete_scsi_fencing(ConfigObject& root, AgentConfig& config) {
   for (const PoolConfig& pool : config.pools) {
     if (std::ranges::any_of(pool.resources, is_reservation)) continue;
     root.problems().add_sentence(root.path("fencing.devices"),
-                                 "a device of type \"scsi\" stops the partner's writes to reserved disks, and " +
-                                     pool.name.text() +
-                                     " has none: it would confirm a fence that stops nothing there; give " +
+                                 "a device of type \"scsi\" only blocks writes to reserved disks, and " +
+                                     pool.name.text() + " has none, so fencing would not protect it; give " +
                                      pool.name.text() + " a resource of type \"scsi:reservation\"");
   }
   Duration longest{};

@@ -60,7 +60,7 @@ void read_type(ConfigObject& object, const AgentPlaces& places, ResourceConfig& 
   if (const std::string why = why_not_runnable(program); !why.empty()) {
     object.problems().add(
         object.path("type"), in_quotes(into.type) + ", whose agent " + program + " " + why,
-        "an installed agent (Debian: resource-agents brings ocf:heartbeat:*; OCF_ROOT=" + places.ocf_root + ")");
+        "an installed agent (Debian's resource-agents provides ocf:heartbeat:*; OCF_ROOT=" + places.ocf_root + ")");
   }
 }
 
@@ -68,7 +68,7 @@ void check_parameters(ConfigObject& object, const ResourceConfig& resource) {
   if (resource.kind == ResourceKind::systemd && !resource.parameters.empty()) {
     object.problems().add_sentence(
         object.path("parameters"),
-        "a systemd unit takes no parameters; put them into the unit (systemctl edit " + resource.unit + ")");
+        "a systemd unit takes no parameters; set them in the unit (systemctl edit " + resource.unit + ")");
   }
   for (const auto& [name, value] : resource.parameters) {
     const std::string where = object.path("parameters") + "." + name;
@@ -119,9 +119,9 @@ ResourceConfig read_resource(ConfigObject& object, const AgentPlaces& places) {
   resource.on_failure = static_cast<OnFailure>(object.choice("on_failure", reserves ? 1 : 0, kOnFailure));
   resource.restarts = static_cast<int>(object.integer("restarts", 3, 0, 1000));
   if (resource.on_failure == OnFailure::restart && resource.restarts == 0) {
-    object.problems().add_sentence(object.path("restarts"),
-                                   "on_failure is \"restart\" with 0 restarts; write on_failure \"give-away\" where a "
-                                   "failed resource is not to be tried again here");
+    object.problems().add_sentence(
+        object.path("restarts"),
+        "on_failure is \"restart\", but restarts is 0; set on_failure to \"give-away\" to fail over without a restart");
   }
   if (reserves) read_reservation(object, places, resource);
   return resource;
@@ -164,8 +164,7 @@ std::vector<ResourceConfig> read_resources(ConfigObject& pool, const AgentPlaces
     const std::string& name = resources.back().name;
     const auto same = [&](const ResourceConfig& other) { return other.name == name; };
     if (!name.empty() && std::ranges::count_if(resources, same) > 1) {
-      object.problems().add(object.path("name"), in_quotes(name) + " for a second time",
-                            "names that differ in one pool");
+      object.problems().add(object.path("name"), in_quotes(name) + " twice", "names that are unique within the pool");
     }
   }
   if (pool.has("resources") && (objects.empty() || objects.size() > kMaxResources)) {
@@ -175,8 +174,8 @@ std::vector<ResourceConfig> read_resources(ConfigObject& pool, const AgentPlaces
   read_after(objects, resources);
   for (ConfigObject& object : objects) object.finish();
   if (const std::string circle = circle_in(resources); !circle.empty()) {
-    pool.problems().add_sentence(pool.path("resources"), "\"after\" goes in a circle (" + circle +
-                                                             "): none of them could ever start; take one of these out");
+    pool.problems().add_sentence(pool.path("resources"), "\"after\" forms a cycle (" + circle +
+                                                             "), so none of these could start; remove one dependency");
   } else {
     check_reservation_order(pool, resources);
   }
@@ -221,8 +220,7 @@ void refuse_shared(ConfigObject& root, const std::vector<PoolConfig>& pools) {
         if (fresh || (first == &pool && resource.kind != ResourceKind::systemd)) continue;
         std::string sentence = exclusive;
         sentence.append(" is a resource of ").append(it->second).append(" and of ").append(here);
-        sentence +=
-            ": both nodes could have it at once, and stopping one would stop the other; it belongs to one resource";
+        sentence += ", so both nodes could use it at once; assign it to one resource only";
         root.problems().add_sentence("pools[" + std::to_string(p) + "].resources[" + std::to_string(r) + "]", sentence);
       }
     }
@@ -239,9 +237,10 @@ std::vector<VetoConfig> read_vetoes(ConfigObject& pool) {
     const std::string first = veto.program.empty() ? "" : veto.program.front();
     // Whether it is there: programs_missing().
     if (!first.starts_with('/')) {
-      object.problems().add(object.path("program"),
-                            in_quotes(first) + (first.empty() ? ", which is missing" : ", which is no absolute path"),
-                            "a list: the absolute path of a program, and what it is given");
+      object.problems().add(
+          object.path("program"),
+          in_quotes(first) + (first.empty() ? ", which is missing" : ", which is not an absolute path"),
+          "a list with the absolute path of a program, followed by its arguments");
     }
     object.finish();
     vetoes.push_back(std::move(veto));
@@ -309,8 +308,7 @@ std::vector<PoolConfig> read_pools(ConfigObject& root, const ccm::PairConfig& pa
     pool.vetoes = read_vetoes(object);
     object.finish();
     if (!pool.name.empty() && std::ranges::find(pools, pool.name, &PoolConfig::name) != pools.end()) {
-      object.problems().add(object.path("name"), in_quotes(pool.name.view()) + " for a second time",
-                            "names that differ");
+      object.problems().add(object.path("name"), in_quotes(pool.name.view()) + " twice", "unique names");
     }
     pools.push_back(std::move(pool));
   }

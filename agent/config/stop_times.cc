@@ -45,25 +45,23 @@ std::vector<std::string> short_stop_bounds(const AgentConfig& config) {
   if (slowest == config.pools.end()) return sentences;
   const auto compare = [&](std::string_view key, Duration bound, const std::string& consequence) {
     if (bound >= stop_of(*slowest)) return;
-    sentences.push_back(fmt::format("{} ({}) is shorter than a stop of {} may take ({}): {}", key, whole_ms(bound),
-                                    slowest->name.view(), arithmetic_of(*slowest), consequence));
+    sentences.push_back(fmt::format("{} ({}) is shorter than the longest possible stop of {} ({}): {}", key,
+                                    whole_ms(bound), slowest->name.view(), arithmetic_of(*slowest), consequence));
   };
   if (lease_wait(config)) {
     compare("lease.stop_ms", config.lease.stop,
-            "where a lease ends and the stop takes longer than lease.stop_ms, the watchdog resets this node. Give it "
-            "what the stop really takes, or the resources shorter time-outs; a takeover that waits for the lease waits "
-            "that much longer");
+            "if a lease expires and the stop takes longer than lease.stop_ms, the watchdog resets this node. Raise it "
+            "to the real stop time, or shorten the resources' timeouts; raising it delays a takeover by lease expiry");
   }
   const ccm::PoisonConfig& poison = config.pair.poison;
   const bool poisons = std::ranges::any_of(
       config.fencing.devices, [](const FenceDeviceConfig& device) { return device.kind == FenceKind::poison; });
   if (poisons) {
     compare("ccm.poison.bound_ms", poison.bound,
-            fmt::format("a node that is poisoned and takes longer {}. Give it what the stop really takes, and the "
-                        "fence device of type poison as much (timeout_ms)",
-                        poison.reset == ccm::PoisonReset::none
-                            ? "answers that it cannot stop, and that fence is not confirmed"
-                            : "resets itself"));
+            fmt::format("a node that takes longer to obey a poison order {}. Raise it to the real stop time, and raise "
+                        "the poison device's timeout_ms to match",
+                        poison.reset == ccm::PoisonReset::none ? "reports a failure, and fencing is not confirmed"
+                                                               : "resets itself"));
   }
   return sentences;
 }

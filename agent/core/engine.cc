@@ -73,12 +73,11 @@ void Engine::on(Instant now, const Started& event) {
   if (event.record_problem) {
     offline_ = true;
     offline_reason_ = *event.record_problem;
-    for (Pool& pool : pools_) pool.reason = "nothing is looked at or done before the ownership record is decided on";
+    for (Pool& pool : pools_) pool.reason = "no action is taken until the ownership record is repaired or reset";
     record(now, Severity::error, "offline", std::nullopt, decision,
-           fmt::format(
-               "the ownership record of this node cannot be used: {}. This node touches nothing and claims nothing. "
-               "See which node serves the pools, then run: hapair reset-state --yes",
-               offline_reason_));
+           fmt::format("this node's ownership record is unusable: {}. This node will not start, stop or claim any "
+                       "pool. Find out which node serves the pools, then run: hapair reset-state --yes",
+                       offline_reason_));
     return;
   }
   std::string dropped;
@@ -114,12 +113,12 @@ void Engine::on(Instant now, const Started& event) {
   confirmed_ = wanted_;
   record(now, Severity::info, "agent-started", std::nullopt, decision,
          event.durable
-             ? fmt::format("agent of {} started; its ownership record was read", config_.self.view())
-             : fmt::format("agent of {} started without an ownership record: a first start", config_.self.view()));
+             ? fmt::format("hapaird started on {} and read its ownership record", config_.self.view())
+             : fmt::format("hapaird started on {} without an ownership record (first start)", config_.self.view()));
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].decision = decision;
     pools_[i].decided_at = now;
-    pools_[i].reason = "looks which of its resources run here";
+    pools_[i].reason = "probing which resources run here";
     take_sequence(now, i, pools_[i].sequence.probe(now));
   }
 }
@@ -127,13 +126,12 @@ void Engine::on(Instant now, const Started& event) {
 // Whoever knows nothing of a pool that runs here under a lease cannot stop it when that is over.
 void Engine::refuse_dropped(Instant now, const std::string& pool, std::uint64_t decision) {
   offline_ = dropped_ = true;
-  offline_reason_ = fmt::format("{} is served here under a lease, and the configuration has no such pool", pool);
-  for (Pool& each : pools_) each.reason = "nothing is looked at or done before the configuration is repaired";
-  record(
-      now, Severity::error, "offline", std::nullopt, decision,
-      fmt::format("{}: this node touches nothing, and its watchdog resets it when that lease is over. Put {} back into "
-                  "the file and start hapaird again; stop or move a pool before it is taken out",
-                  offline_reason_, pool));
+  offline_reason_ = fmt::format("{} is served here under a lease, but is missing from the configuration", pool);
+  for (Pool& each : pools_) each.reason = "no action is taken until the configuration is corrected";
+  record(now, Severity::error, "offline", std::nullopt, decision,
+         fmt::format("{}. This node takes no action, and its watchdog resets it when the lease expires. Add {} to the "
+                     "file again and restart hapaird. Stop or move a pool before you remove it",
+                     offline_reason_, pool));
 }
 
 void Engine::on(Instant now, const PartnerAssessed& event) {
@@ -223,10 +221,10 @@ void Engine::take_block(Instant now, const PartnerBlock& event) {
   if (differs && (first || !config_differs_)) {
     record(now, Severity::warning, "configuration-differs", std::nullopt, 0,
            fmt::format(
-               "{} runs with another pair configuration (arbiter, names in the cluster, pools, homes, resources or "
-               "their order): compare the two files and restart the agent whose file is wrong{}",
+               "configuration mismatch with {} (arbiter, cluster node names, pools, homes, resources or their order). "
+               "Compare the two files and restart hapaird on the node whose file is wrong{}",
                config_.partner.view(),
-               config_.policy.cluster_decides ? "; until then the cluster is told nothing of that node" : ""));
+               config_.policy.cluster_decides ? "; until then, that node's state is not reported to the cluster" : ""));
   }
   config_differs_ = differs;
 }
@@ -237,7 +235,7 @@ void Engine::on(Instant now, const Durable& event) {
   doubtful_ = false;
   if (rewrite_at_) {
     rewrite_at_.reset();
-    record(now, Severity::notice, "record-written", std::nullopt, 0, "the ownership record is written again");
+    record(now, Severity::notice, "record-written", std::nullopt, 0, "the ownership record is writable again");
     for (Pool& pool : pools_) {
       if (std::exchange(pool.disk_refused, false)) pool.failed_here = pool.takeover_refused = false;
     }
@@ -247,11 +245,11 @@ void Engine::on(Instant now, const Durable& event) {
     if (pool.awaits_generation == 0 || pool.awaits_generation > event.generation) continue;
     pool.awaits_generation = 0;
     const bool claim = pool.state == PoolState::claiming;
-    const std::string_view what = claim                                ? "the claim of epoch"
-                                  : pool.state == PoolState::releasing ? "the release of epoch"
+    const std::string_view what = claim                                ? "claim for epoch"
+                                  : pool.state == PoolState::releasing ? "release of epoch"
                                                                        : "epoch";
     record(now, Severity::info, claim ? "claim-durable" : "epoch-durable", i, pool.decision,
-           fmt::format("{}: {} {} is on disk", plan(i).name.view(), what,
+           fmt::format("{}: {} {} written to disk", plan(i).name.view(), what,
                        claim ? durable(i).claim.value() : durable(i).epoch.value()));
     // Whether it is still carried, and whether by a reboot or by a fence, is looked at with the rest of the world.
     if (claim) pools_[i].claimed_at = now;
@@ -276,10 +274,9 @@ void Engine::on(Instant now, const NotDurable& event) {
   dirty_ = true;
   if (!told) {
     record(now, Severity::error, "record-not-written", std::nullopt, 0,
-           fmt::format(
-               "the ownership record could not be written: {}. Nothing that rests on it is done; free or repair the "
-               "disk of state_dir. It is tried again every {:.0f} ms",
-               event.why, ms_of(kRewriteAfter)));
+           fmt::format("cannot write the ownership record: {}. Actions that depend on it are blocked. Free or repair "
+                       "the disk that holds state_dir; the write is retried every {:.0f} ms",
+                       event.why, ms_of(kRewriteAfter)));
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     Pool& pool = pools_[i];
@@ -367,13 +364,13 @@ void Engine::on(Instant now, const ShutdownAsked& /*event*/) {
   shutdown_at_ = now;
   const std::uint64_t decision = new_decision();
   record(now, Severity::notice, "shutdown", std::nullopt, decision,
-         hands_over() ? fmt::format("agent of {} was asked to stop: it stops its pools and hands them to {}",
-                                    config_.self.view(), config_.partner.view())
-                      : fmt::format("agent of {} was asked to stop; its pools go on running, {}", config_.self.view(),
-                                    inhibited(Inhibited::maintenance) ? "for it is in maintenance"
+         hands_over() ? fmt::format("hapaird on {} is stopping and hands its pools over to {}", config_.self.view(),
+                                    config_.partner.view())
+                      : fmt::format("hapaird on {} is stopping and leaves its pools running, {}", config_.self.view(),
+                                    inhibited(Inhibited::maintenance) ? "because the node is in maintenance"
                                     : config_.policy.cluster_decides
-                                        ? "and nobody can stop them before it is back: the cluster fences this node "
-                                          "when its monitor fails, unless it is in maintenance mode"
+                                        ? "and they cannot be stopped until it is back. Unless the cluster is in "
+                                          "maintenance mode, it fences this node when the monitor fails"
                                         : "as configured (shutdown.hand_over false)"));
   for (Pool& pool : pools_) {
     if (pool.state != PoolState::serving && pool.state != PoolState::starting) continue;

@@ -13,31 +13,32 @@ using heartbeat::Verdict;
 
 void Engine::command_promote(Instant now, const OperatorCommand& command) {
   if (!config_.policy.cluster_decides) {
-    return refuse(now, command, "no cluster decides here (arbiter is not \"pacemaker\"): use hapair takeover");
+    return refuse(now, command,
+                  "this pair is not managed by Pacemaker (arbiter is not \"pacemaker\"); use hapair takeover");
   }
   if (offline_) return refuse(now, command, "this node is offline: " + node_reason().text());
-  if (shutting_down_) return refuse(now, command, "this node shuts down");
+  if (shutting_down_) return refuse(now, command, "this node is shutting down");
   if (command.pools.size() != 1 || command.pools.front() >= pools_.size()) {
-    return refuse(now, command, "there is no such pool");
+    return refuse(now, command, "no such pool");
   }
   const PoolIndex index = command.pools.front();
   Pool& pool = pools_[index];
   const std::string_view name = plan(index).name.view();
-  if (poisoned()) return refuse(now, command, fmt::format("{} poisons this node", config_.partner.view()));
-  if (pool.state == PoolState::failed) {
+  if (poisoned())
     return refuse(now, command,
-                  fmt::format("{} did not stop here, so nothing is begun with it: {}", name, pool.reason));
+                  fmt::format("{} has ordered this node to stop all pools (poison)", config_.partner.view()));
+  if (pool.state == PoolState::failed) {
+    return refuse(now, command, fmt::format("{} failed to stop here and cannot be started: {}", name, pool.reason));
   }
   if (command.above.value() > kHighestKeptEpoch) {
     return refuse(now, command,
-                  fmt::format("epoch {} is none that {} can have been served at: correct what the cluster keeps of it "
-                              "(property hapair-epoch-{})",
+                  fmt::format("epoch {} is out of range for {}; correct the cluster property hapair-epoch-{}",
                               command.above.value(), name, name));
   }
   const bool comes_here = pool.ordered && (pool.state == PoolState::acquiring || pool.state == PoolState::starting ||
                                            pool.state == PoolState::serving);
   if (comes_here) {
-    out_.reply = CommandReply{true, fmt::format("{} is to be served here already", name), pool.decision};
+    out_.reply = CommandReply{true, fmt::format("promotion of {} is already requested", name), pool.decision};
     return;
   }
   pool.ordered = true;
@@ -50,8 +51,8 @@ void Engine::command_promote(Instant now, const OperatorCommand& command) {
   pool.decision = new_decision();
   pool.decided_at = now;
   record(now, Severity::notice, "command", index, pool.decision,
-         fmt::format("{}: {} wants it served here", name, command.by));
-  out_.reply = CommandReply{true, fmt::format("{} is brought here", name), pool.decision};
+         fmt::format("{}: promotion requested by {}", name, command.by));
+  out_.reply = CommandReply{true, fmt::format("promotion of {} started", name), pool.decision};
 }
 
 Epoch Engine::known_epoch(PoolIndex index) const {
@@ -81,11 +82,12 @@ Epoch Engine::epoch_to_claim(PoolIndex index) const {
 
 void Engine::command_demote(Instant now, const OperatorCommand& command) {
   if (!config_.policy.cluster_decides) {
-    return refuse(now, command, "no cluster decides here (arbiter is not \"pacemaker\"): use hapair giveback");
+    return refuse(now, command,
+                  "this pair is not managed by Pacemaker (arbiter is not \"pacemaker\"); use hapair giveback");
   }
   if (offline_) return refuse(now, command, "this node is offline: " + node_reason().text());
   if (command.pools.size() != 1 || command.pools.front() >= pools_.size()) {
-    return refuse(now, command, "there is no such pool");
+    return refuse(now, command, "no such pool");
   }
   const PoolIndex index = command.pools.front();
   Pool& pool = pools_[index];
@@ -94,13 +96,13 @@ void Engine::command_demote(Instant now, const OperatorCommand& command) {
     pool.decision = new_decision();
     pool.decided_at = now;
     record(now, Severity::notice, "command", index, pool.decision,
-           fmt::format("{}: {} does not want it served here", name, command.by));
+           fmt::format("{}: demotion requested by {}", name, command.by));
   }
   pool.ordered = false;
   pool.unwanted = true;
   pool.order_until.reset();
   if (pool.state == PoolState::failed) fire(now, index, PoolEvent::cluster_demote, pool.decision);
-  out_.reply = CommandReply{true, fmt::format("{} is not to be served here", name), pool.decision};
+  out_.reply = CommandReply{true, fmt::format("demotion of {} accepted", name), pool.decision};
 }
 
 // What operators ask for elsewhere is asked of the cluster here; true: it was refused.
@@ -110,13 +112,15 @@ bool Engine::refuse_for_cluster(Instant now, const OperatorCommand& command) {
   switch (command.kind) {
     case OperatorCommand::Kind::takeover:
     case OperatorCommand::Kind::giveback:
-      instead = "move the promoted clone there (crm resource move, pcs resource move)";
+      instead = "move the promoted clone instead (crm resource move, pcs resource move)";
       break;
     case OperatorCommand::Kind::confirm_down:
-      instead = "tell it to the cluster (stonith_admin --confirm NODE)";
+      instead = "confirm it to the cluster instead (stonith_admin --confirm NODE)";
       break;
     case OperatorCommand::Kind::inhibit:
-      instead = "set it there (crm maintenance, crm node standby, pcs property set maintenance-mode, pcs node standby)";
+      instead =
+          "set it in the cluster instead (crm maintenance, crm node standby, pcs property set maintenance-mode, pcs "
+          "node standby)";
       break;
     case OperatorCommand::Kind::allow:  // what was forbidden before the cluster decided
     case OperatorCommand::Kind::reset_record:
@@ -124,7 +128,7 @@ bool Engine::refuse_for_cluster(Instant now, const OperatorCommand& command) {
     case OperatorCommand::Kind::demote:
       return false;
   }
-  refuse(now, command, fmt::format("Pacemaker decides here (arbiter is \"pacemaker\"): {}", instead));
+  refuse(now, command, fmt::format("Pacemaker manages this pair (arbiter is \"pacemaker\"): {}", instead));
   return true;
 }
 
@@ -188,8 +192,8 @@ bool Engine::follow_cluster(Instant now, PoolIndex index) {
     pool.order_until.reset();
     pool.ordered = false;
     record(now, Severity::warning, "order-over", index, pool.decision,
-           fmt::format("{}: not served here in the time that the cluster gave ({}: {}), so its order counts no more",
-                       plan(index).name.view(), text_of(pool.state), pool.reason));
+           fmt::format("{}: promotion timed out and is cancelled ({}: {})", plan(index).name.view(),
+                       text_of(pool.state), pool.reason));
   }
   switch (pool.state) {
     case PoolState::asking:
@@ -284,15 +288,15 @@ std::string Engine::cluster_words(ClusterWord word) const {
   const std::string_view partner = config_.partner.view();
   const std::string_view seen = heartbeat::text_of(assessment_.verdict);
   const std::string why =
-      power_.reads_off() ? "its power is off" : fmt::format("it is {} on every channel of hapair's", seen);
+      power_.reads_off() ? "its power is off" : fmt::format("it is {} on all of hapair's links", seen);
   switch (word) {
     case ClusterWord::look:
-      return fmt::format("Corosync is asked to look for {} now: {}", partner, why);
+      return fmt::format("asking Corosync to check the membership of {}: {}", partner, why);
     case ClusterWord::fence:
-      return fmt::format("the cluster is asked to fence {} now: {}", partner, why);
+      return fmt::format("asking the cluster to fence {}: {}", partner, why);
     case ClusterWord::down:
-      return fmt::format("the cluster is told that {} is down: it {}, so the life of it that had its pools is over",
-                         partner, assessment_.verdict == Verdict::panicked ? "panicked" : "rebooted");
+      return fmt::format("reporting {} to the cluster as down: it {}, so its pools have stopped", partner,
+                         assessment_.verdict == Verdict::panicked ? "panicked" : "rebooted");
   }
   return {};
 }
@@ -304,26 +308,26 @@ void Engine::on(Instant now, const ClusterTold& event) {
   switch (event.word) {
     case ClusterWord::look:
       text = event.done ? fmt::format(
-                              "Corosync looks for {} since {:.0f} ms: if it finds it, both stay as they are; if "
-                              "not, Pacemaker fences it",
+                              "Corosync is checking the membership of {} (request took {:.0f} ms); if it does not "
+                              "answer, Pacemaker fences it",
                               partner, took)
                         : fmt::format(
-                              "Corosync could not be asked to look for {}: {}. It misses it by itself when its token "
-                              "is lost",
+                              "cannot ask Corosync to check the membership of {}: {}. Corosync will detect a failure "
+                              "after its token timeout",
                               partner, event.said);
       break;
     case ClusterWord::fence:
-      text = event.done ? fmt::format("the cluster has fenced {}, after {:.0f} ms", partner, took)
+      text = event.done ? fmt::format("the cluster fenced {} after {:.0f} ms", partner, took)
                         : fmt::format(
-                              "the cluster could not be asked to fence {}: {}. It comes to it by itself when "
-                              "its token is lost",
+                              "cannot ask the cluster to fence {}: {}. The cluster will detect a failure after "
+                              "Corosync's token timeout",
                               partner, event.said);
       break;
     case ClusterWord::down:
-      text = event.done ? fmt::format("the cluster knows that {} is down, after {:.0f} ms", partner, took)
+      text = event.done ? fmt::format("the cluster accepted that {} is down, after {:.0f} ms", partner, took)
                         : fmt::format(
-                              "the cluster could not be told that {} is down: {}. It comes to that by itself "
-                              "when its token is lost",
+                              "cannot report {} to the cluster as down: {}. The cluster will detect the failure after "
+                              "Corosync's token timeout",
                               partner, event.said);
       break;
   }
@@ -339,23 +343,25 @@ NodeReason Engine::cluster_reason() const {
     if (!pool.ordered || pool.state == PoolState::serving) continue;
     const std::string_view name = plan(i).name.view();
     if (pool.takeover_refused) {
-      return {fmt::format("{} is ordered here and not served: its claim could not be written", name),
-              "free or repair the disk of state_dir"};
+      return {fmt::format("{} cannot be promoted here: its claim could not be written to disk", name),
+              "free or repair the disk that holds state_dir"};
     }
     const PartnerPool* theirs = partner_pool(i);
     if (hears_partner() && theirs != nullptr && may_run(*theirs)) {
-      return {fmt::format("{} is ordered here, and {} says that it has it ({})", name, partner, text_of(theirs->state)),
-              fmt::format("see crm_mon: the clone must be demoted on {} first", partner)};
+      return {
+          fmt::format("{} cannot be promoted here yet: {} still holds it ({})", name, partner, text_of(theirs->state)),
+          fmt::format("check crm_mon; the clone must be demoted on {} first", partner)};
     }
     const bool idle = pool.state == PoolState::unsettled || pool.state == PoolState::elsewhere ||
                       pool.state == PoolState::released || pool.state == PoolState::fencing;
     if (idle && !hears_partner() && !cluster_vouches(i)) {
-      return {fmt::format("{} is ordered here, and {} is {}: it may run there, and cannot be asked", name, partner,
-                          heartbeat::text_of(assessment_.verdict)),
-              assessment_.verdict == Verdict::unknown ? std::string("start ccmd here")
-                                                      : fmt::format("have the cluster fence {}", partner)};
+      return {fmt::format("{} cannot be promoted here yet: {} is {}, does not answer, and may still be running it",
+                          name, partner, heartbeat::text_of(assessment_.verdict)),
+              assessment_.verdict == Verdict::unknown ? std::string("start ccmd on this node")
+                                                      : fmt::format("fence {} through the cluster", partner)};
     }
-    return {fmt::format("{} is ordered here and is {}: {}", name, text_of(pool.state), pool.reason), "see hapair why"};
+    return {fmt::format("{} is being promoted here and is in state {}: {}", name, text_of(pool.state), pool.reason),
+            "see hapair why"};
   }
   return {};
 }

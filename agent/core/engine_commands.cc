@@ -44,7 +44,7 @@ std::string overridden(Verdict verdict, const std::vector<InhibitionReport>& inh
   const auto add = [&text](const std::string& what) { text += (text.empty() ? "" : ", ") + what; };
   const bool silent = verdict == Verdict::unreachable || verdict == Verdict::hung || verdict == Verdict::panicked;
   if (verdict == Verdict::unknown) {
-    add("it is not seen, for this node's own CCM is not there");
+    add("its state is unknown because the local ccmd is not running");
   } else if (!silent) {
     add(fmt::format("it is {}", heartbeat::text_of(verdict)));
   }
@@ -52,7 +52,7 @@ std::string overridden(Verdict verdict, const std::vector<InhibitionReport>& inh
     const std::string who = fmt::format("({}: {})", report.inhibition.by, report.inhibition.reason);
     switch (report.what) {
       case Inhibited::takeover:
-        add(fmt::format("takeovers are disabled here {}", who));
+        add(fmt::format("automatic takeover is disabled here {}", who));
         break;
       case Inhibited::maintenance:
         add(fmt::format("this node is in maintenance {}", who));
@@ -64,7 +64,7 @@ std::string overridden(Verdict verdict, const std::vector<InhibitionReport>& inh
         break;
     }
   }
-  if (fence_limit_reached) add("the limit of fences is reached");
+  if (fence_limit_reached) add("the fencing limit is reached");
   return text;
 }
 
@@ -87,16 +87,16 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
   const Pool& pool = pools_[index];
   const std::string_view name = plan(index).name.view();
   if (poisoned() && pool.state != PoolState::failed) {
-    return fmt::format("{}: {} poisons this node, and nothing is begun here before that is answered; see hapair why",
-                       name, config_.partner.view());
+    return fmt::format(
+        "{}: {} has ordered this node to stop all pools (poison), and that must finish first; see hapair why", name,
+        config_.partner.view());
   }
   if (force && renews_at_corosync() && partner_in_ring() && pool.state != PoolState::serving &&
       pool.state != PoolState::failed) {
     const std::string_view partner = config_.partner.view();
     return fmt::format(
-        "{}: there is no fence device, and {} lives and renews its lease at Corosync, so nothing would prove that it "
-        "has stopped it: have it handed over (hapair takeover without --force), or switch {} off and then run here: "
-        "hapair confirm-down {}",
+        "{}: there is no fence device, and {} is alive and renews its lease through Corosync. Run hapair takeover "
+        "without --force, or power {} off and then run here: hapair confirm-down {}",
         name, partner, partner, partner);
   }
   const bool waits_here = pool.state == PoolState::probing && pool.lease.awaited && !anything_runs(index);
@@ -104,19 +104,20 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
                            pool.state == PoolState::released || pool.state == PoolState::asking ||
                            pool.state == PoolState::requesting || waits_here;
   if (would_claim && (force || !hears_partner()) && !provable(index) && !reboot_awaited(index)) {
-    return fmt::format("{}: there is no fence device, so nothing would prove that {} has stopped it: {}", name,
+    return fmt::format("{}: without a fence device there is no proof that {} has stopped the pool; {}", name,
                        config_.partner.view(), way_to_take(index));
   }
   switch (pool.state) {
     case PoolState::serving:
-      return fmt::format("{} is served here already", name);
+      return fmt::format("{} is already served here", name);
     case PoolState::unsettled:
       if (!force && (assessment_.verdict == Verdict::rebooted || assessment_.verdict == Verdict::leaving)) {
-        return fmt::format("{}: the partner {}, and will say or show who serves it; wait, or use --force to fence it",
-                           name, assessment_.verdict == Verdict::rebooted ? "boots" : "shuts down");
+        return fmt::format("{}: the partner {}, and the owner is not known yet; wait, or use --force to fence it", name,
+                           assessment_.verdict == Verdict::rebooted ? "is booting" : "is shutting down");
       }
       if (force || !hears_partner()) return std::nullopt;
-      return fmt::format("{}: the partner is alive and it is about to be settled who serves it", name);
+      return fmt::format("{}: the partner is alive and the nodes are still agreeing on the owner; try again shortly",
+                         name);
     case PoolState::failed:
       return std::nullopt;
     case PoolState::elsewhere:
@@ -125,7 +126,7 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
     case PoolState::asking:
     case PoolState::requesting:
       if (force) return std::nullopt;
-      return fmt::format("{} is {} already: {}", name, text_of(pool.state), pool.reason);
+      return fmt::format("{} is already in state {}: {}", name, text_of(pool.state), pool.reason);
     case PoolState::probing:
       if (waits_here) break;
       [[fallthrough]];
@@ -138,42 +139,43 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
       if (pool.state == PoolState::fencing && !fence_.in_flight() && needs_fence(last_step_, index))
         return std::nullopt;
       if (quorum_withholds(last_step_, index)) return std::nullopt;  // the operator decides what this node does not
-      return fmt::format("{} is {}: {}", name, text_of(pool.state), pool.reason);
+      return fmt::format("{} is in state {}: {}", name, text_of(pool.state), pool.reason);
   }
   if (force) return std::nullopt;
   const bool down = assessment_.verdict == Verdict::unreachable || assessment_.verdict == Verdict::hung ||
                     assessment_.verdict == Verdict::panicked;
   if (down || reboot_awaited(index)) return std::nullopt;
   if (!hears_partner()) {
-    return fmt::format("{}: the partner is {}{}, so it cannot be asked to release it; wait, or use --force to fence it",
-                       name, heartbeat::text_of(assessment_.verdict), deaf_text());
+    return fmt::format(
+        "{}: the partner is {}{} and cannot be asked to release the pool; wait, or use --force to fence it", name,
+        heartbeat::text_of(assessment_.verdict), deaf_text());
   }
   if (partner_ && partner_->node_state == NodeState::offline) {
     return fmt::format(
-        "{}: {} is offline (its ownership record cannot be read), so it releases nothing; decide there first (hapair "
-        "status there says how), or use --force to fence it",
+        "{}: {} is offline because its ownership record is unreadable, so it cannot release the pool. Follow the "
+        "advice of hapair status on that node, or use --force to fence it",
         name, config_.partner.view());
   }
   const PartnerPool* partner = partner_pool(index);
   if (partner != nullptr && partner->state == PoolState::failed) {
-    return fmt::format("{}: it failed on the partner and cannot be released there; use --force to fence the partner",
-                       name);
+    return fmt::format(
+        "{}: the pool failed on the partner and cannot be released there; use --force to fence the partner", name);
   }
   return std::nullopt;
 }
 
 void Engine::command_takeover(Instant now, const OperatorCommand& command) {
   if (offline_) return refuse(now, command, "this node is offline: " + node_reason().text());
-  if (shutting_down_) return refuse(now, command, "this node shuts down");
+  if (shutting_down_) return refuse(now, command, "this node is shutting down");
   std::vector<PoolIndex> chosen = command.pools;
   if (chosen.empty()) {
     for (PoolIndex i = 0; i < pools_.size(); ++i) {
       if (pools_[i].state != PoolState::serving) chosen.push_back(i);
     }
-    if (chosen.empty()) return refuse(now, command, "this node serves every pool already");
+    if (chosen.empty()) return refuse(now, command, "this node already serves every pool");
   }
   for (const PoolIndex i : chosen) {
-    if (i >= pools_.size()) return refuse(now, command, "there is no such pool");
+    if (i >= pools_.size()) return refuse(now, command, "no such pool");
     if (const auto why = takeover_refusal(i, command.force)) return refuse(now, command, *why);
   }
   const std::uint64_t decision = new_decision();
@@ -184,11 +186,11 @@ void Engine::command_takeover(Instant now, const OperatorCommand& command) {
   if (command.force &&
       std::ranges::any_of(chosen, [this](PoolIndex i) { return pools_[i].state != PoolState::failed; })) {
     const std::string against = overridden(assessment_.verdict, inhibitions(now), fence_limit_reached(now));
-    how = fmt::format(", by force: {} is fenced{}{}", config_.partner.view(), against.empty() ? "" : " although ",
+    how = fmt::format(", forced: {} will be fenced{}{}", config_.partner.view(), against.empty() ? "" : " although ",
                       against);
   }
   record(now, Severity::notice, "command", std::nullopt, decision,
-         fmt::format("takeover of {} asked for by {}{}", names, command.by, how));
+         fmt::format("takeover of {} requested by {}{}", names, command.by, how));
   for (const PoolIndex i : chosen) {
     pools_[i].failed_here = false;
     pools_[i].takeover_refused = false;
@@ -216,28 +218,29 @@ std::optional<std::string> Engine::giveback_refusal(PoolIndex index) const {
   const bool here =
       pool.state == PoolState::serving || pool.state == PoolState::starting || pool.state == PoolState::failed;
   if (!here && pool.state == PoolState::elsewhere) {
-    return fmt::format("{} is not served here: it is {}'s", name, config_.partner.view());
+    return fmt::format("{} is not served here; {} owns it", name, config_.partner.view());
   }
   if (pool.move && pool.move->event == PoolEvent::operator_giveback) {
-    return fmt::format("{}: its vetoes are being asked already", name);
+    return fmt::format("{}: its veto checks are already running", name);
   }
-  if (!here) return fmt::format("{} is not served here: it is {} ({})", name, text_of(pool.state), pool.reason);
+  if (!here) return fmt::format("{} is not served here; its state is {} ({})", name, text_of(pool.state), pool.reason);
   if (fence_.in_flight()) {
     return fmt::format("{}: a power-off may still reach {}. Try again when the fence device has answered", name,
                        config_.partner.view());
   }
   if (!partner_can_take()) {
-    return fmt::format("{}: {} cannot take it: the verdict is {}{}{}", name, config_.partner.view(),
+    return fmt::format("{}: {} cannot take the pool because it is {}{}{}", name, config_.partner.view(),
                        heartbeat::text_of(assessment_.verdict), deaf_text(),
-                       partner_ && partner_->leaving                                ? ", and it shuts down"
-                       : partner_ && partner_->node_state == NodeState::maintenance ? ", and it is in maintenance"
-                       : partner_ && partner_->node_state == NodeState::offline     ? ", and it is offline"
+                       partner_ && partner_->leaving                                ? ", and is shutting down"
+                       : partner_ && partner_->node_state == NodeState::maintenance ? ", and is in maintenance"
+                       : partner_ && partner_->node_state == NodeState::offline     ? ", and is offline"
                                                                                     : "");
   }
   const PartnerPool* partner = partner_pool(index);
   if (partner != nullptr && partner->failed_there) {
-    return fmt::format("{}: it failed on {} before; repair it there and run there: hapair takeover {}", name,
-                       config_.partner.view(), name);
+    return fmt::format(
+        "{}: the pool previously failed on {}. Repair the cause, then run on that node: hapair takeover {}", name,
+        config_.partner.view(), name);
   }
   return std::nullopt;
 }
@@ -249,31 +252,31 @@ void Engine::command_giveback(Instant now, const OperatorCommand& command) {
     for (PoolIndex i = 0; i < pools_.size(); ++i) {
       if (!at_home(i) && pools_[i].state == PoolState::serving) chosen.push_back(i);
     }
-    if (chosen.empty()) return refuse(now, command, "this node serves no pool of its partner");
+    if (chosen.empty()) return refuse(now, command, "this node serves none of its partner's pools");
   }
   for (const PoolIndex i : chosen) {
-    if (i >= pools_.size()) return refuse(now, command, "there is no such pool");
+    if (i >= pools_.size()) return refuse(now, command, "no such pool");
     if (const auto why = giveback_refusal(i)) return refuse(now, command, *why);
   }
   const std::uint64_t decision = new_decision();
   std::string names;
   for (const PoolIndex i : chosen) names += (names.empty() ? "" : ", ") + plan(i).name.text();
   record(now, Severity::notice, "command", std::nullopt, decision,
-         fmt::format("giveback of {} to {} asked for by {}", names, config_.partner.view(), command.by));
+         fmt::format("giveback of {} to {} requested by {}", names, config_.partner.view(), command.by));
   bool asks = false;
   for (const PoolIndex i : chosen) {
     const bool served = pools_[i].state == PoolState::serving;
     if (served && !vetted(i, {PoolEvent::operator_giveback, decision, command.ignore_vetoes})) {
       asks = true;
       record(now, Severity::info, "vetoes-asked", i, decision,
-             fmt::format("{}: its vetoes are asked first", plan(i).name.view()));
+             fmt::format("{}: running veto checks", plan(i).name.view()));
     } else {
       fire(now, i, PoolEvent::operator_giveback, decision);
     }
   }
   out_.reply = CommandReply{true,
                             fmt::format("giveback of {} to {} started{}", names, config_.partner.view(),
-                                        asks ? "; its vetoes are asked first" : ""),
+                                        asks ? "; veto checks run first" : ""),
                             decision};
 }
 
@@ -281,38 +284,36 @@ void Engine::command_giveback(Instant now, const OperatorCommand& command) {
 std::optional<std::string> Engine::confirm_down_refusal(Instant now, const OperatorCommand& command) const {
   const std::string_view partner = config_.partner.view();
   if (offline_) return "this node is offline: " + node_reason().text();
-  if (shutting_down_) return "this node shuts down";
+  if (shutting_down_) return "this node is shutting down";
   if (command.partner != partner) {
-    return fmt::format("\"{}\" was given, and the partner of {} is {}; look again which machine is down",
+    return fmt::format("\"{}\" is not the partner of {}; the partner is {}. Check which machine is down",
                        command.partner, config_.self.view(), partner);
   }
   const Verdict verdict = assessment_.verdict;
   if (verdict == Verdict::unknown) {
-    return fmt::format(
-        "this node does not see {} because its own CCM is not there, not because {} is down; start ccmd "
-        "here",
-        partner, partner);
+    return fmt::format("the state of {0} is unknown because the local ccmd is not running; start ccmd on this node",
+                       partner, partner);
   }
   if (verdict != Verdict::unreachable) {
-    return fmt::format("{} is {}: a machine that is down shows nothing; switch it off first", partner,
+    return fmt::format("{} is {}, not unreachable, so it may still have power; power it off first", partner,
                        heartbeat::text_of(verdict));
   }
   if (strain_ > 1) {
     return fmt::format(
-        "this node {}: what it misses of {} may be its own doing; wait until hapair status shows it well", strain_fact_,
+        "{} on this node may be hiding heartbeats from {}; wait until hapair status no longer reports it", strain_fact_,
         partner);
   }
   const Duration silent = now - assessment_.since;
   if (silent < config_.policy.beats_end || partner_runs(now)) {
     return fmt::format(
-        "{} is silent for {:.0f} ms only; its last beats may take {:.0f} ms to be missed: ask again then", partner,
+        "{} has been silent for only {:.0f} ms, and heartbeats can be up to {:.0f} ms late; try again shortly", partner,
         ms_of(silent), ms_of(config_.policy.beats_end));
   }
   const bool any_to_take = std::ranges::any_of(pools_, [](const Pool& pool) {
     return pool.lease.awaited || pool.state == PoolState::unsettled || pool.state == PoolState::elsewhere ||
            pool.state == PoolState::released || pool.state == PoolState::claiming || pool.state == PoolState::fencing;
   });
-  if (!any_to_take) return "no pool waits for it: nothing would be taken";
+  if (!any_to_take) return "no pool is waiting for a takeover";
   return std::nullopt;
 }
 
@@ -322,7 +323,7 @@ void Engine::command_confirm_down(Instant now, const OperatorCommand& command) {
   if (const auto why = confirm_down_refusal(now, command)) return refuse(now, command, *why);
   const std::uint64_t decision = new_decision();
   record(now, Severity::warning, "confirmed-down", std::nullopt, decision,
-         fmt::format("{} confirms that {} is down: its pools are taken on that word, without a fence", command.by,
+         fmt::format("{} confirmed manually that {} is down; taking over its pools without fencing", command.by,
                      config_.partner.view()));
   operator_word_ = FenceReport{.result = FenceResult::confirmed,
                                .device = command.by,
@@ -339,20 +340,19 @@ void Engine::command_confirm_down(Instant now, const OperatorCommand& command) {
       fire(now, i, PoolEvent::operator_takeover, decision);
     }
   }
-  out_.reply = CommandReply{
-      true, fmt::format("{} counts as down by your word; its pools are taken now", config_.partner.view()), decision};
+  out_.reply =
+      CommandReply{true, fmt::format("{} is confirmed down; taking over its pools", config_.partner.view()), decision};
 }
 
 void Engine::command_reset(Instant now, const OperatorCommand& command) {
-  if (!offline_) return refuse(now, command, "the ownership record of this node is in order; nothing is reset");
+  if (!offline_) return refuse(now, command, "this node's ownership record is valid; there is nothing to reset");
   if (dropped_)
-    return refuse(now, command, "the record is in order, the configuration is not: " + node_reason().text());
+    return refuse(now, command, "the ownership record is valid, but the configuration is not: " + node_reason().text());
   const std::uint64_t decision = new_decision();
-  record(
-      now, Severity::warning, "command", std::nullopt, decision,
-      fmt::format("{} discarded the unreadable ownership record ({}): this node begins without one and learns from its "
-                  "partner",
-                  command.by, offline_reason_));
+  record(now, Severity::warning, "command", std::nullopt, decision,
+         fmt::format(
+             "{} discarded the unreadable ownership record ({}); this node will learn the pool owners from its partner",
+             command.by, offline_reason_));
   offline_ = false;
   offline_reason_.clear();
   out_.commands.emplace_back(DiscardRecord{});
@@ -362,8 +362,7 @@ void Engine::command_reset(Instant now, const OperatorCommand& command) {
     pools_[i].lease.past_unknown = true;
     take_sequence(now, i, pools_[i].sequence.probe(now));
   }
-  out_.reply =
-      CommandReply{true, "the record is discarded; the pools are looked at and the partner is asked", decision};
+  out_.reply = CommandReply{true, "ownership record discarded; probing the pools and asking the partner", decision};
 }
 
 }  // namespace hapair::agent

@@ -299,7 +299,8 @@ struct PoolReport {
   NodeName owner;  // by the durable record and the partner's page; empty: not known
   Epoch epoch;
   Epoch claim;
-  std::string reason;  // the sentence of the last transition, or why it needs an operator
+  std::string reason;                      // the sentence of the last transition, or why it needs an operator
+  std::optional<PoolState> partner_state;  // as the partner reports it; nothing while it does not answer
   bool failed_here = false;
   std::optional<Instant> giveback_due;
   bool leased = false;                // it runs here under a lease

@@ -67,7 +67,7 @@ bool Engine::takes_a_witness(PoolIndex index) const { return !hears_partner() &&
 
 std::string Engine::way_to_take(PoolIndex index) const {
   return !takes_a_witness(index) ? fmt::format("run here: hapair takeover {}", plan(index).name.view())
-                                 : fmt::format("whoever sees that {0} has no power runs here: hapair confirm-down {0}",
+                                 : fmt::format("verify that {0} is powered off, then run here: hapair confirm-down {0}",
                                                config_.partner.view());
 }
 
@@ -76,8 +76,7 @@ std::string Engine::way_without_a_fence() const {
   const bool failed = last_fence_ && last_fence_->result != FenceResult::confirmed;
   if (!failed || assessment_.verdict != heartbeat::Verdict::unreachable) return {};
   return fmt::format(
-      "; where no fence device can answer, whoever sees that {0} has no power runs here: hapair "
-      "confirm-down {0}",
+      "; if no fence device can answer, verify that {0} is powered off, then run here: hapair confirm-down {0}",
       config_.partner.view());
 }
 
@@ -89,22 +88,16 @@ void Engine::refuse_unprovable(Instant now, PoolIndex index) {
   const bool armed = durable(index).armed.value() != 0 && durable(index).armed == durable(index).epoch;
   pool.reason =
       armed && ground_.mailbox == 0
-          ? fmt::format(
-                "there is no fence device, and this node does not see yet by what the lease of {} could be "
-                "waited for",
-                partner)
-      : renews ? fmt::format("there is no fence device, and {} lives and renews its lease at Corosync", partner)
-               : fmt::format(
-                     "there is no fence device, and {} does not serve it under a lease that this node could wait "
-                     "for{}",
-                     partner, by_quorum() && !ground_.problem.empty() ? fmt::format(" ({})", ground_.problem) : "");
-  const std::string proof = renews ? fmt::format(
-                                         "See what its storage says; to have the pool here, switch {} off, and "
-                                         "whoever sees",
-                                         partner)
-                                   : std::string("When it is seen to boot that is a proof; whoever sees");
+          ? fmt::format("there is no fence device, and the arbiter is not available yet to time the lease of {}",
+                        partner)
+      : renews ? fmt::format("there is no fence device, and {} is alive and renews its lease through Corosync", partner)
+               : fmt::format("there is no fence device, and {} does not serve the pool under a lease{}", partner,
+                             by_quorum() && !ground_.problem.empty() ? fmt::format(" ({})", ground_.problem) : "");
+  const std::string proof =
+      renews ? fmt::format("Check its storage. To move the pool here, power {} off. After verifying", partner)
+             : std::string("A reboot of that node allows the takeover. Otherwise, after verifying");
   record(now, Severity::error, "needs-operator", index, partner_decision_,
-         fmt::format("{}: not taken over: {}. {} that it has no power runs here: hapair confirm-down {}",
+         fmt::format("{}: not taken over: {}. {} that it is off, run here: hapair confirm-down {}",
                      plan(index).name.view(), pool.reason, proof, partner));
 }
 
@@ -118,12 +111,10 @@ void Engine::take_claim(Instant now, PoolIndex index) {
   pool.lease.claim_decided = decided;
   pool.lease.claim_decided_at = now;
   const Duration wait = expiry_wait(durable(index).lease_over);
-  record(
-      now, Severity::notice, "claim-decided", index, pool.decision,
-      fmt::format("{}: the claim of epoch {} is decided on the mailbox disks; {} sees it there, and its lease is over "
-                  "in {:.0f} ms at the latest",
-                  plan(index).name.view(), decided.value.epoch.value(), config_.partner.view(), ms_of(wait)),
-      {{"wait_ms", fmt::format("{:.0f}", ms_of(wait))}});
+  record(now, Severity::notice, "claim-decided", index, pool.decision,
+         fmt::format("{}: claim for epoch {} committed to the mailbox disks; the lease of {} expires within {:.0f} ms",
+                     plan(index).name.view(), decided.value.epoch.value(), config_.partner.view(), ms_of(wait)),
+         {{"wait_ms", fmt::format("{:.0f}", ms_of(wait))}});
 }
 
 std::optional<Instant> Engine::expiry_at(PoolIndex index) const {

@@ -183,15 +183,15 @@ void Engine::refuse_fence(Instant now, PoolIndex index) {
       fmt::format("hapair takeover {}{}", plan(index).name.view(), is_silent(verdict) ? "" : " --force");
   pool.takeover_refused = true;
   pool.reason = fmt::format(
-      "{} was fenced, or may have been, {} within {:.0f} min by this node, which fences it no more by itself ({} "
-      "does)",
+      "automatic fencing is suspended because this node fenced {}, or may have, {} within {:.0f} min ({} still fences "
+      "it)",
       config_.partner.view(),
       config_.policy.fence_limit == 1 ? "once" : fmt::format("{} times", config_.policy.fence_limit),
       ms_of(config_.policy.fence_window) / 60'000, command);
-  record(now, Severity::error, "fence-limit", index, partner_decision_,
-         fmt::format("{}: not taken over: {}, for it may be well and only not be seen. Find out why it is {} again and "
-                     "again, then run: {}",
-                     plan(index).name.view(), pool.reason, heartbeat::text_of(verdict), command));
+  record(
+      now, Severity::error, "fence-limit", index, partner_decision_,
+      fmt::format("{}: not taken over: {}. The partner may be healthy. Find out why it is repeatedly {}, then run: {}",
+                  plan(index).name.view(), pool.reason, heartbeat::text_of(verdict), command));
 }
 
 void Engine::on(Instant now, const FenceProgress& event) {
@@ -206,10 +206,9 @@ void Engine::on(Instant now, const FenceDone& event) {
   if (confirmed && event.report.by_partner && (!partner_ || config_differs_)) {
     FenceReport doubted = event.report;
     doubted.result = FenceResult::unknown;
-    doubted.reason = fmt::format(
-        "{} stopped the pools of its own configuration, which is another one than here: "
-        "compare the two files",
-        config_.partner.view());
+    doubted.reason =
+        fmt::format("{} stopped its pools, but its configuration differs from this node's; compare the two files",
+                    config_.partner.view());
     return take_fence_report(now, doubted);
   }
   if (!confirmed || event.report.by_partner || !partner_runs(now)) return take_fence_report(now, event.report);
@@ -217,7 +216,8 @@ void Engine::on(Instant now, const FenceDone& event) {
   // no more. It is waited for, since it takes a moment to be seen.
   fence_.verify(event.report, std::max(now, blind_since_.value_or(now)) + config_.policy.beats_end);
   record(now, Severity::info, "fence-doubted", std::nullopt, partner_decision_,
-         fmt::format("device {} says that {} is off, and it was still seen to run ({}): that must end within {:.0f} ms",
+         fmt::format("fence device {} reports that {} is off, but it was just seen running ({}); waiting up to {:.0f} "
+                     "ms for its heartbeats to stop",
                      event.report.device, config_.partner.view(), heartbeat::text_of(seen_running_),
                      ms_of(*fence_.deadline() - now)));
 }
@@ -279,16 +279,15 @@ void Engine::end_doubt(Instant now) {
   FenceReport report = fence_.unverified();
   if (partner_runs(now)) {
     report.result = FenceResult::unknown;
-    report.reason =
-        assessment_.verdict == Verdict::unknown
-            ? fmt::format(
-                  "the device says that {} is off, but it was seen to run last ({}), and since then this node sees "
-                  "nothing, for its own CCM is not there: start ccmd here",
-                  config_.partner.view(), heartbeat::text_of(seen_running_))
-            : fmt::format(
-                  "the device says that {} is off, but it still runs (verdict {}): another machine may be off instead; "
-                  "check the device's plug and options",
-                  config_.partner.view(), heartbeat::text_of(assessment_.verdict));
+    report.reason = assessment_.verdict == Verdict::unknown
+                        ? fmt::format(
+                              "the device reports that {} is off, but it was last seen running ({}) and cannot be "
+                              "checked while the local ccmd is down; start ccmd on this node",
+                              config_.partner.view(), heartbeat::text_of(seen_running_))
+                        : fmt::format(
+                              "the device reports that {} is off, but it is still running ({}). Another machine may "
+                              "have been powered off; check the device's plug and options",
+                              config_.partner.view(), heartbeat::text_of(assessment_.verdict));
   }
   take_fence_report(now, report);
 }
@@ -316,8 +315,8 @@ void Engine::give_up_fence(Instant now, const std::vector<PoolIndex>& concerned)
     if (expiry_possible(i)) {
       pools_[i].fence_over = true;
       record(now, Severity::warning, "lease-waited-for", i, pools_[i].decision,
-             fmt::format("{}: no fence was confirmed, so it is taken when the lease of {} is over", plan(i).name.view(),
-                         config_.partner.view()));
+             fmt::format("{}: fencing was not confirmed; takeover starts when the lease of {} expires",
+                         plan(i).name.view(), config_.partner.view()));
       continue;
     }
     pools_[i].takeover_refused = true;
@@ -345,13 +344,13 @@ void Engine::conclude_fence(Instant now, const FenceReport& report, const std::v
   record(
       now, confirmed ? Severity::notice : Severity::warning, confirmed ? "fence-confirmed" : "fence-failed",
       std::nullopt, decision,
-      report.by_operator ? fmt::format("{} is down by the word of {}", config_.partner.view(), report.device)
+      report.by_operator ? fmt::format("{} was manually confirmed down by {}", config_.partner.view(), report.device)
       : report.by_query
           ? fmt::format("fence device {} reports that {} is already powered off", report.device, config_.partner.view())
       : report.by_partner
-          ? fmt::format("{}, told by {}, answered after {:.0f} ms that it has stopped every pool, and goes on",
+          ? fmt::format("{} obeyed the poison order from {} after {:.0f} ms: it stopped all pools and keeps running",
                         config_.partner.view(), report.device, ms_of(report.took))
-          : fmt::format("fence of {} by device {}: {} after {:.0f} ms{}{}", config_.partner.view(), report.device,
+          : fmt::format("fencing of {} by device {}: {} after {:.0f} ms{}{}", config_.partner.view(), report.device,
                         text_of(report.result), ms_of(report.took), report.reason.empty() ? "" : ": ", report.reason),
       {{"result", std::string(text_of(report.result))},
        {"device", report.device},
@@ -385,7 +384,7 @@ void Engine::look_whether_it_was_down(Instant now) {
   for (const PoolIndex i : down_word_.pools) pools += (pools.empty() ? "" : ", ") + plan(i).name.text();
   std::string next;
   if (!by.by_operator) {
-    next = fmt::format(". Check that {} switches {}, and nothing else, off", by.device, partner);
+    next = fmt::format(". Check that {} powers off {} and no other machine", by.device, partner);
     Inhibition& takeover = wanted_.inhibitions[static_cast<std::size_t>(Inhibited::takeover)];
     if (!takeover.on || takeover.length.count() != 0) {
       dirty_ = true;
@@ -397,16 +396,15 @@ void Engine::look_whether_it_was_down(Instant now) {
           .ends = {},
           .by = "hapaird",
           .reason =
-              fmt::format("{} confirmed that {} was down, and it ran on", by.device, partner).substr(0, kReasonBytes)};
+              fmt::format("{} reported {} as down while it was running", by.device, partner).substr(0, kReasonBytes)};
     }
-    next += "; until then this node takes nothing over by itself. When that is done, run here: hapair enable takeover";
+    next += "; automatic takeover is disabled until you run here: hapair enable takeover";
   }
   record(now, Severity::error, "fence-was-wrong", std::nullopt, partner_decision_,
-         fmt::format("{} was never down, though {} confirmed it: it is seen in the same life of its kernel. {}{}",
-                     partner, by.device,
-                     pools.empty() ? "Nothing was started here on that word"
-                                   : pools + " was started here on that word and may have been written to on both "
-                                             "nodes: compare what they wrote before you trust it",
+         fmt::format("{} was never down, although {} confirmed it: its boot ID is unchanged. {}{}", partner, by.device,
+                     pools.empty() ? "No pool was started here on that confirmation"
+                                   : pools + " was started here on that confirmation and may have been written to by "
+                                             "both nodes; check the data before you use it",
                      next),
          {{"device", by.device}});
 }
@@ -421,7 +419,7 @@ void Engine::start_fence_round(Instant now) {
   }
   if (fence_.start(by_itself && !partner_down_proven_)) count_fence(now);
   record(now, Severity::notice, "fence-started", std::nullopt, decision,
-         fmt::format("fence of {}: attempt {} of {}", config_.partner.view(), fence_.attempt(),
+         fmt::format("fencing {}: attempt {} of {}", config_.partner.view(), fence_.attempt(),
                      config_.policy.fence_attempts));
   const bool first = fence_.attempt() == 1 && !fence_.failing();
   out_.commands.emplace_back(StartFence{.in_turn = first && assessment_.verdict == Verdict::unreachable});

@@ -18,8 +18,8 @@ std::string length_text(WallTime length) {
 }
 
 std::string end_text(const Inhibition& inhibition, std::string_view command) {
-  if (inhibition.length.count() == 0) return fmt::format("until somebody runs: {}", command);
-  return fmt::format("for {}, or until somebody runs: {}", length_text(inhibition.length), command);
+  if (inhibition.length.count() == 0) return fmt::format("until you run: {}", command);
+  return fmt::format("for {}, or until you run: {}", length_text(inhibition.length), command);
 }
 
 // Nothing of the pool is on the way to somewhere else.
@@ -68,9 +68,10 @@ std::string Engine::inhibition_text() const {
   for (const Inhibited what : {Inhibited::maintenance, Inhibited::takeover}) {
     if (!inhibited(what)) continue;
     const Inhibition& by = wanted_.inhibitions[static_cast<std::size_t>(what)];
-    return fmt::format("{} ({}: {})",
-                       what == Inhibited::maintenance ? "this node is in maintenance" : "its takeovers are disabled",
-                       by.by, by.reason);
+    return fmt::format(
+        "{} ({}: {})",
+        what == Inhibited::maintenance ? "this node is in maintenance" : "automatic takeover is disabled", by.by,
+        by.reason);
   }
   if (inhibited(Inhibited::partner_maintenance)) return config_.partner.text() + " is in maintenance";
   return {};
@@ -110,8 +111,7 @@ void Engine::recall_inhibitions(Instant now, const DurableState& kept) {
     wanted_.inhibitions = {};
     dirty_ = true;
     record(now, Severity::notice, "allowed", std::nullopt, 0,
-           "what operators had forbidden of this node (maintenance, takeover, giveback) is over: the cluster decides "
-           "now, and has its own ways");
+           "maintenance and the takeover and giveback settings were cleared, because Pacemaker now manages this pair");
   }
   wanted_.fences = kept.fences;
   if (kept.boot_id == boot_id_) return apply_maintenance(now);
@@ -143,21 +143,21 @@ void Engine::apply_maintenance(Instant now) {
 
 void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
   if (offline_) return refuse(now, command, "this node is offline: " + node_reason().text());
-  if (command.reason.empty()) return refuse(now, command, "give a reason: whoever finds it in force will want to know");
+  if (command.reason.empty()) return refuse(now, command, "a reason is required; it is shown in hapair status");
   if (command.reason.size() > kReasonBytes) {
     return refuse(now, command,
-                  fmt::format("the reason has {} bytes; allowed: {}", command.reason.size(), kReasonBytes));
+                  fmt::format("the reason is {} bytes long; the limit is {}", command.reason.size(), kReasonBytes));
   }
   if (command.what == Inhibited::maintenance) {
     for (PoolIndex i = 0; i < pools_.size(); ++i) {
       if (pools_[i].state == PoolState::serving && !pools_[i].sequence.steady()) {
-        return refuse(now, command,
-                      fmt::format("a resource of {} is being restarted; wait until that is over, then ask again",
-                                  plan(i).name.view()));
+        return refuse(
+            now, command,
+            fmt::format("a resource of {} is restarting; try again when it has finished", plan(i).name.view()));
       }
       if (at_rest(pools_[i].state)) continue;
       return refuse(now, command,
-                    fmt::format("{} is {} ({}); wait until that is over, then ask again", plan(i).name.view(),
+                    fmt::format("{} is in state {} ({}); try again when that has finished", plan(i).name.view(),
                                 text_of(pools_[i].state), pools_[i].reason));
     }
   }
@@ -173,30 +173,29 @@ void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
   std::string text;
   switch (command.what) {
     case Inhibited::takeover:
-      text = fmt::format("{} takes nothing over by itself {}", config_.self.view(),
+      text = fmt::format("automatic takeover is disabled on {} {}", config_.self.view(),
                          end_text(inhibition, "hapair enable takeover"));
       break;
     case Inhibited::giveback:
-      text = fmt::format("{} gives nothing back by itself {}", config_.self.view(),
+      text = fmt::format("automatic giveback is disabled on {} {}", config_.self.view(),
                          end_text(inhibition, "hapair enable giveback"));
       break;
     case Inhibited::maintenance:
     case Inhibited::partner_maintenance:
       text = fmt::format(
-          "{} is in maintenance {}. By itself it takes nothing over and gives nothing back, watches, starts and "
-          "restarts no "
-          "resource and stops none when its agent is stopped; {} leaves its pools alone, also when it goes dark",
+          "{0} is in maintenance {1}. Automatic failover and resource monitoring are off. Resources keep running if "
+          "hapaird stops. {2} will NOT take over if {0} fails",
           config_.self.view(), end_text(inhibition, "hapair maintenance off"), config_.partner.view());
       if (!hears_partner()) {
-        text += fmt::format(". But {} is {} now and may not learn of it: forbid it there too (hapair disable takeover)",
+        text += fmt::format(". However, {} is {} and may not learn of this; run hapair disable takeover there too",
                             config_.partner.view(), heartbeat::text_of(assessment_.verdict));
       }
       apply_maintenance(now);
       break;
   }
-  if (rewrite_at_) text += ". It is not on disk, which cannot be written: a restart forgets it";
+  if (rewrite_at_) text += ". The state disk is not writable, so this setting will not survive a restart";
   record(now, Severity::warning, "inhibited", std::nullopt, 0,
-         fmt::format("{}. By {}: {}", text, command.by, command.reason),
+         fmt::format("{}. Set by {}: {}", text, command.by, command.reason),
          {{"what", std::string(text_of(command.what))}});
   out_.reply = CommandReply{true, text, 0};
 }
@@ -204,14 +203,15 @@ void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
 void Engine::command_allow(Instant now, const OperatorCommand& command) {
   if (!inhibited(command.what)) {
     const bool partners = command.what == Inhibited::maintenance && inhibited(Inhibited::partner_maintenance);
-    return refuse(now, command,
-                  partners ? fmt::format("it is {} that is in maintenance: end it there, or take its pools: hapair "
-                                         "takeover",
-                                         config_.partner.view())
-                           : fmt::format("{} is not {} here", text_of(command.what),
-                                         command.what == Inhibited::maintenance ? "in force" : "disabled"));
+    return refuse(
+        now, command,
+        partners
+            ? fmt::format("{} is in maintenance, not this node; end it there, or run hapair takeover to take its pools",
+                          config_.partner.view())
+            : fmt::format("{} is not {} here", text_of(command.what),
+                          command.what == Inhibited::maintenance ? "on" : "disabled"));
   }
-  end_inhibition(now, command.what, "by " + command.by);
+  end_inhibition(now, command.what, "requested by " + command.by);
   out_.reply = CommandReply{true, out_.records.back().text, 0};
 }
 
@@ -221,17 +221,17 @@ void Engine::end_inhibition(Instant now, Inhibited what, const std::string& how)
   std::string text;
   switch (what) {
     case Inhibited::takeover:
-      text = fmt::format("{} takes over by itself again", config_.self.view());
+      text = fmt::format("automatic takeover is enabled again on {}", config_.self.view());
       break;
     case Inhibited::giveback:
-      text = fmt::format("{} gives back by itself again", config_.self.view());
+      text = fmt::format("automatic giveback is enabled again on {}", config_.self.view());
       break;
     case Inhibited::maintenance:
-      text = fmt::format("the maintenance of {} is over", config_.self.view());
+      text = fmt::format("maintenance of {} ended", config_.self.view());
       apply_maintenance(now);
       break;
     case Inhibited::partner_maintenance:
-      text = fmt::format("the maintenance of {} is over", config_.partner.view());
+      text = fmt::format("maintenance of {} ended", config_.partner.view());
       break;
   }
   record(now, Severity::notice, "inhibition-ended", std::nullopt, 0, fmt::format("{}: {}", text, how),
@@ -241,8 +241,7 @@ void Engine::end_inhibition(Instant now, Inhibited what, const std::string& how)
 void Engine::end_inhibitions(Instant now) {
   for (std::size_t i = 0; i < kInhibited; ++i) {
     const auto what = static_cast<Inhibited>(i);
-    if (const auto end = end_of(what); end && now >= *end)
-      end_inhibition(now, what, "the time given with it has passed");
+    if (const auto end = end_of(what); end && now >= *end) end_inhibition(now, what, "its time limit expired");
   }
 }
 
@@ -251,7 +250,7 @@ void Engine::note_partner_maintenance(Instant now) {
   if (partner_->node_state == NodeState::offline) return;
   Inhibition& known = wanted_.inhibitions[static_cast<std::size_t>(Inhibited::partner_maintenance)];
   if (partner_->node_state != NodeState::maintenance) {
-    if (known.on) end_inhibition(now, Inhibited::partner_maintenance, "by its own word");
+    if (known.on) end_inhibition(now, Inhibited::partner_maintenance, "reported by that node");
     return;
   }
   const WallTime left = std::chrono::seconds(partner_->maintenance_left_s);
@@ -269,14 +268,13 @@ void Engine::note_partner_maintenance(Instant now) {
            .until = wall(now) + left,
            .ends = now + left,
            .by = config_.partner.text(),
-           .reason = "as it publishes"};
+           .reason = "reported by that node"};
   if (told) return;
-  record(
-      now, Severity::warning, "inhibited", std::nullopt, 0,
-      fmt::format("{} is in maintenance{}: this node leaves its pools alone, also when it goes dark. An operator may "
-                  "take them all the same: hapair takeover, with --force where it cannot release them",
-                  config_.partner.view(), endless ? "" : " for " + length_text(left)),
-      {{"what", std::string(text_of(Inhibited::partner_maintenance))}});
+  record(now, Severity::warning, "inhibited", std::nullopt, 0,
+         fmt::format("{} is in maintenance{}; this node will not take over automatically, even if it fails. To move "
+                     "its pools, run hapair takeover, with --force if it cannot release them",
+                     config_.partner.view(), endless ? "" : " for " + length_text(left)),
+         {{"what", std::string(text_of(Inhibited::partner_maintenance))}});
 }
 
 }  // namespace hapair::agent

@@ -116,7 +116,7 @@ void Engine::on(Instant now, const OwnershipSeen& event) {
     lease.trouble_told = false;
     lease.offer_from = std::max(lease.offer_from, now);
     record(now, Severity::notice, "mailbox-answers", event.pool, 0,
-           fmt::format("{}: a majority of the mailbox disks answers again", plan(event.pool).name.view()));
+           fmt::format("{}: a majority of the mailbox disks is available again", plan(event.pool).name.view()));
   }
 }
 
@@ -181,12 +181,12 @@ void Engine::tell_mailbox_trouble(Instant now, PoolIndex index, std::string_view
   if (std::exchange(pool.lease.trouble_told, true)) return;
   const bool claims = pool.state == PoolState::fencing;
   record(now, Severity::error, "mailbox-lost", index, claims ? pool.decision : 0,
-         fmt::format("{}: too few mailbox disks answer ({}): {}. See hapair mailbox check; repair them, or the way to "
-                     "them",
+         fmt::format("{}: too few mailbox disks are available ({}): {}. Run hapair mailbox check, and repair the disks "
+                     "or their paths",
                      plan(index).name.view(), what,
-                     claims ? "the claim cannot be decided, and its owner's lease not be waited for; it is tried again"
-                            : "no lease rests on them, so a node that dies is taken over only by a confirmed fence, "
-                              "by its reboot or by an operator"));
+                     claims ? "the claim cannot be committed; retrying"
+                            : "leases are unavailable, so a takeover after a node failure needs fencing, a reboot or "
+                              "manual confirmation"));
 }
 
 // ---- the owner ---------------------------------------------------------------------------------------------------
@@ -216,7 +216,7 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
     if (by_quorum()) {
       tell_quorum_trouble(now, index, no_quorum_text(now));
     } else {
-      tell_mailbox_trouble(now, index, "no complete look");
+      tell_mailbox_trouble(now, index, "no read completed");
     }
   }
   offer_lease(now, index);
@@ -237,22 +237,21 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
   lease.taken = claimed;
   if (!fire(now, index, PoolEvent::lease_lost, decision)) return false;
   ++next_decision_;
-  record(
-      now, Severity::error, "lease-lost", index, decision,
-      fmt::format("{}: {}; what has not stopped within {:.0f} ms is ended by the watchdog, which resets this node. {}",
-                  plan(index).name.view(),
-                  claimed ? fmt::format("{}{}", config_.partner.view(),
-                                        partner_has_it(index) ? " has it by now" : "'s claim of it is decided")
-                          : fmt::format("its lease is over ({}), and {} has not said that it does not wait for that",
-                                        why, config_.partner.view()),
-                  ms_of(config_.policy.lease_stop),
-                  claimed ? "See hapair why there"
-                  : by_quorum()
-                      ? fmt::format("Repair that (hapair status, corosync-quorumtool -s); it is started again by the "
-                                    "partner's word, or by yours that {0} has no power: hapair confirm-down {0}",
-                                    config_.partner.view())
-                      : std::string("Repair that (hapair status, hapair mailbox check); it is started again when "
-                                    "there is a lease, or by the partner's word")));
+  record(now, Severity::error, "lease-lost", index, decision,
+         fmt::format(
+             "{}: {}. Stopping the pool; the watchdog resets this node if that takes more than {:.0f} ms. {}",
+             plan(index).name.view(),
+             claimed ? fmt::format("{}{}", config_.partner.view(),
+                                   partner_has_it(index) ? " has taken it over" : " has committed a claim for it")
+                     : fmt::format("its lease expired ({}), and {} may be waiting to take it over", why,
+                                   config_.partner.view()),
+             ms_of(config_.policy.lease_stop),
+             claimed       ? "Run hapair why on that node"
+             : by_quorum() ? fmt::format("Repair the cause (hapair status, corosync-quorumtool -s). The pool restarts "
+                                         "when the partner agrees. If {0} is powered off, run: hapair confirm-down {0}",
+                                         config_.partner.view())
+                           : std::string("Repair the cause (hapair status, hapair mailbox check). The pool restarts "
+                                         "when the lease is renewed or the partner agrees")));
   return true;
 }
 
@@ -271,20 +270,20 @@ void Engine::forget_lease(PoolIndex index) {
 
 std::string Engine::why_no_lease(Instant now, PoolIndex index) const {
   const Lease& lease = pools_[index].lease;
-  if (!ground_.watchdog) return "this node's ccmd, or the watchdog that it holds, is not there";
-  if (!grounded()) return "the watchdog is not fed as this agent asked";
+  if (!ground_.watchdog) return "the local ccmd or its watchdog is unavailable";
+  if (!grounded()) return "the watchdog is not being fed as hapaird requested";
   if (by_quorum() && !ground_.problem.empty()) return ground_.problem;
   if (!keeps_promise(index) && by_quorum()) {
-    return "the configuration gives longer leases, or Corosync decides by other votes, than the partner was told";
+    return "the lease duration or Corosync's votes differ from what was agreed with the partner";
   }
   if (!keeps_promise(index)) {
-    return "the configuration gives longer leases, or other mailbox disks, than the partner was told";
+    return "the lease duration or the mailbox disks differ from what was agreed with the partner";
   }
   if (by_quorum()) return no_quorum_text(now);
-  if (lease.shows == ClaimSight::forgotten) return "the mailbox disks were made anew";
-  if (!renews_lease(lease.shows)) return fmt::format("{} claims it on the mailbox disks", config_.partner.view());
-  if (now - lease.looked >= lease_time() / 2) return "too few mailbox disks answer";
-  return "no look at the mailbox disks has renewed it";
+  if (lease.shows == ClaimSight::forgotten) return "the mailbox disks were reinitialized";
+  if (!renews_lease(lease.shows)) return fmt::format("{} has claimed it on the mailbox disks", config_.partner.view());
+  if (now - lease.looked >= lease_time() / 2) return "too few mailbox disks are available";
+  return "no read of the mailbox disks has renewed it";
 }
 
 // When a pool that is served without a lease, beside a partner that is well, should long have had one.
@@ -306,20 +305,20 @@ void Engine::tell_absence(Instant now, PoolIndex index) {
   lease.absence_told = true;
   const std::string_view partner = config_.partner.view();
   const std::string why =
-      !looks_count(index)      ? std::string("its ownership is not decided on the mailbox disks")
+      !looks_count(index)      ? std::string("its ownership is not committed to the mailbox disks")
       : !ground_.watchdog      ? why_no_lease(now, index)
-      : !partner_              ? fmt::format("no page of {} is read", partner)
+      : !partner_              ? fmt::format("no status has been received from {}", partner)
       : by_quorum()            ? why_no_quorum_lease(now, index)
-      : partner_->mailbox == 0 ? fmt::format("{} does not look at the mailbox disks (its arbiter, its disks)", partner)
+      : partner_->mailbox == 0 ? fmt::format("{} does not use the mailbox disks; check its arbiter and disks", partner)
       : other_mailbox(ground_.mailbox, partner_->mailbox)
-          ? fmt::format("{} looks at other mailbox disks, or at the same in another order", partner)
-      : !one_mailbox() ? std::string("it is not known yet whether both look at the same mailbox disks")
+          ? fmt::format("{} uses different mailbox disks, or lists them in a different order", partner)
+      : !one_mailbox() ? std::string("the nodes have not compared their mailbox disks yet")
                        : why_no_lease(now, index);
   record(now, Severity::warning, "no-lease", index, 0,
-         fmt::format(
-             "{} is served without a lease: {}. Should this node die, {} takes it only by a confirmed fence, by a "
-             "reboot that it sees or by an operator; see hapair check and {} on both nodes",
-             plan(index).name.view(), why, partner, by_quorum() ? "corosync-quorumtool -s" : "hapair mailbox check"));
+         fmt::format("{} is served without a lease: {}. If this node fails, {} can take over only after fencing, a "
+                     "reboot or manual confirmation. Run hapair check and {} on both nodes",
+                     plan(index).name.view(), why, partner,
+                     by_quorum() ? "corosync-quorumtool -s" : "hapair mailbox check"));
 }
 
 // By what the mailbox disks say, or the partner itself.
@@ -371,10 +370,10 @@ void Engine::offer_lease(Instant now, PoolIndex index) {
   if (lease.offered) {
     // After a pause of this node the lease is old, but its renewal has had no chance yet.
     const bool renewing = grounded() && now < std::min(silence_.recovered_at(), lease.until);
-    const std::string why = !stays ? std::string("its agent leaves and the pool runs on")
+    const std::string why = !stays ? std::string("hapaird is stopping and leaves the pool running")
                             : partner_ && other_mailbox(ground_.mailbox, partner_->mailbox)
                                 ? fmt::format("the two nodes do not {}", by_quorum() ? "see the same Corosync cluster"
-                                                                                     : "look at the same mailbox disks")
+                                                                                     : "use the same mailbox disks")
                             : !lease_good(now, index) && !renewing ? why_no_lease(now, index)
                                                                    : std::string();
     if (!why.empty()) set_offered(now, index, false, why);
@@ -412,12 +411,13 @@ void Engine::set_offered(Instant now, PoolIndex index, bool offered, const std::
   if (lease.offered == offered) return;
   lease.offered = offered;
   if (offered) {
-    record(now, Severity::info, "lease", index, 0,
-           fmt::format("{}: runs under a lease; should this node go dark, {} may take it {:.0f} ms after {}",
-                       plan(index).name.view(), config_.partner.view(),
-                       by_quorum() ? ms_of(vigil_wait(quorum_look_ ? quorum_look_->slack : Duration{}, lease_over()))
-                                   : ms_of(expiry_wait(lease_over())),
-                       by_quorum() ? "it has quorum alone" : "its claim is decided"));
+    record(
+        now, Severity::info, "lease", index, 0,
+        fmt::format("{}: running under a lease; if this node becomes unreachable, {} may take over {:.0f} ms after {}",
+                    plan(index).name.view(), config_.partner.view(),
+                    by_quorum() ? ms_of(vigil_wait(quorum_look_ ? quorum_look_->slack : Duration{}, lease_over()))
+                                : ms_of(expiry_wait(lease_over())),
+                    by_quorum() ? "it gains quorum without this node" : "it commits its claim"));
     return;
   }
   ask_for_freedom(index);
@@ -426,8 +426,7 @@ void Engine::set_offered(Instant now, PoolIndex index, bool offered, const std::
   lease.offer_from = now + 2 * lease_time();
   record(
       now, Severity::warning, "lease-given-up", index, 0,
-      fmt::format("{}: {}: {} is asked not to count on its lease any more; without its word the pool is stopped when "
-                  "the lease is over",
+      fmt::format("{}: {}; asking {} to cancel the lease. If it does not answer, the pool stops when the lease expires",
                   plan(index).name.view(), why, config_.partner.view()));
 }
 
@@ -561,10 +560,9 @@ void Engine::tell_left_bound(Instant now) {
     if (!bound(i) || !may_run_here(i) || (hands_over() && pools_[i].state != PoolState::failed)) continue;
     told_left_bound_ = true;
     record(now, Severity::error, "left-under-lease", i, 0,
-           fmt::format(
-               "{}: its agent leaves and it runs on under a lease, of which {} has not freed it: unless hapaird is "
-               "back within {:.0f} ms, the watchdog resets this node",
-               plan(i).name.view(), config_.partner.view(), ms_of(*told_feed_->until - now)));
+           fmt::format("{}: hapaird is stopping while the pool runs under a lease that {} has not cancelled. Start "
+                       "hapaird within {:.0f} ms, or the watchdog resets this node",
+                       plan(i).name.view(), config_.partner.view(), ms_of(*told_feed_->until - now)));
     return;
   }
 }

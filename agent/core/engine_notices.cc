@@ -33,26 +33,24 @@ void Engine::tell_heard(Instant now) {
   told_hearing_ = hearing_;
   const std::string& channel = heard_channel_;
   if (told_hearing_ == Hearing::both) {
-    record(
-        now, Severity::notice, "notices", std::nullopt, partner_decision_,
-        config_.policy.cluster_decides
-            ? fmt::format(
-                  "{}'s agent is heard over {}: where the cluster moves a pool, it is asked and answers that way",
-                  config_.partner.view(), channel)
-            : fmt::format("{}'s agent is heard over {}: hapair takeover and giveback, and a shutdown, move pools that "
-                          "way. The cut itself takes nothing, and nothing is given back by itself while it lasts",
-                          config_.partner.view(), channel));
+    record(now, Severity::notice, "notices", std::nullopt, partner_decision_,
+           config_.policy.cluster_decides
+               ? fmt::format("hapaird on {} is reachable through {}; the cluster can still move pools",
+                             config_.partner.view(), channel)
+               : fmt::format("hapaird on {} is reachable through {}. Manual takeover, giveback and shutdown still move "
+                             "pools; automatic giveback waits for the links",
+                             config_.partner.view(), channel));
   } else if (told_hearing_ == Hearing::one_way) {
     record(now, Severity::warning, "notices-one-way", std::nullopt, partner_decision_,
-           fmt::format("{}'s agent is heard over {}, and {}: no pool can be moved by asking it before a link is back",
+           fmt::format("hapaird on {} is heard through {}, but {}; planned moves are unavailable until a link is back",
                        config_.partner.view(), channel, one_way_text()));
   } else if (partner_ && partner_->leaving) {
     record(now, Severity::notice, "notices-over", std::nullopt, partner_decision_,
-           fmt::format("{}'s agent has left, as it said that it would", config_.partner.view()));
+           fmt::format("hapaird on {} has stopped, as announced", config_.partner.view()));
   } else if (assessment_.verdict == Verdict::interconnect_lost) {
     record(now, Severity::warning, "notices-over", std::nullopt, partner_decision_,
-           fmt::format("{}'s agent is not heard over a mailbox disk any more: no pool can be moved by asking it; see "
-                       "hapair mailbox check, and hapaird there",
+           fmt::format("hapaird on {} is no longer reachable through a mailbox disk, so planned moves are unavailable; "
+                       "run hapair mailbox check, and check hapaird on that node",
                        config_.partner.view()));
   }
 }
@@ -70,9 +68,9 @@ Engine::Hearing Engine::hearing() const {
 }
 
 std::string_view Engine::one_way_text() const {
-  if (partner_down_proven_) return "a proof that it is down stands, so what it says is not heeded";
-  if (partner_ && partner_->node_state == NodeState::offline) return "it is offline and heeds nothing";
-  return "it does not hear this agent";
+  if (partner_down_proven_) return "that node was proven down, so its messages are ignored";
+  if (partner_ && partner_->node_state == NodeState::offline) return "it is offline and ignores requests";
+  return "it does not hear this node";
 }
 
 // Its words are not taken now: no page of it is read, nor a notice. Where that lasts it is told so, for it would wait
@@ -117,8 +115,9 @@ void Engine::tell_channel(Instant now, PoolIndex index, const Transition& row) {
   const bool word = row.event == PoolEvent::partner_wants || row.event == PoolEvent::partner_vetoes ||
                     row.event == PoolEvent::partner_holds || row.event == PoolEvent::superseded;
   if (partner_channel_.empty() || !word) return;
-  record(now, Severity::info, "over-disk", index, pools_[index].decision,
-         fmt::format("{}: {} says so over {}", plan(index).name.view(), config_.partner.view(), partner_channel_));
+  record(
+      now, Severity::info, "over-disk", index, pools_[index].decision,
+      fmt::format("{}: reported by {} through {}", plan(index).name.view(), config_.partner.view(), partner_channel_));
 }
 
 }  // namespace hapair::agent

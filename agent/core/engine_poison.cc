@@ -24,8 +24,8 @@ void Engine::on(Instant now, const Poisoned& event) {
   unheeded_.reset();
   for (Pool& pool : pools_) pool.stopped_again = false;
   record(now, Severity::error, "poisoned", std::nullopt, poison_decision_,
-         fmt::format("{} poisons this node (order {}): it claims a pool and has this node stop every one. Nothing is "
-                     "started here before that is done and answered; then by a new proof only. See hapair why on {}",
+         fmt::format("{} ordered this node to stop all pools (poison order {}). Starting a pool here again requires a "
+                     "new permit. Run hapair why on {}",
                      config_.partner.view(), event.order.serial, config_.partner.view()));
   if (started_ && offline_) answer_poison(now);
 }
@@ -37,8 +37,9 @@ void Engine::on(Instant now, const PoisonOver& event) {
   if (!std::exchange(poison_, std::nullopt)) return;
   poison_failed_ = false;
   record(now, Severity::notice, "poison-over", std::nullopt, poison_decision_,
-         fmt::format("{} waits no more for what it told this node to do: what has stopped here is settled with it anew",
-                     config_.partner.view()));
+         fmt::format(
+             "{} is no longer waiting for its poison order; the nodes will agree on new owners for the stopped pools",
+             config_.partner.view()));
 }
 
 // Again and again until it is answered: what is under way leads to states in which there is more to undo.
@@ -92,12 +93,12 @@ bool Engine::holds_nothing_here(PoolIndex index) const {
 // Why it cannot be obeyed: nothing may be touched, or a resource did not stop, twice. Empty: it can.
 std::string Engine::poison_fails() const {
   if (offline_) return offline_reason_;
-  if (!unlisted_.empty()) return fmt::format("{} was started here, and the configuration no longer has it", unlisted_);
+  if (!unlisted_.empty()) return fmt::format("{} was started here, but is no longer in the configuration", unlisted_);
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const Pool& pool = pools_[i];
     if (pool.state != PoolState::failed || !pool.stopped_again) continue;
     const std::string failure = pool.sequence.failure();
-    return fmt::format("{} did not stop{}", plan(i).name.view(), failure.empty() ? "" : ": " + failure);
+    return fmt::format("{} failed to stop{}", plan(i).name.view(), failure.empty() ? "" : ": " + failure);
   }
   return {};
 }
@@ -109,8 +110,8 @@ void Engine::answer_poison(Instant now) {
     // It stands all the same: nothing is started here.
     if (!std::exchange(poison_failed_, true)) {
       record(now, Severity::error, "poison-not-obeyed", std::nullopt, poison_decision_,
-             fmt::format("{} has this node stop every pool, and that cannot be done ({}): its ccmd resets it, where it "
-                         "can (ccm.poison.reset); else stop what runs here by hand",
+             fmt::format("cannot obey the order from {} to stop all pools ({}). ccmd resets this node if "
+                         "ccm.poison.reset allows it; otherwise stop the resources manually",
                          partner, why));
       out_.commands.emplace_back(AnswerPoison{order, false});
     }
@@ -120,7 +121,7 @@ void Engine::answer_poison(Instant now) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) nothing = nothing && holds_nothing_here(i);
   if (!nothing) return;
   record(now, Severity::notice, "poison-obeyed", std::nullopt, poison_decision_,
-         fmt::format("nothing of any pool runs here, and this node's record holds none: {} is told so", partner));
+         fmt::format("all pools are stopped and given up; confirming the poison order to {}", partner));
   out_.commands.emplace_back(AnswerPoison{*std::exchange(poison_, std::nullopt), true});
 }
 

@@ -35,18 +35,17 @@ bool Engine::fire(Instant now, PoolIndex index, PoolEvent event, std::uint64_t d
     if (row.from == PoolState::probing && row.to == PoolState::starting && inhibited(Inhibited::maintenance) &&
         !pool.start_wanted) {
       pool.held_back = true;
-      pool.reason = "it is this node's and does not run as a whole: left as it is, for this node is in maintenance";
+      pool.reason = "owned by this node but not fully running; left unchanged during maintenance";
       record(now, Severity::warning, "held-back", index, decision,
-             fmt::format("{}: {}. It is started when that ends: hapair maintenance off", plan(index).name.view(),
-                         pool.reason));
+             fmt::format("{}: {}. To start it, run: hapair maintenance off", plan(index).name.view(), pool.reason));
       return false;
     }
     if (row.from == PoolState::probing && row.to == PoolState::starting && bound(index) && now >= pool.lease.until) {
       pool.lease.awaited = true;
-      pool.reason = by_quorum() ? "it is this node's and does not run as a whole: it is started when its lease is seen "
-                                  "to go on, or by the partner's word"
-                                : "it is this node's and does not run as a whole: it is started under a lease of the "
-                                  "mailbox disks";
+      pool.reason =
+          by_quorum()
+              ? "owned by this node but not fully running; it starts when its lease is confirmed or the partner agrees"
+              : "owned by this node but not fully running; it starts when the mailbox disks grant a lease";
       return false;
     }
     if (needs_permit && !make_permit(now, index, event)) return false;
@@ -277,8 +276,8 @@ void Engine::enter(Instant now, PoolIndex index) {
       entry.mailbox = 0;
       pool.awaits_generation = generation_ + 1;
       record(now, Severity::notice, "permit", index, pool.decision,
-             fmt::format("{}: permit by {} for epoch {}: {}", plan(index).name.view(), text_of(pool.permit->kind()),
-                         pool.permit->epoch().value(), pool.permit->proof()),
+             fmt::format("{0}: authorized to start at epoch {2} (permit {1}): {3}", plan(index).name.view(),
+                         text_of(pool.permit->kind()), pool.permit->epoch().value(), pool.permit->proof()),
              {{"permit", std::string(text_of(pool.permit->kind()))},
               {"epoch", std::to_string(pool.permit->epoch().value())}});
       return;
@@ -378,11 +377,10 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
     if (pool.state == PoolState::released) pool.giveback_refused = true;
     if (fire(now, index, PoolEvent::bound_passed, pool.decision)) return true;
     if (pool.state == PoolState::released) {
-      record(
-          now, Severity::error, "needs-operator", index, pool.decision,
-          fmt::format("{}: stopped and released, and {} did not take it: nobody serves it. Repair the cause, then run: "
-                      "hapair takeover {}",
-                      plan(index).name.view(), config_.partner.view(), plan(index).name.view()));
+      record(now, Severity::error, "needs-operator", index, pool.decision,
+             fmt::format("{}: released, but {} did not take it, so no node serves it. Repair the cause, then run: "
+                         "hapair takeover {}",
+                         plan(index).name.view(), config_.partner.view(), plan(index).name.view()));
     }
   }
   const std::optional<Instant> giveback = giveback_at(index);
@@ -404,8 +402,8 @@ bool Engine::giveback_limit_reached(Instant now, PoolIndex index) {
   pool.giveback_refused = true;
   record(
       now, Severity::warning, "giveback-limit", index, 0,
-      fmt::format("{} was given back to {} by itself {} within {:.0f} min, and is here again: it stays "
-                  "here. See why {} does not keep it, then run: hapair giveback {}",
+      fmt::format("{} stays here: it was automatically given back to {} {} within {:.0f} min and returned each time. "
+                  "Find out why it fails on {}, then run: hapair giveback {}",
                   plan(index).name.view(), config_.partner.view(), given == 1 ? "once" : fmt::format("{} times", given),
                   ms_of(policy.giveback_window) / 60'000, config_.partner.view(), plan(index).name.view()));
   return true;
@@ -467,7 +465,7 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   const bool remembers_more =
       partner->epoch > mine || (partner->epoch == mine && partner->owner == PoolOwner::publisher);
   if (pool.state == PoolState::serving && remembers_more && !partner_runs_above(index) && bound(index)) {
-    set_offered(now, index, false, "its epoch must rise above what the partner remembers");
+    set_offered(now, index, false, "its epoch must be raised above the one that the partner has recorded");
   } else if (pool.state == PoolState::serving && remembers_more && !partner_runs_above(index)) {
     // The partner remembers more than this node does: this node's record was lost once. It has the pool by proof, so
     // its epoch goes above.

@@ -35,7 +35,7 @@ void Engine::on(Instant now, const QuorumSeen& event) {
     lease.trouble_told = false;
     lease.offer_from = std::max(lease.offer_from, now);
     record(now, Severity::notice, "quorum-back", i, 0,
-           fmt::format("{}: this node has quorum again, in Corosync's ring {}", plan(i).name.view(), look.ring));
+           fmt::format("{}: this node has quorum again (Corosync ring {})", plan(i).name.view(), look.ring));
   }
 }
 
@@ -62,26 +62,25 @@ bool Engine::lapsed(Instant now, PoolIndex index) const {
 std::string Engine::no_quorum_text(Instant now) const {
   if (!ground_.problem.empty()) return ground_.problem;
   if (!quorum_look_ || now - quorum_look_->began >= lease_time() / 2) {
-    return "Corosync completes no look at its ring: it does not run, hangs, or forms a new one";
+    return "Corosync does not answer: it is stopped, hung or forming a new ring";
   }
   if (!quorum_look_->quorate) {
-    return fmt::format("this node has no quorum, in Corosync's ring {}", quorum_look_->ring);
+    return fmt::format("this node has no quorum (Corosync ring {})", quorum_look_->ring);
   }
-  return "no look at Corosync has renewed it";
+  return "no quorum check has renewed it";
 }
 
 std::string Engine::why_no_quorum_lease(Instant now, PoolIndex index) const {
   const std::string_view partner = config_.partner.view();
   if (!ground_.problem.empty()) return ground_.problem;
-  if (ground_.mailbox == 0) return "it is not known yet how Corosync decides here";
+  if (ground_.mailbox == 0) return "the local Corosync configuration has not been read yet";
   if (partner_->mailbox == 0) {
-    return fmt::format("{} takes no leases from Corosync (its arbiter, or its Corosync; see hapair status there)",
-                       partner);
+    return fmt::format("{} does not use Corosync leases; check its arbiter and run hapair status there", partner);
   }
   if (other_mailbox(ground_.mailbox, partner_->mailbox)) {
     return fmt::format(
-        "{} sees another Corosync cluster, or the same with other nodes, votes or times: make corosync.conf agree on "
-        "both nodes, and load it (corosync-cfgtool -R)",
+        "{} sees a different Corosync cluster, or different nodes, votes or timeouts; make corosync.conf match on both "
+        "nodes, then run corosync-cfgtool -R",
         partner);
   }
   return why_no_lease(now, index);
@@ -94,20 +93,18 @@ void Engine::tell_quorum_trouble(Instant now, PoolIndex index, const std::string
   const bool outvoted =
       ground_.problem.empty() && quorum_look_ && !quorum_look_->quorate && now - quorum_look_->began < lease_time() / 2;
   const std::string what =
-      quorum_withholds(now, index)
-          ? fmt::format(
-                "its owner is neither fenced nor is its lease waited for; it is tried again. Where it is known to be "
-                "dead, run here: hapair takeover {} (which fences it)",
-                plan(index).name.view())
-      : claims ? "the lease of its owner cannot be waited for; it is tried again"
+      quorum_withholds(now, index) ? fmt::format(
+                                         "cannot fence the owner or wait for its lease; retrying. If you know that it "
+                                         "is down, run here: hapair takeover {} (this fences it)",
+                                         plan(index).name.view())
+      : claims ? "cannot wait for the owner's lease; retrying"
       : outvoted
-          ? "no lease rests on it, and this node fences nobody who is only silent, so a node that dies is taken over "
-            "only by its reboot or by an operator"
-          : "no lease rests on it, so a node that dies is taken over only by a confirmed fence, by its reboot or by "
-            "an operator";
+          ? "leases and fencing of a silent node are unavailable, so a takeover after a node failure needs a reboot or "
+            "an operator"
+          : "leases are unavailable, so a takeover after a node failure needs fencing, a reboot or manual confirmation";
   record(now, Severity::error, "quorum-lost", index, claims ? pool.decision : 0,
-         fmt::format("{}: {}: {}. See corosync-quorumtool -s; repair Corosync, or the way to the other nodes and the "
-                     "quorum device",
+         fmt::format("{}: {}: {}. Run corosync-quorumtool -s, and repair Corosync or its links to the other nodes and "
+                     "the quorum device",
                      plan(index).name.view(), why, what));
 }
 
@@ -124,11 +121,11 @@ void Engine::tell_standby_quorum(Instant now) {
   if (quorum_look_->quorate) {
     if (!std::exchange(standby_told_, false)) return;
     record(now, Severity::notice, "quorum-back", std::nullopt, 0,
-           fmt::format("this node has quorum again, in Corosync's ring {}", quorum_look_->ring));
+           fmt::format("this node has quorum again (Corosync ring {})", quorum_look_->ring));
   } else if (armed && !std::exchange(standby_told_, true)) {
     record(now, Severity::error, "quorum-lost", std::nullopt, 0,
-           fmt::format("{}: should {} die now, its pools are not taken here by themselves. See corosync-quorumtool -s; "
-                       "repair the way to the other nodes and the quorum device",
+           fmt::format("{}: if {} fails now, this node cannot take over automatically. Run corosync-quorumtool -s, and "
+                       "repair the links to the other nodes and the quorum device",
                        no_quorum_text(now), config_.partner.view()));
   }
 }
@@ -184,10 +181,10 @@ void Engine::keep_vigil(Instant now, PoolIndex index, const QuorumLook& look) {
   if (vigil) {
     vigil.reset();
     record(now, Severity::notice, "vigil-broken", index, pool.decision,
-           fmt::format("{}: the wait for the end of {}'s lease begins anew: {}", plan(index).name.view(), partner,
+           fmt::format("{}: restarting the wait for {}'s lease to expire: {}", plan(index).name.view(), partner,
                        !look.quorate         ? std::string("this node has no quorum")
-                       : look.partner_member ? fmt::format("{} is a member of Corosync's ring {}", partner, look.ring)
-                                             : std::string("this node was in another ring, or without quorum, since")));
+                       : look.partner_member ? fmt::format("{} is a member of Corosync ring {}", partner, look.ring)
+                                             : std::string("this node changed rings or lost quorum in the meantime")));
   }
   if (!alone) return;  // as long as Corosync has not missed the partner too
   vigil = QuorumVigil{
@@ -196,9 +193,9 @@ void Engine::keep_vigil(Instant now, PoolIndex index, const QuorumLook& look) {
   const Duration wait = vigil_wait(look.slack, durable(index).lease_over);
   record(
       now, Severity::notice, "vigil", index, pool.decision,
-      fmt::format("{}: this node has quorum without {}, in Corosync's ring {}; if that stays so, its lease is over in "
-                  "{:.0f} ms at the latest",
-                  plan(index).name.view(), partner, look.ring, ms_of(wait)),
+      fmt::format(
+          "{}: this node has quorum without {} (Corosync ring {}); if that lasts, its lease expires within {:.0f} ms",
+          plan(index).name.view(), partner, look.ring, ms_of(wait)),
       {{"wait_ms", fmt::format("{:.0f}", ms_of(wait))}});
 }
 
@@ -210,13 +207,12 @@ void Engine::tell_no_vigil(Instant now, PoolIndex index) {
   if (std::exchange(pool.lease.trouble_told, true)) return;
   const std::string_view partner = config_.partner.view();
   record(now, Severity::warning, "partner-in-ring", index, pool.decision,
-         fmt::format("{}: {} is {}, and is a member of Corosync's ring {}: {}it may renew its lease there, so that is "
-                     "waited for only when it has left the ring. See the rails, and hapaird and ccmd there{}",
+         fmt::format("{}: {} is {}, but is a member of Corosync ring {}: {}it can renew its lease until it leaves the "
+                     "ring. Check the rails, and hapaird and ccmd on that node{}",
                      plan(index).name.view(), partner, heartbeat::text_of(assessment_.verdict), quorum_look_->ring,
-                     quorum_withholds(now, index) ? "it lives, and is not fenced; " : "",
+                     quorum_withholds(now, index) ? "it is alive and will not be fenced; " : "",
                      quorum_withholds(now, index)
-                         ? fmt::format("; to have it fenced all the same, run here: hapair takeover {}",
-                                       plan(index).name.view())
+                         ? fmt::format("; to fence it anyway, run here: hapair takeover {}", plan(index).name.view())
                          : ""));
 }
 

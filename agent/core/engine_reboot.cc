@@ -111,11 +111,10 @@ void Engine::record_stall(Instant now, const std::optional<heartbeat::PhaseStall
   }
   if (!stall) return;
   record(now, Severity::warning, "phase-stalled", std::nullopt, partner_decision_,
-         fmt::format(
-             "{} is stalled in phase {} for {:.0f} s (bound {:g} s): it gets no further by itself. It "
-             "is not fenced for that{}; look at its console, and repair or reset it",
-             partner, text_of(stall->phase), ms_of(stall->in_phase) / 1000, ms_of(stall->bound) / 1000,
-             config_.policy.cluster_decides ? " by this node" : ", and its pools stay with the node that has them"),
+         fmt::format("{} has been stalled in boot phase {} for {:.0f} s (timeout {:g} s). It will not be fenced{}. "
+                     "Check its console, and repair or reset it",
+                     partner, text_of(stall->phase), ms_of(stall->in_phase) / 1000, ms_of(stall->bound) / 1000,
+                     config_.policy.cluster_decides ? " by this node" : ", and no pool moves"),
          {{"phase", std::string(text_of(stall->phase))}, {"bound_ms", fmt::format("{:g}", ms_of(stall->bound))}});
 }
 
@@ -126,15 +125,15 @@ void Engine::record_hung_client(Instant now, const std::string& before) {
   const std::string_view partner = config_.partner.view();
   if (!before.empty()) {
     record(now, Severity::notice, "client-moves-on", std::nullopt, partner_decision_,
-           fmt::format("{}'s client {} beats again, or has ended", partner, before), {{"client", before}});
+           fmt::format("CCM consumer {1} on {0} is sending heartbeats again, or has exited", partner, before),
+           {{"client", before}});
   }
   if (hung.empty()) return;
-  record(
-      now, Severity::warning, "client-hung", std::nullopt, partner_decision_,
-      fmt::format("{}'s client {} has stopped beating, while its process is there and the agent beats: its pools stay "
-                  "there; look at that process on {}",
-                  partner, hung, partner),
-      {{"client", hung}});
+  record(now, Severity::warning, "client-hung", std::nullopt, partner_decision_,
+         fmt::format("CCM consumer {1} on {0} is running but has stopped sending heartbeats. No pool moves; check that "
+                     "process on {2}",
+                     partner, hung, partner),
+         {{"client", hung}});
 }
 
 }  // namespace hapair::agent

@@ -14,17 +14,17 @@ namespace {
 std::string_view advice_for(heartbeat::StrainCause cause) {
   switch (cause) {
     case heartbeat::StrainCause::none:
-      return "nothing is to be done";
+      return "no action is needed";
     case heartbeat::StrainCause::suspended:
-      return "keep it from being suspended (its hypervisor, systemctl mask suspend.target)";
+      return "Prevent it from being suspended (check its hypervisor, or run systemctl mask suspend.target)";
     case heartbeat::StrainCause::late:
-      return "see what keeps its processors busy, and whether ccmd says that it has no real-time priority";
+      return "Check the CPU load, and whether ccmd has real-time priority";
     case heartbeat::StrainCause::stolen:
-      return "its hypervisor is overbooked: reserve processor time for it";
+      return "The hypervisor is overcommitted; reserve CPU time for this node";
     case heartbeat::StrainCause::memory:
-      return "see what uses its memory";
+      return "Check its memory use";
     case heartbeat::StrainCause::io:
-      return "see what keeps its disks busy, and whether they answer";
+      return "Check the disk load, and whether the disks respond";
   }
   return "";
 }
@@ -72,7 +72,7 @@ void Engine::record_notes(Instant now, PoolIndex index, const PoolSequence::Outp
         break;
       case ResourceNote::Kind::recovered:
         kind = "resource-recovered";
-        text = fmt::format("{} runs again, restarted in {:.0f} ms", what, ms_of(note.result.took));
+        text = fmt::format("{} restarted in {:.0f} ms", what, ms_of(note.result.took));
         severity = Severity::notice;
         break;
       case ResourceNote::Kind::stopped:
@@ -81,7 +81,7 @@ void Engine::record_notes(Instant now, PoolIndex index, const PoolSequence::Outp
         break;
       case ResourceNote::Kind::probed:
         kind = "resource-probed";
-        text = fmt::format("{} was looked at: {}{}{}", what, text_of(note.result.outcome),
+        text = fmt::format("{} probed: {}{}{}", what, text_of(note.result.outcome),
                            note.result.reason.empty() ? "" : ": ", note.result.reason);
         break;
       case ResourceNote::Kind::failed:
@@ -92,14 +92,14 @@ void Engine::record_notes(Instant now, PoolIndex index, const PoolSequence::Outp
         break;
       case ResourceNote::Kind::restarting:
         kind = "resource-restarting";
-        text = fmt::format("{} does not run ({}{}{}): it and what depends on it are restarted, attempt {} of {}", what,
+        text = fmt::format("{} is not running ({}{}{}); restarting it and its dependents, attempt {} of {}", what,
                            text_of(note.result.outcome), note.result.reason.empty() ? "" : ": ", note.result.reason,
                            pools_[index].sequence.status(note.resource).restarts_used, resource.restarts);
         severity = Severity::warning;
         break;
       case ResourceNote::Kind::ignored:
         kind = "resource-failure-ignored";
-        text = fmt::format("{} does not run ({}); ignored, as configured (on_failure ignore)", what,
+        text = fmt::format("{} is not running ({}); ignored because on_failure is ignore", what,
                            text_of(note.result.outcome));
         severity = Severity::warning;
         break;
@@ -117,9 +117,9 @@ void Engine::record_serving(Instant now, PoolIndex index) {
   const std::string took = fmt::format("{:.3f}", ms_of(now - pool.decided_at));
   const bool held = pool.permit->kind() == PermitKind::held;
   record(now, Severity::notice, "pool-serving", index, pool.decision,
-         fmt::format("{} is served here at epoch {}, permit by {}{}", plan(index).name.view(),
+         fmt::format("{} is served here at epoch {} (permit {}){}", plan(index).name.view(),
                      wanted_.pools[index].epoch.value(), text_of(pool.permit->kind()),
-                     held ? "" : fmt::format(", {:.0f} ms after it was decided", ms_of(now - pool.decided_at))),
+                     held ? "" : fmt::format(", {:.0f} ms after the decision", ms_of(now - pool.decided_at))),
          {{"permit", std::string(text_of(pool.permit->kind()))}, {"took_ms", took}});
 }
 
@@ -142,98 +142,95 @@ void Engine::on(Instant now, const LocalStrained& event) {
   strain_fact_ = strain.fact;
   if (strain.cause == heartbeat::StrainCause::none) {
     return record(now, Severity::notice, "local-health", std::nullopt, 0,
-                  "this node is well again: its usual limits are in force", {{"cause", "none"}, {"factor", "1"}});
+                  "this node is healthy again; normal heartbeat timeouts apply", {{"cause", "none"}, {"factor", "1"}});
   }
-  record(now, Severity::warning, "local-health", std::nullopt, 0,
-         fmt::format("this node {}: what it misses of {} may be its own doing, so silence must last {} times the usual "
-                     "limits (up to heartbeat.ceiling_ms); {}",
-                     strain.fact, config_.partner.view(), strain.factor, advice_for(strain.cause)),
-         {{"cause", std::string(text_of(strain.cause))}, {"factor", std::to_string(strain.factor)}});
+  record(
+      now, Severity::warning, "local-health", std::nullopt, 0,
+      fmt::format("{0} on this node; heartbeat timeouts for {1} are multiplied by {2}, up to heartbeat.ceiling_ms. {3}",
+                  strain.fact, config_.partner.view(), strain.factor, advice_for(strain.cause)),
+      {{"cause", std::string(text_of(strain.cause))}, {"factor", std::to_string(strain.factor)}});
 }
 
 // What the verdict means for this node's next act, in one sentence.
 std::string Engine::implication() const {
   const EnginePolicy& policy = config_.policy;
-  if (policy.cluster_decides) return "the cluster decides what follows from it";
+  if (policy.cluster_decides) return "Pacemaker decides on any action";
   // A claim under way is of a pool that is served there too; this verdict may withdraw it.
   const bool settled = std::ranges::any_of(pools_, [](const Pool& p) {
     return p.state == PoolState::elsewhere || p.state == PoolState::claiming || p.state == PoolState::fencing;
   });
   const auto after = [](Duration bound) {
-    return bound.count() == 0 ? std::string("at once") : fmt::format("if it stays so for {:.0f} ms", ms_of(bound));
+    return bound.count() == 0 ? std::string("immediately") : fmt::format("if this lasts {:.0f} ms", ms_of(bound));
   };
-  const std::string automatic = takeover_inhibited() ? inhibition_text() + ": its pools are taken only by an operator"
+  const std::string automatic = takeover_inhibited() ? inhibition_text() + "; its pools can only be taken over manually"
                                 : !policy.automatic_takeover
-                                    ? "takeover waits for an operator (takeover.automatic is false)"
-                                : !settled ? "no pool of the partner is known to be served there: nothing to take over"
+                                    ? "takeover must be started manually (takeover.automatic is false)"
+                                : !settled ? "the partner serves no known pool, so there is nothing to take over"
                                            : std::string();
   switch (assessment_.verdict) {
     case Verdict::unknown:
-      return "this node cannot see its partner through its own CCM: it blames nobody and takes nothing";
+      return "no takeover, because the local ccmd cannot observe the partner";
     case Verdict::unproven:
-      return "what answers has not proved to be the partner: no takeover, no release to it";
+      return "partner authentication failed; no pool is taken over or released";
     case Verdict::alive:
-      return "nothing to do";
+      return "no action needed";
     case Verdict::storage_stalled:
       if (!policy.storage_stalled) {
-        return "everything of it but its storage works: whether its pools are fenced away is an operator's decision "
-               "(hapair takeover --force; takeover.storage_stalled_ms makes it a rule)";
+        return "only its storage is stalled; to fence it and take over, run hapair takeover --force or set "
+               "takeover.storage_stalled_ms";
       }
       if (automatic.empty() && renews_at_corosync()) {
-        return "everything of it but its storage works, so it renews its lease at Corosync, and there is no fence "
-               "device: an operator decides";
+        return "only its storage is stalled, so it still renews its Corosync lease; without a fence device, takeover "
+               "needs an operator";
       }
-      return automatic.empty() ? fmt::format("everything of it but its storage works: its pools are fenced away {}",
+      return automatic.empty() ? fmt::format("only its storage is stalled; it is fenced and taken over {}",
                                              after(*policy.storage_stalled))
                                : automatic;
     case Verdict::agent_hung:
-      if (assessment_.agent_left) return "its agent was stopped on purpose and its pools run on: no takeover";
-      return fmt::format("its pools run on: no takeover while its agent may be restarted; its pools are taken {}",
-                         automatic.empty() ? after(policy.agent_silent) : "only by an operator");
+      if (assessment_.agent_left) return "its hapaird was stopped deliberately and its pools keep running; no takeover";
+      return fmt::format("its pools keep running while its hapaird restarts; they are taken over {}",
+                         automatic.empty() ? after(policy.agent_silent) : "only manually");
     case Verdict::ccm_gone:
-      return fmt::format(
-          "says nothing about its storage: no takeover while its CCM may be restarted; its pools are taken {}",
-          automatic.empty() ? after(policy.ccm_silent) : "only by an operator");
+      return fmt::format("its pools may keep running while its ccmd restarts; they are taken over {}",
+                         automatic.empty() ? after(policy.ccm_silent) : "only manually");
     case Verdict::panicked:
     case Verdict::rebooted:
       if (std::ranges::any_of(pools_, [](const Pool& p) { return p.state == PoolState::elsewhere; }) &&
           automatic.empty() && any_rebooted()) {
-        return "the life of it that had its pools is over: they are claimed, and started on its next page; no fence";
+        return "it rebooted; takeover starts after its next status update, without fencing";
       }
-      if (assessment_.verdict == Verdict::rebooted) return "it boots: it is not fenced, and it asks before it serves";
-      return automatic.empty() ? fmt::format("its pools are claimed {}; they start when a fence is confirmed",
+      if (assessment_.verdict == Verdict::rebooted)
+        return "it is booting, so it is not fenced; it will ask this node before it starts a pool";
+      return automatic.empty() ? fmt::format("its pools are claimed {} and start once fencing is confirmed",
                                              after(policy.takeover_hold))
                                : automatic;
     case Verdict::unreachable:
     case Verdict::hung:
       if (automatic.empty() && !policy.fences) {
-        return fmt::format(
-            "its pools are claimed {}; they start when its lease must be over, where it serves under one",
-            after(policy.takeover_hold));
+        return fmt::format("its pools are claimed {}; those under a lease start when the lease expires",
+                           after(policy.takeover_hold));
       }
       if (went_down_with_pools_ && automatic.empty()) {
         return fmt::format(
-            "it went down in an orderly way and keeps its pools: they are taken when it is seen to boot, "
-            "or by a fence {}",
+            "it shut down cleanly and kept its pools; they are taken over when it boots, or by fencing {}",
             after(policy.reboot_silent));
       }
       if (automatic.empty() && policy.silence > policy.takeover_hold) {
         return fmt::format("takeover starts as soon as it is proven down; without proof it is fenced {}",
                            after(std::max(automatic_fence_at() - assessment_.since, Duration{})));
       }
-      return automatic.empty() ? fmt::format("its pools are claimed {}; they start when a fence is confirmed",
+      return automatic.empty() ? fmt::format("its pools are claimed {} and start once fencing is confirmed",
                                              after(policy.takeover_hold))
                                : automatic;
     case Verdict::ccm_restarted:
-      return fmt::format(
-          "says nothing about its storage: no takeover while its agent may come back; its pools are taken {}",
-          automatic.empty() ? after(policy.agent_silent) : "only by an operator");
+      return fmt::format("its pools may keep running while its hapaird reconnects; they are taken over {}",
+                         automatic.empty() ? after(policy.agent_silent) : "only manually");
     case Verdict::leaving:
-      return "it hands over what it releases; until then it may still serve";
+      return "it is shutting down and may serve its pools until it releases them";
     case Verdict::interconnect_lost:
       return hearing() == Hearing::both
-                 ? "it is heard elsewhere: no takeover by itself; by command pools are moved over the mailbox disk"
-                 : "it is heard elsewhere: no takeover";
+                 ? "it is alive on another link, so there is no automatic takeover; manual moves use the mailbox disk"
+                 : "it is alive on another link, so there is no takeover";
   }
   return {};
 }
@@ -381,71 +378,70 @@ void Engine::tell_what_is_waited_for(Instant now) {
     if (pools_[i].state == PoolState::unsettled) names += (names.empty() ? "" : ", ") + plan(i).name.text();
   }
   record(now, Severity::warning, "waits-for-partner", std::nullopt, partner_decision_,
-         fmt::format("{}: not served here, because nothing proves that {} does not serve it: {}", names,
+         fmt::format("{}: not started, because there is no proof that {} is not serving it: {}", names,
                      config_.partner.view(), node_reason().text()));
 }
 
 NodeReason Engine::node_reason() const {
   const std::string_view partner = config_.partner.view();
-  if (dropped_) return {offline_reason_, "put it back into the file and start hapaird again"};
+  if (dropped_) return {offline_reason_, "add the pool to the configuration again and restart hapaird"};
   if (offline_) {
-    return {offline_reason_, "when it is certain which node serves the pools, run: hapair reset-state --yes"};
+    return {offline_reason_, "find out which node serves the pools, then run: hapair reset-state --yes"};
   }
   if (poisoned()) {
     const std::string why = poison_fails();
-    return {fmt::format("{} poisons this node: every pool stops here{}", partner, why.empty() ? "" : ", and " + why),
-            why.empty() ? fmt::format("see hapair why on {}", partner)
-                        : fmt::format("stop what runs here by hand, or see hapair why on {}", partner)};
+    return {
+        fmt::format("{} ordered this node to stop all pools (poison){}", partner, why.empty() ? "" : ", and " + why),
+        why.empty() ? fmt::format("run hapair why on {}", partner)
+                    : fmt::format("stop the remaining resources manually, or run hapair why on {}", partner)};
   }
   if (inhibited(Inhibited::maintenance)) {
-    return {"an operator has it leave everything as it is", "when the work is done, run: hapair maintenance off"};
+    return {"in maintenance: automatic failover and resource monitoring are off",
+            "when the work is done, run: hapair maintenance off"};
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const Pool& pool = pools_[i];
     if (pool.state != PoolState::failed && !pool.failed_here) continue;
     const std::string failure = pool.sequence.failure();
-    return {
-        fmt::format("{} failed here{} and is {} now: {}", plan(i).name.view(),
-                    failure.empty() ? "" : " (" + failure + ")", text_of(pool.state), pool.reason),
-        config_.policy.cluster_decides
-            ? std::string("repair the cause; the cluster tries it here again when its failure is forgotten (crm or pcs "
-                          "resource cleanup)")
-            : fmt::format("repair the cause, then run here: hapair takeover {}", plan(i).name.view())};
+    return {fmt::format("{} failed here{} and is now in state {}: {}", plan(i).name.view(),
+                        failure.empty() ? "" : " (" + failure + ")", text_of(pool.state), pool_report(i).reason),
+            config_.policy.cluster_decides
+                ? std::string("repair the cause, then clear the failure so that the cluster can use this node again "
+                              "(crm or pcs resource cleanup)")
+                : fmt::format("repair the cause, then run here: hapair takeover {}", plan(i).name.view())};
   }
   if (const NodeReason waits = cluster_reason(); config_.policy.cluster_decides) return waits;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const bool claims = pools_[i].state == PoolState::claiming || pools_[i].state == PoolState::fencing;
     const bool retried = fence_.failing() && holds(Guard::automatic_may_take, i) && !expiry_possible(i);
     if (retried && (claims || pools_[i].takeover_refused) && !pools_[i].disk_refused) {
-      return {fmt::format("{} is not taken over: no fence was confirmed", plan(i).name.view()),
+      return {fmt::format("{} is not taken over: fencing was not confirmed", plan(i).name.view()),
               "repair the fence device (hapair fence test); fencing is retried automatically" + way_without_a_fence()};
     }
     if (!pools_[i].takeover_refused) continue;
     return {fmt::format("{} is not taken over: {}", plan(i).name.view(), pools_[i].reason),
-            takes_a_witness(i)
-                ? "repair the cause (hapair why shows it), or " + way_to_take(i)
-                : "repair the cause (hapair why shows it), then " + way_to_take(i) + way_without_a_fence()};
+            takes_a_witness(i) ? "repair the cause (see hapair why), or " + way_to_take(i)
+                               : "repair the cause (see hapair why), then " + way_to_take(i) + way_without_a_fence()};
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (!quorum_withholds(last_step_, i)) continue;
-    return {
-        fmt::format("{} is not taken over: {} is only silent, and Corosync {}", plan(i).name.view(), partner,
-                    partner_in_ring() ? "has it" : "gives this node no quorum"),
-        fmt::format("repair the links; where {} is known to be dead, run here: hapair takeover {} (which fences it)",
-                    partner, plan(i).name.view())};
+    return {fmt::format("{} is not taken over: {} is silent, but Corosync {}", plan(i).name.view(), partner,
+                        partner_in_ring() ? "still lists it as a member" : "reports no quorum for this node"),
+            fmt::format("repair the links; if you know that {} is down, run here: hapair takeover {} (this fences it)",
+                        partner, plan(i).name.view())};
   }
   const NodeState state = node_state();
   if (state == NodeState::isolated && assessment_.verdict == Verdict::unproven) {
-    return {fmt::format("what answers as {} has not proved to be it: no pool is settled with it", partner),
-            "make key_file, pair, node names and releases agree on both nodes (\"refused\" in hapair status says which "
-            "differs)"};
+    return {fmt::format("authentication of {} failed, so the pool owners cannot be determined", partner),
+            "compare key_file, pair, node names and versions on both nodes; \"rejected\" in hapair status shows what "
+            "differs"};
   }
   if ((state == NodeState::isolated || state == NodeState::joining) && !hears_partner()) {
-    return {
-        fmt::format("waits for {} (now {}) to say who serves what", partner, heartbeat::text_of(assessment_.verdict)),
-        config_.policy.fences
-            ? fmt::format("if {} is down for good, run: hapair takeover", partner)
-            : fmt::format("if {0} is down for good and has no power, run: hapair confirm-down {0}", partner)};
+    return {fmt::format("waiting for {} (currently {}) to report which pools it serves", partner,
+                        heartbeat::text_of(assessment_.verdict)),
+            config_.policy.fences
+                ? fmt::format("if {} will stay down, run: hapair takeover", partner)
+                : fmt::format("if {0} is powered off and will stay down, run: hapair confirm-down {0}", partner)};
   }
   return {};
 }
@@ -453,12 +449,27 @@ NodeReason Engine::node_reason() const {
 PoolReport Engine::pool_report(PoolIndex index) const {
   const Pool& pool = pools_[index];
   const PoolDurable& record = confirmed_.pools[index];
+  const PartnerPool* theirs = hears_partner() ? partner_pool(index) : nullptr;
+  std::string reason = pool.reason;
+  // The last transition says what was true then. The partner may have lost the pool since.
+  if (pool.state == PoolState::elsewhere && !pool.takeover_refused) {
+    if (theirs == nullptr) {
+      reason = fmt::format("not known to be served: no current report from {} ({})", config_.partner.view(),
+                           heartbeat::text_of(assessment_.verdict));
+    } else if (!may_run(*theirs)) {
+      reason = fmt::format("neither node serves it{}",
+                           theirs->failed_there ? fmt::format("; it failed on {}", config_.partner.view()) : "");
+    } else if (theirs->state != PoolState::serving) {
+      reason = fmt::format("its state on {} is {}", config_.partner.view(), text_of(theirs->state));
+    }
+  }
   return {.state = pool.state,
           .since = pool.since,
           .owner = record.owner,
           .epoch = record.epoch,
           .claim = record.claim,
-          .reason = pool.reason,
+          .reason = std::move(reason),
+          .partner_state = theirs != nullptr ? std::optional(theirs->state) : std::nullopt,
           .failed_here = pool.failed_here,
           .giveback_due = pool.veto.empty() ? giveback_at(index) : std::nullopt,
           .leased = bound(index),

@@ -40,15 +40,14 @@ void Engine::on(Instant now, const VetoDone& event) {
   if (pool.state != PoolState::serving) {  // it was moved or stopped for another reason meanwhile
     if (move->event != PoolEvent::operator_giveback) return;
     record(now, Severity::warning, "vetoed", event.pool, move->decision,
-           fmt::format("{}: not given back: it is {} now ({})", plan(event.pool).name.view(), text_of(pool.state),
-                       pool.reason));
+           fmt::format("{}: giveback cancelled because the pool is now in state {} ({})", plan(event.pool).name.view(),
+                       text_of(pool.state), pool.reason));
     return;
   }
   if (!event.said.empty() && !move->ignore_vetoes) return take_veto(now, event.pool, *move, joined(event.said));
   if (!event.said.empty()) {
-    record(
-        now, Severity::warning, "veto-overridden", event.pool, move->decision,
-        fmt::format("{}: moved all the same, as was asked for: {}", plan(event.pool).name.view(), joined(event.said)));
+    record(now, Severity::warning, "veto-overridden", event.pool, move->decision,
+           fmt::format("{}: veto overridden on request: {}", plan(event.pool).name.view(), joined(event.said)));
   }
   pool.veto.clear();
   pool.veto_until.reset();
@@ -73,22 +72,22 @@ void Engine::take_veto(Instant now, PoolIndex index, const PlannedMove& move, co
   Pool& pool = pools_[index];
   const bool told = move.event == PoolEvent::giveback_due && pool.veto == said;
   pool.veto = said;
-  pool.reason = fmt::format("it is not given to {}: {}", config_.partner.view(), said);
+  pool.reason = fmt::format("move to {} vetoed: {}", config_.partner.view(), said);
   std::string to_do = fmt::format("hapair giveback {} --ignore-vetoes", plan(index).name.view());
   if (move.event == PoolEvent::giveback_due) {
     const Duration again = std::max(config_.policy.giveback_stable, kAskAgain);
     pool.veto_until = now + again;
-    to_do = fmt::format("it is asked again every {:.0f} s; {} overrides it", ms_of(again) / 1000, to_do);
+    to_do = fmt::format("retrying every {:.0f} s; {} overrides the veto", ms_of(again) / 1000, to_do);
   } else if (move.event == PoolEvent::operator_giveback) {
-    to_do += " overrides it";
+    to_do += " overrides the veto";
   } else {
     pool.vetoes_request = true;
-    to_do = fmt::format("on {}, hapair takeover {} --ignore-vetoes overrides it", config_.partner.view(),
+    to_do = fmt::format("on {}, hapair takeover {} --ignore-vetoes overrides the veto", config_.partner.view(),
                         plan(index).name.view());
   }
   if (told) return;
   record(now, Severity::warning, "vetoed", index, move.decision,
-         fmt::format("{} is not given to {}: {}; {}", plan(index).name.view(), config_.partner.view(), said, to_do));
+         fmt::format("{}: move to {} vetoed: {}; {}", plan(index).name.view(), config_.partner.view(), said, to_do));
 }
 
 }  // namespace hapair::agent

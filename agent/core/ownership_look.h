@@ -3,7 +3,7 @@
 // A look is complete when both nodes' slots were read on a majority of the disks, all reads begun at or after one
 // instant. The latest such instant is when the look began.
 //
-// Two sentences, which the lease and the claimant's wait put together (DESIGN.md, section 5):
+// Two sentences, which the lease and the claimant's wait put together (docs/safety.md):
 //   the owner     the lease holds for a bounded time after the beginning of the last complete look that renews it.
 //   the claimant  a ballot for this node's claim is decided; each complete look begun after that instant shows it.
 // So when the bound, with the drift of the clocks, has passed since a claim was decided, no lease of before it holds.

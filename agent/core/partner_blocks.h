@@ -2,7 +2,7 @@
 // rails, and, where the rails give none, those that stand beside its beats on the mailbox disks (ccm/wire/notice.h).
 // Pure; it is told of everything in the order in which this node's CCM came to know it.
 //
-// Why a block that is read from a disk makes no second owner. The engine's argument (ARCHITECTURE.md) is about states,
+// Why a block that is read from a disk makes no second owner. The engine's argument (docs/safety.md) is about states,
 // not messages: an offer, a request or an answer counts whenever it is read, by whatever way, as long as what the
 // engine is told of the partner never goes back in time. So all that this class has to see to is that no block is
 // handed on that was current only before one that was handed on already, or that was read, or before an order that says

@@ -15,7 +15,7 @@ Epoch next_epoch(const PoolDurable& mine, const PartnerPool& partner, Epoch know
 }
 
 std::string told_over(std::string_view channel) {
-  return channel.empty() ? std::string() : fmt::format(", and says so over {}", channel);
+  return channel.empty() ? std::string() : fmt::format(", as reported through {}", channel);
 }
 
 }  // namespace
@@ -45,9 +45,9 @@ std::optional<TakeoverPermit> TakeoverPermit::from_release(const PoolDurable& mi
   // An offer below an epoch that this node has held itself is an old one.
   const bool current = mine.owner.empty() || partner.epoch >= mine.epoch;
   if (!offered || !current) return std::nullopt;
-  return TakeoverPermit(
-      PermitKind::released, mine.pool, next_epoch(mine, partner, known),
-      fmt::format("the partner stopped it and released it at epoch {}{}", partner.epoch.value(), told_over(channel)));
+  return TakeoverPermit(PermitKind::released, mine.pool, next_epoch(mine, partner, known),
+                        fmt::format("the partner stopped and released the pool at epoch {}{}", partner.epoch.value(),
+                                    told_over(channel)));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_disclaimer(const PoolDurable& mine, const PartnerPool& partner,
@@ -58,7 +58,7 @@ std::optional<TakeoverPermit> TakeoverPermit::from_disclaimer(const PoolDurable&
   // One that still counts on an earlier lease of this node's could let it run out, and be right.
   if (!answered || !holds_nothing(partner) || partner.armed) return std::nullopt;
   return TakeoverPermit(PermitKind::released, mine.pool, next_epoch(mine, partner, known),
-                        "the partner was asked and answers that it neither has nor claims it" + told_over(channel));
+                        "the partner confirmed that it neither holds nor claims the pool" + told_over(channel));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_fence(const PoolDurable& durable, const FenceReport& report,
@@ -68,12 +68,12 @@ std::optional<TakeoverPermit> TakeoverPermit::from_fence(const PoolDurable& dura
   if (report.by_operator) {
     return TakeoverPermit(
         PermitKind::fenced, durable.pool, epoch,
-        fmt::format("{} confirmed that the partner is down, and nothing was seen of it", report.device));
+        fmt::format("{} confirmed manually that the partner is down, and the partner is silent", report.device));
   }
   if (report.by_partner) {
     return TakeoverPermit(
         PermitKind::fenced, durable.pool, epoch,
-        fmt::format("the partner, told by {}, answered after {:.0f} ms that it has stopped every pool", report.device,
+        fmt::format("the partner obeyed the poison order from {} and stopped all pools after {:.0f} ms", report.device,
                     ms_of(report.took)));
   }
   if (report.by_query) {
@@ -97,8 +97,9 @@ std::optional<TakeoverPermit> TakeoverPermit::from_reboot(const PoolDurable& dur
   if (!claimed || !rebooted_since(durable, partner, seen)) return std::nullopt;
   return TakeoverPermit(
       PermitKind::rebooted, durable.pool, durable.claim,
-      fmt::format("the partner held it under boot id {} and was seen under {} in phase {}, after the claim was durable",
-                  durable.partner_boot.text(), seen.boot_id.text(), text_of(seen.phase)));
+      fmt::format(
+          "the partner held the pool under boot ID {} and reported boot ID {} in phase {} after the claim was written",
+          durable.partner_boot.text(), seen.boot_id.text(), text_of(seen.phase)));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_expiry(const PoolDurable& durable, const NodeName& partner,
@@ -110,8 +111,8 @@ std::optional<TakeoverPermit> TakeoverPermit::from_expiry(const PoolDurable& dur
   if (!claimed || !armed || of_quorum(durable.mailbox) || now - decided_at < wait) return std::nullopt;
   return TakeoverPermit(
       PermitKind::expired, durable.pool, decided.value.epoch,
-      fmt::format("the claim is decided on the mailbox disks for {:.0f} ms, and within {:.0f} ms of that the partner's "
-                  "lease was over: it has stopped the pool or was reset by its watchdog",
+      fmt::format("the claim was committed to the mailbox disks {:.0f} ms ago, and the partner's lease expired within "
+                  "{:.0f} ms, so it has stopped the pool or was reset by its watchdog",
                   ms_of(now - decided_at), ms_of(wait)));
 }
 
@@ -124,19 +125,18 @@ std::optional<TakeoverPermit> TakeoverPermit::from_quorum(const PoolDurable& dur
   }
   return TakeoverPermit(
       PermitKind::expired, durable.pool, durable.claim,
-      fmt::format(
-          "this node has had quorum without the partner for {:.0f} ms, in Corosync's ring {}, and within "
-          "{:.0f} ms of its beginning the partner's lease was over: it has stopped the pool or was reset by its "
-          "watchdog",
-          ms_of(vigil.newest - vigil.since), vigil.ring, ms_of(wait)));
+      fmt::format("this node has had quorum without the partner for {:.0f} ms (Corosync ring {}), and the partner's "
+                  "lease expired within {:.0f} ms, so it has stopped the pool or was reset by its watchdog",
+                  ms_of(vigil.newest - vigil.since), vigil.ring, ms_of(wait)));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_order(const PoolDurable& durable, std::string_view not_heard) {
   if (durable.claim.value() == 0) return std::nullopt;
-  return TakeoverPermit(PermitKind::ordered, durable.pool, durable.claim,
-                        fmt::format("the cluster promoted it here, and the partner, which is {}, cannot be asked: the "
-                                    "cluster has had it stopped there, or that node fenced",
-                                    not_heard));
+  return TakeoverPermit(
+      PermitKind::ordered, durable.pool, durable.claim,
+      fmt::format(
+          "the cluster promoted the pool here, so it has stopped the pool on the partner (now {}) or fenced that node",
+          not_heard));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_possession(const DurableState& durable, const PoolName& pool,
@@ -146,7 +146,7 @@ std::optional<TakeoverPermit> TakeoverPermit::from_possession(const DurableState
   if (it == durable.pools.end() || it->owner != self || !it->held || it->released) return std::nullopt;
   return TakeoverPermit(
       PermitKind::held, pool, it->epoch,
-      fmt::format("this node held it at epoch {} in this life of its kernel and never gave it up", it->epoch.value()));
+      fmt::format("this node has held the pool at epoch {} without a reboot or a release", it->epoch.value()));
 }
 
 }  // namespace hapair::agent

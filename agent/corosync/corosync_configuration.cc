@@ -77,7 +77,7 @@ class Map {
 std::expected<QuorumConfiguration, std::string> read_quorum_configuration() {
   const Map map;
   if (map.error() != CS_OK) {
-    return std::unexpected(std::string("Corosync does not run on this node, or takes no clients: ") +
+    return std::unexpected(std::string("Corosync is not running on this node, or refuses clients: ") +
                            cs_strerror(map.error()));
   }
   QuorumConfiguration out;

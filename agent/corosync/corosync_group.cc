@@ -52,18 +52,18 @@ std::expected<std::unique_ptr<CorosyncGroup>, std::string> CorosyncGroup::join(c
   model.flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF;
   cs_error_t error =
       cpg_model_initialize(&group->handle_, CPG_MODEL_V1, reinterpret_cast<cpg_model_data_t*>(&model), group.get());
-  if (error != CS_OK) return failed("Corosync does not run on this node, or takes no clients", error);
+  if (error != CS_OK) return failed("Corosync is not running on this node, or refuses clients", error);
   group->open_ = true;
   error = cpg_fd_get(group->handle_, &group->fd_);
-  if (error != CS_OK) return failed("Corosync's process groups cannot be waited for", error);
+  if (error != CS_OK) return failed("cannot poll Corosync's process groups", error);
   error = cpg_local_get(group->handle_, &group->self_.node_id);
-  if (error != CS_OK) return failed("Corosync does not tell this node's number", error);
+  if (error != CS_OK) return failed("cannot get this node's ID from Corosync", error);
   group->self_.pid = static_cast<std::uint32_t>(::getpid());
   cpg_name its{};
-  if (name.size() >= sizeof its.value) return failed("the group's name is too long", CS_ERR_NAME_TOO_LONG);
+  if (name.size() >= sizeof its.value) return failed("the group name is too long", CS_ERR_NAME_TOO_LONG);
   its.length = static_cast<std::uint32_t>(name.copy(its.value, name.size()));
   error = cpg_join(group->handle_, &its);
-  if (error != CS_OK) return failed("Corosync does not let this node into the group", error);
+  if (error != CS_OK) return failed("cannot join the Corosync group", error);
   return group;
 }
 
@@ -76,7 +76,7 @@ std::expected<void, std::string> CorosyncGroup::dispatch(int most) {
   for (int i = 0; i < most; ++i) {
     const cs_error_t error = cpg_dispatch(handle_, CS_DISPATCH_ONE_NONBLOCKING);
     if (error == CS_ERR_TRY_AGAIN) return {};  // nothing more
-    if (error != CS_OK) return failed("Corosync has gone", error);
+    if (error != CS_OK) return failed("lost the connection to Corosync", error);
   }
   return {};
 }
@@ -87,7 +87,7 @@ std::expected<bool, std::string> CorosyncGroup::send(std::span<const std::byte> 
   const cs_error_t error = cpg_mcast_joined(handle_, CPG_TYPE_AGREED, &part, 1);
   if (error == CS_OK) return true;
   if (error == CS_ERR_TRY_AGAIN) return false;
-  return failed("Corosync takes no message", error);
+  return failed("cannot send a message through Corosync", error);
 }
 
 }  // namespace hapair::agent

@@ -23,7 +23,7 @@ cs_error_t set(cmap_handle_t handle, const std::string& key, const MonitorValue&
 std::expected<std::unique_ptr<CorosyncMap>, std::string> CorosyncMap::open() {
   std::unique_ptr<CorosyncMap> map(new CorosyncMap());
   if (const cs_error_t error = cmap_initialize(&map->handle_); error != CS_OK) {
-    return failed("Corosync's map cannot be opened", error);
+    return failed("cannot open Corosync's cmap database", error);
   }
   map->open_ = true;
   map->remove_all();
@@ -39,7 +39,7 @@ std::expected<void, std::string> CorosyncMap::write(const MonitorKeys& keys) {
     const auto known = written_.find(key);
     if (known != written_.end() && known->second == value) continue;
     if (const cs_error_t error = set(handle_, key, value); error != CS_OK) {
-      return failed("Corosync's map does not take " + key, error);
+      return failed("cannot set the cmap key " + key, error);
     }
     written_[key] = value;
   }

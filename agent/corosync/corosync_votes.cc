@@ -25,13 +25,13 @@ std::expected<std::unique_ptr<CorosyncVotes>, std::string> CorosyncVotes::open()
   callbacks.votequorum_quorum_notify_fn = on_quorum;
   cs_error_t error = votequorum_initialize(&votes->handle_, &callbacks);
   if (error != CS_OK) {
-    return failed("Corosync has no votequorum (quorum.provider: corosync_votequorum in corosync.conf)", error);
+    return failed("votequorum is unavailable (set quorum.provider: corosync_votequorum in corosync.conf)", error);
   }
   votes->open_ = true;
   error = votequorum_context_set(votes->handle_, votes.get());
   if (error == CS_OK) error = votequorum_fd_get(votes->handle_, &votes->fd_);
   if (error == CS_OK) error = votequorum_trackstart(votes->handle_, 0, CS_TRACK_CHANGES);
-  if (error != CS_OK) return failed("Corosync's quorum cannot be followed", error);
+  if (error != CS_OK) return failed("cannot track Corosync's quorum", error);
   return votes;
 }
 
@@ -46,7 +46,7 @@ void CorosyncVotes::told(bool quorate) {
 std::expected<QuorumVotes, std::string> CorosyncVotes::votes() {
   votequorum_info info{};
   const cs_error_t error = votequorum_getinfo(handle_, 0, &info);  // 0: of this node
-  if (error != CS_OK) return failed("Corosync does not tell its quorum", error);
+  if (error != CS_OK) return failed("cannot read Corosync's quorum", error);
   const auto has = [&info](unsigned flag) { return (info.flags & flag) != 0; };
   return QuorumVotes{.quorate = has(VOTEQUORUM_INFO_QUORATE),
                      .two_node = has(VOTEQUORUM_INFO_TWONODE),
@@ -60,7 +60,7 @@ std::expected<QuorumVotes, std::string> CorosyncVotes::votes() {
 
 std::expected<void, std::string> CorosyncVotes::dispatch() {
   const cs_error_t error = votequorum_dispatch(handle_, CS_DISPATCH_ALL);
-  if (error != CS_OK && error != CS_ERR_TRY_AGAIN) return failed("Corosync has gone", error);
+  if (error != CS_OK && error != CS_ERR_TRY_AGAIN) return failed("lost the connection to Corosync", error);
   return {};
 }
 

@@ -227,7 +227,7 @@ Fleet::Fleet(const std::string& group) : shared_(std::make_shared<Shared>()) {
   shared_->wake = Fd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   HAPAIR_CHECK(shared_->wake.valid(), "an eventfd at the start of the agent");
   shared_->view.since = shared_->clock.now();
-  shared_->view.problem = "Corosync has not been asked yet";
+  shared_->view.problem = "Corosync has not been queried yet";
   start_worker([shared = shared_] { shared->work(); }).detach();
 }
 
@@ -261,7 +261,7 @@ FleetView Fleet::view(Instant now) const {
   if (shared_->calling_since && now - *shared_->calling_since > kCorosyncPatience) {
     silent_since(*shared_->calling_since, "Corosync does not answer");
   } else if (view.connected && now - shared_->shown_heard_self > kCorosyncPatience) {
-    silent_since(shared_->shown_heard_self, "Corosync delivers no messages: it hangs, or forms a new ring");
+    silent_since(shared_->shown_heard_self, "Corosync delivers no messages: it is hung or forming a new ring");
   }
   return view;
 }

@@ -21,11 +21,11 @@ void tell_nodes(Rows pair, Instant now, std::vector<std::string>& out) {
     const std::string who = fmt::format("{} of {}", row.report.node.view(), row.report.pair.view());
     if (row.conflict) {
       const bool told = i > 0 && pair[i - 1].conflict && same_name(pair[i - 1], row);
-      if (!told) out.push_back(fmt::format("{}: several say that they are this node", who));
+      if (!told) out.push_back(fmt::format("{}: several nodes use this name", who));
     } else if (row.lost_since) {
       out.push_back(fmt::format("{} is lost: it is no longer in the group", who));
     } else if (now - row.as_of > kFleetStale) {
-      out.push_back(fmt::format("{} is in the group, and its hapaird tells nothing new", who));
+      out.push_back(fmt::format("{} is in the group, but its hapaird has stopped sending updates", who));
     }
     const bool seen = std::ranges::any_of(pair, [&](const FleetRow& r) { return r.report.node == row.report.partner; });
     if (!seen && !row.lost_since) {
@@ -47,9 +47,9 @@ void tell_pools(Rows pair, std::vector<std::string>& out) {
   }
   for (const auto& [pool, nodes] : servers) {
     const std::string which = fmt::format("{} of {}", pool.view(), pair.front().report.pair.view());
-    if (nodes.empty()) out.push_back(fmt::format("{}: no node says that it serves it", which));
+    if (nodes.empty()) out.push_back(fmt::format("{}: no node reports serving it", which));
     if (nodes.size() > 1) {
-      out.push_back(fmt::format("{}: {} and {} both say that they serve it", which, nodes[0], nodes[1]));
+      out.push_back(fmt::format("{}: both {} and {} report serving it", which, nodes[0], nodes[1]));
     }
   }
 }

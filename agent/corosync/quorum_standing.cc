@@ -24,27 +24,23 @@ std::uint32_t votes_of(const QuorumConfiguration& configuration, const std::stri
 
 std::string missing_name(const std::string& name) {
   return fmt::format(
-      "no node of Corosync's nodelist is named {0}: give its node section in corosync.conf \"name: {0}\", on every "
-      "node, "
-      "and load it (corosync-cfgtool -R)",
+      "Corosync's nodelist has no node named {0}; add \"name: {0}\" to its section in corosync.conf on every node, "
+      "then run corosync-cfgtool -R",
       name);
 }
 
 std::string missing_number(const std::string& name) {
   return fmt::format(
-      "the node section of {0} in Corosync's nodelist has no number as nodeid, so whether {0} is a member of "
-      "Corosync's "
-      "ring cannot be told: give it \"nodeid: N\" in corosync.conf, each node another one, on every node, and restart "
-      "Corosync",
+      "{0} has no numeric nodeid in Corosync's nodelist, so its membership cannot be checked; add a unique \"nodeid: "
+      "N\" in corosync.conf on every node, then restart Corosync",
       name);
 }
 
 std::string device_refused(const QuorumDevice& device) {
   if (device.model == "net" && device.algorithm == "ffsplit") return {};
   return fmt::format(
-      "the quorum device is of model {}{}: a node that has lost its server may go on counting its vote for ever, and "
-      "so "
-      "both might have quorum; use model net with algorithm ffsplit (corosync-qdevice(8))",
+      "the quorum device uses model {}{}, so an isolated node may keep its vote and both nodes could have quorum; use "
+      "model net with algorithm ffsplit (corosync-qdevice(8))",
       device.model.empty() ? "(none)" : device.model,
       device.model == "net" ? " with algorithm " + device.algorithm : std::string());
 }
@@ -70,39 +66,36 @@ std::string no_leases_on(const QuorumConfiguration& configuration, const QuorumV
     return has_name ? missing_number(name) : missing_name(name);
   }
   if (votes.two_node) {
-    return "Corosync runs with two_node, by which each half of a split has quorum, so it proves nothing: take two_node "
-           "out of corosync.conf and add a quorum device (corosync-qdevice(8)) or a third node";
+    return "Corosync uses two_node, so both nodes keep quorum in a split; remove two_node from corosync.conf and add a "
+           "quorum device (corosync-qdevice(8)) or a third node";
   }
   if (configuration.device) {
     if (std::string refused = device_refused(*configuration.device); !refused.empty()) return refused;
   }
   if (votes.auto_tie_breaker && !votes.wait_for_all) {
-    return "Corosync runs with auto_tie_breaker and without wait_for_all, so a node that starts alone may have quorum: "
-           "set wait_for_all in corosync.conf";
+    return "Corosync uses auto_tie_breaker without wait_for_all, so a node that starts alone may have quorum; set "
+           "wait_for_all in corosync.conf";
   }
   const std::uint32_t all = configured_votes(configuration, votes);
   if (2 * votes.quorum <= all) {
     return fmt::format(
-        "Corosync has quorum with {} of {} votes, no more than half of them, so two parts might have it at once: "
-        "expected_votes were lowered, or last_man_standing or allow_downscale is on; set them back "
-        "(corosync-quorumtool "
-        "-s shows them)",
+        "Corosync needs only {} of {} votes, so two partitions could have quorum at once; restore expected_votes, and "
+        "turn off last_man_standing and allow_downscale (see corosync-quorumtool -s)",
         votes.quorum, all);
   }
   for (const std::string& name : {sides.self, sides.partner}) {
     const std::uint32_t rest = all - votes_of(configuration, name);
     if (rest >= votes.quorum) continue;
     return fmt::format(
-        "without {} there are {} of {} votes and {} are needed, so when it dies nothing of Corosync's has quorum: add "
-        "a "
-        "quorum device (corosync-qdevice(8)) or a third node",
+        "without {} only {} of {} votes remain and {} are needed, so its failure would cost quorum; add a quorum "
+        "device (corosync-qdevice(8)) or a third node",
         name, rest, all, votes.quorum);
   }
   if (const Duration shortest = shortest_lease(configuration); sides.lease < shortest) {
     return fmt::format(
-        "lease.duration_ms ({:.0f}) is shorter than Corosync may need to have quorum again after a node died ({:.0f}: "
-        "token {:.0f}, consensus {:.0f}{}), so that would stop the pools of the other too: make the lease longer, or "
-        "those times shorter",
+        "lease.duration_ms ({:.0f}) is shorter than the time Corosync may need to regain quorum after a node fails "
+        "({:.0f}: token {:.0f}, consensus {:.0f}{}), so the survivor's pools would stop too; lengthen the lease or "
+        "shorten those timeouts",
         ms_of(sides.lease), ms_of(shortest), ms_of(configuration.token), ms_of(configuration.consensus),
         configuration.device ? fmt::format(", quorum.device.timeout {:.0f}", ms_of(configuration.device->timeout))
                              : std::string());
@@ -139,12 +132,12 @@ std::string what_decides(const QuorumConfiguration& configuration, const QuorumS
 
 std::string quorum_trouble(const QuorumConfiguration& configuration, const QuorumVotes& votes) {
   if (configuration.device && votes.device_votes == 0) {
-    return "the quorum device is configured, and corosync-qdevice does not run here: a node that dies takes the quorum "
-           "with it, and the survivor's pools stop; start it (systemctl status corosync-qdevice)";
+    return "a quorum device is configured, but corosync-qdevice is not running here, so a node failure would cost "
+           "quorum and stop the survivor's pools; start it (systemctl status corosync-qdevice)";
   }
   if (votes.device_votes > 0 && !votes.device_votes_now) {
-    return "the quorum device gives no vote here: a node that dies takes the quorum with it, and the survivor's pools "
-           "stop; see corosync-qdevice-tool -s, and corosync-qnetd";
+    return "the quorum device is not voting for this node, so a node failure would cost quorum and stop the survivor's "
+           "pools; run corosync-qdevice-tool -s and check corosync-qnetd";
   }
   return {};
 }
@@ -153,8 +146,8 @@ std::string votes_text(const QuorumConfiguration& configuration, const QuorumVot
   return fmt::format("{}, {} of {} votes, {} needed{}", votes.quorate ? "quorate" : "no quorum", votes.total,
                      configured_votes(configuration, votes), votes.quorum,
                      votes.device_votes == 0  ? ""
-                     : votes.device_votes_now ? ", with the quorum device's"
-                                              : ", without the quorum device's");
+                     : votes.device_votes_now ? ", including the quorum device"
+                                              : ", without the quorum device");
 }
 
 }  // namespace hapair::agent

@@ -13,7 +13,7 @@ int QuorumWatch::fd() const { return -1; }
 QuorumNews QuorumWatch::take(Instant /*now*/) { return {}; }
 
 std::expected<QuorumPreview, std::string> preview_quorum(const QuorumSides& /*sides*/, Duration /*patience*/) {
-  return std::unexpected("this build of hapair has none of Corosync's libraries");
+  return std::unexpected("this hapair was built without Corosync's libraries");
 }
 
 }  // namespace hapair::agent

@@ -191,7 +191,7 @@ void Agent::step_for_lease(const Event& event) {
 
 void Agent::tell_quorum(const std::string& sentence) {
   if (sentence.empty()) {
-    tell(Severity::notice, "corosync-well", "Corosync answers, and all of its votes are there");
+    tell(Severity::notice, "corosync-well", "Corosync is healthy and all votes are present");
   } else {
     tell(Severity::warning, "corosync-trouble", sentence);
   }
@@ -218,7 +218,7 @@ std::expected<void, std::string> Agent::start(const std::expected<std::optional<
   if (!server) return std::unexpected(server.error());
   server_ = std::move(*server);
   if (!server_->problem().empty())
-    tell(Severity::warning, "view-group-shut-out", "the group hapair-view cannot look: " + server_->problem());
+    tell(Severity::warning, "view-group-shut-out", "the group hapair-view has no access: " + server_->problem());
   started_at_ = clock_->now();
   take_leftovers();
   for (const std::string& sentence : programs_missing(config_)) tell(Severity::warning, "program-missing", sentence);
@@ -245,18 +245,16 @@ void Agent::take_leftovers() {
   for (const Leftover& leftover : leftovers_) {
     if (leftover.ended) {
       tell(Severity::warning, "leftover-ended",
-           fmt::format(
-               "an earlier agent of this node was killed while it waited for \"{}\" (process group {}): that was "
-               "ended too, and the pools are looked at anew",
-               leftover.what, leftover.group));
+           fmt::format("a previous hapaird was killed while waiting for \"{}\" (process group {}); that process was "
+                       "killed too, and the pools are probed again",
+                       leftover.what, leftover.group));
       continue;
     }
     tell(Severity::error, "leftover-hangs",
-         fmt::format(
-             "\"{}\" of an earlier agent (process group {}) hangs in the kernel and cannot be ended, most often on "
-             "a disk that does not answer: its resource is not taken for stopped until it has ended; repair the "
-             "disk, or reset this node",
-             leftover.what, leftover.group));
+         fmt::format("\"{}\" from a previous hapaird (process group {}) is blocked in the kernel and cannot be killed, "
+                     "usually because a disk does not respond. Its resource does not count as stopped until it exits; "
+                     "repair the disk or reset this node",
+                     leftover.what, leftover.group));
     for (PoolIndex pool = 0; pool < config_.pools.size(); ++pool) {
       for (std::size_t i = 0; i < config_.pools[pool].resources.size(); ++i) {
         const std::string title = title_of(config_.pools[pool], config_.pools[pool].resources[i]);
@@ -312,8 +310,7 @@ void Agent::run(const Command& command) {
     return;
   }
   if (const auto done = agent::reset_state(config_.state_dir); !done) {
-    tell(Severity::error, "record-not-removed",
-         "the unreadable ownership record could not be removed: " + done.error());
+    tell(Severity::error, "record-not-removed", "cannot remove the unreadable ownership record: " + done.error());
   }
 }
 
@@ -328,7 +325,7 @@ void Agent::set_phase(ccm::BootPhase phase) {
   const auto set = link_.set_phase(phase);
   if (!set) {
     tell(Severity::warning, "phase-not-set",
-         fmt::format("the CCM does not publish boot phase {}: {}", text_of(phase), set.error().text));
+         fmt::format("ccmd did not publish boot phase {}: {}", text_of(phase), set.error().text));
   }
 }
 
@@ -421,10 +418,10 @@ void Agent::look_at_self() {
 void Agent::own_ccm_changed(bool there, const std::string& why) {
   ccm_problem_ = there ? "" : why;
   if (there) {
-    tell(Severity::info, "own-ccm", "registered with this node's CCM");
+    tell(Severity::info, "own-ccm", "connected to the local ccmd");
   } else {
     tell(Severity::warning, "own-ccm",
-         fmt::format("this node's CCM is not there ({}): the partner cannot be seen until it is", why));
+         fmt::format("the local ccmd is unavailable ({}); the partner's state is unknown until it is back", why));
   }
 }
 

@@ -11,8 +11,8 @@ namespace hapair::agent {
 CommandReply Agent::cluster_alert(const ClusterAlert& alert) {
   if (config_.arbiter != ArbiterKind::pacemaker) {
     return {.accepted = false,
-            .text = fmt::format("the arbiter of this node's hapair is \"{}\": what Pacemaker decides concerns it with "
-                                "\"arbiter\": \"pacemaker\" only; take alert_hapair out of the cluster's alerts",
+            .text = fmt::format("this node's arbiter is \"{}\", and Pacemaker alerts need \"arbiter\": \"pacemaker\"; "
+                                "remove alert_hapair from the cluster's alerts",
                                 text_of(config_.arbiter))};
   }
   AlertBook::Answer answer = alert_book_.take(clock_->now(), clock_->wall_us(), alert);

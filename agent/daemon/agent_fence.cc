@@ -6,7 +6,7 @@
 namespace hapair::agent {
 namespace {
 
-// A partner that boots, or writes the dump of a panic: nobody resets it (DESIGN.md, section 5).
+// A partner that boots, or writes the dump of a panic: nobody resets it (docs/safety.md).
 bool boots(const heartbeat::Assessment& assessment) {
   return assessment.verdict == heartbeat::Verdict::panicked ||
          (assessment.verdict == heartbeat::Verdict::rebooted && !assessment.stalled);
@@ -26,7 +26,7 @@ CommandReply Agent::fence_partner(const std::string& by, std::chrono::seconds li
   const std::string partner = config_.pair.partner.text();
   const auto refuse = [](std::string why) { return CommandReply{.accepted = false, .text = std::move(why)}; };
   if (config_.arbiter != ArbiterKind::pacemaker) {
-    return refuse(fmt::format("the arbiter of this node's hapair is \"{}\": a node is reset at once for Pacemaker only",
+    return refuse(fmt::format("this node's arbiter is \"{}\"; reset orders are available only under Pacemaker",
                               text_of(config_.arbiter)));
   }
   if (partner_runs_ccm_alone()) {
@@ -37,12 +37,13 @@ CommandReply Agent::fence_partner(const std::string& by, std::chrono::seconds li
   }
   const heartbeat::Assessment& seen = link_.watch().assessment();
   if (boots(seen)) {
-    return refuse(fmt::format("{} {}: it is not reset meanwhile", partner,
-                              seen.verdict == heartbeat::Verdict::panicked ? "panicked and writes its dump" : "boots"));
+    return refuse(
+        fmt::format("{} {}, so it is not reset now", partner,
+                    seen.verdict == heartbeat::Verdict::panicked ? "panicked and is writing its dump" : "is booting"));
   }
   // In the place of one that is under way: that may be of a life that is over already.
   if (!link_.reset_partner([this](const PoisonNews& news) { hear_of_fence(news); })) {
-    return refuse("this node's ccmd is not there, so " + partner + " was not told; start it");
+    return refuse("the local ccmd is not running, so " + partner + " did not receive the order; start ccmd");
   }
   partner_fence_.begin(clock_->now() + limit);
   fence_limit_ = call_at(
@@ -54,8 +55,8 @@ CommandReply Agent::fence_partner(const std::string& by, std::chrono::seconds li
       },
       this);
   tell(Severity::notice, "cluster-fence",
-       fmt::format("{} is told to reset its node, as {} asked for the cluster: everything on it ends", partner, by));
-  return {.accepted = true, .text = partner + " is told to reset its node", .decision = partner_fence_.number()};
+       fmt::format("sent a reset order to {}, as requested by {} for the cluster", partner, by));
+  return {.accepted = true, .text = partner + " was sent a reset order", .decision = partner_fence_.number()};
 }
 
 void Agent::hear_of_fence(const PoisonNews& news) {
@@ -71,14 +72,15 @@ void Agent::tell_fence() {
     case PartnerFence::State::ordered:
       return;
     case PartnerFence::State::taken:
-      return tell(Severity::notice, "cluster-fence",
-                  fmt::format("the ccmd of {} has the order and resets its node; the proof is its next life", partner));
+      return tell(
+          Severity::notice, "cluster-fence",
+          fmt::format("ccmd on {} accepted the order and is resetting its node; waiting for a new boot ID", partner));
     case PartnerFence::State::done:
       tell(Severity::notice, "cluster-fence", fmt::format("{} is fenced: {}", partner, partner_fence_.reason()));
       break;
     case PartnerFence::State::failed:
       tell(Severity::error, "cluster-fence",
-           fmt::format("{} is not fenced: {}. The cluster goes on to its next device, or asks again", partner,
+           fmt::format("fencing of {} failed: {}. The cluster will try its next device or retry", partner,
                        partner_fence_.reason()));
       break;
   }

@@ -33,8 +33,8 @@ void Agent::start_fleet() {
   if (!config_.corosync.fleet) return;
   if (!Fleet::is_built()) {
     tell(Severity::warning, "fleet-left-out",
-         "corosync.fleet is true, and this hapaird was built without Corosync's libraries: the fleet does not see this "
-         "node; install libcpg-dev and libcmap-dev, and build it anew");
+         "corosync.fleet is true, but this hapaird was built without Corosync's libraries; install libcpg-dev and "
+         "libcmap-dev and rebuild it");
     return;
   }
   fleet_ = std::make_unique<Fleet>(config_.corosync.group);
@@ -65,9 +65,9 @@ control::v1::FleetReply Agent::fleet() {
   reply.set_on(config_.corosync.fleet);
   reply.set_group(config_.corosync.group);
   if (!fleet_) {
-    reply.set_problem(Fleet::is_built() ? "this node is in no fleet: set corosync.fleet to true in its configuration "
-                                          "and restart hapaird"
-                                        : "this build of hapair has no fleet: it was built without libcpg and libcmap");
+    reply.set_problem(Fleet::is_built()
+                          ? "the fleet view is off; set corosync.fleet to true and restart hapaird"
+                          : "the fleet view is unavailable, because this hapair was built without libcpg and libcmap");
     return reply;
   }
   const FleetView view = fleet_->view(now);

@@ -35,17 +35,17 @@ CommandReply Agent::refuse_reload(const std::string& by, const std::string& why)
              .kind = "reload-refused",
              .pool = {},
              .decision = 0,
-             .text = fmt::format("{} asked for a reload of {}: refused, what was read before stays in force: {}", by,
+             .text = fmt::format("reload of {1} by {0} rejected; the previous configuration is still active: {2}", by,
                                  config_.source.file(), why),
              .fields = {{"by", by}}});
-  return {.accepted = false, .text = "what was read before stays in force: " + why};
+  return {.accepted = false, .text = "the previous configuration is still active: " + why};
 }
 
 // Programs run with what they were begun with, and places in lists are kept for them.
 std::string Agent::why_not_now() const {
   if (std::string moves = engine_.under_way(); !moves.empty()) return moves;
-  if (!fencing_->at_rest()) return "a fence device is being used";
-  return vetoes_.idle() ? "" : "a veto program is being asked";
+  if (!fencing_->at_rest()) return "a fence device is in use";
+  return vetoes_.idle() ? "" : "a veto check is running";
 }
 
 CommandReply Agent::reload(const std::string& by) {
@@ -55,14 +55,15 @@ CommandReply Agent::reload(const std::string& by) {
     return refuse_reload(by, next->source.place("key_file") + ": " + key.error());
   } else if (ccm::fingerprint_of(*key) != key_fingerprint_) {
     return refuse_reload(
-        by,
-        next->source.remark("key_file", next->pair.key_file + " holds another key than this agent runs with: a new "
-                                                              "key takes a restart of ccmd and hapaird on both nodes"));
+        by, next->source.remark(
+                "key_file",
+                next->pair.key_file +
+                    " differs from the key in use; a new key requires a restart of ccmd and hapaird on both nodes"));
   }
   const ConfigChange change = change_between(config_, *next);
   if (!change.by_restart.empty()) return refuse_reload(by, some_of(change.by_restart));
   if (const std::string moves = why_not_now(); !change.at_once.empty() && !moves.empty())
-    return refuse_reload(by, moves + ": reload again when that is over");
+    return refuse_reload(by, moves + "; reload again when that has finished");
   reload_refused_.clear();
   configured_wall_us_ = clock_->wall_us();
   if (change.at_once.empty()) {
@@ -81,11 +82,11 @@ CommandReply Agent::reload(const std::string& by) {
              .kind = "reloaded",
              .pool = {},
              .decision = 0,
-             .text = fmt::format("{} has {} read anew; changed: {}", by, config_.source.file(), changed),
+             .text = fmt::format("{} reloaded {}; changed: {}", by, config_.source.file(), changed),
              .fields = {{"by", by}}});
   for (const std::string& sentence : programs_missing(config_)) tell(Severity::warning, "program-missing", sentence);
   step(Tick{});
-  return {.accepted = true, .text = "in force now: " + changed};
+  return {.accepted = true, .text = "applied: " + changed};
 }
 
 // In place, for what others hold on to; all else is the same in both.

@@ -97,7 +97,7 @@ void Agent::describe_network(const ccm::NetworkSelfLayout& network, const ccm::N
   out.set_is_disk(network.is_disk != 0);
   if (network.disk_error != 0) {
     out.set_send_error(std::string(ccm::text_of(static_cast<ccm::DiskError>(network.disk_error - 1))) +
-                       "; where it is to be this pair's: hapair mailbox init " + config.device +
+                       "; to prepare it for this pair, run: hapair mailbox init " + config.device +
                        std::string(init_option(static_cast<ccm::DiskError>(network.disk_error - 1))));
   } else if (network.send_errno != 0) {
     out.set_send_error(std::strerror(network.send_errno));
@@ -302,6 +302,7 @@ void Agent::describe_pools(control::v1::StatusReply& reply) const {
     pool.set_claim(report.claim.value());
     pool.set_state(std::string(text_of(report.state)));
     pool.set_reason(report.reason);
+    if (report.partner_state) pool.set_partner_state(std::string(text_of(*report.partner_state)));
     pool.set_since_ns(ns_of(report.since));
     pool.set_failed_here(report.failed_here);
     if (report.giveback_due) pool.set_giveback_due_ns(ns_of(*report.giveback_due));

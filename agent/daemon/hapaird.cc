@@ -66,7 +66,7 @@ int on_hangup(sd_event_source* /*source*/, const signalfd_siginfo* info, void* a
 
 int run(AgentConfig config) {
   if (!ccm::start_crypto()) {
-    complain("this machine gives no randomness; nothing was started");
+    complain("cannot get random data; exiting");
     return 1;
   }
   const auto boot_id = ccm::load_boot_id(config.pair.boot_id_file);
@@ -103,7 +103,7 @@ int run(AgentConfig config) {
 
   sd_event* raw_loop = nullptr;
   if (sd_event_default(&raw_loop) < 0) {
-    complain("no event loop could be made: out of memory or descriptors");
+    complain("cannot create the event loop: out of memory or file descriptors");
     return 1;
   }
   const Loop loop(raw_loop);
@@ -123,7 +123,7 @@ int run(AgentConfig config) {
     complain(started.error());
     return 1;
   }
-  sd_notify(0, "READY=1\nSTATUS=watches its partner; what it does and why: hapair status");
+  sd_notify(0, "READY=1\nSTATUS=running; see hapair status");
   const int status = sd_event_loop(loop.get());
   return status < 0 ? 1 : status;
 }
@@ -144,16 +144,16 @@ void ask_corosync(const QuorumSides& sides) {
 
 int main(int argc, char** argv) {
   hapair::arguments::Parser parser{
-      "hapaird: the agent of one node of a storage pair\n"
-      "exit status: 0 ended as asked, 1 failed, 2 usage, 3 already running, 78 configuration"};
+      "hapaird: the failover daemon for one node of a storage pair\n"
+      "exit status: 0 stopped on request, 1 failed, 2 usage error, 3 already running, 78 configuration error"};
   hapair::arguments::Command app = parser.root();
   std::string file = "/etc/hapair/hapair.json";
   bool check = false;
-  app.add_option("--config", file, "the node's configuration").show_default();
+  app.add_option("--config", file, "this node's configuration file").show_default();
   app.add_flag("--check", check, "validate the configuration, then exit");
   std::tuple<std::string, std::string, std::int64_t> corosync;
   const auto asks = app.add_option("--ask-corosync", corosync,
-                                   "for hapair check: what leases of so long rest on here, as JSON, then exit")
+                                   "print Corosync's lease support as JSON, then exit (used by hapair check)")
                         .type_name("NODE PARTNER LEASE_MS");
   parser.version("hapaird " HAPAIR_VERSION);
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
@@ -168,7 +168,7 @@ int main(int argc, char** argv) {
     for (const std::string& missing : hapair::agent::programs_missing(*config)) {
       std::fprintf(stderr, "hapaird: %s\n", missing.c_str());
     }
-    std::printf("%s: in order\n", file.c_str());
+    std::printf("%s: ok\n", file.c_str());
     return 0;
   }
   return hapair::agent::run(std::move(*config));

@@ -101,7 +101,7 @@ void PartnerLink::on_tick() {
     if (!client_) return;
     if (++ticks_without_news_ > silent_ticks_) {
       ticks_without_news_ = 0;
-      const std::string why = fmt::format("the CCM has told nothing during {} beats of this agent", silent_ticks_);
+      const std::string why = fmt::format("ccmd reported nothing for {} heartbeats", silent_ticks_);
       if (const auto assessment = watch_.own_ccm_lost(clock_->now(), why)) {
         listener_->own_ccm_changed(false, why);
         told_lost_ = true;
@@ -146,7 +146,7 @@ void PartnerLink::try_connect() {
       loop_, client_->socket_fd(), EPOLLIN | EPOLLHUP,
       [](sd_event_source*, int, std::uint32_t, void* self) {
         auto* link = static_cast<PartnerLink*>(self);
-        if (!link->client_->alive()) link->lose("the CCM closed its socket: it stopped or was killed");
+        if (!link->client_->alive()) link->lose("ccmd closed its socket: it stopped or was killed");
         return 0;
       },
       this);

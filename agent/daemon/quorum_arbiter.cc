@@ -17,9 +17,8 @@ QuorumArbiter::QuorumArbiter(sd_event* loop, const Clock& clock, const AgentConf
               .life = life}) {
   if (!QuorumWatch::is_built()) {
     ground_.problem =
-        "this hapaird was built without Corosync's libraries: install libcpg-dev, libcmap-dev and libvotequorum-dev, "
-        "and "
-        "build it anew";
+        "this hapaird was built without Corosync's libraries; install libcpg-dev, libcmap-dev and libvotequorum-dev "
+        "and rebuild it";
     return;
   }
   news_ = watch_fd(

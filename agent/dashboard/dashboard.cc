@@ -55,7 +55,7 @@ std::string shown(const std::string& text) {
 std::expected<std::unique_ptr<Dashboard>, std::string> Dashboard::open(agent::DashboardConfig config,
                                                                        std::string socket, WebLimits limits,
                                                                        LiveOptions live) {
-  if (::sodium_init() < 0) return std::unexpected("libsodium does not work on this machine");
+  if (::sodium_init() < 0) return std::unexpected("cannot initialize libsodium");
   TlsContext tls;
   if (!config.certificate.empty()) {
     auto loaded = load_certificate(config.certificate, config.certificate_key);
@@ -70,9 +70,9 @@ std::expected<std::unique_ptr<Dashboard>, std::string> Dashboard::open(agent::Da
   dashboard->port_ = dashboard->server_.bind(wanted.address, wanted.port);
   if (dashboard->port_ == 0) {
     const std::string port = std::to_string(wanted.port);
-    return std::unexpected("the page cannot be served at " + wanted.address + " port " + port +
-                           ": another program listens there (ss -ltnp 'sport = " + port +
-                           "'), or it is no address of this node; dashboard.address and dashboard.port say where");
+    return std::unexpected("cannot listen on " + wanted.address + " port " + port +
+                           ": another program uses the port (ss -ltnp 'sport = " + port +
+                           "'), or this node does not have that address; change dashboard.address or dashboard.port");
   }
   dashboard->listening_ = std::thread([server = &dashboard->server_] { server->listen_after_bind(); });
   while (!dashboard->server_.is_running()) ::usleep(1000);
@@ -146,7 +146,7 @@ void Dashboard::add_routes() {
     std::uint64_t decision = 0;
     std::from_chars(number.data(), number.data() + number.size(), decision);
     const auto line = live_.why(decision);
-    if (!line) return refuse(response, 404, "decision " + number + " is not in the records");
+    if (!line) return refuse(response, 404, "decision " + number + " is not in the event log");
     response.set_content(*line, kJson);
   });
   server_.Get("/api/drills",
@@ -154,7 +154,7 @@ void Dashboard::add_routes() {
   server_.Get("/drills/([0-9]{8}-[0-9]{6}-[a-z-]{1,32})", [this](const httplib::Request& request, auto& response) {
     const std::string name = request.matches[1];
     const auto page = drills_.page(name);
-    if (!page) return refuse(response, 404, "there is no report of a drill " + name + " on this node");
+    if (!page) return refuse(response, 404, "there is no report for drill " + name + " on this node");
     // A document with its style in it, that runs nothing.
     response.headers.erase("Content-Security-Policy");
     response.set_header("Content-Security-Policy",
@@ -166,7 +166,7 @@ void Dashboard::add_routes() {
   });
   server_.Get("/events", [this](const httplib::Request& request, auto& response) {
     if (request.method == "HEAD") return;
-    if (!live_.reserve_page()) return refuse(response, 503, "too many pages are open: close some, or wait");
+    if (!live_.reserve_page()) return refuse(response, 503, "too many dashboards are open; close some and try again");
     WebServer::give_away();
   });
   server_.Post("/api/takeover", [this](const auto& request, auto& response) { act(request, response, true); });
@@ -184,12 +184,12 @@ Dashboard::Response Dashboard::admit(const httplib::Request& request, httplib::R
     return Response::Handled;
   };
   if (!post && request.method != "GET" && request.method != "HEAD") {
-    return refused(405, "allowed are GET, HEAD and POST");
+    return refused(405, "only GET, HEAD and POST are allowed");
   }
   const std::string host = request.get_header_value("Host");
   if (request.get_header_value_count("Host") != 1 || !is_own_host(host, config_.hosts)) {
-    return refused(403, "this page is not served under the name " + shown(host) +
-                            "; where it is this node's, add it to dashboard.hosts");
+    return refused(403, "the dashboard is not served under the name " + shown(host) +
+                            "; if that is a name of this node, add it to dashboard.hosts");
   }
   if (login_.needed() && admit_user(request, response) == Response::Handled) return Response::Handled;
   return post ? admit_action(request, response) : Response::Unhandled;
@@ -201,13 +201,13 @@ Dashboard::Response Dashboard::admit_user(const httplib::Request& request, httpl
       return Response::Unhandled;
     case Login::Answer::busy:
       response.set_header("Retry-After", "1");
-      refuse(response, 503, "a login is being checked, or one was wrong a moment ago: try again in a second");
+      refuse(response, 503, "too many login attempts; try again in a second");
       return Response::Handled;
     case Login::Answer::unknown:
       break;
   }
   response.set_header("WWW-Authenticate", "Basic realm=\"hapair\", charset=\"UTF-8\"");
-  refuse(response, 401, "a name of dashboard.users and its password are needed");
+  refuse(response, 401, "log in with a name and password from dashboard.users");
   return Response::Handled;
 }
 
@@ -221,26 +221,26 @@ Dashboard::Response Dashboard::admit_action(const httplib::Request& request, htt
   const auto [end, error] = std::from_chars(length.data(), length.data() + length.size(), bytes);
   if (request.has_header("Transfer-Encoding") || length.empty() || error == std::errc::invalid_argument ||
       end != length.data() + length.size()) {
-    return refused(411, "Content-Length is needed");
+    return refused(411, "Content-Length is required");
   }
   if (error != std::errc{} || bytes > server_.limits().body_bytes) {
     ++server_.counters().oversized;
-    return refused(413, "at most " + std::to_string(server_.limits().body_bytes) + " bytes are taken");
+    return refused(413, "the request body is limited to " + std::to_string(server_.limits().body_bytes) + " bytes");
   }
   const std::string host = request.get_header_value("Host");
   const std::string origin = request.get_header_value("Origin");
   if (!is_own_origin(origin, host, server_.has_tls())) {
-    return refused(403, "asked for by a page of " + shown(origin) + ", which is not this one");
+    return refused(403, "the request came from another site, " + shown(origin) + ", and was rejected");
   }
   if (request.get_header_value("Content-Type") != kJson || request.has_header("Content-Encoding")) {
     return refused(415, "Content-Type must be application/json");
   }
   const std::string token = request.get_header_value("X-Hapair-Token");
   if (token.size() != token_.size() || sodium_memcmp(token.data(), token_.data(), token_.size()) != 0) {
-    return refused(403, "hapair-dashboard was restarted since this page was opened: load it again");
+    return refused(403, "hapair-dashboard has restarted; reload the page");
   }
   if (!config_.actions) {
-    return refused(403, "this page may only look: dashboard.actions is not true in this node's configuration");
+    return refused(403, "this dashboard is read-only; set dashboard.actions to true to allow actions");
   }
   return Response::Unhandled;
 }
@@ -250,7 +250,7 @@ std::string Dashboard::actor(const httplib::Request& request) {
   std::string who;
   if (login_.needed()) who = login_.check(request.get_header_value("Authorization"), SystemClock().now()).user;
   if (who.empty() && agent::is_loopback(request.remote_addr)) who = local_user(request.remote_port, port_);
-  return (who.empty() ? "somebody" : who) + " at " + request.remote_addr + ", by the dashboard";
+  return (who.empty() ? "somebody" : who) + " at " + request.remote_addr + ", through the dashboard";
 }
 
 void Dashboard::act(const httplib::Request& request, httplib::Response& response, bool takeover) {
@@ -292,9 +292,10 @@ std::string Dashboard::rails() {
   const auto rails = client->ask(request);
   if (!rails) return failed(rails.error().text);
   const std::string& bytes = rails->rails().ccm();
-  if (bytes.empty()) return failed("ccmd does not run on this node, or says nothing of itself: systemctl status ccmd");
+  if (bytes.empty())
+    return failed("ccmd is not running on this node, or publishes no status; run: systemctl status ccmd");
   ccm::CcmSelfLayout self{};
-  if (bytes.size() != sizeof self) return failed("hapaird is of another release than hapair-dashboard");
+  if (bytes.size() != sizeof self) return failed("hapaird and hapair-dashboard have different versions");
   std::memcpy(&self, bytes.data(), sizeof self);
   request.mutable_status();
   const auto status = client->ask(request);

@@ -23,10 +23,9 @@ std::string text(const Json& json, const char* key) {
 
 std::string sentence_of(httplib::Error error) {
   using httplib::Error;
-  if (error == Error::Connection || error == Error::ConnectionTimeout)
-    return "nothing listens there, or no way leads there";
+  if (error == Error::Connection || error == Error::ConnectionTimeout) return "cannot connect";
   if (error == Error::SSLConnection || error == Error::SSLLoadingCerts || error == Error::SSLServerVerification) {
-    return "its certificate is not proved by dashboard.fleet.ca_file";
+    return "its certificate cannot be verified with dashboard.fleet.ca_file";
   }
   return "no answer (" + httplib::to_string(error) + ")";
 }
@@ -56,7 +55,7 @@ std::expected<std::unique_ptr<FleetPages>, std::string> FleetPages::open(const a
     if (!text) return std::unexpected("dashboard.fleet.login_file: " + text.error());
     login = text->substr(0, text->find('\n'));
     if (login.find(':') == std::string::npos) {
-      return std::unexpected("dashboard.fleet.login_file: " + config.login_file + " has no line NAME:PASSWORD");
+      return std::unexpected("dashboard.fleet.login_file: " + config.login_file + " has no NAME:PASSWORD line");
     }
   }
   return std::unique_ptr<FleetPages>(new FleetPages(config, std::move(login), pace));
@@ -64,7 +63,7 @@ std::expected<std::unique_ptr<FleetPages>, std::string> FleetPages::open(const a
 
 FleetPages::FleetPages(agent::FleetPagesConfig config, std::string login, Duration pace)
     : config_(std::move(config)), login_(std::move(login)), pace_(pace) {
-  for (const std::string& page : config_.pages) rows_.push_back(unknown(page, "not asked yet"));
+  for (const std::string& page : config_.pages) rows_.push_back(unknown(page, "not queried yet"));
   if (!rows_.empty()) thread_ = std::thread([this] { run(); });
 }
 
@@ -112,7 +111,7 @@ Json FleetPages::ask(const std::string& page) const {
   });
   if (!answer) return unknown(page, sentence_of(answer.error()));
   const Json status = Json::parse(body, nullptr, false);
-  if (!status.is_object()) return unknown(page, "what it answers is no status of hapair's");
+  if (!status.is_object()) return unknown(page, "the response is not a hapair status");
   if (answer->status != 200)
     return unknown(page, "HTTP " + std::to_string(answer->status) + ": " + text(status, "error"));
   return row_of(page, status);

@@ -39,7 +39,7 @@ std::string event_of(std::string_view name, const std::string& line) {
 
 Live::Live(LiveOptions options) : options_(std::move(options)), wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
   HAPAIR_CHECK(wake_.valid(), "no eventfd");
-  seen_.line = cli::line_of({{"error", "hapaird has not been asked yet"}});
+  seen_.line = cli::line_of({{"error", "hapaird has not been queried yet"}});
   thread_ = std::thread([this] { run(); });
 }
 
@@ -55,7 +55,7 @@ Live::Seen Live::fresh() {
   ::eventfd_write(wake_.get(), 1);
   answered_.wait_for(lock, kFreshPatience, [&] { return served_ >= mine; });
   if (served_ >= mine) return seen_;
-  return {.there = false, .line = cli::line_of({{"error", "hapaird gave no answer for 2 s"}})};
+  return {.there = false, .line = cli::line_of({{"error", "hapaird did not answer within 2 s"}})};
 }
 
 std::optional<std::string> Live::why(std::uint64_t decision) {
@@ -86,7 +86,8 @@ void Live::run() {
     if (agent_) take_replies(now);
     if (agent_ && asked_at_ && now - *asked_at_ > kPollTimeout) {
       lose(now, {cli::Exit::failed,
-                 "hapaird has taken the connection and gives no answer: it hangs, and its watchdog restarts it"});
+                 "hapaird accepted the connection but does not answer; it appears hung, and systemd's watchdog should "
+                 "restart it"});
     }
     take_new_pages();
     if (agent_ && !asked_at_ && next_due() <= now) ask(now);

@@ -41,11 +41,11 @@ std::string ask_password(const char* prompt) {
 int hash_password() {
   const std::string password = ask_password("Password: ");
   if (password.empty()) {
-    std::fputs("hapair-dashboard: an empty password is none\n", stderr);
+    std::fputs("hapair-dashboard: the password must not be empty\n", stderr);
     return 1;
   }
-  if (::isatty(STDIN_FILENO) == 1 && ask_password("Once more: ") != password) {
-    std::fputs("hapair-dashboard: the two are different; nothing was printed\n", stderr);
+  if (::isatty(STDIN_FILENO) == 1 && ask_password("Repeat the password: ") != password) {
+    std::fputs("hapair-dashboard: the passwords do not match\n", stderr);
     return 1;
   }
   const std::string hash = ::sodium_init() < 0 ? "" : Login::hash_of(password);
@@ -61,18 +61,21 @@ int hash_password() {
 
 int main(int argc, char** argv) {
   hapair::arguments::Parser parser{
-      "hapair-dashboard: this node's web page, as the section \"dashboard\" of the configuration says\n"
-      "exit status: 0 ended by a signal, 1 failed, 2 usage, 78 configuration",
+      "hapair-dashboard: this node's web dashboard, set up in the \"dashboard\" section of the configuration\n"
+      "exit status: 0 stopped by a signal, 1 failed, 2 usage error, 78 configuration error",
       "hapair-dashboard"};
   hapair::arguments::Command app = parser.root();
   std::string config_file = "/etc/hapair/hapair.json";
   std::string socket;
   std::string state_dir;
   bool hash = false;
-  app.add_option("--config", config_file, "the node's configuration").from_environment("HAPAIR_CONFIG").show_default();
-  app.add_option("--socket", socket, "the agent's control socket (default: as the configuration says)");
-  app.add_option("--state-dir", state_dir, "where the reports of drills are (default: as the configuration says)");
-  app.add_flag("--hash-password", hash, "ask for a password and print what dashboard.users is to hold of it");
+  app.add_option("--config", config_file, "this node's configuration file")
+      .from_environment("HAPAIR_CONFIG")
+      .show_default();
+  app.add_option("--socket", socket, "hapaird's control socket (default: from the configuration)");
+  app.add_option("--state-dir", state_dir,
+                 "the state_dir that holds the drill reports (default: from the configuration)");
+  app.add_flag("--hash-password", hash, "ask for a password and print its hash for dashboard.users");
   parser.version("hapair-dashboard " HAPAIR_VERSION);
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   if (hash) return hash_password();

@@ -31,10 +31,10 @@ std::expected<TlsContext, std::string> load_certificate(const std::string& certi
   if (!context || SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION) != 1) return refused("TLS", "no memory");
   SSL_CTX_set_mode(context.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   if (SSL_CTX_use_certificate_chain_file(context.get(), certificate.c_str()) != 1) {
-    return refused(certificate, "no certificate in PEM that this program can read");
+    return refused(certificate, "not a readable PEM certificate");
   }
   if (SSL_CTX_use_PrivateKey_file(context.get(), key.c_str(), SSL_FILETYPE_PEM) != 1) {
-    return refused(key, "no key in PEM that this program can read, or not the certificate's");
+    return refused(key, "not a readable PEM key, or it does not match the certificate");
   }
   return context;
 }

@@ -62,7 +62,7 @@ std::expected<pid_t, std::string> listener_of(const std::string& path, int type,
   const bool connected =
       fd.valid() && ::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
   if (!connected || ::getsockopt(fd.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0 || peer.pid <= 0) {
-    return std::unexpected(fmt::format("{} does not run on this node: nothing listens to {}", program, path));
+    return std::unexpected(fmt::format("{} is not running on this node: nothing listens on {}", program, path));
   }
   return peer.pid;
 }
@@ -141,16 +141,16 @@ std::expected<std::unique_ptr<Deed>, std::string> resource_deed(const agent::Age
     const agent::ResourceConfig& resource = pool.resources.back();
     const std::string title = agent::title_of(pool, resource);
     if (resource.kind == agent::ResourceKind::reservation) {
-      return std::unexpected(title + " is a reservation: one that is lost means that the partner took the disks");
+      return std::unexpected(title + " is a reservation, and losing it would look like preemption by the partner");
     }
     if (resource.on_failure != agent::OnFailure::restart || resource.monitor_interval == Duration{}) {
-      return std::unexpected(title + " would not be started again: it needs on_failure restart and a monitor");
+      return std::unexpected(title + " would not be restarted; it needs on_failure restart and a monitor");
     }
     agent::ResourcePlaces places;
     places.ocf_root = config.places.ocf_root;
     return std::make_unique<CallDeed>(agent::call_of(pool, resource, agent::ResourceAction::stop, Duration{}, places));
   }
-  return std::unexpected(std::string("no pool has its home on this node"));
+  return std::unexpected(std::string("this node is not the home of any pool"));
 }
 
 std::expected<std::unique_ptr<Deed>, std::string> reboot_deed() {
@@ -158,7 +158,7 @@ std::expected<std::unique_ptr<Deed>, std::string> reboot_deed() {
     return std::make_unique<CommandDeed>(std::vector<std::string>{"/usr/bin/systemctl", "--no-ask-password", "reboot"});
   }
   const std::string reboot = program_named("reboot");
-  if (reboot.empty()) return std::unexpected(std::string("there is neither systemd nor a program reboot on this node"));
+  if (reboot.empty()) return std::unexpected(std::string("this node has neither systemd nor a reboot command"));
   return std::make_unique<CommandDeed>(std::vector<std::string>{reboot});
 }
 
@@ -205,7 +205,7 @@ std::expected<std::unique_ptr<Deed>, std::string> filter_deed(const Fault& fault
   if (!rules) return std::unexpected(rules.error());
   const std::string nft = program_named("nft");
   if (nft.empty() && !rules->empty()) {
-    return std::unexpected(std::string("nft is not there (Debian: package nftables)"));
+    return std::unexpected(std::string("nft is not installed (Debian package nftables)"));
   }
   std::vector<ccm::PortFile> ports;
   for (const ccm::RailConfig& rail : pair.rails) {
@@ -245,7 +245,7 @@ class PowerDeed final : public Deed {
       if (status.is_object() && !may_be_fencing(status)) break;
       // The partner is not left without power for a hapaird that does not answer.
       if (!status.is_object() && clock.now() >= until - kOnPatience + kSilencePatience) break;
-      if (clock.now() >= until) return std::unexpected(std::string("the partner is being fenced still"));
+      if (clock.now() >= until) return std::unexpected(std::string("fencing of the partner is still in progress"));
       std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }
     const auto done = power_.on_again(until - clock.now());
@@ -300,13 +300,13 @@ class NoDeed final : public Deed {
 }  // namespace
 
 std::expected<std::unique_ptr<Deed>, std::string> deed_on_partner(const Fault& fault, const DeedPlace& place) {
-  if (fault.place == Place::nowhere) return std::unexpected(std::string("the node that measures would be gone too"));
+  if (fault.place == Place::nowhere) return std::unexpected(std::string("the node that runs the drill would fail too"));
   const auto program = std::ranges::find(place.drills.programs, fault.name, &agent::DrillProgram::fault);
   if (program != place.drills.programs.end()) return std::make_unique<ProgramDeed>(*program);
   if (!fault.built_in) {
     return std::unexpected(
-        fmt::format("hapair does not know how to make it on this node: say it in drills.programs, "
-                    "{{\"fault\": \"{}\", \"inject\": [...], \"undo\": [...]}}",
+        fmt::format("hapair cannot inject this fault itself; add a program to drills.programs: {{\"fault\": \"{}\", "
+                    "\"inject\": [...], \"undo\": [...]}}",
                     fault.name));
   }
   if (fault.place == Place::observer) return std::make_unique<NoDeed>();
@@ -316,7 +316,7 @@ std::expected<std::unique_ptr<Deed>, std::string> deed_on_partner(const Fault& f
   const bool to_all = fault.name == "panic" || fault.name == "clock-jump" || fault.name == "memory-load";
   std::error_code ignored;
   if (to_all && std::filesystem::read_symlink("/proc/self/ns/pid", ignored) != kFirstPidNamespace) {
-    return std::unexpected(std::string("this node is a container: it would be done to the whole machine"));
+    return std::unexpected(std::string("this node is a container, so the fault would affect the whole host"));
   }
   if (fault.name == "panic") return std::make_unique<PanicDeed>();
   if (fault.name == "clock-jump") return clock_deed();
@@ -332,11 +332,11 @@ std::expected<std::unique_ptr<Deed>, std::string> deed_on_observer(const Fault& 
   if (fault.pools != Pools::taken) return std::make_unique<NoDeed>();
   PartnerPower power(place.config.fencing);
   if (!power.reachable()) {
-    return std::unexpected(std::string("fencing.devices has no fence agent that could switch the partner on again"));
+    return std::unexpected(std::string("fencing.devices has no device that can power the partner on again"));
   }
   // One that is dead would be found out when the partner is to be switched on again.
   if (const auto answers = power.all("status"); !answers) {
-    return std::unexpected("the fence device must say that the partner is on: " + answers.error());
+    return std::unexpected("the fence device does not report the partner as on: " + answers.error());
   }
   using Loss = PowerDeed::Loss;
   const Loss loss = fault.name == "power-off" ? Loss::off : fault.name == "reset" ? Loss::off_and_on : Loss::none;

@@ -107,8 +107,8 @@ class Drill {
 
   Exit run() {
     if (const auto ready = prepare(); !ready) return cli::complain(common_, ready.error());
-    say(fmt::format("drill {} begins: {}\n", number_, what()));
-    tell(fmt::format("drill {} begins: {} on {}", number_, fault_->name, partner_));
+    say(fmt::format("drill {} started: {}\n", number_, what()));
+    tell(fmt::format("drill {} started: {} on {}", number_, fault_->name, partner_));
     make_fault();
     if (problem_.empty()) follow();
     undo();
@@ -121,7 +121,7 @@ class Drill {
  private:
   using Ready = std::expected<void, cli::Failure>;
   static std::unexpected<cli::Failure> refused(std::string why, Exit exit = Exit::failed) {
-    return std::unexpected(cli::Failure{exit, "refused, and nothing was done: " + std::move(why)});
+    return std::unexpected(cli::Failure{exit, "drill not started: " + std::move(why)});
   }
   [[nodiscard]] std::string what() const { return with_names(fault_->what, node_, partner_); }
   void say(const std::string& text) const {
@@ -142,15 +142,14 @@ class Drill {
     std::string target = options_.probe.empty() ? drills_.probe : options_.probe;
     if (target == "none") target.clear();
     if (const auto parsed = parse_probe(target); !target.empty() && !parsed) {
-      return refused("there is no such probe: " + parsed.error(), Exit::usage);
+      return refused("invalid probe: " + parsed.error(), Exit::usage);
     }
     auto lock = take_lock(config_.pair.run_dir, number_);
     if (!lock) return refused(lock.error());
     lock_ = std::move(*lock);
     const auto missing = missing_of(readiness(*fault_, config_, look_at_pair(common_, drills_)));
     if (!missing.empty()) {
-      return refused(
-          fmt::format("the pair could not survive {} now, or nobody could tell{}", fault_->name, joined(missing)));
+      return refused(fmt::format("pre-checks for {} failed{}", fault_->name, joined(missing)));
     }
     if (const auto sure = confirm(); !sure) return sure;
     if (const auto begun = start_guardians(); !begun) return begun;
@@ -162,8 +161,8 @@ class Drill {
   [[nodiscard]] Ready look_again() const {
     const auto missing = missing_of(readiness(*fault_, config_, look_at_pair(common_, drills_)));
     if (missing.empty()) return {};
-    return refused(fmt::format("the pair has changed since it was found ready, and could not survive {} any more{}",
-                               fault_->name, joined(missing)));
+    return refused(
+        fmt::format("the pair's state changed, and pre-checks for {} now fail{}", fault_->name, joined(missing)));
   }
 
   Ready choose_length() {
@@ -180,14 +179,13 @@ class Drill {
       const Duration needed = longest_until_found();
       if (options_.length.empty()) lasts_ = std::max(lasts_, needed);
       if (lasts_ < needed) {
-        return refused(
-            fmt::format("hapaird may take {} to find out (monitor_interval_ms and monitor_timeout_ms): give "
-                        "more with --for",
-                        time_text(ms_of(needed))));
+        return refused(fmt::format(
+            "hapaird may need {} to detect the failure (monitor_interval_ms and monitor_timeout_ms); increase --for",
+            time_text(ms_of(needed))));
       }
     }
     if (lasts_ + kAfterUndo > drills_.longest) {
-      return refused(fmt::format("{} would last {}, and drills.longest_ms allows {}, with {} for its undo",
+      return refused(fmt::format("{} would last {}, but drills.longest_ms allows only {}, including {} to undo it",
                                  fault_->name, time_text(ms_of(lasts_)), time_text(ms_of(drills_.longest)),
                                  time_text(ms_of(kAfterUndo))));
     }
@@ -195,8 +193,8 @@ class Drill {
     const bool of_process = fault_->name.starts_with("agent-") || fault_->name == "ccmd-kill";
     if (of_process && lasts_ + seconds(1) >= borne) {
       return refused(
-          fmt::format("after {} without hapaird or ccmd {} would be fenced (takeover.agent_silent_ms, "
-                      "ccm_silent_ms); this would last {}: give less with --for",
+          fmt::format("{1} would be fenced after {0} without hapaird or ccmd (takeover.agent_silent_ms, "
+                      "ccm_silent_ms), and this drill would last {2}; reduce --for",
                       time_text(ms_of(borne)), partner_, time_text(ms_of(lasts_))));
     }
     const bool leased =
@@ -205,15 +203,15 @@ class Drill {
     const Duration lease = config_.lease.duration * 3 / 4;
     if (fault_->name == "agent-hang" && leased && lasts_ + seconds(1) >= lease) {
       return refused(
-          fmt::format("without hapaird {} keeps its pools for {} (lease.duration_ms), and this would last {}: give "
-                      "less with --for",
+          fmt::format("without hapaird, {} keeps its pools for only {} (lease.duration_ms), and this drill would last "
+                      "{}; reduce --for",
                       partner_, time_text(ms_of(lease)), time_text(ms_of(lasts_))));
     }
     const auto& stalled = config_.takeover.storage_stalled;
     if (fault_->name == "storage-stall" && stalled && lasts_ + kAfterUndo >= *stalled) {
       return refused(
-          fmt::format("after {} of it {} would be fenced (takeover.storage_stalled_ms); this would last {}: "
-                      "give less with --for",
+          fmt::format("{1} would be fenced after {0} of stalled storage (takeover.storage_stalled_ms), and this drill "
+                      "would last {2}; reduce --for",
                       time_text(ms_of(*stalled)), partner_, time_text(ms_of(lasts_))));
     }
     return {};
@@ -230,13 +228,13 @@ class Drill {
     const std::string pair = config_.pair.pair.text();
     std::string typed = options_.yes;
     if (typed.empty() && ::isatty(STDIN_FILENO) == 1 && !common_.json) {
-      say(fmt::format("{}.\nWhat else feels it: {}.\nType the pair's name ({}) to begin: ", what(),
+      say(fmt::format("{}.\nImpact: {}.\nType the pair's name ({}) to start: ", what(),
                       with_names(fault_->radius, node_, partner_), pair));
       std::getline(std::cin, typed);
     }
     if (typed == pair) return {};
-    return refused(typed.empty() ? fmt::format("say that you mean this pair: --yes {}", pair)
-                                 : fmt::format("\"{}\" is not this pair's name, which is {}", typed, pair),
+    return refused(typed.empty() ? fmt::format("confirm the pair's name with --yes {}", pair)
+                                 : fmt::format("\"{}\" does not match this pair's name, {}", typed, pair),
                    Exit::usage);
   }
 
@@ -251,7 +249,7 @@ class Drill {
     if (const auto begun = start_guardian(there_, on_partner(drills_, std::move(there)), -1, partner_); !begun)
       return begun;
     auto clock = compare_clocks(*there_);
-    if (!clock) return refused(fmt::format("the guardian on {} ended: {}", partner_, there_->complaint()));
+    if (!clock) return refused(fmt::format("the drill helper on {} exited: {}", partner_, there_->complaint()));
     partner_clock_ = std::move(*clock);
     partner_clock_.boot_id = boot_id_;
     std::vector<std::string> here = words;
@@ -264,7 +262,7 @@ class Drill {
     auto started = LineSession::start(words, inherited);
     if (!started) return refused(started.error());
     const auto ready = started->await("ready", kPartnerPatience);
-    if (!ready) return refused(fmt::format("no guardian on {}: {}", where, started->complaint()));
+    if (!ready) return refused(fmt::format("cannot start the drill helper on {}: {}", where, started->complaint()));
     if (ready->contains("refused")) return refused(ready->value("refused", std::string()));
     if (!session && where == partner_) boot_id_ = ready->value("boot_id", std::string());
     session.emplace(std::move(*started));
@@ -281,17 +279,17 @@ class Drill {
       words.insert(words.end(), {"hapair", "drill", "probe", std::string(kTargetFollows)});
     }
     auto started = LineSession::start(words);
-    if (!started) return refused("the probe: " + started.error());
+    if (!started) return refused("cannot start the probe: " + started.error());
     probe_.emplace(std::move(*started));
     if (!options_.probe_at.empty()) probe_->send(target);
     const auto clock = compare_clocks(*probe_);
-    if (!clock) return refused("the probe ended: " + probe_->complaint());
+    if (!clock) return refused("the probe exited: " + probe_->complaint());
     if (!options_.probe_at.empty()) probe_ahead_ns_ = clock->ahead_ns;
     pump_for(kSettling);
     const auto ok = std::ranges::count_if(tries_, &Try::ok);
     if (tries_.empty() || ok != static_cast<std::ptrdiff_t>(tries_.size())) {
-      return refused(fmt::format("{} is not answered now, before any fault ({} of {} tries){}{}", target, ok,
-                                 tries_.size(), why_not_.empty() ? "" : ": ", why_not_));
+      return refused(fmt::format("{} is failing before the fault is injected ({} of {} requests succeeded){}{}", target,
+                                 ok, tries_.size(), why_not_.empty() ? "" : ": ", why_not_));
     }
     return {};
   }
@@ -332,7 +330,7 @@ class Drill {
     second.send("go");
     const auto from = second.await("injecting_ns", kPartnerPatience);
     if (!from || !from->contains("injecting_ns")) {
-      problem_ = "the guardian did not begin: " + second.complaint();
+      problem_ = "the drill helper did not start: " + second.complaint();
       return;
     }
     fault_ns_ = from->value("injecting_ns", std::int64_t{0}) - behind_ns;
@@ -343,7 +341,7 @@ class Drill {
     session.send("go");
     const auto done = session.await("done_ns", kPartnerPatience);
     if (done && done->contains("done_ns")) return true;
-    problem_ = "a guardian did not begin: " + session.complaint();
+    problem_ = "a drill helper did not start: " + session.complaint();
     fault_ns_ = ns_of(clock_.now());
     return false;
   }
@@ -358,7 +356,7 @@ class Drill {
       if (done_ns_ != 0 || !problem_.empty() || session.over()) return;
       std::this_thread::sleep_for(milliseconds(1));
     }
-    problem_ = "the fault was not made in time";
+    problem_ = "injecting the fault timed out";
   }
 
   // Until what the fault leads to has come, or its time is over.
@@ -385,7 +383,7 @@ class Drill {
     undo_by(*there_, fault_->pools != Pools::stay);
     undo_by(*here_, false);
     undone_ns_ = ns_of(clock_.now());
-    say(fmt::format("the fault is undone, {} after it was made; waiting until the pair is protected again\n",
+    say(fmt::format("fault undone after {}; waiting for the pair to recover\n",
                     time_text(static_cast<double>(undone_ns_ - fault_ns_) / 1e6)));
   }
 
@@ -399,7 +397,7 @@ class Drill {
         note_life(line);
         if (!line.contains("undone_ns")) continue;
         const std::string problem = line.value("problem", std::string());
-        if (!problem.empty() && problem_.empty()) problem_ = "its undo failed: " + problem;
+        if (!problem.empty() && problem_.empty()) problem_ = "undoing the fault failed: " + problem;
         return;
       }
       if (ticks && clock_.now() - instant_of_ns(last_alive_ns_) > kGoneAfter) return;
@@ -500,7 +498,7 @@ class Drill {
     const bool ok = drill["ok"].get<bool>();
     tell(fmt::format("drill {} ended {}", number_, ok ? "as expected" : "NOT as expected"));
     const auto kept = archive.keep(drill);
-    if (!kept) std::fprintf(stderr, "hapair: the report is not kept: %s\n", kept.error().c_str());
+    if (!kept) std::fprintf(stderr, "hapair: cannot save the report: %s\n", kept.error().c_str());
     if (common_.json) {
       cli::print_json(drill);
     } else {

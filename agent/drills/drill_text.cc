@@ -34,9 +34,9 @@ std::string_view pools_sentence(Pools pools) {
     case Pools::stay:
       return "no pool moves";
     case Pools::released:
-      return "{partner} hands its pools over, {node} serves them, and they go back";
+      return "{partner} hands its pools over, and {node} serves them and gives them back";
     case Pools::taken:
-      return "{node} takes the pools of {partner} after a proof that it stopped, and gives them back";
+      return "{node} takes over the pools of {partner} once it is proven down, and gives them back";
   }
   return "";
 }
@@ -76,11 +76,10 @@ Json catalogue_json(const agent::AgentConfig& config) {
 std::string catalogue_text(const agent::AgentConfig& config) {
   std::string out;
   for (const Fault& fault : catalogue()) {
-    out +=
-        fmt::format("{}  {}{}\n", cli::padded(fault.name, 13), named(fault.what, config),
-                    fault.built_in || fault.place == Place::nowhere ? "" : " (by your own program: drills.programs)");
+    out += fmt::format("{}  {}{}\n", cli::padded(fault.name, 13), named(fault.what, config),
+                       fault.built_in || fault.place == Place::nowhere ? "" : " (needs a program in drills.programs)");
   }
-  return out + "\nhapair drill plan FAULT: what it needs, what must follow, how it is undone\n";
+  return out + "\nRun hapair drill plan FAULT for its requirements, expected result and undo step.\n";
 }
 
 Plan plan_of(const Fault& fault, const agent::AgentConfig& config, std::vector<Point> points) {
@@ -105,27 +104,30 @@ std::string plan_text(const Plan& plan) {
   for (const Json& word : plan.expected.at("verdicts")) {
     verdicts += (verdicts.empty() ? "" : " or ") + word.get<std::string>();
   }
-  std::string out =
-      fmt::format("drill {} of pair {}, run from {}\n\n  what      {}\n  radius    {}\n  undone    {}\n", fault.name,
-                  plan.pair, plan.node, named_here(fault.what), named_here(fault.radius), named_here(fault.undone));
-  out += fmt::format("  lasts     {}\n", fault.lasts == Duration{} ? std::string("until the pools are served")
+  std::string out = fmt::format(
+      "drill {} of pair {}, run from {}\n\n"
+      "  fault     {}\n"
+      "  impact    {}\n"
+      "  undo      {}\n",
+      fault.name, plan.pair, plan.node, named_here(fault.what), named_here(fault.radius), named_here(fault.undone));
+  out += fmt::format("  duration  {}\n", fault.lasts == Duration{} ? std::string("until the pools are served")
                                                                    : time_text(ms_of(fault.lasts)));
-  out += fmt::format("  expected  verdict {}", verdicts);
+  out += fmt::format("  expected  partner state {}", verdicts);
   if (plan.expected.contains("verdict_ms")) {
-    out += fmt::format(" after {}, {} at the most", time_text(plan.expected["verdict_ms"].get<double>()),
+    out += fmt::format(" after {}, at most {}", time_text(plan.expected["verdict_ms"].get<double>()),
                        time_text(plan.expected["verdict_at_most_ms"].get<double>()));
   }
   out += fmt::format("\n            {}\n", named_here(pools_sentence(fault.pools)));
-  if (!plan.timeline.empty()) out += "\n  the takeover, each step at the most\n";
+  if (!plan.timeline.empty()) out += "\n  longest time for each takeover step\n";
   for (const std::string& step : plan.timeline) out += "  " + step + "\n";
-  out += "\n  needs\n";
+  out += "\n  pre-checks\n";
   for (const Point& point : plan.points) {
     out +=
-        point.missing.empty() ? fmt::format("    ok   {}\n", point.what) : fmt::format("    NOT  {}\n", point.missing);
+        point.missing.empty() ? fmt::format("    ok   {}\n", point.what) : fmt::format("    FAIL {}\n", point.missing);
   }
   const bool ready = missing_of(plan.points).empty();
   return out + (ready ? fmt::format("\nhapair drill run {}\n", fault.name)
-                      : std::string("\nit would be refused now, and nothing done\n"));
+                      : std::string("\nThe drill cannot run until the failed pre-checks pass.\n"));
 }
 
 Json plan_json(const Plan& plan) {

@@ -24,14 +24,14 @@ namespace {
 // Given back at once: a drill that begins now is to have it.
 Point no_other(const std::string& run_dir) {
   const auto lock = open_lock(run_dir);
-  return {"no other drill runs", lock ? std::string() : lock.error()};
+  return {"no other drill is running", lock ? std::string() : lock.error()};
 }
 
 // A guardian is started there and not told to begin: it says whether the configuration allows the fault, and whether it
 // can be made and no other drill runs.
 Point would_make(const Fault& fault, const Setting& setting) {
   const std::string node = setting.config.pair.partner.text();
-  Point point{fmt::format("{} allows {}, and it can be made there", node, fault.name), {}};
+  Point point{fmt::format("{} allows {} and can inject it", node, fault.name), {}};
   auto guardian =
       LineSession::start(on_partner(setting.drills, {"hapair", "drill", "inject", std::string(fault.name), "--drill",
                                                      fmt::format("plan-{}", fault.name), "--from",
@@ -41,7 +41,7 @@ Point would_make(const Fault& fault, const Setting& setting) {
     return point;
   }
   const auto answer = guardian->await("ready", kPartnerPatience);
-  if (!answer) point.missing = fmt::format("no guardian on {}: {}", node, guardian->complaint());
+  if (!answer) point.missing = fmt::format("cannot start the drill helper on {}: {}", node, guardian->complaint());
   if (answer && answer->contains("refused")) point.missing = answer->value("refused", std::string());
   guardian->finish(kPartnerPatience);
   return point;
@@ -99,11 +99,11 @@ Exit report(const Common& common, const ReportOptions& options) {
                                             return drill.value("drill", std::string()) == options.drill;
                                           });
   if (it == all.end()) {
-    return cli::complain(common, {Exit::failed, options.drill.empty()
-                                                    ? "no drill was run on this node yet: hapair drill list"
-                                                    : fmt::format("there is no drill \"{}\" in {}; hapair drill report "
-                                                                  "--all shows those that there are",
-                                                                  options.drill, archive.folder())});
+    return cli::complain(common,
+                         {Exit::failed, options.drill.empty()
+                                            ? "no drill has been run on this node; see hapair drill list"
+                                            : fmt::format("no drill \"{}\" in {}; hapair drill report --all lists them",
+                                                          options.drill, archive.folder())});
   }
   if (common.json || options.format == "json") {
     cli::print_json(*it);

@@ -116,7 +116,7 @@ class Guardian {
     began_ = clock_.now();
     until_ = began_ + longest_;
     if (!options_.observer) {
-      tell(fmt::format("drill {} begins: {}, for {:.0f} s at the most; run from {}", options_.drill, fault_->name,
+      tell(fmt::format("drill {} started: {}, for at most {:.0f} s; run from {}", options_.drill, fault_->name,
                        ms_of(longest_) / 1000, options_.from),
            Duration{});
     }
@@ -140,13 +140,13 @@ class Guardian {
     undone_ = undone.has_value();
     if (!undone) problem_ = undone.error();
     say({{"undone_ns", ns_of(clock_.now())}, {"why", why}, {"problem", problem_}});
-    const std::string because = why == "time"     ? ", for its time is over"
-                                : why == "gone"   ? ", for its observer is gone"
-                                : why == "failed" ? ", for it could not be made"
+    const std::string because = why == "time"     ? " because its time is up"
+                                : why == "gone"   ? " because the controlling node disconnected"
+                                : why == "failed" ? " because it could not be injected"
                                                   : "";
     if (options_.observer && why != "gone") return;  // who drills tells it here
-    tell(fmt::format("drill {}: {} is undone{}{}{}", options_.drill, fault_->name, because,
-                     problem_.empty() ? "" : "; it failed: ", problem_),
+    tell(fmt::format("drill {}: {} undone{}{}{}", options_.drill, fault_->name, because,
+                     problem_.empty() ? "" : "; error: ", problem_),
          kAnnouncePatience);
   }
 
@@ -188,8 +188,8 @@ std::expected<Fd, std::string> open_lock(const std::string& run_dir) {
   if (!fd.valid()) return std::unexpected(errno_text(path));
   if (::flock(fd.get(), LOCK_EX | LOCK_NB) == 0) return fd;
   const auto other = read_file(path, 256);
-  return std::unexpected(fmt::format("drill {} runs on this pair, or what it left is being mended: one at a time",
-                                     other && !other->empty() ? *other : std::string("of another")));
+  return std::unexpected(fmt::format("drill {} is still running or being cleaned up; only one drill can run at a time",
+                                     other && !other->empty() ? *other : std::string("(unknown)")));
 }
 
 std::expected<Fd, std::string> take_lock(const std::string& run_dir, const std::string& drill) {
@@ -214,23 +214,22 @@ void announce(const cli::Common& common, const std::string& drill, const std::st
 
 Exit inject(const cli::Common& common, const InjectOptions& options) {
   const Fault* fault = fault_named(options.fault);
-  if (fault == nullptr) return refuse(fmt::format("there is no fault \"{}\"", options.fault));
+  if (fault == nullptr) return refuse(fmt::format("unknown fault \"{}\"", options.fault));
   const auto config = agent::load_agent_config(common.config);
   const auto drills = agent::load_drill_config(common.config);
   if (!config) return refuse(config.error().lines().front());
   if (!drills) return refuse(drills.error().lines().front());
   const std::string node = config->pair.node.text();
   if (!options.observer && options.from != config->pair.partner.view()) {
-    return refuse(fmt::format("this is {}, whose partner is {} and not {}: correct drills.partner_command there", node,
+    return refuse(fmt::format("this node is {}, whose partner is {} and not {}; correct drills.partner_command", node,
                               config->pair.partner.view(), options.from));
   }
   if (!options.observer && std::ranges::find(drills->allow, options.fault) == drills->allow.end()) {
-    return refuse(
-        fmt::format("{} does not allow {}: drills.allow of its configuration does not name it", node, options.fault));
+    return refuse(fmt::format("{} does not allow {}; add it to drills.allow on that node", node, options.fault));
   }
   const DeedPlace place{.common = common, .config = *config, .drills = *drills};
   auto deed = options.observer ? deed_on_observer(*fault, place) : deed_on_partner(*fault, place);
-  if (!deed) return refuse(fmt::format("{} cannot be made on {}: {}", options.fault, node, deed.error()));
+  if (!deed) return refuse(fmt::format("{} cannot be injected on {}: {}", options.fault, node, deed.error()));
   Fd lock(options.lock_fd);
   if (options.lock_fd < 0) {
     auto taken = take_lock(config->pair.run_dir, options.drill);

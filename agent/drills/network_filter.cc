@@ -43,10 +43,10 @@ std::expected<std::string, std::string> filter_rules(const ccm::PairConfig& pair
   for (const ccm::RailConfig& rail : pair.rails) {
     if (!rails) break;
     if (rail.fabric == ccm::FabricKind::verbs) {
-      return std::unexpected(fmt::format(
-          "rail {} is verbs: its packets pass by the kernel's filter; say in drills.programs what cuts it (the port of "
-          "its switch, for instance)",
-          rail.name.view()));
+      return std::unexpected(
+          fmt::format("rail {} uses verbs, which bypasses the kernel's packet filter; add a program to drills.programs "
+                      "that cuts it, for example at its switch port",
+                      rail.name.view()));
     }
     if (rail.fabric == ccm::FabricKind::iwarp) {
       flows.push_back(
@@ -61,7 +61,7 @@ std::expected<std::string, std::string> filter_rules(const ccm::PairConfig& pair
     if (cut == Cut::first_network_in) break;
   }
   if (flows.empty()) {
-    if (networks) return std::unexpected(std::string("the configuration has no network of beats (ccm.networks)"));
+    if (networks) return std::unexpected(std::string("no heartbeat network is configured (ccm.networks)"));
     return std::string();
   }
   const std::string_view verdict = cut == Cut::some ? "numgen random mod 100 < 20 drop" : "drop";

@@ -31,7 +31,7 @@ bool succeeded(const ProcessResult& result) { return result.end == ProcessResult
 std::expected<void, std::string> order(const FenceDeviceConfig& device, std::string_view action) {
   const ProcessResult result = ask_device(device, action);
   if (succeeded(result)) return {};
-  return std::unexpected(fmt::format("fence device {} did not do \"{}\": {}", device.name, action,
+  return std::unexpected(fmt::format("fence device {} failed to run \"{}\": {}", device.name, action,
                                      agent::objection_of(result, device.program)));
 }
 

@@ -33,7 +33,7 @@ constexpr Duration kCommandPatience = std::chrono::seconds(5);
 std::expected<ProbeTarget, std::string> wrong(const std::string& text) {
   return std::unexpected(
       fmt::format("found \"{}\"; allowed: tcp:HOST:PORT, http://HOST[:PORT]/PATH, iscsi://HOST[:PORT]/IQN/LUN, "
-                  "command:WORDS (the program by its absolute path)",
+                  "command:WORDS (with an absolute program path)",
                   text));
 }
 
@@ -92,8 +92,8 @@ std::string ended_well(const std::vector<std::string>& words) {
   using End = agent::ProcessResult::End;
   const auto result =
       run_to_end({.argv = words, .environment = usual_environment(), .input = "", .timeout = kCommandPatience});
-  if (result.end != End::exited) return "it did not run to its end";
-  return result.code == 0 ? std::string() : fmt::format("it ended with status {}", result.code);
+  if (result.end != End::exited) return "the command did not finish";
+  return result.code == 0 ? std::string() : fmt::format("the command exited with status {}", result.code);
 }
 
 using Asking = std::function<std::string()>;  // once

@@ -39,22 +39,22 @@ void look_at_node(const Json& status, std::vector<Point>& points) {
   const std::string partner = text(status, "partner");
   const Json seen = status.value("partner_status", Json::object());
   const std::string verdict = seen.is_object() ? text(seen, "verdict") : "";
-  add(points, fmt::format("{} sees {} alive", node, partner), verdict == "alive",
-      fmt::format("{} sees {} {}: wait until it is alive, or see hapair status", node, partner,
-                  verdict.empty() ? "not at all" : verdict));
+  add(points, fmt::format("{} sees {} as alive", node, partner), verdict == "alive",
+      fmt::format("{} sees {} as {}; wait until it is alive, or run hapair status", node, partner,
+                  verdict.empty() ? "unknown" : verdict));
   const Json ccm = status.value("ccm", Json::object());
-  const std::string broken = ccm.is_object() ? broken_link(ccm) : "its ccmd does not run";
+  const std::string broken = ccm.is_object() ? broken_link(ccm) : "ccmd is not running";
   add(points, fmt::format("every rail and network of {} works", node), broken.empty(),
-      fmt::format("on {} {}: one fault more could be too many", node, broken));
+      fmt::format("on {}, {}; another fault could cause an outage", node, broken));
   for (const Json& forbidden : status.value("inhibitions", Json::array())) {
     const std::string what = text(forbidden, "what");
     if (what == "partner-maintenance") continue;  // the partner tells it too
-    add(points, fmt::format("nothing is forbidden on {}", node), false,
-        fmt::format("{} is in force on {} ({}): hapair {}", what == "maintenance" ? what : "a ban of " + what, node,
+    add(points, fmt::format("automatic failover is enabled on {}", node), false,
+        fmt::format("{} is set on {} ({}); run hapair {}", what == "maintenance" ? what : "disable " + what, node,
                     text(forbidden, "reason"), what == "maintenance" ? "maintenance off" : "enable " + what));
   }
   for (const Json& trouble : status.value("mailbox_troubles", Json::array())) {
-    add(points, fmt::format("the mailbox disks of {} do their work", node), false,
+    add(points, fmt::format("the mailbox disks of {} are healthy", node), false,
         fmt::format("on {}: {}", node, trouble.get<std::string>()));
   }
   for (const Json& device : status.value("fence_health", Json::array())) {
@@ -82,14 +82,13 @@ void look_at_pools(const agent::AgentConfig& config, const PairView& view, std::
     const bool own = pool.home.view() == config.pair.node.view();
     const Json* home = pool_in(own ? view.here : view.there, name);
     const Json* other = pool_in(own ? view.there : view.here, name);
-    const std::string at_home = home == nullptr ? "not known" : text(*home, "state");
+    const std::string at_home = home == nullptr ? "unknown" : text(*home, "state");
     const std::string elsewhere = other == nullptr ? "not known" : text(*other, "state");
     add(points, fmt::format("{} is served by {}, its home", name, pool.home.view()),
         at_home == "serving" && elsewhere == "elsewhere",
-        fmt::format("{} is {} on {}, its home, and {} on the other node: {}", name, at_home, pool.home.view(),
-                    elsewhere,
-                    elsewhere == "serving" ? "hapair giveback there, or wait until it goes back"
-                                           : "wait until that has ended, or see hapair status"));
+        fmt::format("{} is {} on its home {} and {} on the other node; {}", name, at_home, pool.home.view(), elsewhere,
+                    elsewhere == "serving" ? "run hapair giveback there, or wait for the automatic giveback"
+                                           : "wait until that has finished, or run hapair status"));
   }
 }
 
@@ -99,14 +98,9 @@ void look_at_fences(const Json& status, std::uint32_t least, std::vector<Point>&
   if (left == status.end() || !left->is_number_unsigned()) return;
   const std::string node = text(status, "node");
   const std::string partner = text(status, "partner");
-  add(points, fmt::format("{} may still fence {} by itself", node, partner), left->get<std::uint32_t>() >= least,
-      fmt::format("{} fences {} by itself {} more within fencing.limit_within_ms{}: wait, or give a higher "
-                  "fencing.limit",
-                  node, partner,
-                  *left == 0   ? std::string("not once")
-                  : *left == 1 ? std::string("once")
-                               : fmt::format("{} times", left->get<std::uint32_t>()),
-                  least > 1 ? ", and this drill would take one of them" : ""));
+  add(points, fmt::format("{} can still fence {} automatically", node, partner), left->get<std::uint32_t>() >= least,
+      fmt::format("automatic fences left for {} within fencing.limit_within_ms: {}{}; wait, or raise fencing.limit",
+                  node, left->get<std::uint32_t>(), least > 1 ? ", and this drill would use one" : ""));
 }
 
 bool has_other_way(const agent::AgentConfig& config, bool disk) {
@@ -126,10 +120,9 @@ void look_at_restarts(const agent::AgentConfig& config, const Json& there, std::
   for (const Json& each : known->value("resources", Json::array())) {
     if (text(each, "name") == resource.name) used = each.value("restarts", 0);
   }
-  add(points, fmt::format("{} can be started again where it is", agent::title_of(*pool, resource)),
-      used + 2 <= resource.restarts,
-      fmt::format("{} has failed {} times since {} was started, and {} gives the pool away after {}: move the pool to "
-                  "{} and back, which starts the count anew",
+  add(points, fmt::format("{} has restarts left", agent::title_of(*pool, resource)), used + 2 <= resource.restarts,
+      fmt::format("{} has failed {} times since {} started, and {} fails the pool over after {}; move the pool to {} "
+                  "and back to reset the count",
                   agent::title_of(*pool, resource), used, pool->name.view(), partner, resource.restarts,
                   config.pair.node.view()));
 }
@@ -137,9 +130,9 @@ void look_at_restarts(const agent::AgentConfig& config, const Json& there, std::
 void look_at_takeover(const Fault& fault, const agent::AgentConfig& config, const PairView& view,
                       std::vector<Point>& points) {
   const std::string partner = config.pair.partner.text();
-  add(points, fmt::format("{} has a pool that can be taken", partner),
+  add(points, fmt::format("{} has a pool to take over", partner),
       std::ranges::any_of(config.pools, [&](const auto& pool) { return pool.home.view() == partner; }),
-      fmt::format("no pool has its home on {}: run the drill there", partner));
+      fmt::format("{} is not the home of any pool; run the drill from that node", partner));
   for (const Json* status : {&view.here, &view.there}) {
     if (!status->is_object()) continue;
     for (const Json& trouble : status->value("quorum_troubles", Json::array())) {
@@ -149,23 +142,23 @@ void look_at_takeover(const Fault& fault, const agent::AgentConfig& config, cons
   }
   if (fault.pools != Pools::taken) return;
   look_at_fences(view.here, 2, points);
-  add(points, "takeovers happen by themselves", config.takeover.automatic,
-      "takeover.automatic is false: its pools would wait for an operator");
-  add(points, fmt::format("a fence agent can switch {} off and on", partner),
+  add(points, "automatic takeover is on", config.takeover.automatic,
+      "takeover.automatic is false, so the pools would wait for an operator");
+  add(points, fmt::format("a fence device can power {} off and on", partner),
       std::ranges::any_of(config.fencing.devices, agent::switches_power),
-      fmt::format("fencing.devices has no fence agent: nothing could switch {} on again", partner));
+      fmt::format("fencing.devices has no device that can power {} on again", partner));
 }
 
 // Of cuts: something must be left that tells each node that the other lives.
 void look_at_ways(const Fault& fault, const agent::AgentConfig& config, std::vector<Point>& points) {
   if (fault.name == "rail-cut") {
-    add(points, "another rail is left", config.pair.rails.size() > 1, "there is one rail only: use rails-cut");
+    add(points, "another rail remains", config.pair.rails.size() > 1, "there is only one rail; use rails-cut");
   } else if (fault.name == "rails-cut" || fault.name == "packet-loss") {
-    add(points, "a network of beats or a mailbox disk is left", has_other_way(config, false),
-        "there is neither a network of beats nor a mailbox disk: the nodes would fence each other");
+    add(points, "a heartbeat network or mailbox disk remains", has_other_way(config, false),
+        "without a heartbeat network or mailbox disk, one node would be fenced");
   } else if (fault.name == "links-cut") {
-    add(points, "a mailbox disk is left", has_other_way(config, true),
-        "there is no mailbox disk (ccm.mailbox_disks): the nodes would fence each other");
+    add(points, "a mailbox disk remains", has_other_way(config, true),
+        "without a mailbox disk (ccm.mailbox_disks), one node would be fenced");
   }
 }
 
@@ -182,7 +175,7 @@ std::vector<Point> protection(const agent::AgentConfig& config, const PairView& 
   const std::string reached = fmt::format("{} of pair {}", text(view.there, "node"), text(view.there, "pair"));
   const std::string meant = fmt::format("{} of pair {}", partner, config.pair.pair.view());
   add(points, fmt::format("drills.partner_command reaches {}", partner), reached == meant,
-      fmt::format("drills.partner_command reaches {}, and not {}: correct it", reached, meant));
+      fmt::format("drills.partner_command reaches {} instead of {}; correct it", reached, meant));
   if (reached != meant) return points;
   look_at_node(view.here, points);
   look_at_node(view.there, points);
@@ -191,19 +184,18 @@ std::vector<Point> protection(const agent::AgentConfig& config, const PairView& 
   look_at_pools(config, view, points);
   const bool differ =
       view.here.value("configuration_differs", false) || view.there.value("configuration_differs", false);
-  add(points, "both nodes are configured alike", !differ, "the configurations of the two nodes differ: hapair status");
+  add(points, "the configurations match", !differ, "the nodes' configurations differ; run hapair status");
   return points;
 }
 
 std::vector<Point> readiness(const Fault& fault, const agent::AgentConfig& config, const PairView& view) {
   std::vector<Point> points = protection(config, view);
   if (fault.place == Place::nowhere) {
-    add(points, "one of the two nodes can undo it", false,
-        fmt::format("after {} no node would be left to measure and to undo it: do it by hand, at a time of your choice",
-                    fault.name));
+    add(points, "one node remains to undo the fault", false,
+        fmt::format("after {} no node would be left to measure and undo it; perform this drill manually", fault.name));
   }
-  add(points, "hapair decides itself", config.arbiter != agent::ArbiterKind::pacemaker,
-      "the arbiter is pacemaker: drill with the cluster's own commands");
+  add(points, "hapair controls failover", config.arbiter != agent::ArbiterKind::pacemaker,
+      "the arbiter is pacemaker; test failover with the cluster's own commands");
   if (fault.pools != Pools::stay) look_at_takeover(fault, config, view, points);
   if (fault.name == "resource-fail") look_at_restarts(config, view.there, points);
   if (fault.name == "ccmd-hang") {

@@ -90,7 +90,7 @@ void Recovery::give_power(const Json& status) {
   if (!done) return;  // again at the next look
   owes_power_ = false;
   fence_seen_ns_ = std::max(fence_seen_ns_, fenced_ns);
-  if (*done) tell_(fmt::format("{} is switched on again", partner_));
+  if (*done) tell_(fmt::format("{} was powered on again", partner_));
 }
 
 void Recovery::send_home(const Json& pools) {
@@ -98,7 +98,7 @@ void Recovery::send_home(const Json& pools) {
     const std::string name = text(pool, "name");
     if (text(pool, "home") != partner_ || text(pool, "state") != "serving" || !asked_.insert(name).second) continue;
     const auto asked = ask_for_giveback(common_, {name});
-    tell_(fmt::format("{} did not go home by itself: {}", name, asked ? "it is given back" : asked.error()));
+    tell_(fmt::format("{} was not given back automatically: {}", name, asked ? "giveback requested" : asked.error()));
   }
 }
 
@@ -125,7 +125,7 @@ std::expected<void, std::string> send_pools_home(const cli::Common& common, cons
     if (!comes && served.empty()) return {};
     if (!comes) return ask_for_giveback(common, served);
     if (clock.now() >= until) {
-      return std::unexpected(silence.empty() ? std::string("a pool is still on its way here") : silence);
+      return std::unexpected(silence.empty() ? std::string("a takeover is still in progress") : silence);
     }
     std::this_thread::sleep_for(milliseconds(100));
   }

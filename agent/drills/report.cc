@@ -31,12 +31,12 @@ void judge_verdict(Json& drill, const Json& expected, const Json& figures) {
   std::string allowed;
   for (const Json& word : words) allowed += (allowed.empty() ? "" : " or ") + word.get<std::string>();
   const bool meant = std::find(words.begin(), words.end(), Json(found)) != words.end();
-  check(drill, "verdict", meant, fmt::format("{} was found {}; expected: {}", partner, found, allowed));
+  check(drill, "verdict", meant, fmt::format("{} was detected as {}; expected: {}", partner, found, allowed));
   const auto at_most = number(expected, "verdict_at_most_ms");
   const auto took = number(figures, "verdict_ms");
   if (!meant || !at_most || !took) return;
   check(drill, "verdict in time", *took <= *at_most,
-        fmt::format("after {}; expected: {} where beats come regularly, {} at the most", time_text(*took),
+        fmt::format("after {}; expected: {} with regular heartbeats, at most {}", time_text(*took),
                     time_text(number(expected, "verdict_ms").value_or(0)), time_text(*at_most)));
 }
 
@@ -45,9 +45,8 @@ void judge_pools(Json& drill, const Json& expected, const Json& figures) {
   const std::string wanted = text(expected, "pools");
   const Json moved = figures.value("pools", Json::array());
   if (wanted == "stay") {
-    check(
-        drill, "pools stay", moved.empty(),
-        moved.empty() ? "no pool moved, as expected" : fmt::format("{} took a pool over; expected: none moves", node));
+    check(drill, "pools stay", moved.empty(),
+          moved.empty() ? "no pool moved, as expected" : fmt::format("{} took over a pool; expected: no move", node));
     return;
   }
   std::size_t served = 0;
@@ -55,8 +54,8 @@ void judge_pools(Json& drill, const Json& expected, const Json& figures) {
   for (const Json& pool : moved) {
     const auto at = number(pool, "served_ms");
     if (at) ++served;
-    told += fmt::format("{}{} {} (permit by {})", told.empty() ? "" : ", ", text(pool, "pool"),
-                        at ? "after " + time_text(*at) : std::string("not"), text(pool, "permit"));
+    told += fmt::format("{}{} {} (permit {})", told.empty() ? "" : ", ", text(pool, "pool"),
+                        at ? "after " + time_text(*at) : std::string("not served"), text(pool, "permit"));
   }
   const std::size_t count = expected.value("pool_count", std::size_t{0});
   check(drill, "pools served", served == count,
@@ -72,15 +71,15 @@ void judge_client(Json& drill, const Json& expected, const Json& figures) {
   const double late = number(figures, "tries_late").value_or(0);
   if (text(expected, "pools") == "stay" && !expected.value("felt", false)) {
     check(drill, "clients undisturbed", lost == 0,
-          fmt::format("{} of {} tries of the client were lost, {} answered late", lost, *tries, late));
+          fmt::format("{} of {} client requests failed, and {} were slow", lost, *tries, late));
     return;
   }
   const Json outages = drill.at("measured").value("outages", Json::array());
   const bool over = outages.empty() || !outages.back().at("to_ms").is_null();
   check(drill, "service answers again", over,
-        over ? fmt::format("the client was without it for {}, {} of {} tries lost in all, {} answered late",
-                           time_text(outage), lost, *tries, late)
-             : "the client was not answered any more");
+        over ? fmt::format("client outage of {}; {} of {} requests failed, and {} were slow", time_text(outage), lost,
+                           *tries, late)
+             : "the service did not recover");
 }
 
 // Of the drill itself, or the latest of its pools.
@@ -99,10 +98,10 @@ struct Compared {
   const char* words;
 };
 constexpr std::array<Compared, 4> kCompared{
-    {{"outage_ms", "as before", "without service for"},
-     {"verdict_ms", "verdict as before", "the verdict came after"},
+    {{"outage_ms", "as before", "client outage of"},
+     {"verdict_ms", "verdict as before", "the fault was detected after"},
      {"served_ms", "served as before", "the pools were served after"},
-     {"home_again_ms", "home as before", "the pools were at home again, after the undo,"}}};
+     {"home_again_ms", "home as before", "after the undo, the pools were home again in"}}};
 
 void judge_against_earlier(Json& drill, const std::vector<Json>& earlier) {
   drill["earlier"] = {{"drills", earlier.size()}};
@@ -174,7 +173,7 @@ void judge(Json& drill, const std::vector<Json>& earlier) {
   std::string sentences;
   for (const Json& sentence : missing) sentences += (sentences.empty() ? "" : "; ") + sentence.get<std::string>();
   check(drill, "protected again", missing.empty(),
-        missing.empty() ? fmt::format("both nodes are well and every pool is at home, {} after the fault",
+        missing.empty() ? fmt::format("both nodes are healthy and every pool is on its home node, {} after the fault",
                                       time_text(number(figures, "protected_again_ms").value_or(0)))
                         : sentences);
   judge_against_earlier(drill, earlier);
@@ -191,8 +190,8 @@ std::string report_text(const Json& drill) {
   }
   const Json earlier = drill.value("earlier", Json::object());
   if (const auto median = number(earlier, "outage_median_ms")) {
-    out += fmt::format("\n  earlier drills of this kind: {}, without service for {} (median)\n",
-                       earlier.value("drills", 0), time_text(*median));
+    out += fmt::format("\n  earlier drills of this kind: {}, median outage {}\n", earlier.value("drills", 0),
+                       time_text(*median));
   }
   return out;
 }

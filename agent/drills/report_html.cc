@@ -166,14 +166,14 @@ std::string tile(const std::string& value, const std::string& what) {
 std::string tiles_of(const Json& drill, const Json& figures) {
   std::string out = "<div class=\"tiles\">\n";
   if (const auto outage = number(figures, "outage_ms")) {
-    out += tile(time_text(*outage), "client without service");
+    out += tile(time_text(*outage), "client outage");
   } else if (figures.contains("tries")) {
-    out += tile("to the end", "client without service");
+    out += tile("not recovered", "client outage");
   }
   if (const auto took = number(figures, "verdict_ms")) {
-    out += tile(time_text(*took), "until the verdict " + text(figures, "verdict"));
+    out += tile(time_text(*took), "to detect the partner as " + text(figures, "verdict"));
   } else {
-    out += tile(text(figures, "verdict"), "verdict on " + text(drill, "partner"));
+    out += tile(text(figures, "verdict"), "state of " + text(drill, "partner"));
   }
   double served = 0;
   for (const Json& pool : figures.value("pools", Json::array())) {
@@ -181,10 +181,10 @@ std::string tiles_of(const Json& drill, const Json& figures) {
   }
   if (served > 0) out += tile(time_text(served), "until its pools were served by " + text(drill, "observer"));
   if (const auto tries = number(figures, "tries")) {
-    out += tile(fmt::format("{} of {}", number(figures, "tries_lost").value_or(0), *tries), "tries of the client lost");
+    out += tile(fmt::format("{} of {}", number(figures, "tries_lost").value_or(0), *tries), "client requests failed");
   }
   if (const auto again = number(figures, "protected_again_ms")) {
-    out += tile(time_text(*again), "until the pair was protected again");
+    out += tile(time_text(*again), "until the pair had recovered");
   }
   return out + "</div>\n";
 }
@@ -199,7 +199,7 @@ std::string drawing_of(const Json& drill, double from, double to, bool whole) {
     for (const Json& mark : measured.at("marks")) {
       if (text(mark, "node") == node) at.push_back(number(mark, "ms").value_or(0));
     }
-    drawing.add_marks("records of " + node, node == observer ? "here" : "there", at);
+    drawing.add_marks("events on " + node, node == observer ? "here" : "there", at);
   }
   for (const Json& phase : measured.at("phases")) {
     const double begin = number(phase, "from_ms").value_or(0);
@@ -212,8 +212,8 @@ std::string drawing_of(const Json& drill, double from, double to, bool whole) {
   for (const Json& outage : measured.at("outages")) {
     const double begin = number(outage, "from_ms").value_or(0);
     const auto end = number(outage, "to_ms");
-    drawing.add({"client without service", "client", begin, end.value_or(to),
-                 end ? time_text(*end - begin) : std::string("until the end")});
+    drawing.add({"client outage", "client", begin, end.value_or(to),
+                 end ? time_text(*end - begin) : std::string("not recovered")});
   }
   return drawing.svg(whole ? "the whole drill" : "the failover");
 }
@@ -247,7 +247,7 @@ std::string capitalised(std::string sentence) {
 }
 
 std::string checks_of(const Json& drill) {
-  std::string out = "<table><tr><th></th><th>expectation</th><th>what came</th></tr>\n";
+  std::string out = "<table><tr><th></th><th>check</th><th>result</th></tr>\n";
   for (const Json& each : drill.at("checks")) {
     const bool ok = each.at("ok").get<bool>();
     out += fmt::format("<tr><td class=\"k {}\">{}</td><td class=\"k\">{}</td><td>{}</td></tr>\n", ok ? "good" : "not",
@@ -257,7 +257,7 @@ std::string checks_of(const Json& drill) {
 }
 
 std::string records_of(const Json& marks) {
-  std::string out = "<table><tr><th class=\"n\">ms</th><th>node</th><th>what</th><th></th></tr>\n";
+  std::string out = "<table><tr><th class=\"n\">ms</th><th>node</th><th>kind</th><th>event</th></tr>\n";
   for (const Json& mark : marks) {
     const std::string severity = text(mark, "severity");
     out += fmt::format(
@@ -290,20 +290,21 @@ std::string report_html(const Json& drill) {
   out += fmt::format("<section><h2>{}</h2>\n{}</section>\n", moved ? "The failover" : "The fault",
                      drawing_of(drill, -0.04 * end, end * 1.08, false) + legend_of(drill));
   if (over > 1.5 * end) {
-    out += fmt::format("<section><h2>The whole drill, until the pair was protected again</h2>\n{}</section>\n",
+    out += fmt::format("<section><h2>The whole drill, until the pair had recovered</h2>\n{}</section>\n",
                        drawing_of(drill, -0.02 * over, over * 1.02, true));
   }
-  out += "<section><h2>Expected, and what came</h2>\n" + checks_of(drill) + "</section>\n";
+  out += "<section><h2>Checks</h2>\n" + checks_of(drill) + "</section>\n";
   const Json earlier = drill.value("earlier", Json::object());
   if (const auto median = number(earlier, "outage_median_ms")) {
-    out +=
-        fmt::format("<p>Earlier drills of this kind on this pair: {}; without service for {} to {}, median {}.</p>\n",
-                    earlier.value("drills", 0), time_text(number(earlier, "outage_least_ms").value_or(0)),
-                    time_text(number(earlier, "outage_most_ms").value_or(0)), time_text(*median));
+    out += fmt::format("<p>Earlier drills of this kind on this pair: {}; outage from {} to {}, median {}.</p>\n",
+                       earlier.value("drills", 0), time_text(number(earlier, "outage_least_ms").value_or(0)),
+                       time_text(number(earlier, "outage_most_ms").value_or(0)), time_text(*median));
   }
   out += fmt::format(
-      "<h2>Records of both nodes</h2>\n{}<p class=\"dim\">Milliseconds since the fault, whose moment is known "
-      "within {}; the clock of {} is known within {}. hapair {}.</p>\n</main></body></html>\n",
+      "<h2>Events on both nodes</h2>\n"
+      "{}<p class=\"dim\">Times are milliseconds since the fault, which is timed to within {}. The clock offset of {} "
+      "is known to within {}. hapair {}.</p>\n"
+      "</main></body></html>\n",
       records_of(measured.at("marks")), within(number(drill, "fault_uncertain_ms")), escaped(text(drill, "partner")),
       within(number(drill, "clock_uncertain_ms")), escaped(text(drill, "hapair")));
   return out;

@@ -74,12 +74,12 @@ class Helper final : public Deed {
     pollfd wait{.fd = guardian_.get(), .events = POLLIN, .revents = 0};
     std::array<char, 512> said{};
     if (::poll(&wait, 1, static_cast<int>(patience_ / milliseconds(1))) != 1) {
-      return std::unexpected(std::string("it could not be made in time"));
+      return std::unexpected(std::string("injecting the fault timed out"));
     }
     const ssize_t n = ::read(guardian_.get(), said.data(), said.size());
     if (n == 1) return {};
     return std::unexpected(n > 1 ? std::string(said.data(), static_cast<std::size_t>(n - 1))
-                                 : std::string("the process that makes it was ended"));
+                                 : std::string("the process that injects the fault was killed"));
   }
   Done undo() override {
     const bool ended = child_ > 0 && ::waitpid(child_, nullptr, WNOHANG) == child_;
@@ -87,7 +87,7 @@ class Helper final : public Deed {
     end();
     if (!ended) return {};
     return std::unexpected(
-        std::string("the process that made it was ended before its time: by the kernel, for memory?"));
+        std::string("the process that injects the fault was killed early, possibly by the out-of-memory killer"));
   }
 
  private:
@@ -262,8 +262,8 @@ std::expected<std::unique_ptr<Deed>, std::string> disk_deed(const std::string& f
   const bool shares = ::statfs(folder.c_str(), &kind) != 0 ||
                       std::ranges::find(kSharing, static_cast<std::uint32_t>(kind.f_type)) != kSharing.end();
   if (own.st_dev != above.st_dev && !shares) return std::make_unique<DiskDeed>(folder);
-  return std::unexpected(fmt::format(
-      "{} is no file system of its own: filling it up would take the space of everything else there", folder));
+  return std::unexpected(
+      fmt::format("{} is not a separate file system, so filling it would affect other data", folder));
 }
 
 }  // namespace hapair::drills

@@ -65,15 +65,22 @@ Units units_of(const ScheduleOptions& options, const std::string& program, const
     commands += fmt::format("ExecStart={} --config {} drill run {} --yes {}\n", program, config, fault, pair);
     names += (names.empty() ? "" : ", ") + fault;
   }
-  return {
-      .service = fmt::format("[Unit]\nDescription=Failover drills of pair {}: {}\nAfter=hapaird.service\n\n[Service]\n"
-                             "Type=oneshot\n# What a drill that was ended leaves is mended by its guardian.\n"
-                             "KillMode=process\n{}",
-                             pair, names, commands),
-      .timer =
-          fmt::format("[Unit]\nDescription=When the failover drills of pair {} are run\n\n[Timer]\nOnCalendar={}\n\n"
-                      "[Install]\nWantedBy=timers.target\n",
-                      pair, options.when)};
+  return {.service = fmt::format("[Unit]\n"
+                                 "Description=Failover drills of pair {}: {}\n"
+                                 "After=hapaird.service\n\n"
+                                 "[Service]\n"
+                                 "Type=oneshot\n"
+                                 "# The drill helper must outlive a killed drill to undo its fault.\n"
+                                 "KillMode=process\n"
+                                 "{}",
+                                 pair, names, commands),
+          .timer = fmt::format("[Unit]\n"
+                               "Description=Schedule for the failover drills of pair {}\n\n"
+                               "[Timer]\n"
+                               "OnCalendar={}\n\n"
+                               "[Install]\n"
+                               "WantedBy=timers.target\n",
+                               pair, options.when)};
 }
 
 Exit schedule(const cli::Common& common, const ScheduleOptions& options) {
@@ -85,22 +92,25 @@ Exit schedule(const cli::Common& common, const ScheduleOptions& options) {
   const auto config = agent::load_agent_config(common.config);
   if (!config) return cli::complain(common, {Exit::configuration, config.error().lines().front()});
   if (options.faults.empty() || options.when.empty()) {
-    return cli::complain(common, {Exit::usage,
-                                  "say which drills, and when: hapair drill schedule agent-kill planned "
-                                  "--on \"Sun 03:00\""});
+    return cli::complain(
+        common,
+        {Exit::usage,
+         "name the drills and a time, for example: hapair drill schedule agent-kill planned --on \"Sun 03:00\""});
   }
   for (const std::string& name : options.faults) {
     const auto fault = find_fault(name);
     if (!fault) return cli::complain(common, fault.error());
     if ((*fault)->place != Place::nowhere) continue;
-    return cli::complain(common,
-                         {Exit::usage, fmt::format("{} is done by hand: no node would be left to undo it", name)});
+    return cli::complain(
+        common,
+        {Exit::usage, fmt::format("{} must be performed manually, because no node would be left to undo it", name)});
   }
   // systemd's own reading of it; a second line would be a key of its own.
   const bool one_line = options.when.find_first_of("\r\n") == std::string::npos;
   const auto calendar = run_systemd({"/usr/bin/systemd-analyze", "calendar", "--", options.when});
   if (!one_line || !calendar) {
-    return cli::complain(common, {Exit::usage, fmt::format("--on: {}", one_line ? calendar.error() : "one line")});
+    return cli::complain(common,
+                         {Exit::usage, fmt::format("--on: {}", one_line ? calendar.error() : "must be a single line")});
   }
   std::error_code ignored;
   const std::string program = std::filesystem::read_symlink("/proc/self/exe", ignored).string();
@@ -111,7 +121,7 @@ Exit schedule(const cli::Common& common, const ScheduleOptions& options) {
   }
   const auto done = install(units);
   if (!done) return failed(done.error());
-  cli::print("installed; systemctl list-timers hapair-drill.timer tells when it is next\n");
+  cli::print("installed; systemctl list-timers hapair-drill.timer shows the next run\n");
   return Exit::ok;
 }
 

@@ -25,7 +25,7 @@ std::expected<const Fault*, cli::Failure> find_fault(const std::string& name) {
   if (const Fault* fault = fault_named(name); fault != nullptr) return fault;
   const std::string near = nearest_fault(name);
   return std::unexpected(
-      cli::Failure{Exit::usage, fmt::format("there is no fault \"{}\"{}; hapair drill list shows all", name,
+      cli::Failure{Exit::usage, fmt::format("unknown fault \"{}\"{}; hapair drill list shows all faults", name,
                                             near.empty() ? "" : fmt::format("; did you mean {}?", near))});
 }
 
@@ -47,9 +47,7 @@ PairView look_at_pair(const Common& common, const agent::DrillConfig& drills) {
   PairView view;
   view.here = status_here(common, view.silence);
   if (drills.partner_command.empty()) {
-    view.silence =
-        "drills.partner_command of the configuration does not say how it is reached, such as "
-        "[\"/usr/bin/ssh\", \"root@beta\"]";
+    view.silence = "drills.partner_command is not set; set it to a command such as [\"/usr/bin/ssh\", \"root@beta\"]";
     return view;
   }
   const auto ran =
@@ -61,7 +59,7 @@ PairView look_at_pair(const Common& common, const agent::DrillConfig& drills) {
     view.silence = !ran                ? ran.error()
                    : there.is_object() ? there.value("error", std::string())
                    : !ran->ended       ? fmt::format("no answer within {:.0f} s", ms_of(kPartnerPatience) / 1000)
-                                       : "hapair status over drills.partner_command failed";
+                                       : "running hapair status through drills.partner_command failed";
   }
   return view;
 }

@@ -125,7 +125,7 @@ ProcessResult redacted(const FenceDeviceConfig& device, ProcessResult result) {
 std::string failure_of(const FenceDeviceConfig& device, const ProcessResult& result) {
   const ProcessResult safe = redacted(device, result);
   const std::string end = result.end == ProcessResult::End::exited      ? fmt::format("exit code {}", result.code)
-                          : result.end == ProcessResult::End::signalled ? "ended by " + signal_name(result.code)
+                          : result.end == ProcessResult::End::signalled ? "killed by " + signal_name(result.code)
                                                                         : result.reason;
   std::string_view output = safe.err.empty() ? safe.out : safe.err;
   output.remove_prefix(output.size() - std::min(output.size(), kKeptOutputBytes));

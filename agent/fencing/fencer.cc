@@ -35,7 +35,7 @@ std::optional<std::string> without_answer(std::string_view action, const Process
     case ProcessResult::End::timed_out:
       return what + "gave no answer (" + result.reason + ")" + words_of(result);
     case ProcessResult::End::signalled:
-      return what + "was ended by " + signal_name(result.code) + words_of(result);
+      return what + "was killed by " + signal_name(result.code) + words_of(result);
   }
   return std::nullopt;
 }
@@ -49,7 +49,7 @@ struct PoisonEnd {
 std::optional<PoisonEnd> end_of_poison(const PoisonNews& news, const std::string& partner) {
   using ccm::PoisonProgress;
   if (news.own_ccm_lost) {
-    return PoisonEnd{FenceResult::unknown, "this node's own ccmd was lost before " + partner + " had answered"};
+    return PoisonEnd{FenceResult::unknown, "the local ccmd stopped before " + partner + " answered"};
   }
   switch (news.progress) {
     case PoisonProgress::none:
@@ -61,21 +61,22 @@ std::optional<PoisonEnd> end_of_poison(const PoisonNews& news, const std::string
       return PoisonEnd{FenceResult::confirmed, ""};
     case PoisonProgress::cannot: {
       const std::string errno_of = news.error == 0 ? "" : std::string(": ") + std::strerror(news.error);
-      return PoisonEnd{FenceResult::unknown, "a pool does not stop on " + partner + ", and it cannot reset itself (" +
+      return PoisonEnd{FenceResult::unknown, "a pool failed to stop on " + partner +
+                                                 ", and that node cannot reset itself (" +
                                                  std::string(text_of(news.reason)) + errno_of +
-                                                 "); see hapair status there, or switch it off"};
+                                                 "); run hapair status there, or power it off"};
     }
     case PoisonProgress::no_rail:
-      return PoisonEnd{FenceResult::failed, "no rail to " + partner + " is connected, so it was not told"};
+      return PoisonEnd{FenceResult::failed, "no rail to " + partner + " is connected, so the order was not sent"};
     case PoisonProgress::not_known:
-      return PoisonEnd{FenceResult::failed, "refused: the ccmd of " + partner +
-                                                " does not know poison; install the same version on both nodes"};
+      return PoisonEnd{FenceResult::failed, "refused: ccmd on " + partner +
+                                                " does not support poison; install the same version on both nodes"};
     case PoisonProgress::lost:
       return PoisonEnd{FenceResult::unknown, "every rail to " + partner + " was lost before it answered"};
     case PoisonProgress::restarted:
-      return PoisonEnd{FenceResult::unknown, "the ccmd of " + partner + " restarted before it answered"};
+      return PoisonEnd{FenceResult::unknown, "ccmd on " + partner + " restarted before it answered"};
     case PoisonProgress::rebooted:
-      return PoisonEnd{FenceResult::unknown, partner + " was reset before it answered: its new boot id is the proof"};
+      return PoisonEnd{FenceResult::unknown, partner + " was reset before it answered; its new boot ID is the proof"};
   }
   return std::nullopt;
 }
@@ -86,24 +87,24 @@ std::string sentence_of(const FenceStep& step) {
   const bool poison = step.method == FenceKind::poison;
   switch (step.kind) {
     case FenceStep::Kind::waiting:
-      return step.device + ": waits its configured delay";
+      return step.device + ": waiting for its configured delay";
     case FenceStep::Kind::acting:
-      return step.device + (poison ? ": the partner's ccmd is told to stop every pool there" : ": its agent runs");
+      return step.device + (poison ? ": ordering the partner to stop all pools" : ": running");
     case FenceStep::Kind::taken:
-      return step.device + ": the partner's ccmd has the order, and its agent is to stop the pools";
+      return step.device + ": the partner accepted the order and is stopping its pools";
     case FenceStep::Kind::resets:
-      return step.device + ": the pools did not stop, so the partner resets itself; that it did shows when it boots";
+      return step.device + ": the pools did not stop, so the partner is resetting itself; waiting for it to boot";
     case FenceStep::Kind::checking:
-      return step.device + ": reports success; it is asked for the status";
+      return step.device + ": reported success; verifying the status";
     case FenceStep::Kind::on_again:
-      return step.device + ": switched on again";
+      return step.device + ": powered on again";
     case FenceStep::Kind::left_off:
-      return step.device + ": may still be off, which was to reboot the partner: " + step.reason +
-             "; look, and switch it on by hand";
+      return step.device + ": the partner may still be off, because powering it on failed: " + step.reason +
+             "; check it and power it on manually";
     case FenceStep::Kind::answered:
       break;
   }
-  std::string text = step.device + ": answered ";
+  std::string text = step.device + ": result ";
   text += text_of(step.result);
   text += " after " + std::to_string(step.took / std::chrono::milliseconds(1)) + " ms";
   return step.reason.empty() ? text : text + ": " + step.reason;
@@ -144,7 +145,7 @@ int Fencer::on_begin(sd_event_source*, void* context) {
   self->timer_.reset();
   self->round_->begun = true;
   if (self->config_->devices.empty()) {
-    self->round_->reasons = "no fencing device is configured";
+    self->round_->reasons = "no fence device is configured";
     self->finish(FenceResult::failed);
   } else {
     self->begin_device();
@@ -253,7 +254,7 @@ void Fencer::release_devices() {
 void Fencer::give_poison() {
   const bool given = poisoner_->poison([this](const PoisonNews& news) { hear_of_poison(news); });
   if (!given) {
-    return device_answered(FenceResult::failed, "this node's ccmd is not there, so the partner was not told; start it");
+    return device_answered(FenceResult::failed, "the local ccmd is not running, so the order was not sent; start ccmd");
   }
   timer_ = call_at(loop_, clock_->now() + device().timeout, on_poison_timeout, this);
 }
@@ -262,9 +263,8 @@ int Fencer::on_poison_timeout(sd_event_source*, std::uint64_t, void* context) {
   auto* self = static_cast<Fencer*>(context);
   self->timer_.reset();
   self->poisoner_->withdraw_poison();
-  self->device_answered(
-      FenceResult::unknown,
-      self->round_->target.text() + "'s ccmd has not answered in time (timeout_ms): its pools may run or not");
+  self->device_answered(FenceResult::unknown, self->round_->target.text() +
+                                                  " did not answer within timeout_ms; its pools may still be running");
   return 0;
 }
 
@@ -306,7 +306,7 @@ void Fencer::acted(const ProcessResult& raw) {
   }
   round_->objection.clear();
   if (result.code != kSuccess) {
-    round_->objection = "\"off\" answered exit code " + std::to_string(result.code) + words_of(result);
+    round_->objection = "\"off\" exited with code " + std::to_string(result.code) + words_of(result);
     if (device().kind == FenceKind::ipmi) return check();  // only the reply may have been lost
     if (result.code != kGenericError) return device_answered(FenceResult::unknown, round_->objection);
     if (device().level != config_->devices.back().level) return device_answered(FenceResult::failed, round_->objection);
@@ -325,8 +325,8 @@ void Fencer::checked(const ProcessResult& raw) {
   if (!round_->objection.empty() && device().kind != FenceKind::ipmi) {
     const bool is_off = state == PowerState::off;
     // No proof, for the device contradicts itself; the next round has one.
-    return is_off ? device_answered(FenceResult::unknown, round_->objection + ", and \"status\" says that " +
-                                                              round_->target.text() + " is off now")
+    return is_off ? device_answered(FenceResult::unknown, round_->objection + ", but \"status\" reports that " +
+                                                              round_->target.text() + " is now off")
                   : device_answered(FenceResult::failed, round_->objection);
   }
   // A BMC acknowledges the command before the power drops. Fence agents wait for that themselves.
@@ -342,10 +342,10 @@ void Fencer::checked(const ProcessResult& raw) {
   } else if (state == PowerState::off) {
     device_answered(FenceResult::confirmed, "");
   } else if (state == PowerState::on) {
-    device_answered(FenceResult::failed, "\"off\" succeeded, but \"status\" says that " + round_->target.text() +
+    device_answered(FenceResult::failed, "\"off\" succeeded, but \"status\" reports that " + round_->target.text() +
                                              " is still on; check the device's plug and wiring");
   } else {
-    device_answered(FenceResult::unknown, "\"off\" succeeded, but \"status\" answered exit code " +
+    device_answered(FenceResult::unknown, "\"off\" succeeded, but \"status\" exited with code " +
                                               std::to_string(result.code) + words_of(result));
   }
 }
@@ -381,7 +381,7 @@ void Fencer::device_answered(FenceResult result, const std::string& reason) {
   if (!round_->reasons.empty()) round_->reasons += "; ";
   round_->reasons += name + ": " + reason;
   // A partner with two power supplies runs on with one.
-  if (!round_->confirmed.empty()) round_->reasons += " (without it no proof: " + round_->confirmed + ")";
+  if (!round_->confirmed.empty()) round_->reasons += " (confirmed, but not enough alone: " + round_->confirmed + ")";
   next_level();
 }
 
@@ -455,7 +455,7 @@ void Fencer::switched_on(const ProcessResult& raw) {
   off_.erase(off_.begin());
   std::string reason = without_answer("on", result).value_or("");
   if (reason.empty() && result.code != kSuccess) {
-    reason = "\"on\" answered exit code " + std::to_string(result.code) + words_of(result);
+    reason = "\"on\" exited with code " + std::to_string(result.code) + words_of(result);
   }
   const auto kind = reason.empty() ? FenceStep::Kind::on_again : FenceStep::Kind::left_off;
   (void)tell({kind, by.name, by.kind, FenceResult::unknown, reason, Duration::zero()});

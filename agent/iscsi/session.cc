@@ -65,7 +65,7 @@ struct Session::Impl {
       return;
     }
     if (iscsi_readcapacity16_task(iscsi, impl->target.lun, on_capacity, self) == nullptr) {
-      impl->fail("the capacity could not be asked for");
+      impl->fail("cannot request the capacity");
     }
   }
 
@@ -79,7 +79,7 @@ struct Session::Impl {
     const auto* answer =
         status == SCSI_STATUS_GOOD ? static_cast<const scsi_readcapacity16*>(scsi_datain_unmarshall(task)) : nullptr;
     if (answer == nullptr || answer->block_length == 0) {
-      impl->fail("the LUN did not say its capacity");
+      impl->fail("the LUN did not report its capacity");
     } else {
       impl->capacity = (answer->returned_lba + 1) * answer->block_length;
       impl->block_bytes = static_cast<int>(answer->block_length);
@@ -130,7 +130,7 @@ Session::Session(const Target& target, const Patience& patience, Instant now, Do
   iscsi_set_header_digest(impl_->iscsi, ISCSI_HEADER_DIGEST_NONE);
   iscsi_set_targetname(impl_->iscsi, target.name.c_str());
   if (iscsi_full_connect_async(impl_->iscsi, target.portal.c_str(), target.lun, Impl::on_connected, impl_.get()) != 0) {
-    impl_->fail("cannot dial " + target.portal);
+    impl_->fail("cannot connect to " + target.portal);
   }
 }
 

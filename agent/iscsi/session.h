@@ -1,6 +1,6 @@
 // One iSCSI login, from the first SYN to whatever ended it. A session that failed is thrown away and a new one is
-// dialled: libiscsi's own reconnect waits for TCP's time-outs, which are many seconds (see the README's client
-// settings). For the demonstration's client and for the probe of a drill.
+// dialled: libiscsi's own reconnect waits for TCP's time-outs, which are many seconds.
+// For the demonstration's client and for the probe of a drill.
 #pragma once
 
 #include <chrono>

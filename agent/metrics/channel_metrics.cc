@@ -14,44 +14,42 @@ using control::v1::NetworkStatus;
 using control::v1::RailStatus;
 using prometheus::MetricType;
 
-constexpr Metric kCcmUp{"hapair_ccm_up", "Whether this node's ccmd answers its agent."};
-constexpr Metric kPhase{"hapair_boot_phase", "Where this node is in its boot."};
-constexpr Metric kCost{"hapair_beat_cpu_seconds_total", "Processor time that beating has cost since ccmd started.",
+constexpr Metric kCcmUp{"hapair_ccm_up", "Whether the local ccmd answers hapaird."};
+constexpr Metric kPhase{"hapair_boot_phase", "This node's boot phase."};
+constexpr Metric kCost{"hapair_beat_cpu_seconds_total", "CPU time spent on heartbeats since ccmd started.",
                        MetricType::Counter};
-constexpr Metric kRefused{"hapair_rails_refused_total",
-                          "What was read or written over rails and refused, since ccmd started.", MetricType::Counter};
+constexpr Metric kRefused{"hapair_rails_refused_total", "Rail input rejected since ccmd started.", MetricType::Counter};
 
 constexpr Metric kRail{"hapair_rail_state", "The rail's state, as in hapair rails."};
-constexpr Metric kFabric{"hapair_rail_info", "What the rail runs over."};
+constexpr Metric kFabric{"hapair_rail_info", "The rail's fabric."};
 constexpr Metric kReads{"hapair_rail_reads_total", "Reads of the partner's memory.", MetricType::Counter};
 constexpr Metric kWrites{"hapair_rail_writes_total", "Writes into the partner's memory.", MetricType::Counter};
 constexpr Metric kErrors{"hapair_rail_errors_total", "Operations that failed.", MetricType::Counter};
-constexpr Metric kUnanswered{"hapair_rail_unanswered_total", "Reads without an answer in time.", MetricType::Counter};
+constexpr Metric kUnanswered{"hapair_rail_unanswered_total", "Reads that timed out.", MetricType::Counter};
 constexpr Metric kSessions{"hapair_rail_connects_total", "Times the rail was connected.", MetricType::Counter};
 constexpr Metric kTurnedAway{"hapair_rail_turned_away_total",
-                             "What came over the network and was refused, or broke a rule.", MetricType::Counter};
+                             "Connections rejected or closed for a protocol violation.", MetricType::Counter};
 
-constexpr Metric kRoundTrips{"hapair_beat_round_trip_seconds",
-                             "How long a beat took to the partner and back, each that is measured; over a mailbox "
-                             "disk with the wait for the other's look.",
-                             MetricType::Histogram};
-constexpr Metric kIntervals{"hapair_beat_interval_seconds", "Time between two beats of the partner.",
+constexpr Metric kRoundTrips{
+    "hapair_beat_round_trip_seconds",
+    "Heartbeat round-trip time. On a mailbox disk it includes the wait for the partner's next read.",
+    MetricType::Histogram};
+constexpr Metric kIntervals{"hapair_beat_interval_seconds", "Time between two heartbeats from the partner.",
                             MetricType::Histogram};
 
-constexpr Metric kNetwork{"hapair_network_state", "Whether beats go over this IP network."};
-constexpr Metric kNetworkBeats{"hapair_network_beats_total", "Beats over this IP network.", MetricType::Counter};
-constexpr Metric kNetworkRefused{"hapair_network_refused_total",
-                                 "Datagrams that were no beat of the partner's that counts.", MetricType::Counter};
-constexpr Metric kDisk{"hapair_mailbox_state", "Whether beats go over this mailbox disk."};
-constexpr Metric kDiskBeats{"hapair_mailbox_beats_total", "Beats over this mailbox disk.", MetricType::Counter};
-constexpr Metric kDiskRefused{"hapair_mailbox_refused_total", "Blocks that were no beat of the partner's that counts.",
+constexpr Metric kNetwork{"hapair_network_state", "The state of this heartbeat network."};
+constexpr Metric kNetworkBeats{"hapair_network_beats_total", "Heartbeats on this network.", MetricType::Counter};
+constexpr Metric kNetworkRefused{"hapair_network_refused_total", "Datagrams that were rejected.", MetricType::Counter};
+constexpr Metric kDisk{"hapair_mailbox_state", "The state of this mailbox disk."};
+constexpr Metric kDiskBeats{"hapair_mailbox_beats_total", "Heartbeats on this mailbox disk.", MetricType::Counter};
+constexpr Metric kDiskRefused{"hapair_mailbox_refused_total", "Heartbeat blocks that were rejected.",
                               MetricType::Counter};
-constexpr Metric kNotices{"hapair_mailbox_notices_refused_total", "What stood beside such a beat and did not count.",
+constexpr Metric kNotices{"hapair_mailbox_notices_refused_total", "Notices on this mailbox disk that were rejected.",
                           MetricType::Counter};
 
-constexpr Metric kWatchdog{"hapair_watchdog_state", "Whether the watchdog guards this node."};
-constexpr Metric kTimeout{"hapair_watchdog_timeout_seconds", "Its time-out; 0: it is not held."};
-constexpr Metric kFeeds{"hapair_watchdog_feeds_total", "Times it was fed.", MetricType::Counter};
+constexpr Metric kWatchdog{"hapair_watchdog_state", "The state of this node's watchdog."};
+constexpr Metric kTimeout{"hapair_watchdog_timeout_seconds", "The watchdog's timeout; 0 if ccmd does not hold it."};
+constexpr Metric kFeeds{"hapair_watchdog_feeds_total", "Times the watchdog was fed.", MetricType::Counter};
 
 void show_times(const std::string& channel, const auto& status, Exposition& page) {
   const Labels labels{{"channel", channel}, {"name", status.name()}};

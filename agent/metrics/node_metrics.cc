@@ -15,49 +15,48 @@ namespace {
 
 using prometheus::MetricType;
 
-constexpr Metric kBuild{"hapair_build_info", "Which release of hapaird runs."};
-constexpr Metric kPair{"hapair_pair_info", "Who the partner is, and what decides between the two (arbiter)."};
-constexpr Metric kStarted{"hapair_start_time_seconds", "When hapaird started; its counters begin there."};
+constexpr Metric kBuild{"hapair_build_info", "The version of the running hapaird."};
+constexpr Metric kPair{"hapair_pair_info", "The partner's name and the arbiter."};
+constexpr Metric kStarted{"hapair_start_time_seconds", "When hapaird started and its counters were reset."};
 constexpr Metric kState{"hapair_node_state", "The node's state, as in hapair status."};
-constexpr Metric kOperator{"hapair_operator_needed", "Whether hapair status says what an operator is to do."};
+constexpr Metric kOperator{"hapair_operator_needed", "Whether hapair status shows an action for the operator."};
 constexpr Metric kDiffers{"hapair_configuration_differs", "Whether the two nodes have different configurations."};
 constexpr Metric kArbiterTroubles{"hapair_arbiter_troubles",
-                                  "What keeps the mailbox disks or Corosync's votes from giving leases; 0: nothing."};
-constexpr Metric kStrain{"hapair_node_strain", "What this node is strained by, so that it judges its partner later."};
-constexpr Metric kStrainFactor{"hapair_node_strain_factor", "How many times its usual limits silence must last."};
-constexpr Metric kJumps{"hapair_clock_jumps_total", "Times the wall clock was set, and the machine suspended.",
+                                  "Number of mailbox disk or Corosync problems that prevent leases."};
+constexpr Metric kStrain{"hapair_node_strain", "The local condition that currently extends the heartbeat timeouts."};
+constexpr Metric kStrainFactor{"hapair_node_strain_factor", "The factor by which the heartbeat timeouts are extended."};
+constexpr Metric kJumps{"hapair_clock_jumps_total", "Times the wall clock was set or the machine was suspended.",
                         MetricType::Counter};
-constexpr Metric kInhibited{"hapair_inhibited", "What an operator has forbidden on this node, or on its partner."};
-constexpr Metric kInhibitedSince{"hapair_inhibition_start_time_seconds", "Since when that is in force."};
+constexpr Metric kInhibited{"hapair_inhibited",
+                            "Whether maintenance is on, or automatic takeover or giveback is disabled."};
+constexpr Metric kInhibitedSince{"hapair_inhibition_start_time_seconds", "When that setting was made."};
 constexpr Metric kInhibitedLeft{"hapair_inhibition_left_seconds",
-                                "In how long it ends by itself; missing: it does not."};
-constexpr Metric kClients{"hapair_control_clients", "Clients on the control socket at this time."};
+                                "Time until that setting expires; absent if it has no time limit."};
+constexpr Metric kClients{"hapair_control_clients", "Current clients of the control socket."};
 constexpr Metric kControlRefused{"hapair_control_refused_total",
                                  "Requests and clients that the control socket refused.", MetricType::Counter};
-constexpr Metric kAlerts{"hapair_cluster_alerts_total", "What Pacemaker told alert_hapair, by what became of it.",
-                         MetricType::Counter};
+constexpr Metric kAlerts{"hapair_cluster_alerts_total",
+                         "Alerts received from Pacemaker through alert_hapair, by result.", MetricType::Counter};
 
-constexpr Metric kVerdict{"hapair_partner_verdict", "What this node holds of its partner."};
-constexpr Metric kPartnerPhase{"hapair_partner_boot_phase", "Where the partner is in its boot, as it last proved."};
+constexpr Metric kVerdict{"hapair_partner_verdict", "The partner's state as seen by this node."};
+constexpr Metric kPartnerPhase{"hapair_partner_boot_phase", "The partner's last authenticated boot phase."};
 constexpr Metric kSuspicion{"hapair_partner_suspicion_ratio",
-                            "How long the partner was silent, as a share of what is borne; 1 is silence."};
-constexpr Metric kLimit{"hapair_silence_limit_seconds", "How much silence of these beats is borne at this time."};
-constexpr Metric kSilence{"hapair_silence_seconds", "How long these beats have been missed."};
-constexpr Metric kForgiven{"hapair_late_looks_total", "Looks at these beats that came late themselves.",
-                           MetricType::Counter};
+                            "Time since the last heartbeat, as a fraction of the timeout."};
+constexpr Metric kLimit{"hapair_silence_limit_seconds", "The current timeout for these heartbeats."};
+constexpr Metric kSilence{"hapair_silence_seconds", "How long these heartbeats have been missing."};
+constexpr Metric kForgiven{"hapair_late_looks_total", "Heartbeat polls that this node ran late.", MetricType::Counter};
 constexpr Metric kStalled{"hapair_partner_client_stalled",
-                          "Whether the work of this client of the partner stands still."};
-constexpr Metric kVerdicts{"hapair_partner_verdicts_total", "Verdicts about the partner, as they were reached.",
+                          "Whether the I/O of this CCM consumer on the partner is stalled."};
+constexpr Metric kVerdicts{"hapair_partner_verdicts_total", "Changes of the partner's state, by new state.",
                            MetricType::Counter};
-constexpr Metric kEvidence{"hapair_partner_evidence_total", "What verdicts rested on, by what it came over.",
+constexpr Metric kEvidence{"hapair_partner_evidence_total", "Evidence behind changes of the partner's state, by link.",
                            MetricType::Counter};
 
 constexpr Metric kDecisions{"hapair_decisions_total",
-                            "Decisions, by what began them: a verdict, a command, an event of a pool.",
-                            MetricType::Counter};
-constexpr Metric kRefusals{"hapair_refusals_total", "What was not done, by the kind of the record that says why.",
-                           MetricType::Counter};
-constexpr Metric kFences{"hapair_fences_total", "Fences of the partner, by the device that answered last.",
+                            "Decisions, by trigger: a partner state, a command or a pool event.", MetricType::Counter};
+constexpr Metric kRefusals{"hapair_refusals_total", "Refused actions, by event kind.", MetricType::Counter};
+constexpr Metric kFences{"hapair_fences_total",
+                         "Fence operations against the partner, by the device that answered last.",
                          MetricType::Counter};
 constexpr Metric kFenceHealthy{"hapair_fence_device_healthy",
                                "0 if the fence device needs repair; see hapair fence test."};
@@ -66,8 +65,7 @@ constexpr Metric kSilenceTimeout{"hapair_silence_timeout_seconds",
                                  "How long the partner may be silent before it is fenced without proof."};
 constexpr Metric kLongestSilence{"hapair_longest_silence_seconds",
                                  "The longest silence that the partner came back from since hapaird started."};
-constexpr Metric kSteps{"hapair_takeover_phase_seconds",
-                        "How long each phase took of pools that came to be served here; all: the whole way.",
+constexpr Metric kSteps{"hapair_takeover_phase_seconds", "Duration of each takeover phase; the phase all is the total.",
                         MetricType::Histogram};
 
 void show_fencing(const control::v1::StatusReply& status, Exposition& page) {

@@ -11,18 +11,19 @@ using control::v1::StatusReply;
 using prometheus::MetricType;
 
 constexpr Metric kPoolState{"hapair_pool_state", "The pool's state on this node, as in hapair status."};
-constexpr Metric kOwner{"hapair_pool_owner", "Which node has the pool, as far as this one knows."};
-constexpr Metric kAway{"hapair_pool_away_from_home", "Whether the pool is its home node's and served here."};
-constexpr Metric kEpoch{"hapair_pool_epoch", "Counts the owners of the pool; the higher one holds."};
-constexpr Metric kFailed{"hapair_pool_failed_here", "Whether this node tried to serve the pool and could not."};
+constexpr Metric kOwner{"hapair_pool_owner", "The pool's owner, as known to this node."};
+constexpr Metric kAway{"hapair_pool_away_from_home", "Whether this node serves a pool whose home is the partner."};
+constexpr Metric kEpoch{"hapair_pool_epoch", "The pool's ownership epoch, which rises with each change of owner."};
+constexpr Metric kFailed{"hapair_pool_failed_here", "Whether the pool has failed on this node."};
 constexpr Metric kLeased{"hapair_pool_leased", "Whether the pool runs here under a lease."};
-constexpr Metric kLeaseLeft{"hapair_pool_lease_left_seconds", "In how long that lease is over, if it is not renewed."};
+constexpr Metric kLeaseLeft{"hapair_pool_lease_left_seconds", "Time until that lease expires unless it is renewed."};
 constexpr Metric kArmed{"hapair_pool_partner_lease_armed",
-                        "Whether this node may take the pool when its partner's lease is over."};
-constexpr Metric kPermits{"hapair_permits_total", "Proofs by which this node took the pool.", MetricType::Counter};
-constexpr Metric kFailover{"hapair_pool_last_failover_timestamp_seconds",
-                           "When this node last took the pool from a partner that was down; missing: never. Outlives "
-                           "hapaird's restarts."};
+                        "Whether this node may take the pool over when the partner's lease expires."};
+constexpr Metric kPermits{"hapair_permits_total", "Times this node was authorized to start the pool, by kind of proof.",
+                          MetricType::Counter};
+constexpr Metric kFailover{
+    "hapair_pool_last_failover_timestamp_seconds",
+    "When this node last took the pool over from a failed partner; absent if never. Kept across restarts."};
 constexpr Metric kResource{"hapair_resource_state", "The state of each resource on this node."};
 constexpr Metric kRestarts{"hapair_resource_restarts", "Restarts of the resource since the pool was started here."};
 

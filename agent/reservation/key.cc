@@ -65,13 +65,13 @@ std::string Keyring::title_of(ReservationKey key) const {
     case KeyOwner::own:
       return "this node's key " + text_of(key);
     case KeyOwner::own_earlier:
-      return "this node's key " + text_of(key) + " of before it booted";
+      return "this node's key " + text_of(key) + " from an earlier boot";
     case KeyOwner::partner:
       return names_.partner.text() + "'s key " + text_of(key);
     case KeyOwner::foreign:
       break;
   }
-  return "the key " + text_of(key) + ", which is no node's of pair " + names_.pair.text();
+  return "the key " + text_of(key) + ", which does not belong to pair " + names_.pair.text();
 }
 
 }  // namespace hapair::agent

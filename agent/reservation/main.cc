@@ -40,7 +40,8 @@ std::expected<Keyring, std::string> keyring_of(const Arguments& given) {
   const auto node = NodeName::parse(given.node);
   const auto partner = NodeName::parse(given.partner);
   if (!pair || !node || !partner || *node == *partner) {
-    return std::unexpected("--pair, --node and --partner: names as in the configuration, of two nodes");
+    return std::unexpected(
+        "--pair, --node and --partner must be the names from the configuration, and the nodes must differ");
   }
   const auto key = ccm::load_key(given.key_file);
   if (!key) return std::unexpected(key.error());
@@ -92,7 +93,7 @@ ReserveAnswer check(const Arguments& given, const Keyring& keys) {
     if (disk->read_only()) {
       if (!read_only.empty()) read_only += "; ";
       read_only.append(device).append(": is read-only on this node (blockdev --setrw ").append(device);
-      read_only += ", or the target's rights)";
+      read_only += ", or check the target's permissions)";
     }
     disks.push_back(std::move(disk));
   }
@@ -117,12 +118,12 @@ ReserveAnswer fence(const Arguments& given, const Keyring& keys) {
   Disks others = disks_of(given, [&](const std::string& device) { return !is_held(device); });
   if (action == "off") return fence_by_reservation(held, others, keys);
   if (action == "status") return status_of_fence(held, others, keys);
-  return {kReserveUsage, "action \"" + action + "\" is not known; off and status are"};
+  return {kReserveUsage, "action \"" + action + "\" is unknown; use off or status"};
 }
 
 int answer(const Arguments& given, const Order& order) {
   if (!ccm::start_crypto()) {
-    std::fputs("this machine gives no randomness; nothing was done\n", stderr);
+    std::fputs("cannot get random data; nothing was done\n", stderr);
     return kReserveFailed;
   }
   const auto keys = keyring_of(given);
@@ -137,16 +138,18 @@ int answer(const Arguments& given, const Order& order) {
 
 void add_options(arguments::Command app, Arguments& given) {
   app.add_option("--pair", given.pair, "the pair's name").required();
-  app.add_option("--node", given.node, "this node's").required();
-  app.add_option("--partner", given.partner, "its partner's").required();
-  app.add_option("--key-file", given.key_file, "the pair's key, from which the keys at the disks are made").required();
-  app.add_option("--boot-id-file", given.boot_id_file, "of this node's kernel").required();
-  app.add_option("--run-dir", given.run_dir, "where it is written down which disks this node has taken").show_default();
-  app.add_option("--title", given.title, "of start and stop: for whom");
-  app.add_option("--command-timeout-ms", given.command_timeout_ms, "of each SCSI command")
+  app.add_option("--node", given.node, "this node's name").required();
+  app.add_option("--partner", given.partner, "the partner's name").required();
+  app.add_option("--key-file", given.key_file, "the pair's key, from which the reservation keys are derived")
+      .required();
+  app.add_option("--boot-id-file", given.boot_id_file, "the file with this node's boot ID").required();
+  app.add_option("--run-dir", given.run_dir, "the folder that records which disks this node has reserved")
+      .show_default();
+  app.add_option("--title", given.title, "the resource's name, for start and stop");
+  app.add_option("--command-timeout-ms", given.command_timeout_ms, "the timeout for each SCSI command")
       .show_default()
       .range(100, 3'600'000);
-  app.add_option("devices", given.devices, "the disks, each as a whole").required();
+  app.add_option("devices", given.devices, "the whole disks").required();
 }
 
 }  // namespace
@@ -155,10 +158,9 @@ void add_options(arguments::Command app, Arguments& given) {
 int main(int argc, char** argv) {
   using namespace hapair::agent;
   hapair::arguments::Parser parser{
-      "hapair-reserve: the disks of a pool by SCSI-3 persistent reservations; hapaird runs it\n"
-      "exit status: 0 done, 1 failed, 3 of a fence: unclear, 7 of monitor: not held, 190 of monitor: held, and "
-      "something\n"
-      "is amiss; of fence with action=status on standard input 2: the partner's writes are refused; 64 usage",
+      "hapair-reserve: manages a pool's SCSI-3 persistent reservations; run by hapaird\n"
+      "exit status: 0 success, 1 failed, 64 usage error; monitor: 7 not held, 190 held but degraded;\n"
+      "fence: 3 result unknown, 2 (with action=status on standard input) the partner's writes are blocked",
       "hapair-reserve"};
   hapair::arguments::Command app = parser.root();
   parser.version("hapair-reserve " HAPAIR_VERSION);
@@ -168,9 +170,9 @@ int main(int argc, char** argv) {
   const std::vector<std::tuple<const char*, const char*, Order>> orders{
       {"start", "register, reserve, preempt the partner where it is registered, and verify", start},
       {"stop", "release and unregister", stop},
-      {"monitor", "whether the disks are still this node's", monitor},
-      {"check", "whether they can be taken; changes nothing", check},
-      {"fence", "take the partner's disks, so that its writes are refused (action=off on standard input)", fence}};
+      {"monitor", "check that this node still holds the disks", monitor},
+      {"check", "check that the disks can be reserved; changes nothing", check},
+      {"fence", "preempt the partner to block its writes (action=off on standard input)", fence}};
   for (const auto& [name, what, order] : orders) {
     hapair::arguments::Command command = app.add_subcommand(name, what);
     add_options(command, given);

@@ -99,7 +99,7 @@ ReserveAnswer fence_by_reservation(Disks& held, Disks& others, const Keyring& ke
     return {kReserveFailed, "this node was itself preempted, and must not preempt " + partner + ": " + lost};
   }
   if (others.empty()) {
-    return {kReserveFailed, "every disk is this node's own already: this says nothing about " + partner};
+    return {kReserveFailed, "this node already holds every disk, which proves nothing about " + partner};
   }
   if (const std::string why = refusals(others, keys); !why.empty()) return {kReserveFailed, why};
   ReserveAnswer taken = take_all(others, keys);
@@ -119,7 +119,7 @@ ReserveAnswer status_of_fence(Disks& held, Disks& others, const Keyring& keys) {
     if (!said) return said.error().text;
     const TakingStep step = next_step(disk.name(), *said, keys);
     if (step.kind == TakingStep::Kind::done) return "";
-    return step.why.empty() ? disk.name() + ": is not this node's alone" : step.why;
+    return step.why.empty() ? disk.name() + ": is not held by this node alone" : step.why;
   });
   for (const std::string& one : looks) append(words, one);
   return {words.empty() ? kFenceStatusOff : kReserveDone, words};

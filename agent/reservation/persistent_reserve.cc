@@ -28,7 +28,7 @@ void put_number(std::array<std::uint8_t, N>& bytes, std::size_t at, std::size_t 
 }
 
 std::unexpected<std::string> garbage(const std::string& what) {
-  return std::unexpected("answers what no disk should (" + what + ")");
+  return std::unexpected("returned an invalid response (" + what + ")");
 }
 
 // What follows the header, as long as the header says.
@@ -120,13 +120,13 @@ std::optional<Sense> parse_sense(std::span<const std::uint8_t> bytes) {
 std::string meaning_of(const Sense& sense) {
   std::array<char, 24> numbers{};
   std::snprintf(numbers.data(), numbers.size(), "%x/%02x/%02x", sense.key, sense.code, sense.qualifier);
-  std::string text = "refuses it";
+  std::string text = "rejected the command";
   if (sense.key == kIllegalRequest && sense.code == 0x20) {
-    text = "has no persistent reservations; it cannot be a disk of reservations";
+    text = "does not support persistent reservations";
   } else if (sense.key == kIllegalRequest && sense.code == 0x55 && sense.qualifier == 0x04) {
     text = "has no room for another registration";
   } else if (sense.key == kIllegalRequest) {
-    text = "does not know this part of persistent reservations";
+    text = "does not support this persistent reservation feature";
   } else if (sense.key == kDataProtect) {
     text = "is write-protected";
   } else if (sense.key == kSenseNotReady) {

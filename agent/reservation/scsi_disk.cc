@@ -44,8 +44,7 @@ bool exists(const std::string& file) {
 std::string host_words(const sg_io_hdr& header) {
   std::array<char, 64> text{};
   std::snprintf(text.data(), text.size(), "%s (host status 0x%02x)",
-                header.host_status == kHostTimedOut ? "does not answer in time" : "cannot be reached",
-                header.host_status);
+                header.host_status == kHostTimedOut ? "timed out" : "cannot be reached", header.host_status);
   return text.data();
 }
 
@@ -64,13 +63,13 @@ std::optional<DiskProblem> ScsiDisk::find_paths() {
   if (::stat(device_.c_str(), &st) != 0) {
     const bool absent = errno == ENOENT;
     return DiskProblem{absent ? Kind::absent : Kind::wrong,
-                       errno_text(device_) + (absent ? "; connect it (of iSCSI: log in), or correct the name" : "")};
+                       errno_text(device_) + (absent ? "; connect it (for iSCSI, log in), or correct the name" : "")};
   }
-  if (!S_ISBLK(st.st_mode)) return DiskProblem{Kind::wrong, device_ + ": is no block device; name a disk"};
+  if (!S_ISBLK(st.st_mode)) return DiskProblem{Kind::wrong, device_ + ": is not a block device; name a disk"};
   const std::string folder =
       "/sys/dev/block/" + std::to_string(major(st.st_rdev)) + ":" + std::to_string(minor(st.st_rdev));
   if (exists(folder + "/partition")) {
-    return DiskProblem{Kind::wrong, device_ + ": is a partition; a reservation is always of a whole disk: name that"};
+    return DiskProblem{Kind::wrong, device_ + ": is a partition; name the whole disk"};
   }
   read_only_ = first_line_of(folder + "/ro") == "1";
   if (!exists(folder + "/dm")) {
@@ -79,14 +78,14 @@ std::optional<DiskProblem> ScsiDisk::find_paths() {
   }
   if (!first_line_of(folder + "/dm/uuid").starts_with("mpath-")) {
     return DiskProblem{Kind::wrong,
-                       device_ + ": is made by device mapper (LVM, encryption) of other disks; name those"};
+                       device_ + ": is a device mapper volume (LVM, encryption); name its underlying disks"};
   }
   std::error_code error;
   for (const auto& slave : fs::directory_iterator(folder + "/slaves", error)) {
     const std::string name = slave.path().filename().string();
     add_path(device_ + " over " + name, "/dev/" + name, "/sys/block/" + name);
   }
-  if (paths_.empty()) return DiskProblem{Kind::silent, device_ + ": has no path at all (multipath -ll)"};
+  if (paths_.empty()) return DiskProblem{Kind::silent, device_ + ": has no paths (multipath -ll)"};
   // The same order in each call, whatever the folder's is.
   std::ranges::sort(paths_, {}, &Path::title);
   return std::nullopt;
@@ -95,7 +94,7 @@ std::optional<DiskProblem> ScsiDisk::find_paths() {
 void ScsiDisk::add_path(const std::string& title, const std::string& node, const std::string& folder) {
   Path path{title, Fd(), std::nullopt};
   if (!exists(folder + "/device/scsi_level")) {
-    path.problem = DiskProblem{Kind::wrong, title + ": is no SCSI disk, and only those have SCSI-3 reservations"};
+    path.problem = DiskProblem{Kind::wrong, title + ": is not a SCSI disk, so it has no SCSI-3 reservations"};
   } else {
     // Read-only: a disk that was open for writing is probed anew by udev when it is closed. Without waiting: a path
     // that is being recovered must not keep the others.
@@ -125,10 +124,10 @@ std::expected<std::size_t, DiskProblem> ScsiDisk::transfer(const Path& path, con
     header.mx_sb_len = static_cast<unsigned char>(sense_bytes.size());
     header.timeout = static_cast<unsigned>(timeout_ / std::chrono::milliseconds(1));
     if (::ioctl(path.fd.get(), SG_IO, &header) != 0) {
-      if (errno == EPERM || errno == EACCES) return problem(Kind::wrong, "only root may ask for its reservations");
-      return std::unexpected(DiskProblem{Kind::silent, errno_text(path.title + ": takes no SCSI command")});
+      if (errno == EPERM || errno == EACCES) return problem(Kind::wrong, "reading reservations needs root");
+      return std::unexpected(DiskProblem{Kind::silent, errno_text(path.title + ": does not accept SCSI commands")});
     }
-    if (header.status == kStatusConflict) return problem(Kind::conflict, "answers RESERVATION CONFLICT");
+    if (header.status == kStatusConflict) return problem(Kind::conflict, "returned RESERVATION CONFLICT");
     if (header.status == kStatusBusy || header.status == kStatusTaskSetFull) {
       last = "is busy";
       ::usleep(kBusyUs);
@@ -136,7 +135,7 @@ std::expected<std::size_t, DiskProblem> ScsiDisk::transfer(const Path& path, con
     }
     if (header.status == kStatusCheckCondition) {
       const auto sense = parse_sense(std::span(sense_bytes).first(std::min<std::size_t>(header.sb_len_wr, 64)));
-      if (!sense) return problem(Kind::wrong, "refuses it without saying why");
+      if (!sense) return problem(Kind::wrong, "rejected the command without sense data");
       last = meaning_of(*sense);
       if (sense->key == kSenseUnitAttention) continue;  // what it tells by this, the look that follows shows
       if (sense->key == kSenseAbortedCommand) {
@@ -146,7 +145,7 @@ std::expected<std::size_t, DiskProblem> ScsiDisk::transfer(const Path& path, con
       return problem(sense->key == kSenseNotReady ? Kind::silent : Kind::wrong, last);
     }
     if (header.status != kStatusGood)
-      return problem(Kind::wrong, "answers SCSI status " + std::to_string(header.status));
+      return problem(Kind::wrong, "returned SCSI status " + std::to_string(header.status));
     if (header.host_status != 0) return problem(Kind::silent, host_words(header));
     return what.data.size() - std::min<std::size_t>(what.data.size(), static_cast<unsigned>(std::max(header.resid, 0)));
   }
@@ -198,9 +197,9 @@ std::expected<bool, DiskProblem> ScsiDisk::keeps_through_power_loss(const Path& 
                                  : std::expected<ReserveCapabilities, std::string>(ReserveCapabilities{});
   if (!capabilities) return std::unexpected(DiskProblem{Kind::wrong, path.title + ": " + capabilities.error()});
   if (!capabilities->registrants_only) {
-    return std::unexpected(
-        DiskProblem{Kind::wrong,
-                    path.title + ": has no reservation of type write-exclusive, registrants only, which hapair makes"});
+    return std::unexpected(DiskProblem{
+        Kind::wrong,
+        path.title + ": does not support the reservation type that hapair uses (write exclusive, registrants only)"});
   }
   through_power_loss_ = capabilities->through_power_loss;
   return *through_power_loss_;

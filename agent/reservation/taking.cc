@@ -38,7 +38,7 @@ Registered register_paths(ReservableDisk& disk, const Keyring& keys) {
 }
 
 std::string holder_words(const DiskReservations& said, const Keyring& keys) {
-  return said.reservation ? "reserved under " + keys.title_of(said.reservation->holder) : "not reserved at all";
+  return said.reservation ? "reserved under " + keys.title_of(said.reservation->holder) : "not reserved";
 }
 
 }  // namespace
@@ -49,13 +49,13 @@ std::string refusal(const std::string& disk, const DiskReservations& said, const
   if (const auto key = std::ranges::find_if(said.keys, foreign); key != said.keys.end()) {
     found = "is registered under " + keys.title_of(*key);
   } else if (said.reservation && said.reservation->type != kWriteExclusiveRegistrantsOnly) {
-    found = "has a reservation of type " + std::to_string(said.reservation->type) + ", which hapair never makes";
+    found = "has a reservation of type " + std::to_string(said.reservation->type) + ", which hapair does not use";
   } else if (said.reservation && foreign(said.reservation->holder)) {
     found = "is reserved under " + keys.title_of(said.reservation->holder);
   }
   if (found.empty()) return "";
   return disk + ": " + found +
-         ": nothing was changed. Find out who uses this disk; where nobody does: sg_persist --out " +
+         "; nothing was changed. Find out who uses this disk. If it is unused, clear it: sg_persist --out " +
          "--register-ignore --param-sark=1 " + disk + "; sg_persist --out --clear --param-rk=1 " + disk;
 }
 
@@ -65,7 +65,7 @@ TakingStep next_step(const std::string& disk, const DiskReservations& said, cons
   if (said.count(keys.own()) == 0) {
     return {Kind::refused,
             {},
-            disk + ": this node was preempted while it took the disk; it is " + holder_words(said, keys)};
+            disk + ": this node was preempted while reserving the disk; it is " + holder_words(said, keys)};
   }
   if (!said.reservation) return {Kind::reserve, {}, {}};
   if (said.reservation->holder != keys.own()) return {Kind::preempt, said.reservation->holder, {}};
@@ -79,7 +79,8 @@ std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring
   if (!before) return std::unexpected(before.error().text);
   if (std::string why = refusal(disk.name(), *before, keys); !why.empty()) return std::unexpected(std::move(why));
   const Registered registered = register_paths(disk, keys);
-  if (!registered.path) return std::unexpected(disk.name() + ": no path takes a registration: " + registered.missing);
+  if (!registered.path)
+    return std::unexpected(disk.name() + ": registration failed on every path: " + registered.missing);
   std::string last;
   for (int round = 0; round < kRounds; ++round) {
     const auto said = disk.read();
@@ -88,9 +89,10 @@ std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring
     ReserveOut command{ReserveOutAction::reserve, keys.own(), {}};
     switch (step.kind) {
       case TakingStep::Kind::done:
-        return registered.missing.empty() ? std::string()
-                                          : disk.name() + ": taken, but not over every path: " + registered.missing +
-                                                "; what is written over that path is refused, also when it is back";
+        return registered.missing.empty()
+                   ? std::string()
+                   : disk.name() + ": reserved, but not registered on every path: " + registered.missing +
+                         "; writes on that path are rejected, even after it returns";
       case TakingStep::Kind::refused:
         return std::unexpected(step.why);
       case TakingStep::Kind::reserve:
@@ -103,7 +105,7 @@ std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring
     if (!sent && sent.error().kind != DiskProblem::Kind::conflict) return std::unexpected(sent.error().text);
     if (!sent) last = sent.error().text;
   }
-  return std::unexpected(disk.name() + ": changes as fast as it is looked at; another node takes it too" +
+  return std::unexpected(disk.name() + ": its reservations keep changing; another node is reserving it too" +
                          (last.empty() ? "" : ". Last: " + last));
 }
 
@@ -124,12 +126,12 @@ Standing look(ReservableDisk& disk, const Keyring& keys) {
   Standing standing{State::held, ""};
   const auto other = std::ranges::find_if(said->keys, [&keys](ReservationKey key) { return key != keys.own(); });
   if (other != said->keys.end()) {
-    append(standing.words, disk.name() + ": " + keys.title_of(*other) + " is registered too, and may write");
+    append(standing.words, disk.name() + ": " + keys.title_of(*other) + " is also registered and can write");
   }
   if (registered < disk.paths()) {
-    append(standing.words, disk.name() + ": registered over " + std::to_string(registered) + " of " +
+    append(standing.words, disk.name() + ": registered on " + std::to_string(registered) + " of " +
                                std::to_string(disk.paths()) +
-                               " paths; what is written over the others is refused. Move the pool away and back");
+                               " paths; writes on the others are rejected. Move the pool away and back");
   }
   return standing;
 }
@@ -150,7 +152,7 @@ GivenUp give_up(ReservableDisk& disk, const Keyring& keys) {
   }
   const auto after = disk.read();
   if (!after || after->count(keys.own()) != 0) {
-    append(given.words, disk.name() + ": may still be registered under this node's key, which the partner preempts");
+    append(given.words, disk.name() + ": may still be registered under this node's key; the partner will preempt it");
   }
   return given;
 }

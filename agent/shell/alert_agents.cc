@@ -26,7 +26,7 @@ void AlertAgents::send(const ClusterAlert& alert) {
   for (std::size_t i = 0; i < agents_.size(); ++i) {
     Agent& agent = agents_[i];
     if (agent.waiting.size() >= kAlertsWaiting) {
-      fail(i, std::to_string(kAlertsWaiting) + " alerts wait for it already: what comes now is dropped");
+      fail(i, std::to_string(kAlertsWaiting) + " alerts are already queued for it; new ones are dropped");
       continue;
     }
     agent.waiting.push_back({alert, sequence_});
@@ -56,7 +56,7 @@ void AlertAgents::run_next(std::size_t index) {
   Agent& agent = agents_[index];
   if (agent.left_behind != 0 && group_lives(agent.left_behind)) {
     agent.waiting.clear();
-    return fail(index, "it still hangs in the kernel since it was called last, and is not called meanwhile");
+    return fail(index, "its previous call is still blocked in the kernel, so it is not called again");
   }
   agent.left_behind = 0;
   const AlertAgentConfig& config = configs_[index];
@@ -86,11 +86,10 @@ void AlertAgents::ended(std::size_t index, const ProcessResult& result) {
 void AlertAgents::fail(std::size_t index, const std::string& why) {
   if (std::exchange(agents_[index].told, true)) return;
   const AlertAgentConfig& config = configs_[index];
-  trouble_(
-      "the alert agent " + config.path + (config.recipient.empty() ? "" : " (recipient " + config.recipient + ")") +
-      " failed: " + why +
-      ". What it was to tell is in hapair events; its failures are not told again until it has succeeded. Run it by "
-      "hand, or correct \"alerts\" in the configuration");
+  trouble_("the alert agent " + config.path +
+           (config.recipient.empty() ? "" : " (recipient " + config.recipient + ")") + " failed: " + why +
+           ". The alert is in hapair events. Further failures are not logged until it succeeds once. Test it manually, "
+           "or correct \"alerts\" in the configuration");
 }
 
 }  // namespace hapair::agent

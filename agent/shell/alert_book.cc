@@ -74,8 +74,8 @@ std::string fence_text(const ClusterAlert& alert, std::string_view node) {
   const std::string outcome = words.outcome.empty() ? alert.desc : words.outcome;
   const std::string action = words.action.empty() ? alert.task : words.action;
   if (alert.rc == 0) return fmt::format("fenced {}{} ({}, {})", node, by, action, outcome.empty() ? "OK" : outcome);
-  return fmt::format("did not fence {}{} ({}): {}, rc {}; see crm_mon --fence-history=2", node, by, action,
-                     outcome.empty() ? "it failed" : outcome, *alert.rc);
+  return fmt::format("failed to fence {}{} ({}): {}, rc {}; see crm_mon --fence-history=2", node, by, action,
+                     outcome.empty() ? "failed" : outcome, *alert.rc);
 }
 
 std::string past_of(const std::string& task) {
@@ -89,13 +89,13 @@ std::string action_text(const ClusterAlert& alert, std::string_view pool, const 
   if (as_expected(alert)) return fmt::format("{} pool {} {}: ok{}", past_of(alert.task), pool, where, after);
   const std::string_view meaning = ocf_meaning(*alert.rc);
   std::string outcome = alert.desc;
-  if (outcome.empty()) outcome = meaning.empty() ? "it failed" : meaning;
+  if (outcome.empty()) outcome = meaning.empty() ? "failed" : meaning;
   // Of what did not end by itself the exit code means nothing.
   const bool ended = alert.status.value_or(0) == 0;
   const std::string code =
       ended ? fmt::format(", rc {}{}{}{}", *alert.rc, meaning.empty() || meaning == outcome ? "" : " ",
                           meaning == outcome ? "" : meaning,
-                          alert.target_rc ? fmt::format(" where {} was expected", *alert.target_rc) : "")
+                          alert.target_rc ? fmt::format(" (expected {})", *alert.target_rc) : "")
             : "";
   return fmt::format("{} of pool {} {}: {}{}{}", alert.task, pool, where, outcome, code, after);
 }
@@ -198,46 +198,42 @@ AlertBook::Answer AlertBook::take(Instant now, std::int64_t wall_us, const Clust
   const AlertScope::Node* node = node_named(alert.node);
   if (node == nullptr) {
     ++counts_.foreign;
-    return {{}, fmt::format("not recorded: {} is no node of this pair", printable_line(alert.node, kMaxShownBytes))};
+    return {{}, fmt::format("not logged: {} is not a node of this pair", printable_line(alert.node, kMaxShownBytes))};
   }
   if (is_routine(alert)) {
     ++counts_.routine;
-    return {{}, "not recorded: it is routine and decides nothing"};
+    return {{}, "not logged: routine alert"};
   }
   if (alert.kind == Kind::resource && pool_of(alert.resource) == nullptr) {
     ++counts_.foreign;
-    return {
-        {},
-        fmt::format("not recorded: {} is the resource of no pool here (pacemaker.resources names them where they are "
-                    "not called like the pools)",
-                    printable_line(alert.resource, kMaxShownBytes))};
+    return {{},
+            fmt::format("not logged: resource {} belongs to no pool; if its name differs from the pool's, list it in "
+                        "pacemaker.resources",
+                        printable_line(alert.resource, kMaxShownBytes))};
   }
   const std::chrono::microseconds ago(alert.wall_us > 0 ? wall_us - alert.wall_us : 0);
   const Instant when = now - std::clamp<Duration>(ago, Duration::zero(), kOldest);
   if (is_repeated(when, alert)) {
     ++counts_.repeated;
-    return {{}, "not recorded: it was told before"};
+    return {{}, "not logged: duplicate alert"};
   }
   if (!may_record(now)) {
     ++counts_.left_out;
     ++untold_;
-    return {{},
-            "not recorded: too many alerts came at once; the next one that is recorded says how many were left out"};
+    return {{}, "not logged: too many alerts; the next logged alert reports how many were dropped"};
   }
   ++counts_.recorded;
   Answer answer{{}, "recorded"};
   if (const std::uint64_t untold = std::exchange(untold_, 0); untold > 0) {
-    answer.records.push_back(
-        {now,
-         Severity::warning,
-         "pacemaker-alerts-left-out",
-         PoolName{},
-         0,
-         fmt::format(
-             "{} alerts of Pacemaker's were not recorded, because more came than are kept ({} at once, one every "
-             "{} s); see Pacemaker's own log for them",
-             untold, kAlertBurst, kAlertEvery / std::chrono::seconds(1)),
-         {}});
+    answer.records.push_back({now,
+                              Severity::warning,
+                              "pacemaker-alerts-left-out",
+                              PoolName{},
+                              0,
+                              fmt::format("{} Pacemaker alerts were dropped by the rate limit ({} at once, then one "
+                                          "every {} s); see Pacemaker's log",
+                                          untold, kAlertBurst, kAlertEvery / std::chrono::seconds(1)),
+                              {}});
   }
   answer.records.push_back(record_of(when, alert, *node));
   return answer;

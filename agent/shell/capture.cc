@@ -23,7 +23,7 @@ std::string Capture::text() const {
   const std::size_t surplus = tail_.size() > half_ ? tail_.size() - half_ : 0;
   const std::size_t missing = left_out_ + surplus;
   if (missing == 0) return head_ + tail_;
-  return head_ + "\n[" + std::to_string(missing) + " bytes left out]\n" + tail_.substr(surplus);
+  return head_ + "\n[" + std::to_string(missing) + " bytes omitted]\n" + tail_.substr(surplus);
 }
 
 }  // namespace hapair::agent

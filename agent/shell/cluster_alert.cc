@@ -32,7 +32,7 @@ class Checker {
     }
     for (const char c : value) {
       if (c > 0x20 && c < 0x7f) continue;
-      return fail(variable, shown(value), "printable ASCII characters without a blank");
+      return fail(variable, shown(value), "printable ASCII characters without spaces");
     }
   }
   void number(std::string_view variable, std::optional<std::int64_t> value, std::int64_t least, std::int64_t most) {
@@ -53,7 +53,7 @@ std::expected<ClusterAlert, std::string> checked(ClusterAlert alert, Checker che
   checker.name("CRM_alert_rsc", alert.resource, alert.kind == Kind::resource);
   alert.desc = printable_line(alert.desc, kMaxAlertDescBytes);
   if (alert.kind == Kind::node && alert.desc != "member" && alert.desc != "lost") {
-    checker.fail("CRM_alert_desc", shown(alert.desc), "member, lost (of a node)");
+    checker.fail("CRM_alert_desc", shown(alert.desc), "member or lost");
   }
   if (acts && !alert.rc) checker.fail("CRM_alert_rc", "nothing", "a number");
   checker.number("CRM_alert_rc", alert.rc, -kMostCode, kMostCode);
@@ -75,7 +75,7 @@ std::optional<Kind> kind_named(std::string_view word) {
 
 std::string unknown_kind(std::string_view word) {
   return "CRM_alert_kind: found " + (word.empty() ? "nothing" : shown(word)) +
-         "; allowed: node, fencing, resource, attribute, as Pacemaker gives it to its alert agents";
+         "; allowed: node, fencing, resource, attribute";
 }
 
 // An empty one is as one that is not set: Pacemaker gives both.

@@ -31,7 +31,7 @@ void ClusterTeller::take_back_down() {
   if (runs) running_.reset();
   done_(ClusterTold{.word = ClusterWord::down,
                     .done = false,
-                    .said = "it has gone on with its boot meanwhile, and may be a member again",
+                    .said = "it has continued booting and may be a cluster member again",
                     .took = {}});
 }
 

@@ -79,7 +79,7 @@ std::optional<gid_t> group_named(const std::string& name) {
 ControlPeer peer_of(int fd, std::optional<gid_t> acting) {
   ucred credentials{};
   socklen_t bytes = sizeof credentials;
-  if (::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &credentials, &bytes) != 0) return {false, "nobody known"};
+  if (::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &credentials, &bytes) != 0) return {false, "unknown user"};
   return {credentials.uid == 0 || (acting && in_group(fd, credentials.gid, *acting)), who_is(credentials)};
 }
 
@@ -97,7 +97,7 @@ std::expected<void, std::string> open_to(const std::string& path, gid_t group) {
                   {entry(ACL_USER_OBJ, kReadWrite), entry(ACL_GROUP_OBJ, kReadWrite),
                    entry(ACL_GROUP, kReadWrite, group), entry(ACL_MASK, kReadWrite), entry(ACL_OTHER, 0)}};
   if (::setxattr(path.c_str(), "system.posix_acl_access", &list, sizeof list, 0) == 0) return {};
-  return std::unexpected(errno_text(path + " takes no access control list"));
+  return std::unexpected(errno_text(path + " does not support access control lists"));
 }
 
 }  // namespace hapair::agent

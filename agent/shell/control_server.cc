@@ -153,7 +153,7 @@ std::expected<Fd, std::string> ControlServer::listen(const std::string& path, st
   const int bound = ::bind(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address);
   ::umask(before);
   if (bound != 0) return failed("bound");
-  if (group && ::chown(path.c_str(), static_cast<uid_t>(-1), *group) != 0) return failed("given to its group");
+  if (group && ::chown(path.c_str(), static_cast<uid_t>(-1), *group) != 0) return failed("assigned to its group");
   if (::listen(fd.get(), 16) != 0) return failed("listened on");
   return fd;
 }
@@ -202,10 +202,10 @@ void ControlServer::turn_away(const Fd& fd, bool alerts_only) {
   counters_.set_turned_away(counters_.turned_away() + 1);
   Reply reply = reply_now();
   set_error(reply, Error::TOO_MANY,
-            alerts_only ? "hapaird is being told " + std::to_string(kMaxAlertClients) +
-                              " alerts of Pacemaker's already: this one is not recorded"
-                        : "hapaird serves " + std::to_string(kMaxControlClients) +
-                              " control clients already; end one that follows events, or try again");
+            alerts_only ? "hapaird is already receiving " + std::to_string(kMaxAlertClients) +
+                              " Pacemaker alerts; this one is not logged"
+                        : "hapaird already has " + std::to_string(kMaxControlClients) +
+                              " control clients; stop one that follows events, or try again");
   const std::string bytes = control::framed(reply);
   // Best effort: a fresh socket takes this much at once.
   [[maybe_unused]] const ssize_t n = ::send(fd.get(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
@@ -222,15 +222,15 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
   bool stays = true;
   if (!request.ParseFromString(bytes)) {
     counters_.set_malformed(counters_.malformed() + 1);
-    set_error(reply, Error::MALFORMED, "these bytes are no request of hapair's control protocol");
+    set_error(reply, Error::MALFORMED, "not a valid request of hapair's control protocol");
     connection.reply(reply);
     return false;
   }
   if (request.protocol() != control::kControlProtocol) {
     set_error(reply, Error::PROTOCOL,
-              "this hapaird speaks version " + std::to_string(control::kControlProtocol) +
-                  " of the control protocol, and was asked in version " + std::to_string(request.protocol()) +
-                  "; use the hapair command of its own release");
+              "this hapaird uses version " + std::to_string(control::kControlProtocol) +
+                  " of the control protocol, but the request uses version " + std::to_string(request.protocol()) +
+                  "; use the matching hapair command");
     connection.reply(reply);
     return false;
   }
@@ -239,9 +239,8 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
       take_alert(request.cluster_alert(), reply);
     } else {
       counters_.set_not_permitted(counters_.not_permitted() + 1);
-      set_error(
-          reply, Error::NOT_PERMITTED,
-          options_.alert_socket_path + " is for Pacemaker's alerts and nothing else; use " + options_.socket_path);
+      set_error(reply, Error::NOT_PERMITTED,
+                options_.alert_socket_path + " accepts only Pacemaker alerts; use " + options_.socket_path);
     }
     connection.reply(reply);
     return false;
@@ -329,7 +328,7 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
       break;
     case Request::WHAT_NOT_SET:
       counters_.set_malformed(counters_.malformed() + 1);
-      set_error(reply, Error::MALFORMED, "the request asks for nothing that this hapaird knows");
+      set_error(reply, Error::MALFORMED, "this hapaird does not know the request");
       stays = false;
       break;
   }
@@ -354,9 +353,9 @@ void ControlServer::take_alert(const control::v1::ClusterAlertRequest& request, 
 bool ControlServer::may_act(const ControlConnection& connection, Reply& reply) {
   if (connection.peer().may_act) return true;
   counters_.set_not_permitted(counters_.not_permitted() + 1);
-  set_error(reply, Error::NOT_PERMITTED,
-            "this changes what the pair does, and takes root or a member of the group " + options_.group +
-                "; you are " + connection.peer().name);
+  set_error(
+      reply, Error::NOT_PERMITTED,
+      "this command needs root or membership in the group " + options_.group + "; you are " + connection.peer().name);
   return false;
 }
 
@@ -368,8 +367,8 @@ void ControlServer::act(ControlConnection& connection, OperatorCommand command,
     if (it == options_.pools.end()) {
       std::string known;
       for (const PoolName& pool : options_.pools) known += (known.empty() ? "" : ", ") + pool.text();
-      reply.mutable_command()->set_reason("there is no pool " + printable_line(name, 64) +
-                                          "; the pools of this pair: " + known);
+      reply.mutable_command()->set_reason("unknown pool " + printable_line(name, 64) +
+                                          "; this pair's pools are: " + known);
       return;
     }
     const auto index = static_cast<PoolIndex>(it - options_.pools.begin());

@@ -43,8 +43,7 @@ std::optional<std::uint32_t> number_in(std::string_view list, std::string_view n
 bool went_well(const ProcessResult& result) { return result.end == ProcessResult::End::exited && result.code == 0; }
 
 std::string not_lowered(const ProcessResult& result) {
-  return "Corosync's totem.consensus could not be lowered for a look at its members, so it waits as long as ever for "
-         "one that does not answer: " +
+  return "cannot lower Corosync's totem.consensus for the membership check, so the usual timeout applies: " +
          objection_of(result, "corosync-cmapctl");
 }
 
@@ -88,7 +87,7 @@ void MembershipLook::look() {
 int MembershipLook::on_refused(sd_event_source*, void* context) {
   auto* self = static_cast<MembershipLook*>(context);
   self->refused_.reset();
-  self->done_("it has looked just before", self->parts_.clock->now() - self->began_);
+  self->done_("a check has just been made", self->parts_.clock->now() - self->began_);
   return 0;
 }
 
@@ -175,9 +174,9 @@ void MembershipLook::was_put_back(const ProcessResult& result) {
   if (went_well(result)) return forget();
   if (wanted_) return end("");
   if (++tries_ < kTries) return put_back_later();
-  trouble_("Corosync's totem.consensus was lowered for a look at its members and could not be put back: " +
+  trouble_("cannot restore Corosync's totem.consensus after the membership check: " +
            objection_of(result, "corosync-cmapctl") +
-           ". If Corosync runs, have it read its configuration again (corosync-cfgtool -R)");
+           ". If Corosync is running, reload its configuration with corosync-cfgtool -R");
   lowered_.reset();
 }
 

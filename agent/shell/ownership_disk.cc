@@ -281,19 +281,19 @@ std::optional<PoolName> OwnershipDisk::pool_with(SlotSight::State state) const {
 std::string OwnershipDisk::trouble() const {
   if (refused_) {
     return device_ + ": " + std::string(text_of(*refused_)) +
-           "; nothing is written there. Where it is to be this pair's: hapair mailbox init " + device_ +
+           "; it is not written to. To prepare it for this pair, run: hapair mailbox init " + device_ +
            std::string(init_option(*refused_));
   }
-  if (silent_) return device_ + ": does not answer; look at the disk and its path";
-  if (error_ != 0) return device_ + ": " + std::strerror(error_) + "; look at the disk and its path";
+  if (silent_) return device_ + ": does not respond; check the disk and its path";
+  if (error_ != 0) return device_ + ": " + std::strerror(error_) + "; check the disk and its path";
   if (made_anew_ && pool_with(SlotSight::State::blank)) {
     return device_ +
-           ": was made anew while hapaird ran, so no lease rests on it yet; restart hapaird on both nodes, one after "
-           "the other";
+           ": was reinitialized while hapaird was running, and does not count for leases yet; restart hapaird on both "
+           "nodes, one at a time";
   }
   if (const auto pool = pool_with(SlotSight::State::unreadable)) {
-    return device_ + ": what it says about the ownership of " + pool->text() +
-           " cannot be used, so no lease rests on it; hapair mailbox check tells why and what to do";
+    return device_ + ": the ownership slot for " + pool->text() +
+           " is unusable, so the disk does not count for its lease; run hapair mailbox check";
   }
   return {};
 }

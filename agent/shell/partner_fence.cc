@@ -38,9 +38,8 @@ bool PartnerFence::become(State state, std::string reason) {
 bool PartnerFence::find_over() {
   // The partner obeyed the order. The reason must not depend on how far its boot has got.
   if (state_ == State::taken) return hear({.progress = ccm::PoisonProgress::rebooted});
-  return under_way() && become(State::done, "the life of " + partner_.text() +
-                                                " in which anything ran is over, and in this one nothing but its "
-                                                "ccmd does: there is nothing to reset");
+  return under_way() &&
+         become(State::done, "no reset is needed: " + partner_.text() + " has rebooted and runs only its early ccmd");
 }
 
 bool PartnerFence::hear(const PoisonNews& news) {
@@ -48,7 +47,7 @@ bool PartnerFence::hear(const PoisonNews& news) {
   if (!under_way()) return false;
   const std::string partner = partner_.text();
   if (news.own_ccm_lost) {
-    return become(State::failed, "this node's ccmd was lost before " + partner + " was seen in another life");
+    return become(State::failed, "the local ccmd stopped before " + partner + " reported a new boot ID");
   }
   switch (news.progress) {
     case PoisonProgress::none:
@@ -56,37 +55,36 @@ bool PartnerFence::hear(const PoisonNews& news) {
     case PoisonProgress::stopped:  // is not answered to such an order
       return false;
     case PoisonProgress::rebooted:
-      if (state_ == State::taken) return become(State::done, partner + " is seen in another life of its kernel");
-      return become(State::failed, partner +
-                                       " came into another life of its kernel before it had the order: whether "
-                                       "that is to end is to be asked again");
+      if (state_ == State::taken) return become(State::done, partner + " reported a new boot ID");
+      return become(State::failed,
+                    partner + " rebooted before it received the order; repeat the request if it must still be reset");
     case PoisonProgress::accepted:
     case PoisonProgress::resetting:
       return become(State::taken, "");
     case PoisonProgress::cannot: {
       const std::string errno_of = news.error == 0 ? "" : std::string(": ") + std::strerror(news.error);
-      return become(State::failed, "the ccmd of " + partner + " cannot reset its node (" +
+      return become(State::failed, "ccmd on " + partner + " cannot reset its node (" +
                                        std::string(ccm::text_of(news.reason)) + errno_of +
-                                       "): set ccm.poison.reset there, or use a power switch");
+                                       "); set ccm.poison.reset there, or use a power switch");
     }
     case PoisonProgress::no_rail:
-      return become(State::failed, "no rail to " + partner + " is connected, so it was not told");
+      return become(State::failed, "no rail to " + partner + " is connected, so the order was not sent");
     case PoisonProgress::not_known:
       return become(State::failed,
-                    "the ccmd of " + partner + " does not know such an order; install the same version on both nodes");
+                    "ccmd on " + partner + " does not support reset orders; install the same version on both nodes");
     case PoisonProgress::lost:
-      return become(State::failed, "every rail to " + partner + " was lost before it had the order");
+      return become(State::failed, "every rail to " + partner + " was lost before it received the order");
     case PoisonProgress::restarted:
-      return become(State::failed, "the ccmd of " + partner + " restarted, and has no order any more");
+      return become(State::failed, "ccmd on " + partner + " restarted and lost the order");
   }
   return false;
 }
 
 bool PartnerFence::expire(Instant now) {
   if (!under_way() || now < until_) return false;
-  const char* what = state_ == State::taken ? " took the order to reset its node, and was not seen in another life"
-                                            : " did not take the order to reset its node";
-  return become(State::failed, partner_.text() + what + " in time: whether it runs cannot be told");
+  const char* what = state_ == State::taken ? " accepted the reset order, but did not report a new boot ID"
+                                            : " did not accept the reset order";
+  return become(State::failed, partner_.text() + what + " in time; it may still be running");
 }
 
 }  // namespace hapair::agent

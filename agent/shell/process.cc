@@ -147,10 +147,10 @@ std::string objection_of(const ProcessResult& result, std::string_view program) 
   if (words.empty()) words = printable_line(last_line(result.out));
   switch (result.end) {
     case ProcessResult::End::exited:
-      if (words.empty()) words = std::string(program) + " answered exit code " + std::to_string(result.code);
+      if (words.empty()) words = std::string(program) + " exited with code " + std::to_string(result.code);
       return words;
     case ProcessResult::End::signalled:
-      return std::string(program) + " was ended by " + signal_name(result.code);
+      return std::string(program) + " was killed by " + signal_name(result.code);
     case ProcessResult::End::timed_out:
     case ProcessResult::End::could_not_start:
       return result.reason;
@@ -262,8 +262,8 @@ class SystemProcess final : public RunningProcess {
 
   void leave_behind(int group) {
     result_.left_behind = group;
-    result_.reason += "; a process of its group " + std::to_string(group) +
-                      " did not end even at SIGKILL: it hangs in the kernel, most often on a disk that does not answer";
+    result_.reason += "; a process in its group " + std::to_string(group) +
+                      " survived SIGKILL and is blocked in the kernel, usually on an unresponsive disk";
     finish();
   }
 
@@ -275,19 +275,19 @@ class SystemProcess final : public RunningProcess {
   static int on_timer(sd_event_source*, std::uint64_t, void* context) {
     auto* self = static_cast<SystemProcess*>(context);
     const Instant now = self->runner_->clock_->now();
-    const std::string ran = self->spec_.argv[0] + " still ran after " +
+    const std::string ran = self->spec_.argv[0] + " timed out after " +
                             std::to_string(self->spec_.timeout / std::chrono::milliseconds(1)) + " ms";
     switch (self->stage_) {
       case Stage::running:
         self->stage_ = Stage::terminated;
         self->result_.end = ProcessResult::End::timed_out;
-        self->result_.reason = ran + " and was ended with SIGTERM";
+        self->result_.reason = ran + " and was stopped with SIGTERM";
         signal_group(self->pid_, SIGTERM);
         self->timer_ = call_at(self->runner_->loop_, now + kKillAfter, on_timer, self);
         return 0;
       case Stage::terminated:
         self->stage_ = Stage::killed;
-        self->result_.reason = ran + ", did not end at SIGTERM and was ended with SIGKILL";
+        self->result_.reason = ran + ", ignored SIGTERM and was killed with SIGKILL";
         signal_group(self->pid_, SIGKILL);
         self->timer_ = call_at(self->runner_->loop_, now + kGiveUpAfter, on_timer, self);
         return 0;

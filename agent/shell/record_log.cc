@@ -184,8 +184,8 @@ void RecordLog::work() {
                     "records-dropped",
                     PoolName{},
                     0,
-                    std::to_string(dropped) + " records before this one were not written, because the disk of " +
-                        path_ + " or the journal stalled; look at that disk",
+                    std::to_string(dropped) + " earlier events were not written, because the disk of " + path_ +
+                        " or the journal stalled; check that disk",
                     {}};
       batch.push_front(std::move(gap));
     }
@@ -208,19 +208,18 @@ void RecordLog::write_lines() {
     const std::string why = write_to_file(unwritten_.front());
     if (why.empty()) continue;
     if (!std::exchange(in_trouble_, true)) {
-      tell_journal("records-not-written",
-                   why +
-                       "; records stay in memory and in the journal, and are written when the disk takes them again. "
-                       "Until then `hapair why` forgets them at a restart");
+      tell_journal("records-not-written", why +
+                                              "; events stay in memory and in the journal, and are written when the "
+                                              "disk recovers. If hapaird restarts first, `hapair why` loses them");
     }
     return;
   }
   if (!std::exchange(in_trouble_, false)) return;
   const std::uint64_t lost = std::exchange(left_out_, 0);
-  tell_journal("records-written", path_ + " is written again, " +
-                                      (lost == 0 ? std::string("with all that had waited")
-                                                 : "without the " + std::to_string(lost) +
-                                                       " oldest records that had waited: more came than are kept"));
+  tell_journal("records-written",
+               path_ + " is writable again, " +
+                   (lost == 0 ? std::string("and all queued events were written")
+                              : "but the " + std::to_string(lost) + " oldest queued events were dropped"));
 }
 
 // Why it could not be written; empty: it is there, whole.

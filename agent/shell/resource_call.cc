@@ -22,18 +22,18 @@ struct OcfCode {
 };
 // OCF Resource Agent API 1.1, "Exit status codes".
 constexpr std::array<OcfCode, 12> kOcfCodes{{
-    {0, "OCF_SUCCESS", "the resource is there"},
+    {0, "OCF_SUCCESS", "the resource is running"},
     {1, "OCF_ERR_GENERIC", ""},
-    {2, "OCF_ERR_ARGS", "a parameter is wrong"},
-    {3, "OCF_ERR_UNIMPLEMENTED", "the agent does not know this action"},
-    {4, "OCF_ERR_PERM", "the agent may not do it"},
-    {5, "OCF_ERR_INSTALLED", "something that the agent needs is not installed on this node"},
-    {6, "OCF_ERR_CONFIGURED", "the parameters do not fit together"},
-    {7, "OCF_NOT_RUNNING", "the resource is not there"},
-    {8, "OCF_RUNNING_PROMOTED", "promoted resources are not hapair's"},
-    {9, "OCF_FAILED_PROMOTED", "promoted resources are not hapair's"},
-    {190, "OCF_DEGRADED", "it works, but the agent expects a failure soon"},
-    {191, "OCF_DEGRADED_PROMOTED", "promoted resources are not hapair's"},
+    {2, "OCF_ERR_ARGS", "a parameter is invalid"},
+    {3, "OCF_ERR_UNIMPLEMENTED", "the agent does not support this action"},
+    {4, "OCF_ERR_PERM", "the agent lacks permission"},
+    {5, "OCF_ERR_INSTALLED", "a required program or device is missing on this node"},
+    {6, "OCF_ERR_CONFIGURED", "the resource is misconfigured"},
+    {7, "OCF_NOT_RUNNING", "the resource is not running"},
+    {8, "OCF_RUNNING_PROMOTED", "hapair does not support promoted resources"},
+    {9, "OCF_FAILED_PROMOTED", "hapair does not support promoted resources"},
+    {190, "OCF_DEGRADED", "running, but the agent expects a failure"},
+    {191, "OCF_DEGRADED_PROMOTED", "hapair does not support promoted resources"},
 }};
 constexpr int kOcfNotRunning = 7;
 constexpr int kOcfDegraded = 190;
@@ -129,14 +129,14 @@ std::string with_words(const std::string& sentence, const ProcessResult& result)
 }
 
 std::string ocf_sentence(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result) {
-  std::string sentence = resource.type + " " + std::string(text_of(action)) + " answered ";
+  std::string sentence = resource.type + " " + std::string(text_of(action)) + " returned ";
   for (const OcfCode& known : kOcfCodes) {
     if (known.code != result.code) continue;
     sentence += std::string(known.name) + " (" + std::to_string(known.code);
     if (!known.meaning.empty()) sentence += ", " + std::string(known.meaning);
     return with_words(sentence + ")", result);
   }
-  return with_words(sentence + "exit code " + std::to_string(result.code) + ", which no OCF agent should", result);
+  return with_words(sentence + "exit code " + std::to_string(result.code) + ", which is not an OCF exit code", result);
 }
 
 ActionResult ocf_meaning(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result) {
@@ -162,7 +162,7 @@ ActionResult reserve_meaning(ResourceAction action, const ProcessResult& result)
   } else if (monitor && result.code == kOcfNotRunning) {
     out.outcome = ActionOutcome::not_running;
   } else if (out.reason.empty()) {
-    out.reason = "hapair-reserve answered exit code " + std::to_string(result.code);
+    out.reason = "hapair-reserve exited with code " + std::to_string(result.code);
   }
   return out;
 }
@@ -195,10 +195,9 @@ ActionResult systemd_meaning(const ResourceConfig& resource, ResourceAction acti
     if (result.code == 0 || nothing_to_stop) {
       out.outcome = ActionOutcome::succeeded;
     } else {
-      out.reason =
-          with_words("systemctl " + std::string(text_of(action)) + " " + resource.unit + " answered exit code " +
-                         std::to_string(result.code) + " (see: journalctl -u " + resource.unit + ")",
-                     result);
+      out.reason = with_words("systemctl " + std::string(text_of(action)) + " " + resource.unit + " exited with code " +
+                                  std::to_string(result.code) + " (see: journalctl -u " + resource.unit + ")",
+                              result);
     }
     return out;
   }
@@ -207,21 +206,20 @@ ActionResult systemd_meaning(const ResourceConfig& resource, ResourceAction acti
     out.outcome = ActionOutcome::succeeded;
   } else if (state == "inactive" && property_in(result.out, "LoadState") == "not-found") {
     out.outcome = ActionOutcome::not_running;
-    out.reason = "systemd knows no unit " + resource.unit + " on this node; install it or correct the type";
+    out.reason = "systemd has no unit " + resource.unit + " on this node; install it or correct the type";
   } else if (state == "inactive") {
     out.outcome = ActionOutcome::not_running;
   } else if (const std::string group = lasting_group(result.out); state == "failed" && !group.empty()) {
-    out.reason = "systemd could not end all processes of " + resource.unit + " (control group " + group +
-                 "): most often they wait for a disk that does not answer; repair that, or reset this node";
+    out.reason = "systemd could not kill all processes of " + resource.unit + " (control group " + group +
+                 "); they are usually blocked on an unresponsive disk. Repair it or reset this node";
   } else if (state == "failed") {
     out.outcome = ActionOutcome::not_running;
-    out.reason = "systemd has " + resource.unit + " in the state \"failed\": it ended by itself (see: journalctl -u " +
-                 resource.unit + ")";
+    out.reason = "systemd reports " + resource.unit + " as failed (see: journalctl -u " + resource.unit + ")";
   } else if (state == "activating" || state == "deactivating") {
-    out.reason = "systemd is still " + state + " " + resource.unit + ": neither running nor cleanly stopped";
+    out.reason = "systemd is still " + state + " " + resource.unit + ": it is neither running nor stopped";
   } else {
-    out.reason = with_words("systemctl show " + resource.unit + " answered exit code " + std::to_string(result.code) +
-                                " and no state that is known",
+    out.reason = with_words("systemctl show " + resource.unit + " exited with code " + std::to_string(result.code) +
+                                " and reported no known state",
                             result);
   }
   return out;
@@ -263,7 +261,7 @@ ActionResult meaning_of(const ResourceConfig& resource, ResourceAction action, c
       return out;
     case ProcessResult::End::signalled:
       out.reason = with_words(
-          resource.type + " " + std::string(text_of(action)) + " was ended by " + signal_name(result.code), result);
+          resource.type + " " + std::string(text_of(action)) + " was killed by " + signal_name(result.code), result);
       return out;
     case ProcessResult::End::exited:
       break;
@@ -286,8 +284,8 @@ ActionResult after_stop(const ResourceConfig& unit, ActionResult stopped, const 
   stopped.outcome = ActionOutcome::failed;
   stopped.reason = sight.outcome == ActionOutcome::succeeded
                        ? "systemctl stop " + unit.unit +
-                             " succeeded, and it is active again: a timer, a socket or another unit starts it; disable "
-                             "that, for only hapair may"
+                             " succeeded, but the unit is active again; disable the timer, socket or unit that starts "
+                             "it, because only hapair may do so"
                        : sight.reason;
   return stopped;
 }

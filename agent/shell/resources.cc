@@ -63,9 +63,10 @@ void Resources::doubt(ResourceId id, ResourceAction action, ActionResult& result
                        result.outcome == ActionOutcome::not_running;
   if (!stopped) return;
   result.outcome = ActionOutcome::failed;
-  result.reason = "the agent says that it is stopped, but a process of an earlier action (group " +
-                  std::to_string(groups->second.front()) +
-                  ") hangs in the kernel and may still start it; repair the disk that it waits for, or reset this node";
+  result.reason =
+      "the agent reports it as stopped, but a process from an earlier action (group " +
+      std::to_string(groups->second.front()) +
+      ") is blocked in the kernel and may still start it; repair the disk that it waits for, or reset this node";
 }
 
 }  // namespace hapair::agent

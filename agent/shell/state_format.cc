@@ -41,7 +41,7 @@ std::expected<PoolDurable, std::string> pool_from(const StatePoolLayout& layout,
   const bool known = layout.earlier_life <= (version >= kFirstVersionWithEarlierLife ? 1 : 0) && layout.released <= 1 &&
                      layout.held <= 1 && layout.leased <= 1 && layout.lease_over_ms <= kLongestLeaseOver.count() &&
                      (version >= kFirstVersionWithLeases || !leases);
-  if (!pool || !owner || !known) return wrong("a pool's entry holds values that no version defines");
+  if (!pool || !owner || !known) return wrong("a pool's entry has invalid values");
   return PoolDurable{
       .pool = *pool,
       .epoch = Epoch(layout.epoch),
@@ -141,25 +141,26 @@ bool take_orders(const StateOrdersLayout& layout, DurableState& state) {
 
 std::expected<void, std::string> check_header(const StateIdentity& identity, const StateHeaderLayout& header,
                                               std::span<const std::byte> bytes) {
-  if (header.magic != kStateMagic) return wrong("it is no state file of hapair");
+  if (header.magic != kStateMagic) return wrong("it is not a hapair state file");
   if (header.version < kOldestStateVersion || header.version > kStateVersion) {
     return wrong("it has version " + std::to_string(header.version) + "; this hapaird reads versions " +
                  std::to_string(kOldestStateVersion) + " to " + std::to_string(kStateVersion));
   }
   if (header.bytes != bytes.size()) {
-    return wrong("it has " + std::to_string(bytes.size()) + " bytes where its head says " +
-                 std::to_string(header.bytes) + ": it was cut or is torn");
+    return wrong("it has " + std::to_string(bytes.size()) + " bytes, but its header says " +
+                 std::to_string(header.bytes) + ": it is truncated or partly written");
   }
-  if (header.crc != crc_of(bytes)) return wrong("its checksum (CRC32C) does not match: it is torn or decayed");
+  if (header.crc != crc_of(bytes))
+    return wrong("its checksum (CRC32C) does not match: it is damaged or partly written");
   if (header.pool_count > ccm::kMaxPools ||
       bytes.size() != sizeof header + header.pool_count * pool_bytes(header) + orders_bytes(header)) {
-    return wrong("its number of pools does not fit its length");
+    return wrong("its number of pools does not match its length");
   }
   const auto pair = name_from<PairName>(header.pair, false);
   const auto node = name_from<NodeName>(header.node, false);
-  if (!pair || !node) return wrong("its names are no names");
+  if (!pair || !node) return wrong("it has an invalid pair or node name");
   if (*pair != identity.pair || *node != identity.node) {
-    return wrong("it is of node " + node->text() + " of pair " + pair->text() + ", and this is node " +
+    return wrong("it belongs to node " + node->text() + " of pair " + pair->text() + ", but this is node " +
                  identity.node.text() + " of pair " + identity.pair.text());
   }
   return {};
@@ -208,7 +209,7 @@ std::vector<std::byte> encode_state(const StateIdentity& identity, const Durable
 std::expected<DurableState, std::string> decode_state(const StateIdentity& identity, std::span<const std::byte> bytes) {
   StateHeaderLayout header{};
   if (bytes.size() < sizeof header) {
-    return wrong("it has only " + std::to_string(bytes.size()) + " bytes: it was cut or is torn");
+    return wrong("it has only " + std::to_string(bytes.size()) + " bytes: it is truncated or partly written");
   }
   std::memcpy(&header, bytes.data(), sizeof header);
   if (const auto good = check_header(identity, header, bytes); !good) return std::unexpected(good.error());
@@ -227,7 +228,7 @@ std::expected<DurableState, std::string> decode_state(const StateIdentity& ident
   if (orders_bytes(header) == 0) return state;
   StateOrdersLayout orders{};
   std::memcpy(&orders, bytes.data() + bytes.size() - sizeof orders, sizeof orders);
-  if (!take_orders(orders, state)) return wrong("what it says of forbidden actions or fences is defined by no version");
+  if (!take_orders(orders, state)) return wrong("its maintenance or fencing history has invalid values");
   return state;
 }
 

@@ -28,7 +28,7 @@ std::expected<void, std::string> make_folders(const std::string& path) {
     ::mkdir(path.substr(0, slash).c_str(), 0755);
   }
   if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) {
-    return std::unexpected(errno_text("state_dir " + path + " cannot be made"));
+    return std::unexpected(errno_text("state_dir " + path + " cannot be created"));
   }
   return {};
 }
@@ -114,8 +114,8 @@ std::expected<Fd, std::string> lock_state_dir(const std::string& state_dir, cons
     if (errno != EWOULDBLOCK) return std::unexpected(errno_text(path + " cannot be locked"));
     std::string pid = read_file(path, 64).value_or("");
     pid = pid.substr(0, pid.find_first_not_of("0123456789"));
-    return std::unexpected("hapaird of node " + node.text() + " already runs" + (pid.empty() ? "" : " as pid " + pid) +
-                           ": it holds " + path + "; the first is untouched");
+    return std::unexpected("hapaird for node " + node.text() + " is already running" +
+                           (pid.empty() ? "" : " as pid " + pid) + " and holds " + path + "; it was left running");
   }
   const std::string pid = std::to_string(::getpid()) + "\n";
   if (::ftruncate(fd.get(), 0) != 0) return std::unexpected(errno_text(path + " cannot be written"));

@@ -59,7 +59,7 @@ void Vetoes::run_next(PoolIndex pool) {
   Round& round = rounds_.at(pool);
   const auto& vetoes = (*pools_)[pool].vetoes;
   while (round.next < vetoes.size() && hangs(vetoes[round.next].program.front())) {
-    round.said.push_back(vetoes[round.next].name + " says: it still hangs in the kernel since it was asked last");
+    round.said.push_back(vetoes[round.next].name + " says: its previous call is still blocked in the kernel");
     ++round.next;
   }
   if (round.next == vetoes.size()) return;

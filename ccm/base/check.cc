@@ -6,8 +6,8 @@
 namespace hapair {
 
 void check_failed(const char* condition, const char* why, const char* file, int line) {
-  std::fprintf(stderr, "%s:%d: internal error: %s (%s); this process stops so that its partner can see it stop\n", file,
-               line, why, condition);
+  std::fprintf(stderr, "%s:%d: internal error: %s (%s); aborting so that the partner detects the failure\n", file, line,
+               why, condition);
   std::abort();
 }
 

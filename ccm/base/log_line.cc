@@ -40,7 +40,7 @@ bool write_line(int severity, std::string_view text) {
 void log_line(int severity, std::string_view text) {
   if (const std::uint64_t missing = left_out.exchange(0); missing > 0) {
     const std::string what = std::to_string(missing) +
-                             " lines before this one are missing: the log did not take them; look at what reads it";
+                             " earlier lines were dropped because the log was blocked; check the program that reads it";
     if (!write_line(4, what)) {
       left_out += missing + 1;
       return;

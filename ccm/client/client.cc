@@ -28,8 +28,7 @@ ClientError broken(const std::string& text) { return {ClientError::Kind::broken,
 std::expected<Fd, ClientError> connect_socket(const std::string& path) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof address.sun_path)
-    return std::unexpected(broken(path + ": longer than a socket's path may be"));
+  if (path.size() >= sizeof address.sun_path) return std::unexpected(broken(path + ": the socket path is too long"));
   std::memcpy(address.sun_path, path.data(), path.size());
   Fd socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0));
   if (!socket.valid()) return std::unexpected(broken(errno_text("socket")));
@@ -37,7 +36,7 @@ std::expected<Fd, ClientError> connect_socket(const std::string& path) {
     const bool absent = errno == ENOENT || errno == ECONNREFUSED;
     return std::unexpected(ClientError{
         absent ? ClientError::Kind::not_running : ClientError::Kind::broken, ClientRefusal::none,
-        errno_text("ccmd cannot be reached at " + path) + (absent ? "; start it: systemctl start ccmd" : "")});
+        errno_text("cannot connect to ccmd at " + path) + (absent ? "; start it: systemctl start ccmd" : "")});
   }
   return socket;
 }
@@ -53,7 +52,7 @@ std::expected<Answer, ClientError> receive(int socket, Duration patience) {
   pollfd waiting{socket, POLLIN, 0};
   const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(patience).count();
   if (::poll(&waiting, 1, static_cast<int>(ms)) <= 0) {
-    return std::unexpected(broken("ccmd accepted the connection but did not answer: it hangs or is overloaded"));
+    return std::unexpected(broken("ccmd accepted the connection but did not answer; it is hung or overloaded"));
   }
   Answer answer;
   iovec part{&answer.packet, sizeof answer.packet};
@@ -64,7 +63,7 @@ std::expected<Answer, ClientError> receive(int socket, Duration patience) {
   message.msg_control = control.data();
   message.msg_controllen = control.size();
   const ssize_t n = ::recvmsg(socket, &message, MSG_CMSG_CLOEXEC | MSG_DONTWAIT);
-  if (n == 0) return std::unexpected(broken("ccmd closed the connection: it stopped"));
+  if (n == 0) return std::unexpected(broken("ccmd closed the connection; it has stopped"));
   for (cmsghdr* part_of = CMSG_FIRSTHDR(&message); part_of != nullptr; part_of = CMSG_NXTHDR(&message, part_of)) {
     if (part_of->cmsg_level != SOL_SOCKET || part_of->cmsg_type != SCM_RIGHTS) continue;
     const std::size_t count = (part_of->cmsg_len - CMSG_LEN(0)) / sizeof(int);
@@ -76,7 +75,8 @@ std::expected<Answer, ClientError> receive(int socket, Duration patience) {
     }
   }
   if (n != static_cast<ssize_t>(sizeof answer.packet)) {
-    return std::unexpected(broken("ccmd's answer is not of this protocol; restart both after the upgrade"));
+    return std::unexpected(
+        broken("ccmd uses a different protocol version; restart ccmd and this program after an upgrade"));
   }
   return answer;
 }
@@ -84,13 +84,14 @@ std::expected<Answer, ClientError> receive(int socket, Duration patience) {
 std::expected<void, ClientError> send(int socket, const ClientPacket& packet) {
   const ssize_t n = ::send(socket, &packet, sizeof packet, MSG_NOSIGNAL | MSG_DONTWAIT);
   if (n == static_cast<ssize_t>(sizeof packet)) return {};
-  return std::unexpected(broken(errno_text("ccmd does not take a packet")));
+  return std::unexpected(broken(errno_text("cannot send to ccmd")));
 }
 
 std::expected<Mapping, ClientError> map_checked(const Fd& fd, std::size_t size, bool writable) {
   struct stat st{};
   if (::fstat(fd.get(), &st) != 0 || st.st_size < static_cast<off_t>(size)) {
-    return std::unexpected(broken("ccmd gave memory of another size; restart both after the upgrade"));
+    return std::unexpected(
+        broken("ccmd's shared memory has an unexpected size; restart ccmd and this program after an upgrade"));
   }
   auto mapping = Mapping::map(fd, size, writable);
   if (!mapping) return std::unexpected(broken(mapping.error()));
@@ -99,12 +100,12 @@ std::expected<Mapping, ClientError> map_checked(const Fd& fd, std::size_t size, 
 
 ClientError refusal_of(const ClientPacket& packet) {
   const auto refusal = static_cast<ClientRefusal>(packet.refusal);
-  std::string text = "ccmd refuses: " + std::string(text_of(refusal));
+  std::string text = "ccmd refused: " + std::string(text_of(refusal));
   if (refusal == ClientRefusal::port_count) {
     text += "; allowed now: 1 to " + std::to_string(packet.ports);
   } else if (refusal == ClientRefusal::port_memory) {
     text += "; allowed now: 4096 to " + std::to_string(packet.memory_bytes) +
-            " bytes a port, staging included (ccm.port_memory_mib is the limit of all ports together)";
+            " bytes per port, including staging (ccm.port_memory_mib limits all ports together)";
   }
   return {ClientError::Kind::refused, refusal, text};
 }
@@ -149,7 +150,8 @@ std::expected<Client, ClientError> Client::connect(const std::string& socket_pat
     return std::unexpected(refusal_of(answer->packet));
   }
   if (answer->packet.message != static_cast<std::uint32_t>(ClientMessage::welcome) || answer->fd_count != 3) {
-    return std::unexpected(broken("ccmd's answer is not of this protocol; restart both after the upgrade"));
+    return std::unexpected(
+        broken("ccmd uses a different protocol version; restart ccmd and this program after an upgrade"));
   }
   auto ring = map_checked(answer->fds[0], sizeof(ObservationRing), false);
   if (!ring) return std::unexpected(ring.error());
@@ -164,7 +166,7 @@ std::expected<Client, ClientError> Client::connect(const std::string& socket_pat
   state->incarnation = Incarnation(answer->packet.incarnation);
   state->life = answer->packet.life;
   if (state->ring().magic != kRingMagic)
-    return std::unexpected(broken("ccmd gave memory that is no ring of observations"));
+    return std::unexpected(broken("ccmd's shared memory has an unexpected format"));
   state->reader.emplace(state->ring());
   return Client(std::move(state));
 }
@@ -282,7 +284,8 @@ std::expected<Ports, ClientError> Client::request_ports(const PortsRequest& requ
   if (made->packet.message == static_cast<std::uint32_t>(ClientMessage::refuse)) {
     return std::unexpected(refusal_of(made->packet));
   }
-  const ClientError strange = broken("ccmd's answer is not of this protocol; restart both after the upgrade");
+  const ClientError strange =
+      broken("ccmd uses a different protocol version; restart ccmd and this program after an upgrade");
   if (made->packet.message != static_cast<std::uint32_t>(ClientMessage::ports_made) || made->fd_count != 2 ||
       made->packet.ports != request.ports) {
     return std::unexpected(strange);

@@ -32,11 +32,11 @@ std::expected<std::uint64_t, std::string> size_of(const Fd& fd) {
 std::string_view text_of(PostError error) {
   switch (error) {
     case PostError::queue_full:
-      return "as many operations as can be are outstanding";
+      return "too many operations are outstanding";
     case PostError::not_ready:
       return "the partner's port is not ready";
     case PostError::outside:
-      return "the bytes do not lie within the port's memory, here or there";
+      return "the range is outside the local or remote port's memory";
     case PostError::no_right:
       return "the partner does not allow it";
     case PostError::too_long:
@@ -52,7 +52,8 @@ std::expected<std::unique_ptr<Port::State>, std::string> Port::State::map(const 
   const auto memory_size = size_of(memory);
   const auto control_size = size_of(channel);
   if (!memory_size || !control_size || *control_size < kStagingOffset || *memory_size == 0) {
-    return std::unexpected("ccmd gave memory that is no port's; restart both after the upgrade");
+    return std::unexpected(
+        "ccmd's port memory has an unexpected format; restart ccmd and this program after an upgrade");
   }
   auto memory_map = Mapping::map(memory, *memory_size, true);
   auto control_map = Mapping::map(channel, *control_size, true);
@@ -64,7 +65,8 @@ std::expected<std::unique_ptr<Port::State>, std::string> Port::State::map(const 
   const PortChannel& words = made->channel();
   if (words.magic != kPortChannelMagic || words.memory_bytes != *memory_size ||
       words.staging_bytes != made->staging.size()) {
-    return std::unexpected("ccmd gave memory that is no port's; restart both after the upgrade");
+    return std::unexpected(
+        "ccmd's port memory has an unexpected format; restart ccmd and this program after an upgrade");
   }
   return made;
 }

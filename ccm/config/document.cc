@@ -71,7 +71,7 @@ char last_sign_before(std::string_view text, std::size_t at) {
 // What nlohmann/json cannot know is most often meant: a comma too many, or one that is missing.
 std::string hint_at(const std::string& text, std::size_t at, const std::string& error) {
   const char found = at < text.size() ? text[at] : '\0';
-  if ((found == '}' || found == ']') && last_sign_before(text, at) == ',') return "; take out the comma before it";
+  if ((found == '}' || found == ']') && last_sign_before(text, at) == ',') return "; remove the comma before it";
   const bool ends_early = error.ends_with("expected '}'") || error.ends_with("expected ']'");
   return ends_early && found != '\0' ? ", or a comma before it" : "";
 }
@@ -138,11 +138,11 @@ void ConfigObject::required_missing(std::string_view key, const std::string& all
 std::string ConfigObject::text(std::string_view key, std::optional<std::string> fallback) {
   const nlohmann::json* value = find(key);
   if (value == nullptr) {
-    if (!fallback) required_missing(key, "a text");
+    if (!fallback) required_missing(key, "a string");
     return fallback.value_or("");
   }
   if (!value->is_string() || (value->get_ref<const std::string&>().empty() && (!fallback || !fallback->empty()))) {
-    problems_->add(path(key), shown(*value), "a text that is not empty");
+    problems_->add(path(key), shown(*value), "a non-empty string");
     return fallback.value_or("");
   }
   return value->get<std::string>();
@@ -253,7 +253,7 @@ std::vector<std::string> ConfigObject::texts(std::string_view key) {
   const bool all_text =
       value->is_array() && std::ranges::all_of(*value, [](const nlohmann::json& item) { return item.is_string(); });
   if (!all_text) {
-    problems_->add(path(key), shown(*value), "an array of texts: [\"...\", ...]");
+    problems_->add(path(key), shown(*value), "an array of strings: [\"...\", ...]");
     return out;
   }
   for (const auto& item : *value) out.push_back(item.get<std::string>());
@@ -274,7 +274,7 @@ std::vector<std::pair<std::string, std::string>> ConfigObject::text_map(std::str
     } else if (item.is_number() || item.is_boolean()) {
       out.emplace_back(name, item.dump());
     } else {
-      problems_->add(path(key) + "." + name, shown(item), "a text, a number, true or false");
+      problems_->add(path(key) + "." + name, shown(item), "a string, a number, true or false");
     }
   }
   return out;
@@ -308,12 +308,12 @@ std::expected<Document, ConfigProblems> load_document(const std::string& file) {
                       ConfigProblems(ConfigSource(file, Positions(*content)))};
     if (!document.root->is_object()) {
       document.problems.add_sentence(
-          "", "found " + shown(*document.root) + " at the top; allowed: one JSON object { ... }");
+          "", "found " + shown(*document.root) + " at the top level; allowed: one JSON object { ... }");
       return std::unexpected(document.problems);
     }
     for (const auto& [path, first] : document.problems.source().positions().repeated()) {
-      document.problems.add(path, "this key a second time (first in line " + std::to_string(first.line) + ")",
-                            "once in one object; only the last one would count");
+      document.problems.add(path, "a duplicate key (first on line " + std::to_string(first.line) + ")",
+                            "each key once per object");
     }
     return document;
   } catch (const nlohmann::json::parse_error& error) {
@@ -328,7 +328,7 @@ std::expected<Document, ConfigProblems> load_document(const std::string& file) {
     const std::size_t quote = what.find('\'');
     const std::string number = quote == std::string::npos ? "" : what.substr(quote + 1, what.rfind('\'') - quote - 1);
     problems.add_at(position_in(*content, std::min(content->find(number), content->size())),
-                    "found " + (number.empty() ? what : number) + "; allowed: a number that a computer can hold");
+                    "found " + (number.empty() ? what : number) + "; allowed: a number within the range of a double");
     return std::unexpected(problems);
   }
 }

@@ -69,11 +69,12 @@ void read_addresses(ConfigObject& object, std::string& address, std::string& par
     }
   }
   if (own != AF_UNSPEC && partner != AF_UNSPEC && own != partner) {
-    object.problems().add_sentence(object.path("partner_address"), "the two addresses are not of one family");
+    object.problems().add_sentence(object.path("partner_address"),
+                                   "the two addresses must both be IPv4 or both be IPv6");
   }
   if (own != AF_UNSPEC && address == partner_address) {
     object.problems().add(object.path("partner_address"), in_quotes(partner_address) + ", which is this node's own",
-                          "the address of the other node");
+                          "the partner's address");
   }
 }
 
@@ -83,7 +84,7 @@ void read_path(ConfigObject& rail, RailConfig& config, const Duration& operation
   config.retry_timeout = rail.milliseconds("retry_timeout_ms", 50, 1, 10'000);
   if (config.retry_timeout > operation_deadline) {
     rail.problems().add_sentence(rail.path("retry_timeout_ms"),
-                                 "retry_timeout_ms is longer than operation_deadline_ms: it would never be reached");
+                                 "retry_timeout_ms is longer than operation_deadline_ms, so it would never be reached");
   }
 }
 
@@ -170,12 +171,12 @@ void read_rails(ConfigObject& ccm, PairConfig& config) {
     read_rail(rail, read, config.operation_deadline);
     for (const RailConfig& other : std::span(config.rails).first(config.rails.size() - 1)) {
       if (!read.name.empty() && other.name == read.name) {
-        rail.problems().add(rail.path("name"), in_quotes(read.name.text()) + " a second time", "a name of its own");
+        rail.problems().add(rail.path("name"), in_quotes(read.name.text()) + " twice", "a unique name");
       }
       if (!place_of(read).empty() && place_of(other) == place_of(read)) {
         rail.problems().add_sentence(rail.path("name"), "rails " + in_quotes(other.name.text()) + " and " +
                                                             in_quotes(read.name.text()) + " are both at " +
-                                                            place_of(read) + ": a rail has a place of its own");
+                                                            place_of(read) + "; each rail needs its own");
       }
     }
   }
@@ -184,8 +185,7 @@ void read_rails(ConfigObject& ccm, PairConfig& config) {
 void check_pace(ConfigObject& object, const NetworkConfig& network, Duration pace) {
   if (network.pace % pace == Duration{}) return;
   std::array<char, 128> text{};
-  std::snprintf(text.data(), text.size(),
-                "pace_ms (%g) is no multiple of ccm.pace_ms (%g), with whose beats these go out", ms_of(network.pace),
+  std::snprintf(text.data(), text.size(), "pace_ms (%g) must be a multiple of ccm.pace_ms (%g)", ms_of(network.pace),
                 ms_of(pace));
   object.problems().add_sentence(object.path("pace_ms"), text.data());
 }
@@ -214,7 +214,7 @@ void read_mailbox_disk(ConfigObject& object, NetworkConfig& disk, Duration pace)
 
 void check_alike(ConfigObject& object, const NetworkConfig& network, const NetworkConfig& other) {
   if (!network.name.empty() && other.name == network.name) {
-    object.problems().add(object.path("name"), in_quotes(network.name.text()) + " a second time", "a name of its own");
+    object.problems().add(object.path("name"), in_quotes(network.name.text()) + " twice", "a unique name");
   }
   const std::string both = in_quotes(other.name.text()) + " and " + in_quotes(network.name.text());
   if (network.device.empty() && other.address == network.address && other.port == network.port) {
@@ -233,7 +233,7 @@ void read_networks(ConfigObject& ccm, PairConfig& config) {
     ccm.problems().add(
         ccm.path(disks.empty() ? "networks" : "mailbox_disks"),
         std::to_string(networks.size()) + " networks and " + std::to_string(disks.size()) + " mailbox disks",
-        "at most " + std::to_string(kMaxNetworks) + " of both together");
+        "at most " + std::to_string(kMaxNetworks) + " in total");
   }
   const auto add = [&config](ConfigObject& object, const NetworkConfig& network) {
     for (const NetworkConfig& other : config.networks) check_alike(object, network, other);
@@ -254,8 +254,8 @@ void read_networks(ConfigObject& ccm, PairConfig& config) {
 void check_whole_seconds(ConfigObject& object, std::string_view key, Duration time) {
   if (time % std::chrono::seconds(1) == Duration{}) return;
   std::array<char, 128> text{};
-  std::snprintf(text.data(), text.size(), "%s (%g) is no whole number of seconds, in which watchdogs count",
-                std::string(key).c_str(), ms_of(time));
+  std::snprintf(text.data(), text.size(), "%s (%g) must be a whole number of seconds", std::string(key).c_str(),
+                ms_of(time));
   object.problems().add_sentence(object.path(key), text.data());
 }
 
@@ -274,19 +274,17 @@ void read_watchdog(ConfigObject& ccm, PairConfig& config) {
   if (read.container_covers_pools && !read.names_container()) {
     object.problems().add_sentence(object.path("container_covers_pools"),
                                    read.device +
-                                       " resets the machine, with all that is on it; the promise is for the "
-                                       "socket of a container's process 1 (/run/hapair-watchdog): leave it "
-                                       "out");
+                                       " resets the whole machine; this setting applies only to a container's watchdog "
+                                       "(/run/hapair-watchdog), so remove it");
   }
   read.timeout = object.milliseconds("timeout_ms", std::nullopt, 2000, 600'000);
   check_whole_seconds(object, "timeout_ms", read.timeout);
   std::array<char, 224> text{};
   if (const Duration least = kPacesPerWatchdogTimeout * config.pace; read.timeout < least) {
-    std::snprintf(text.data(), text.size(),
-                  "timeout_ms (%g) is shorter than %d x ccm.pace_ms (%d x %g = %g): a few beats that are merely late "
-                  "would reset the node",
-                  ms_of(read.timeout), kPacesPerWatchdogTimeout, kPacesPerWatchdogTimeout, ms_of(config.pace),
-                  ms_of(least));
+    std::snprintf(
+        text.data(), text.size(),
+        "timeout_ms (%g) is shorter than %d x ccm.pace_ms (%d x %g = %g): a few late heartbeats would reset the node",
+        ms_of(read.timeout), kPacesPerWatchdogTimeout, kPacesPerWatchdogTimeout, ms_of(config.pace), ms_of(least));
     object.problems().add_sentence(object.path("timeout_ms"), text.data());
   }
   object.leave("pretimeout_ms");
@@ -294,10 +292,10 @@ void read_watchdog(ConfigObject& ccm, PairConfig& config) {
     read.pretimeout = object.milliseconds("pretimeout_ms", std::nullopt, 1000, 300'000);
     check_whole_seconds(object, "pretimeout_ms", read.pretimeout);
     if (2 * read.pretimeout > read.timeout) {
-      std::snprintf(text.data(), text.size(),
-                    "pretimeout_ms (%g) is longer than half of timeout_ms (%g / 2 = %g): it is fed every quarter of "
-                    "that, and would tell of a loop that is merely late",
-                    ms_of(read.pretimeout), ms_of(read.timeout), ms_of(read.timeout) / 2);
+      std::snprintf(
+          text.data(), text.size(),
+          "pretimeout_ms (%g) is longer than half of timeout_ms (%g / 2 = %g): a slightly late feed would trigger it",
+          ms_of(read.pretimeout), ms_of(read.timeout), ms_of(read.timeout) / 2);
       object.problems().add_sentence(object.path("pretimeout_ms"), text.data());
     }
   }
@@ -311,9 +309,9 @@ void read_poison(ConfigObject& ccm, PairConfig& config) {
   config.poison.bound = object.milliseconds("bound_ms", 15'000, 1000, 3'600'000);
   config.poison.reset = static_cast<PoisonReset>(object.choice("reset", static_cast<std::size_t>(usual), kResets));
   if (config.poison.reset == PoisonReset::watchdog && !config.watchdog) {
-    object.problems().add_sentence(object.path("reset"),
-                                   "reset is \"watchdog\" and ccm.watchdog is not given: nothing would reset this node "
-                                   "where its pools do not stop; give the watchdog's device, or another reset");
+    object.problems().add_sentence(
+        object.path("reset"),
+        "reset is \"watchdog\", but ccm.watchdog is not set; set ccm.watchdog.device, or choose another reset method");
   }
   object.finish();
 }
@@ -328,7 +326,7 @@ PairConfig read_pair_config(ConfigObject& root) {
   config.partner = read_name<NodeName>(root, "partner");
   if (!config.node.empty() && config.node == config.partner) {
     root.problems().add(root.path("partner"), "\"" + config.partner.text() + "\", which is this node's own name",
-                        "the name of the other node");
+                        "the partner's name");
   }
   config.key_file = root.text("key_file", kUsualKeyFile);
   config.run_dir = root.text("run_dir", "/run/hapair");
@@ -344,8 +342,7 @@ PairConfig read_pair_config(ConfigObject& root) {
     std::array<char, 160> text{};
     std::snprintf(
         text.data(), text.size(),
-        "operation_deadline_ms (%g) is shorter than 2 x pace_ms (2 x %g = %g): a read that is merely slow would "
-        "end the connection",
+        "operation_deadline_ms (%g) is shorter than 2 x pace_ms (2 x %g = %g): a slow read would drop the connection",
         ms_of(config.operation_deadline), ms_of(config.pace), 2 * ms_of(config.pace));
     ccm.problems().add_sentence(ccm.path("operation_deadline_ms"), text.data());
   }
@@ -363,7 +360,7 @@ std::expected<Key, std::string> load_key(const std::string& file) {
   if (::stat(file.c_str(), &st) != 0) {
     return std::unexpected(errno_text("key_file " + file) +
                            "; allowed: a file of at least 32 random bytes, the same on " +
-                           "both nodes (make one: head -c 32 /dev/urandom > " + file + "; chmod 600 " + file + ")");
+                           "both nodes (create one: head -c 32 /dev/urandom > " + file + "; chmod 600 " + file + ")");
   }
   if (!S_ISREG(st.st_mode)) return std::unexpected("key_file " + file + ": found something that is not a regular file");
   if ((st.st_mode & 077) != 0) {
@@ -371,12 +368,12 @@ std::expected<Key, std::string> load_key(const std::string& file) {
     std::snprintf(mode.data(), mode.size(), "%04o", static_cast<unsigned>(st.st_mode & 07777));
     return std::unexpected("key_file " + file + ": found mode " + mode.data() +
                            ", which others can read or write; allowed: 0600 or 0400 (chmod 600 " + file +
-                           "; and make a new key, since this one may be known)");
+                           "; also replace the key, because it may have been exposed)");
   }
   if (st.st_uid != 0 && st.st_uid != ::geteuid()) {
-    return std::unexpected("key_file " + file + ": found an owner (uid " + std::to_string(st.st_uid) +
-                           ") who is neither root nor this program's user and can read it; allowed: root (chown root " +
-                           file + "; and make a new key, since this one may be known)");
+    return std::unexpected("key_file " + file + ": found owner uid " + std::to_string(st.st_uid) +
+                           ", which is neither root nor this program's user; allowed: root (chown root " + file +
+                           "; also replace the key, because it may have been exposed)");
   }
   auto content = read_file(file, kMaxKeyFileBytes);
   if (!content) return std::unexpected("key_file " + content.error());
@@ -392,7 +389,7 @@ std::expected<BootId, std::string> load_boot_id(const std::string& file) {
   if (!content) return std::unexpected("boot_id_file " + content.error());
   const auto id = BootId::parse(*content);
   if (!id || !id->known())
-    return std::unexpected("boot_id_file " + file + ": holds no boot id (8-4-4-4-12 hexadecimal digits)");
+    return std::unexpected("boot_id_file " + file + ": does not contain a boot ID (8-4-4-4-12 hexadecimal digits)");
   return *id;
 }
 

@@ -48,7 +48,7 @@ Fd open_signals() {
 // Children begin as any process does.
 void become_punctual() {
   if (::mlockall(MCL_CURRENT | MCL_FUTURE) != 0) {
-    log_line(5, errno_text("hapair-node-init: its memory is not locked, so its watchdog may be late"));
+    log_line(5, errno_text("hapair-node-init: cannot lock its memory, so its watchdog may be late"));
   }
   sched_param priority{};
   priority.sched_priority = kPriority;
@@ -75,12 +75,12 @@ void become_punctual() {
 
 std::optional<std::string> why_no_container() {
   if (::getpid() != 1) {
-    return "it is not process 1 of a PID namespace, and its end would end nothing else: make it a container's first "
-           "process, as in unshare --pid --mount --fork --kill-child hapair-node-init COMMAND";
+    return "it must be process 1 of a PID namespace, for example: unshare --pid --mount --fork --kill-child "
+           "hapair-node-init COMMAND";
   }
   struct stat st{};
   if (::stat("/proc/self/ns/pid", &st) != 0) return errno_text("/proc/self/ns/pid");
-  if (st.st_ino == kInitialPidNamespace) return "it is process 1 of a machine, which has other watchdogs";
+  if (st.st_ino == kInitialPidNamespace) return "it must run in a container, not as the host's process 1";
   return std::nullopt;
 }
 
@@ -111,7 +111,7 @@ bool NodeInit::start(const std::vector<std::string>& command) {
 
 int NodeInit::run(const std::vector<std::string>& command) {
   if (!signals_.valid() || !timer_.valid() || !start(command)) {
-    log_line(2, errno_text("hapair-node-init: cannot begin"));
+    log_line(2, errno_text("hapair-node-init: cannot start"));
     return kCannotStart;
   }
   become_punctual();
@@ -161,7 +161,7 @@ bool NodeInit::reap() {
 // Nothing in here waits; where the line finds no room, the exit status says it.
 void NodeInit::end_container() const {
   (void)::kill(-1, SIGKILL);
-  voice_.say(2, "hapair-node-init: the watchdog was not fed in time: this container ends");
+  voice_.say(2, "hapair-node-init: the watchdog expired; killing this container");
   ::_exit(kEndedByWatchdog);
 }
 

@@ -40,11 +40,10 @@ Fd new_socket() { return Fd(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | S
 std::string what_is_in_the_way(const std::string& path, const sockaddr_un& address) {
   struct stat st{};
   if (::lstat(path.c_str(), &st) != 0) return "";
-  if (!S_ISSOCK(st.st_mode)) return path + ": there is something else than a socket; it was left alone";
+  if (!S_ISSOCK(st.st_mode)) return path + ": exists and is not a socket; it was left unchanged";
   const Fd socket = new_socket();
   if (::connect(socket.get(), generic(address), sizeof address) != 0 && errno == ECONNREFUSED) return "";
-  return path +
-         ": somebody serves there, as another container with the same folder does; give this one another --watchdog";
+  return path + ": is already in use, possibly by another container; choose another path with --watchdog";
 }
 
 }  // namespace
@@ -54,7 +53,7 @@ std::expected<WatchdogService, std::string> WatchdogService::open(const std::str
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   if (path.size() >= sizeof address.sun_path) {
-    return std::unexpected(path + ": too long for a Unix socket, which takes " +
+    return std::unexpected(path + ": too long for a Unix socket, whose limit is " +
                            std::to_string(sizeof address.sun_path - 1) + " bytes");
   }
   std::memcpy(address.sun_path, path.c_str(), path.size() + 1);
@@ -90,7 +89,7 @@ bool WatchdogService::read_holder() {
     }
     const auto packet = container_watchdog_packet(std::span(bytes).first(static_cast<std::size_t>(got)));
     if (packet && take(*packet)) continue;
-    say_once(told_of_garbage_, "somebody sent the watchdog what is no packet of it, and was turned out");
+    say_once(told_of_garbage_, "disconnected a process that sent an invalid packet to the watchdog");
     holder_.reset();
   }
   return !holder_.valid();
@@ -132,10 +131,9 @@ bool WatchdogService::accept_next() {
     if (!next.valid()) return true;
     if (!is_inside(next)) {
       refuse(next, EPERM);
-      say_once(
-          told_of_outsider_,
-          "a process outside of this container's PID namespace wanted its watchdog, and was refused: its feeds would "
-          "not end with the container's processes; ccmd is to run in the container");
+      say_once(told_of_outsider_,
+               "refused the watchdog to a process outside this container's PID namespace; ccmd must run inside the "
+               "container");
       continue;
     }
     if (holder_.valid()) {

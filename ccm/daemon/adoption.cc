@@ -77,15 +77,15 @@ std::expected<void, std::string> take_into_own_group(pid_t pid) {
 std::string difference(const EarlyBootNote& early, const EarlyBootNote& own) {
   std::string what;
   if (early.config != own.config) {
-    what = "its configuration is not the one that this system has";
+    what = "its configuration differs from the installed one";
   } else if (early.key.empty()) {
     what = "it has no key";
   } else if (early.key != own.key) {
-    what = "its key is not the one that this system has";
+    what = "its key differs from the installed one";
   } else if (early.version != own.version) {
-    what = "it is version " + early.version + ", this is " + own.version;
+    what = "it is version " + early.version + ", but the installed version is " + own.version;
   }
-  return what.empty() ? what : what + "; build the initramfs anew (update-initramfs -u, or dracut --force)";
+  return what.empty() ? what : what + "; rebuild the initramfs (update-initramfs -u, or dracut --force)";
 }
 
 std::expected<void, std::string> hand_over(const PairConfig& config, const Early& early, BootPhase phase) {
@@ -99,7 +99,7 @@ std::expected<void, std::string> hand_over(const PairConfig& config, const Early
   early.signal(SIGUSR1);
   for (int waited = 0; waited < kPatienceMs; waited += kLookEveryMs) {
     if (::access(path.c_str(), F_OK) != 0) return {};
-    if (early.ends_within(kLookEveryMs)) return std::unexpected("it ended meanwhile");
+    if (early.ends_within(kLookEveryMs)) return std::unexpected("it has exited");
   }
   ::unlink(path.c_str());
   return std::unexpected("it did not answer within 3 s");
@@ -151,13 +151,13 @@ Adopted adopt(const PairConfig& config, const EarlyBootNote& own, BootPhase phas
     if (done) {
       ServiceNotifier::from_environment().adopted(early->pid);
       say(5, "ccmd from the initramfs (process " + std::to_string(early->pid) +
-                 ") goes on as this service: same incarnation, same connections");
+                 ") continues as this service, with the same incarnation and connections");
       return Adopted::yes;
     }
     reason = done.error();
   }
   const std::string problem =
-      "the ccmd of the initramfs was ended and another one started, so the partner saw a new incarnation: " + reason;
+      "the ccmd from the initramfs was replaced, so the partner saw a new incarnation: " + reason;
   say(4, problem);
   end(*early);
   note->problems.push_back(problem);

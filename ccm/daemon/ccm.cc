@@ -192,7 +192,7 @@ ClientRefusal Ccm::set_phase(BootPhase phase) {
   if (!phase_.allows(phase)) return ClientRefusal::phase_backward;
   const Instant now = clock_->now();
   if (const auto written = phase_.set(phase, now); !written) {
-    say(4, "the boot phase is published, but could not be kept for a restarted ccmd: " + written.error());
+    say(4, "the boot phase is published, but could not be saved for a restart of ccmd: " + written.error());
   }
   publish(now);
   return ClientRefusal::none;

@@ -86,7 +86,7 @@ std::expected<void, std::string> ClientRegistry::open(const std::string& path, i
 
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof address.sun_path) return std::unexpected(path + ": longer than a socket's path may be");
+  if (path.size() >= sizeof address.sun_path) return std::unexpected(path + ": the socket path is too long");
   std::memcpy(address.sun_path, path.data(), path.size());
   listener_ = Fd(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   if (!listener_.valid()) return std::unexpected(errno_text("socket"));
@@ -321,9 +321,9 @@ void ClientRegistry::take_fed_until(Slot& slot) {
   if (taken == slot.fed_until_refused) {
     slot.fed_until_refused = !taken;
     if (!taken) {
-      say(4, "ccmd: the time until which client " + std::string(name_in(slot.name)) +
-                 " wants the watchdog fed cannot be taken: it is none, or " + std::to_string(kMaxClients) +
-                 " clients, living or dead, have one; it must not serve by it");
+      say(4, "ccmd: rejected the watchdog deadline of consumer " + std::string(name_in(slot.name)) +
+                 ": it is invalid, or " + std::to_string(kMaxClients) +
+                 " consumers already have one; it must not rely on the watchdog");
     }
   }
   if (!taken || until_ns == kSaysNothing) return;

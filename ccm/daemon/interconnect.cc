@@ -102,11 +102,11 @@ std::vector<std::string> configure(const RailConfig& rail, const std::string& in
   const auto socket = connected(NETLINK_ROUTE);
   if (const Status status = socket ? set_up(socket->get(), index) : socket.error(); status < 0) {
     failures.push_back(failure(rail, "interface " + interface + " cannot be brought up", status,
-                               "The system's own network configuration may do it later"));
+                               "The system's network configuration may do so later"));
   }
   if (const Status status = socket ? add_address(socket->get(), index, rail) : socket.error(); status < 0) {
-    failures.push_back(failure(rail, interface + " does not take address " + address, status,
-                               "Look at ccm.rails[].address and early_boot in the configuration"));
+    failures.push_back(failure(rail, interface + " cannot be given the address " + address, status,
+                               "Check ccm.rails[].address and early_boot in the configuration"));
   }
   std::string device;
   if (const std::string& kind = rail.early_boot->soft_rdma; !kind.empty()) {
@@ -177,10 +177,9 @@ void Interconnect::bring_up() {
 std::vector<std::string> Interconnect::problems() const {
   std::vector<std::string> all = failures_;
   for (const RailConfig* rail : waiting_) {
-    all.push_back(
-        "rail " + rail->name.text() + ": its interface (" + rail->early_boot->interface +
-        ") had not appeared in the initramfs: the partner could not be seen over it before the system's own network "
-        "configuration. Is the driver in the image (early_boot.modules), and is early_boot.interface right?");
+    all.push_back("rail " + rail->name.text() + ": its interface (" + rail->early_boot->interface +
+                  ") did not appear in the initramfs, so the rail was unavailable during early boot. Check that the "
+                  "driver is in the image (early_boot.modules) and that early_boot.interface is correct");
   }
   return all;
 }
@@ -198,14 +197,14 @@ void Interconnect::wait_for_rest(const std::function<bool()>& in_initramfs) {
   while (!waiting_.empty()) {
     const Duration waited = clock.now() - begin;
     if (!in_initramfs()) {
-      say(5, "ccmd: the initramfs is left; interfaces of " + waiting_names() +
-                 " had not appeared. The system's own network configuration brings them up");
+      say(5, "ccmd: left the initramfs; the interfaces for " + waiting_names() +
+                 " did not appear. The system's network configuration must bring them up");
       return;
     }
     if (waited >= kPatience) {
       say(4, "ccmd: after " + std::to_string(kPatience.count()) + " s no interface for " + waiting_names() +
-                 " has appeared. Is the driver in this image (early_boot.modules), and does early_boot.interface name "
-                 "it as the kernel does before udev renames it? mac: or path: are safe");
+                 " has appeared. Check that the driver is in this image (early_boot.modules), and that "
+                 "early_boot.interface uses mac:, path: or the kernel's name from before udev renames it");
       return;
     }
     std::this_thread::sleep_for(waited < kHurry ? 200ms : 1000ms);

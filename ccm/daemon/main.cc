@@ -104,7 +104,7 @@ Startup load(const Options& options, bool without_key, Random& random) {
 // Held as long as the process lives. The exit status where it cannot be had.
 std::expected<Fd, int> take_lock(const PairConfig& config) {
   if (::mkdir(config.run_dir.c_str(), 0755) != 0 && errno != EEXIST) {
-    std::fprintf(stderr, "<3>ccmd: run_dir %s cannot be made: %s\n", config.run_dir.c_str(), std::strerror(errno));
+    std::fprintf(stderr, "<3>ccmd: cannot create run_dir %s: %s\n", config.run_dir.c_str(), std::strerror(errno));
     return std::unexpected(1);
   }
   const std::string path = config.run_dir + "/ccmd.lock";
@@ -117,14 +117,14 @@ std::expected<Fd, int> take_lock(const PairConfig& config) {
   if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
     (void)!::pread(lock.get(), text.data(), text.size() - 1, 0);
     std::fprintf(stderr,
-                 "<3>ccmd: a ccmd of node %s already runs as process %d (it holds %s); it was not touched. To replace "
-                 "it: systemctl restart ccmd\n",
+                 "<3>ccmd: ccmd for node %s is already running as process %d and holds %s. To replace it, run: "
+                 "systemctl restart ccmd\n",
                  config.node.text().c_str(), std::atoi(text.data()), path.c_str());
     return std::unexpected(kExitRunning);
   }
   const int n = std::snprintf(text.data(), text.size(), "%d\n", static_cast<int>(::getpid()));
   if (::ftruncate(lock.get(), 0) != 0 || ::pwrite(lock.get(), text.data(), static_cast<std::size_t>(n), 0) != n) {
-    std::fprintf(stderr, "<4>ccmd: %s holds no process number: %s\n", path.c_str(), std::strerror(errno));
+    std::fprintf(stderr, "<4>ccmd: cannot write the process ID to %s: %s\n", path.c_str(), std::strerror(errno));
   }
   return lock;
 }
@@ -132,13 +132,14 @@ std::expected<Fd, int> take_lock(const PairConfig& config) {
 // A partner must not lose sight of this node because others use its processor or its memory.
 void become_real_time() {
   if (::mlockall(MCL_CURRENT | MCL_FUTURE) != 0) {
-    std::fprintf(stderr, "<5>ccmd: its memory is not locked (%s): a node short of memory may beat late\n",
+    std::fprintf(stderr, "<5>ccmd: cannot lock its memory (%s); heartbeats may be late under memory pressure\n",
                  std::strerror(errno));
   }
   sched_param priority{};
   priority.sched_priority = 10;
   if (::sched_setscheduler(0, SCHED_FIFO, &priority) != 0) {
-    std::fprintf(stderr, "<5>ccmd: no real-time priority (%s): a busy node may beat late\n", std::strerror(errno));
+    std::fprintf(stderr, "<5>ccmd: no real-time priority (%s); heartbeats may be late under load\n",
+                 std::strerror(errno));
   }
 }
 
@@ -189,8 +190,8 @@ class WayToRealRoot {
   void follow() {
     if (std::exchange(followed_, true)) return;
     if (auto there = root_.follow(); !there) {
-      say(4, "ccmd stays in the initramfs's root (" + there.error() +
-                 "): a device that appears from now on is not found; restart ccmd when the system is up");
+      say(4, "ccmd cannot leave the initramfs root (" + there.error() +
+                 "), so it will not find new devices; restart ccmd when the system is up");
     }
   }
   void look(Ccm& ccm, Instant now) {
@@ -309,7 +310,7 @@ PhaseRecord phase_record(const Options& options, const CcmIdentity& identity, In
   PhaseRecord phase(identity.config.run_dir + "/phase", identity.boot_id, options.phase, now);
   const bool goes_on = options.adopt && options.phase != BootPhase::unknown && phase.allows(options.phase);
   if (auto kept = phase.set(goes_on ? options.phase : phase.phase(), now); !kept) {
-    say(4, "ccmd: the boot phase cannot be kept for a restarted ccmd: " + kept.error());
+    say(4, "ccmd: cannot save the boot phase for a restart: " + kept.error());
   }
   return phase;
 }
@@ -321,16 +322,16 @@ class NodeWatchdog {
     const std::optional<WatchdogConfig>& configured = identity.config.watchdog;
     auto record = FedUntilRecord::open(identity.config.run_dir + "/fed-until", identity.boot_id);
     if (!record && configured) {
-      say(4, "ccmd: what clients want of the watchdog cannot be kept for a restarted ccmd: " + record.error());
+      say(4, "ccmd: cannot save the watchdog deadlines for a restart: " + record.error());
     }
     const bool kept = record.has_value();
     if (kept) record_.emplace(std::move(*record));
     RunningWatchdog& running = kept ? record_->running() : own_running_;
     const auto held = watchdog_to_hold(configured, running);
     if (held && held != configured) {
-      say(4, "ccmd: ccm.watchdog was changed while " + held->device +
-                 " runs: it is fed on as before, or it would reset this node. The change is taken up when ccmd is "
-                 "stopped and started while no client serves and the driver lets it be stopped, else at the next boot");
+      say(4, "ccmd: ccm.watchdog changed while " + held->device +
+                 " is running, so the previous settings stay active. The change applies at the next boot, or after a "
+                 "restart of ccmd while no lease is in use and the driver allows a stop");
     }
     device_.emplace(held ? held->device : std::string());
     // Compared, not told from the path: a copy or a mount of the kernel's is the kernel's too.
@@ -362,7 +363,7 @@ int serve(const Options& options, Startup& startup, Random& random, EarlyDaemon*
     way.emplace(config.run_dir, options.config);
     startup.note.pid = ::getpid();
     if (auto kept = write_early_boot_note(config.run_dir, startup.note); !kept) {
-      say(4, "ccmd: the service of the real root cannot adopt this process: " + kept.error());
+      say(4, "ccmd: ccmd.service will not be able to adopt this process: " + kept.error());
     }
   }
   const SystemClock clock;
@@ -370,33 +371,34 @@ int serve(const Options& options, Startup& startup, Random& random, EarlyDaemon*
   auto fabrics = open_fabrics(config, options.trace);
   if (!fabrics) return failed("the interconnect cannot be used: " + fabrics.error());
   auto port_fabrics = open_port_fabrics(config);
-  if (!port_fabrics) return failed("ports cannot be served: " + port_fabrics.error());
+  if (!port_fabrics) return failed("cannot set up ports: " + port_fabrics.error());
   std::vector<Fabric*> rails;
   for (const auto& fabric : *fabrics) rails.push_back(fabric.get());
   auto loop = Loop::make();
   if (!loop) return failed(loop.error());
   // It has no real-time priority, which is this thread's alone and comes later.
   PortThread ports(std::move(*port_fabrics), clock);
-  if (auto started = ports.start(); !started) return failed("ports cannot be served: " + started.error());
+  if (auto started = ports.start(); !started) return failed("cannot set up ports: " + started.error());
   NodeWatchdog watchdog(identity, clock);
   const SysrqTrigger sysrq(kSysrqTrigger, "/proc/self/ns/pid");
   auto ccm = std::make_unique<Ccm>(identity, rails, networks_of(identity), ports, watchdog.keeper(), sysrq, random,
                                    phase_record(options, identity, clock.now()), clock);
-  if (auto opened = ccm->open(loop->epoll.get()); !opened) return failed("clients cannot be served: " + opened.error());
+  if (auto opened = ccm->open(loop->epoll.get()); !opened)
+    return failed("cannot accept local consumers: " + opened.error());
   become_real_time();
   ServiceNotifier notifier = ServiceNotifier::from_environment();
   std::string named;
   for (const RailConfig& rail : config.rails) named += " " + rail.name.text();
   for (const NetworkConfig& network : config.networks) named += ", " + network.title();
-  say(5, "ccmd " HAPAIR_VERSION " of node " + config.node.text() + ", pair " + config.pair.text() + ": incarnation " +
-             std::to_string(identity.incarnation.value()) + ", boot id " + identity.boot_id.text() + ", rails" + named);
-  notifier.ready("serves " + config.ccm_socket());
+  say(5, "ccmd " HAPAIR_VERSION " on node " + config.node.text() + ", pair " + config.pair.text() + ": incarnation " +
+             std::to_string(identity.incarnation.value()) + ", boot ID " + identity.boot_id.text() + ", rails" + named);
+  notifier.ready("listening on " + config.ccm_socket());
   if (daemon != nullptr) daemon->started();
   run(*loop, *ccm, {rails, &ports, &clock, &way}, notifier);
   notifier.stopping();
   ccm->end_watchdog();
   ccm->withdraw();
-  say(5, "ccmd ends as asked");
+  say(5, "ccmd stopped on request");
   return 0;
 }
 
@@ -433,7 +435,7 @@ EarlyDaemon begin_early(const Options& options, Startup& startup) {
 
 int start(const Options& options, char** argv) {
   if (!start_crypto()) {
-    std::fputs("<3>ccmd: this machine gives no randomness; nothing was started\n", stderr);
+    std::fputs("<3>ccmd: cannot get random data; exiting\n", stderr);
     return 1;
   }
   SystemRandom random;
@@ -445,7 +447,7 @@ int start(const Options& options, char** argv) {
     return kExitConfig;
   }
   if (options.check) {
-    std::printf("%s: the part that ccmd reads is in order\n", options.config.c_str());
+    std::printf("%s: ccmd's settings are ok\n", options.config.c_str());
     return 0;
   }
   if (options.boot_plan) {

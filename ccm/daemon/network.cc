@@ -21,25 +21,24 @@ constexpr int kBatches = 16;
 std::string advice_for(BeatRefusal refusal, const BeatExchange& exchange, const NodeName& partner) {
   switch (refusal) {
     case BeatRefusal::malformed:
-      return "bytes that are no beat; find out who sends to this port, or writes to this disk";
+      return "the data is not a heartbeat; find out what else sends to this port or writes to this disk";
     case BeatRefusal::truncated:
-      return "what begins as a beat and is not as long; find out what on the way cuts datagrams short";
+      return "the heartbeat is incomplete; find out what truncates datagrams on this path";
     case BeatRefusal::version:
-      return "a beat of another version; install the same hapair on both nodes";
+      return "the heartbeat has a different format version; install the same hapair version on both nodes";
     case BeatRefusal::foreign:
       return "node \"" + exchange.foreign_node().text() + "\" of pair \"" + exchange.foreign_pair().text() +
-             "\" beats there; correct the names or the address";
+             "\" is sending heartbeats here; correct the names or the address";
     case BeatRefusal::forged:
-      return "whoever beats as " + partner.text() +
-             " does not hold this pair's key; copy the same key_file to both nodes and restart ccmd there";
+      return "heartbeats from " + partner.text() +
+             " failed authentication; copy the same key_file to both nodes and restart ccmd";
     case BeatRefusal::misdirected:
-      return "a beat of another network of this pair; list ccm.networks and ccm.mailbox_disks in the same order on "
-             "both nodes";
+      return "the heartbeat belongs to another network of this pair; list ccm.networks and ccm.mailbox_disks in the "
+             "same order on both nodes";
     case BeatRefusal::replayed:
-      return "a beat that came before; where it goes on, somebody repeats what was recorded";
+      return "the heartbeat is a duplicate; if this continues, something is replaying recorded traffic";
     case BeatRefusal::late:
-      return "a beat that was under way for more than a second; look for a network that queues so long, or a disk that "
-             "takes so long";
+      return "the heartbeat took more than a second to arrive; check for a congested network or a slow disk";
     case BeatRefusal::reordered:
     case BeatRefusal::unanswered:
       return {};
@@ -88,10 +87,10 @@ void Network::open(Instant now) {
   looked_ = now;
   const auto opened = config_.device.empty() ? open_socket() : open_disk();
   if (opened) {
-    if (!refused_open_.empty()) say(5, title_ + " can be used now");
+    if (!refused_open_.empty()) say(5, title_ + " is available now");
   } else if (refused_open_ != opened.error()) {
     refused_open_ = opened.error();
-    say(4, title_ + ": " + refused_open_ + "; it is tried again by itself");
+    say(4, title_ + ": " + refused_open_ + "; retrying automatically");
   }
 }
 
@@ -185,24 +184,24 @@ void Network::log_sending() {
   const int error = moment ? logged_errno_ : now;
   if (error == std::exchange(logged_errno_, error)) return;
   if (error == 0) {
-    say(5, title_ + ": beats go out to " + partner_.text());
+    say(5, title_ + ": sending heartbeats to " + partner_.text());
   } else {
-    say(4, title_ + ": no beat goes out to " + partner_.text() + ": " + advice_for_sending());
+    say(4, title_ + ": cannot send heartbeats to " + partner_.text() + ": " + advice_for_sending());
   }
 }
 
 std::string Network::advice_for_sending() const {
   if (disk_ == nullptr) {
-    return std::string(std::strerror(logged_errno_)) + "; each beat tries again. Look at the address and route of " +
-           config_.address;
+    return std::string(std::strerror(logged_errno_)) +
+           "; retrying with each heartbeat. Check the address and route of " + config_.address;
   }
   if (const auto refused = disk_->refused()) {
     return config_.device + ": " + std::string(text_of(*refused)) +
-           "; nothing is written there. Where it is to be this pair's: hapair mailbox init " + config_.device +
+           "; it is not written to. To prepare it for this pair, run: hapair mailbox init " + config_.device +
            std::string(init_option(*refused));
   }
-  if (logged_errno_ == ETIMEDOUT) return config_.device + " does not answer; look at that disk and its path";
-  return config_.device + ": " + std::strerror(logged_errno_) + "; it is tried again by itself";
+  if (logged_errno_ == ETIMEDOUT) return config_.device + " does not respond; check the disk and its path";
+  return config_.device + ": " + std::strerror(logged_errno_) + "; retrying automatically";
 }
 
 void Network::log_refusal(Instant now, BeatRefusal refusal) {
@@ -211,7 +210,7 @@ void Network::log_refusal(Instant now, BeatRefusal refusal) {
   auto& logged = logged_[static_cast<std::size_t>(refusal)];
   if (logged && now - *logged < kLogAgain) return;
   logged = now;
-  say(4, "refused input on " + title_ + " (" + std::string(text_of(refusal)) +
+  say(4, "rejected input on " + title_ + " (" + std::string(text_of(refusal)) +
              "): " + advice_for(refusal, exchange_, partner_));
 }
 
@@ -221,8 +220,8 @@ void Network::log_refusal(Instant now, NoticeRefusal refusal) {
   if (logged && now - *logged < kLogAgain) return;
   logged = now;
   const bool version = refusal == NoticeRefusal::version;
-  say(4, "refused a notice on " + title_ + " (" + std::string(text_of(refusal)) +
-             "): " + (version ? "install the same hapair on both nodes" : "find out who else writes to this disk"));
+  say(4, "rejected a notice on " + title_ + " (" + std::string(text_of(refusal)) + "): " +
+             (version ? "install the same hapair version on both nodes" : "find out what else writes to this disk"));
 }
 
 void Network::show() {

@@ -10,18 +10,18 @@ namespace {
 constexpr const char* kUsage =
     "usage: ccmd [--config FILE] [--phase PHASE] [--trace] [--early | --adopt | --check | --boot-plan]\n"
     "       ccmd --version | --help\n"
-    "  --config FILE  the node's configuration (default /etc/hapair/hapair.json)\n"
-    "  --phase PHASE  the boot phase to publish where this life of the kernel has none recorded yet;\n"
-    "                 with --adopt, the phase that the adopted ccmd goes on to\n"
-    "  --trace        tell each operation on the partner's memory on standard error: its rail, remote address,\n"
-    "                 bytes, result and duration\n"
-    "  --early        as an initramfs starts it: in the background, in phase early (unless --phase says another),\n"
-    "                 telling the kernel's log; it lives through the switch to the real root\n"
-    "  --adopt        as its service starts it: a ccmd that --early started becomes the service's process as it is;\n"
-    "                 where none runs, or not with this configuration and key, an ordinary start\n"
-    "  --check        validate configuration and key, then exit\n"
-    "  --boot-plan    tell what an initramfs needs for this node: modules, interfaces, files; then exit\n"
-    "exit status: 0 ended as asked, 1 failed, 2 usage, 3 already running, 78 configuration\n";
+    "  --config FILE  this node's configuration file (default /etc/hapair/hapair.json)\n"
+    "  --phase PHASE  the boot phase to publish if none has been recorded since boot;\n"
+    "                 with --adopt, the phase that the adopted ccmd moves to\n"
+    "  --trace        log each operation on the partner's memory to standard error, with its rail, remote\n"
+    "                 address, size, result and duration\n"
+    "  --early        for the initramfs: run in the background in phase early (unless --phase is given),\n"
+    "                 log to the kernel log, and survive the switch to the real root\n"
+    "  --adopt        for the service: adopt the ccmd that --early started, or start normally if there is\n"
+    "                 none or its configuration or key differs\n"
+    "  --check        validate the configuration and key, then exit\n"
+    "  --boot-plan    print the modules, interfaces and files that the initramfs needs, then exit\n"
+    "exit status: 0 stopped on request, 1 failed, 2 usage error, 3 already running, 78 configuration error\n";
 
 struct Flag {
   std::string_view word;
@@ -77,7 +77,7 @@ std::optional<int> parse_arguments(int argc, char** argv, Options& options) {
     options.phase = *phase;
   }
   const int modes = int{options.early} + int{options.adopt} + int{options.check} + int{options.boot_plan};
-  if (modes > 1) return misused("--early, --adopt, --check and --boot-plan exclude each other");
+  if (modes > 1) return misused("--early, --adopt, --check and --boot-plan cannot be combined");
   if (options.early && options.phase == BootPhase::unknown) options.phase = BootPhase::early;
   return std::nullopt;
 }

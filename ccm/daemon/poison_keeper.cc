@@ -14,7 +14,7 @@ constexpr int kToldInPaces = 10;   // the partner reads this node's page once in
 constexpr int kAgainInPaces = 10;  // until an order that shows no effect is written once more
 
 std::string_view why_reset(bool ordered) {
-  return ordered ? ", as it was ordered to" : ", for its agent has not said that everything is stopped";
+  return ordered ? ", as ordered" : ", because hapaird has not confirmed that all pools stopped";
 }
 
 std::string ms_text(Duration time) {
@@ -58,8 +58,8 @@ void PoisonKeeper::carry_out(Instant now) {
     case PoisonTaker::Deed::none:
       return;
     case PoisonTaker::Deed::reset_by_sysrq:
-      say(0, "ccmd: " + partner_.text() + " poisoned this node" + std::string(why_reset(taker_.resets())) +
-                 ": it is reset by sysrq now");
+      say(0, "ccmd: " + partner_.text() + " sent a poison order" + std::string(why_reset(taker_.resets())) +
+                 "; resetting this node by sysrq");
       taker_.sysrq_failed(sysrq_->reset());
       [[fallthrough]];
     case PoisonTaker::Deed::starve_watchdog:
@@ -82,27 +82,25 @@ void PoisonKeeper::give_order(Instant now, std::span<Rail> rails) {
 
 void PoisonKeeper::tell(const PoisonAnswerLayout& before) const {
   const PoisonAnswerLayout answer = taker_.answer();
-  const std::string order =
-      "ccmd: poison " + std::to_string(answer.serial) + " of " + partner_.text() + " against this node: ";
+  const std::string order = "ccmd: poison order " + std::to_string(answer.serial) + " from " + partner_.text() + ": ";
   switch (taker_.state()) {
     case PoisonState::none:
-      return say(5, order + "it waits for no answer any more; what is stopped comes back by the usual proofs");
+      return say(5,
+                 order + "the partner is no longer waiting for an answer; stopped pools restart under the usual rules");
     case PoisonState::accepted:
-      if (before.state == answer.state)
-        return say(2, order + "takes the place of the one before, and leaves it its time");
-      if (taker_.resets()) return say(0, order + "this node is to be reset");
-      return say(2, order + "its agent is to stop every pool within " + ms_text(bound_));
+      if (before.state == answer.state) return say(2, order + "it replaces the previous order and keeps its deadline");
+      if (taker_.resets()) return say(0, order + "resetting this node");
+      return say(2, order + "hapaird must stop all pools within " + ms_text(bound_));
     case PoisonState::stopped:
-      return say(5, order + "obeyed, nothing of any pool runs here");
+      return say(5, order + "obeyed; all pools are stopped");
     case PoisonState::resetting:
       if (before.state == answer.state) return;
-      return say(
-          0, order + "the watchdog is not fed any more and resets this node" + std::string(why_reset(taker_.resets())));
+      return say(0, order + "the watchdog is no longer fed and will reset this node" +
+                        std::string(why_reset(taker_.resets())));
     case PoisonState::cannot:
       return say(2, order + "this node cannot reset itself (" +
                         std::string(text_of(static_cast<PoisonReason>(answer.reason))) + ")" +
-                        std::string(why_reset(taker_.resets())) +
-                        ": it is not fenced. Stop its pools, or switch this node off");
+                        std::string(why_reset(taker_.resets())) + "; it is not fenced. Stop its pools or power it off");
   }
 }
 

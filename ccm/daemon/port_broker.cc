@@ -15,7 +15,7 @@ constexpr std::uint64_t kPage = 4096;
 constexpr std::uint64_t kMost = std::uint64_t{1} << 40U;  // beyond it sums could wrap
 
 std::string port_text(std::string_view client, std::uint8_t index) {
-  return "port " + std::to_string(index) + " of client " + std::string(client);
+  return "port " + std::to_string(index) + " of consumer " + std::string(client);
 }
 
 }  // namespace
@@ -90,9 +90,8 @@ void PortBroker::take_rails(std::span<Rail> rails) {
     StatusPageLayout layout;
     std::memcpy(&layout, page->data(), sizeof layout);
     if (!session_.partner(layout)) {
-      journal_->say(4, partner_.text() + " tells of its ports what no version defines, over rail " +
-                           rail.name().text() +
-                           "; its ports stay as they were. Install the same version on both nodes");
+      journal_->say(4, partner_.text() + " sent invalid port information on rail " + rail.name().text() +
+                           "; its ports are unchanged. Install the same version on both nodes");
     }
   }
 }
@@ -127,8 +126,8 @@ void PortBroker::take(Instant now, const PortNews& news) {
       return clients_->ports_made(news.port.slot, news.life, grant);
     }
     case PortNews::Kind::not_created:
-      journal_->say(4,
-                    "client " + std::string(name_in(held.name)) + " gets no ports: " + std::string(name_in(news.text)));
+      journal_->say(4, "consumer " + std::string(name_in(held.name)) +
+                           " could not get its ports: " + std::string(name_in(news.text)));
       held = {};
       return clients_->ports_refused(news.port.slot, news.life, ClientRefusal::no_memory);
     case PortNews::Kind::connected:
@@ -137,13 +136,12 @@ void PortBroker::take(Instant now, const PortNews& news) {
       return session_.not_connected(now, news.port, news.exposure);
     case PortNews::Kind::not_exposed:
       journal_->say(4, port_text(name_in(held.name), news.port.index) + " cannot be opened to " + partner_.text() +
-                           ": " + std::string(name_in(news.text)) + "; it is tried again");
+                           ": " + std::string(name_in(news.text)) + "; retrying");
       return session_.not_exposed(now, news.port, news.exposure);
     case PortNews::Kind::broken:
       journal_->say(
-          4, "client " + std::string(name_in(held.name)) +
-                 " writes to its ports what no hapair library writes; it is turned away, its ports are closed. Use the "
-                 "client library of this version");
+          4, "consumer " + std::string(name_in(held.name)) +
+                 " wrote invalid data to its ports, so they were closed. Use the client library of this version");
       return clients_->expel(news.port.slot, news.life);
   }
 }
@@ -205,17 +203,15 @@ void PortBroker::log(const SessionCommand& command, std::span<const Rail> rails)
   const std::string what = port_text(name_in(held_.at(command.port.slot).name), command.port.index);
   switch (command.standing.state) {
     case PortStanding::State::ready:
-      return journal_->say(5, what + " is ready: it reaches " + std::to_string(command.standing.partner_memory) +
-                                  " bytes of " + partner_.text() + " over rail " +
+      return journal_->say(5, what + " is ready, with access to " + std::to_string(command.standing.partner_memory) +
+                                  " bytes on " + partner_.text() + " over rail " +
                                   rails[command.standing.rail.value()].name().text());
     case PortStanding::State::connecting:
       if (!was_ready) return;
-      return journal_->say(
-          4, what + " has lost its way to " + partner_.text() +
-                 "; operations that were outstanding have failed, and it is taken up again over the first rail "
-                 "that both nodes have");
+      return journal_->say(4, what + " lost its connection to " + partner_.text() +
+                                  "; outstanding operations failed, and it reconnects on the first available rail");
     case PortStanding::State::waiting:
-      return journal_->say(5, what + " waits for the client of the same name on " + partner_.text());
+      return journal_->say(5, what + " is waiting for the consumer of the same name on " + partner_.text());
   }
 }
 
@@ -229,11 +225,11 @@ void PortBroker::log_session() {
                          std::to_string(session_.protocol()));
   } else if (logged_ == SessionState::refused) {
     journal_->say(4, "no session with " + partner_.text() + " (hapair " +
-                         (software.empty() ? "of an older version" : software) + "): it speaks protocols " +
+                         (software.empty() ? "older version" : software) + "): it supports protocols " +
                          std::to_string(partner.protocol_min) + " to " + std::to_string(partner.protocol_max) +
                          ", this node " + std::to_string(kSessionProtocolMin) + " to " +
                          std::to_string(kSessionProtocolMax) +
-                         "; ports stay closed, heartbeats go on. Install versions with one in common");
+                         "; ports stay closed and heartbeats continue. Install compatible versions");
   }
 }
 

@@ -220,8 +220,8 @@ void Rail::carry_out(Instant now, const HandshakeOutput& output) {
   log_refusals(now, output.refusals);
   if (output.ended || output.drop) still_known_ = false;
   if (output.ended) {
-    journal_->say(4, "the early channel to " + partner_.text() + " over rail " + name_.text() + " is down: " +
-                         std::string(text_of(*output.ended)) + "; it is taken up again as soon as the partner answers");
+    journal_->say(4, "the connection to " + partner_.text() + " over rail " + name_.text() + " is down: " +
+                         std::string(text_of(*output.ended)) + "; reconnecting when the partner answers");
   }
   if (output.established) {
     ++self_.sessions;
@@ -230,9 +230,8 @@ void Rail::carry_out(Instant now, const HandshakeOutput& output) {
     self_.connected_in_us = static_cast<std::uint64_t>(std::max<std::int64_t>(us, 1));
     std::array<char, 64> took{};
     std::snprintf(took.data(), took.size(), "%.2f ms", ms_of(*output.established));
-    journal_->say(5, "the early channel to " + partner_.text() + " is up, " + took.data() +
-                         " after both pages were readable, over rail " + name_.text() + " (" +
-                         std::string(fabric_->kind()) + ")");
+    journal_->say(5, "the connection to " + partner_.text() + " is up after a handshake of " + took.data() +
+                         " over rail " + name_.text() + " (" + std::string(fabric_->kind()) + ")");
   }
   if (output.publish) publish(now);
   if (output.drop) {
@@ -302,10 +301,10 @@ void Rail::log_trouble() {
   const std::string_view trouble = fabric_->trouble();
   if (trouble == logged_trouble_) return;
   if (trouble.empty()) {
-    journal_->say(5, "rail " + name_.text() + " (" + std::string(fabric_->kind()) + ") can be used now");
+    journal_->say(5, "rail " + name_.text() + " (" + std::string(fabric_->kind()) + ") is available now");
   } else {
     journal_->say(4, "rail " + name_.text() + " (" + std::string(fabric_->kind()) +
-                         ") cannot be used for now: " + std::string(trouble) + "; it is tried again by itself");
+                         ") is unavailable: " + std::string(trouble) + "; retrying automatically");
   }
   logged_trouble_ = trouble;
 }
@@ -316,28 +315,28 @@ void Rail::log_refusals(Instant now, const RefusalList& refusals) {
     auto& logged = logged_refusals_[static_cast<std::size_t>(refusal.kind)];
     if (logged && now - *logged < kLogAgain) continue;
     logged = now;
-    std::string line = "refused input at the early channel of " + node_.text() + ", rail " + name_.text() + " (" +
+    std::string line = "rejected input on " + node_.text() + ", rail " + name_.text() + " (" +
                        std::string(text_of(refusal.kind)) + "): ";
     switch (refusal.kind) {
       case RefusalKind::key:
-        line += "whoever answers as " + partner_.text() +
-                " does not hold this pair's key; copy the same key_file to both nodes and restart ccmd there";
+        line +=
+            "authentication of " + partner_.text() + " failed; copy the same key_file to both nodes and restart ccmd";
         break;
       case RefusalKind::identity:
         line += "node \"" + refusal.node.text() + "\" of pair \"" + refusal.pair.text() +
-                "\" is there instead of node \"" + partner_.text() + "\" of pair \"" + pair_.text() +
+                "\" answered instead of node \"" + partner_.text() + "\" of pair \"" + pair_.text() +
                 "\"; correct the names or the address";
         break;
       case RefusalKind::layout:
-        line += "the partner speaks layouts " + std::to_string(refusal.layouts.min) + " to " +
+        line += "the partner supports formats " + std::to_string(refusal.layouts.min) + " to " +
                 std::to_string(refusal.layouts.max) + ", this node " + std::to_string(kLayoutMin) + " to " +
-                std::to_string(kLayoutMax) + "; install versions with one in common";
+                std::to_string(kLayoutMax) + "; install compatible versions";
         break;
       case RefusalKind::stale:
-        line += "a record of an earlier handshake arrived late; nothing to do";
+        line += "a record from an earlier handshake arrived late; no action needed";
         break;
       case RefusalKind::malformed:
-        line += "bytes that are no record of this protocol; nothing was changed by them";
+        line += "the data is not a valid record and was ignored";
         break;
     }
     journal_->say(refusal.kind == RefusalKind::stale ? 6 : 4, line);

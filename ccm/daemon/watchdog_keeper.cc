@@ -85,11 +85,11 @@ void WatchdogKeeper::tell_overdue(bool overdue) {
   told_overdue_ = overdue;
   if (!held_) return;  // told where it is to be taken up
   const std::string device = "the watchdog " + config_->device;
-  if (!overdue) return say(5, "ccmd: " + device + " is fed again: the client whose time had passed has said more");
-  say(2, "ccmd: the time of client " + std::string(name_in(self_.fed_for)) + " has passed: " + device +
-             " is not fed any more and " + end_of(self_) + " within " +
+  if (!overdue) return say(5, "ccmd: " + device + " is fed again, because the consumer renewed its deadline");
+  say(2, "ccmd: the deadline of consumer " + std::string(name_in(self_.fed_for)) + " has passed: " + device +
+             " is no longer fed and " + end_of(self_) + " within " +
              seconds_text(std::chrono::milliseconds(self_.timeout_ms)) +
-             ", unless that client says that it goes on or has stopped what it serves");
+             ", unless that consumer renews the deadline or stops serving");
 }
 
 // Taking it up feeds it: after a client's time that would be a feed too many.
@@ -132,11 +132,12 @@ void WatchdogKeeper::took_up(const Watchdog::Held& held, Instant decided) {
   self_.cannot_stop = held.can_stop ? 0 : 1;
   self_.kind = static_cast<std::uint8_t>(held.kind);
   self_.fed_at_ns = ns_of(decided);
-  say(5, "ccmd: the watchdog " + config_->device + " is held and fed; not fed, it " + end_of(self_) + " after " +
-             seconds_text(held.timeout) + (held.can_stop ? "" : "; it cannot be stopped any more (nowayout)"));
+  say(5, "ccmd: the watchdog " + config_->device + " is active; without a feed it " + end_of(self_) + " after " +
+             seconds_text(held.timeout) + (held.can_stop ? "" : "; it cannot be stopped (nowayout)"));
   if (config_->pretimeout != held.pretimeout) {
-    say(4, "ccmd: the watchdog " + config_->device + " has no pretimeout of " + seconds_text(config_->pretimeout) +
-               " (it gives " + seconds_text(held.pretimeout) + "): nothing is told before its reset");
+    say(4, "ccmd: the watchdog " + config_->device + " does not support a pretimeout of " +
+               seconds_text(config_->pretimeout) + " (it uses " + seconds_text(held.pretimeout) +
+               "); there may be no warning before a reset");
   }
   unfit_ = unfitness_of(held);
   succeed();
@@ -186,8 +187,8 @@ void WatchdogKeeper::fail(WatchdogState state, const WatchdogFault& fault) {
   if (told_ == fault) return;
   told_ = fault;
   const bool tried_again = state == WatchdogState::absent || fault.problem == WatchdogProblem::feed_refused;
-  say(4, "ccmd: this node is not guarded by a watchdog as configured: " + problem_of(self_) +
-             (tried_again ? "; it is tried again by itself" : ""));
+  say(4, "ccmd: the configured watchdog is not protecting this node: " + problem_of(self_) +
+             (tried_again ? "; retrying automatically" : ""));
 }
 
 void WatchdogKeeper::succeed() {
@@ -197,7 +198,7 @@ void WatchdogKeeper::succeed() {
   self_.error = 0;
   if (!told_) return;
   told_.reset();
-  say(5, "ccmd: the watchdog " + config_->device + " takes its feed again");
+  say(5, "ccmd: the watchdog " + config_->device + " accepts feeds again");
 }
 
 // The table is full only where every place has the time of a client: then this life of ccmd remembers it alone.
@@ -217,7 +218,7 @@ void WatchdogKeeper::end_unanswered() {
   asked_at_.reset();
   if (feed_.first()) return device_->leave_running();
   device_->stop();
-  say(4, "ccmd ends, and the watchdog " + config_->device + " has not answered: it was asked to stop");
+  say(4, "ccmd is exiting, and the watchdog " + config_->device + " did not confirm the request to stop");
 }
 
 void WatchdogKeeper::end() {
@@ -227,18 +228,18 @@ void WatchdogKeeper::end() {
   feed_.device_is_lost();
   const std::string device = "the watchdog " + config_->device;
   const std::string resets = " " + end_of(self_) + " in " + seconds_text(std::chrono::milliseconds(self_.timeout_ms)) +
-                             " unless a ccmd is back by then";
+                             " unless ccmd restarts by then";
   if (starved_) {
-    say(0, "ccmd ends after its partner poisoned this node and its pools did not stop: " + device + " resets it");
+    say(0, "ccmd is exiting after a poison order that was not obeyed in time: " + device + " will reset this node");
     return device_->leave_running();
   }
   if (const auto first = feed_.first()) {
-    say(4,
-        "ccmd ends while client " + std::string(name_in(first->name)) + " wants this node watched: " + device + resets);
+    say(4, "ccmd is exiting while consumer " + std::string(name_in(first->name)) +
+               " relies on the watchdog: " + device + resets);
     return device_->leave_running();
   }
   if (self_.cannot_stop != 0) {
-    say(4, "ccmd ends, and " + device + " cannot be stopped (nowayout): it" + resets);
+    say(4, "ccmd is exiting, and " + device + " cannot be stopped (nowayout): it" + resets);
     return device_->leave_running();
   }
   device_->stop();

@@ -26,11 +26,11 @@ std::string_view text_of(SessionEnd end) {
     case SessionEnd::partner_renewed:
       return "the partner began a new handshake";
     case SessionEnd::not_the_partner:
-      return "the page at the partner's address is no longer the partner's";
+      return "another node now answers at the partner's address";
     case SessionEnd::connection_lost:
       return "the connection was lost";
     case SessionEnd::deadline:
-      return "an operation had no answer within its deadline";
+      return "an operation timed out";
   }
   return "unknown";
 }

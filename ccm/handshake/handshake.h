@@ -1,4 +1,4 @@
-// The handshake of one rail: the four steps of DESIGN.md, section 3, and the watch over the session they lead to. Pure:
+// The handshake of one rail: the four steps of docs/safety.md, and the watch over the session they lead to. Pure:
 // every call is (now, event) and returns what its shell shall do; there is no clock, descriptor, thread or log here,
 // and no allocation after construction.
 //

@@ -118,7 +118,7 @@ std::expected<void, std::string> PortHost::make_ports(const PortCommand& command
   }
   const auto is_free = [](const auto& place) { return !place; };
   if (std::ranges::count_if(places_, is_free) < std::ssize(ports)) {
-    return std::unexpected("ports of earlier clients still wait for their last operations; try again");
+    return std::unexpected("ports of earlier consumers are still closing; try again");
   }
   epoll_event event{};
   event.events = EPOLLIN;

@@ -1,4 +1,4 @@
-// The session of a pair (DESIGN.md, section 3): over the connected early channel the two CCMs tell each other which
+// The session of a pair (docs/safety.md): over the connected early channel the two CCMs tell each other which
 // protocol they speak and what their clients want, make the ports that both sides' clients ask for, and tell each
 // client when its port is ready. Pure: state comes in, commands go out; there is no clock, descriptor, thread or log.
 //

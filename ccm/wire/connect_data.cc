@@ -78,9 +78,9 @@ std::string_view text_of(ConnectDataError error) {
     case ConnectDataError::too_short:
       return "too short";
     case ConnectDataError::not_ours:
-      return "another protocol's";
+      return "a different protocol";
     case ConnectDataError::version:
-      return "another version's";
+      return "a different version";
     case ConnectDataError::corrupted:
       return "corrupted";
     case ConnectDataError::malformed:

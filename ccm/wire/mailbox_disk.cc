@@ -25,16 +25,15 @@ std::string_view text_of(DiskError error) {
     case DiskError::blank:
       return "it is blank";
     case DiskError::no_area:
-      return "it holds something else than a mailbox area";
+      return "it holds data that is not a mailbox area";
     case DiskError::version:
-      return "its mailbox area is of a later version than this hapair knows";
+      return "its mailbox area has a newer version than this hapair supports";
     case DiskError::malformed:
       return "the header of its mailbox area is damaged";
     case DiskError::foreign:
-      return "its mailbox area is another pair's";
+      return "its mailbox area belongs to another pair";
     case DiskError::older:
-      return "its mailbox area is of an older version, as an earlier hapair made it, and must be made anew with "
-             "--overwrite";
+      return "its mailbox area has an older version and must be reinitialized with --overwrite";
   }
   return "unknown";
 }

@@ -111,25 +111,25 @@ std::string_view text_of(ClientRefusal refusal) {
     case ClientRefusal::none:
       return "none";
     case ClientRefusal::version:
-      return "another protocol version: restart the client after the upgrade";
+      return "different protocol version; restart the client after an upgrade";
     case ClientRefusal::no_slot:
-      return "all client slots are taken";
+      return "all client slots are in use";
     case ClientRefusal::name_taken:
-      return "a client of this name is registered and alive";
+      return "a client with this name is already registered";
     case ClientRefusal::not_permitted:
       return "only root and the CCM's own user may register";
     case ClientRefusal::malformed:
       return "the packet is malformed";
     case ClientRefusal::phase_backward:
-      return "the node is in a later boot phase already";
+      return "the node is already in a later boot phase";
     case ClientRefusal::port_count:
-      return "not that many ports can be had";
+      return "too many ports requested";
     case ClientRefusal::port_memory:
-      return "not that much memory a port can be had";
+      return "too much memory per port requested";
     case ClientRefusal::no_memory:
-      return "this machine does not have the memory";
+      return "not enough memory on this machine";
     case ClientRefusal::ports_taken:
-      return "this client has its ports already";
+      return "this client already has its ports";
   }
   return "unknown";
 }

@@ -21,17 +21,17 @@ std::string_view text_of(PoisonState state) {
 std::string_view text_of(PoisonReason reason) {
   switch (reason) {
     case PoisonReason::none:
-      return "nothing is wrong";
+      return "no error";
     case PoisonReason::no_reset:
       return "its ccm.poison.reset is \"none\"";
     case PoisonReason::no_watchdog:
       return "its ccmd holds no watchdog";
     case PoisonReason::watchdog_failed:
-      return "its watchdog was not fed any more and did not reset it";
+      return "its watchdog did not reset it after feeding stopped";
     case PoisonReason::sysrq_failed:
-      return "its kernel did not take the reset by sysrq";
+      return "its kernel refused the sysrq reset";
   }
-  return "for a reason that this version does not know";
+  return "unknown reason";
 }
 
 bool is_final(PoisonProgress progress) {

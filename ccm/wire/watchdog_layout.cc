@@ -15,13 +15,12 @@ std::string what_to_do_where_it_cannot_be_opened(int error) {
     case ENOENT:
     case ENODEV:
     case ENXIO:
-      return "; its driver is not loaded, or the machine has none (softdog is one in software, and no guard against "
-             "the kernel's own death); in a container hapair-node-init makes it, as process 1";
+      return "; its driver is not loaded, or the machine has no watchdog (softdog is not enough). In a container, "
+             "hapair-node-init provides it as process 1";
     case ETIMEDOUT:
       return "; process 1 of this container (hapair-node-init) does not answer";
     case EBUSY:
-      return "; another program holds it: systemd where RuntimeWatchdogSec is set, or the watchdog daemon; one holder "
-             "is possible";
+      return "; another program holds it, such as the watchdog daemon, or systemd if RuntimeWatchdogSec is set";
     case EACCES:
     case EPERM:
       return "; ccmd must run as root";
@@ -51,9 +50,9 @@ std::string_view end_by(WatchdogKind kind) {
     case WatchdogKind::machine:
       return "resets this node";
     case WatchdogKind::container:
-      return "ends this container";
+      return "kills this container";
   }
-  return "ends this node";
+  return "stops this node";
 }
 
 std::string problem_of(const WatchdogSelfLayout& watchdog) {
@@ -66,50 +65,46 @@ std::string problem_of(const WatchdogSelfLayout& watchdog) {
       return device + " cannot be opened: " + error + what_to_do_where_it_cannot_be_opened(watchdog.error);
     case WatchdogProblem::no_watchdog:
       return device +
-             " is no watchdog; correct ccm.watchdog.device (ls /dev/watchdog*, or the socket of hapair-node-init)";
+             " is not a watchdog; correct ccm.watchdog.device (ls /dev/watchdog*, or the socket of hapair-node-init)";
     case WatchdogProblem::other_timeout:
-      return device + " runs with a time-out of " + seconds_text(watchdog.timeout_ms) + ", not the " +
-             seconds_text(watchdog.wanted_ms) +
-             " of the configuration; give ccm.watchdog.timeout_ms a value that it takes";
+      return device + " uses a timeout of " + seconds_text(watchdog.timeout_ms) + " instead of the configured " +
+             seconds_text(watchdog.wanted_ms) + "; set ccm.watchdog.timeout_ms to a value that it supports";
     case WatchdogProblem::alarm_only:
-      return device + " only gives an alarm, and resets nothing; use another device";
+      return device + " only raises an alarm and cannot reset the node; use another device";
     case WatchdogProblem::ends_with_ccm:
       return device + " would be stopped by its driver if ccmd died; load the driver with nowayout=1";
     case WatchdogProblem::software:
       return device +
-             " is one in software (softdog), which dies with the kernel: use the machine's own (ls -l "
-             "/dev/watchdog*; the order changes with the order in which drivers are loaded)";
+             " is a software watchdog (softdog), which fails with the kernel; use a hardware one (ls -l "
+             "/dev/watchdog*; the numbers depend on driver load order)";
     case WatchdogProblem::processes_only:
       return device +
-             " ends this container's processes, and what its pools have in the host's kernel may stay (LIO targets, "
-             "nfsd, DRBD, md, device mapper, a slow unmount), so no lease rests on it; where every resource of every "
-             "pool ends with the processes, say so: ccm.watchdog.container_covers_pools";
+             " kills only this container's processes, not what its pools set up in the host's kernel (LIO targets, "
+             "nfsd, DRBD, md, device mapper, a slow unmount), so leases do not use it; if every resource ends with "
+             "those processes, set ccm.watchdog.container_covers_pools";
     case WatchdogProblem::hosts_boot_id:
       return device +
-             " is a container's, and boot_id_file holds the kernel's boot id, which is the host's: the partner could "
-             "not tell that this container was started anew, so no lease rests on it; give boot_id_file what "
-             "hapair-node-init draws at each start (/run/hapair-boot-id)";
+             " is a container's watchdog, but boot_id_file holds the host's boot ID, so the partner could not detect a "
+             "restart and leases do not use it; set boot_id_file to /run/hapair-boot-id";
     case WatchdogProblem::unanswered:
       return device +
-             ": process 1 of this container (hapair-node-init) does not answer its feeds, so it may stand still and "
-             "end "
-             "nothing: no lease rests on it until it answers";
+             ": process 1 of this container (hapair-node-init) does not acknowledge feeds and may be hung; leases are "
+             "unavailable until it answers";
     case WatchdogProblem::feed_refused:
-      return device + " is not fed: " + error + "; this node will be reset if that lasts";
+      return device + " cannot be fed: " + error + "; this node will be reset if that continues";
     case WatchdogProblem::not_kept:
-      return "what clients want of " + device +
-             " cannot be kept in run_dir for a ccmd that restarts (see its log), so it is not "
-             "taken up: a time that has passed could be forgotten";
+      return "the deadlines for " + device +
+             " cannot be saved in run_dir (see ccmd's log), so the watchdog is not used: a restarted ccmd could lose "
+             "an expired deadline";
     case WatchdogProblem::time_has_passed:
       if (name_in(watchdog.fed_for) == kStarvedFor) {
         return device +
-               " is not fed any more, because the partner poisoned this node and its pools did not stop: it "
-               "resets this node";
+               " is no longer fed and will reset this node, because its pools did not stop after a poison order";
       }
-      return device + " is not taken up, because the time of client " + std::string(name_in(watchdog.fed_for)) +
-             " has passed; it is, once that client is back";
+      return device + " is not in use, because the deadline of consumer " + std::string(name_in(watchdog.fed_for)) +
+             " has passed; it is used again when that consumer is back";
   }
-  return device + " has a problem of which this version does not know";
+  return device + " has a problem that this version does not recognize";
 }
 
 bool overdue(const WatchdogSelfLayout& watchdog, Instant now) {

@@ -41,18 +41,18 @@ def parse(argv):
     parser = argparse.ArgumentParser(
         prog="deploy/demo/run", formatter_class=argparse.RawDescriptionHelpFormatter,
         description="Two storage servers, alpha and beta, each serving one pool over iSCSI to a client that never stops "
-                    "writing.\nWithout --once the demonstration stays up and says what to try.",
+                    "writing.\nWithout --once, the demo keeps running and suggests commands to try.",
         epilog="faults:\n" + "\n".join(f"  {name:<11} {fault.what}" for name, fault in FAULTS.items()) +
-               "\n\nExit status: 0 all went as it must, 1 it did not or could not run, 2 wrong usage.")
-    parser.add_argument("--once", action="store_true", help="make one fault, measure, verify, end")
+               "\n\nExit status: 0 all checks passed, 1 a check failed or the demo could not run, 2 usage error.")
+    parser.add_argument("--once", action="store_true", help="inject one fault, measure, verify and exit")
     parser.add_argument("--fault", choices=list(FAULTS), default=None, metavar="F",
-                        help=f"one of {', '.join(FAULTS)} (default crash); with it --once is meant")
-    parser.add_argument("--json", metavar="FILE", help="write the result there")
+                        help=f"one of {', '.join(FAULTS)} (default crash); implies --once")
+    parser.add_argument("--json", metavar="FILE", help="write the result to this file")
     parser.add_argument("--build-dir", metavar="D", help=f"a build folder to use (default: build/{PRESET}, preset {PRESET})")
     parser.add_argument("--hold-ms", type=int, metavar="N",
-                        help="takeover.hold_ms of both nodes; for machines whose processors are taken away for a tenth of a second at times")
-    parser.add_argument("--keep", action="store_true", help="keep logs and records in /var/tmp/hapair-demo.kept")
-    parser.add_argument("--clean", action="store_true", help="only clear away what a killed run left behind")
+                        help="takeover.hold_ms of both nodes; the delay before a claim")
+    parser.add_argument("--keep", action="store_true", help="keep logs in /var/tmp/hapair-demo.kept")
+    parser.add_argument("--clean", action="store_true", help="only clean up after a killed run")
     options = parser.parse_args(argv)
     if options.fault:
         options.once = True
@@ -62,7 +62,7 @@ def parse(argv):
 def prepare_machine():
     done = subprocess.run([f"{ROOT}/deploy/setup", "--for", "demo"], check=False)
     if done.returncode != 0:
-        raise WorldError("deploy/setup could not install what the demonstration needs; its lines above say why")
+        raise WorldError("deploy/setup could not install the demo's packages; see its output above")
 
 
 def build(build_folder):
@@ -115,8 +115,8 @@ class Demonstration:
     def bring_up(self):
         found = self.world.claim()
         if found:
-            say(f"Cleared away what an earlier run left: {', '.join(found)}.")
-        say("Making the disks, the network and the nodes ...")
+            say(f"Cleaned up after an earlier run: {', '.join(found)}.")
+        say("Creating the disks, the network and the nodes ...")
         self.world.build()
         self.world.watcher.start()
         for machine in self.machines.values():
@@ -127,7 +127,7 @@ class Demonstration:
         began = time.monotonic()
         self.wait("both pools are served and both clients write", START_PATIENCE_S,
                   lambda: all(client.acknowledged() > 0 for client in self.world.clients.values()))
-        say(f"Both pools are served at home and both clients write, {time.monotonic() - began:.1f} s after power-on.")
+        say(f"Both pools are served by their home nodes and both clients are writing, {time.monotonic() - began:.1f} s after power-on.")
 
     def pages(self):
         return ", ".join(f"{address} ({node})" for node, address in self.dashboards.addresses.items())
@@ -142,7 +142,7 @@ class Demonstration:
             if condition():
                 return
             if time.monotonic() > until:
-                raise WorldError(f"waited {patience_s} s in vain until {what}; the nodes' consoles are "
+                raise WorldError(f"timed out after {patience_s} s waiting until {what}; the nodes' consoles are "
                                  f"{', '.join(self.world.layout.node(node, 'console.log') for node in NODES)} "
                                  "(--keep keeps them)")
             time.sleep(0.02)
@@ -183,7 +183,7 @@ class Demonstration:
         except WorldError:
             return []
         if done.returncode != 0:
-            say(f"{node}: hapair events failed: {(done.stderr.strip() or 'it said nothing').splitlines()[-1]}")
+            say(f"{node}: hapair events failed: {(done.stderr.strip() or 'no output').splitlines()[-1]}")
             return []
         text = done.stdout.strip()
         return json.loads(text) if text.startswith("[") else [json.loads(line) for line in text.splitlines()]
@@ -209,7 +209,7 @@ class Demonstration:
         self.wait(f"{SURVIVOR} serves {POOL}", TAKEOVER_PATIENCE_S,
                   lambda: self.holder()[0] == SURVIVOR and self.writes_since(self.holder()[1]))
         outage = self.world.clients[POOL].outages_since(fault_ns)
-        say(f"{SURVIVOR} serves {POOL}; its client was without it for "
+        say(f"{SURVIVOR} serves {POOL}; its client saw an outage of "
             f"{max((entry['ms'] for entry in outage), default=0):.0f} ms.")
         self.wait(f"{POOL} is back at {VICTIM}", GIVEBACK_PATIENCE_S,
                   lambda: self.holder()[0] == VICTIM and self.writes_since(self.holder()[1]))
@@ -217,7 +217,7 @@ class Demonstration:
         return self.holder()[1]
 
     def follow_nothing(self, fault):
-        say(f"No takeover is due: watching for {fault.watch_s:.0f} s that none happens.")
+        say(f"No takeover is expected; checking that for {fault.watch_s:.0f} s.")
         self.pause(fault.watch_s)
 
     def gather(self, name, fault, fault_ns, handshake_us, home_again_ns):
@@ -251,13 +251,13 @@ class Demonstration:
         decision = outcome.decision()
         points = [*outcome.judge(), outcome.judge_why(decision, self.ask(SURVIVOR, "why", str(decision)))]
         for sentence, holds in points:
-            say(f"  {'ok  ' if holds else 'NOT '} {sentence}")
+            say(f"  {'ok  ' if holds else 'FAIL'} {sentence}")
         good = all(holds for _, holds in points)
         if self.options.json:
             with open(self.options.json, "w", encoding="utf-8") as file:
                 json.dump({**numbers, "ok": good, "failed": [text for text, holds in points if not holds]}, file, indent=2)
                 file.write("\n")
-        say(f"\nThe demonstration {'went as it must' if good else 'did NOT go as it must'} (fault {seen.fault_name}).")
+        say(f"\nThe demo {'passed' if good else 'FAILED'} (fault {seen.fault_name}).")
         return 0 if good else 1
 
     # --- staying up ---
@@ -272,7 +272,7 @@ class Demonstration:
                 client.look()
                 outages = [event for event in client.events if event["event"] == "outage"]
                 for event in outages[told[pool]:]:
-                    say(f"  client of {pool}: was without it for {event['ms']:.0f} ms; "
+                    say(f"  client of {pool}: outage of {event['ms']:.0f} ms; "
                         f"{client.acknowledged()} writes acknowledged so far")
                 told[pool] = len(outages)
             for request in self.world.power.log[power_told:]:
@@ -283,18 +283,18 @@ class Demonstration:
     def explain(self):
         node = "deploy/demo/node"
         lines = [
-            "", "Both clients go on writing. In another terminal, as root:",
-            f"  {node} beta hapair status            how the pair stands (also: why, events --follow; alpha too)",
-            f"  {node} beta hapair takeover pool-a   a planned takeover; the pool comes back by itself after giveback.stable_ms",
+            "", "Both clients keep writing. In another terminal, as root:",
+            f"  {node} beta hapair status            the pair's state (also try why and events --follow)",
+            f"  {node} beta hapair takeover pool-a   a planned takeover; the pool returns automatically after giveback.stable_ms",
             f"       ({GIVEBACK_STABLE_MS / 1000:g} s here), unless you first run: {node} beta hapair disable giveback --reason TEXT",
-            f"  {node} alpha reboot                  an orderly reboot",
-            f"  {node} alpha pkill -9 hapaird        an agent dies (or -STOP: it hangs); likewise ccmd",
-            f"  echo action=off plug=alpha | tr ' ' '\\n' | {node} beta fence_demo     alpha loses its power",
+            f"  {node} alpha reboot                  a clean reboot",
+            f"  {node} alpha pkill -9 hapaird        crash hapaird (-STOP hangs it); this also works for ccmd",
+            f"  echo action=off plug=alpha | tr ' ' '\\n' | {node} beta fence_demo     power alpha off",
             f"  {node} alpha                         a shell in a node",
-            f"A node that lost its power is switched on again after {BOOT_AFTER_POWER_OFF_S:.0f} s.",
+            f"A node that is powered off is powered on again after {BOOT_AFTER_POWER_OFF_S:.0f} s.",
             f"Consoles: {self.world.layout.base}/NODE/console.log",
-            "Ctrl-C verifies every acknowledged write and ends the demonstration.",
-            "", f"The pair in a browser on this machine: {self.pages()}", ""]
+            "Ctrl-C verifies every acknowledged write and ends the demo.",
+            "", f"Dashboards: {self.pages()}", ""]
         for line in lines:
             say(line)
 
@@ -308,7 +308,7 @@ class Demonstration:
             result = client.result()
             lost = lost or not result["verified"] or result["writes_lost"] != 0
             say(f"  {pool}: {result['writes_acknowledged']} writes acknowledged, "
-                f"{result.get('writes_lost', 'not known how many')} lost")
+                f"{result.get('writes_lost', 'an unknown number')} lost")
         watcher = self.world.watcher.finish()
         two = sum(pool["two_owners_ms"] for pool in watcher["pools"].values())
         say(f"  two owners at once: {two:.1f} ms in {watcher['samples']} samples")
@@ -339,7 +339,7 @@ def run(options):
         demonstration.bring_up()
         demonstration.dashboards.start()
         if options.once:
-            say(f"To watch in a browser on this machine: {demonstration.pages()}")
+            say(f"Dashboards: {demonstration.pages()}")
             status = demonstration.run_once()
         else:
             demonstration.stay()
@@ -352,7 +352,7 @@ def run(options):
             signal.signal(number, signal.SIG_IGN)  # clearing away is not interrupted; it takes about a second
         kept = demonstration.end()
         if kept:
-            say(f"Kept for a look: {kept}")
+            say(f"Logs kept in: {kept}")
     return status
 
 
@@ -361,7 +361,7 @@ def clean():
     layout = Layout()
     Lock(layout).take()
     found = sweep.sweep(layout)
-    say(f"Cleared away: {', '.join(found)}." if found else "Nothing was left to clear away.")
+    say(f"Cleared away: {', '.join(found)}." if found else "Nothing to clean up.")
     return 0
 
 

@@ -16,7 +16,7 @@ export async function startDemonstration(root, build) {
     child.on("exit", () => failed(new Error(`the demonstration ended:\n${said.join("\n")}`)));
     createInterface({ input: child.stdout }).on("line", (line) => {
       said.push(line);
-      if (!line.startsWith("The pair in a browser")) return;
+      if (!line.startsWith("Dashboards:")) return;
       for (const [, address, node] of line.matchAll(/(http:\S+) \((\w+)\)/g)) pages[node] = address;
       clearTimeout(limit);
       ready();

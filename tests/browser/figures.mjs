@@ -18,7 +18,7 @@ const spent = (text) => text.trim().split("\n").reduce((sum, line) => sum + Numb
 // From the record of a change, by its node's clock, to the frame in which the browser shows it: one machine, so one clock.
 async function measureScreen(demonstration, browser) {
   const page = await browser.open(demonstration.pages.beta);
-  await page.locator("#headline", { hasText: "All is well" }).waitFor({ timeout: 60000 });
+  await page.locator("#headline", { hasText: "The pair is healthy" }).waitFor({ timeout: 60000 });
   await page.evaluate(() => {
     globalThis.shown = {};
     new MutationObserver(() => {

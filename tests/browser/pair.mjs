@@ -34,7 +34,7 @@ async function compare(page, status) {
 async function play(demonstration, browser) {
   const page = await browser.open(demonstration.pages.beta);
   const victims = await browser.open(demonstration.pages.alpha);
-  await see(page, "All is well");
+  await see(page, "The pair is healthy");
   await page.waitForTimeout(5000); // for plots that show something
   await compare(page, await demonstration.status("beta"));
   await browser.everyLook(page, "well");
@@ -42,7 +42,7 @@ async function play(demonstration, browser) {
 
   // So that the pool waits for the operator's hand.
   await demonstration.run("beta", ["hapair", "disable", "giveback", "--reason", "an operator gives it back on the page"]);
-  await page.locator("#todo", { hasText: "gives nothing back by itself" }).waitFor();
+  await page.locator("#todo", { hasText: "automatic giveback is disabled" }).waitFor();
   const off = demonstration.cutPower("alpha", "beta");
   await see(page, "alpha is unreachable");
   await browser.shoot(page, "unreachable");
@@ -56,7 +56,7 @@ async function play(demonstration, browser) {
   await browser.shoot(page, "taken-over");
   say("beta serves pool-a");
 
-  const decision = page.locator("#decision-list details").filter({ hasText: /unreachable.*pool-a is serving/ }).first();
+  const decision = page.locator("#decision-list details").filter({ hasText: /unreachable.*takeover of pool-a completed/ }).first();
   await decision.locator("summary").focus();
   await page.keyboard.press("Enter");
   const steps = decision.locator("tbody tr");
@@ -72,17 +72,19 @@ async function play(demonstration, browser) {
   await page.locator("#confirm-yes").waitFor();
   await browser.shoot(page, "confirm");
   await browser.check(page, "confirm");
-  await page.getByRole("button", { name: "Leave it as it is" }).click();
+  await page.getByRole("button", { name: "Cancel" }).click();
   assert.equal((await demonstration.status("beta")).pools[0].owner, "beta");
   await back.click();
   await page.locator("#confirm-yes").click();
-  await page.locator("#answer", { hasText: "begun" }).waitFor();
+  await page.locator("#answer", { hasText: "started" }).waitFor();
   await pool(page, "alpha", "pool-a").waitFor({ timeout: PATIENCE_MS });
-  await see(page, "All is well");
+  await see(page, "The pair is healthy");
   await browser.shoot(page, "given-back");
+  await page.locator("#decision-list details").filter({ hasText: "giveback of pool-a completed" }).waitFor();
+  assert.equal(await page.locator(".phases:visible").count(), 0, "a boot progress bar on a node that is up");
   await compare(page, await demonstration.status("beta"));
   const events = await demonstration.run("beta", ["hapair", "events", "--last", "200"]);
-  assert.match(events, /giveback of pool-a.* for root at 127\.0\.0\.1, by the dashboard/);
+  assert.match(events, /giveback of pool-a.* for root at 127\.0\.0\.1, through the dashboard/);
   say("given back by its button, recorded by whom");
 
   await demonstration.run("beta", ["hapair", "enable", "giveback"]);

@@ -69,20 +69,20 @@ class BothNodes(unittest.TestCase):
     def test_files_that_belong_together(self):
         done = self.compare()
         self.assertEqual((done.returncode, done.stderr), (0, ""))
-        self.assertTrue(done.stdout.startswith("alpha.json and beta.json: ok, they belong together\n"), done.stdout)
+        self.assertTrue(done.stdout.startswith("alpha.json and beta.json: ok, the files match\n"), done.stdout)
 
     def test_names(self):
-        self.differs('"lab"', '"lob"', 'beta.json:3:3: pair: found "lob"; allowed: "lab", as pair in alpha.json:3:3 says')
+        self.differs('"lab"', '"lob"', 'beta.json:3:3: pair: found "lob"; allowed: "lab", to match pair in alpha.json:3:3')
         self.differs('"name": "pool-a"', '"name": "pool-b"',
-                     'beta.json:24:7: pools[0].name: found "pool-b"; allowed: "pool-a", as pools[0].name in alpha.json:24:7 says')
+                     'beta.json:24:7: pools[0].name: found "pool-b"; allowed: "pool-a", to match pools[0].name in alpha.json:24:7')
 
     def test_addresses_crosswise(self):
         self.differs('"partner_address": "10.11.0.1"', '"partner_address": "10.11.0.3"',
-                     'beta.json:9:67: ccm.rails[0].partner_address: found "10.11.0.3"; allowed: "10.11.0.1", as ccm.rails[0].address in '
-                     'alpha.json:9:43 says')
+                     'beta.json:9:67: ccm.rails[0].partner_address: found "10.11.0.3"; allowed: "10.11.0.1", to match ccm.rails[0].address in '
+                     'alpha.json:9:43')
         self.differs('"address": "192.168.7.2"', '"address": "192.168.7.9"',
-                     'beta.json:12:24: ccm.networks[0].address: found "192.168.7.9"; allowed: "192.168.7.2", as ccm.networks[0].partner_address '
-                     'in alpha.json:12:50 says')
+                     'beta.json:12:24: ccm.networks[0].address: found "192.168.7.9"; allowed: "192.168.7.2", to match ccm.networks[0].partner_address '
+                     'in alpha.json:12:50')
 
     def test_disks_in_the_same_order(self):
         one = '      {"name": "mailbox", "device": "/dev/disk/by-id/wwn-0x5000c500a1b2c3d4-part1"}\n'
@@ -91,27 +91,27 @@ class BothNodes(unittest.TestCase):
             self.files.write("alpha.json", file.read().replace(one, f"{one[:-1]},\n{second},\n{third}\n"))
         done = self.compare((one, f"{one[:-1]},\n{third},\n{second}\n"))
         self.assertEqual(done.stderr.splitlines(), [
-            'beta.json:16:8: ccm.mailbox_disks[1].name: found "m3"; allowed: "m2", as ccm.mailbox_disks[1].name in alpha.json:16:8 says',
-            'beta.json:17:8: ccm.mailbox_disks[2].name: found "m2"; allowed: "m3", as ccm.mailbox_disks[2].name in alpha.json:17:8 says'])
+            'beta.json:16:8: ccm.mailbox_disks[1].name: found "m3"; allowed: "m2", to match ccm.mailbox_disks[1].name in alpha.json:16:8',
+            'beta.json:17:8: ccm.mailbox_disks[2].name: found "m2"; allowed: "m3", to match ccm.mailbox_disks[2].name in alpha.json:17:8'])
 
     def test_what_a_pool_is(self):
         self.differs('"directory": "/srv/a"', '"directory": "/srv/b"',
-                     'beta.json:27:110: pools[0].resources[0].parameters.directory: found "/srv/b"; allowed: "/srv/a", as '
-                     'pools[0].resources[0].parameters.directory in alpha.json:27:110 says')
+                     'beta.json:27:110: pools[0].resources[0].parameters.directory: found "/srv/b"; allowed: "/srv/a", to match '
+                     'pools[0].resources[0].parameters.directory in alpha.json:27:110')
 
     def test_lease_times_may_differ_and_are_told(self):
         done = self.compare(('"duration_ms": 5000', '"duration_ms": 9000'))
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertIn("beta.json:20:13: lease.duration_ms: 9000, and 5000 in alpha.json:20:13: that is allowed, and the pools of the two nodes are "
-                      "then taken after different times\n", done.stdout)
+        self.assertIn("beta.json:20:13: lease.duration_ms: 9000 here and 5000 in alpha.json:20:13; this is allowed, but the two nodes "
+                      "then take over after different delays\n", done.stdout)
 
     def test_another_key(self):
         self.files.write("beta/beta.json", self.beta)
         os.chmod(self.files.write("beta/pair.key", "x" * 32), 0o600)
         done = self.files.run("check", "alpha.json", "beta/beta.json")
         self.assertEqual(done.returncode, EX_CONFIG)
-        self.assertRegex(done.stderr, r"^beta/beta\.json:6:3: key_file: found the key [0-9a-f-]{19} \(beta/pair\.key\); allowed: [0-9a-f-]{19}, as "
-                                      r"\S*pair\.key has it: copy one node's key to the other\n$")
+        self.assertRegex(done.stderr, r"^beta/beta\.json:6:3: key_file: found key fingerprint [0-9a-f-]{19} \(beta/pair\.key\); allowed: [0-9a-f-]{19}, as in "
+                                      r"\S*pair\.key\. Copy one node's key to the other\n$")
 
 
 if __name__ == "__main__":

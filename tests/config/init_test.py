@@ -74,7 +74,7 @@ class Flags(Start):
         before = {name: os.stat(os.path.join(self.to, name)).st_ino for name in os.listdir(self.to)}
         done = self.init("--pair", "other")
         self.assertEqual(done.returncode, 1)
-        self.assertIn("would be overwritten: nothing was written; --force replaces it", done.stderr)
+        self.assertIn("already exists; nothing was written. Use --force to replace it", done.stderr)
         self.assertEqual({name: os.stat(os.path.join(self.to, name)).st_ino for name in os.listdir(self.to)}, before)
         old = self.read("hapair.json")
         self.assertEqual(self.init("--pair", "other", "--force").returncode, 0)
@@ -84,9 +84,9 @@ class Flags(Start):
 
     def test_flags_that_cannot_be(self):
         for flag, given, said in (
-                ("--link", "10.11.0.300=10.11.0.2", '--link: found "10.11.0.300=10.11.0.2"; allowed: OWN_ADDRESS=PARTNER_ADDRESS, two numeric ones'),
+                ("--link", "10.11.0.300=10.11.0.2", '--link: found "10.11.0.300=10.11.0.2"; allowed: OWN_ADDRESS=PARTNER_ADDRESS, both numeric'),
                 ("--partner", "be ta", '--partner: found "be ta"; allowed: 1 to 31 letters, '),
-                ("--partner", "alpha", "--partner: found this node's name; allowed: the other one's"),
+                ("--partner", "alpha", "--partner: found this node's name; allowed: the partner's name"),
                 ("--fence", "fence_nobody ip=1", '--fence: found "fence_nobody", and /usr/sbin/fence_nobody does not exist on this node; allowed: '),
                 ("--fence", "/bin/true lanplus", '--fence: found "lanplus"; allowed: options as NAME=VALUE'),
                 ("--pool", "name=p,home=gamma", '--pool: home: found "gamma"; allowed: "alpha" or "beta"'),
@@ -131,24 +131,24 @@ class AtATerminal(Start):
     def test_answers_and_typing_mistakes(self):
         """Questions for everything but the interfaces, of which each machine has others."""
         code, screen = self.converse([
-            (r"A name for the pair \[pair\]: ", ""),
+            (r"Pair name \[pair\]: ", ""),
             (r"This node's name \[.*\]: ", "al pha"),
             (r'found "al pha"; allowed: .*\n.*This node\'s name \[.*\]: ', "alpha"),
-            (r"The other node's name: ", ""),
-            (r"found nothing; allowed: .*\n.*The other node's name: ", "alpha"),
-            (r"found this node's name; allowed: the other one's\s+The other node's name: ", "beta"),
-            (r"beta is switched off by \[none\]: ", "fence_impilan ip=10.0.0.12"),
-            (r'found "fence_impilan", and /usr/sbin/fence_impilan does not exist.*\n.*beta is switched off by \[none\]: ', "/bin/true ip=10.0.0.12"),
-            (r"alpha is switched off by: ", ""),
-            (r"found nothing; allowed: a fence agent, .*\n.*alpha is switched off by: ", "/bin/true ip=10.0.0.11"),
-            (r"160 KiB .* \[none\]: ", "777"),
-            (r"found \"?777\"?; allowed: .* path\s+A partition .* \[none\]: ", "/dev/disk/by-id/wwn-9"),
-            (r"The disk that alpha serves .*: ", "/dev/disk/by-id/wwn-1"),
-            (r"its name \[pool-a\]: ", ""), (r"where it is mounted \[/srv/pool-a\]: ", ""), (r"its file system \[xfs\]: ", ""),
-            (r"the address .* \[none\]: ", "192.0.2.300/24"),
+            (r"Partner's name: ", ""),
+            (r"found nothing; allowed: .*\n.*Partner's name: ", "alpha"),
+            (r"found this node's name; allowed: the partner's name\s+Partner's name: ", "beta"),
+            (r"beta is powered off by \[none\]: ", "fence_impilan ip=10.0.0.12"),
+            (r'found "fence_impilan", and /usr/sbin/fence_impilan does not exist.*\n.*beta is powered off by \[none\]: ', "/bin/true ip=10.0.0.12"),
+            (r"alpha is powered off by: ", ""),
+            (r"found nothing; allowed: a fence device, .*\n.*alpha is powered off by: ", "/bin/true ip=10.0.0.11"),
+            (r"160 KiB, .* \[none\]: ", "777"),
+            (r"found \"?777\"?; allowed: .* path\s+Mailbox disk: .* \[none\]: ", "/dev/disk/by-id/wwn-9"),
+            (r"Disk that alpha normally serves: ", "/dev/disk/by-id/wwn-1"),
+            (r"Pool name \[pool-a\]: ", ""), (r"Mount point \[/srv/pool-a\]: ", ""), (r"File system type \[xfs\]: ", ""),
+            (r"Service address .* \[none\]: ", "192.0.2.300/24"),
             (r'found "192.0.2.300/24"; allowed: .*\n.* \[none\]: ', "192.0.2.10/24"),
-            (r"The disk that beta serves .* \[none\]: ", "/dev/disk/by-id/wwn-1"),
-            (r"found the disk of pool-a; allowed: one of its own\s+The disk that beta serves .* \[none\]: ", "")],
+            (r"Disk that beta normally serves \[none\]: ", "/dev/disk/by-id/wwn-1"),
+            (r"found the disk of pool-a; allowed: a different disk\s+Disk that beta normally serves \[none\]: ", "")],
             "--link", "10.11.0.1=10.11.0.2")
         self.assertEqual(code, 0, screen)
         self.assertIn("\nCopy to beta:\n", screen)
@@ -156,9 +156,9 @@ class AtATerminal(Start):
         self.assert_belong_together()
 
     def test_the_answers_end(self):
-        code, screen = self.converse([(r"A name for the pair \[pair\]: ", "\x04")])
+        code, screen = self.converse([(r"Pair name \[pair\]: ", "\x04")])
         self.assertEqual(code, 2)
-        self.assertIn("the answers ended before the last question: nothing was written", screen)
+        self.assertIn("input ended before the last question; nothing was written", screen)
         self.assertFalse(os.path.exists(self.to))
 
 

@@ -91,8 +91,8 @@ class Reload(unittest.TestCase):
             self.assertIn(each, after["configuration"]["refused"])
         self.assertIn("reload-refused", self.kinds())
         shown = " ".join(self.hapair("status").stdout.split())
-        self.assertIn(f"{self.config} was not taken up at ", shown)
-        self.assertIn(said[0], shown[shown.index("stays in force: "):])
+        self.assertIn(f"{self.config} was rejected at ", shown)
+        self.assertIn(said[0], shown[shown.index("is still active: "):])
 
     def test_what_is_taken_in_at_once(self):
         self.assertEqual(self.hapair("reload").stdout, f"nothing has changed in {self.config}\n")
@@ -100,7 +100,7 @@ class Reload(unittest.TestCase):
                     ('"pools"', '"alerts": [{"path": "/bin/true"}], "pools"'))
         done = self.hapair("reload")
         self.assertEqual((done.returncode, done.stdout),
-                         (0, "in force now: alerts; fencing.devices[0].name; giveback.stable_ms; pools[0].resources[0].restarts; and 1 more\n"))
+                         (0, "applied: alerts; fencing.devices[0].name; giveback.stable_ms; pools[0].resources[0].restarts; and 1 more\n"))
         self.assertEqual(self.status()["fence_devices"], ["pdu"])
         record = json.loads(self.hapair("events", "--last", "1", "--json").stdout.splitlines()[-1])
         self.assertEqual(record["kind"], "reloaded")
@@ -114,27 +114,27 @@ class Reload(unittest.TestCase):
         self.change(('"name": "power"', '"name": "pdu"'))
         self.assertEqual(self.hapair("reload").returncode, 0)
         self.assertEqual(self.status()["configuration"]["refused"], "")
-        self.assertNotIn("was not taken up", self.hapair("status").stdout)
+        self.assertNotIn("was rejected", self.hapair("status").stdout)
 
     def test_what_safety_is_reckoned_with_takes_a_restart(self):
         """And then nothing of the file is taken in: each of these changes a fence device too."""
         for old, new, said in (
-                ('"duration_ms": 5000', '"duration_ms": 9000', ":10:13: lease.duration_ms: takes a restart of hapaird"),
-                ('"timeout_ms": 10000', '"timeout_ms": 20000', ":8:43: ccm.watchdog.timeout_ms: takes a restart of ccmd and hapaird"),
-                ("/dev/none-1", "/dev/none-4", ":7:43: ccm.mailbox_disks[0].device: takes a restart of ccmd and hapaird"),
-                ("/dev/none-3", "/dev/none-4", ":14:71: pools[0].resources[0].parameters.device: takes a restart of hapaird"),
-                ('"lease":', '"arbiter": "none", "lease":', ":10:3: arbiter: takes a restart of hapaird")):
+                ('"duration_ms": 5000', '"duration_ms": 9000', ":10:13: lease.duration_ms: requires a restart of hapaird"),
+                ('"timeout_ms": 10000', '"timeout_ms": 20000', ":8:43: ccm.watchdog.timeout_ms: requires a restart of ccmd and hapaird"),
+                ("/dev/none-1", "/dev/none-4", ":7:43: ccm.mailbox_disks[0].device: requires a restart of ccmd and hapaird"),
+                ("/dev/none-3", "/dev/none-4", ":14:71: pools[0].resources[0].parameters.device: requires a restart of hapaird"),
+                ('"lease":', '"arbiter": "none", "lease":', ":10:3: arbiter: requires a restart of hapaird")):
             with self.subTest(said):
                 self.change((old, new), ('"name": "power"', '"name": "pdu"'))
                 self.refused(self.config + said)
 
     def test_another_key_takes_a_restart(self):
         self.files.write("pair.key", "x" * 32)
-        self.refused(f"{self.config}:2:54: key_file: {self.files.key} holds another key than this agent runs with")
+        self.refused(f"{self.config}:2:54: key_file: {self.files.key} differs from the key in use")
 
     def test_the_last_fence_device_takes_a_restart(self):
         self.change(('[{"name": "power", "agent": "/bin/true"}]', "[]"), ('"giveback"', '"takeover": {"automatic": false}, "giveback"'))
-        self.refused("that there is no fence device any more takes a restart of hapaird")
+        self.refused("removing the last fence device requires a restart of hapaird")
 
     def test_sighup(self):
         self.change(('"name": "power"', '"name": "pdu"'))

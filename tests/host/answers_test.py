@@ -114,7 +114,7 @@ class OnATerminal(WithAPair):
         before = re.search(r"\n([0-9a-f:]{20,})\r", shell.seen)[1]
         for key in ("q", "\x03"):
             shell.type("hapair top\n")
-            shell.wait_for("RECORDS")
+            shell.wait_for("EVENTS")
             self.assertIn("\x1b[?1049h", shell.seen)
             shell.seen = ""
             self.resize(shell, 10, 40)

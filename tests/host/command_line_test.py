@@ -55,7 +55,7 @@ class TheRunners(unittest.TestCase):
             self.refused(f"interop/run acceleration --trials {trials}", f"found {trials}; allowed: a whole number, at least 1")
 
     def test_soak_refuses_what_there_is_not(self):
-        for words, sentence in (("--time 5", "found 5; allowed: a whole number and s, m or h"), ("--faults crash,nonsense", "there is no fault \"nonsense\""),
+        for words, sentence in (("--time 5", "found 5; allowed: a whole number and s, m or h"), ("--faults crash,nonsense", "unknown fault \"nonsense\""),
                                 ("--seed x", "--seed"), ("nonsense", "nonsense")):
             done = self.run_it(f"soak {words}")
             self.assertEqual(done.returncode, 2, words)

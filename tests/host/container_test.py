@@ -236,7 +236,7 @@ class Container(unittest.TestCase):
     def test_is_no_ordinary_process(self):
         done = subprocess.run([self.init, "--watchdog", self.watchdog, "true"], capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, NOT_STARTED)
-        self.assertIn("not process 1 of a PID namespace", done.stderr)
+        self.assertIn("must be process 1 of a PID namespace", done.stderr)
         self.assertFalse(os.path.exists(self.watchdog))
 
     def test_says_what_cannot_be_run_and_what_is_in_the_way(self):
@@ -248,7 +248,7 @@ class Container(unittest.TestCase):
             file.write("text")
         done = subprocess.run([*container, self.watchdog + ".file", "true"], capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, NOT_STARTED)
-        self.assertIn("something else than a socket", done.stderr)
+        self.assertIn("is not a socket", done.stderr)
         self.assertEqual(self.read(self.watchdog + ".file"), "text")
         for words in ([], ["--watchdog"], ["--boot-id"], ["--nowayout"], ["--watchdog", "relative", "true"], ["--other", "true"]):
             self.assertEqual(subprocess.run([self.init, *words], capture_output=True, check=False).returncode, 2, words)

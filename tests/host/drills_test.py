@@ -69,7 +69,7 @@ class WithAWorld(unittest.TestCase):
         before = self.partner.pids_of("hapaird"), len(self.events(self.partner, "drill"))
         done = self.drill("run", *words)
         self.assertNotEqual(done.returncode, 0, done.stdout)
-        self.assertIn("nothing was done", done.stderr)
+        self.assertIn("drill not started", done.stderr)
         self.assertEqual((self.partner.pids_of("hapaird"), len(self.events(self.partner, "drill"))), before)
         return done.stderr
 
@@ -119,12 +119,12 @@ class Drills(WithAWorld):
     def test_what_an_ended_drill_leaves_after_its_undo_is_mended(self):
         running = subprocess.Popen(enter_command(self.observer.pid, ["hapair", "drill", "run", "power-off", "--yes", "demo"]), stdout=subprocess.PIPE,
                                    text=True)
-        while "the fault is undone" not in (line := running.stdout.readline()):
+        while "fault undone" not in (line := running.stdout.readline()):
             self.assertTrue(line, "it ended before")
         self.partner.cut_power()  # what an operator's mistake would be
         self.kill_run("power-off", running)
         running.stdout.close()
-        self.assertRegex(self.refused_beside("agent-kill"), "or what it left is being mended")
+        self.assertRegex(self.refused_beside("agent-kill"), "or being cleaned up")
         self.wait("it is on again", lambda: self.partner.is_on)
 
     def refused_beside(self, fault):
@@ -136,12 +136,12 @@ class Drills(WithAWorld):
         self.partner.cut_power()
         self.wait("its pool is taken", lambda: [pool["state"] for pool in self.ask(self.observer, "status")["pools"]] == ["serving", "serving"])
         reason = self.refused_beside("agent-kill")
-        self.assertIn("nothing was done", reason)
+        self.assertIn("drill not started", reason)
         self.assertIn(f"{PARTNER} does not answer", reason)
         self.partner.power_on()
         answers = []
         self.wait("both nodes answer", lambda: answers.append(self.refused_beside("agent-kill")) or "does not answer" not in answers[-1])
-        self.assertRegex(answers[-1], r"pool-a is \S+ on alpha, its home, and serving on the other node")
+        self.assertRegex(answers[-1], r"pool-a is \S+ on its home alpha and serving on the other node")
 
     def test_a_storage_that_stands_still_moves_nothing(self):
         report = self.run_drill("storage-stall", "--for", "4s")
@@ -160,7 +160,7 @@ class Drills(WithAWorld):
         self.assertEqual(int(suite.get("failures")), sum(not check["ok"] for check in report["checks"]))
         self.assertEqual(len(suite.findall("testcase")), len(report["checks"]))
         with open(f"{kept}/report.html", encoding="utf-8") as page:
-            self.assertIn("client without service", page.read())
+            self.assertIn("client outage", page.read())
         told = [record["text"] for record in self.events(self.partner, "drill")]
         self.assertTrue(any("power-off" in text and f"run from {OBSERVER}" in text for text in told), told)
 
@@ -168,34 +168,34 @@ class Drills(WithAWorld):
         self.partner.execute("hapair", "maintenance", "on", "--reason", "a new disk")
         self.addCleanup(self.partner.execute, "hapair", "maintenance", "off")
         reason = self.refused("agent-kill", "--yes", "demo")
-        self.assertIn(f"maintenance is in force on {PARTNER} (a new disk): hapair maintenance off", reason)
+        self.assertIn(f"maintenance is set on {PARTNER} (a new disk); run hapair maintenance off", reason)
 
     def test_what_is_no_drill_is_refused_with_the_reason(self):
-        self.assertIn("say that you mean this pair: --yes demo", self.refused("agent-kill"))
-        self.assertIn("\"other\" is not this pair's name, which is demo", self.refused("agent-kill", "--yes", "other"))
+        self.assertIn("confirm the pair's name with --yes demo", self.refused("agent-kill"))
+        self.assertIn("\"other\" does not match this pair's name, demo", self.refused("agent-kill", "--yes", "other"))
         self.assertIn("found \"icmp:alpha\"; allowed: tcp:HOST:PORT",
                       self.refused("agent-kill", "--yes", "demo", "--probe", "icmp:alpha"))
         pool = pool_named("pool-a")
         self.assertRegex(self.refused("agent-kill", "--yes", "demo", "--probe", f"iscsi://{pool.portal}/{pool.iqn}-none/1"),
-                         r"is not answered now, before any fault \(0 of \d+ tries\): the login failed: ")
+                         r"is failing before the fault is injected \(0 of \d+ requests succeeded\): the login failed: ")
         self.assertIn(f"{PARTNER} does not allow cpu-load", self.refused("cpu-load", "--yes", "demo"))
 
     def test_a_plan_says_what_the_partner_would_not_do(self):
         planned = self.drill("plan", "cpu-load")
         self.assertEqual(planned.returncode, 1, planned.stdout)
-        self.assertIn(f"NOT  {PARTNER} does not allow cpu-load", planned.stdout)
-        self.assertIn("it would be refused now", planned.stdout)
+        self.assertIn(f"FAIL {PARTNER} does not allow cpu-load", planned.stdout)
+        self.assertIn("The drill cannot run", planned.stdout)
 
     def test_a_fault_whose_drill_is_killed_is_undone_at_once(self):
         verdict = lambda: self.ask(self.observer, "status")["partner_status"]["verdict"]
         running = subprocess.Popen(enter_command(self.observer.pid, ["hapair", "drill", "run", "rails-cut", "--yes", "demo",
                                                                      "--for", "100s"]), stdout=subprocess.DEVNULL)
         self.wait("the rails are cut", lambda: verdict() == "interconnect-lost")
-        self.assertIn("runs on this pair, ", self.refused("agent-kill", "--yes", "demo"))
+        self.assertIn("is still running ", self.refused("agent-kill", "--yes", "demo"))
         self.kill_run("rails-cut", running)
         self.wait("they are whole again", lambda: verdict() == "alive")
         self.wait("the partner's records say why",
-                  lambda: any("its observer is gone" in record["text"] for record in self.events(self.partner, "drill")))
+                  lambda: any("the controlling node disconnected" in record["text"] for record in self.events(self.partner, "drill")))
 
 
 def main():

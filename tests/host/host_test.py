@@ -371,7 +371,7 @@ class Cleanup(unittest.TestCase):
 
     def test_is_never_done_to_a_world_that_another_owns(self):
         owner, _ = self.start_owner()
-        with self.assertRaisesRegex(WorldError, "another demonstration runs"):
+        with self.assertRaisesRegex(WorldError, "another demo is running"):
             World(BUILD_FOLDER, WORLD, cluster=False).claim()
         World(BUILD_FOLDER, WORLD, cluster=False).destroy()
         self.assertNotEqual(self.left(), [])

@@ -32,7 +32,7 @@ def run_tests(use_build, command=None):
     it, where that is not by the name of its file. Its exit status."""
     build_folder, tests = command_line.parse_tests(sys.argv[1:], command)
     if os.geteuid() != 0:
-        print("skipped: not root: network namespaces cannot be made")
+        print("skipped: not root: network namespaces cannot be created")
         return SKIPPED
     # An interrupted test cleans up like one that failed.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))

@@ -49,7 +49,7 @@ NO_IWARP = {
     "zeros": bytes(64),
     "a reply for a request": b"MPA ID Rep Frame" + bytes(4),
     "another revision": stranger.mpa_request(stranger.hapair_request(), revision=9),
-    "a length that no MPA frame has": stranger.mpa_request(stranger.hapair_request(), length=65535),
+    "an invalid MPA frame length": stranger.mpa_request(stranger.hapair_request(), length=65535),
 }
 NOT_OURS = {
     "no private data": b"",

@@ -220,7 +220,7 @@ class Networks(unittest.TestCase):
         limits = json.loads(self.pair.hapair("beta", "status", "--json").stdout)["partner_status"]["limits"]
         self.assertGreater(sum(int(limit.get("forgiven", 0)) for limit in limits), 0)
         # And it says so, with how long it was away, before anything else that it saw meanwhile.
-        self.assertRegex(" ".join(self.pair.told("beta", "local-health")), r"this node looked or beat [45]\d\d\d\.\d ms late: .* may be its own doing")
+        self.assertRegex(" ".join(self.pair.told("beta", "local-health")), r"scheduling delay of [45]\d\d\d\.\d ms on this node; heartbeat timeouts")
 
 
 class OneNameForBoth(unittest.TestCase):
@@ -234,10 +234,10 @@ class OneNameForBoth(unittest.TestCase):
         self.addCleanup(pair.end)
         pair.start_all()
         for node in NODES:
-            pair.wait_until(lambda n=node: "make key_file, pair, node names and releases agree" in pair.hapair(n, "status").stdout,
+            pair.wait_until(lambda n=node: "compare key_file, pair, node names and versions" in pair.hapair(n, "status").stdout,
                             f"the agent of {node} says what to correct")
             with open(pair.path(f"{node}-ccmd.log"), encoding="utf-8") as log:
-                self.assertIn('node "alpha" of pair "iwarp" is there instead of node "beta" of pair "iwarp"; correct the names', log.read())
+                self.assertIn('node "alpha" of pair "iwarp" answered instead of node "beta" of pair "iwarp"; correct the names', log.read())
         time.sleep(1)  # for whoever would start it all the same
         for node in NODES:
             shown = json.loads(pair.hapair(node, "status", "--json").stdout)
@@ -295,7 +295,7 @@ class MailboxDisk(unittest.TestCase):
         for node in NODES:
             self.pair.wait_verdict(node, "interconnect-lost")
         shown = self.pair.hapair("alpha", "status").stdout
-        self.assertIn("disk shared: the partner beats there", shown)
+        self.assertIn("disk shared: the partner's heartbeats arrive here", shown)
         time.sleep(2)
         for node in NODES:
             self.assertEqual(self.pair.verdict(node), "interconnect-lost")
@@ -341,7 +341,7 @@ class MailboxDisk(unittest.TestCase):
         time.sleep(0.5)
         self.assertEqual([self.read(block) for block in range(3)], blocks)
         shown = self.pair.hapair("alpha", "status").stdout
-        self.assertIn("it holds something else than a mailbox area", shown)
+        self.assertIn("it holds data that is not a mailbox area", shown)
         refused = self.prepare()
         self.assertEqual(refused.returncode, 1)
         self.assertIn("Nothing was written", refused.stderr)
@@ -358,7 +358,7 @@ class MailboxDisk(unittest.TestCase):
     def test_show_and_check_tell_who_beats_there_and_what_stands_in_its_place(self):
         self.assertEqual(self.show(), (0, "", {"alpha": "beats", "beta": "beats"}))
         self.assertIn("ok; a direct read takes", self.pair.hapair("alpha", "mailbox", "check").stdout)
-        self.assertIn("beta   beats: beat ", self.pair.hapair("alpha", "mailbox", "show", self.device).stdout)
+        self.assertIn("beta   active: heartbeat ", self.pair.hapair("alpha", "mailbox", "show", self.device).stdout)
         whole = self.read(2)
         self.pair.signal("beta", "ccmd", signal.SIGSTOP)
         self.addCleanup(self.pair.signal, "beta", "ccmd", signal.SIGCONT)
@@ -373,13 +373,13 @@ class MailboxDisk(unittest.TestCase):
         self.write(0, bytes(self.BLOCK))
         code, problem, nodes = self.show()
         self.assertEqual((code, nodes), (1, {}))
-        self.assertIn(f"it is blank. Where it is to be this pair's: hapair mailbox init {self.device}", problem)
+        self.assertIn(f"it is blank. To prepare it for this pair, run: hapair mailbox init {self.device}", problem)
         self.write(0, header)
 
     def test_a_disk_that_the_configuration_does_not_name_is_refused(self):
         answer = self.pair.hapair("alpha", "mailbox", "init", "/dev/null")
         self.assertEqual(answer.returncode, 1)
-        self.assertIn(f"which has {self.device}", answer.stderr)
+        self.assertIn(f"which lists {self.device}", answer.stderr)
 
 
 def use_build(folder):

@@ -29,7 +29,7 @@ exec env -i container=hapair-test "PATH=$PATH" "SYSTEMD_UNIT_PATH=$1/units" \
 def why_skipped():
     """What of the kernel or of this process's rights is missing; empty where nothing is."""
     if os.geteuid() != 0:
-        return "not root: namespaces and control groups cannot be made"
+        return "not root: namespaces and control groups cannot be created"
     with open("/proc/filesystems", encoding="ascii") as listed:
         if "cgroup2" not in listed.read().split():
             return "the kernel has no cgroup2"

@@ -285,7 +285,7 @@ def faults(text):
     names = text.split(",")
     for name in names:
         if name not in POSSIBLE:
-            raise argparse.ArgumentTypeError(f"there is no fault \"{name}\" here; there are: {', '.join(POSSIBLE)}")
+            raise argparse.ArgumentTypeError(f"unknown fault \"{name}\" here; there are: {', '.join(POSSIBLE)}")
     return names
 
 

@@ -304,7 +304,7 @@ class Fault:
 
 FAULTS = {
     "crash": Fault("the node loses its power", lose_power, TAKEN),
-    "both-nodes": Fault("both nodes lose their power at once", lose_power_of_both, ANY),
+    "both-nodes": Fault("both nodes lose power at the same time", lose_power_of_both, ANY),
     "fence-dead": Fault("the node loses its power, and so does the device that could prove it", lose_power_and_its_switch, ANY),
     "hang": Fault("every process of the node stops", lambda world, node: world.machines[node].freeze(), TAKEN),
     "reset": Fault("the node loses its power and has it back at once", reset, ANY),
@@ -324,6 +324,6 @@ FAULTS = {
     "loss": Fault("5 to 25 % of all frames between them are lost", lose_frames, STILL),
     "delay": Fault("the rail takes up to 20 ms each way", delay, STILL),
     "mailbox-lost": Fault("the node loses its mailbox disk", lose_mailbox, STILL),
-    "mailbox-slow": Fault("1 to 8 reads and writes a second of it (where there are cgroups v1 with blkio)", slow_mailbox, STILL),
+    "mailbox-slow": Fault("1 to 8 reads and writes per second of it (where there are cgroups v1 with blkio)", slow_mailbox, STILL),
 }
 POSSIBLE = [name for name in FAULTS if name != "mailbox-slow" or Brake.is_there()]

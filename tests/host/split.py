@@ -196,7 +196,7 @@ class Story:
                   lambda: self.pair.holder()[0] == to and self.pair.writes_since(self.pair.holder()[1]))
         permits = [record for record in self.pair.records_since(to, since_ns) if record["kind"] == "permit" and record["pool"] == POOL]
         self.expect(len(permits) == 1 and permits[0]["fields"]["permit"] == "released" and
-                    f"over mailbox disk {MAILBOX}" in permits[0]["text"],
+                    f"through mailbox disk {MAILBOX}" in permits[0]["text"],
                     f"{to} took it once, by the other's word over the mailbox disk")
         self.expect(all(self.pair.verdict(node) == "interconnect-lost" for node in NODES), "all that time every link was cut")
 
@@ -249,7 +249,7 @@ class Story:
         self.one_side_at_a_time(since, records)
         self.expect(not self.pair.changes_since(since, "pool-b"), f"{WINNER} went on with its own pool")
         self.read_back(f"served by {WINNER}")
-        say(f"The links are healed, and {LOSER} is switched on again.")
+        say(f"The links are healed, and {LOSER} was powered on again.")
         self.pair.join()
         machine.power_on()
         self.wait_for_giveback()
@@ -290,12 +290,12 @@ class Story:
         self.well()
         say(pair.machines[LOSER].execute("hapair", "status").stdout.rstrip())
         checked = pair.machines[LOSER].execute("hapair", "check")
-        self.expect(checked.returncode == 0 and f"watchdog {WATCHDOG}: process 1 of this container" in checked.stdout,
+        self.expect(checked.returncode == 0 and f"watchdog {WATCHDOG}: if it is not fed" in checked.stdout,
                     "hapair check knows that the watchdog is a container's, and says what that does not cover")
-        self.expect("/etc/hapair/hapair.json promises" in " ".join(checked.stdout.split()), "hapair check says by which file it was promised that leases may rest on it")
+        self.expect("/etc/hapair/hapair.json sets" in " ".join(checked.stdout.split()), "hapair check says by which file it was promised that leases may rest on it")
         checked = pair.machines[LOSER].execute(
             "sh", "-c", "grep -v boot_id_file /etc/hapair/hapair.json > /tmp/other.json; hapair check /tmp/other.json")
-        self.expect(checked.returncode != 0 and "boot_id_file is the kernel's" in checked.stderr,
+        self.expect(checked.returncode != 0 and "boot_id_file is the host kernel's" in checked.stderr,
                     "hapair check refuses the host's boot id in a container")
 
     def finish(self):

@@ -171,7 +171,7 @@ class TheServices(UnderSystemd):
         before = self.main_pid("hapaird.service")
         self.signal("hapaird.service", signal.SIGKILL)
         wait_until(lambda: self.main_pid("hapaird.service") not in (0, before), "another agent runs")
-        wait_until(lambda: 'while it waited for "pool-a/thing start"' in self.hapair("events").stdout, "it tells of it")
+        wait_until(lambda: 'while waiting for "pool-a/thing start"' in self.hapair("events").stdout, "it tells of it")
         self.assertFalse(set(left) & set(starting()))
         self.write("go", "", 0o644)
         wait_until(lambda: '"serving' in self.hapair("status", "--json").stdout, "the new agent's own start succeeds")
@@ -220,15 +220,15 @@ class AUnitAsResource(UnderSystemd):
         self.systemd.systemctl("daemon-reload")
         self.start("thing.service", "ccmd.service", "hapaird.service")
         wait_until(lambda: self.state("thing.service") == "failed", "what runs without a record is to be stopped")
-        wait_until(lambda: "could not end all processes of thing.service" in self.hapair("status").stdout, "the status tells of it")
+        wait_until(lambda: "could not kill all processes of thing.service" in self.hapair("status").stdout, "the status tells of it")
 
     def test_that_systemd_does_not_know_fails_with_a_reason(self):
         self.configure({"type": "systemd:nothing.service"})
         self.start("ccmd.service", "hapaird.service")
-        wait_until(lambda: "systemd knows no unit nothing.service" in self.hapair("events").stdout, "the probe says so")
+        wait_until(lambda: "systemd has no unit nothing.service" in self.hapair("events").stdout, "the probe says so")
         wait_until(lambda: self.hapair("takeover").returncode == 0, "a takeover is accepted")
         wait_until(lambda: "Unit nothing.service not found" in self.hapair("status").stdout, "the status names the cause")
-        self.assertNotIn("did not stop", self.hapair("status").stdout)
+        self.assertNotIn("failed to stop", self.hapair("status").stdout)
 
 
 def main():

@@ -64,7 +64,7 @@ class FencingStory(Story):
         self.expect(not self.answers(since, "is fenced"), "alpha does not say that beta is fenced before it is seen again")
         machine.power_on()
         self.wait("alpha says that beta is fenced", lambda: self.answers(since, "is fenced"))
-        self.expect("is seen in another life of its kernel" in self.answers(since, "is fenced")[0], "the proof is beta's next life")
+        self.expect("reported a new boot ID" in self.answers(since, "is fenced")[0], "the proof is beta's next life")
         self.expect(not [entry for entry in self.cluster.world.power.log if entry["from_ns"] >= since], "the power switch was not asked")
 
     def answers(self, since, words):
@@ -91,7 +91,7 @@ class FencingStory(Story):
         since = self.cluster.now()
         self.cluster.machines["beta"].cut_power()
         self.taken("alpha", "pool-b", since)
-        self.expect(self.answers(since, "beta is not fenced"), f"the first level was asked, and said no: {self.answers(since, 'is not fenced')}")
+        self.expect(self.answers(since, "fencing of beta failed"), f"the first level was asked, and said no: {self.answers(since, 'failed')}")
         self.expect([entry for entry in self.cluster.world.power.log if entry["from_ns"] >= since and entry["node"] == "beta"],
                     "the power switch, the second level, answered")
         self.cluster.keeper.boot_later("beta", 0)
@@ -100,10 +100,10 @@ class FencingStory(Story):
         alpha = self.cluster.machines["alpha"]
         for words, status, sentence in (
                 (("-o", "status"), 0, ""), (("-o", "monitor"), 0, ""), (("-o", "list"), 0, "beta"), (("-o", "validate-all"), 0, ""),
-                (("-o", "metadata"), 0, "<resource-agent"), (("-o", "reboot", "-n", "alpha"), 1, "alpha is not fenced from here"),
-                (("-o", "reboot"), 1, "which node?"), (("-o", "explode"), 1, 'no action "explode"'), (("--power-timeout", "soon"), 1, "a number of seconds"),
+                (("-o", "metadata"), 0, "<resource-agent"), (("-o", "reboot", "-n", "alpha"), 1, "cannot fence alpha"),
+                (("-o", "reboot"), 1, "which node?"), (("-o", "explode"), 1, 'unknown action "explode"'), (("--power-timeout", "soon"), 1, "a number of seconds"),
                 (("--what",), 1, "unknown option"), (("-o", "status", "--config", "/nowhere"), 1, "/nowhere"),
-                (("-o", "monitor", "--hapair", "/nowhere/hapair"), 1, "/nowhere/hapair is not there")):
+                (("-o", "monitor", "--hapair", "/nowhere/hapair"), 1, "/nowhere/hapair was not found")):
             done = alpha.execute("fence_hapair", *words)
             said = done.stdout + done.stderr
             self.expect(done.returncode == status and sentence in said, f"fence_hapair {' '.join(words)}: {done.returncode} {said.strip()[:150]}")

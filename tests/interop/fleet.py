@@ -149,7 +149,7 @@ class Fleet:
         node.kill("corosync")
         self.until("where Corosync dies, the node says so, and shows all as lost", lambda: self.in_the_dark(asked))
         done = node.hapair("fleet")
-        if done.returncode != 0 or "joins again by itself" not in done.stdout:
+        if done.returncode != 0 or "rejoins automatically" not in done.stdout:
             raise AssertionError(f"hapair fleet without Corosync: {done}")
         print(done.stdout, flush=True)
         if node.answer("status") is None:
@@ -190,7 +190,7 @@ class Fleet:
 def main(argv):
     options = command_line.parse(__doc__, argv)
     if os.geteuid() != 0:
-        print("skipped: not root: namespaces cannot be made")
+        print("skipped: not root: namespaces cannot be created")
         return SKIPPED
     for number in ENDING:
         signal.signal(number, end_once)

@@ -169,7 +169,7 @@ class Story:
         self.wait("pool-a is served by beta", lambda: self.cluster.serves("pool-a", "beta"))
         alpha.execute("mv", "/run/disks/pool-a", "/run/disks/gone")
         self.cluster.tool("crm_resource", "--move", "--resource", "pool-a-clone", "--node", "alpha", "--promoted")
-        self.wait("alpha has tried in vain", lambda: sum(record["kind"] == "command" and "wants it served" in record["text"] for record in
+        self.wait("alpha has tried in vain", lambda: sum(record["kind"] == "command" and "promotion requested" in record["text"] for record in
                                                          self.cluster.records("alpha") if record["when_ns"] >= since) >= 1)
         self.wait("pool-a is served by beta again", lambda: self.cluster.settled() and self.cluster.serves("pool-a", "beta"))
         self.tell()

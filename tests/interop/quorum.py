@@ -74,14 +74,14 @@ class Story(split.Story):
         say(pair.machines[LOSER].execute("hapair", "status").stdout.rstrip())
         checked = pair.machines[LOSER].execute("hapair", "check")
         said = " ".join(checked.stdout.split())
-        self.expect(checked.returncode == 0 and "quorate, 3 of 3 votes, 2 needed, with the quorum device's" in said,
+        self.expect(checked.returncode == 0 and "quorate, 3 of 3 votes, 2 needed, including the quorum device" in said,
                     "hapair check tells how Corosync's votes stand there")
         say(pair.machines[LOSER].execute("corosync-quorumtool", "-s").stdout.rstrip())
 
     def well(self):
         """Both see each other, have the device's vote, and serve their own pool under a lease."""
         self.wait("both have the quorum device's vote",
-                  lambda: all("with the quorum device's" in self.pair.quorum(node) for node in NODES))
+                  lambda: all("including the quorum device" in self.pair.quorum(node) for node in NODES))
         super().well()
 
     def heal(self):
@@ -144,7 +144,7 @@ class Story(split.Story):
         since = now_ns()
         self.pair.kill_qnetd()
         self.wait("both say that the quorum device gives no vote",
-                  lambda: all("gives no vote here" in " ".join(self.pair.troubles(node)) for node in NODES))
+                  lambda: all("is not voting for this node" in " ".join(self.pair.troubles(node)) for node in NODES))
         self.pair.pause(self.pair.times.over / 1000)
         self.expect(self.pair.under_leases() and not self.pair.changes_since(since), "both go on under their leases, and nothing moved")
         self.pair.start_qnetd()

@@ -44,29 +44,29 @@ class Alerts(World):
         self.assertEqual(self.pair.told("beta", "permit"), [])
         self.expect("beta", "monitor", SUCCESS)
         self.expect("beta", "promote", SUCCESS)
-        self.assertEqual(len([text for text in self.pair.told("beta", "permit") if "permit by ordered" in text]), 1)
+        self.assertEqual(len([text for text in self.pair.told("beta", "permit") if "(permit ordered)" in text]), 1)
         why = self.pair.hapair("beta", "why").stdout
-        self.assertRegex(why, "(?s)Pacemaker on beta +fenced alpha by beta.*command +pool-a: .* wants it served here")
+        self.assertRegex(why, "(?s)Pacemaker on beta +fenced alpha by beta.*command +pool-a: promotion requested by .*")
 
     def test_what_is_no_alert_or_not_of_this_pair_is_said(self):
         self.alert("alpha", 2, "CRM_alert_kind: found nothing; allowed: node, fencing, resource, attribute")
         self.alert("alpha", 2, 'CRM_alert_rc: found "none"; allowed: a number', kind="fencing", node="beta", task="off", rc="none")
-        self.alert("alpha", 0, "gamma is no node of this pair", kind="node", node="gamma", desc="lost")
+        self.alert("alpha", 0, "gamma is not a node of this pair", kind="node", node="gamma", desc="lost")
         self.alert("alpha", 0, "recorded\n", kind="node", node="beta", desc="lost")
-        self.alert("alpha", 0, "told before", kind="node", node="beta", desc="lost")
+        self.alert("alpha", 0, "duplicate alert", kind="node", node="beta", desc="lost")
         self.assertEqual(self.pair.told("alpha", "pacemaker-node"), ["Pacemaker on alpha: node beta lost"])
 
     def test_a_configuration_that_it_may_not_read_is_said(self):
         os.chmod(self.pair.path("alpha.json"), 0o600)
-        self.alert("alpha", 3, f"the configuration {self.pair.path('alpha.json')} cannot be read by this user, and nobody answers at "
+        self.alert("alpha", 3, f"the configuration {self.pair.path('alpha.json')} is not readable by this user, and hapaird does not answer at the default socket "
                    "/run/hapair/alerts.sock", kind="node", node="beta", desc="lost")
-        self.alert("alpha", 3, "HAPAIR_CONFIG (an instance attribute of the cluster's alert), or the socket with --socket", kind="node", node="beta",
+        self.alert("alpha", 3, "HAPAIR_CONFIG (an instance attribute of the cluster's alert) or pass --socket", kind="node", node="beta",
                    desc="lost")
 
     def test_without_an_agent_it_ends_at_once(self):
         self.pair.signal("alpha", "hapaird", signal.SIGKILL)
         self.pair.wait_until(lambda: self.pair.running["alpha", "hapaird"].poll() is not None, "hapaird of alpha is gone")
-        self.alert("alpha", 3, "hapaird does not run on this node", kind="node", node="beta", desc="lost")
+        self.alert("alpha", 3, "hapaird is not running on this node", kind="node", node="beta", desc="lost")
 
 
 class OwnAlerts(World):

@@ -31,7 +31,7 @@ class FenceMetadata(unittest.TestCase):
         for action in actions - {"metadata"}:
             status, said = call_fence(f"action={action}\nhapair=/nowhere/hapair\n")
             self.assertEqual(status, GENERIC)
-            self.assertIn("/nowhere/hapair is not there", said, action)
+            self.assertIn("/nowhere/hapair was not found", said, action)
 
     def test_pacemaker_reads_it(self):
         folder = tempfile.mkdtemp(prefix="hapair-fence-", dir="/run")
@@ -45,7 +45,7 @@ class FenceMetadata(unittest.TestCase):
         self.assertIn('name="power_timeout"', done.stdout)
 
     def test_what_is_wrong_is_said_in_a_sentence(self):
-        for given, sentence in (("action=explode\n", 'there is no action "explode"'), ("power_timeout=soon\n", "a number of seconds"),
+        for given, sentence in (("action=explode\n", 'unknown action "explode"'), ("power_timeout=soon\n", "a number of seconds"),
                                 ("power_timeout=0\n", "1 to 3600"), ("action=validate-all\nconfig=/nowhere\n", "/nowhere cannot be read")):
             status, said = call_fence(f"hapair=/bin/true\n{given}")
             self.assertEqual((status, sentence in said), (GENERIC, True), said)
@@ -60,7 +60,7 @@ class FenceAgent(World):
             self.fence("alpha", action, SUCCESS)
         self.fence("alpha", "list", SUCCESS, "beta")
         self.fence("beta", "list", SUCCESS, "alpha")
-        self.fence("alpha", "reboot", GENERIC, "it is beta that alpha can reset", plug="alpha")
+        self.fence("alpha", "reboot", GENERIC, "alpha can reset only beta", plug="alpha")
 
     def test_a_partner_that_cannot_reset_itself_is_not_fenced_and_serves_on(self):
         self.expect("beta", "start", SUCCESS)
@@ -70,7 +70,7 @@ class FenceAgent(World):
         self.assertTrue(self.runs("beta"))
         self.expect("beta", "monitor", PROMOTED)
         self.assertEqual(self.pair.told("beta", "poisoned"), [])
-        self.assertEqual(len([text for text in self.pair.told("alpha", "cluster-fence") if "beta is not fenced" in text]), 2)
+        self.assertEqual(len([text for text in self.pair.told("alpha", "cluster-fence") if "fencing of beta failed" in text]), 2)
 
     def test_a_partner_that_cannot_be_told_is_not_fenced(self):
         for rail in self.pair.rails.values():
@@ -79,5 +79,5 @@ class FenceAgent(World):
         self.pair.wait_until(lambda: all(rail["handshake"] != "connected" for rail in
                                          json.loads(self.pair.hapair("alpha", "status", "--json").stdout)["ccm"]["rails"]), "alpha gives its rails up")
         self.fence("alpha", "reboot", GENERIC, "no rail to beta is connected")
-        self.fence("alpha", "status", GENERIC, "whether beta runs cannot be told")
+        self.fence("alpha", "status", GENERIC, "cannot tell whether beta is running")
         self.fence("alpha", "monitor", SUCCESS)

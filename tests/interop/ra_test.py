@@ -75,8 +75,8 @@ class Parameters(unittest.TestCase):
         self.refused('"high" is no number', pool="tank", promotion_scores="high 100 10")
         self.refused("true or false", pool="tank", fencing_required="perhaps")
         self.refused("one owner", pool="tank", CRM_meta_promoted_max="2")
-        self.refused("a node has a pool or not", pool="tank", CRM_meta_globally_unique="true")
-        self.refused("a node has a pool or not", pool="tank", CRM_meta_clone_node_max="2")
+        self.refused("globally-unique must be false", pool="tank", CRM_meta_globally_unique="true")
+        self.refused("globally-unique must be false", pool="tank", CRM_meta_clone_node_max="2")
 
     def test_what_is_right_is_accepted_without_a_look_at_the_node(self):
         status, reason, _ = call("validate-all", {"OCF_RESKEY_pool": "tank"}, path="/nowhere:/bin:/usr/bin")
@@ -96,7 +96,7 @@ class OtherRelease(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.folder)
         with open(f"{self.folder}/hapair.json", "w", encoding="utf-8") as file:
             json.dump({"run_dir": self.folder}, file)
-        text = b"this hapaird speaks version 2 of the control protocol"
+        text = b"this hapaird uses version 2 of the control protocol"
         error = bytes([0x08, 2, 0x12, len(text)]) + text  # Error: code PROTOCOL, text
         reply = bytes([0x08, 2, 0x12, len(error)]) + error  # Reply: protocol 2, error
 
@@ -122,7 +122,7 @@ class OtherRelease(unittest.TestCase):
                 file.write(text)
 
     def test_it_is_told_to_be_restarted_and_its_node_is_fenced_only_where_the_pool_may_run(self):
-        what_to_do = "speaks version 2 of the control protocol; after an upgrade restart hapaird"
+        what_to_do = "uses version 2 of the control protocol; after an upgrade, run systemctl restart hapaird"
         for action in ("start", "monitor"):
             self.expect(action, INSTALLED, what_to_do)
         self.expect("validate-all", INSTALLED, what_to_do, OCF_CHECK_LEVEL="10")
@@ -131,7 +131,7 @@ class OtherRelease(unittest.TestCase):
         self.expect("stop", SUCCESS, "")
         self.started("served")
         self.expect("monitor", GENERIC, what_to_do, interval=0)  # of a probe, INSTALLED would say that it does not run
-        self.expect("stop", GENERIC, "systemctl restart hapaird; pool pool-a may run here")
+        self.expect("stop", GENERIC, "systemctl restart hapaird; pool pool-a may still be running here")
 
 
 class Actions(World):
@@ -164,7 +164,7 @@ class Actions(World):
         for node in NODES:
             self.expect(node, "start", SUCCESS)
         self.expect("alpha", "promote", SUCCESS)
-        self.expect("beta", "promote", GENERIC, "alpha says that it has it (serving)", timeout_ms=1000)
+        self.expect("beta", "promote", GENERIC, "alpha still holds it (serving)", timeout_ms=1000)
         self.expect("alpha", "monitor", PROMOTED)
         self.expect("beta", "monitor", SUCCESS)
         self.assertFalse(self.runs("beta"))
@@ -192,12 +192,12 @@ class Actions(World):
         run_dir = self.pair.path("run-alpha")
         self.expect("alpha", "start", SUCCESS)
         self.expect("alpha", "promote", SUCCESS)
-        self.expect("alpha", "monitor", PROMOTED, "correct the file before hapaird is restarted", config=USUAL, run_dir=run_dir)
+        self.expect("alpha", "monitor", PROMOTED, "Correct the file before hapaird restarts", config=USUAL, run_dir=run_dir)
         # Of another file it is another agent.
         self.expect("alpha", "monitor", INSTALLED, "/nowhere/hapair.json", config="/nowhere/hapair.json", run_dir=run_dir)
         # One that serves what this script never started here is not said to be stopped either.
         os.unlink(os.path.join(self.pair.path("marks-alpha"), "hapair-storage-pair-pool-a-alpha"))
-        self.expect("alpha", "stop", GENERIC, "may run here", hapair="/nowhere/hapair", run_dir=run_dir)
+        self.expect("alpha", "stop", GENERIC, "may still be running here", hapair="/nowhere/hapair", run_dir=run_dir)
         self.assertTrue(self.runs("alpha"))
         self.expect("alpha", "stop", SUCCESS, config=USUAL, run_dir=run_dir)
         self.assertFalse(self.runs("alpha"))
@@ -240,7 +240,7 @@ class Actions(World):
         self.expect("alpha", "stop", GENERIC, "must be fenced")
         self.pair.signal("alpha", "hapaird", signal.SIGKILL)
         self.pair.wait_verdict("beta", "agent-hung")
-        self.expect("beta", "promote", GENERIC, "it may run there", timeout_ms=2000)
+        self.expect("beta", "promote", GENERIC, "may still be running it", timeout_ms=2000)
         self.assertFalse(self.runs("beta"))
 
     def test_a_lost_rail_is_degraded(self):
@@ -257,10 +257,10 @@ class Actions(World):
             self.expect(node, "start", SUCCESS)
         self.expect("alpha", "promote", SUCCESS)
         self.pair.signal("alpha", "hapaird", signal.SIGKILL)
-        self.expect("alpha", "monitor", GENERIC, "hapaird does not run")
+        self.expect("alpha", "monitor", GENERIC, "hapaird is not running")
         self.expect("alpha", "stop", GENERIC, "must be fenced")
         # beta's order is no proof against a kernel that is seen to run.
-        self.expect("beta", "promote", GENERIC, "it may run there", timeout_ms=1000)
+        self.expect("beta", "promote", GENERIC, "may still be running it", timeout_ms=1000)
         self.pair.start("alpha", "hapaird")
         self.pair.wait_until(lambda: self.act("alpha", "monitor") == PROMOTED, "the agent goes on with what runs")
         self.expect("alpha", "stop", SUCCESS)
@@ -270,7 +270,7 @@ class Actions(World):
         self.pair.signal("beta", "hapaird", signal.SIGKILL)
         self.expect("beta", "monitor", NOT_RUNNING)
         self.expect("beta", "stop", SUCCESS)
-        self.expect("beta", "start", GENERIC, "have the system start it before the cluster")
+        self.expect("beta", "start", GENERIC, "it must start before the cluster")
 
     def test_a_partner_that_is_gone_is_taken_by_the_clusters_word(self):
         for node in NODES:
@@ -284,7 +284,7 @@ class Actions(World):
         self.assertFalse(self.runs("beta"))
         self.expect("beta", "promote", SUCCESS)
         self.expect("beta", "monitor", PROMOTED)
-        self.assertEqual(len([text for text in self.pair.told("beta", "permit") if "permit by ordered" in text]), 1)
+        self.assertEqual(len([text for text in self.pair.told("beta", "permit") if "(permit ordered)" in text]), 1)
 
     def test_a_resource_that_does_not_start_ends_the_promotion(self):
         for node in NODES:
@@ -298,11 +298,11 @@ class Actions(World):
         self.expect("alpha", "promote", SUCCESS)
 
     def test_what_is_wrong_on_one_node_is_not_fatal_for_the_clone(self):
-        self.expect("alpha", "start", GENERIC, "does not say whether it fences", fencing_required="true")
-        self.expect("alpha", "monitor", ARGS, "has no pool tank; its pools: pool-a", pool="tank")
+        self.expect("alpha", "start", GENERIC, "cannot read whether fencing is enabled", fencing_required="true")
+        self.expect("alpha", "monitor", ARGS, "has no pool tank; its pools are: pool-a", pool="tank")
         self.expect("alpha", "start", ARGS, "has no pool tank", pool="tank")
         self.expect("alpha", "stop", SUCCESS, pool="tank")
-        self.expect("alpha", "start", ARGS, 'calls this node "beta", and hapair\'s configuration "alpha"', CRM_meta_on_node="beta")
+        self.expect("alpha", "start", ARGS, 'this node is "beta" in the cluster but "alpha" in hapair\'s configuration', CRM_meta_on_node="beta")
         self.expect("alpha", "start", SUCCESS, CRM_meta_on_node="ALPHA")
         self.expect("beta", "start", SUCCESS)
         self.expect("alpha", "promote", SUCCESS)
@@ -328,7 +328,7 @@ class Actions(World):
         for instance, refused in (("second", CONFIGURED), ("earlier", ARGS)):  # only one of two may be refused for the whole cluster
             self.expect("alpha", "monitor", NOT_RUNNING, instance=instance, CRM_meta_interval="0")
             for action in ("start", "promote"):
-                self.expect("alpha", action, refused, "resource pool-a-alpha has pool pool-a on this node", instance=instance)
+                self.expect("alpha", action, refused, "resource pool-a-alpha already manages pool pool-a on this node", instance=instance)
             for action in ("demote", "stop"):
                 self.expect("alpha", action, SUCCESS, instance=instance)
         self.expect("alpha", "monitor", PROMOTED)
@@ -390,15 +390,15 @@ esac""")
         self.assertFalse(self.runs("alpha"))
 
     def test_what_is_no_number_is_not_taken_for_a_pool_that_was_never_served(self):
-        self.refused("echo seven", 'keeps "seven" as epoch of pool pool-a, which is no number: pool pool-a is not promoted')
-        self.refused("echo 041", 'keeps "041"')
-        self.refused("echo -3", 'keeps "-3"')
-        self.refused("echo", 'keeps ""')
+        self.refused("echo seven", 'has "seven" as the epoch of pool pool-a, which is not a number: pool pool-a is not promoted')
+        self.refused("echo 041", 'has "041"')
+        self.refused("echo -3", 'has "-3"')
+        self.refused("echo", 'has ""')
         self.refused("true", "set it to the highest that hapair status shows on either node")
-        self.refused("echo 97; echo 41", "keeps several epochs of pool pool-a (97 41)")
+        self.refused("echo 97; echo 41", "has several epochs for pool pool-a (97 41)")
         self.refused("echo 97; echo 41", "--name hapair-epoch-pool-a --delete --id ID")
-        self.refused("echo 41; echo 'not connected' >&2; exit 102", "does not say which epoch of pool pool-a it keeps (not connected)")
-        self.refused("exit 102", "crm_attribute ends with 102")
+        self.refused("echo 41; echo 'not connected' >&2; exit 102", "cannot read the epoch of pool pool-a from the cluster (not connected)")
+        self.refused("exit 102", "crm_attribute exited with 102")
 
     def test_a_warning_beside_a_number_is_no_part_of_it(self):
         self.write("answer", "echo 'warning: the schema is old' >&2; echo 41")
@@ -411,7 +411,7 @@ esac""")
     def test_no_epoch_and_none_that_does_not_rise_is_kept(self):
         for answer in ("", "echo 41", "echo 7", "echo 7 8"):
             hapair = self.write("hapair", f"case \"$*\" in *epoch*) {answer or ':'}; exit 0 ;; esac\nexec {hapair_program()} \"$@\"")
-            self.refused("echo 41", "as the epoch that the cluster is to keep of pool pool-a, above 41", hapair=hapair)
+            self.refused("echo 41", "as the next epoch of pool pool-a, which must be above 41", hapair=hapair)
         self.refused("echo 41", "install hapair", hapair="/nowhere/hapair")
 
     def test_without_fencing_a_cluster_that_cannot_be_asked_holds_nothing_up(self):
@@ -441,10 +441,10 @@ class Busy(World):
         self.addCleanup(user.wait)
         self.addCleanup(user.kill)
         self.pair.wait_until(lambda: os.readlink(f"/proc/{user.pid}/cwd") == self.PLACE, "the file system is in use")
-        self.expect("alpha", "demote", GENERIC, "only a fence of this node can free it")
+        self.expect("alpha", "demote", GENERIC, "only by fencing this node")
         self.expect("alpha", "monitor", FAILED_PROMOTED, "fs: stop")
-        self.expect("beta", "promote", GENERIC, "alpha says that it has it (failed)", timeout_ms=1000)
-        self.expect("alpha", "promote", GENERIC, "did not stop here")
+        self.expect("beta", "promote", GENERIC, "alpha still holds it (failed)", timeout_ms=1000)
+        self.expect("alpha", "promote", GENERIC, "failed to stop here")
         user.kill()
         user.wait()
         self.expect("alpha", "stop", SUCCESS)
@@ -458,18 +458,18 @@ class OtherArbiter(World):
         self.pair.wait_until(lambda: self.runs("alpha"), "alpha serves its own pool by itself")
         self.expect("beta", "monitor", INSTALLED, 'set "arbiter": "pacemaker"')
         self.expect("beta", "start", INSTALLED, 'set "arbiter": "pacemaker"')
-        self.expect("beta", "promote", GENERIC, "no cluster decides here")
-        self.expect("alpha", "monitor", GENERIC, "it does not obey the cluster")
+        self.expect("beta", "promote", GENERIC, "not managed by Pacemaker")
+        self.expect("alpha", "monitor", GENERIC, "the cluster does not control it")
         self.expect("alpha", "stop", GENERIC, "must be fenced")
 
 
     def test_it_takes_no_alerts_of_a_cluster(self):
-        self.alert("alpha", 1, 'the arbiter of this node\'s hapair is "none"', kind="node", node="beta", desc="lost")
+        self.alert("alpha", 1, 'this node\'s arbiter is "none"', kind="node", node="beta", desc="lost")
         self.assertEqual(self.pair.told("alpha", "pacemaker-node"), [])
 
     def test_its_node_is_not_fenced_for_a_cluster_either(self):
-        self.fence("alpha", "monitor", GENERIC, 'fence_hapair is for "pacemaker"')
-        self.fence("alpha", "reboot", GENERIC, "a node is reset at once for Pacemaker only")
+        self.fence("alpha", "monitor", GENERIC, 'fence_hapair needs "pacemaker"')
+        self.fence("alpha", "reboot", GENERIC, "reset orders are available only under Pacemaker")
 
 
 class Tester(World):
@@ -487,7 +487,7 @@ class Tester(World):
         self.assertIn("passed all tests", done.stdout)
 
     def test_what_a_monitor_costs(self):
-        """Told, not asserted; README has it. The cluster knows the score, as it does after the first monitor where there is one."""
+        """Printed, not asserted. The cluster knows the score, as it does after the first monitor where there is one."""
         self.expect("alpha", "start", SUCCESS)
         self.expect("alpha", "promote", SUCCESS)
         self.expect("alpha", "monitor", PROMOTED)

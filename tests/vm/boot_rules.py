@@ -108,7 +108,7 @@ def power_reset(pair):
     taken = pair.wait(lambda: next((r for r in pair.of_this_boot("alpha", since) if r["kind"] == "pool-serving"), None), "alpha serves pool-b")
     pair.wait(pair.each_at_home, "pool-b was given back")
     pair.tell("alpha", since, TOLD)
-    pair.expect("rebooted" in taken["text"], f"pool-b was taken over on the evidence that beta rebooted: {taken['text']}")
+    pair.expect(taken["fields"]["permit"] == "rebooted", f"pool-b was taken over on the evidence that beta rebooted: {taken['text']}")
     pair.nobody_was_fenced("alpha", since)
 
 
@@ -148,7 +148,7 @@ def stalled(pair):
     told = pair.wait(lambda: next((r for r in pair.of_this_boot("alpha", since) if r["kind"] == "phase-stalled"), None),
                       "alpha reports the stalled boot")
     pair.tell("alpha", since, TOLD)
-    pair.expect("early" in told["text"], f"the stall is reported: {told['text']}")
+    pair.expect(told["fields"]["phase"] == "early", f"the stall is reported: {told['text']}")
     pair.expect(pair.pools("alpha") == {"pool-a": "serving", "pool-b": "serving"}, "pool-b stays with alpha")
     pair.nobody_was_fenced("alpha", since)
     pair.cut_power("beta")

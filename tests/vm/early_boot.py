@@ -181,7 +181,7 @@ def check_order(boot, hurried=False):
 def check_kernel_log(boot):
     """What ccmd had to say in the initramfs is where an operator can read it."""
     said = "\n".join(text for _, text in boot.log)
-    words = {"what it is": r"ccmd \S+ of node beta", "that its rail is up": r"ccmd: rail one: \S+ is up with"}
+    words = {"what it is": r"ccmd \S+ on node beta", "that its rail is up": r"ccmd: rail one: \S+ is up with"}
     return [f"ccmd has not told the kernel's log {what}" for what, pattern in words.items() if not re.search(pattern, said)]
 
 

@@ -74,8 +74,8 @@ def bad_boot(pair, lab, kind, expected, words=""):
 def bad_input(lab, built, given):
     found = []
     pair = start_pair(lab, built, given, lambda root: found.extend(bad_images(root, lab.machines["beta"], given.initramfs)))
-    for kind, expected in (("no-key", "it has no key"), ("wrong-key", "its key is not the one"),
-                           ("no-interface", r"rail one: its interface \(\S+\) had not appeared"),
+    for kind, expected in (("no-key", "it has no key"), ("wrong-key", "its key differs"),
+                           ("no-interface", r"rail one: its interface \(\S+\) did not appear"),
                            ("no-configuration", "has no ccmd or no plan")):
         found += bad_boot(pair, lab, kind, expected)
     found += bad_boot(pair, lab, "initramfs", f"turned off by {OFF}", OFF)

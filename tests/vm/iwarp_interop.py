@@ -69,7 +69,7 @@ def scenario(lab, built, preset, keep):
         show(f"hapair rails on {node}:")
         show(lab.machines[node].must("hapair rails"))
         if pair.rail(node)["sessions"] != 1:
-            problems.append(f"the early channel of {node} did not stay up: {pair.rail(node)}")
+            problems.append(f"the links of {node} did not stay up: {pair.rail(node)}")
     lab.machines["alpha"].end_capture(0)
     problems += dissect(capture)
     for problem in problems:

@@ -59,7 +59,7 @@ class PoisonStory(Story):
         started = pair.told_ms("beta", "resource-started", "pool-a", since)
         self.expect(stopped is not None and started is not None, "alpha stopped pool-a and beta started it")
         permits = [record for record in pair.records("beta", 0) if record["kind"] == "permit" and record.get("pool") == "pool-a"]
-        self.expect(permits and "has stopped every pool" in permits[-1]["text"], "beta has it by alpha's answer")
+        self.expect(permits and "stopped all pools" in permits[-1]["text"], "beta has it by alpha's answer")
         if stopped and started:
             show(f"pool-a: stopped by alpha {stopped - since:.0f} ms after the command, started by beta {started - stopped:.0f} ms after that")
             self.expect(stopped < started + CLOCKS_MS, "alpha had stopped pool-a before beta started it")

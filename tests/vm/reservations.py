@@ -226,8 +226,8 @@ class Story:
         show(f"its client was refused {len(refusals)} times, {refusals[-1] if refusals else 'never'}")
         pair.wait(lambda: pair.pool_states("alpha").get("pool-a") not in ("serving", "stopping"), "alpha has stopped pool-a")
         # Its own link is down, so its turn comes after both device timeouts.
-        pair.wait(lambda: self.told("alpha", "fence of beta: attempt"), "it is alpha's turn to fence")
-        pair.wait(lambda: self.told("alpha", "fence of beta by device"), "alpha's fence device answers")
+        pair.wait(lambda: self.logged("alpha", "fence-started"), "it is alpha's turn to fence")
+        pair.wait(lambda: self.logged("alpha", "fence-failed"), "alpha's fence device answers")
         self.show_records("alpha", ("verdict", "fence", "resource", "pool"))
         self.expect(self.told("alpha", "itself preempted"), "alpha's own fence of beta is refused")
         self.expect(self.told("alpha", "this node is not registered; the disk is reserved under beta's key"),
@@ -235,6 +235,9 @@ class Story:
         self.owner_is("beta", "pool-a")
         self.owner_is("beta", "pool-b")
         self.expect(pair.pool_states("beta") == {"pool-a": "serving", "pool-b": "serving"}, f"beta serves both: {pair.pool_states('beta')}")
+
+    def logged(self, node, kind):
+        return any(record["kind"] == kind for record in self.pair.records(node, self.cut_ms[node]))
 
     def told(self, node, words):
         return any(words in record["text"] for record in self.pair.records(node, self.cut_ms[node]))
@@ -274,7 +277,7 @@ class Story:
         beta.must(f"sg_persist --out --register-ignore --param-sark={STRANGER} {disk} || "
                   f"sg_persist --out --register-ignore --param-sark={STRANGER} {disk}")
         status, shown = alpha.run("hapair check")
-        refusal = next((line for line in shown.splitlines() if "no node's of pair" in line), "")
+        refusal = next((line for line in shown.splitlines() if "does not belong to pair" in line), "")
         show(f"hapair check on alpha, with a stranger registered (exit status {status}): {refusal}")
         self.expect(status == 78 and refusal, f"hapair check names the stranger's key: {status} {shown}")
         keys, _ = self.pair.registered("alpha", "pool-a")
@@ -321,7 +324,7 @@ def scenario(lab, built, preset):
         pair.configure(node)
         status, shown = pair.machines[node].run("hapair check | head -n 3")
         show(f"hapair check on {node}: {shown.strip()}")
-        story.expect(status == 0 and "2 reserved disks: this node can take them" in shown, f"hapair check on {node}: {shown}")
+        story.expect(status == 0 and "2 reserved disks: this node can reserve them" in shown, f"hapair check on {node}: {shown}")
     for node in NODES:
         pair.start(node)
     pair.wait_well()

@@ -168,7 +168,7 @@ def scenario(lab, built, preset):
         shown, unexpected = pair.mirror(node)
         show(shown)
         problems += unexpected
-    show(lab.machines["alpha"].must("grep -E 'session with|port 0 of client mirror is ready' /tmp/ccmd.log | cut -c4-"))
+    show(lab.machines["alpha"].must("grep -E 'session with|port 0 of consumer mirror is ready' /tmp/ccmd.log | cut -c4-"))
     for node in lab.machines:
         pair.start_agent(node)
     pair.wait_well()

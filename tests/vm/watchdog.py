@@ -194,7 +194,7 @@ class Node:
     def ccmd_ends(self):
         with Resets(self.machine) as resets:
             self.machine.must("kill -TERM $(pidof ccmd); while pidof ccmd; do sleep 0.05; done")
-            self.expect_none(resets, "ccmd ends as asked, no client has a time")
+            self.expect_none(resets, "ccmd stopped on request, no client has a time")
         self.start_ccmd()
 
     def time_outlives_ccmd(self):

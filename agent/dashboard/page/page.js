@@ -70,18 +70,18 @@ const listed = (words) => (words.length < 2 ? words.join("") : `${words.slice(0,
 // --- words and tones ---
 
 const VERDICTS = {
-  alive: ["is well", "good"],
-  unknown: ["has not been heard yet", "wary"],
-  unproven: ["answers, and has not proved that it is the partner", "wary"],
-  "storage-stalled": ["runs, and its storage stands still", "bad"],
-  "agent-hung": ["runs, and its agent does not", "bad"],
-  hung: ["hangs", "bad"],
+  alive: ["is healthy", "good"],
+  unknown: ["is in an unknown state", "wary"],
+  unproven: ["answers, but is not authenticated", "wary"],
+  "storage-stalled": ["is up, but its storage is stalled", "bad"],
+  "agent-hung": ["is up, but its hapaird is not responding", "bad"],
+  hung: ["is hung", "bad"],
   rebooted: ["is booting", "wary"],
-  "ccm-restarted": ["has restarted its connection manager", "wary"],
+  "ccm-restarted": ["has restarted its ccmd", "wary"],
   leaving: ["is shutting down", "wary"],
   panicked: ["had a kernel panic", "bad"],
-  "ccm-gone": ["runs, and its connection manager does not", "bad"],
-  "interconnect-lost": ["runs, and no rail reaches it", "bad"],
+  "ccm-gone": ["is up, but its ccmd is not running", "bad"],
+  "interconnect-lost": ["is up, but all rails are down", "bad"],
   unreachable: ["is unreachable", "bad"],
 };
 // Nothing comes that the partner proves to be its own.
@@ -89,19 +89,19 @@ const UNSEEN = ["unknown", "unproven", "hung", "ccm-gone", "interconnect-lost", 
 const verdictOf = (word) => VERDICTS[word] || [`is ${word}`, "wary"];
 const PHASES = ["early", "root", "awaiting-giveback", "storage-starting", "storage-active"];
 const PHASE_WORDS = {
-  early: "first seconds of its boot",
-  root: "its system is up, its storage not yet",
-  "awaiting-giveback": "ready, waits to be given its pools",
-  "storage-starting": "its storage is starting",
-  "storage-active": "its storage is up",
-  "storage-stopping": "its storage is stopping",
+  early: "in the initramfs",
+  root: "system started, no pool served yet",
+  "awaiting-giveback": "up, serving no pool",
+  "storage-starting": "starting its pools",
+  "storage-active": "up",
+  "storage-stopping": "stopping its pools",
   "shutting-down": "shutting down",
-  panicked: "writing the dump of a panic",
+  panicked: "writing a crash dump",
 };
 const POOL_WORDS = {
-  probing: "looking what runs", unsettled: "not known whose it is", asking: "asking the partner", elsewhere: "served",
-  requesting: "asked for", claiming: "claiming it", fencing: "making sure that the partner stopped", acquiring: "taking it over",
-  starting: "starting", serving: "served", stopping: "stopping", releasing: "letting go of it", released: "offered to the partner",
+  probing: "probing", unsettled: "owner unknown", asking: "asking the partner", elsewhere: "served",
+  requesting: "release requested", claiming: "claiming", fencing: "confirming that the partner is down", acquiring: "taking over",
+  starting: "starting", serving: "served", stopping: "stopping", releasing: "releasing", released: "released to the partner",
   failed: "failed",
 };
 const HERE = ["claiming", "fencing", "acquiring", "starting", "serving", "stopping", "releasing", "failed"];
@@ -117,14 +117,21 @@ function nodeOf(pool) {
   if (HERE.includes(pool.state)) return status.node;
   return pool.owner || pool.home;
 }
-const partnerServes = () => !["unreachable", "hung", "rebooted", "panicked", "unknown"].includes(status.partner_status.verdict);
+// A pool keeps running on a partner whose hapaird or links are down, although it cannot report that.
+function partnerServes(pool) {
+  if (pool.partner_state) return pool.partner_state === "serving";
+  return !["unreachable", "hung", "rebooted", "panicked", "unknown"].includes(status.partner_status.verdict);
+}
+const movesOnPartner = (pool) => pool.state === "elsewhere" && HERE.includes(pool.partner_state) && !["serving", "failed"].includes(pool.partner_state);
 function poolTone(pool) {
   if (pool.state === "failed" || pool.failed_here) return "bad";
-  if (pool.state === "elsewhere") return partnerServes() ? "good" : "bad";
+  if (movesOnPartner(pool)) return "wary";
+  if (pool.state === "elsewhere") return partnerServes(pool) ? "good" : "bad";
   return pool.state === "serving" ? "good" : "wary";
 }
 function poolWord(pool) {
-  if (pool.state === "elsewhere" && !partnerServes()) return "not known to be served";
+  if (movesOnPartner(pool)) return POOL_WORDS[pool.partner_state];
+  if (pool.state === "elsewhere" && !partnerServes(pool)) return pool.partner_state ? "not served" : "not known to be served";
   return POOL_WORDS[pool.state] || pool.state;
 }
 
@@ -138,18 +145,18 @@ function troubles() {
     if (pool.state === "failed" || pool.failed_here) add("bad", pool.name, pool.reason);
   }
   const ccm = status.ccm || { running: false, problem: "", early_boot_problems: [], networks: [] };
-  if (!ccm.running) add("bad", "Connection manager", ccm.problem || "ccmd does not run on this node: systemctl status ccmd");
+  if (!ccm.running) add("bad", "Connection manager", ccm.problem || "ccmd is not running on this node; run: systemctl status ccmd");
   for (const text of [...status.mailbox_troubles, ...status.quorum_troubles]) add("bad", "Arbiter", text);
   if (status.configuration_differs) {
-    add("bad", "Configuration", `${status.partner} has another arbiter or other pools in its file: compare the two`);
+    add("bad", "Configuration", `the arbiter or pools differ on ${status.partner}; compare the two files`);
   }
   const words = {
-    takeover: "takes nothing over by itself", giveback: "gives nothing back by itself",
-    maintenance: "is in maintenance: everything is left as it is", "partner-maintenance": "leaves its partner's pools alone: that is in maintenance",
+    takeover: "automatic takeover is disabled", giveback: "automatic giveback is disabled",
+    maintenance: "maintenance is on", "partner-maintenance": "automatic takeover is off during the partner's maintenance",
   };
   for (const held of status.inhibitions) {
-    const until = held.left_ns === null ? "until it is ended" : `for another ${duration(held.left_ns)}`;
-    add("wary", "Held back", `${status.node} ${words[held.what] || held.what}, ${until} (${held.by}: ${held.reason})`);
+    const until = held.left_ns === null ? "with no time limit" : `for another ${duration(held.left_ns)}`;
+    add("wary", "Disabled", `${words[held.what] || held.what} on ${status.node}, ${until} (${held.by}: ${held.reason})`);
   }
   for (const device of status.fence_health) {
     add(device.needs_repair ? "bad" : "wary", `Fence device ${device.name}`, device.problem && `${device.health}: ${device.problem}`);
@@ -159,14 +166,15 @@ function troubles() {
   if (ccm.watchdog && ccm.watchdog.problem) add("wary", "Watchdog", ccm.watchdog.problem);
   for (const text of ccm.early_boot_problems) add("wary", "Early boot", text);
   if (status.local_health && status.local_health.factor > 1) {
-    add("wary", "This node is strained", `it ${status.local_health.fact}; silence is borne ${status.local_health.factor} times as long`);
+    add("wary", "This node is overloaded", `${status.local_health.fact}; heartbeat timeouts are multiplied by ${status.local_health.factor}`);
   }
   return out;
 }
 
 function headline() {
   const [word, verdictTone] = verdictOf(status.partner_status.verdict);
-  const moving = status.pools.filter((pool) => !SETTLED.includes(pool.state) && pool.state !== "failed");
+  const moving = status.pools.filter((pool) => movesOnPartner(pool) || (!SETTLED.includes(pool.state) && pool.state !== "failed"));
+  const unserved = status.pools.filter((pool) => pool.state === "elsewhere" && !partnerServes(pool));
   const failed = status.pools.filter((pool) => pool.state === "failed");
   const served = [status.node, status.partner].sort().map((node) => {
     const names = status.pools.filter((pool) => nodeOf(pool) === node && poolTone(pool) === "good").map((pool) => pool.name);
@@ -180,14 +188,15 @@ function headline() {
   if (moving.length) {
     const steps = moving.map((pool) => `${pool.name}: ${poolWord(pool)}`).join("; ");
     const names = (pools) => listed(pools.map((pool) => pool.name));
-    const what = taken.length ? `${status.node} takes over ${names(taken)}` : `${names(moving)} ${moving.length > 1 ? "are" : "is"} on the move`;
+    const what = taken.length ? `${status.node} is taking over ${names(taken)}` : `${names(moving)} ${moving.length > 1 ? "are" : "is"} in transition`;
     return [verdictTone === "bad" ? "bad" : "wary", verdictTone === "good" ? what : `${partner}. ${what}`, `${steps}. ${detail}`];
   }
   if (verdictTone !== "good") return [verdictTone, partner, detail];
+  if (unserved.length) return ["bad", `No node serves ${listed(unserved.map((pool) => pool.name))}`, detail];
   if (away.length) {
-    return ["wary", `Both nodes are well, ${listed(away.map((pool) => pool.name))} ${away.length > 1 ? "are" : "is"} away from home`, detail];
+    return ["wary", `Both nodes are healthy, but ${listed(away.map((pool) => pool.name))} ${away.length > 1 ? "are" : "is"} away from home`, detail];
   }
-  return ["good", "All is well", detail];
+  return ["good", "The pair is healthy", detail];
 }
 
 function drawIcon(value) {
@@ -225,8 +234,9 @@ function showNode(card, node) {
   say(card.querySelector(".state"), node.word);
   say(card.querySelector(".node-head .dim"), node.note);
   const reached = PHASES.indexOf(node.phase);
-  card.querySelectorAll(".phases li").forEach((li, i) => li.classList.toggle("reached", i <= reached && !node.stale));
-  say(card.querySelector(".phase"), `${node.stale ? "Seen last" : "Boot"}: ${PHASE_WORDS[node.phase] || node.phase || "not known"}`);
+  card.querySelector(".phases").hidden = !node.booting;
+  card.querySelectorAll(".phases li").forEach((li, i) => li.classList.toggle("reached", i <= reached));
+  say(card.querySelector(".phase"), `${node.stale ? "Last seen" : "Node"}: ${PHASE_WORDS[node.phase] || node.phase || "unknown"}`);
   const pools = status.pools.filter((pool) => nodeOf(pool) === node.name);
   reconcile(card.querySelector(".pools"), pools, (pool) => pool.name, createPool, showPool);
 }
@@ -245,12 +255,12 @@ function showPool(li, pool) {
   li.querySelector(".word").classList.toggle("busy", !SETTLED.includes(pool.state) && pool.state !== "failed");
   const facts = [nodeOf(pool) === pool.home ? "at home" : `home is ${pool.home}`];
   if (pool.since_ns > 0) facts.push(`for ${duration(status.now_ns - pool.since_ns)}`);
-  if (pool.giveback_due_ns !== null) facts.push(`goes home in ${duration(pool.giveback_due_ns - status.now_ns)}`);
+  if (pool.giveback_due_ns !== null) facts.push(`giveback in ${duration(pool.giveback_due_ns - status.now_ns)}`);
   if (pool.leased) facts.push("under a lease");
-  if (pool.expiry_ns !== null) facts.push(`the partner's lease is over in ${duration(pool.expiry_ns - status.now_ns)}`);
+  if (pool.expiry_ns !== null) facts.push(`the partner's lease expires in ${duration(pool.expiry_ns - status.now_ns)}`);
   facts.push(`epoch ${pool.epoch}`);
   say(li.querySelector(".facts"), facts.join(" · "));
-  say(li.querySelector(".reason"), SETTLED.includes(pool.state) ? "" : pool.reason);
+  say(li.querySelector(".reason"), poolTone(pool) === "good" ? "" : pool.reason);
   const button = li.querySelector("button");
   const move = moveOf(pool);
   button.hidden = !greeting.actions || !move;
@@ -272,7 +282,7 @@ function showNodes() {
     { name: status.node, tone: nodeTone(status.state), word: status.state.replaceAll("-", " "), note: "this node", phase: status.ccm ? status.ccm.phase : "" },
     {
       name: status.partner, tone: partnerTone, word: partnerTone === "good" && partner.node_state ? partner.node_state.replaceAll("-", " ") : word,
-      note: "partner", phase: partner.phase, stale: UNSEEN.includes(partner.verdict),
+      note: "partner", phase: partner.phase, stale: UNSEEN.includes(partner.verdict), booting: partner.verdict === "rebooted",
     },
   ].sort((a, b) => (a.name < b.name ? -1 : 1)); // the same order on both nodes' pages
   reconcile(byId("nodes"), nodes, (node) => node.name, createNode, showNode);
@@ -410,12 +420,12 @@ function createChannel() {
 function showChannel(li, channel) {
   tone(li, channel.good ? "good" : "bad");
   say(li.querySelector(".name"), channel.name);
-  say(li.querySelector(".state"), channel.state);
+  say(li.querySelector(".state"), channel.state === "beats" ? "active" : channel.state);
   li.title = channel.kind;
   const beats = rate(channel.key, channel.beats);
   const alive = channel.good && channel.trip > 0;
   say(li.querySelector("b"), alive ? shortTime(channel.mean) : "\u2013");
-  say(li.querySelector(".numbers span"), beats === null ? channel.kind : `${Math.round(beats)} beats/s`);
+  say(li.querySelector(".numbers span"), beats === null ? channel.kind : `${Math.round(beats)} heartbeats/s`);
   say(li.querySelector(".note"), channel.note);
   const history = remember(channel.key, alive ? channel.trip : null);
   const highest = history.map((sample) => sample[1] || 0).sort((a, b) => a - b)[Math.floor(history.length * 0.98)];
@@ -466,14 +476,14 @@ async function loadWhy(details, number) {
     if (!answer.ok) throw new Error(why.error);
     place.replaceChildren(timeline(why));
   } catch (error) {
-    place.replaceChildren(make("p", "dim", `It could not be read: ${error.message}`));
+    place.replaceChildren(make("p", "dim", `Cannot load this decision: ${error.message}`));
   }
 }
 
 function timeline(why) {
   const first = why.records[0].when_ns;
   const whole = Math.max(1, why.records.at(-1).when_ns - first);
-  const head = make("tr", "", ...["ms", "", "channel or step", "what happened"].map((text) => {
+  const head = make("tr", "", ...["ms", "", "link or step", "event"].map((text) => {
     const th = make(text ? "th" : "td", "", text);
     if (text) th.scope = "col";
     return th;
@@ -489,7 +499,7 @@ function timeline(why) {
     tone(row, { error: "bad", warning: "wary" }[record.severity] || "none");
     body.append(row);
   }
-  const caption = `Decision ${why.decision} of ${why.node}, as hapair why ${why.decision} tells it`;
+  const caption = `Decision ${why.decision} of ${why.node} (hapair why ${why.decision})`;
   return make("table", "", make("caption", "", caption), make("thead", "", head), body);
 }
 
@@ -515,8 +525,8 @@ function showDrill(li, drill) {
   say(time, when.toLocaleString([], { dateStyle: "medium", timeStyle: "short" }));
   time.dateTime = when.toISOString();
   const facts = [drill.ok ? "as expected" : "not as expected"];
-  if (drill.verdict_ms !== null) facts.push(`verdict after ${shortTime(drill.verdict_ms * NS_PER_MS)}`);
-  if (drill.outage_ms !== null) facts.push(drill.outage_ms > 0 ? `clients without service for ${shortTime(drill.outage_ms * NS_PER_MS)}` : "clients undisturbed");
+  if (drill.verdict_ms !== null) facts.push(`detected after ${shortTime(drill.verdict_ms * NS_PER_MS)}`);
+  if (drill.outage_ms !== null) facts.push(drill.outage_ms > 0 ? `client outage of ${shortTime(drill.outage_ms * NS_PER_MS)}` : "no client outage");
   say(li.lastChild, facts.join(" · "));
 }
 
@@ -537,7 +547,7 @@ function fleetTone(node) {
 }
 
 function showFleet(event) {
-  if (!greeting.fleet_pages) drawFleet(JSON.parse(event.data), "as they tell it themselves over Corosync");
+  if (!greeting.fleet_pages) drawFleet(JSON.parse(event.data), "reported through Corosync");
 }
 
 // The nodes whose pages the configuration names: this node's page asks theirs.
@@ -548,7 +558,7 @@ async function loadFleet() {
   const rows = await answer.json();
   const nodes = rows.map((row) => (row.problem ? { pair: "", node: new URL(row.page).hostname, state: row.problem, pools: [], ...row, lost: true } : row));
   const attention = nodes.filter((node) => node.problem || node.to_do).map((node) => `${node.node}: ${node.problem || node.to_do}`);
-  drawFleet({ on: true, nodes, attention, problem: "" }, "as their own pages say");
+  drawFleet({ on: true, nodes, attention, problem: "" }, "reported by their dashboards");
 }
 
 function drawFleet(fleet, source) {
@@ -578,7 +588,7 @@ function drawFleet(fleet, source) {
 
 // What the button of a pool does; nothing while it moves.
 function moveOf(pool) {
-  if (pool.state === "elsewhere") return { path: "takeover", from: status.partner, to: status.node, label: `Take over to ${status.node}` };
+  if (pool.state === "elsewhere") return { path: "takeover", from: status.partner, to: status.node, label: `Take over on ${status.node}` };
   if (pool.state === "serving" && pool.home === status.partner) {
     return { path: "giveback", from: status.node, to: status.partner, label: `Give back to ${status.partner}` };
   }
@@ -591,8 +601,8 @@ async function askToMove(name) {
   if (!move) return;
   const dialog = byId("confirm");
   say(byId("confirm-title"), `${move.path === "takeover" ? "Take over" : "Give back"} ${name}?`);
-  const later = move.path === "takeover" && pool.home === status.partner ? ` It goes back by itself when ${move.from} has been well for a while.` : "";
-  say(byId("confirm-text"), `${name} stops on ${move.from} and starts on ${move.to}. Its clients wait meanwhile.${later}`);
+  const later = move.path === "takeover" && pool.home === status.partner ? ` Unless automatic giveback is disabled, it returns to ${move.from} shortly afterwards.` : "";
+  say(byId("confirm-text"), `${name} stops on ${move.from} and starts on ${move.to}. Its clients will see a short outage.${later}`);
   say(byId("confirm-yes"), move.label);
   dialog.returnValue = "";
   dialog.showModal();
@@ -606,11 +616,11 @@ async function askToMove(name) {
     const reply = await response.json();
     const accepted = response.ok && reply.accepted;
     tone(answer, accepted ? "blue" : "bad");
-    say(answer, accepted ? `${move.label}: begun, decision ${reply.decision}.` : `Not done: ${reply.reason || reply.error}`);
+    say(answer, accepted ? `${move.label}: started, decision ${reply.decision}.` : `Refused: ${reply.reason || reply.error}`);
     if (accepted) opensNext = reply.decision;
   } catch (error) {
     tone(answer, "bad");
-    say(answer, `Not known whether it was asked for: ${error.message}`);
+    say(answer, `No answer (${error.message}). Check the pool's state before you try again.`);
   }
   const text = answer.textContent;
   setTimeout(() => answer.textContent === text && say(answer, ""), 20000);
@@ -630,7 +640,7 @@ function showStatus(event) {
   status = JSON.parse(event.data);
   say(byId("pair"), `pair ${status.pair}, seen by ${status.node}`);
   const up = duration(status.now_ns - status.started_ns);
-  say(byId("footer"), `hapaird ${status.version} on ${status.node}, up ${up}. The same in a terminal: hapair status, hapair why, hapair rails.`);
+  say(byId("footer"), `hapaird ${status.version} on ${status.node}, up ${up}. In a terminal, use hapair status, hapair why, hapair rails.`);
   showNow(...headline(), troubles());
   showNodes();
   showVerdict();
@@ -642,7 +652,7 @@ function showAway(event) {
   document.body.classList.add("stale");
   const where = status ? ` on ${status.node}` : "";
   const items = [{ kind: "bad", title: "To do", text: JSON.parse(event.data).error }];
-  showNow("bad", `hapaird${where} does not answer`, "What stands below is what it said last.", items);
+  showNow("bad", `hapaird${where} does not answer`, "The last known state is shown below.", items);
 }
 
 // What was seen before this page was opened, or while it had no connection.
@@ -675,10 +685,10 @@ setInterval(() => {
   if (Date.now() - lastEvent < STALE_MS) return;
   document.body.classList.add("stale");
   // The last headline may be untrue by now.
-  showNow("bad", `No connection to ${status ? status.node : "this node"}`, status ? "What stands below is old." : "",
-    [{ kind: "bad", title: "To do", text: "this page tries again by itself; look at the other node's page, and whether this node runs" }]);
+  showNow("bad", `No connection to ${status ? status.node : "this node"}`, status ? "The state shown below is out of date." : "",
+    [{ kind: "bad", title: "To do", text: "check that this node is up, or open the partner's dashboard; this page reconnects automatically" }]);
   tone(byId("link"), "bad");
-  say(byId("link-text"), lastEvent ? `no news for ${duration((Date.now() - lastEvent) * NS_PER_MS)}` : "no connection");
+  say(byId("link-text"), lastEvent ? `no update for ${duration((Date.now() - lastEvent) * NS_PER_MS)}` : "no connection");
 }, 1000);
 
 setInterval(loadDrills, DRILLS_MS);

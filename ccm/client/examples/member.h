@@ -57,7 +57,7 @@ class Member {
     std::array<pollfd, 3> fds{
         {{ports_.event_fd(), POLLIN, 0}, {signals_.get(), POLLIN, 0}, {client_.socket_fd(), POLLIN, 0}}};
     ::poll(fds.data(), fds.size(), ms);
-    if (fds[2].revents != 0) std::fputs("mirror: ccmd ended; start this program again when it is back\n", stderr);
+    if (fds[2].revents != 0) std::fputs("mirror: ccmd stopped; restart this program when it is back\n", stderr);
     return fds[1].revents == 0 && fds[2].revents == 0;
   }
   void progress(const ccm::Progress& now) { client_.progress(now); }

@@ -48,7 +48,7 @@ Found look_at(const Fd& log, std::size_t record_bytes, std::uint64_t run) {
 int verify_log(const Options& options) {
   const auto text = read_file(options.acknowledged, sizeof(Note) + 1);
   if (!text || text->size() != sizeof(Note)) {
-    std::fprintf(stderr, "mirror: %s is not what a sender leaves\n", options.acknowledged.c_str());
+    std::fprintf(stderr, "mirror: %s is not a sender's acknowledgement file\n", options.acknowledged.c_str());
     return 2;
   }
   Note note{};

@@ -32,7 +32,7 @@ std::expected<Endpoint, std::string> Endpoint::make(const std::string& address, 
     end.length_ = sizeof v6;
     return end;
   }
-  return std::unexpected("\"" + address + "\" is no numeric IPv4 or IPv6 address");
+  return std::unexpected("\"" + address + "\" is not a numeric IPv4 or IPv6 address");
 }
 
 bool Endpoint::same_host(const sockaddr_storage& other) const {

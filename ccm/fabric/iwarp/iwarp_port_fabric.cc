@@ -61,7 +61,7 @@ std::expected<void, std::string> IwarpPortFabric::add(PortId port, const PortTok
                                                       const PortExposure& exposure) {
   HAPAIR_CHECK(find(port) == nullptr, "a port is added once");
   if (exposure.memory.size() > std::numeric_limits<std::uint32_t>::max()) {
-    return std::unexpected("a port exposes less than 4 GiB over iWARP; this one wants " +
+    return std::unexpected("a port must expose less than 4 GiB over iWARP; this one requests " +
                            std::to_string(exposure.memory.size()) + " bytes");
   }
   const auto free = std::ranges::find_if(ports_, [](const auto& one) { return !one; });

@@ -28,13 +28,13 @@ constexpr std::size_t kEnhancedBytes = 4;
 std::string_view text_of(MpaError error) {
   switch (error) {
     case MpaError::not_mpa:
-      return "no MPA frame";
+      return "not an MPA frame";
     case MpaError::wrong_frame:
-      return "a request for a reply, or the other way round";
+      return "an MPA request in place of a reply, or the reverse";
     case MpaError::revision:
-      return "an MPA revision that is not known";
+      return "an unknown MPA revision";
     case MpaError::too_much_data:
-      return "a length that no MPA frame has";
+      return "an invalid MPA frame length";
   }
   return "no MPA frame";
 }

@@ -107,7 +107,7 @@ std::expected<Service, std::string> open_service(const std::string& address, con
   auto listener = listen_at(*local);
   if (!listener) {
     return std::unexpected(listener.error() + " at " + address + " port " + std::to_string(port) +
-                           "; another program has it, or another ccmd of this node runs");
+                           "; another program or another ccmd is using it");
   }
   service.listener = std::move(*listener);
   epoll_event event{};

@@ -81,10 +81,9 @@ std::expected<PortFile, std::string> PortFile::open(const std::string& path, boo
     return std::unexpected(path + ": is not a regular file");
   }
   const bool fresh = st.st_size == 0;
-  if (fresh && !create)
-    return std::unexpected(path + ": is empty; it becomes a port with: hapair-shm-port hold " + path);
+  if (fresh && !create) return std::unexpected(path + ": is empty; create the port with: hapair-shm-port hold " + path);
   if (!fresh && st.st_size < static_cast<off_t>(kPortFileBytes)) {
-    return std::unexpected(path + ": is no port file: it is too short");
+    return std::unexpected(path + ": is not a port file: it is too short");
   }
   if (fresh && ::ftruncate(port.fd_.get(), static_cast<off_t>(kPortFileBytes)) != 0) {
     return std::unexpected(errno_text(path));
@@ -96,14 +95,14 @@ std::expected<PortFile, std::string> PortFile::open(const std::string& path, boo
     port.set_link(true);
     std::atomic_ref<std::uint64_t>(layout_of(port.mapping_).magic).store(kPortMagic, std::memory_order_release);
   } else if (layout_of(port.mapping_).magic != kPortMagic) {
-    return std::unexpected(path + ": is no port file: it does not begin with its magic");
+    return std::unexpected(path + ": is not a port file: its magic number is wrong");
   }
   return port;
 }
 
 std::expected<void, std::string> PortFile::hold() {
   if (lock_whole(fd_)) return {};
-  if (errno == EAGAIN || errno == EACCES) return std::unexpected(path_ + ": another process holds this port already");
+  if (errno == EAGAIN || errno == EACCES) return std::unexpected(path_ + ": another process already holds this port");
   return std::unexpected(errno_text(path_));
 }
 

@@ -40,12 +40,11 @@ std::expected<Fd, std::string> make_sealed_memory(const char* name, std::size_t 
 
 std::expected<Fd, std::string> share_memory(int memory, std::size_t bytes, bool writable) {
   if (!sealed(memory) && ::fcntl(memory, F_ADD_SEALS, F_SEAL_SHRINK) != 0) {
-    return std::unexpected(
-        errno_text("the memory of a port over shm is a memfd with MFD_ALLOW_SEALING, and this is none"));
+    return std::unexpected(errno_text("a port over shm needs a memfd with MFD_ALLOW_SEALING"));
   }
   if (!holds(memory, bytes)) {
     return std::unexpected("the port's memfd has fewer than the " + std::to_string(bytes) +
-                           " bytes that it exposes, or is of huge pages");
+                           " bytes that it exposes, or uses huge pages");
   }
   // Opened anew: a duplicate would carry the caller's own rights to it.
   const std::string path = "/proc/self/fd/" + std::to_string(memory);

@@ -26,7 +26,7 @@ ShmFabric::ShmFabric(ShmSettings settings)
 std::expected<void, std::string> ShmFabric::open() {
   HAPAIR_CHECK(!own_lock_.valid(), "a fabric is opened once");
   if (::mkdir(settings_.dir.c_str(), 0700) != 0 && errno != EEXIST) {
-    return std::unexpected(errno_text("shm_dir " + settings_.dir + " cannot be made"));
+    return std::unexpected(errno_text("shm_dir " + settings_.dir + " cannot be created"));
   }
   const std::string lock_path = shm_path(settings_, settings_.node, ".lock");
   Fd lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));
@@ -34,8 +34,8 @@ std::expected<void, std::string> ShmFabric::open() {
   if (!lock_whole(lock)) {
     if (errno != EAGAIN && errno != EACCES) return std::unexpected(errno_text(lock_path));
     return std::unexpected("another ccmd of node " + settings_.node.text() + " of pair " + settings_.pair.text() +
-                           " exposes its pages in " + settings_.dir +
-                           "; it was not touched. Give each node its own name, or stop the other one first");
+                           " is already using " + settings_.dir +
+                           ". Give each node its own name, or stop the other ccmd first");
   }
   own_lock_ = std::move(lock);
   auto mailbox = ExposedPage::make(shm_path(settings_, settings_.node, ".mailbox"), false);

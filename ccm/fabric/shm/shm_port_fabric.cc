@@ -48,7 +48,7 @@ ShmPortFabric::~ShmPortFabric() {
 std::expected<void, std::string> ShmPortFabric::open() {
   HAPAIR_CHECK(!listener_.valid(), "a fabric is opened once");
   if (::mkdir(settings_.dir.c_str(), 0700) != 0 && errno != EEXIST) {
-    return std::unexpected(errno_text("shm_dir " + settings_.dir + " cannot be made"));
+    return std::unexpected(errno_text("shm_dir " + settings_.dir + " cannot be created"));
   }
   const std::string lock_path = own_path_ + ".lock";
   Fd lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));
@@ -56,8 +56,8 @@ std::expected<void, std::string> ShmPortFabric::open() {
   if (!lock_whole(lock)) {
     if (errno != EAGAIN && errno != EACCES) return std::unexpected(errno_text(lock_path));
     return std::unexpected("another ccmd of node " + settings_.node.text() + " of pair " + settings_.pair.text() +
-                           " has its ports in " + settings_.dir +
-                           "; it was not touched. Give each node its own name, or stop the other one first");
+                           " already has ports in " + settings_.dir +
+                           ". Give each node its own name, or stop the other ccmd first");
   }
   Fd epoll(::epoll_create1(EPOLL_CLOEXEC));
   Fd work(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
@@ -86,7 +86,7 @@ std::expected<void, std::string> ShmPortFabric::add(PortId port, const PortToken
                                                     const PortExposure& exposure) {
   HAPAIR_CHECK(find(port) == nullptr, "a port is added once");
   if (exposure.memory.size() > std::numeric_limits<std::uint32_t>::max()) {
-    return std::unexpected("a port exposes less than 4 GiB over shm; this one wants " +
+    return std::unexpected("a port must expose less than 4 GiB over shm; this one requests " +
                            std::to_string(exposure.memory.size()) + " bytes");
   }
   const auto free = std::ranges::find_if(ports_, [](const auto& one) { return !one; });

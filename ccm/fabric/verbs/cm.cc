@@ -115,7 +115,7 @@ std::expected<Handle<rdma_cm_id>, std::string> make_bound(rdma_event_channel& ch
   if (::rdma_bind_addr(id, where) != 0) {
     return std::unexpected(errno_text("no RDMA device has the address " + address + " yet (rdma_bind_addr") + ")");
   }
-  if (id->verbs == nullptr) return std::unexpected(address + " is no address of an RDMA device");
+  if (id->verbs == nullptr) return std::unexpected(address + " is not the address of an RDMA device");
   return made;
 }
 

@@ -105,7 +105,8 @@ std::expected<void, std::string> VerbsFabric::take_up_device() {
     channel_.reset(::rdma_create_event_channel());
     if (!channel_) {
       return std::unexpected(
-          errno_text("there is no RDMA device, or no module rdma_ucm, yet (rdma_create_event_channel") + ")");
+          errno_text("there is no RDMA device yet, or the module rdma_ucm is not loaded (rdma_create_event_channel") +
+          ")");
     }
     watch(channel_->fd);
   }
@@ -115,7 +116,7 @@ std::expected<void, std::string> VerbsFabric::take_up_device() {
   if (!listener) return std::unexpected(listener.error());
   auto device = Device::open(std::move(*anchor), pages_.status, pages_.mailbox);
   if (!device) return std::unexpected(device.error());
-  if ((*listener)->verbs != (*device)->context()) return std::unexpected("the RDMA device changed meanwhile");
+  if ((*listener)->verbs != (*device)->context()) return std::unexpected("the RDMA device changed during setup");
   if (::rdma_listen(listener->get(), kBacklog) != 0) return std::unexpected(errno_text("rdma_listen"));
   device_ = std::move(*device);
   listener_ = std::move(*listener);

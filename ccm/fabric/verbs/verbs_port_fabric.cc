@@ -61,7 +61,8 @@ std::expected<void, std::string> VerbsPortFabric::take_up_device() {
     channel_.reset(::rdma_create_event_channel());
     if (!channel_) {
       return std::unexpected(
-          errno_text("there is no RDMA device, or no module rdma_ucm, yet (rdma_create_event_channel") + ")");
+          errno_text("there is no RDMA device yet, or the module rdma_ucm is not loaded (rdma_create_event_channel") +
+          ")");
     }
     watch(channel_->fd);
   }
@@ -71,7 +72,7 @@ std::expected<void, std::string> VerbsPortFabric::take_up_device() {
   if (!listener) return std::unexpected(listener.error());
   auto device = PortDevice::open(std::move(*anchor));
   if (!device) return std::unexpected(device.error());
-  if ((*listener)->verbs != (*device)->context()) return std::unexpected("the RDMA device changed meanwhile");
+  if ((*listener)->verbs != (*device)->context()) return std::unexpected("the RDMA device changed during setup");
   for (auto& port : ports_) {
     if (!port || port->removed()) continue;
     if (auto attached = port->attach(*device); !attached) return std::unexpected(attached.error());
@@ -131,7 +132,7 @@ std::expected<void, std::string> VerbsPortFabric::add(PortId port, const PortTok
                                                       const PortExposure& exposure) {
   HAPAIR_CHECK(find(port) == nullptr, "a port is added once");
   if (exposure.memory.size() > std::numeric_limits<std::uint32_t>::max()) {
-    return std::unexpected("a port exposes less than 4 GiB over verbs; this one wants " +
+    return std::unexpected("a port must expose less than 4 GiB over verbs; this one requests " +
                            std::to_string(exposure.memory.size()) + " bytes");
   }
   const auto free = std::ranges::find_if(ports_, [](const auto& one) { return !one; });

@@ -52,10 +52,10 @@ std::expected<Demands, std::string> read_ledger(const std::string& file) {
   const auto content = read_file(file, kMaxLedgerBytes);
   if (!content) return std::unexpected(content.error());
   LedgerHead head{};
-  if (content->size() < sizeof(head)) return std::unexpected(file + ": is no ledger");
+  if (content->size() < sizeof(head)) return std::unexpected(file + ": is not a ledger");
   std::memcpy(&head, content->data(), sizeof(head));
   if (head.magic != kLedgerMagic || head.slots == 0 || head.slots > kMaxSlots) {
-    return std::unexpected(file + ": is no ledger");
+    return std::unexpected(file + ": is not a ledger");
   }
   Demands demands{head.run, head.pool, 0, std::vector<std::uint64_t>(head.slots)};
   // A torn last line was never counted as acknowledged.

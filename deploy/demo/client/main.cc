@@ -114,8 +114,7 @@ int run_load(const hapair::demo::LoadPlan& plan, const std::string& result_file)
 }  // namespace
 
 int main(int argc, char** argv) {
-  hapair::arguments::Parser parser(
-      "writes numbered blocks to an iSCSI LUN and proves that every acknowledged one is there");
+  hapair::arguments::Parser parser("write numbered blocks to an iSCSI LUN, and verify every acknowledged one");
   hapair::arguments::Command app = parser.root();
   app.require_subcommand();
   hapair::demo::LoadPlan plan;
@@ -131,11 +130,11 @@ int main(int argc, char** argv) {
   common(load);
   load.add_option("--pool", plan.pool, "name of the pool, part of every block").required();
   load.add_option("--slots", plan.slots, "blocks of 4096 bytes to write to, in turn").required().range(1, 1 << 28);
-  load.add_option("--rate", plan.writes_per_second, "writes a second").show_default().range(1, 100000);
-  load.add_option("--depth", plan.depth, "writes under way at once").show_default().range(1, 64);
+  load.add_option("--rate", plan.writes_per_second, "writes per second").show_default().range(1, 100000);
+  load.add_option("--depth", plan.depth, "concurrent writes").show_default().range(1, 64);
   load.add_flag("!--without-fua", plan.durable, "let the target acknowledge what is not on its disk yet");
   load.add_option("--result", result_file, "file for the result, as JSON");
-  hapair::arguments::Command verify = app.add_subcommand("verify", "read back what a ledger demands");
+  hapair::arguments::Command verify = app.add_subcommand("verify", "verify the writes listed in a ledger");
   common(verify);
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   std::signal(SIGTERM, on_signal);

@@ -107,7 +107,7 @@ bool Machine::run_command(const std::vector<std::string>& argv, Duration patienc
   command_ = spawn(argv, {}, -1);
   if (command_ == 0) return false;
   if (!turn_until([&] { return command_ == 0; }, patience, false)) {
-    console(argv[0] + " did not end in time; it is ended");
+    console(argv[0] + " timed out and was killed");
     ::kill(command_, SIGKILL);
     turn_until([&] { return command_ == 0; }, kServicePatience, false);
     return false;
@@ -134,7 +134,7 @@ void Machine::bring_up() {
     if (!plug_port_in()) console("the port of the interconnect could not be held: see the line above");
     ccmd_.start(clock_.now());
     if (!turn_until([&] { return ccmd_.ready(); }, kStartPatience, true)) {
-      console("ccmd is not ready yet; the start goes on without it");
+      console("ccmd is not ready yet; continuing without it");
     } else {
       reached("ccm");
     }
@@ -157,7 +157,7 @@ void Machine::take_down() {
   const auto end = [&](Service& service, Duration patience) {
     service.stop();
     if (turn_until([&] { return !service.running(); }, patience, false)) return;
-    console(service.name() + " did not stop in time; it is ended");
+    console(service.name() + " did not stop in time and was killed");
     service.kill_now();
     turn_until([&] { return !service.running(); }, kServicePatience, false);
   };

@@ -16,7 +16,7 @@ namespace {
 
 std::string how_it_ended(int wait_status) {
   if (WIFEXITED(wait_status)) return "exited with status " + std::to_string(WEXITSTATUS(wait_status));
-  if (WIFSIGNALED(wait_status)) return "was ended by signal " + std::to_string(WTERMSIG(wait_status));
+  if (WIFSIGNALED(wait_status)) return "was killed by signal " + std::to_string(WTERMSIG(wait_status));
   return "ended";
 }
 
@@ -100,7 +100,7 @@ bool Service::ended(Instant now, pid_t pid, int wait_status) {
   pid_ = 0;
   ready_ = false;
   kill_at_.reset();
-  console(plan_.name + " " + how_it_ended(wait_status) + (wanted_ ? "; it is started again" : ""));
+  console(plan_.name + " " + how_it_ended(wait_status) + (wanted_ ? "; restarting it" : ""));
   if (wanted_) start_at_ = now + kRestartAfter;
   return true;
 }
@@ -130,7 +130,7 @@ void Service::turn(Instant now) {
   }
   if (plan_.watchdog && pid_ > 0 && ready_ && wanted_ && !kill_at_ && now - last_word_ > kWatchdogLimit) {
     console(plan_.name + " has not answered its watchdog for " +
-            std::to_string(static_cast<int>(ms_of(now - last_word_))) + " ms; it is ended");
+            std::to_string(static_cast<int>(ms_of(now - last_word_))) + " ms; killing it");
     ::kill(pid_, SIGABRT);
     kill_at_ = now + kAbortPatience;
   }

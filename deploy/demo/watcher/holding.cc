@@ -38,7 +38,7 @@ std::expected<WatchSpec, std::string> load_watch_spec(const std::string& file) {
                         pool.value("backing", "")};
     in_addr address{};
     if (::inet_pton(AF_INET, pool.value("address", "").c_str(), &address) != 1) {
-      return std::unexpected(file + ": the address of pool " + watched.name + " is no IPv4 address");
+      return std::unexpected(file + ": the address of pool " + watched.name + " is not an IPv4 address");
     }
     watched.address = address.s_addr;
     spec.pools.push_back(std::move(watched));

@@ -43,7 +43,7 @@ struct FolderCloser {
 
 // A look that fails must not pass for one that saw nothing: two owners could be there unseen.
 [[noreturn]] void cannot_look(const std::string& at) {
-  std::fprintf(stderr, "hapair-demo-watcher: cannot look at %s: %s\n", at.c_str(), std::strerror(errno));
+  std::fprintf(stderr, "hapair-demo-watcher: cannot inspect %s: %s\n", at.c_str(), std::strerror(errno));
   std::abort();
 }
 

@@ -24,15 +24,15 @@ class Fault:
 
 
 FAULTS = {
-    "crash": Fault(f"the power of {VICTIM} fails", "unreachable", "fenced", boots_again=True),
+    "crash": Fault(f"{VICTIM} loses power", "unreachable", "fenced", boots_again=True),
     "hang": Fault(f"every process of {VICTIM} stops; its memory and its network still answer", "hung", "fenced",
                   boots_again=True),
-    "reset": Fault(f"the power of {VICTIM} fails and is back at once; {SURVIVOR} waits for that before it fences", "rebooted", "rebooted",
+    "reset": Fault(f"{VICTIM} is power-cycled; {SURVIVOR} is set to wait for the reboot instead of fencing", "rebooted", "rebooted",
                    hold_ms=15000),
     "agent-kill": Fault(f"hapaird on {VICTIM} is killed (SIGKILL)", "agent-hung", "", watch_s=5),
     "agent-hang": Fault(f"hapaird on {VICTIM} stops (SIGSTOP)", "agent-hung", "", watch_s=8),
     "ccm-kill": Fault(f"ccmd on {VICTIM} is killed (SIGKILL)", "ccm-gone", "", watch_s=5),
-    "reboot": Fault(f"{VICTIM} is rebooted in order", "rebooted", "released"),
+    "reboot": Fault(f"{VICTIM} reboots cleanly", "rebooted", "released"),
     "planned": Fault(f"an operator takes {POOL} over on {SURVIVOR}", "alive", "released"),
 }
 # A CCM that is back within the detection limit shows only that it is another one.
@@ -65,4 +65,4 @@ def inject(name, machines):
         if done.returncode != 0:
             raise WorldError(f"hapair takeover {POOL} on {SURVIVOR} was refused: {(done.stdout + done.stderr).strip()}")
         return began_ns
-    raise WorldError(f"there is no fault \"{name}\"")
+    raise WorldError(f"unknown fault \"{name}\"")

@@ -133,7 +133,7 @@ class Watcher:
 
     def finish(self):
         if self.process.poll() is not None:
-            raise WorldError(f"the watcher ended by itself with status {self.process.returncode}; nothing is proven")
+            raise WorldError(f"the watcher exited early with status {self.process.returncode}; nothing is proven")
         self.process.send_signal(signal.SIGTERM)
         if self.process.wait(10) != 0 or not os.path.exists(self.layout.watch_result):
             raise WorldError("the watcher left no result; nothing is proven")

@@ -154,25 +154,25 @@ class Outcome:
         offered = self.permit is not None and self.permit["fields"]["permit"] == "released"
         ends = {"permit", "pool-serving"} if self.seen.fault.takeover_due else {"verdict", "implication"}
         told = ends <= kinds and (offered or bool({"evidence", "command"} & kinds))
-        return f"hapair why {decision} on {SURVIVOR} tells what led to it and what came of it", told
+        return f"hapair why {decision} on {SURVIVOR} shows the cause and the result", told
 
     def judge(self):
         """(sentence, true or false), one for each thing that must hold."""
         seen, numbers, fault = self.seen, self.numbers(), self.seen.fault
         right = (fault.verdict, *ALSO_RIGHT.get(seen.fault_name, ()))
         points = [
-            (f"{SURVIVOR} says that {VICTIM} is {fault.verdict}", numbers["verdict"] in right),
-            ("every acknowledged write is there, read back by both clients",
+            (f"{SURVIVOR} detected that {VICTIM} was {fault.verdict}", numbers["verdict"] in right),
+            ("both clients read back every acknowledged write",
              numbers["writes_lost"] == 0 and all(result["verified"] for result in seen.client_results.values())),
-            ("the two CCMs were connected, and it is known how long that took", numbers["handshake_ms"] is not None),
+            ("the nodes completed their handshake", numbers["handshake_ms"] is not None),
             ("both clients wrote", all(result["writes_acknowledged"] > 0 for result in seen.client_results.values())),
-            ("at no sample two nodes had anything of the same pool", numbers["two_owners_ms"] == 0),
-            (f"the watcher never looked away for more than {LARGEST_GAP_ALLOWED_MS} ms",
+            ("no pool was ever in use on both nodes", numbers["two_owners_ms"] == 0),
+            (f"the watcher sampled at least every {LARGEST_GAP_ALLOWED_MS} ms",
              0 < numbers["watcher_largest_gap_ms"] <= LARGEST_GAP_ALLOWED_MS),
         ]
         if fault.takeover_due:
             points += [
-                (f"{SURVIVOR} took {POOL} over, by a permit of kind {fault.permit}", numbers["permit"] == fault.permit),
+                (f"{SURVIVOR} took {POOL} over (permit {fault.permit})", numbers["permit"] == fault.permit),
                 (f"{SURVIVOR} served {POOL}", numbers["takeover_ms"] is not None),
                 (f"the client of {POOL} wrote again", numbers["client_outage_ms"] is not None),
                 (f"{POOL} was given back to {VICTIM}", seen.home_again_ns is not None),
@@ -181,7 +181,7 @@ class Outcome:
                 points.append(("the fence was confirmed before the permit", numbers["fence_ms"] is not None))
         else:
             points += [
-                ("no takeover began and nobody was fenced", self.permit is None and self._first("fence-started") is None),
-                ("no pool was stopped, nowhere", not self.moved()),
+                ("no takeover started and no node was fenced", self.permit is None and self._first("fence-started") is None),
+                ("no pool was stopped", not self.moved()),
             ]
         return points

@@ -54,7 +54,7 @@ class Lock:
                 owner = os.pread(self.fd, 32, 0).decode(errors="replace").strip()
                 # The caretaker of a run that was killed holds the lock while it clears away.
                 if not owner.isdigit() or processes.state(int(owner)) not in (None, "Z", "X") or time.monotonic() > until:
-                    raise WorldError(f"another demonstration runs (process {owner or 'not known'} holds {self.path}); "
+                    raise WorldError(f"another demo is running (process {owner or 'unknown'} holds {self.path}); "
                                      "end it with Ctrl-C in its terminal, then start this one again") from None
                 time.sleep(0.1)
         os.ftruncate(self.fd, 0)
@@ -100,7 +100,7 @@ class Caretaker:
 def check_machine():
     """What the demonstration needs of this machine, each in a sentence."""
     if os.geteuid() != 0:
-        raise WorldError("the demonstration makes network namespaces, mounts and loop devices, which only root may: run "
+        raise WorldError("the demo needs root to create network namespaces, mounts and loop devices: run "
                          f"sudo {sys.argv[0]}")
     try:
         if not stat.S_ISCHR(os.stat("/dev/loop-control").st_mode):
@@ -167,7 +167,7 @@ class World:
         found = programs_below(self.build_folder, wanted)
         missing = [name for name in wanted if name not in found]
         if missing:
-            raise WorldError(f"{self.build_folder} does not have {', '.join(missing)}: build it, or say another folder "
+            raise WorldError(f"{self.build_folder} does not have {', '.join(missing)}: build it, or name another folder "
                              "with --build-dir")
         for path in found.values():
             shutil.copy2(path, self.layout.programs)

@@ -64,12 +64,11 @@ TEST_F(ClockWatching, a_clock_that_is_set_on_waking_is_told_however_long_the_mac
 
 TEST_F(ClockWatching, says_that_no_verdict_rests_on_it) {
   EXPECT_THAT(sentence_of(ClockJump::wall_clock_set, {.count = 1, .seen = {}, .by = -seconds(90)}),
-              HasSubstr("was set 90.000 s back: "));
+              HasSubstr("was set 90.000 s back. "));
   EXPECT_THAT(sentence_of(ClockJump::suspended, {.count = 1, .seen = {}, .by = milliseconds(1500)}),
-              HasSubstr("was suspended for 1.500 s: "));
-  for (const ClockJump kind : {ClockJump::wall_clock_set, ClockJump::suspended}) {
-    EXPECT_THAT(sentence_of(kind, {}), HasSubstr("o verdict and no takeover"));
-  }
+              HasSubstr("was suspended for 1.500 s. "));
+  EXPECT_THAT(sentence_of(ClockJump::wall_clock_set, {}), HasSubstr("not failure detection or takeover"));
+  EXPECT_THAT(sentence_of(ClockJump::suspended, {}), HasSubstr("does not count against the partner"));
 }
 
 }  // namespace

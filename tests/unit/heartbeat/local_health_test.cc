@@ -46,7 +46,7 @@ TEST_F(LocalHealthTest, NamesWhatIsShortAndHowMuch) {
   ASSERT_TRUE(memory);
   EXPECT_EQ(memory->cause, StrainCause::memory);
   EXPECT_EQ(memory->factor, 2);
-  EXPECT_THAT(memory->fact, HasSubstr("wait for memory for 25 % of the last 1.0 s"));
+  EXPECT_THAT(memory->fact, HasSubstr("memory pressure during 25 % of the last 1.0 s"));
   const auto stolen = second({}, {}, 120);
   ASSERT_TRUE(stolen) << "worse than what was";
   EXPECT_EQ(stolen->cause, StrainCause::stolen);
@@ -66,7 +66,7 @@ TEST_F(LocalHealthTest, BlamesItselfForItsOwnLateness) {
   ASSERT_TRUE(strain);
   EXPECT_EQ(strain->cause, StrainCause::late);
   EXPECT_EQ(strain->factor, 2);
-  EXPECT_THAT(strain->fact, HasSubstr("45.0 ms late"));
+  EXPECT_THAT(strain->fact, HasSubstr("scheduling delay of 45.0 ms"));
   EXPECT_EQ(second({}, {}, 0, {}, seconds(5))->factor, 4);
 }
 
@@ -110,7 +110,7 @@ TEST_F(LocalHealthTest, APauseIsToldAlsoToWhoIsLateAlready) {
   const auto pause = second({}, {}, 0, {}, seconds(5));
   ASSERT_TRUE(pause);
   EXPECT_EQ(pause->factor, 4);
-  EXPECT_THAT(pause->fact, HasSubstr("5000.0 ms late"));
+  EXPECT_THAT(pause->fact, HasSubstr("scheduling delay of 5000.0 ms"));
   EXPECT_FALSE(second({}, {}, 0, {}, seconds(6)));
 }
 
@@ -148,7 +148,7 @@ TEST_F(Watching, waits_longer_while_this_node_is_strained_and_no_longer_than_the
   EXPECT_EQ(verdict(), Verdict::alive);
   waits(1);
   EXPECT_EQ(verdict(), Verdict::unreachable);
-  EXPECT_THAT(because(), HasSubstr("(limit 120.0 ms)"));
+  EXPECT_THAT(because(), HasSubstr("(timeout 120.0 ms)"));
   watch_.widen(1000);
   EXPECT_EQ(watch_.rail_detector().limit(), milliseconds(500));
   watch_.widen(1);

@@ -37,7 +37,7 @@ TEST_F(WatchingClients, says_storage_stalled_when_work_is_outstanding_and_none_i
   EXPECT_EQ(verdict(), Verdict::alive) << "below the limit that the client told";
   stands(1);
   EXPECT_EQ(verdict(), Verdict::storage_stalled);
-  EXPECT_NE(because().find("target moved for the last time: 100 done"), std::string::npos) << because();
+  EXPECT_NE(because().find("last I/O progress of consumer target: 100 done"), std::string::npos) << because();
   EXPECT_NE(because().find("3 outstanding"), std::string::npos) << because();
 }
 
@@ -118,7 +118,7 @@ TEST_F(WatchingClients, work_may_stand_for_longer_while_this_node_is_strained) {
   EXPECT_EQ(verdict(), Verdict::alive) << "four times the limit that the client told";
   stands(1);
   EXPECT_EQ(verdict(), Verdict::storage_stalled);
-  EXPECT_NE(because().find("stands for 800 ms (limit 800 ms)"), std::string::npos) << because();
+  EXPECT_NE(because().find("stalled for 800 ms (timeout 800 ms)"), std::string::npos) << because();
 }
 
 TEST_F(WatchingClients, work_that_stood_while_this_node_was_strained_is_judged_when_it_is_well_again) {

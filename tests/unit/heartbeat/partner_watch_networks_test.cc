@@ -14,10 +14,10 @@ TEST_F(Watching, says_interconnect_lost_when_a_network_beats) {
   }
   EXPECT_EQ(verdict(), Verdict::interconnect_lost);
   EXPECT_EQ(verdicts_, std::vector{Verdict::interconnect_lost}) << "never unreachable on the way";
-  EXPECT_NE(because().find("network mgmt: the partner beats there"), std::string::npos) << because();
+  EXPECT_NE(because().find("network mgmt: the partner's heartbeats arrive here"), std::string::npos) << because();
   waits(50);
   EXPECT_EQ(verdict(), Verdict::unreachable) << "the network went silent too";
-  EXPECT_NE(because().find("network mgmt: the beat stands"), std::string::npos) << because();
+  EXPECT_NE(because().find("network mgmt: the heartbeat has been missing"), std::string::npos) << because();
   beats_on(0);
   EXPECT_EQ(verdict(), Verdict::interconnect_lost);
 }
@@ -42,7 +42,8 @@ TEST_F(Watching, does_not_say_hung_of_a_page_that_stands_while_a_network_beats) 
     look();
   }
   EXPECT_EQ(verdicts_, std::vector{Verdict::interconnect_lost});
-  EXPECT_NE(because().find("rail ib0: the page is readable, and the CCM's beat stands"), std::string::npos)
+  EXPECT_NE(because().find("rail ib0: its status is readable, but ccmd's heartbeat has been missing"),
+            std::string::npos)
       << because();
   looks(10);
   EXPECT_EQ(verdict(), Verdict::hung) << "the network went silent too";
@@ -83,7 +84,7 @@ TEST_F(Watching, calls_a_network_that_has_no_name_by_its_number) {
     waits(1);
   }
   EXPECT_EQ(verdict(), Verdict::interconnect_lost);
-  EXPECT_NE(because().find("network 1: the partner beats there"), std::string::npos) << because();
+  EXPECT_NE(because().find("network 1: the partner's heartbeats arrive here"), std::string::npos) << because();
 }
 
 TEST_F(Watching, a_network_says_nothing_against_a_partner_that_the_rails_show) {
@@ -162,7 +163,7 @@ TEST_F(WatchingDisk, a_beat_that_lay_on_the_disk_is_no_sign_of_life_after_the_ra
   EXPECT_EQ(verdict(), Verdict::alive) << "not decided: the disk may beat on";
   waits(20);
   EXPECT_EQ(verdicts_, std::vector{Verdict::unreachable});
-  EXPECT_NE(because().find("disk mailbox: the beat stands"), std::string::npos) << because();
+  EXPECT_NE(because().find("disk mailbox: the heartbeat has been missing"), std::string::npos) << because();
 }
 
 TEST_F(WatchingDisk, nor_is_one_that_is_read_when_the_partner_is_unreachable_already) {
@@ -181,7 +182,7 @@ TEST_F(WatchingDisk, one_that_beats_on_is_cut_off_from_the_rails) {
   }
   waits(1);
   EXPECT_EQ(verdicts_, std::vector{Verdict::interconnect_lost});
-  EXPECT_NE(because().find("disk mailbox: the partner beats there"), std::string::npos) << because();
+  EXPECT_NE(because().find("disk mailbox: the partner's heartbeats arrive here"), std::string::npos) << because();
 }
 
 TEST_F(WatchingDisk, is_waited_for_after_this_nodes_own_ccm_restarted) {

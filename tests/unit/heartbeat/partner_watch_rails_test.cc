@@ -196,8 +196,7 @@ TEST_F(Watching, names_the_rail_that_was_answered_last_when_all_are_silent) {
     observe(failed);
   }
   EXPECT_EQ(verdict(), Verdict::unreachable);
-  EXPECT_NE(because().find("rail ib0: the last read of the partner's page that was answered"), std::string::npos)
-      << because();
+  EXPECT_NE(because().find("rail ib0: last successful read of the partner's status"), std::string::npos) << because();
 }
 
 TEST_F(Watching, does_not_take_a_stranger_on_one_rail_for_the_partner_that_another_proves) {

@@ -7,7 +7,7 @@ namespace {
 
 TEST_F(Watching, knows_nothing_before_the_first_observation) { EXPECT_EQ(verdict(), Verdict::unknown); }
 
-// The table of DESIGN.md, section 4, row by row.
+// The table of docs/concepts.md, row by row.
 
 TEST_F(Watching, says_alive_when_the_beats_move) {
   looks(3);
@@ -23,7 +23,7 @@ TEST_F(Watching, says_agent_hung_when_only_the_agents_beat_stands) {
   looks(3);
   EXPECT_EQ(verdict(), Verdict::agent_hung);
   EXPECT_FALSE(watch_.assessment().agent_left);
-  EXPECT_NE(because().find("agent's beat moved for the last time"), std::string::npos) << because();
+  EXPECT_NE(because().find("last heartbeat from hapaird"), std::string::npos) << because();
 }
 
 TEST_F(Watching, says_hung_when_the_page_is_readable_and_no_beat_moves) {
@@ -151,7 +151,8 @@ TEST_F(Watching, says_interconnect_lost_while_a_partner_that_cannot_be_read_writ
     writes(20, error);
     EXPECT_EQ(verdict(), Verdict::interconnect_lost) << text_of(error);
     EXPECT_TRUE(std::ranges::none_of(verdicts_, may_cost_a_takeover)) << text_of(error);
-    EXPECT_NE(because().find("rail ib0: the partner writes its beats into this node's memory"), std::string::npos)
+    EXPECT_NE(because().find("rail ib0: the partner's heartbeats arrive, but its status cannot be read"),
+              std::string::npos)
         << because();
   }
   fails(FabricError::deadline, 20);
@@ -221,7 +222,7 @@ TEST_F(Watching, repeats_what_the_page_without_proof_says_is_wrong) {
   page_.trouble = ccm::kTroubleNoKey;
   looks(20);
   ASSERT_EQ(verdict(), Verdict::unproven);
-  EXPECT_THAT(watch_.assessment().because.back().fact, testing::EndsWith("; it says: it has no usable key"));
+  EXPECT_THAT(watch_.assessment().because.back().fact, testing::EndsWith("; it reports: it has no usable key"));
 }
 
 TEST_F(Watching, takes_no_phase_from_a_page_that_carries_only_the_handshakes_proof) {
@@ -451,7 +452,7 @@ TEST(WatchingPhases, makes_a_stalled_phase_evidence_once_and_leaves_the_verdict_
   EXPECT_EQ(stalled->since, first->since);
   ASSERT_TRUE(stalled->stalled);
   EXPECT_EQ(stalled->stalled->phase, BootPhase::early);
-  EXPECT_EQ(stalled->because.back().fact, "it is stalled in phase early for 61 s (bound 60 s)");
+  EXPECT_EQ(stalled->because.back().fact, "it has been stalled in phase early for 61 s (timeout 60 s)");
   EXPECT_FALSE(look(seconds(62)));
   seen.page->phase = BootPhase::root;
   const auto moved = look(Duration{});

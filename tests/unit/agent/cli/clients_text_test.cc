@@ -96,20 +96,20 @@ TEST(ClientsText, TellsBeatsWorkAndPortsOfBothNodes) {
   EXPECT_EQ(clients_text(nodes, {}),
             "alpha (this node)\n"
             "  hapaird: registered\n"
-            "    beats: every 20 ms\n"
-            "    work: tells nothing of its work\n"
+            "    heartbeat: every 20 ms\n"
+            "    I/O: not reported\n"
             "  mirror: registered\n"
-            "    beats: stands; due every 20 ms\n"
-            "    work: 8120 done, 2 outstanding, may stand for 5.0 s\n"
+            "    heartbeat: stopped; expected every 20 ms\n"
+            "    I/O: 8120 done, 2 outstanding, stall timeout 5.0 s\n"
             "    port 0 ready over ib0, 64 MiB\n"
             "\n"
             "beta (partner)\n"
             "  hapaird: registered\n"
-            "    beats: every 20 ms, silent after 60 ms\n"
-            "    work: tells nothing of its work\n"
+            "    heartbeat: every 20 ms, timeout 60 ms\n"
+            "    I/O: not reported\n"
             "  mirror: registered\n"
-            "    beats: stands; due every 20 ms\n"
-            "    work: stands still: 8120 done, 2 outstanding, may stand for 5.0 s, last moved 6.2 s ago\n"
+            "    heartbeat: stopped; expected every 20 ms\n"
+            "    I/O: stalled: 8120 done, 2 outstanding, stall timeout 5.0 s, last progress 6.2 s ago\n"
             "    port 0 open over ib0, 4 KiB\n");
   EXPECT_EQ(clients_json(nodes)["nodes"][1]["clients"][1]["stalled"], true);
 }
@@ -118,7 +118,12 @@ TEST(ClientsText, SaysWhyThePartnersAreNotKnown) {
   const std::string text = clients_text({{.node = "", .partner = false, .problem = "", .clients = {}},
                                          {.node = "", .partner = true, .problem = "no page is read", .clients = {}}},
                                         {});
-  EXPECT_EQ(text, "this node\n  no client is registered with its CCM\n\npartner\n  no page is read\n");
+  EXPECT_EQ(text,
+            "this node\n"
+            "  no consumer is registered with its CCM\n"
+            "\n"
+            "partner\n"
+            "  no page is read\n");
 }
 
 }  // namespace

@@ -39,7 +39,7 @@ class Handler final : public agent::ControlHandler {
   }
   agent::CommandReply reload(const std::string& by) override {
     reloads.push_back(by);
-    return {refusal.empty(), refusal.empty() ? "in force now: alerts" : refusal, 0};
+    return {refusal.empty(), refusal.empty() ? "applied: alerts" : refusal, 0};
   }
   std::vector<std::string> reloads;
   control::v1::FleetReply fleet() override { return fleet_reply; }
@@ -129,11 +129,11 @@ TEST_F(TheHapairCommand, SaysWhatToDoWhereTheAgentDoesNotRun) {
   for (const char* name : {"status", "why", "events", "takeover", "giveback"}) {
     const auto result = run({name});
     EXPECT_EQ(result.code, 3) << name;
-    EXPECT_THAT(result.err, HasSubstr("hapaird does not run on this node"));
+    EXPECT_THAT(result.err, HasSubstr("hapaird is not running on this node"));
     EXPECT_THAT(result.err, HasSubstr("systemctl start hapaird"));
   }
   EXPECT_EQ(Json::parse(run({"status", "--json"}).out)["error"].get<std::string>().substr(0, 20),
-            "hapaird does not run");
+            "hapaird is not runni");
 }
 
 TEST_F(TheHapairCommand, ShowsTheStatusWithoutColourWhereNobodyWatches) {
@@ -148,7 +148,7 @@ TEST_F(TheHapairCommand, PrintsMetricsAlsoWhereThereIsNoAgentToAsk) {
   const auto none = run({"metrics"});
   EXPECT_EQ(none.code, 3);
   EXPECT_THAT(none.out, HasSubstr("\nhapair_up 0\n"));
-  EXPECT_THAT(none.err, HasSubstr("hapaird does not run on this node"));
+  EXPECT_THAT(none.err, HasSubstr("hapaird is not running on this node"));
   serve();
   const auto result = run({"metrics"});
   EXPECT_EQ(result.code, 0) << result.err;
@@ -174,14 +174,15 @@ TEST_F(TheHapairCommand, SaysWhatWasWrongWithItsArguments) {
     EXPECT_EQ(result.out, "");
     return result.err;
   };
-  EXPECT_THAT(wrong({"stauts"}), HasSubstr("there is no command \"stauts\"; did you mean \"status\"?"));
-  EXPECT_THAT(wrong({"everything"}), HasSubstr("there is no command \"everything\"\n"));
-  EXPECT_THAT(wrong({}), HasSubstr("which command? (status is a good first one)"));
-  EXPECT_THAT(wrong({"maintenance"}), HasSubstr("which command? One of: maintenance on, maintenance off\n"));
+  EXPECT_THAT(wrong({"stauts"}), HasSubstr("unknown command \"stauts\"; did you mean \"status\"?"));
+  EXPECT_THAT(wrong({"everything"}), HasSubstr("unknown command \"everything\"\n"));
+  EXPECT_THAT(wrong({}), HasSubstr("a command is required; try hapair status"));
+  EXPECT_THAT(wrong({"maintenance"}),
+              HasSubstr("a command is required; choose one of: maintenance on, maintenance off\n"));
   for (const char* command : {"maintenance", "cluster"}) EXPECT_THAT(wrong({command}), Not(HasSubstr("show")));
-  EXPECT_THAT(wrong({"pools"}), HasSubstr("there is no command \"pools\"\n"));
+  EXPECT_THAT(wrong({"pools"}), HasSubstr("unknown command \"pools\"\n"));
   EXPECT_THAT(wrong({"--now", "status"}), HasSubstr("--now"));
-  EXPECT_THAT(wrong({"rails", "--older", "3"}), HasSubstr("not expected: --older 3\n"));
+  EXPECT_THAT(wrong({"rails", "--older", "3"}), HasSubstr("unexpected argument: --older 3\n"));
   EXPECT_THAT(wrong({"maintenance", "on"}), HasSubstr("--reason TEXT"));
   EXPECT_THAT(wrong({"disable", "takeover"}), HasSubstr("--reason TEXT"));
   EXPECT_THAT(wrong({"disable"}), HasSubstr("found nothing to disable or enable; allowed: takeover, giveback"));
@@ -221,7 +222,7 @@ TEST_F(TheHapairCommand, SaysThatNoRecordIsLikeWhatWasAskedFor) {
   EXPECT_EQ(run({"events", "--pool", "pool-b"}).err, "");
   const auto none = run({"events", "--pool", "pool-a"});
   EXPECT_EQ(none.out, "");
-  EXPECT_THAT(none.err, HasSubstr("no record is like that"));
+  EXPECT_THAT(none.err, HasSubstr("no matching events"));
 }
 
 TEST_F(TheHapairCommand, ShowsEventsAndWhy) {
@@ -250,7 +251,7 @@ TEST_F(TheHapairCommand, GivesCommandsAndTheirRefusals) {
   EXPECT_EQ(handler_.commands[1].kind, OperatorCommand::Kind::giveback);
   const auto unknown = run({"takeover", "pool-x"});
   EXPECT_EQ(unknown.code, 1);
-  EXPECT_EQ(unknown.err, "hapair: refused: there is no pool pool-x; the pools of this pair: pool-a, pool-b\n");
+  EXPECT_EQ(unknown.err, "hapair: refused: unknown pool pool-x; this pair's pools are: pool-a, pool-b\n");
   handler_.refusal = "beta is alive";
   const auto refused = run({"takeover", "--json"});
   EXPECT_EQ(refused.code, 1);
@@ -294,7 +295,7 @@ TEST_F(TheHapairCommand, TellsTheAgentWhatPacemakerTellsItsAlertAgents) {
   const std::vector<std::string> lost{"CRM_alert_kind=node", "CRM_alert_node=beta", "CRM_alert_desc=lost"};
   const auto nobody = run({"cluster", "alert"}, lost);
   EXPECT_EQ(nobody.code, 3);
-  EXPECT_THAT(nobody.err, HasSubstr("hapaird does not run on this node"));
+  EXPECT_THAT(nobody.err, HasSubstr("hapaird is not running on this node"));
   serve();
   const auto told = run({"cluster", "alert"}, lost);
   EXPECT_EQ(told.code, 0) << told.err;
@@ -305,8 +306,8 @@ TEST_F(TheHapairCommand, TellsTheAgentWhatPacemakerTellsItsAlertAgents) {
   const auto unknown = run({"cluster", "alert"}, {"CRM_alert_kind=weather"});
   EXPECT_EQ(unknown.code, 2);
   EXPECT_EQ(unknown.err,
-            "hapair: this is no alert of Pacemaker's: CRM_alert_kind: found \"weather\"; allowed: node, fencing, "
-            "resource, attribute, as Pacemaker gives it to its alert agents\n");
+            "hapair: not a Pacemaker alert: CRM_alert_kind: found \"weather\"; allowed: node, fencing, resource, "
+            "attribute\n");
   EXPECT_EQ(run({"cluster", "alert"}).code, 2);
   EXPECT_EQ(handler_.alerts.size(), 1U);
   handler_.refusal = "the arbiter is \"none\"";
@@ -329,7 +330,7 @@ TEST_F(TheHapairCommand, GivesAnAgentThatHangsUpSoonWhenItHasAnAlert) {
   const auto running = runner.run(spec, [&](agent::ProcessResult got) { result = std::move(got); });
   ASSERT_TRUE(other.run_until([&] { return result.has_value(); }, std::chrono::seconds(40)));
   EXPECT_EQ(result->code, 1);
-  EXPECT_THAT(result->err, HasSubstr("gave no answer for 3 s: it hangs"));
+  EXPECT_THAT(result->err, HasSubstr("did not answer within 3 s. It appears hung"));
 }
 
 TEST_F(TheHapairCommand, WaitsForTheEndOfADecision) {
@@ -362,11 +363,11 @@ TEST_F(TheHapairCommand, WaitsForAFenceThatWasBegunAndSaysHowItEnded) {
     reply.mutable_cluster_fence()->set_number(5);
     if (++asked < 3) return;
     reply.mutable_cluster_fence()->set_state(asked < 5 ? "taken" : "done");
-    reply.mutable_cluster_fence()->set_reason(asked < 5 ? "" : "beta is seen in another life of its kernel");
+    reply.mutable_cluster_fence()->set_reason(asked < 5 ? "" : "beta reported a new boot ID");
   };
   const auto done = run({"cluster", "fence", "--node", "beta", "--timeout-s", "20"});
   EXPECT_EQ(done.code, 0) << done.err;
-  EXPECT_THAT(done.out, HasSubstr("another life"));
+  EXPECT_THAT(done.out, HasSubstr("new boot ID"));
   EXPECT_EQ(handler_.fence_limit, std::chrono::seconds(23));
   handler_.adjust = [](control::v1::StatusReply& reply) {
     reply.mutable_cluster_fence()->set_number(5);
@@ -382,26 +383,26 @@ TEST_F(TheHapairCommand, WaitsForAFenceThatWasBegunAndSaysHowItEnded) {
   };
   const auto replaced = run({"cluster", "fence", "--node", "beta"});
   EXPECT_EQ(replaced.code, 1);
-  EXPECT_THAT(replaced.err, HasSubstr("a later request took its place"));
+  EXPECT_THAT(replaced.err, HasSubstr("replaced by a later one"));
 }
 
 TEST_F(TheHapairCommand, FencesNobodyButThePartner) {
   serve();
   const auto other = run({"cluster", "fence", "--node", "alpha"});
   EXPECT_EQ(other.code, 1);
-  EXPECT_THAT(other.err, HasSubstr("it is beta that alpha can reset"));
+  EXPECT_THAT(other.err, HasSubstr("alpha can reset only beta"));
   EXPECT_EQ(run({"cluster", "fence"}).code, 2) << "nobody is reset for a slip of the keys";
   EXPECT_EQ(handler_.fence_limit, std::chrono::seconds(0)) << "nobody was asked";
   handler_.refusal = "the arbiter is \"none\"";
   EXPECT_THAT(run({"cluster", "fence", "--node", "beta"}).err, HasSubstr("refused: the arbiter is \"none\""));
   handler_.adjust = [](control::v1::StatusReply& reply) { reply.set_partner_in_cluster("beta.example"); };
   EXPECT_EQ(run({"cluster", "fence-list"}).out, "beta.example\n");
-  EXPECT_THAT(run({"cluster", "power", "--node", "beta.example"}).err, HasSubstr("cannot be told"));
+  EXPECT_THAT(run({"cluster", "power", "--node", "beta.example"}).err, HasSubstr("cannot tell"));
 }
 
 TEST_F(TheHapairCommand, TellsWhetherThePartnerCouldBeFenced) {
   serve();
-  EXPECT_THAT(run({"cluster", "fence-monitor"}).err, HasSubstr("fence_hapair is for"));
+  EXPECT_THAT(run({"cluster", "fence-monitor"}).err, HasSubstr("fence_hapair needs"));
   std::string handshake = "lost";
   handler_.adjust = [&](control::v1::StatusReply& reply) {
     reply.set_arbiter("pacemaker");
@@ -418,7 +419,7 @@ TEST_F(TheHapairCommand, TellsWhetherThePartnerCouldBeFenced) {
 TEST_F(TheHapairCommand, ChecksAConfiguration) {
   const auto bad = run({"check"});
   EXPECT_EQ(bad.code, 78);
-  EXPECT_THAT(bad.err, HasSubstr(config_ + ":1:1: pair: found nothing; allowed: a text (this key is required)"));
+  EXPECT_THAT(bad.err, HasSubstr(config_ + ":1:1: pair: found nothing; allowed: a string (this key is required)"));
   EXPECT_EQ(Json::parse(run({"check", "--json"}).out)["ok"], false);
   const std::string good =
       folder_.write("good.json",
@@ -434,8 +435,8 @@ TEST_F(TheHapairCommand, ChecksAConfiguration) {
   std::filesystem::permissions(folder_ / "key", std::filesystem::perms::owner_read);
   const std::string ok = run({"check", good}).out;
   EXPECT_TRUE(ok.starts_with(good + ": ok\n")) << ok;
-  EXPECT_THAT(ok, HasSubstr("every rail is cut, both nodes live\n"));
-  EXPECT_THAT(ok, HasSubstr("its own time        the claim is on this node's disk\n"));
+  EXPECT_THAT(ok, HasSubstr("all rails fail while both nodes are healthy\n"));
+  EXPECT_THAT(ok, HasSubstr("no fixed limit      this node writes its claim to disk\n"));
   const Json json = Json::parse(run({"check", good, "--json"}).out);
   EXPECT_TRUE(json["ok"]);
   EXPECT_EQ(json["takeover"][0]["at_most_ms"], 40.0);
@@ -460,7 +461,7 @@ TEST_F(TheHapairCommand, SaysBesideOkWhatIsWrongOnTheNodeAsItRuns) {
   const auto warned = run({"check", file});
   EXPECT_EQ(warned.code, 0) << warned.err;
   EXPECT_TRUE(warned.out.starts_with(file + ": ok, with warnings\n")) << warned.out;
-  EXPECT_THAT(warned.out, HasSubstr("the watchdog /dev/watchdog-of-none is not there"));
+  EXPECT_THAT(warned.out, HasSubstr("the watchdog /dev/watchdog-of-none does not exist"));
   EXPECT_EQ(Json::parse(run({"check", file, "--json"}).out)["warnings"].size(), 1U);
   written(",\"alerts\":[{\"path\":\"/nowhere/alert.sh\"}]");
   const auto missing = run({"check", file});
@@ -502,14 +503,14 @@ TEST_F(TheHapairCommand, ChecksAContainersWatchdogBeforeTheContainerRuns) {
                              "\"resources\":[{\"name\":\"web\",\"type\":\"systemd:web.service\"}]}]}");
   };
   const std::string own = "\"boot_id_file\":\"" + boot_id + "\",";
-  EXPECT_THAT(run({"check", written("", "")}).err, HasSubstr("boot_id_file is the kernel's"));
+  EXPECT_THAT(run({"check", written("", "")}).err, HasSubstr("boot_id_file is the host kernel's"));
   const std::string file = written("", own);
-  EXPECT_THAT(run({"check", file}).out, HasSubstr("no lease rests on this watchdog"));
+  EXPECT_THAT(run({"check", file}).out, HasSubstr("leases do not use this watchdog"));
   EXPECT_FALSE(Json::parse(run({"check", file, "--json"}).out)["watchdog"]["fit_for_leases"]);
   written(",\"container_covers_pools\":true", own);
   const std::string promised = run({"check", file}).out;
-  EXPECT_THAT(promised, HasSubstr("because " + file + " promises (ccm.watchdog.container_covers_pools)"));
-  EXPECT_THAT(promised, HasSubstr("services of the host's kernel that resources set up: LIO targets"));
+  EXPECT_THAT(promised, HasSubstr("because " + file + " sets ccm.watchdog.container_covers_pools"));
+  EXPECT_THAT(promised, HasSubstr("host kernel services that resources set up: LIO targets"));
   EXPECT_TRUE(Json::parse(run({"check", file, "--json"}).out)["watchdog"]["fit_for_leases"]);
 }
 
@@ -567,17 +568,14 @@ TEST_F(TheHapairCommand, AnswersInJsonAsItsSchemasSay) {
 }
 
 TEST_F(TheHapairCommand, SuggestsTheOptionThatWasLikelyMeant) {
-  EXPECT_THAT(run({"takeover", "--forse"}).err, HasSubstr("not expected: --forse; did you mean --force?\n"));
+  EXPECT_THAT(run({"takeover", "--forse"}).err, HasSubstr("unexpected argument: --forse; did you mean --force?\n"));
   EXPECT_THAT(run({"events", "--folow"}).err, HasSubstr("did you mean --follow?"));
 }
 
 TEST_F(TheHapairCommand, DrawsNothingAnewWhereThereIsNoTerminal) {
   const auto result = run({"top"});
   EXPECT_EQ(result.code, 2);
-  EXPECT_EQ(
-      result.err,
-      "hapair: there is no terminal here: use hapair status for how it stands, and hapair events --follow for what "
-      "comes\n");
+  EXPECT_EQ(result.err, "hapair: this command needs a terminal; use hapair status or hapair events --follow instead\n");
 }
 
 TEST_F(TheHapairCommand, TellsTheNamesThatCompleteItAndNothingWithoutAnAgent) {

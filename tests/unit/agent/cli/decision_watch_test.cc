@@ -40,7 +40,7 @@ TEST(ADecision, ThatLeftAPoolElsewhereFailedAsATakeover) {
   watch.add(move("pool-b", "elsewhere", "error", "no fence was confirmed"));
   ASSERT_TRUE(watch.outcome());
   EXPECT_FALSE(watch.outcome()->succeeded);
-  EXPECT_EQ(watch.outcome()->text, "pool-b is with the partner; no fence was confirmed");
+  EXPECT_EQ(watch.outcome()->text, "pool-b is assigned to the partner; no fence was confirmed");
 }
 
 TEST(ADecision, ThatLeftAPoolElsewhereSucceededAsAGiveback) {

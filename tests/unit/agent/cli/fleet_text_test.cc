@@ -49,9 +49,9 @@ TEST(FleetText, IsARowForEachNode) {
   EXPECT_EQ(fleet_text(fleet_of_two(), {}),
             "2 nodes in 1 pair   (group hapair, seen by alpha of east)\n"
             "\n"
-            "pair  node   state    partner      news of  pools\n"
+            "pair  node   state    partner      updated  pools\n"
             "east  alpha  serving  beta alive   1.0 s    tank serving (alpha, epoch 7)\n"
-            "      beta   standby  alpha alive  1.0 s    tank elsewhere (owner not known, epoch 7)\n");
+            "      beta   standby  alpha alive  1.0 s    tank elsewhere (owner unknown, epoch 7)\n");
 }
 
 TEST(FleetText, SaysWhatToLookAt) {
@@ -65,8 +65,10 @@ TEST(FleetText, SaysWhatToLookAt) {
   EXPECT_THAT(text, HasSubstr("2 nodes in 1 pair, 1 lost   ("));
   EXPECT_THAT(text, HasSubstr("lost (was serving)"));
   EXPECT_THAT(text, HasSubstr("\nattention\n  alpha of east is lost\n"));
-  EXPECT_THAT(text, HasSubstr("\nmessages that were no news: 5 garbage, 2 newer\n"));
-  EXPECT_THAT(text, HasSubstr("\nmonitoring's keys are not written: the map takes nothing\n"));
+  EXPECT_THAT(text, HasSubstr("\n"
+                              "ignored messages: 5 garbage, 2 newer\n"));
+  EXPECT_THAT(text, HasSubstr("\n"
+                              "cannot write the monitoring keys: the map takes nothing\n"));
 }
 
 TEST(FleetText, OfAConflictSaysSo) {
@@ -90,21 +92,24 @@ TEST(FleetText, SaysThatNoFleetWasEverSeen) {
   fleet.set_since_ns(fleet.now_ns() - 12 * kSecond);
   fleet.set_problem("no Corosync runs here");
   EXPECT_THAT(fleet_text(fleet, {}),
-              testing::StartsWith("no Corosync runs here (group hapair): this node has not seen a fleet since hapaird "
-                                  "started; see that Corosync runs here (systemctl start corosync)"));
+              testing::StartsWith("no Corosync runs here (group hapair): no fleet has been seen since hapaird started. "
+                                  "Start Corosync (systemctl start corosync)"));
 }
 
 TEST(FleetText, SaysFirstThatCorosyncIsGone) {
   FleetReply fleet = fleet_of_two();
   fleet.set_connected(false);
   fleet.set_since_ns(fleet.now_ns() - 12 * kSecond);
-  fleet.set_problem("Corosync has gone");
+  fleet.set_problem("lost the connection to Corosync");
   EXPECT_THAT(
       fleet_text(fleet, {}),
-      testing::StartsWith("Corosync has gone (group hapair): this node has not seen the fleet for 12.0 s; it joins "
-                          "again by itself\n2 nodes in 1 pair, as last heard:\n\npair"));
+      testing::StartsWith(
+          "lost the connection to Corosync (group hapair): no fleet data for 12.0 s; hapaird rejoins automatically\n"
+          "2 nodes in 1 pair, last known state:\n"
+          "\n"
+          "pair"));
   fleet.clear_nodes();
-  EXPECT_THAT(fleet_text(fleet, {}), Not(HasSubstr("as last heard")));
+  EXPECT_THAT(fleet_text(fleet, {}), Not(HasSubstr("last known state")));
 }
 
 }  // namespace

@@ -65,9 +65,10 @@ TEST(TheTransitions, AsADotDiagramHaveEveryRow) {
 
 TEST(TheTransitions, AsTextHaveEveryRowBelowItsState) {
   const std::string text = fsm_text({});
-  EXPECT_THAT(text, HasSubstr("\nclaiming\n"
+  EXPECT_THAT(text, HasSubstr("\n"
+                              "claiming\n"
                               "  durable -> fencing\n"
-                              "      the claim is durable: now the proof that the partner stopped\n"));
+                              "      the claim is on disk; waiting for proof that the partner has stopped\n"));
   EXPECT_THAT(text, HasSubstr("  fence-confirmed [by the partner itself] -> acquiring\n"));
   const auto lines = lines_of(text);
   for (const Transition& row : agent::transitions()) {
@@ -83,9 +84,9 @@ TEST(TheTransitions, AsJsonHaveEveryRow) {
   const Json json = fsm_json();
   ASSERT_EQ(json["transitions"].size(), agent::transitions().size());
   EXPECT_EQ(json["transitions"][0].dump(),
-            "{\"from\":\"probing\",\"event\":\"all-running\",\"guard\":\"the partner runs it at a higher epoch\","
-            "\"to\":\"stopping\",\"sentence\":\"it runs here, and the partner runs it at a higher epoch: it must stop "
-            "here\"}");
+            "{\"from\":\"probing\",\"event\":\"all-running\",\"guard\":\"the partner runs it at a higher "
+            "epoch\",\"to\":\"stopping\",\"sentence\":\"running here, but the partner runs it at a higher epoch; "
+            "stopping\"}");
 }
 
 }  // namespace

@@ -105,7 +105,7 @@ TEST_F(AMailboxDisk, ShowsForEachPoolWhatIsDecidedAndABallotUnderWay) {
   configure(1);
   EXPECT_EQ(run({"init", devices_[0]}).code, 0);
   EXPECT_THAT(run({"show"}).out, HasSubstr("version 3, 40 blocks of 4096 bytes"));
-  EXPECT_THAT(run({"show"}).out, HasSubstr("pool-a: nothing is decided yet"));
+  EXPECT_THAT(run({"show"}).out, HasSubstr("pool-a: no owner committed yet"));
   claim(true, 0);
   const ccm::SlotPlace place{.of = of(false),
                              .writer = ccm::PairSide::upper,
@@ -117,13 +117,13 @@ TEST_F(AMailboxDisk, ShowsForEachPoolWhatIsDecidedAndABallotUnderWay) {
   ccm::OwnershipSlot slot{.life = 9, .sequence = 3, .founded = true, .instance = 2, .ballot = 4};
   slot.decided = {1, {Epoch(7), ccm::PairSide::lower}};
   write(devices_[0], place.block(), ccm::encode_slot(slot, place, key));
-  EXPECT_THAT(run({"show"}).out, HasSubstr("  pool-a: decided for alpha at epoch 7 (instance 1)\n"
-                                           "  pool-a: ballot 4 of beta is under way in instance 2: no vote yet\n"
-                                           "  pool-b: nothing is decided yet\n"));
+  EXPECT_THAT(run({"show"}).out, HasSubstr("  pool-a: committed to alpha at epoch 7 (instance 1)\n"
+                                           "  pool-a: ballot 4 of beta is in progress in instance 2: no vote yet\n"
+                                           "  pool-b: no owner committed yet\n"));
   slot.voted_in = 4;
   slot.vote = {Epoch(8), ccm::PairSide::upper};
   write(devices_[0], place.block(), ccm::encode_slot(slot, place, key));
-  EXPECT_THAT(run({"show"}).out, HasSubstr("a vote for beta at epoch 8, which may be decided"));
+  EXPECT_THAT(run({"show"}).out, HasSubstr("a vote for beta at epoch 8, which may be committed"));
   const Json shown = Json::parse(run({"show", "--json"}).out)["disks"][0]["pools"][0];
   EXPECT_EQ(shown["owner"], "alpha");
   EXPECT_EQ(shown["epoch"], 7);
@@ -145,8 +145,9 @@ TEST_F(AMailboxDisk, ShowsOnThreeDisksWhatEachSays) {
 TEST_F(AMailboxDisk, OfAnEvenNumberSaysWhichDecidesNothing) {
   configure(2);
   for (const std::string& device : devices_) EXPECT_EQ(run({"init", device}).code, 0);
-  EXPECT_THAT(run({"show", devices_[0]}).out, HasSubstr("pool-a: nothing is decided yet"));
-  EXPECT_THAT(run({"show", devices_[1]}).out, HasSubstr("decides nothing: of an even number of disks one is left out"));
+  EXPECT_THAT(run({"show", devices_[0]}).out, HasSubstr("pool-a: no owner committed yet"));
+  EXPECT_THAT(run({"show", devices_[1]}).out,
+              HasSubstr("not used for arbitration, because the number of disks is even"));
 }
 
 TEST_F(AMailboxDisk, SaysWhichSlotCannotBeUsedAndWhatToDo) {
@@ -154,12 +155,11 @@ TEST_F(AMailboxDisk, SaysWhichSlotCannotBeUsedAndWhatToDo) {
   EXPECT_EQ(run({"init", devices_[0]}).code, 0);
   claim(true, 0);
   folder_.write("key", "another secret of this pair, as long as the first one");
-  EXPECT_THAT(run({"show"}).out,
-              HasSubstr("pool-a: what alpha wrote about its ownership cannot be used: it does not carry "
-                        "the MAC of this pair's key: compare the two key files"));
+  EXPECT_THAT(run({"show"}).out, HasSubstr("pool-a: the ownership slot of alpha is unusable: the slot failed "
+                                           "authentication; compare the two key files"));
   const auto checked = run({"check"});
   EXPECT_EQ(checked.code, 1);
-  EXPECT_THAT(checked.err, HasSubstr(devices_[0] + ": pool-a: what alpha wrote"));
+  EXPECT_THAT(checked.err, HasSubstr(devices_[0] + ": pool-a: the ownership slot of alpha"));
 }
 
 // Which is what a changed key, or another number of disks, is told to need.
@@ -167,8 +167,8 @@ TEST_F(AMailboxDisk, OfThisPairIsMadeAnewOnlyWhenToldToAndWhileNoNodeBeatsThere)
   configure(1);
   EXPECT_EQ(run({"init", devices_[0]}).code, 0);
   claim(true, 0);
-  EXPECT_THAT(run({"init", devices_[0]}).out, HasSubstr("is this pair's already; nothing was changed"));
-  EXPECT_THAT(run({"show"}).out, HasSubstr("pool-a: decided for alpha"));
+  EXPECT_THAT(run({"init", devices_[0]}).out, HasSubstr("already belongs to this pair; nothing was changed"));
+  EXPECT_THAT(run({"show"}).out, HasSubstr("pool-a: committed to alpha"));
   std::array<std::byte, ccm::kDiskBlockBytes> beat{};
   std::atomic<bool> over = false;
   std::thread beats([&] {
@@ -184,10 +184,10 @@ TEST_F(AMailboxDisk, OfThisPairIsMadeAnewOnlyWhenToldToAndWhileNoNodeBeatsThere)
   over = true;
   beats.join();
   EXPECT_EQ(refused.code, 1);
-  EXPECT_THAT(refused.err, HasSubstr("a node beats there, so the disk is in use. Nothing was written"));
+  EXPECT_THAT(refused.err, HasSubstr("a node is writing heartbeats to this disk. Nothing was written"));
   EXPECT_THAT(run({"init", devices_[0], "--overwrite"}).out,
-              HasSubstr("is made anew: nothing is known there any more"));
-  EXPECT_THAT(run({"show"}).out, HasSubstr("pool-a: nothing is decided yet"));
+              HasSubstr("was reinitialized, and its record of pool owners is erased"));
+  EXPECT_THAT(run({"show"}).out, HasSubstr("pool-a: no owner committed yet"));
 }
 
 TEST_F(AMailboxDisk, OfVersionOneIsToldAsSuchWithWhatToDo) {
@@ -205,14 +205,13 @@ TEST_F(AMailboxDisk, OfVersionOneIsToldAsSuchWithWhatToDo) {
   write(devices_[0], 0, header);
   const auto shown = run({"show"});
   EXPECT_EQ(shown.code, 1);
-  EXPECT_THAT(shown.out,
-              HasSubstr("its mailbox area is of an older version, as an earlier hapair made it, and must be made anew "
-                        "with --overwrite. Where it is to be this pair's: hapair mailbox init " +
-                        devices_[0] + " --overwrite"));
+  EXPECT_THAT(shown.out, HasSubstr("its mailbox area has an older version and must be reinitialized with --overwrite. "
+                                   "To prepare it for this pair, run: hapair mailbox init " +
+                                   devices_[0] + " --overwrite"));
   EXPECT_EQ(run({"check"}).code, 1);
   const auto refused = run({"init", devices_[0]});
   EXPECT_EQ(refused.code, 1);
-  EXPECT_THAT(refused.err, HasSubstr("If its first 160 KiB may be lost: add --overwrite"));
+  EXPECT_THAT(refused.err, HasSubstr("To erase its first 160 KiB, add --overwrite"));
   EXPECT_EQ(run({"init", devices_[0], "--overwrite"}).code, 0);
   EXPECT_EQ(run({"show"}).code, 0);
 }

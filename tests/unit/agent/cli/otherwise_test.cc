@@ -38,14 +38,12 @@ TEST_F(OfADecision, ThatTurnedBackFromAFenceNamesEveryProof) {
   move("elsewhere", "partner-down", "claiming");
   move("claiming", "durable", "fencing");
   move("fencing", "fence-given-up", "elsewhere");
-  EXPECT_EQ(
-      text(),
-      "\npool-b was fencing. For it to be served here, one of these would have had to be:\n"
-      "  - fence-confirmed [by the partner itself]: the partner obeyed the poison: it has stopped it and holds it "
-      "no more\n"
-      "  - fence-confirmed: the fence is confirmed: the partner is down\n"
-      "  - reboot-proved: the partner is seen in a new life of its kernel after the claim was durable: no fence is "
-      "waited for\n");
+  EXPECT_EQ(text(),
+            "\n"
+            "pool-b was in state fencing. Serving it here needed one of these events:\n"
+            "  - fence-confirmed [by the partner itself]: the partner obeyed the poison order and gave the pool up\n"
+            "  - fence-confirmed: the partner is confirmed down\n"
+            "  - reboot-proved: the partner reported a new boot ID after the claim was written; no fencing needed\n");
   EXPECT_THAT(text("mailbox"), HasSubstr("lease-expired"));
   EXPECT_THAT(text("pacemaker"), HasSubstr("cluster-vouches"));
   EXPECT_EQ(otherwise_json(otherwise(records_, "none"))[0]["ways"][1]["event"], "fence-confirmed");
@@ -67,11 +65,13 @@ TEST_F(OfADecision, ThatEndedAsItWasToHasNothingToDiffer) {
 
 TEST_F(OfADecision, OfAnOperatorThatWasRefusedNamesTheWaysThatAreHis) {
   add("command-refused", {{"command", "takeover"}, {"state.pool-a", "serving"}, {"state.pool-b", "elsewhere"}});
-  EXPECT_EQ(text(),
-            "\npool-b was elsewhere. For it to be served here, one of these would have had to be:\n"
-            "  - operator-takeover [partner alive]: an operator wants it here: the partner is asked to release it\n"
-            "  - operator-takeover: an operator wants it here, and the partner does not answer: this node claims it\n"
-            "  - operator-force: an operator wants it here by force\n");
+  EXPECT_EQ(
+      text(),
+      "\n"
+      "pool-b was in state elsewhere. Serving it here needed one of these events:\n"
+      "  - operator-takeover [partner alive]: takeover requested by an operator; asking the partner to release it\n"
+      "  - operator-takeover: takeover requested by an operator and the partner does not answer; claiming it\n"
+      "  - operator-force: forced takeover requested by an operator\n");
   records_.clear();
   add("command-refused", {{"command", "giveback"}, {"state.pool-b", "elsewhere"}});
   EXPECT_EQ(text(), "");
@@ -79,8 +79,9 @@ TEST_F(OfADecision, OfAnOperatorThatWasRefusedNamesTheWaysThatAreHis) {
 
 TEST_F(OfADecision, ThatWasAVerdictAloneSaysWhatTakesAPool) {
   add("verdict", {{"verdict", "agent-hung"}});
-  EXPECT_THAT(text(), HasSubstr("\nNo pool was taken. For one of the partner's, one of these would have had to be:\n"));
-  EXPECT_THAT(text(), HasSubstr("  - partner-down [automatic and may take]: the partner is down by the verdict"));
+  EXPECT_THAT(text(), HasSubstr("\n"
+                                "No pool was taken over. A takeover needs one of these events:\n"));
+  EXPECT_THAT(text(), HasSubstr("  - partner-down [automatic and may take]: the partner appears to be down"));
   EXPECT_THAT(text(), Not(HasSubstr("operator")));
   EXPECT_THAT(text("pacemaker"), HasSubstr("  - cluster-order: "));
 }

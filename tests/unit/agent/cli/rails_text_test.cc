@@ -35,10 +35,12 @@ ccm::CcmSelfLayout connected() {
 TEST(RailsText, TellsWhatBeatingCosts) {
   ccm::CcmSelfLayout self = connected();
   EXPECT_THAT(rails_text(self, kNow, {}),
-              HasSubstr("\nbeats every 10 ms: what they cost is known a few seconds after ccmd's start\n"));
+              HasSubstr("\n"
+                        "heartbeats every 10 ms; their CPU cost is measured a few seconds after ccmd starts\n"));
   self.beat_cost_ppm = 19'240;
   self.beat_cost_ns = 7'000'000'000;
-  EXPECT_THAT(rails_text(self, kNow, {}), HasSubstr("\nbeats every 10 ms cost 1.9 % of a core\n"));
+  EXPECT_THAT(rails_text(self, kNow, {}), HasSubstr("\n"
+                                                    "heartbeats every 10 ms use 1.9 % of a core\n"));
   const Json json = rails_json(self, kNow);
   EXPECT_EQ(json["beats"]["core_share"].dump(), "0.01924");
   EXPECT_EQ(json["beats"]["processor_ns"].dump(), "7000000000");
@@ -52,15 +54,15 @@ TEST(RailsText, IsARowForEachChannelAndALineForAllElse) {
   self.networks[0].pace_us = 20'000;
   self.networks[0].sent = 600;
   EXPECT_EQ(rails_text(self, kNow, {}),
-            "RAIL  FABRIC  DEVICE  STATE      FOR     ROUND TRIP last/min/mean/max  READS  TURNED AWAY  ERRORS\n"
-            "ib0   verbs   rxe0    connected  12.0 s  12.3 / 9.8 / 12.0 / 40.1 us   1200   0            0\n"
+            "RAIL  FABRIC  DEVICE  STATE      FOR     ROUND TRIP last/min/mean/max  READS  REJECTED  ERRORS\n"
+            "ib0   verbs   rxe0    connected  12.0 s  12.3 / 9.8 / 12.0 / 40.1 us   1200   0         0\n"
             "\n"
-            "NETWORK  ADDRESS   STATE   ROUND TRIP last/min/mean/max  PACE   SENT  HEARD  LOST  REFUSED\n"
-            "lan      10.0.0.1  silent  -                             20 ms  600   0      0     0\n"
+            "NETWORK  ADDRESS   STATE   ROUND TRIP last/min/mean/max  INTERVAL  SENT  RECEIVED  LOST  REJECTED\n"
+            "lan      10.0.0.1  silent  -                             20 ms     600   0         0     0\n"
             "\n"
-            "session: none, the partner has not been heard\n"
-            "beats every 10 ms: what they cost is known a few seconds after ccmd's start\n"
-            "watchdog: none: nothing resets this node (ccm.watchdog)\n");
+            "session: none, no contact with the partner yet\n"
+            "heartbeats every 10 ms; their CPU cost is measured a few seconds after ccmd starts\n"
+            "watchdog: not configured (ccm.watchdog)\n");
 }
 
 control::v1::StatusReply judging() {
@@ -76,7 +78,7 @@ control::v1::StatusReply judging() {
     limit.set_why("widened");
   }
   status.mutable_local_health()->set_factor(2);
-  status.mutable_local_health()->set_fact("looked or beat 45.0 ms late");
+  status.mutable_local_health()->set_fact("scheduling delay of 45.0 ms");
   return status;
 }
 
@@ -84,8 +86,9 @@ TEST(JudgementText, TellsSuspicionAndWhichLimitsAreInForceAndWhy) {
   EXPECT_EQ(judgement_text(judging(), {}),
             "\n"
             "beta: alive, suspicion 0.10\n"
-            "silent after: rails 60.0 ms (widened), CCM 60.0 ms (widened)\n"
-            "limits widened 2 times (up to heartbeat.ceiling_ms): this node looked or beat 45.0 ms late\n");
+            "heartbeat timeouts: rails 60.0 ms (widened), CCM 60.0 ms (widened)\n"
+            "heartbeat timeouts are multiplied by 2 (up to heartbeat.ceiling_ms): scheduling delay of 45.0 ms on this "
+            "node\n");
   const Json json = judgement_json(judging());
   EXPECT_EQ(json["judgement"]["limits"][0]["limit_us"].dump(), "60000");
   EXPECT_EQ(json["judgement"]["local_health"]["factor"].dump(), "2");
@@ -93,7 +96,9 @@ TEST(JudgementText, TellsSuspicionAndWhichLimitsAreInForceAndWhy) {
 
 TEST(JudgementText, SaysWhyThereIsNone) {
   const AgentsWord none = std::unexpected(std::string("hapaird does not run"));
-  EXPECT_EQ(judgement_text(none, {}), "\nnobody judges the partner by this: hapaird does not run\n");
+  EXPECT_EQ(judgement_text(none, {}),
+            "\n"
+            "the partner's state is unavailable: hapaird does not run\n");
   EXPECT_TRUE(judgement_json(none)["judgement"].is_null());
   EXPECT_EQ(judgement_json(none)["no_judgement"], "hapaird does not run");
 }

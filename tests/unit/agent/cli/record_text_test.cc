@@ -46,13 +46,13 @@ RecordsReply a_takeover() {
   evidence.set_wall_us(kWallUs + 2'000);
   add(evidence);
   add(record(2, "warning", "verdict", 7, "beta is unreachable", {{"verdict", "unreachable"}}));
-  add(record(2, "info", "implication", 7, "its pools are claimed at once; they start when a fence is confirmed"));
+  add(record(2, "info", "implication", 7, "its pools are claimed at once and start once fencing is confirmed"));
   add(record(2.1, "notice", "pool-state", 7, "pool-b: elsewhere -> claiming",
              {{"pool", "pool-b"}, {"to", "claiming"}}));
-  add(record(9.5, "info", "claim-durable", 7, "pool-b: the claim of epoch 8 is on disk", {{"pool", "pool-b"}}));
-  add(record(10, "notice", "fence-started", 7, "fence of beta: attempt 1 of 3"));
+  add(record(9.5, "info", "claim-durable", 7, "pool-b: claim for epoch 8 written to disk", {{"pool", "pool-b"}}));
+  add(record(10, "notice", "fence-started", 7, "fencing beta: attempt 1 of 3"));
   add(record(300, "info", "resource-probed", 0, "of no decision"));
-  add(record(310, "notice", "fence-confirmed", 7, "fence of beta by device power: confirmed after 300 ms",
+  add(record(310, "notice", "fence-confirmed", 7, "fencing of beta by device power: confirmed after 300 ms",
              {{"took_ms", "300.0"}}));
   add(record(1512.25, "notice", "pool-state", 7, "pool-b: starting -> serving",
              {{"pool", "pool-b"}, {"to", "serving"}}));
@@ -64,14 +64,14 @@ TEST(Why, IsATimelineFromTheFirstObservation) {
   EXPECT_EQ(why_text(a_takeover(), 7, {}),
             "Decision 7 of alpha, from 2023-11-14 22:13:20.000 UTC: beta is unreachable; pool-b is serving\n"
             "\n"
-            "          ms  channel or step  what\n"
+            "          ms  link or step     event\n"
             "        +0.0  rail 0           no answer for 31.2 ms (limit 30 ms)\n"
             "        +2.0  verdict          beta is unreachable\n"
-            "        +2.0  implication      its pools are claimed at once; they start when a fence is confirmed\n"
+            "        +2.0  implication      its pools are claimed at once and start once fencing is confirmed\n"
             "        +2.1  pool-state       pool-b: elsewhere -> claiming\n"
-            "        +9.5  claim-durable    pool-b: the claim of epoch 8 is on disk\n"
-            "       +10.0  fence-started    fence of beta: attempt 1 of 3\n"
-            "      +310.0  fence-confirmed  fence of beta by device power: confirmed after 300 ms\n"
+            "        +9.5  claim-durable    pool-b: claim for epoch 8 written to disk\n"
+            "       +10.0  fence-started    fencing beta: attempt 1 of 3\n"
+            "      +310.0  fence-confirmed  fencing of beta by device power: confirmed after 300 ms\n"
             "     +1512.2  pool-state       pool-b: starting -> serving\n"
             "\n"
             "8 steps in 1512.2 ms\n");
@@ -95,7 +95,7 @@ RecordsReply a_promotion() {
   cluster(800, "pacemaker-node", "Pacemaker on alpha: node beta lost");
   cluster(950, "pacemaker-resource", "Pacemaker on alpha: monitor of pool pool-a here: error", "pool-a");
   // Told after what it led to.
-  add(record(2100, "notice", "command", 8, "pool-b: root wants it served here", {{"pool", "pool-b"}}));
+  add(record(2100, "notice", "command", 8, "pool-b: promotion requested by root", {{"pool", "pool-b"}}));
   cluster(2000, "pacemaker-fencing", "Pacemaker on alpha: fenced beta by alpha (off, OK)");
   add(record(2900, "notice", "pool-state", 8, "pool-b: starting -> serving", {{"pool", "pool-b"}, {"to", "serving"}}));
   cluster(2950, "pacemaker-resource", "Pacemaker on alpha: promoted pool pool-b here: ok after 812 ms", "pool-b");
@@ -108,14 +108,14 @@ TEST(Why, UnderPacemakerHasWhatPacemakerDecidedInTheOrderOfTime) {
   EXPECT_EQ(why_text(a_promotion(), 8, {}),
             "Decision 8 of alpha, from 2023-11-14 22:13:20.800 UTC: pool-b is serving\n"
             "\n"
-            "          ms  channel or step     what\n"
+            "          ms  link or step        event\n"
             "        +0.0  Pacemaker on alpha  node beta lost\n"
             "     +1200.0  Pacemaker on alpha  fenced beta by alpha (off, OK)\n"
-            "     +1300.0  command             pool-b: root wants it served here\n"
+            "     +1300.0  command             pool-b: promotion requested by root\n"
             "     +2100.0  pool-state          pool-b: starting -> serving\n"
             "     +2150.0  Pacemaker on alpha  promoted pool pool-b here: ok after 812 ms\n"
             "\n"
-            "5 steps in 2150.0 ms, 3 of them Pacemaker's\n");
+            "5 steps in 2150.0 ms, 3 of them by Pacemaker\n");
 }
 
 TEST(Why, OfAVerdictHasWhatPacemakerMadeOfIt) {
@@ -124,7 +124,7 @@ TEST(Why, OfAVerdictHasWhatPacemakerMadeOfIt) {
   EXPECT_THAT(why, HasSubstr("fenced beta by alpha"));
   EXPECT_THAT(why, HasSubstr("promoted pool pool-b here"));
   EXPECT_THAT(why, testing::Not(HasSubstr("is a member"))) << "before it, and after the partner's return";
-  EXPECT_THAT(why, HasSubstr(": beta is unreachable, and no pool moved\n")) << "what hapair itself came to";
+  EXPECT_THAT(why, HasSubstr(": beta is unreachable; no pool moved\n")) << "what hapair itself came to";
 }
 
 TEST(Why, LeavesToOtherDecisionsWhatPacemakerDecidedForThem) {
@@ -143,10 +143,10 @@ TEST(Why, LeavesToOtherDecisionsWhatPacemakerDecidedForThem) {
 TEST(Why, GoesBackFiveMinutesAndNoFurther) {
   RecordsReply reply = a_promotion();
   RecordEntry late =
-      record(700'000, "notice", "command", 11, "pool-a: root wants it served here", {{"pool", "pool-a"}});
+      record(700'000, "notice", "command", 11, "pool-a: promotion requested by root", {{"pool", "pool-a"}});
   reply.mutable_records()->DeleteSubrange(reply.records_size() - 2, 2);  // it never returned
   *reply.add_records() = late;
-  EXPECT_THAT(why_text(reply, 11, {}), HasSubstr("1 steps in"));
+  EXPECT_THAT(why_text(reply, 11, {}), HasSubstr("1 step in"));
 }
 
 // The clock of a boot begins at nought, so yesterday's at the same hour after the start look like today's.
@@ -179,7 +179,7 @@ TEST(Why, OfADecisionThatMovedNothingSaysSo) {
   RecordsReply reply;
   reply.set_node("alpha");
   *reply.add_records() = record(0, "warning", "verdict", 3, "beta is ccm-restarted", {{"verdict", "ccm-restarted"}});
-  EXPECT_THAT(why_text(reply, 3, {}), HasSubstr(": beta is ccm-restarted, and no pool moved\n"));
+  EXPECT_THAT(why_text(reply, 3, {}), HasSubstr(": beta is ccm-restarted; no pool moved\n"));
 }
 
 TEST(Why, OfAnUnknownDecisionIsEmpty) { EXPECT_EQ(why_text(a_takeover(), 99, {}), ""); }
@@ -187,9 +187,9 @@ TEST(Why, OfAnUnknownDecisionIsEmpty) { EXPECT_EQ(why_text(a_takeover(), 99, {})
 TEST(Why, BreaksLongLinesUnderTheirColumn) {
   RecordsReply reply;
   *reply.add_records() =
-      record(0, "info", "command", 1, "takeover of pool-a asked for by somebody with a rather long name");
+      record(0, "info", "command", 1, "takeover of pool-a requested by somebody with a rather long name");
   EXPECT_THAT(why_text(reply, 1, {.colour = false, .width = 60}),
-              HasSubstr("command          takeover of pool-a asked for\n"
+              HasSubstr("command          takeover of pool-a requested\n"
                         "                               by somebody with a rather\n"));
 }
 

@@ -67,6 +67,7 @@ StatusReply serving() {
   other.set_owner("beta");
   other.set_epoch(12);
   other.set_state("elsewhere");
+  other.set_partner_state("serving");
   other.set_since_ns(kNow - 90'000 * kSecond);
   add_resource(other, "fs", "ocf:heartbeat:Filesystem", "stopped");
   return status;
@@ -95,11 +96,11 @@ TEST(StatusText, shows_networks_with_what_is_wrong_and_the_limits_in_force) {
   limit.set_limit_us(30'000);
   limit.set_why("floor");
   const std::string shown = status_text(status, {});
-  EXPECT_THAT(shown, HasSubstr("  mgmt         beats (UDP), round trip 200.0 us (mean 210.0 us); refused: 2 foreign "
+  EXPECT_THAT(shown, HasSubstr("  mgmt         beats (UDP), round trip 200.0 us (mean 210.0 us); rejected: 2 foreign "
                                "(node x of pair y), 4 forged\n"));
   EXPECT_THAT(shown, HasSubstr("  lan          unsent (UDP): Network is unreachable\n"));
-  EXPECT_THAT(shown, HasSubstr("  wan          one-way (UDP): the partner is heard, and does not hear this node\n"));
-  EXPECT_THAT(shown, HasSubstr("silent after: rails 30.0 ms (floor)\n"));
+  EXPECT_THAT(shown, HasSubstr("  wan          one-way (UDP): the partner is heard, but does not hear this node\n"));
+  EXPECT_THAT(shown, HasSubstr("heartbeat timeouts: rails 30.0 ms (floor)\n"));
 }
 
 TEST(StatusText, NamesWhatDidNotCountByKindAndWhatOfItIsHarmless) {
@@ -112,13 +113,13 @@ TEST(StatusText, NamesWhatDidNotCountByKindAndWhatOfItIsHarmless) {
   (*disk.mutable_refused())["unanswered"] = 2;
   (*disk.mutable_notices_refused())["malformed"] = 3;
   EXPECT_THAT(status_text(status, {}),
-              HasSubstr("  shared       beats (mailbox disk); refused: 7 truncated, 3 malformed beside a beat\n"));
+              HasSubstr("  shared       beats (mailbox disk); rejected: 7 truncated, 3 malformed notice\n"));
   disk.clear_refused();
   disk.clear_notices_refused();
   (*disk.mutable_refused())["reordered"] = 12;
   (*disk.mutable_notices_refused())["torn"] = 1;
   EXPECT_THAT(status_text(status, {}),
-              HasSubstr("  shared       beats (mailbox disk); harmless: 12 reordered, 1 torn beside a beat\n"));
+              HasSubstr("  shared       beats (mailbox disk); harmless: 12 reordered, 1 torn notice\n"));
 }
 
 TEST(StatusText, TellsWhatGuardsThisNodeAndForHowLongItIsFed) {
@@ -129,13 +130,13 @@ TEST(StatusText, TellsWhatGuardsThisNodeAndForHowLongItIsFed) {
   watchdog.set_timeout_ms(5000);
   EXPECT_THAT(
       status_text(status, {}),
-      HasSubstr(
-          "watchdog       /dev/watchdog0 resets this node 5.0 s after its last feed; fed as long as ccmd runs\n"));
+      HasSubstr("watchdog       /dev/watchdog0 resets this node 5.0 s after its last feed; fed while ccmd runs\n"));
   watchdog.set_fed_until_ns(kNow + 3 * kSecond);
   watchdog.set_fed_for("hapaird");
-  EXPECT_THAT(status_text(status, {}), HasSubstr("its last feed; fed for 3.0 s more, unless hapaird says otherwise\n"));
+  EXPECT_THAT(status_text(status, {}),
+              HasSubstr("its last feed; fed for another 3.0 s, unless hapaird extends that\n"));
   watchdog.set_fed_until_ns(kNow - kSecond);
-  EXPECT_THAT(status_text(status, {}), HasSubstr("not fed any more: the time of hapaird passed 1.0 s ago\n"));
+  EXPECT_THAT(status_text(status, {}), HasSubstr("no longer fed: the deadline set by hapaird passed 1.0 s ago\n"));
 }
 
 TEST(StatusText, TellsThatAContainersWatchdogEndsTheContainer) {
@@ -146,18 +147,18 @@ TEST(StatusText, TellsThatAContainersWatchdogEndsTheContainer) {
   watchdog.set_timeout_ms(5000);
   watchdog.set_container(true);
   EXPECT_THAT(status_text(status, {}),
-              HasSubstr("watchdog       /run/hapair-watchdog ends this container 5.0 s after its last feed; "));
+              HasSubstr("watchdog       /run/hapair-watchdog kills this container 5.0 s after its last feed; "));
 }
 
 TEST(WatchdogText, SaysWhatAContainersWatchdogDoesNotCover) {
   const std::string text = container_watchdog_text("/run/hapair-watchdog", "", {});
-  EXPECT_THAT(text, HasSubstr("watchdog /run/hapair-watchdog: process 1 of this container"));
+  EXPECT_THAT(text, HasSubstr("watchdog /run/hapair-watchdog: if it is not fed"));
   for (const std::string_view limit : container_watchdog_limits()) {
     EXPECT_THAT(text, HasSubstr(std::string(limit.substr(0, 30)))) << limit;
   }
-  EXPECT_THAT(text, HasSubstr("no lease rests on this watchdog"));
+  EXPECT_THAT(text, HasSubstr("leases do not use this watchdog"));
   EXPECT_THAT(container_watchdog_text("/run/hapair-watchdog", "/etc/node.json", {}),
-              HasSubstr("because /etc/node.json promises"));
+              HasSubstr("because /etc/node.json sets"));
 }
 
 TEST(StatusText, TellsWhyAWatchdogDoesNotGuard) {
@@ -181,17 +182,17 @@ TEST(StatusText, TellsWhatASilentPartnerSaidLastAsOld) {
   status.mutable_partner_status()->set_verdict("unreachable");
   const std::string text = status_text(status, {});
   EXPECT_THAT(text, HasSubstr("beta           unreachable for 1 h 6 min, suspicion 0.10\n"
-                              "               last known: phase storage-active, agent alive, says serving\n"));
+                              "               last known: phase storage-active, hapaird alive, state serving\n"));
 }
 
 TEST(StatusText, OfAHealthyPairIsShort) {
   EXPECT_EQ(status_text(serving(), {}),
             "alpha: serving   (pair lab, hapaird 0.1.0, up 3 min 12 s)\n"
             "\n"
-            "early channel  connected, this node in phase storage-active\n"
-            "  ib0          connected (verbs), round trip 12.3 us (mean 11.9 us), the handshake took 12.3 ms\n"
-            "watchdog       none: nothing resets this node (ccm.watchdog)\n"
-            "beta           alive for 1 h 6 min, phase storage-active, agent alive, says serving, suspicion 0.10\n"
+            "links          connected, local boot phase storage-active\n"
+            "  ib0          connected (verbs), round trip 12.3 us (mean 11.9 us), handshake 12.3 ms\n"
+            "watchdog       not configured (ccm.watchdog)\n"
+            "beta           alive for 1 h 6 min, phase storage-active, hapaird alive, state serving, suspicion 0.10\n"
             "               rail 0: the beats move\n"
             "fencing        by power\n"
             "\n"
@@ -199,7 +200,16 @@ TEST(StatusText, OfAHealthyPairIsShort) {
             "pool-a  alpha  alpha      3  serving    3 min 10 s\n"
             "    running: fs, ip\n"
             "pool-b  beta   beta      12  elsewhere  1 d 1 h\n"
-            "    stopped: fs\n");
+            "    running on beta: fs\n");
+}
+
+TEST(StatusText, DoesNotPresentAPoolAsServedUnlessThePartnerReportsThat) {
+  StatusReply status = serving();
+  status.mutable_pools(1)->set_partner_state("released");
+  status.mutable_pools(1)->set_reason("neither node serves it");
+  EXPECT_THAT(status_text(status, {}), testing::EndsWith("    neither node serves it\n    stopped on this node: fs\n"));
+  status.mutable_pools(1)->clear_partner_state();
+  EXPECT_THAT(status_text(status, {}), testing::EndsWith("    stopped on this node: fs\n"));
 }
 
 TEST(StatusText, TellsWhatAnOperatorHasForbiddenByWhomAndForHowLong) {
@@ -215,9 +225,9 @@ TEST(StatusText, TellsWhatAnOperatorHasForbiddenByWhomAndForHowLong) {
   partner.set_reason("as its page says");
   EXPECT_THAT(
       status_text(status, {}),
-      HasSubstr("held back      takes nothing over by itself, for another 1 min 30 s (root (pid 7): firmware)\n"
-                "               its partner is in maintenance: its pools are left alone, until it is ended (beta: "
-                "as its page says)\n"
+      HasSubstr("disabled       automatic takeover is disabled, for another 1 min 30 s (root (pid 7): firmware)\n"
+                "               the partner is in maintenance: its pools are not taken over automatically, with no "
+                "time limit (beta: as its page says)\n"
                 "fencing        by power\n"));
 }
 
@@ -229,9 +239,11 @@ TEST(StatusText, SaysWhyAChangedConfigurationIsNotInForce) {
   EXPECT_THAT(status_text(status, {}), Not(HasSubstr("configuration")));
   configuration.set_refused("hapair.json:4:3: node: found nothing");
   configuration.set_refused_wall_us(1'700'000'060'000'000);
-  EXPECT_THAT(status_text(status, {}),
-              HasSubstr("configuration  /etc/hapair/hapair.json was not taken up at 2023-11-14 22:14:20.000; what was "
-                        "read at 2023-11-14 22:13:20.000 stays in force: hapair.json:4:3: node: found nothing\n"));
+  EXPECT_THAT(
+      status_text(status, {}),
+      HasSubstr(
+          "configuration  reload of /etc/hapair/hapair.json was rejected at 2023-11-14 22:14:20.000; the configuration "
+          "read at 2023-11-14 22:13:20.000 is still active: hapair.json:4:3: node: found nothing\n"));
 }
 
 TEST(StatusText, OfATroubledPairSaysWhatIsWrongAndWhatToDo) {
@@ -268,18 +280,18 @@ TEST(StatusText, OfATroubledPairSaysWhatIsWrongAndWhatToDo) {
             "  why          pool-a: a resource could not be started\n"
             "  to do        repair the cause, then run: hapair takeover pool-a\n"
             "\n"
-            "early channel  ccmd closed the socket\n"
-            "beta           alive for 1 h 6 min, phase storage-active, agent alive, says serving, suspicion 0.10\n"
+            "links          ccmd closed the socket\n"
+            "beta           alive for 1 h 6 min, phase storage-active, hapaird alive, state serving, suspicion 0.10\n"
             "               rail 0: the beats move\n"
-            "               its arbiter or its pools are configured otherwise: compare the two files\n"
+            "               configuration mismatch: its arbiter or pools differ; compare the two files\n"
             "fencing        by power; last: unknown by power after 20.0 s, 5.0 s ago (power: \"off\" gave no answer)\n"
             "\n"
             "POOL    HOME   OWNER  EPOCH  STATE    FOR\n"
             "pool-a  alpha  alpha      3  failed   3 min 10 s, claims epoch 4\n"
             "    a resource could not be started\n"
             "    fs  failed   ocf:heartbeat:Filesystem, restarted 2 times: OCF_ERR_GENERIC (1): cannot mount\n"
-            "    ip  stopped  ocf:heartbeat:IPaddr2, stop runs\n"
-            "pool-b  beta   ?         12  serving  1 d 1 h, goes home in 8.0 s\n"
+            "    ip  stopped  ocf:heartbeat:IPaddr2, stop in progress\n"
+            "pool-b  beta   ?         12  serving  1 d 1 h, giveback in 8.0 s\n"
             "    stopped: fs\n");
   own.mutable_resources(0)->set_restarts(1);
   EXPECT_THAT(status_text(status, {}), testing::HasSubstr("restarted once: OCF_ERR_GENERIC"));
@@ -289,7 +301,8 @@ TEST(StatusText, CountsWhatWasRefused) {
   StatusReply status = serving();
   status.mutable_ccm()->set_refused_key(3);
   status.mutable_ccm()->set_refused_stale(1);
-  EXPECT_THAT(status_text(status, {}), HasSubstr("\n  refused      3 by key, 1 as stale\n"));
+  EXPECT_THAT(status_text(status, {}), HasSubstr("\n"
+                                                 "  rejected     3 wrong key, 1 stale\n"));
 }
 
 TEST(StatusText, NamesClocksThatJumpedOnceEach) {
@@ -306,9 +319,9 @@ TEST(StatusText, NamesClocksThatJumpedOnceEach) {
   suspended.set_last_ns(kNow - 90 * kSecond);
   suspended.set_by_ns(12 * kSecond);
   const std::string clocks =
-      "\n  clocks       the wall clock was set 2 times, last by 1 h 0 min back, 5.0 s ago; this node was suspended "
-      "once, "
-      "last for 12.0 s, 1 min 30 s ago; no verdict rests on that\n";
+      "\n"
+      "  clocks       the wall clock was set 2 times, last by 1 h 0 min back, 5.0 s ago; this node was suspended once, "
+      "last for 12.0 s, 1 min 30 s ago; failure detection is not affected\n";
   EXPECT_THAT(status_text(status, {}), HasSubstr(clocks));
   status.mutable_ccm()->set_running(false);
   EXPECT_THAT(status_text(status, {}), HasSubstr(clocks));
@@ -319,10 +332,9 @@ TEST(StatusText, OfAnAgentThatKnowsNothingYetIsWhole) {
   StatusReply status;
   status.set_node("alpha");
   status.set_partner("beta");
-  EXPECT_THAT(status_text(status, {}), HasSubstr("early channel  this node's CCM does not run\n"));
-  EXPECT_THAT(
-      status_text(status, {}),
-      HasSubstr("fencing        no device: only a release, a reboot or hapair confirm-down permits a takeover\n"));
+  EXPECT_THAT(status_text(status, {}), HasSubstr("links          ccmd is not running on this node\n"));
+  EXPECT_THAT(status_text(status, {}),
+              HasSubstr("fencing        no device: a takeover needs a release, a reboot or hapair confirm-down\n"));
 }
 
 TEST(StatusText, RepeatsWhatWasWrongInTheInitramfs) {

@@ -55,13 +55,13 @@ TopView a_takeover() {
 
 TEST(TopText, FillsTheScreenWithTheNewestRecords) {
   EXPECT_THAT(top_lines(a_takeover(), 15, {}),
-              ElementsAre("alpha: taking-over   (pair demo; q ends this)",
+              ElementsAre("alpha: taking-over   (pair demo; press q to quit)",
                           "beta: unreachable for 1.0 s, suspicion [##########] 3.50", "  rail: no answer for 40 ms", "",
                           "POOL    HOME  OWNER  EPOCH  STATE    FOR",
                           "pool-b  beta  beta   7      fencing  1.0 s  the claim is durable", "",
                           "RAIL OR NETWORK  STATE      ROUND TRIP",
                           "ib0              searching  -                       timeout",
-                          "lan              beats      42.0 us (mean 40.0 us)", "", "RECORDS, newest last (UTC)",
+                          "lan              beats      42.0 us (mean 40.0 us)", "", "EVENTS, newest last (UTC)",
                           "00:00:37.000  record 37", "00:00:38.000  record 38", "00:00:39.000  error: record 39"));
 }
 
@@ -79,8 +79,8 @@ TEST(TopText, NeverHasMoreThanTheScreen) {
 
 TEST(TopText, SaysThatWhatItShowsIsOld) {
   TopView view = a_takeover();
-  view.problem = "hapaird does not run on this node";
-  EXPECT_EQ(top_lines(view, 24, {})[1], "not as of now: hapaird does not run on this node");
+  view.problem = "hapaird is not running on this node";
+  EXPECT_EQ(top_lines(view, 24, {})[1], "out of date: hapaird is not running on this node");
 }
 
 TEST(AColouredText, IsCutByWhatIsSeenAndItsColourEnds) {

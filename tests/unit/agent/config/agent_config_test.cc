@@ -39,7 +39,7 @@ TEST_F(AgentConfigFile, KnowsLimitsAndVetoes) {
   EXPECT_THAT(only_problem(given), HasSubstr("fencing.limit: found 17"));
   given["fencing"]["limit"] = 0;
   given["pools"][0]["vetoes"][0]["program"] = json::array({"mirror-is-whole"});
-  EXPECT_THAT(only_problem(given), HasSubstr("\"mirror-is-whole\", which is no absolute path"));
+  EXPECT_THAT(only_problem(given), HasSubstr("\"mirror-is-whole\", which is not an absolute path"));
   given["pools"][0]["vetoes"][0]["program"] = json::array();
   EXPECT_THAT(only_problem(given), HasSubstr("which is missing"));
 }
@@ -142,15 +142,15 @@ TEST_F(AgentConfigFile, MoreThanSixteenPoolsAreRefused) {
 TEST_F(AgentConfigFile, NamesThatAreGivenTwiceAreRefused) {
   json given = least();
   resource(given, 2)["name"] = "fs";
-  EXPECT_THAT(only_problem(given), HasSubstr("pools[0].resources[2].name: found \"fs\" for a second time"));
+  EXPECT_THAT(only_problem(given), HasSubstr("pools[0].resources[2].name: found \"fs\" twice"));
   given = least();
   given["pools"].push_back(given["pools"][0]);
   given["pools"][1]["resources"].erase(1);
   given["pools"][1]["resources"][0]["parameters"]["device"] = "/dev/sdb1";
-  EXPECT_THAT(only_problem(given), HasSubstr("pools[1].name: found \"pool-a\" for a second time"));
+  EXPECT_THAT(only_problem(given), HasSubstr("pools[1].name: found \"pool-a\" twice"));
   given = least();
   given["fencing"]["devices"].push_back(given["fencing"]["devices"][0]);
-  EXPECT_THAT(only_problem(given), HasSubstr("fencing.devices[1].name: found \"power\" for a second time"));
+  EXPECT_THAT(only_problem(given), HasSubstr("fencing.devices[1].name: found \"power\" twice"));
 }
 
 TEST_F(AgentConfigFile, AHomeThatIsNeitherNodeIsRefused) {
@@ -172,7 +172,7 @@ TEST_F(AgentConfigFile, AnUnknownAfterNamesTheResourcesOfThePool) {
 TEST_F(AgentConfigFile, ACircleOfAfterIsShownWithItsWayRound) {
   json given = least();
   resource(given, 0)["after"] = json::array({"ip"});
-  EXPECT_THAT(only_problem(given), HasSubstr("\"after\" goes in a circle (fs after ip after nfs after fs)"));
+  EXPECT_THAT(only_problem(given), HasSubstr("\"after\" forms a cycle (fs after ip after nfs after fs)"));
 }
 
 TEST_F(AgentConfigFile, AgentsThatCannotBeRunAreRefused) {
@@ -183,7 +183,7 @@ TEST_F(AgentConfigFile, AgentsThatCannotBeRunAreRefused) {
   EXPECT_THAT(only_problem(given), HasSubstr("is not executable"));
   given = least();
   given["fencing"]["devices"][0]["agent"] = "fence_none";
-  EXPECT_THAT(only_problem(given), HasSubstr("found \"fence_none\", which is no executable file in "));
+  EXPECT_THAT(only_problem(given), HasSubstr("found \"fence_none\", which is not an executable file in "));
   given["fencing"]["devices"][0]["agent"] = "/sbin/fence_none";
   EXPECT_THAT(only_problem(given), HasSubstr("which does not exist on this node"));
   given["fencing"]["devices"][0]["agent"] = "sbin/fence_none";
@@ -212,10 +212,13 @@ TEST_F(AgentConfigFile, NamesTheProgramsThatANodeCanServeWithout) {
   given["pools"][0]["vetoes"] = json::array({{{"name", "mirror"}, {"program", {"/bin"}}}});
   auto config = load(given);
   ASSERT_TRUE(config) << testing::PrintToString(config.error().lines());
-  EXPECT_THAT(programs_missing(*config),
-              ElementsAre(HasSubstr("alerts[1].path: /nowhere/alert.sh does not exist on this node: "),
-                          HasSubstr("alerts[2].path: /etc/passwd is not executable"),
-                          HasSubstr("pools[0].vetoes[0].program: /bin is not a regular file: veto mirror stands")));
+  EXPECT_THAT(
+      programs_missing(*config),
+      ElementsAre(
+          HasSubstr("alerts[1].path: /nowhere/alert.sh does not exist on this node: "),
+          HasSubstr("alerts[2].path: /etc/passwd is not executable"),
+          HasSubstr(
+              "pools[0].vetoes[0].program: /bin is not a regular file: until it can be run, veto mirror blocks")));
   given["alerts"] = json::array();
   given["pools"][0].erase("vetoes");
   given["pacemaker"] = {{"stonith_admin", "/nowhere/stonith_admin"}, {"corosync_cmapctl", "/nowhere/cmapctl"}};
@@ -241,11 +244,11 @@ TEST_F(AgentConfigFile, AlertAgentsAreProgramsThatCanBeCalled) {
     wrong["alerts"][0].update(change);
     return only_problem(wrong);
   };
-  EXPECT_THAT(refused({{"path", "true"}}), HasSubstr("alerts[0].path: found \"true\", which is no absolute path"));
+  EXPECT_THAT(refused({{"path", "true"}}), HasSubstr("alerts[0].path: found \"true\", which is not an absolute path"));
   EXPECT_THAT(refused({{"timeout_ms", 10}}), HasSubstr("alerts[0].timeout_ms"));
   EXPECT_THAT(refused({{"recipient", "a\nb"}}), HasSubstr("one line"));
-  EXPECT_THAT(refused({{"options", {{"CRM_alert_kind", "node"}}}}), HasSubstr("none of CRM_..."));
-  EXPECT_THAT(refused({{"options", {{"LD_PRELOAD", "/x"}}}}), HasSubstr("none of CRM_..."));
+  EXPECT_THAT(refused({{"options", {{"CRM_alert_kind", "node"}}}}), HasSubstr("but not CRM_..."));
+  EXPECT_THAT(refused({{"options", {{"LD_PRELOAD", "/x"}}}}), HasSubstr("but not CRM_..."));
   EXPECT_THAT(refused({{"recipent", "x"}}), HasSubstr("recipent"));
   given["alerts"] = json::array();
   for (int i = 0; i < 9; ++i) given["alerts"].push_back({{"path", "/bin/true"}});
@@ -294,7 +297,7 @@ TEST_F(AgentConfigFile, TimesOfAResourceThatContradictEachOtherAreRefused) {
   resource(given, 0)["monitor_interval_ms"] = 0;
   EXPECT_THAT(problems(given), IsEmpty());
   resource(given, 0)["restarts"] = 0;
-  EXPECT_THAT(only_problem(given), HasSubstr("on_failure is \"restart\" with 0 restarts"));
+  EXPECT_THAT(only_problem(given), HasSubstr("on_failure is \"restart\", but restarts is 0"));
   resource(given, 0)["on_failure"] = "give-away";
   EXPECT_THAT(problems(given), IsEmpty());
 }
@@ -326,7 +329,7 @@ TEST_F(AgentConfigFile, AUnitADiskAndAnAddressBelongToOneResourceOnly) {
   other["home"] = "beta";
   given["pools"].push_back(other);
   EXPECT_THAT(problems(given),
-              ElementsAre(HasSubstr("disk /dev/sda1 is a resource of pool-a.fs and of pool-b.fs: both nodes could"),
+              ElementsAre(HasSubstr("disk /dev/sda1 is a resource of pool-a.fs and of pool-b.fs, so both nodes could"),
                           HasSubstr("systemd unit nfs-server.service is a resource of pool-a.nfs and of pool-b.nfs"),
                           HasSubstr("address 192.0.2.10 is a resource of pool-a.ip and of pool-b.ip")));
   json& pool_b = given["pools"][1]["resources"];
@@ -450,16 +453,16 @@ TEST_F(AgentConfigFile, AStopThatIsShorterThanItsResourcesMayTakeIsTold) {
   given["arbiter"] = "corosync";
   given["ccm"]["watchdog"] = {{"device", "/dev/watchdog0"}, {"timeout_ms", 10'000}};
   const std::string told =
-      "lease.stop_ms (10000) is shorter than a stop of pool-a may take (fs 60000 + nfs 60000 + ip "
-      "60000 = 180000 ms): ";
+      "lease.stop_ms (10000) is shorter than the longest possible stop of pool-a (fs 60000 + nfs 60000 + ip 60000 = "
+      "180000 ms): ";
   EXPECT_THAT(told_of(), ElementsAre(HasSubstr(told)));
   given["lease"]["stop_ms"] = 180'000;
   EXPECT_THAT(told_of(), IsEmpty());
   given["fencing"]["devices"].push_back({{"name", "rails"}, {"type", "poison"}});
   EXPECT_THAT(told_of(), ElementsAre(AllOf(HasSubstr("ccm.poison.bound_ms (15000) is shorter"),
-                                           HasSubstr("takes longer resets itself"))));
+                                           HasSubstr("poison order resets itself"))));
   given["lease"]["stop_ms"] = 0;
-  EXPECT_THAT(only_problem(given), HasSubstr("lease.stop_ms: stop_ms is 0, and no pool stops in no time"));
+  EXPECT_THAT(only_problem(given), HasSubstr("lease.stop_ms: stop_ms is 0, so every expired lease"));
   given["arbiter"] = "none";
   EXPECT_THAT(problems(given), IsEmpty());
 }

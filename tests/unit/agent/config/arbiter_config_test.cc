@@ -30,13 +30,14 @@ TEST_F(AgentConfigFile, TheArbiterMailboxWantsADiskAndAWatchdog) {
   given["arbiter"] = "mailbox";
   const auto all = problems(given);
   ASSERT_EQ(all.size(), 2U);
-  EXPECT_THAT(all[0], HasSubstr("no mailbox disk is given"));
-  EXPECT_THAT(all[1], HasSubstr("ccm.watchdog is not given"));
+  EXPECT_THAT(all[0], HasSubstr("no mailbox disk is configured"));
+  EXPECT_THAT(all[1], HasSubstr("ccm.watchdog is not set"));
   given["ccm"]["mailbox_disks"] = json::array({{{"name", "disk"}, {"device", "/dev/disk/by-id/mailbox"}}});
   given["ccm"]["watchdog"] = {{"device", "/dev/watchdog"}, {"timeout_ms", 10000}};
   EXPECT_THAT(problems(given), IsEmpty()) << "what a lease's end proves takes no fence device";
   given["fencing"]["devices"] = json::array({{{"name", "disks"}, {"agent", "/usr/sbin/fence_scsi"}}});
-  EXPECT_THAT(problems(given), Contains(HasSubstr("disks only cuts the partner off, and leaves it running")));
+  EXPECT_THAT(problems(given),
+              Contains(HasSubstr("disks only blocks the partner's disk access and leaves it running")));
   given["fencing"]["devices"] = json::array();
   given["lease"] = {{"duration_ms", 10}};
   EXPECT_THAT(only_problem(given), HasSubstr("duration_ms"));
@@ -54,7 +55,7 @@ TEST_F(AgentConfigFile, TheArbiterCorosyncWantsAWatchdogAndLeasesThatOutlastARin
   json given = least();
   given["fencing"]["devices"] = json::array();
   given["arbiter"] = "corosync";
-  EXPECT_THAT(only_problem(given), HasSubstr("arbiter is \"corosync\" and ccm.watchdog is not given"));
+  EXPECT_THAT(only_problem(given), HasSubstr("arbiter is \"corosync\", but ccm.watchdog is not set"));
   given["ccm"]["watchdog"] = {{"device", "/dev/watchdog"}, {"timeout_ms", 10000}};
   const auto config = load(given);
   ASSERT_TRUE(config) << "what a lease's end proves takes neither a fence device nor a disk";
@@ -78,7 +79,7 @@ TEST_F(AgentConfigFile, WhatTheClusterCallsTheResourcesIsOfPoolsThatAreThere) {
   EXPECT_THAT(only_problem(given),
               HasSubstr("pacemaker.resources.pool-x: found a pool \"pool-x\" that is not in pools"));
   given["pacemaker"]["resources"] = {{"pool-a", "tank:0"}};
-  EXPECT_THAT(only_problem(given), HasSubstr("without the \":0\" of a clone's instance"));
+  EXPECT_THAT(only_problem(given), HasSubstr("a clone suffix such as \":0\""));
 }
 
 // When the partner reboots, the cluster is told that the node of that name is down.
@@ -90,16 +91,16 @@ TEST_F(AgentConfigFile, TheClustersNameOfThePartnerIsNoNameOfThisNode) {
     return only_problem(given);
   };
   EXPECT_THAT(refused({{"partner_node", "alpha"}}),
-              HasSubstr("pacemaker.partner_node: the cluster would call beta \"alpha\", which is this node: when beta "
-                        "reboots it is told that \"alpha\" is down"));
+              HasSubstr("pacemaker.partner_node: the cluster name of beta would be \"alpha\", which is this node, so a "
+                        "reboot of beta would report this node as down"));
   EXPECT_THAT(refused({{"partner_node", "ALPHA"}}), HasSubstr("which is this node")) << "Pacemaker looks at no case";
-  EXPECT_THAT(refused({{"node", "one"}, {"partner_node", "one"}}), HasSubstr("call beta \"one\""));
+  EXPECT_THAT(refused({{"node", "one"}, {"partner_node", "one"}}), HasSubstr("beta would be \"one\""));
   EXPECT_THAT(refused({{"node", "one"}, {"partner_node", "alpha"}}), HasSubstr("pacemaker.partner_node: "));
-  EXPECT_THAT(refused({{"node", "beta"}}), HasSubstr("pacemaker.node: the cluster would call beta \"beta\""));
-  EXPECT_THAT(refused({{"node", "beta"}, {"partner_node", "beta"}}), HasSubstr("give each node's own name"));
+  EXPECT_THAT(refused({{"node", "beta"}}), HasSubstr("pacemaker.node: the cluster name of beta would be \"beta\""));
+  EXPECT_THAT(refused({{"node", "beta"}, {"partner_node", "beta"}}), HasSubstr("set each node's name"));
   for (const char* wrong : {"beta 2", "beta\n", "--help"}) {
-    EXPECT_THAT(refused({{"partner_node", wrong}}), HasSubstr("without blanks")) << wrong;
-    EXPECT_THAT(refused({{"node", wrong}}), HasSubstr("without blanks")) << wrong;
+    EXPECT_THAT(refused({{"partner_node", wrong}}), HasSubstr("without spaces")) << wrong;
+    EXPECT_THAT(refused({{"node", wrong}}), HasSubstr("without spaces")) << wrong;
   }
   json given = least();
   given["arbiter"] = "pacemaker";
@@ -116,22 +117,22 @@ TEST_F(AgentConfigFile, TwoPoolsAreNotOneResourceOfTheCluster) {
   given["pools"].push_back(given["pools"][0]);
   given["pools"][1]["name"] = "pool-z";
   given["pacemaker"]["resources"] = {{"pool-a", "tank"}, {"pool-z", "tank"}};
-  EXPECT_THAT(problems(given), Contains(HasSubstr("the pools pool-a and pool-z would both be the cluster's resource "
-                                                  "\"tank\"")));
+  EXPECT_THAT(problems(given),
+              Contains(HasSubstr("pools pool-a and pool-z both map to the cluster resource \"tank\"")));
   given["pacemaker"]["resources"] = {{"pool-a", "pool-z"}};
   EXPECT_THAT(problems(given), Contains(HasSubstr("resource \"pool-z\"")));
   given["pacemaker"]["resources"] = {{"pool-a", "pool-z"}, {"pool-z", "pool-a"}};
-  EXPECT_THAT(problems(given), Not(Contains(HasSubstr("would both be"))));
+  EXPECT_THAT(problems(given), Not(Contains(HasSubstr("both map to"))));
 }
 
 TEST_F(AgentConfigFile, AFenceDeviceAgainstThisNodeItselfIsRefused) {
   json given = least();
   given["fencing"]["devices"][0]["options"]["plug"] = "alpha";
-  EXPECT_THAT(only_problem(given), HasSubstr("the device would switch off the survivor"));
+  EXPECT_THAT(only_problem(given), HasSubstr("the device would power off the survivor"));
   given["fencing"]["devices"][0]["options"] = {{"action", "off"}};
-  EXPECT_THAT(only_problem(given), HasSubstr("use the device's key \"action\""));
+  EXPECT_THAT(only_problem(given), HasSubstr("use the device's \"action\" key"));
   given["fencing"]["devices"][0]["options"] = {{"ip", "10.0.0.9\naction=on"}};
-  EXPECT_THAT(only_problem(given), HasSubstr("an agent reads its options line by line"));
+  EXPECT_THAT(only_problem(given), HasSubstr("agents read their options line by line"));
 }
 
 TEST_F(AgentConfigFile, FenceDevicesAreEachALevelOfTheirOwnUnlessTheyAreGivenLevels) {
@@ -157,12 +158,12 @@ TEST_F(AgentConfigFile, FenceDevicesAreEachALevelOfTheirOwnUnlessTheyAreGivenLev
   };
   EXPECT_EQ(order(given({{"a", 0}, {"b", 0}, {"c", 0}})), "a1 b2 c3 ");
   EXPECT_EQ(order(given({{"a", 2}, {"b", 1}, {"c", 2}, {"d", 1}})), "b1 d1 a2 c2 ");
-  EXPECT_THAT(only_problem(given({{"a", 1}, {"b", 0}})), HasSubstr("some devices have a level and some have none"));
+  EXPECT_THAT(only_problem(given({{"a", 1}, {"b", 0}})), HasSubstr("only some devices have a level"));
   EXPECT_THAT(only_problem(given({{"a", 10}})), HasSubstr("fencing.devices[0].level: found 10; allowed: a whole number "
                                                           "from 1 to 9"));
   json poison = given({{"a", 1}});
   poison["fencing"]["devices"].push_back({{"name", "rails"}, {"type", "poison"}, {"level", 1}});
-  EXPECT_THAT(only_problem(poison), HasSubstr("rails and a are of one level (1)"));
+  EXPECT_THAT(only_problem(poison), HasSubstr("rails and a have the same level (1)"));
   poison["fencing"]["devices"][1]["level"] = 2;
   EXPECT_THAT(problems(poison), IsEmpty());
 }

@@ -74,10 +74,9 @@ TEST_F(ContainerPromise, IsTakenForPoolsThatEndWithTheProcesses) {
 
 TEST_F(ContainerPromise, IsRefusedForAPoolThatLivesInTheKernel) {
   const json given = promised({{{"name", "nfs"}, {"type", "systemd:nfs-server.service"}}});
-  EXPECT_THAT(
-      only_problem(given),
-      HasSubstr("these of pool-a live in the host's kernel: nfs (systemd:nfs-server.service); leave the promise "
-                "out, or give pool-a a resource of type \"scsi:reservation\""));
+  EXPECT_THAT(only_problem(given),
+              HasSubstr("these resources of pool-a run in the host's kernel: nfs (systemd:nfs-server.service); remove "
+                        "the setting, or give pool-a a resource of type \"scsi:reservation\""));
   json silent = given;
   silent["ccm"]["watchdog"].erase("container_covers_pools");
   EXPECT_THAT(problems(silent), IsEmpty()) << "no lease rests on it then";

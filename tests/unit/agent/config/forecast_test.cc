@@ -1,16 +1,23 @@
 #include "agent/config/forecast.h"
 
+#include <fmt/core.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
 #include "agent/config/limits.h"
+#include "tests/unit/golden_text.h"
 
 namespace hapair::agent {
 namespace {
 
 using std::chrono::milliseconds;
 using std::chrono::seconds;
+
+using enum FailureKind;
+
+enum class Recovery { automatic, manual, not_listed };
+using enum Recovery;
 
 class AForecast : public ::testing::Test {
  protected:
@@ -50,12 +57,25 @@ class AForecast : public ::testing::Test {
     network.pace = pace;
     config_.pair.networks.push_back(network);
   }
-  // The outcome, with a mark where an operator is needed.
-  std::string of(const std::string& failure) {
+  void use_leases(ArbiterKind arbiter, Duration duration) {
+    config_.arbiter = arbiter;
+    config_.lease = {.duration = duration, .stop = seconds(10)};
+    config_.pair.watchdog = {.device = "/dev/watchdog0", .timeout = seconds(10), .pretimeout = {}};
+  }
+  Recovery of(FailureKind kind) {
+    const std::vector<Forecast> rows = forecast(config_);
+    const auto row = std::ranges::find(rows, kind, &Forecast::kind);
+    return row == rows.end() ? Recovery::not_listed : row->by_itself ? Recovery::automatic : Recovery::manual;
+  }
+  // The whole forecast for the current configuration against forecast/NAME.txt.
+  void expect_text(const std::string& name) {
+    std::string text;
     for (const Forecast& row : forecast(config_)) {
-      if (row.failure.starts_with(failure)) return (row.by_itself ? "" : "operator: ") + row.outcome;
+      text += fmt::format("{} ({}): {}\n  {}\n", text_of(row.kind), row.by_itself ? "automatic" : "manual", row.failure,
+                          row.outcome);
     }
-    return "no such failure";
+    for (const TimelineStep& step : takeover_timeline(config_)) text += "step: " + step.what + "\n";
+    test::expect_golden_text(text, "forecast/" + name + ".txt");
   }
 
   AgentConfig config_;
@@ -63,74 +83,57 @@ class AForecast : public ::testing::Test {
 
 TEST_F(AForecast, of_a_death_names_the_time_and_the_devices_in_order) {
   add_device("pdu");
-  EXPECT_EQ(of("beta is dead, or"),
-            "known 65 ms after its last heartbeat; after 4000 ms of silence it is fenced by power, then pdu, and its "
-            "pools are served here once that is "
-            "confirmed");
+  EXPECT_EQ(of(partner_down), automatic);
+  EXPECT_EQ(of(fence_device_lost), manual);
+  expect_text("two-levels");
 }
 
 TEST_F(AForecast, names_together_the_devices_that_must_confirm_together) {
   add_device("power-2");
   config_.fencing.devices.back().level = 1;
   add_device("pdu");
-  EXPECT_NE(of("beta is dead, or").find("it is fenced by power with power-2, then pdu, and"), std::string::npos)
-      << of("beta is dead, or");
+  expect_text("two-devices-in-one-level");
 }
 
 TEST_F(AForecast, under_pacemaker_leaves_everything_to_it) {
   config_.arbiter = ArbiterKind::pacemaker;
   config_.pacemaker.consensus = milliseconds(500);
-  EXPECT_EQ(of("beta is dead"),
-            "known here 40 ms after its last heartbeat. Once a fence device reports its power off, or after 4000 ms of "
-            "silence, Corosync, asked by this node to check its membership (pacemaker.look_at_once), gives it up "
-            "within 500 ms (pacemaker.consensus_ms), so Pacemaker fences it and promotes the clone of its pools here, "
-            "which this node obeys");
+  EXPECT_EQ(of(no_promotion), manual);
+  EXPECT_EQ(of(daemon_lost), automatic);
+  EXPECT_EQ(of(fence_device_lost), not_listed);
+  expect_text("pacemaker");
   config_.pacemaker.look_at_once = false;
-  EXPECT_NE(of("beta is dead").find("when Corosync's token is lost"), std::string::npos);
-  EXPECT_EQ(of("every link of hapair's").find("operator: "), std::string::npos);
+  EXPECT_EQ(of(all_links_lost), automatic);
+  expect_text("pacemaker-token");
   config_.pacemaker.request_fence = true;
-  EXPECT_NE(of("beta is dead").find("(pacemaker.request_fence), fences it"), std::string::npos);
-  EXPECT_EQ(of("every link of hapair's"),
-            "operator: beta is fenced at this node's word, though Pacemaker sees it (pacemaker.request_fence)");
-  EXPECT_EQ(of("nothing is promoted"), "operator: nothing is served: hapair starts no pool by itself");
-  EXPECT_EQ(of("beta's agent dies").find("operator: "), std::string::npos);
-  const auto steps = takeover_timeline(config_);
-  EXPECT_TRUE(std::ranges::any_of(
-      steps, [](const TimelineStep& step) { return step.what.starts_with("Pacemaker has it fenced"); }));
-  EXPECT_FALSE(std::ranges::any_of(
-      steps, [](const TimelineStep& step) { return step.what.starts_with("a fence is confirmed"); }));
+  EXPECT_EQ(of(all_links_lost), manual);
+  expect_text("pacemaker-request-fence");
 }
 
 TEST_F(AForecast, of_a_death_is_an_operators_where_nothing_is_taken_by_itself) {
   config_.takeover.automatic = false;
-  EXPECT_TRUE(of("beta is dead, or")
-                  .starts_with("operator: known 65 ms after its last heartbeat; after 4000 ms of silence an operator "
-                               "decides, for takeover.automatic"));
+  EXPECT_EQ(of(partner_down), manual);
+  expect_text("manual");
   config_.fencing.devices.clear();
-  EXPECT_NE(of("beta is dead, or").find("hapair confirm-down beta"), std::string::npos);
-  EXPECT_EQ(of("beta is dead, and no fence device"), "no such failure");
+  EXPECT_EQ(of(fence_device_lost), not_listed);
+  expect_text("manual-without-device");
 }
 
 TEST_F(AForecast, of_cut_links_depends_on_what_else_is_left) {
-  EXPECT_TRUE(of("every rail is cut").starts_with("cannot be told from a death"));
-  EXPECT_NE(of("every rail and network is cut").find("alpha fences first, and its partner waits 21 s"),
-            std::string::npos);
+  expect_text("rails-only");
   add_channel("lan", "", milliseconds(20));
-  EXPECT_TRUE(of("every rail is cut").starts_with("each is still seen over network lan: interconnect-lost"));
-  EXPECT_NE(of("every rail and network is cut").find("alpha fences first, and its partner waits 21 s"),
-            std::string::npos);
-  EXPECT_EQ(of("the mailbox disk"), "no such failure");
+  EXPECT_EQ(of(mailbox_lost), not_listed);
+  expect_text("network");
   add_channel("m", "/dev/sdx", milliseconds(100));
-  EXPECT_TRUE(of("every rail is cut").starts_with("each is still seen over network lan or disk m: interconnect-lost"));
-  EXPECT_TRUE(of("every rail and network is cut").starts_with("each still beats on disk m: interconnect-lost"));
-  EXPECT_TRUE(of("every rail and network is cut").ends_with("takeover and giveback go over the disk"));
-  EXPECT_NE(of("the mailbox disk"), "no such failure");
+  EXPECT_EQ(of(mailbox_lost), automatic);
+  expect_text("network-and-disk");
 }
 
 TEST_F(AForecast, of_a_storage_that_stands_still_follows_the_rule) {
-  EXPECT_TRUE(of("beta's storage").starts_with("operator: "));
+  EXPECT_EQ(of(storage_stalled), manual);
   config_.takeover.storage_stalled = seconds(7);
-  EXPECT_TRUE(of("beta's storage").starts_with("after 7000 ms more it is fenced by power"));
+  EXPECT_EQ(of(storage_stalled), automatic);
+  expect_text("storage-stalled");
 }
 
 TEST_F(AForecast, has_the_arithmetic_of_a_takeover) {
@@ -155,74 +158,47 @@ TEST_F(AForecast, waits_for_the_slowest_channel) {
 }
 
 TEST_F(AForecast, with_the_arbiter_mailbox_counts_on_the_end_of_a_lease) {
-  config_.arbiter = ArbiterKind::mailbox;
-  config_.lease = {.duration = seconds(5), .stop = seconds(10)};
-  config_.pair.watchdog = {.device = "/dev/watchdog0", .timeout = seconds(10), .pretimeout = {}};
+  use_leases(ArbiterKind::mailbox, seconds(5));
   add_channel("m", "/dev/sdx", milliseconds(100));
   EXPECT_EQ(lease_wait(config_), milliseconds(36'360)) << "5 + 10 + (2 x 10 + 1) s and a hundredth";
-  EXPECT_NE(of("beta is dead, or").find("or, without that, when its lease must be over, 36 s after"),
-            std::string::npos);
-  EXPECT_TRUE(of("beta is dead, and no fence device answers").starts_with("its lease is waited for"));
-  EXPECT_TRUE(of("beta is dead, and the mailbox disks").starts_with("where beta is fenced by then, alpha serves all"));
+  EXPECT_EQ(of(fence_device_lost), automatic);
+  EXPECT_EQ(of(partner_and_mailbox_lost), automatic);
   const auto both = takeover_timeline(config_);
   ASSERT_EQ(both.size(), 8U) << "the fence, and what counts without one";
-  EXPECT_TRUE(both[4].what.starts_with("a fence is confirmed by power"));
-  EXPECT_EQ(both[5].what, "or, without a fence: it stayed silent, and the claim is decided on the mailbox disks");
   EXPECT_EQ(both[6].at_most, milliseconds(36'360));
+  expect_text("mailbox-and-device");
   config_.fencing.devices.clear();
-  EXPECT_TRUE(of("beta is dead, and the mailbox disks")
-                  .starts_with("operator: alpha stops its own pools too, 5000 ms after its last look at the disks"));
-  EXPECT_NE(of("beta is dead").find("its pools are served here when its lease must be over, 36 s after"),
-            std::string::npos);
-  EXPECT_NE(of("beta's agent or its ccmd").find("after 36 s at the latest"), std::string::npos);
-  EXPECT_NE(of("the mailbox disk is lost").find("freed from its lease by the other's word"), std::string::npos);
-  EXPECT_EQ(of("one of the three"), "no such failure");
-  EXPECT_TRUE(of("alpha is cut off from beta").starts_with("it stops its pools when its lease is over"));
+  EXPECT_EQ(of(partner_down), automatic);
+  EXPECT_EQ(of(partner_and_mailbox_lost), manual);
+  EXPECT_EQ(of(mailbox_minority_lost), not_listed);
   const auto steps = takeover_timeline(config_);
   ASSERT_EQ(steps.size(), 7U);
   EXPECT_EQ(steps[5].at_most, milliseconds(36'360));
-  EXPECT_NE(of("alpha is cut off from beta").find("they are served there then"), std::string::npos);
+  expect_text("mailbox");
   config_.takeover.automatic = false;
-  EXPECT_TRUE(of("beta is dead").starts_with("operator: "));
-  EXPECT_EQ(of("alpha is cut off from beta").find("they are served there then"), std::string::npos);
-  EXPECT_NE(of("alpha is cut off from beta").find("takeover.automatic is false"), std::string::npos);
+  EXPECT_EQ(of(partner_down), manual);
+  expect_text("mailbox-manual");
 }
 
 TEST_F(AForecast, with_the_arbiter_corosync_counts_on_its_quorum_and_says_where_that_grants_nothing) {
-  config_.arbiter = ArbiterKind::corosync;
-  config_.lease = {.duration = seconds(20), .stop = seconds(10)};
-  config_.pair.watchdog = {.device = "/dev/watchdog0", .timeout = seconds(10), .pretimeout = {}};
+  use_leases(ArbiterKind::corosync, seconds(20));
   EXPECT_EQ(lease_wait(config_), milliseconds(51'510)) << "20 + 10 + (2 x 10 + 1) s and a hundredth";
   config_.fencing.devices.clear();
-  EXPECT_NE(of("beta is dead")
-                .find("52 s after Corosync here has quorum without it, and with a quorum device another "
-                      "5.2 x quorum.device.timeout"),
-            std::string::npos)
-      << of("beta is dead");
-  EXPECT_TRUE(of("Corosync runs with two_node").starts_with("operator: no pool is served under a lease"));
-  EXPECT_NE(of("the quorum device is lost").find("its pools stop when their leases are over"), std::string::npos);
-  EXPECT_NE(of("Corosync stops on one node").find("freed from its leases by the other's word"), std::string::npos);
-  EXPECT_TRUE(of("alpha is cut off from beta").starts_with("it stops its pools when its lease is over"));
-  EXPECT_NE(of("every rail and network is cut").find("the node that keeps quorum goes on"), std::string::npos);
-  EXPECT_EQ(of("the mailbox disk is lost"), "no such failure");
   config_.takeover.storage_stalled = seconds(30);
-  EXPECT_TRUE(of("beta's storage stands still").starts_with("operator: it is told; there is no fence device"))
-      << of("beta's storage stands still");
+  EXPECT_EQ(of(partner_down), automatic);
+  EXPECT_EQ(of(quorum_unsafe), manual);
+  EXPECT_EQ(of(mailbox_lost), not_listed);
+  EXPECT_EQ(of(storage_stalled), manual);
+  expect_text("corosync");
 }
 
 TEST_F(AForecast, with_the_arbiter_corosync_and_a_fence_device_lets_quorum_decide_who_fences) {
-  config_.arbiter = ArbiterKind::corosync;
-  config_.lease = {.duration = seconds(20), .stop = seconds(10)};
-  config_.pair.watchdog = {.device = "/dev/watchdog0", .timeout = seconds(10), .pretimeout = {}};
-  const std::string cut = of("every rail and network is cut");
-  EXPECT_NE(cut.find("nothing moves and nobody is fenced"), std::string::npos) << cut;
-  EXPECT_NE(cut.find("takes them when its fence is confirmed"), std::string::npos) << cut;
-  EXPECT_NE(of("the quorum device is lost").find("fences nobody by itself"), std::string::npos);
+  use_leases(ArbiterKind::corosync, seconds(20));
   config_.takeover.storage_stalled = seconds(30);
-  EXPECT_NE(of("beta's storage stands still").find("it is fenced by"), std::string::npos);
+  EXPECT_EQ(of(storage_stalled), automatic);
+  expect_text("corosync-and-device");
   config_.takeover.automatic = false;
-  EXPECT_NE(of("every rail and network is cut").find("takeover.automatic is false"), std::string::npos);
-  EXPECT_NE(of("alpha is cut off from beta").find("takeover.automatic is false"), std::string::npos);
+  expect_text("corosync-manual");
 }
 
 class AForecastWithPoison : public AForecast {
@@ -236,34 +212,27 @@ class AForecastWithPoison : public AForecast {
 };
 
 TEST_F(AForecastWithPoison, says_that_it_helps_neither_a_dead_partner_nor_a_lost_interconnect) {
-  EXPECT_TRUE(of("beta is dead, or").starts_with("operator: ")) << of("beta is dead, or");
-  EXPECT_NE(of("beta is dead, or").find("poison needs its ccmd and a rail to it"), std::string::npos);
-  EXPECT_TRUE(of("beta's ccmd dies").starts_with("operator: "));
-  EXPECT_TRUE(of("every rail and network is cut").starts_with("operator: "));
-  EXPECT_NE(
-      of("beta lives, and was fenced by rails").find("neither when the interconnect is lost nor when beta has no"),
-      std::string::npos);
+  EXPECT_EQ(of(partner_down), manual);
+  EXPECT_EQ(of(ccmd_lost), manual);
+  EXPECT_EQ(of(all_links_lost), manual);
+  expect_text("poison");
 }
 
 TEST_F(AForecastWithPoison, says_what_it_helps) {
-  EXPECT_EQ(of("beta's agent dies"),
-            "nothing for 30 s, in which it may be restarted; then it is fenced by rails, and its pools are served here "
-            "once that is confirmed");
-  EXPECT_NE(of("beta lives, and was fenced by rails").find("within 15 s (ccm.poison.bound_ms) its watchdog resets it"),
-            std::string::npos);
+  EXPECT_EQ(of(daemon_lost), automatic);
+  EXPECT_EQ(of(poisoned), automatic);
   config_.pair.poison.reset = ccm::PoisonReset::none;
-  EXPECT_TRUE(of("beta lives, and was fenced by rails").starts_with("operator: "));
+  EXPECT_EQ(of(poisoned), manual);
 }
 
 TEST_F(AForecastWithPoison, leaves_a_death_to_the_devices_behind_it) {
   add_device("power");
-  EXPECT_NE(of("beta is dead, or").find("fenced by power, and"), std::string::npos) << of("beta is dead, or");
-  EXPECT_NE(of("beta's agent dies").find("fenced by rails, then power"), std::string::npos);
+  EXPECT_EQ(of(partner_down), automatic);
+  expect_text("poison-and-device");
   // Of a partner that died its rail is given up within the operation's deadline; each round, and what is between them.
   const auto steps = takeover_timeline(config_);
-  const auto fence = std::ranges::find_if(steps, [](const TimelineStep& s) { return s.what.contains("a fence is"); });
-  ASSERT_NE(fence, steps.end());
-  EXPECT_EQ(fence->at_most, 3 * (seconds(1) + milliseconds(50) + seconds(1) + 3 * seconds(20)) + 2 * seconds(2));
+  ASSERT_EQ(steps.size(), 6U);
+  EXPECT_EQ(steps[4].at_most, 3 * (seconds(1) + milliseconds(50) + seconds(1) + 3 * seconds(20)) + 2 * seconds(2));
 }
 
 TEST_F(AForecast, StatesTheShortestToleranceAndWhatLimitsIt) {

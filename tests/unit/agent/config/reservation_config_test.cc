@@ -54,23 +54,23 @@ TEST_F(AReservation, HasItsDefaults) {
 
 TEST_F(AReservation, NamesDisks) {
   disks()["devices"] = json::array();
-  EXPECT_THAT(only_problem(given_), HasSubstr("found 0 disks; allowed: 1 to 64 disks that both nodes reach"));
+  EXPECT_THAT(only_problem(given_), HasSubstr("found 0 disks; allowed: 1 to 64 disks that both nodes can reach"));
   disks()["devices"] = {"sda"};
   EXPECT_THAT(only_problem(given_), HasSubstr("found \"sda\"; allowed: the path of a disk"));
   disks()["devices"] = {"/dev/x", "/dev/x"};
-  EXPECT_THAT(only_problem(given_), HasSubstr("found \"/dev/x\" for a second time"));
+  EXPECT_THAT(only_problem(given_), HasSubstr("found \"/dev/x\" twice"));
   disks()["devices"] = {"/dev/pool-b"};
   EXPECT_THAT(only_problem(given_), HasSubstr("disk /dev/pool-b is a resource of pool-a.disks and of pool-b.disks"));
 }
 
 TEST_F(AReservation, IsNotRestartedByItself) {
   disks()["on_failure"] = "restart";
-  EXPECT_THAT(only_problem(given_), HasSubstr("must not take it back by itself"));
+  EXPECT_THAT(only_problem(given_), HasSubstr("must not be restarted"));
 }
 
 TEST_F(AReservation, IsLookedAtAndGivenUpInTime) {
   disks()["monitor_interval_ms"] = 0;
-  EXPECT_THAT(only_problem(given_), HasSubstr("would not notice that it was preempted"));
+  EXPECT_THAT(only_problem(given_), HasSubstr("would not notice a lost reservation"));
   disks()["monitor_interval_ms"] = 5000;
   EXPECT_THAT(only_problem(given_),
               HasSubstr("monitor_timeout_ms (5000) is shorter than 2 x command_timeout_ms (2 x 3000)"));
@@ -82,13 +82,12 @@ TEST_F(AReservation, IsLookedAtAndGivenUpInTime) {
 TEST_F(AReservation, ComesBeforeAllElse) {
   resource(given_, 1)["after"] = json::array();
   EXPECT_THAT(only_problem(given_),
-              HasSubstr("fs does not come after disks: it could write to the disks before they are "
-                        "this node's"));
+              HasSubstr("fs does not start after disks, so it could write before the disks are reserved"));
 }
 
 TEST_F(AReservation, NeedsItsProgram) {
   places_.reserve_program.clear();
-  EXPECT_THAT(problems(given_), Each(HasSubstr("hapair-reserve is neither beside this program nor in /usr/sbin")));
+  EXPECT_THAT(problems(given_), Each(HasSubstr("hapair-reserve is not in this program's folder, /usr/sbin")));
 }
 
 TEST_F(AReservation, CarriesAFenceOfAllDisks) {
@@ -107,7 +106,7 @@ TEST_F(AReservation, CarriesAFenceOfAllDisks) {
 TEST_F(AReservation, IsNeededOfEachPoolWhereAFenceStandsOnIt) {
   given_["fencing"]["devices"] = {{{"name", "disks"}, {"type", "scsi"}}};
   given_["pools"][1]["resources"] = {{{"name", "fs"}, {"type", "ocf:heartbeat:Filesystem"}}};
-  EXPECT_THAT(only_problem(given_), HasSubstr("pool-b has none: it would confirm a fence that stops nothing there"));
+  EXPECT_THAT(only_problem(given_), HasSubstr("pool-b has none, so fencing would not protect it"));
   given_["fencing"]["devices"][0]["agent"] = "fence_ipmilan";
   EXPECT_THAT(problems(given_), Contains(HasSubstr("fencing.devices[0].agent")));
 }

@@ -206,10 +206,10 @@ TEST_F(EngineFollows, no_operator_decides_where_the_cluster_does) {
                           OperatorCommand::Kind::inhibit, OperatorCommand::Kind::confirm_down}) {
     const CommandReply reply = order(kind);
     EXPECT_FALSE(reply.accepted);
-    EXPECT_NE(reply.text.find("Pacemaker decides here"), std::string::npos) << reply.text;
+    EXPECT_NE(reply.text.find("Pacemaker manages this pair"), std::string::npos) << reply.text;
   }
   EXPECT_TRUE(order(OperatorCommand::Kind::allow).accepted ||
-              last_.reply->text.find("Pacemaker decides") == std::string::npos)
+              last_.reply->text.find("Pacemaker manages") == std::string::npos)
       << "what was forbidden before can be allowed";
 }
 
@@ -408,14 +408,16 @@ TEST_F(EngineTellsTheCluster, to_look_for_a_partner_that_it_is_not_to_fence_by_t
         step(ClusterTold{.word = word, .done = done, .said = done ? "" : "it says no", .took = milliseconds(40)});
     return answered.records.empty() ? "" : answered.records.front().text;
   };
-  EXPECT_EQ(answer(ClusterWord::look, true),
-            "Corosync looks for b since 40 ms: if it finds it, both stay as they are; if not, Pacemaker fences it");
+  EXPECT_EQ(
+      answer(ClusterWord::look, true),
+      "Corosync is checking the membership of b (request took 40 ms); if it does not answer, Pacemaker fences it");
   EXPECT_EQ(answer(ClusterWord::look, false),
-            "Corosync could not be asked to look for b: it says no. It misses it by itself when its token is lost");
+            "cannot ask Corosync to check the membership of b: it says no. Corosync will detect a failure after its "
+            "token timeout");
   EXPECT_EQ(answer(ClusterWord::fence, false),
-            "the cluster could not be asked to fence b: it says no. It comes to it by itself when its token is "
-            "lost");
-  EXPECT_EQ(answer(ClusterWord::down, true), "the cluster knows that b is down, after 40 ms");
+            "cannot ask the cluster to fence b: it says no. The cluster will detect a failure after Corosync's token "
+            "timeout");
+  EXPECT_EQ(answer(ClusterWord::down, true), "the cluster accepted that b is down, after 40 ms");
 }
 
 // Later in its boot the partner may be a member again, and a third node may be meant where the files differ.

@@ -44,7 +44,7 @@ TEST_F(Notices, OpenAPlannedTakeoverThatACutAloneRefuses) {
   cut();
   const EngineOutput refused = step(takeover());
   EXPECT_FALSE(refused.reply->accepted);
-  EXPECT_NE(refused.reply->text.find("cannot be asked to release it"), std::string::npos) << refused.reply->text;
+  EXPECT_NE(refused.reply->text.find("cannot be asked to release the pool"), std::string::npos) << refused.reply->text;
   EXPECT_FALSE(told(notice(partners(PoolState::serving, false)), "notices").empty());
   EXPECT_TRUE(step(takeover()).reply->accepted);
   EXPECT_EQ(state(), PoolState::requesting);
@@ -62,7 +62,7 @@ TEST_F(Notices, OfOneThatHasNotHeardThisAgentOpenNothing) {
   EXPECT_FALSE(told(step(Tick{}), "notices-one-way").empty());
   const EngineOutput refused = step(takeover());
   EXPECT_FALSE(refused.reply->accepted);
-  EXPECT_NE(refused.reply->text.find("does not hear this agent"), std::string::npos) << refused.reply->text;
+  EXPECT_NE(refused.reply->text.find("does not hear this node"), std::string::npos) << refused.reply->text;
   EXPECT_EQ(state(), PoolState::elsewhere);
   notice(partners(PoolState::serving, false));
   EXPECT_TRUE(step(takeover()).reply->accepted) << "it has heard it by now";
@@ -108,7 +108,7 @@ TEST_F(Notices, AReleaseIsAPermitThatNamesItsWay) {
   step(takeover());
   const EngineOutput output = notice(partners(PoolState::released, true));
   EXPECT_EQ(state(), PoolState::acquiring);
-  EXPECT_NE(told(output, "permit").find("over mailbox disk shared"), std::string::npos) << told(output, "permit");
+  EXPECT_NE(told(output, "permit").find("through mailbox disk shared"), std::string::npos) << told(output, "permit");
 }
 
 TEST_F(Notices, BeginNothingByThemselves) {

@@ -152,7 +152,7 @@ TEST_F(APoisonedEngine, TakesNoCommandThatBeginsATakeoverBeforeTheAnswer) {
       step(OperatorCommand{.kind = OperatorCommand::Kind::takeover, .pools = {0}, .force = true});
   ASSERT_TRUE(refused.reply);
   EXPECT_FALSE(refused.reply->accepted);
-  EXPECT_NE(refused.reply->text.find("poisons this node"), std::string::npos) << refused.reply->text;
+  EXPECT_NE(refused.reply->text.find("stop all pools (poison)"), std::string::npos) << refused.reply->text;
 }
 
 TEST_F(APoisonedEngine, GoesOnWhenNobodyWaitsForItsAnswerAnyMore) {
@@ -160,11 +160,11 @@ TEST_F(APoisonedEngine, GoesOnWhenNobodyWaitsForItsAnswerAnyMore) {
   durable(poison());
   stopped(ActionOutcome::failed);
   stopped(ActionOutcome::failed);
-  ASSERT_TRUE(engine_->node_reason().why.contains("poisons")) << engine_->node_reason().why;
+  ASSERT_TRUE(engine_->node_reason().why.contains("(poison)")) << engine_->node_reason().why;
   step(PoisonOver{{Incarnation(7), 2}});
-  EXPECT_TRUE(engine_->node_reason().why.contains("poisons")) << "that is another order";
+  EXPECT_TRUE(engine_->node_reason().why.contains("(poison)")) << "that is another order";
   step(PoisonOver{kOrder});
-  EXPECT_FALSE(engine_->node_reason().why.contains("poisons"));
+  EXPECT_FALSE(engine_->node_reason().why.contains("(poison)"));
   EXPECT_FALSE(answer(step(Tick{})));
 }
 

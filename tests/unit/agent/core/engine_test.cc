@@ -26,7 +26,7 @@ TEST_F(EngineContract, says_of_a_pool_whose_claim_may_be_withdrawn_when_it_is_cl
   const auto told =
       std::ranges::find_if(gone.records, [](const Record& record) { return record.kind == "implication"; });
   ASSERT_NE(told, gone.records.end());
-  EXPECT_EQ(told->text.find("only by an operator"), std::string::npos) << told->text;
+  EXPECT_EQ(told->text.find("manually"), std::string::npos) << told->text;
 }
 
 TEST_F(EngineContract, with_its_own_link_down_lets_a_partner_that_may_be_well_go_first) {

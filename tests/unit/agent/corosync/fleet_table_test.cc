@@ -83,7 +83,7 @@ TEST_F(TheFleet, MarksWhoLeftAsLostAndForgetsItAfterADay) {
   EXPECT_THAT(nodes(), ElementsAre("pair-1/alpha lost", "pair-1/beta"));
   EXPECT_EQ(*table_.rows()[0].lost_since, now_);
   EXPECT_THAT(attention(), ElementsAre(HasSubstr("alpha of pair-1 is lost"),
-                                       HasSubstr("pool-a of pair-1: no node says that it serves it")));
+                                       HasSubstr("pool-a of pair-1: no node reports serving it")));
   const Instant lost = now_;
   now_ += seconds(10);
   in_the_group({kSecond, kThird});  // another change does not make it newer
@@ -124,7 +124,7 @@ TEST_F(TheFleet, ShowsTwoThatSayTheyAreTheSameNode) {
   say(kSecond, beta());
   say(kThird, alpha("elsewhere"));
   EXPECT_THAT(nodes(), ElementsAre("pair-1/alpha conflict", "pair-1/alpha conflict", "pair-1/beta"));
-  EXPECT_THAT(attention(), ElementsAre("alpha of pair-1: several say that they are this node"));
+  EXPECT_THAT(attention(), ElementsAre("alpha of pair-1: several nodes use this name"));
   in_the_group({kFirst, kSecond});
   EXPECT_THAT(nodes(), ElementsAre("pair-1/alpha", "pair-1/alpha lost", "pair-1/beta"));
   say(kFirst, alpha());  // the one that stayed
@@ -135,7 +135,7 @@ TEST_F(TheFleet, TellsOfAPoolThatTwoSayTheyServe) {
   in_the_group({kFirst, kSecond});
   say(kFirst, alpha());
   say(kSecond, beta("serving"));
-  EXPECT_THAT(attention(), ElementsAre("pool-a of pair-1: alpha and beta both say that they serve it"));
+  EXPECT_THAT(attention(), ElementsAre("pool-a of pair-1: both alpha and beta report serving it"));
 }
 
 TEST_F(TheFleet, TellsOfAPartnerThatWasNeverThereAndOfOneThatTellsNothingNew) {
@@ -146,7 +146,7 @@ TEST_F(TheFleet, TellsOfAPartnerThatWasNeverThereAndOfOneThatTellsNothingNew) {
   say(kSecond, beta());
   now_ += kFleetStale + seconds(1);
   say(kSecond, beta());
-  EXPECT_THAT(attention(), ElementsAre("alpha of pair-1 is in the group, and its hapaird tells nothing new"));
+  EXPECT_THAT(attention(), ElementsAre("alpha of pair-1 is in the group, but its hapaird has stopped sending updates"));
 }
 
 TEST_F(TheFleet, CountsWhatIsNoNewsAndShowsNothingOfIt) {

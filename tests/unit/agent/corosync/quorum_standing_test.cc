@@ -33,7 +33,7 @@ class Standing : public ::testing::Test {
 TEST_F(Standing, leases_rest_on_two_nodes_with_a_device) {
   EXPECT_THAT(refused(), IsEmpty());
   EXPECT_THAT(quorum_trouble(configuration_, votes_), IsEmpty());
-  EXPECT_EQ(votes_text(configuration_, votes_), "quorate, 3 of 3 votes, 2 needed, with the quorum device's");
+  EXPECT_EQ(votes_text(configuration_, votes_), "quorate, 3 of 3 votes, 2 needed, including the quorum device");
 }
 
 TEST_F(Standing, and_on_three_nodes_without_one_with_no_slack) {
@@ -52,7 +52,7 @@ TEST_F(Standing, two_node_grants_nothing) {
 TEST_F(Standing, two_nodes_alone_grant_nothing_for_the_survivor_would_stop_its_own) {
   configuration_.device.reset();
   votes_ = {.quorate = true, .quorum = 2, .total = 2};
-  EXPECT_THAT(refused(), HasSubstr("when it dies nothing of Corosync's has quorum"));
+  EXPECT_THAT(refused(), HasSubstr("its failure would cost quorum"));
 }
 
 TEST_F(Standing, a_node_without_a_name_grants_nothing) {
@@ -64,7 +64,7 @@ TEST_F(Standing, a_node_without_a_name_grants_nothing) {
 
 TEST_F(Standing, a_node_with_a_name_and_no_number_grants_nothing_and_is_not_said_to_have_no_name) {
   configuration_.nodes[1].id = 0;
-  EXPECT_THAT(refused(), HasSubstr("the node section of beta in Corosync's nodelist has no number as nodeid"));
+  EXPECT_THAT(refused(), HasSubstr("beta has no numeric nodeid"));
   EXPECT_THAT(refused(), ::testing::Not(HasSubstr("named beta")));
   EXPECT_FALSE(node_id_of(configuration_, "beta"));
 }
@@ -135,9 +135,9 @@ TEST_F(Standing, what_decides_is_the_same_on_both_nodes_and_no_more_when_anythin
 TEST_F(Standing, a_device_that_does_not_vote_is_told) {
   votes_.device_votes_now = false;
   EXPECT_THAT(refused(), IsEmpty());
-  EXPECT_THAT(quorum_trouble(configuration_, votes_), HasSubstr("gives no vote"));
+  EXPECT_THAT(quorum_trouble(configuration_, votes_), HasSubstr("is not voting"));
   votes_.device_votes = 0;
-  EXPECT_THAT(quorum_trouble(configuration_, votes_), HasSubstr("does not run here"));
+  EXPECT_THAT(quorum_trouble(configuration_, votes_), HasSubstr("is not running here"));
 }
 
 }  // namespace

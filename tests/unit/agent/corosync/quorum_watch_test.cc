@@ -63,7 +63,7 @@ std::expected<void, std::string> CorosyncGroup::dispatch(int) {
   bool enters = false;
   {
     const std::lock_guard lock(fake.mutex);
-    if (fake.dies_at_once || !fake.runs) return std::unexpected("Corosync has gone");
+    if (fake.dies_at_once || !fake.runs) return std::unexpected("lost the connection to Corosync");
     come.swap(fake.messages);
     enters = !std::exchange(fake.in_ring, true);
   }
@@ -161,14 +161,14 @@ TEST_F(AQuorumWatch, does_not_say_that_all_votes_are_there_before_it_has_read_th
   have(&FakeCorosync::device_votes, false);
   start();
   EXPECT_TRUE(follow(seconds(10)));
-  EXPECT_THAT(told_, ElementsAre(HasSubstr("gives no vote here")));
+  EXPECT_THAT(told_, ElementsAre(HasSubstr("is not voting for this node")));
   have(&FakeCorosync::runs, false);
   watch_->look();
   EXPECT_TRUE(follow_to("Corosync does not run"));
   have(&FakeCorosync::device_votes, true);
   have(&FakeCorosync::runs, true);
   EXPECT_TRUE(follow(seconds(10))) << "nobody has to ask for a look for it to be known";
-  EXPECT_THAT(told_.front(), HasSubstr("gives no vote here"));
+  EXPECT_THAT(told_.front(), HasSubstr("is not voting for this node"));
   EXPECT_THAT(told_, Contains("Corosync does not run"));
   EXPECT_EQ(told_.back(), "");
 }
@@ -177,7 +177,7 @@ TEST_F(AQuorumWatch, tells_once_of_a_corosync_that_takes_it_and_goes_at_once_and
   have(&FakeCorosync::dies_at_once, true);
   start();
   EXPECT_FALSE(follow(milliseconds(1600)));
-  EXPECT_THAT(told_, ElementsAre("Corosync has gone"));
+  EXPECT_THAT(told_, ElementsAre("lost the connection to Corosync"));
   EXPECT_LE(joins(), 3) << "at 0, 250 and 750 ms";
 }
 

@@ -55,12 +55,12 @@ TEST_F(TheDashboardSection, NamesWhatIsWrongWithIt) {
   EXPECT_THAT(problems(R"({"port": 70000})"), Contains(HasSubstr("dashboard.port")));
   EXPECT_THAT(problems(R"({"users": {"anna": "secret"}})"), Contains(HasSubstr("--hash-password")));
   EXPECT_THAT(problems(R"({"users": {"an na": "$argon2id$x"}})"), Contains(HasSubstr("the name \"an na\"")));
-  EXPECT_THAT(problems(R"({"hosts": ["http://alpha"]})"), Contains(HasSubstr("without scheme and port")));
-  EXPECT_THAT(problems(R"({"certificate": "/c"})"), Contains(HasSubstr("belong together")));
+  EXPECT_THAT(problems(R"({"hosts": ["http://alpha"]})"), Contains(HasSubstr("without scheme or port")));
+  EXPECT_THAT(problems(R"({"certificate": "/c"})"), Contains(HasSubstr("must be set together")));
   EXPECT_THAT(problems(R"({"action": true})"), Contains(HasSubstr("actions")));
   EXPECT_THAT(problems(R"({"fleet": {"pages": ["gamma:7480"]}})"), Contains(HasSubstr("https://HOST:PORT")));
   EXPECT_THAT(problems(R"({"fleet": {"pages": ["http://gamma:7480"], "login_file": "/l"}})"),
-              Contains(HasSubstr("every page must be https://")));
+              Contains(HasSubstr("use https:// for every page")));
 }
 
 }  // namespace

@@ -204,7 +204,7 @@ TEST_F(ThePage, SaysWhenTheAgentIsAwayAndGoesOnWhenItIsBack) {
   Browser page(dashboard_->port());
   page.send("GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n");
   ASSERT_TRUE(loop_.run_until([&] { return page.event("away").has_value(); }));
-  EXPECT_THAT((*page.event("away"))["error"], HasSubstr("hapaird does not run"));
+  EXPECT_THAT((*page.event("away"))["error"], HasSubstr("hapaird is not running"));
   serve_agent();
   ASSERT_TRUE(loop_.run_until([&] { return page.event("status").has_value(); }));
   EXPECT_EQ((*page.event("status"))["node"], "alpha");
@@ -270,10 +270,10 @@ TEST_F(ThePage, ShowsNodesWhosePagesItsConfigurationNames) {
   };
   do {
     rows = Json::parse(known()->body);
-  } while (rows[1]["problem"] == "not asked yet");
+  } while (rows[1]["problem"] == "not queried yet");
   EXPECT_EQ(rows[0]["node"], "alpha");
   EXPECT_EQ(rows[0]["problem"], "");
-  EXPECT_THAT(std::string(rows[1]["problem"]), HasSubstr("nothing listens there"));
+  EXPECT_THAT(std::string(rows[1]["problem"]), HasSubstr("cannot connect"));
 }
 
 TEST_F(ThePage, IsServedUnderItsOwnNamesAlone) {
@@ -308,7 +308,7 @@ TEST_F(ThePage, ActsForItsOwnPageAlone) {
   EXPECT_EQ(handler_.commands[0].kind, OperatorCommand::Kind::takeover);
   EXPECT_FALSE(handler_.commands[0].force);
   EXPECT_THAT(handler_.commands[0].pools, ElementsAre(1U));
-  EXPECT_THAT(handler_.commands[0].by, HasSubstr(" at 127.0.0.1, by the dashboard"));
+  EXPECT_THAT(handler_.commands[0].by, HasSubstr(" at 127.0.0.1, through the dashboard"));
   EXPECT_EQ(post("/api/giveback", {{"Origin", own()}, {"X-Hapair-Token", right}}, pool)->status, 200);
   EXPECT_EQ(handler_.commands.back().kind, OperatorCommand::Kind::giveback);
 }
@@ -456,7 +456,7 @@ TEST(APage, SaysThatItsPortIsTaken) {
   ASSERT_TRUE(first);
   const auto second = Dashboard::open({.port = static_cast<std::uint16_t>((*first)->port())}, "/none/hapair.sock");
   ASSERT_FALSE(second);
-  EXPECT_THAT(second.error(), HasSubstr("another program listens there"));
+  EXPECT_THAT(second.error(), HasSubstr("another program uses the port"));
 }
 
 TEST(ALogin, IsNotGuessedFasterThanOnceASecond) {

@@ -33,7 +33,7 @@ TEST_F(APairForDrills, IsToldWhatIsWrongWithItsDrills) {
   };
   EXPECT_THAT(problem({{"allow", {"agent-kil"}}}), HasSubstr("found \"agent-kil\""));
   EXPECT_THAT(problem({{"allow", {"agent-kil"}}}), HasSubstr("such as agent-kill"));
-  EXPECT_THAT(problem({{"partner_command", {"ssh"}}}), HasSubstr("a program by its absolute path"));
+  EXPECT_THAT(problem({{"partner_command", {"ssh"}}}), HasSubstr("the absolute path of a program"));
   EXPECT_THAT(problem({{"alow", {"agent-kill"}}}), HasSubstr("alow"));
   EXPECT_THAT(problem({{"programs", json::array({{{"fault", "delay"}, {"inject", {"/bin/true"}}}})}}),
               HasSubstr("drills.programs[0].undo: found nothing"));

@@ -27,22 +27,22 @@ TEST_F(APairForDrills, IsNotReadyWhereAnythingIsMissingAndSaysWhat) {
     return missing.empty() ? std::string() : missing.front();
   };
   view_.there["partner_status"]["verdict"] = "interconnect-lost";
-  EXPECT_THAT(only(), HasSubstr("beta sees alpha interconnect-lost"));
+  EXPECT_THAT(only(), HasSubstr("beta sees alpha as interconnect-lost"));
   view_.here["ccm"]["rails"][0]["handshake"] = "searching";
-  EXPECT_THAT(only(), HasSubstr("on alpha rail r0 is searching"));
+  EXPECT_THAT(only(), HasSubstr("on alpha, rail r0 is searching"));
   view_.there["inhibitions"].push_back({{"what", "takeover"}, {"reason", "tests"}});
-  EXPECT_THAT(only(), HasSubstr("a ban of takeover is in force on beta (tests): hapair enable takeover"));
+  EXPECT_THAT(only(), HasSubstr("disable takeover is set on beta (tests); run hapair enable takeover"));
   view_.here["inhibitions"].push_back({{"what", "partner-maintenance"}, {"reason", "a new disk"}});
   view_.there["inhibitions"].push_back({{"what", "maintenance"}, {"reason", "a new disk"}});
-  EXPECT_THAT(only(), HasSubstr("maintenance is in force on beta (a new disk): hapair maintenance off"));
+  EXPECT_THAT(only(), HasSubstr("maintenance is set on beta (a new disk); run hapair maintenance off"));
   view_.here["pools"][1]["state"] = "starting";
-  EXPECT_THAT(only(), HasSubstr("pool-b is serving on beta, its home, and starting on the other node"));
+  EXPECT_THAT(only(), HasSubstr("pool-b is serving on its home beta and starting on the other node"));
   view_.here["to_do"] = "free the disk";
   EXPECT_THAT(only(), HasSubstr("alpha needs an operator first: free the disk"));
   view_.there["node"] = "gamma";
   EXPECT_THAT(only(), HasSubstr("drills.partner_command reaches gamma of pair "));
   view_.there["pair"] = "another";
-  EXPECT_THAT(only(), HasSubstr("drills.partner_command reaches beta of pair another, and not beta of pair "));
+  EXPECT_THAT(only(), HasSubstr("drills.partner_command reaches beta of pair another instead of beta of pair "));
   view_.there = nullptr;
   view_.silence = "no route";
   EXPECT_THAT(only(), HasSubstr("beta does not answer: no route"));
@@ -55,11 +55,11 @@ TEST_F(APairForDrills, KeepsAFenceForADeathThatIsNoDrill) {
   view_.here["fences_left"] = 2U;
   EXPECT_THAT(missing("power-off"), IsEmpty());
   view_.here["fences_left"] = 1U;
-  EXPECT_THAT(missing("power-off"), ElementsAre(HasSubstr("alpha fences beta by itself once more within")));
+  EXPECT_THAT(missing("power-off"), ElementsAre(HasSubstr("fences left for alpha within fencing.limit_within_ms: 1,")));
   EXPECT_THAT(missing("agent-kill"), IsEmpty());
   view_.here.erase("fences_left");
   view_.there["fences_left"] = 0U;
-  EXPECT_THAT(missing("agent-kill"), ElementsAre(HasSubstr("beta fences alpha by itself not once more within")));
+  EXPECT_THAT(missing("agent-kill"), ElementsAre(HasSubstr("fences left for beta within fencing.limit_within_ms: 0;")));
 }
 
 TEST_F(APairForDrills, KeepsAQuorumItsMailboxDisksAndARestart) {
@@ -80,7 +80,7 @@ TEST_F(APairForDrills, KeepsAQuorumItsMailboxDisksAndARestart) {
   (*pool)["resources"] = {{{"name", last}, {"restarts", config.pools[1].resources.back().restarts - 2}}};
   EXPECT_THAT(missing("resource-fail"), IsEmpty());
   (*pool)["resources"][0]["restarts"] = config.pools[1].resources.back().restarts - 1;
-  EXPECT_THAT(missing("resource-fail"), ElementsAre(HasSubstr("which starts the count anew")));
+  EXPECT_THAT(missing("resource-fail"), ElementsAre(HasSubstr("to reset the count")));
 }
 
 TEST_F(APairForDrills, NeedsWhatUndoesTheFaultAndWhatIsLeftOfItsLinks) {
@@ -88,10 +88,11 @@ TEST_F(APairForDrills, NeedsWhatUndoesTheFaultAndWhatIsLeftOfItsLinks) {
   config["takeover"]["automatic"] = false;
   config["fencing"]["devices"] = nlohmann::json::array();
   config["ccm"].erase("networks");
-  EXPECT_THAT(missing_of(readiness(*fault_named("power-off"), configured(config), view_)),
-              ElementsAre(HasSubstr("takeover.automatic is false"), HasSubstr("nothing could switch beta on again")));
+  EXPECT_THAT(
+      missing_of(readiness(*fault_named("power-off"), configured(config), view_)),
+      ElementsAre(HasSubstr("takeover.automatic is false"), HasSubstr("no device that can power beta on again")));
   EXPECT_THAT(missing_of(readiness(*fault_named("rails-cut"), configured(config), view_)),
-              ElementsAre(HasSubstr("the nodes would fence each other")));
+              ElementsAre(HasSubstr("one node would be fenced")));
 }
 
 }  // namespace

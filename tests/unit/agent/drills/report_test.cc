@@ -104,7 +104,7 @@ TEST_F(AReport, NeverTellsAClockToBeExact) {
   shown["clock_uncertain_ms"] = 0.02;
   judge(shown, {});
   const std::string html = report_html(shown);
-  EXPECT_THAT(html, HasSubstr("whose moment is known within 2.5 ms; the clock of beta is known within 0.1 ms."));
+  EXPECT_THAT(html, HasSubstr("which is timed to within 2.5 ms. The clock offset of beta is known to within 0.1 ms."));
 }
 
 TEST_F(AReport, IsJunitWithAFailureForEachExpectation) {
@@ -146,7 +146,7 @@ After=hapaird.service
 
 [Service]
 Type=oneshot
-# What a drill that was ended leaves is mended by its guardian.
+# The drill helper must outlive a killed drill to undo its fault.
 KillMode=process
 ExecStart=/usr/bin/hapair --config /etc/hapair/hapair.json drill run agent-kill --yes lab
 ExecStart=/usr/bin/hapair --config /etc/hapair/hapair.json drill run planned --yes lab

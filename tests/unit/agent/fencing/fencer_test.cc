@@ -95,8 +95,8 @@ TEST_F(AFencer, ConfirmsWhenTheDeviceSaysOffAfterwards) {
   EXPECT_EQ(report.reason, "");
   EXPECT_EQ(calls(), "power off\npower status\n");
   EXPECT_EQ(test::content_of(folder_ / "input"), "action=status\nip=10.0.0.9\nplug=beta\n");
-  EXPECT_THAT(steps_, ElementsAre("power: its agent runs", "power: reports success; it is asked for the status",
-                                  "power: answered confirmed"));
+  EXPECT_THAT(steps_, ElementsAre("power: running", "power: reported success; verifying the status",
+                                  "power: result confirmed"));
 }
 
 TEST_F(AFencer, SaysWhetherOnlyTheDisksWereTaken) {
@@ -112,14 +112,14 @@ TEST_F(AFencer, ProvesARebootByThatItWasOffAndSwitchesOnAfterwards) {
   EXPECT_EQ(fence().result, FenceResult::confirmed);
   ASSERT_TRUE(loop_.run_until([&] { return steps_.size() == 4; }));
   EXPECT_EQ(calls(), "power off\npower status\npower on\n");
-  EXPECT_EQ(steps_.back(), "power: switched on again");
+  EXPECT_EQ(steps_.back(), "power: powered on again");
 }
 
 TEST_F(AFencer, DoesNotBelieveARebootThatWasNeverOff) {
   add_device("power", "exit 0").action = FenceAction::reboot;
   const FenceReport report = fence();
   EXPECT_EQ(report.result, FenceResult::failed);
-  EXPECT_THAT(report.reason, HasSubstr("\"status\" says that beta is still on"));
+  EXPECT_THAT(report.reason, HasSubstr("\"status\" reports that beta is still on"));
 }
 
 TEST_F(AFencer, SaysWhatItCouldNotSwitchOnAgain) {
@@ -128,8 +128,8 @@ TEST_F(AFencer, SaysWhatItCouldNotSwitchOnAgain) {
       .action = FenceAction::reboot;
   EXPECT_EQ(fence().result, FenceResult::confirmed);
   ASSERT_TRUE(loop_.run_until([&] { return steps_.size() == 4; }));
-  EXPECT_THAT(steps_.back(), HasSubstr("power: may still be off, which was to reboot the partner: \"on\" answered exit "
-                                       "code 1: no route; look, and switch it on by hand"));
+  EXPECT_THAT(steps_.back(), HasSubstr("power: the partner may still be off, because powering it on failed: \"on\" "
+                                       "exited with code 1: no route; check it and power it on manually"));
 }
 
 // A late "on" would undo the "off" that follows it.
@@ -164,8 +164,9 @@ TEST_F(AFencer, TriesTheNextLevelWhereOneDeviceDoesNotConfirm) {
   add_device("last", "exit 1");
   const FenceReport report = fence();
   EXPECT_EQ(report.result, FenceResult::failed) << "one outlet of two that is off proves nothing";
-  EXPECT_EQ(report.reason,
-            "pdu-b: \"off\" answered exit code 1 (without it no proof: pdu-a); last: \"off\" answered exit code 1");
+  EXPECT_EQ(
+      report.reason,
+      "pdu-b: \"off\" exited with code 1 (confirmed, but not enough alone: pdu-a); last: \"off\" exited with code 1");
   EXPECT_EQ(calls(), "pdu-a off\npdu-a status\npdu-b off\nlast off\nlast status\n");
 }
 
@@ -208,21 +209,21 @@ TEST_F(AFencer, DoesNotBelieveADeviceThatLies) {
   add_device("power", "exit 0");
   const FenceReport report = fence();
   EXPECT_EQ(report.result, FenceResult::failed);
-  EXPECT_THAT(report.reason, HasSubstr("power: \"off\" succeeded, but \"status\" says that beta is still on"));
+  EXPECT_THAT(report.reason, HasSubstr("power: \"off\" succeeded, but \"status\" reports that beta is still on"));
 }
 
 TEST_F(AFencer, TakesAStatusWithoutAnAnswerForUnknown) {
   add_device("power", "[ $ACTION = status ] && { echo no route >&2; exit 1; }; exit 0");
   const FenceReport report = fence();
   EXPECT_EQ(report.result, FenceResult::unknown);
-  EXPECT_EQ(report.reason, "power: \"off\" succeeded, but \"status\" answered exit code 1: no route");
+  EXPECT_EQ(report.reason, "power: \"off\" succeeded, but \"status\" exited with code 1: no route");
 }
 
 TEST_F(AFencer, TakesAnAgentThatSaysNoForFailed) {
   add_device("power", "echo 'Unable to connect/login to fencing device' >&2; exit 1");
   const FenceReport report = fence();
   EXPECT_EQ(report.result, FenceResult::failed);
-  EXPECT_EQ(report.reason, "power: \"off\" answered exit code 1: Unable to connect/login to fencing device");
+  EXPECT_EQ(report.reason, "power: \"off\" exited with code 1: Unable to connect/login to fencing device");
 }
 
 // "Timed out waiting to power OFF" is that exit code too.
@@ -230,7 +231,7 @@ TEST_F(AFencer, TakesOneThatSaysNoAndIsOffForUnknown) {
   add_device("power", "[ $ACTION = status ] && exit 2; echo 'Timed out' >&2; exit 1");
   const FenceReport report = fence();
   EXPECT_EQ(report.result, FenceResult::unknown);
-  EXPECT_EQ(report.reason, "power: \"off\" answered exit code 1: Timed out, and \"status\" says that beta is off now");
+  EXPECT_EQ(report.reason, "power: \"off\" exited with code 1: Timed out, but \"status\" reports that beta is now off");
 }
 
 TEST_F(AFencer, TakesAnAgentThatHangsForUnknown) {
@@ -244,7 +245,7 @@ TEST_F(AFencer, TakesAnAgentThatDiesForUnknown) {
   add_device("power", "kill -KILL $$");
   const FenceReport report = fence();
   EXPECT_EQ(report.result, FenceResult::unknown);
-  EXPECT_EQ(report.reason, "power: \"off\" was ended by SIGKILL");
+  EXPECT_EQ(report.reason, "power: \"off\" was killed by SIGKILL");
 }
 
 TEST_F(AFencer, TakesAnExitCodeThatNobodyKnowsForUnknown) {
@@ -269,9 +270,9 @@ TEST_F(AFencer, IsUnknownWhenOneDeviceWasAndNoneConfirmed) {
   const FenceReport report = fence();
   EXPECT_EQ(report.result, FenceResult::unknown);
   EXPECT_EQ(report.device, "second");
-  EXPECT_EQ(report.reason, "first: \"off\" answered exit code 42; second: \"off\" answered exit code 1");
-  EXPECT_THAT(steps_, ElementsAre("first: its agent runs", "first: answered unknown", "second: its agent runs",
-                                  "second: answered failed"));
+  EXPECT_EQ(report.reason, "first: \"off\" exited with code 42; second: \"off\" exited with code 1");
+  EXPECT_THAT(steps_,
+              ElementsAre("first: running", "first: result unknown", "second: running", "second: result failed"));
 }
 
 TEST_F(AFencer, TakesAnAgentThatIsNotThereForFailed) {
@@ -286,8 +287,8 @@ TEST_F(AFencer, WaitsItsDelayFirst) {
   config_.devices[0].delay = milliseconds(50);
   const FenceReport report = fence();
   EXPECT_EQ(report.result, FenceResult::confirmed);
-  EXPECT_THAT(steps_, ElementsAre("power: waits its configured delay", "power: its agent runs",
-                                  "power: reports success; it is asked for the status", "power: answered confirmed"));
+  EXPECT_THAT(steps_, ElementsAre("power: waiting for its configured delay", "power: running",
+                                  "power: reported success; verifying the status", "power: result confirmed"));
 }
 
 TEST_F(AFencer, RunsNothingBeforeItsDelayIsOver) {
@@ -297,7 +298,7 @@ TEST_F(AFencer, RunsNothingBeforeItsDelayIsOver) {
         [](const FenceReport&) { ADD_FAILURE() << "an answer before the delay was over"; });
   ASSERT_TRUE(loop_.run_until([this] { return !steps_.empty(); }));
   for (int turn = 0; turn < 5; ++turn) ASSERT_GE(sd_event_run(loop_.get(), 1000), 0);
-  EXPECT_THAT(steps_, ElementsAre("power: waits its configured delay"));
+  EXPECT_THAT(steps_, ElementsAre("power: waiting for its configured delay"));
   EXPECT_FALSE(fencer_.idle());
   fencer_.abandon();
 }
@@ -305,7 +306,7 @@ TEST_F(AFencer, RunsNothingBeforeItsDelayIsOver) {
 TEST_F(AFencer, WithoutDevicesFails) {
   const FenceReport report = fence();
   EXPECT_EQ(report.result, FenceResult::failed);
-  EXPECT_EQ(report.reason, "no fencing device is configured");
+  EXPECT_EQ(report.reason, "no fence device is configured");
 }
 
 TEST_F(AFencer, MayBeAbandonedAndUsedAgain) {
@@ -369,9 +370,9 @@ TEST_F(AFencerByPoison, ConfirmsWhatThePartnerItselfAnswers) {
   EXPECT_EQ(report.result, FenceResult::confirmed);
   EXPECT_TRUE(report.by_partner);
   EXPECT_EQ(report.device, "rails");
-  EXPECT_THAT(steps_, ElementsAre("rails: the partner's ccmd is told to stop every pool there",
-                                  "rails: the partner's ccmd has the order, and its agent is to stop the pools",
-                                  "rails: answered confirmed"));
+  EXPECT_THAT(steps_, ElementsAre("rails: ordering the partner to stop all pools",
+                                  "rails: the partner accepted the order and is stopping its pools",
+                                  "rails: result confirmed"));
 }
 
 TEST_F(AFencerByPoison, NothingButThatAnswerConfirms) {
@@ -386,7 +387,7 @@ TEST_F(AFencerByPoison, NothingButThatAnswerConfirms) {
     EXPECT_FALSE(report.by_partner);
     EXPECT_THAT(report.reason, HasSubstr("beta"));
   }
-  EXPECT_THAT(fence_and_hear({told(PoisonProgress::not_known)}).reason, HasSubstr("does not know poison"));
+  EXPECT_THAT(fence_and_hear({told(PoisonProgress::not_known)}).reason, HasSubstr("does not support poison"));
   PoisonNews lost;
   lost.own_ccm_lost = true;
   EXPECT_EQ(fence_and_hear({told(PoisonProgress::accepted), lost}).result, FenceResult::unknown);
@@ -396,7 +397,7 @@ TEST_F(AFencerByPoison, IsUnknownWhereThePartnerDoesNotAnswerInTime) {
   config_.devices[0].timeout = milliseconds(50);
   const FenceReport report = fence_and_hear({told(ccm::PoisonProgress::accepted)});
   EXPECT_EQ(report.result, FenceResult::unknown);
-  EXPECT_THAT(report.reason, HasSubstr("has not answered in time"));
+  EXPECT_THAT(report.reason, HasSubstr("did not answer within timeout_ms"));
 }
 
 TEST_F(AFencerByPoison, FailsWithoutTheOwnCcmAndGoesOnToTheNextDevice) {

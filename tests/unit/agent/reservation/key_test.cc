@@ -50,7 +50,7 @@ TEST(ReservationKeys, AreNamedForTheOperator) {
   const Keyring keys = keys_of("alpha");
   EXPECT_EQ(text_of(ReservationKey(0xabc)), "0xabc");
   EXPECT_THAT(keys.title_of(keys_of("beta").own()), HasSubstr("beta's key 0x"));
-  EXPECT_THAT(keys.title_of(ReservationKey(0xabc)), HasSubstr("0xabc, which is no node's of pair lab"));
+  EXPECT_THAT(keys.title_of(ReservationKey(0xabc)), HasSubstr("0xabc, which does not belong to pair lab"));
 }
 
 }  // namespace

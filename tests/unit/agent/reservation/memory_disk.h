@@ -124,7 +124,7 @@ class DiskOfNode final : public ReservableDisk {
     if (broken) return std::unexpected(*broken);
     if (silent.contains(path)) return std::unexpected(silence(path));
     if (disk_->carry_out({node_, path}, command)) return {};
-    return std::unexpected(DiskProblem{DiskProblem::Kind::conflict, name_ + ": answers RESERVATION CONFLICT"});
+    return std::unexpected(DiskProblem{DiskProblem::Kind::conflict, name_ + ": returned RESERVATION CONFLICT"});
   }
 
  private:

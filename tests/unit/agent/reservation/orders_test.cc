@@ -38,7 +38,7 @@ TEST_F(TwoPools, AStartTouchesNoDiskWhereOneIsRefused) {
   Disks both = disks("alpha", {&a_, &b_});
   const ReserveAnswer answer = start_reservation(both, alphas_);
   EXPECT_EQ(answer.code, kReserveFailed);
-  EXPECT_THAT(answer.words, HasSubstr("which is no node's of pair lab"));
+  EXPECT_THAT(answer.words, HasSubstr("which does not belong to pair lab"));
   EXPECT_TRUE(a_.log.empty());
 }
 

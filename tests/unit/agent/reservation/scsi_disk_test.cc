@@ -18,7 +18,7 @@ TEST(ScsiDisk, ThatIsNoneSaysWhyToEveryQuestion) {
   EXPECT_EQ(absent.read().error().kind, DiskProblem::Kind::absent);
   EXPECT_THAT(absent.read().error().text, HasSubstr("nowhere: No such file or directory; connect it"));
   ScsiDisk file(folder.write("file", "text"), std::chrono::seconds(1));
-  EXPECT_THAT(file.read().error().text, HasSubstr("is no block device; name a disk"));
+  EXPECT_THAT(file.read().error().text, HasSubstr("is not a block device; name a disk"));
   const auto sent = file.send(0, {ReserveOutAction::register_key, {}, ReservationKey(1)});
   ASSERT_FALSE(sent);
   EXPECT_EQ(sent.error().kind, DiskProblem::Kind::wrong);
@@ -30,7 +30,7 @@ TEST(ScsiDisk, IsNoOtherBlockDevice) {
     const auto said = disk.read();
     ASSERT_FALSE(said);
     if (said.error().kind == DiskProblem::Kind::absent) continue;
-    EXPECT_THAT(said.error().text, HasSubstr("is no SCSI disk, and only those have SCSI-3 reservations"));
+    EXPECT_THAT(said.error().text, HasSubstr("is not a SCSI disk, so it has no SCSI-3 reservations"));
   }
 }
 

@@ -82,8 +82,8 @@ TEST_F(ASharedDisk, IsLeftAloneWhereAnybodyElseIsRegistered) {
   disk_.log.clear();
   const auto taken = take(alpha_, alphas_);
   ASSERT_FALSE(taken);
-  EXPECT_THAT(taken.error(), HasSubstr("/dev/shared: is registered under the key 0xabc, which is no node's of "
-                                       "pair lab: nothing was changed. Find out who uses this disk"));
+  EXPECT_THAT(taken.error(), HasSubstr("/dev/shared: is registered under the key 0xabc, which does not belong to pair "
+                                       "lab; nothing was changed. Find out who uses this disk"));
   EXPECT_THAT(disk_.log, ElementsAre());
 }
 
@@ -92,7 +92,7 @@ TEST_F(ASharedDisk, IsLeftAloneWhereItsReservationIsOfAnotherType) {
   disk_.type = 3;
   const auto taken = take(alpha_, alphas_);
   ASSERT_FALSE(taken);
-  EXPECT_THAT(taken.error(), HasSubstr("has a reservation of type 3, which hapair never makes"));
+  EXPECT_THAT(taken.error(), HasSubstr("has a reservation of type 3, which hapair does not use"));
   EXPECT_TRUE(disk_.may_write("beta"));
 }
 
@@ -113,25 +113,26 @@ TEST_F(ASharedDisk, IsTakenOverThePathsThatAnswer) {
   two.silent = {0};
   const auto taken = take(two, alphas_);
   ASSERT_TRUE(taken);
-  EXPECT_THAT(*taken, HasSubstr("taken, but not over every path: /dev/shared over path 0: does not answer"));
+  EXPECT_THAT(*taken,
+              HasSubstr("reserved, but not registered on every path: /dev/shared over path 0: does not answer"));
   expect_only(alphas_);
   two.silent = {};
   const Standing held = look(two, alphas_);
   EXPECT_EQ(held.state, Standing::State::held);
-  EXPECT_THAT(held.words, HasSubstr("registered over 1 of 2 paths"));
+  EXPECT_THAT(held.words, HasSubstr("registered on 1 of 2 paths"));
   two.silent = {0, 1};
   EXPECT_FALSE(take(two, alphas_));
   EXPECT_EQ(look(two, alphas_).state, Standing::State::unclear);
   const GivenUp given = give_up(two, alphas_);
   EXPECT_FALSE(given.was_held);
-  EXPECT_THAT(given.words, HasSubstr("may still be registered under this node's key, which the partner preempts"));
+  EXPECT_THAT(given.words, HasSubstr("may still be registered under this node's key; the partner will preempt it"));
 }
 
 TEST_F(ASharedDisk, IsNotHeldByWhoIsRegisteredAndNotTheHolder) {
   disk_.carry_out({"alpha", 0}, {ReserveOutAction::register_key, {}, alphas_.own()});
   const Standing half = look(alpha_, alphas_);
   EXPECT_EQ(half.state, Standing::State::unclear);
-  EXPECT_THAT(half.words, HasSubstr("this node is registered, but the disk is not reserved at all"));
+  EXPECT_THAT(half.words, HasSubstr("this node is registered, but the disk is not reserved"));
 }
 
 TEST_F(ASharedDisk, TellsOfWhoeverElseMayWrite) {
@@ -139,7 +140,7 @@ TEST_F(ASharedDisk, TellsOfWhoeverElseMayWrite) {
   disk_.carry_out({"stranger", 0}, {ReserveOutAction::register_key, {}, ReservationKey(0xabc)});
   const Standing held = look(alpha_, alphas_);
   EXPECT_EQ(held.state, Standing::State::held);
-  EXPECT_THAT(held.words, HasSubstr("is registered too, and may write"));
+  EXPECT_THAT(held.words, HasSubstr("is also registered and can write"));
 }
 
 TEST_F(ASharedDisk, IsNotToldTakenByWhoWasPreemptedMeanwhile) {
@@ -151,7 +152,7 @@ TEST_F(ASharedDisk, IsNotToldTakenByWhoWasPreemptedMeanwhile) {
   };
   const auto taken = take(alpha_, alphas_);
   ASSERT_FALSE(taken);
-  EXPECT_THAT(taken.error(), HasSubstr("this node was preempted while it took the disk"));
+  EXPECT_THAT(taken.error(), HasSubstr("this node was preempted while reserving the disk"));
   expect_only(betas_);
 }
 

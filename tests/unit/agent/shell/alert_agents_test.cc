@@ -123,7 +123,7 @@ TEST_F(TheAlertAgents, AreComplainedAboutOnceUntilTheySucceedAgain) {
 TEST_F(TheAlertAgents, AreEndedAtTheirTimeoutAndBoundedInNumber) {
   add("hangs", "echo x >>$CRM_alert_recipient; exec sleep 600").timeout = std::chrono::milliseconds(300);
   for (std::size_t i = 0; i < kAlertsWaiting + 100; ++i) agents().send(lost());
-  EXPECT_THAT(troubles_, ElementsAre(HasSubstr("32 alerts wait for it already")));
+  EXPECT_THAT(troubles_, ElementsAre(HasSubstr("32 alerts are already queued for it")));
   EXPECT_TRUE(until([&] { return told("hangs") == "x\nx\n"; })) << "the next one has its turn";
 }
 

@@ -94,11 +94,10 @@ TEST_F(AnAlertBook, SaysWhatPacemakerDecidedAndWhereItWasLearnt) {
 
 TEST_F(AnAlertBook, SaysWhatAnExitCodeMeans) {
   EXPECT_EQ(told(action("promote", 1, "error")),
-            "Pacemaker on alpha: promote of pool pool-a here: error, rc 1 where 0 was expected after 812 ms");
+            "Pacemaker on alpha: promote of pool pool-a here: error, rc 1 (expected 0) after 812 ms");
   EXPECT_EQ(last_.severity, Severity::warning);
-  EXPECT_EQ(
-      told(action("monitor", 7, "complete")),
-      "Pacemaker on alpha: monitor of pool pool-a here: complete, rc 7 not running where 0 was expected after 812 ms");
+  EXPECT_EQ(told(action("monitor", 7, "complete")),
+            "Pacemaker on alpha: monitor of pool pool-a here: complete, rc 7 not running (expected 0) after 812 ms");
   ClusterAlert late = action("demote", 1, "Timed Out");
   late.status = 2;
   EXPECT_EQ(told(late), "Pacemaker on alpha: demote of pool pool-a here: Timed Out after 812 ms");
@@ -106,18 +105,18 @@ TEST_F(AnAlertBook, SaysWhatAnExitCodeMeans) {
   refused.rc = -19;
   refused.desc = "Operation reboot of beta by <no-one> for pacemaker-controld.7@alpha: No such device (ref=2)";
   EXPECT_EQ(told(refused),
-            "Pacemaker on alpha: did not fence beta by <no-one> (reboot): No such device, rc -19; see crm_mon "
+            "Pacemaker on alpha: failed to fence beta by <no-one> (reboot): No such device, rc -19; see crm_mon "
             "--fence-history=2");
   EXPECT_EQ(last_.severity, Severity::error);
 }
 
 TEST_F(AnAlertBook, LeavesOutWhatIsNotOfThisPairOrRoutine) {
-  EXPECT_THAT(told(lost("gamma")), HasSubstr("gamma is no node of this pair"));
+  EXPECT_THAT(told(lost("gamma")), HasSubstr("gamma is not a node of this pair"));
   ClusterAlert other = action("start");
   other.resource = "database";
-  EXPECT_THAT(told(other), HasSubstr("database is the resource of no pool here"));
+  EXPECT_THAT(told(other), HasSubstr("database belongs to no pool"));
   other.resource = "tank2";
-  EXPECT_THAT(told(other), HasSubstr("of no pool here"));
+  EXPECT_THAT(told(other), HasSubstr("belongs to no pool"));
   EXPECT_EQ(book_.counts().foreign, 3U);
   EXPECT_THAT(told(action("monitor")), HasSubstr("routine"));
   ClusterAlert cancelled = action("monitor", 1, "Cancelled");
@@ -131,13 +130,13 @@ TEST_F(AnAlertBook, LeavesOutWhatIsNotOfThisPairOrRoutine) {
 
 TEST_F(AnAlertBook, RecordsAnAlertOnceHoweverOftenItIsTold) {
   told(action("promote"));
-  EXPECT_THAT(told(action("promote")), HasSubstr("told before"));  // by another recipient
+  EXPECT_THAT(told(action("promote")), HasSubstr("duplicate alert"));  // by another recipient
   told(fenced());
   ClusterAlert again = fenced();
   again.wall_us += 40'000;  // by another daemon
-  EXPECT_THAT(told(again), HasSubstr("told before"));
+  EXPECT_THAT(told(again), HasSubstr("duplicate alert"));
   told(lost());
-  EXPECT_THAT(told(lost("beta.example"), kNow + seconds(1)), HasSubstr("told before"));
+  EXPECT_THAT(told(lost("beta.example"), kNow + seconds(1)), HasSubstr("duplicate alert"));
   EXPECT_EQ(book_.counts().repeated, 3U);
   EXPECT_EQ(book_.counts().recorded, 3U);
 }
@@ -190,7 +189,7 @@ TEST_F(AnAlertBook, BoundsAFloodAndTellsHowMuchItLeftOut) {
   const auto answer = book_.take(kNow + kAlertEvery, kWallUs, next);
   ASSERT_EQ(answer.records.size(), 2U);
   EXPECT_EQ(answer.records[0].kind, "pacemaker-alerts-left-out");
-  EXPECT_THAT(answer.records[0].text, HasSubstr(std::to_string(kFlood - kAlertBurst + 1) + " alerts of Pacemaker's"));
+  EXPECT_THAT(answer.records[0].text, HasSubstr(std::to_string(kFlood - kAlertBurst + 1) + " Pacemaker alerts"));
   next.wall_us -= 1;
   EXPECT_EQ(book_.take(kNow + std::chrono::hours(10), kWallUs, next).records.size(), 1U) << "it is told once";
 }

@@ -96,7 +96,7 @@ TEST(AnAlert, IsRefusedWithTheVariableThatIsWrong) {
     EXPECT_THAT(mistake(variables), HasSubstr(c.sentence)) << c.name;
   }
   Variables node = {{"CRM_alert_kind", "node"}, {"CRM_alert_node", "beta"}, {"CRM_alert_desc", "asleep"}};
-  EXPECT_THAT(mistake(node), HasSubstr("CRM_alert_desc: found \"asleep\"; allowed: member, lost"));
+  EXPECT_THAT(mistake(node), HasSubstr("CRM_alert_desc: found \"asleep\"; allowed: member or lost"));
 }
 
 TEST(AnAlert, HasASummaryOfOneBoundedLine) {

@@ -94,7 +94,7 @@ TEST_F(AClusterTeller, AsksForAFenceAndConfirmsADeathByTheNodesNameInTheCluster)
 TEST_F(AClusterTeller, SaysThatItIsDoneOnlyWhereTheProgramSaysSo) {
   EXPECT_TRUE(tell(folder_.write_script("good", "exit 0"), ClusterWord::fence).done);
   EXPECT_FALSE(tell(folder_.write_script("bad", "exit 7"), ClusterWord::fence).done);
-  EXPECT_THAT(tell(folder_.write_script("bad", "exit 7"), ClusterWord::fence).said, HasSubstr("exit code 7"));
+  EXPECT_THAT(tell(folder_.write_script("bad", "exit 7"), ClusterWord::fence).said, HasSubstr("exited with code 7"));
   const ClusterTold none = tell("/nowhere/stonith_admin", ClusterWord::fence);
   EXPECT_FALSE(none.done);
   EXPECT_FALSE(none.said.empty());
@@ -231,7 +231,7 @@ TEST_F(AClusterTeller, LooksAgainOnlyAfterAPause) {
   teller.tell(ClusterWord::look);
   EXPECT_EQ(answers.size(), 1U) << "the answer came from inside tell()";
   EXPECT_TRUE(loop_.run_until([&] { return answers.size() == 2; }));
-  EXPECT_EQ(answers[1].said, "it has looked just before");
+  EXPECT_EQ(answers[1].said, "a check has just been made");
   EXPECT_EQ(log(), before);
 }
 
@@ -240,7 +240,7 @@ TEST_F(AClusterTeller, TellsAnOperatorWhatItCannotPutBack) {
   set("hapair-look.consensus", "3600 500", "str");
   folder_.write("keys.refuse", "totem.consensus\n");
   EXPECT_EQ(look(), "") << "the look itself needs only the other key";
-  EXPECT_THAT(trouble_, HasSubstr("could not be put back: Can't set key totem.consensus. If Corosync runs"));
+  EXPECT_THAT(trouble_, HasSubstr("membership check: Can't set key totem.consensus. If Corosync is running"));
 }
 
 TEST_F(AClusterTeller, DoesNotCallAPartnerDownThatHasGoneOnWithItsBoot) {
@@ -257,7 +257,7 @@ TEST_F(AClusterTeller, DoesNotCallAPartnerDownThatHasGoneOnWithItsBoot) {
   teller.take_back_down();
   ASSERT_EQ(answers.size(), 1U);
   EXPECT_FALSE(answers[0].done);
-  EXPECT_THAT(answers[0].said, HasSubstr("may be a member again"));
+  EXPECT_THAT(answers[0].said, HasSubstr("may be a cluster member again"));
 }
 
 }  // namespace

@@ -42,7 +42,7 @@ class Handler final : public ControlHandler {
   }
   CommandReply reload(const std::string& by) override {
     reloads.push_back(by);
-    return {true, "in force now: alerts", 0};
+    return {true, "applied: alerts", 0};
   }
   std::vector<std::string> reloads;
   control::v1::FleetReply fleet() override { return {}; }
@@ -217,7 +217,7 @@ TEST_F(AControlSocket, LetsOneGroupActAnotherLookAndNobodyElseIn) {
   viewer->ask(takeover_of("pool-b"));
   const Reply refused = answer(*viewer);
   EXPECT_EQ(refused.error().code(), Error::NOT_PERMITTED);
-  EXPECT_THAT(refused.error().text(), HasSubstr("a member of the group users; you are " + name));
+  EXPECT_THAT(refused.error().text(), HasSubstr("membership in the group users; you are " + name));
   Request reload = request();
   reload.mutable_reload();
   viewer->ask(reload);
@@ -284,7 +284,7 @@ TEST_F(AControlSocket, OfAlertsTakesAlertsAndNothingElse) {
     asks.ask(other);
     const Reply reply = answer(asks);
     EXPECT_EQ(reply.error().code(), Error::NOT_PERMITTED);
-    EXPECT_THAT(reply.error().text(), HasSubstr("for Pacemaker's alerts and nothing else; use " + path_));
+    EXPECT_THAT(reply.error().text(), HasSubstr("accepts only Pacemaker alerts; use " + path_));
     EXPECT_TRUE(closes(asks));
   }
   EXPECT_TRUE(handler_.commands.empty());
@@ -376,7 +376,7 @@ TEST_F(AControlSocket, RefusesToForbidWhatNobodyMayForbid) {
 TEST_F(AControlSocket, NamesThePoolsWhenAskedForAnUnknownOne) {
   const Reply reply = answer_to(takeover_of("pool-x"));
   EXPECT_FALSE(reply.command().accepted());
-  EXPECT_EQ(reply.command().reason(), "there is no pool pool-x; the pools of this pair: pool-a, pool-b");
+  EXPECT_EQ(reply.command().reason(), "unknown pool pool-x; this pair's pools are: pool-a, pool-b");
   EXPECT_TRUE(handler_.commands.empty());
 }
 

@@ -194,11 +194,10 @@ TEST_F(OwnershipOnDisks, NothingIsWrittenToADiskThatIsNotThisPairs) {
   const auto alpha = node(devices, true);
   EXPECT_EQ(claimed(*alpha), Kind::unfounded);
   EXPECT_EQ(test::content_of(devices[1]), before);
-  EXPECT_THAT(alpha->disks.troubles(),
-              ElementsAre(devices[1] +
-                          ": its mailbox area is another pair's; nothing is written there. Where it is to be "
-                          "this pair's: hapair mailbox init " +
-                          devices[1]));
+  EXPECT_THAT(alpha->disks.troubles(), ElementsAre(devices[1] +
+                                                   ": its mailbox area belongs to another pair; it is not written to. "
+                                                   "To prepare it for this pair, run: hapair mailbox init " +
+                                                   devices[1]));
 }
 
 TEST_F(OwnershipOnDisks, ADiskThatSomebodyElseHasTakenMeanwhileIsLeftAlone) {
@@ -240,7 +239,7 @@ TEST_F(OwnershipOnDisks, ADiskThatWasWipedIsNotTakenForANewOne) {
   const auto alpha = node(devices, true);
   EXPECT_EQ(learnt(*alpha), Kind::no_majority);
   EXPECT_EQ(test::content_of(devices[0]), zeros);
-  EXPECT_THAT(alpha->disks.troubles(), ElementsAre(HasSubstr("it is blank; nothing is written there")));
+  EXPECT_THAT(alpha->disks.troubles(), ElementsAre(HasSubstr("it is blank; it is not written to")));
 }
 
 TEST_F(OwnershipOnDisks, ADiskThatWasMadeAnewCountsAgainForNodesThatBeginAnew) {
@@ -280,7 +279,7 @@ TEST_F(OwnershipOnDisks, ASlotThatIsOfNoUseIsToldOf) {
   }
   const auto alpha = node(devices, true);
   EXPECT_EQ(claimed(*alpha), Kind::no_majority);
-  EXPECT_THAT(alpha->disks.troubles(), ElementsAre(HasSubstr("the ownership of pool-a cannot be used")));
+  EXPECT_THAT(alpha->disks.troubles(), ElementsAre(HasSubstr("the ownership slot for pool-a is unusable")));
 }
 
 // Who opens the disk for writing waits in the kernel until the lease is given up.
@@ -318,7 +317,7 @@ TEST_F(OwnershipOnDisks, ADiskThatDoesNotAnswerHoldsUpNothingAndCountsAgainWhenI
   const auto alpha = node(devices, true);
   EXPECT_EQ(claimed(*alpha), Kind::decided) << "by the other two";
   EXPECT_TRUE(loop_.run_until([&] { return !alpha->disks.troubles().empty(); }));
-  EXPECT_THAT(alpha->disks.troubles(), ElementsAre(devices[1] + ": does not answer; look at the disk and its path"));
+  EXPECT_THAT(alpha->disks.troubles(), ElementsAre(devices[1] + ": does not respond; check the disk and its path"));
   EXPECT_EQ(claimed(*alpha), Kind::decided);
   held->let_go();
   EXPECT_TRUE(loop_.run_until([&] { return alpha->disks.troubles().empty(); }));

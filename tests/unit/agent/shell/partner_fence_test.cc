@@ -39,7 +39,7 @@ TEST_F(APartnerFence, TakesNoAnswerForAProof) {
   EXPECT_FALSE(fence_.expire(now_ + seconds(50) - Duration(1)));
   EXPECT_TRUE(fence_.expire(now_ + seconds(50)));
   EXPECT_EQ(fence_.state(), State::failed);
-  EXPECT_THAT(fence_.reason(), HasSubstr("took the order to reset its node, and was not seen in another life"));
+  EXPECT_THAT(fence_.reason(), HasSubstr("accepted the reset order, but did not report a new boot ID"));
   EXPECT_FALSE(hear(PoisonProgress::rebooted)) << "it was answered";
 }
 
@@ -47,13 +47,13 @@ TEST_F(APartnerFence, IsNotDoneByALifeThatChangedBeforeTheOrderWasTaken) {
   hear(PoisonProgress::written);
   EXPECT_TRUE(hear(PoisonProgress::rebooted));
   EXPECT_EQ(fence_.state(), State::failed);
-  EXPECT_THAT(fence_.reason(), HasSubstr("before it had the order"));
+  EXPECT_THAT(fence_.reason(), HasSubstr("before it received the order"));
 }
 
 TEST_F(APartnerFence, IsDoneWhereOnlyTheCcmRunsThere) {
   EXPECT_TRUE(fence_.find_over());
   EXPECT_EQ(fence_.state(), State::done);
-  EXPECT_THAT(fence_.reason(), HasSubstr("there is nothing to reset"));
+  EXPECT_THAT(fence_.reason(), HasSubstr("no reset is needed"));
   EXPECT_FALSE(fence_.find_over()) << "it was answered";
 }
 
@@ -61,13 +61,13 @@ TEST_F(APartnerFence, ReportsTheResetIfThePartnerIsFirstSeenInItsInitramfs) {
   hear(PoisonProgress::accepted);
   EXPECT_TRUE(fence_.find_over());
   EXPECT_EQ(fence_.state(), State::done);
-  EXPECT_EQ(fence_.reason(), "beta is seen in another life of its kernel");
+  EXPECT_EQ(fence_.reason(), "beta reported a new boot ID");
 }
 
 TEST_F(APartnerFence, FailsAtOnceWhereNothingWasTold) {
   for (const auto& [progress, sentence] : {std::pair{PoisonProgress::no_rail, "no rail to beta"},
-                                           {PoisonProgress::not_known, "does not know such an order"},
-                                           {PoisonProgress::lost, "lost before it had the order"},
+                                           {PoisonProgress::not_known, "does not support reset orders"},
+                                           {PoisonProgress::lost, "lost before it received the order"},
                                            {PoisonProgress::restarted, "restarted"},
                                            {PoisonProgress::cannot, "cannot reset its node"}}) {
     PartnerFence fence(*NodeName::parse("beta"));

@@ -121,7 +121,7 @@ TEST_F(AChild, ThatHangsIsEndedWithItsWholeGroup) {
   const ProcessResult result =
       run_script("echo before; sleep 600 & echo $! >$FOLDER/grandchild; wait", milliseconds(300));
   EXPECT_EQ(result.end, End::timed_out);
-  EXPECT_THAT(result.reason, HasSubstr("still ran after 300 ms and was ended with SIGTERM"));
+  EXPECT_THAT(result.reason, HasSubstr("timed out after 300 ms and was stopped with SIGTERM"));
   EXPECT_EQ(result.out, "before\n");
   const int grandchild = pid_in("grandchild");
   ASSERT_GT(grandchild, 0);
@@ -137,7 +137,7 @@ TEST_F(AChild, IsAnsweredForOnlyWhenItsWholeGroupHasEnded) {
   test::HeldProcess held(pid_in("mount"));
   ASSERT_TRUE(loop_.run_until([&] { return result_.has_value(); }));
   EXPECT_EQ(result_->end, End::timed_out);
-  EXPECT_THAT(result_->reason, HasSubstr("did not end even at SIGKILL: it hangs in the kernel"));
+  EXPECT_THAT(result_->reason, HasSubstr("survived SIGKILL and is blocked in the kernel"));
   ASSERT_NE(result_->left_behind, 0);
   EXPECT_TRUE(group_lives(result_->left_behind));
   held.let_go();
@@ -160,7 +160,7 @@ TEST_F(AChild, ThatHangsInTheKernelItselfIsLeftBehindAndReapedLater) {
 TEST_F(AChild, ThatIgnoresSigtermIsKilled) {
   const ProcessResult result = run_script("trap '' TERM; while true; do sleep 0.05; done", milliseconds(200));
   EXPECT_EQ(result.end, End::timed_out);
-  EXPECT_THAT(result.reason, HasSubstr("did not end at SIGTERM and was ended with SIGKILL"));
+  EXPECT_THAT(result.reason, HasSubstr("ignored SIGTERM and was killed with SIGKILL"));
   EXPECT_EQ(runner_.lingering(), 0U);
 }
 
@@ -177,7 +177,7 @@ TEST_F(AChild, ThatFloodsIsNotHeldUpAndIsCutInTheMiddle) {
   EXPECT_LE(result.out.size(), kCaptureBytes + 100);
   EXPECT_TRUE(result.out.starts_with("start\nxxx"));
   EXPECT_TRUE(result.out.ends_with("xxx\nend\n"));
-  EXPECT_THAT(result.out, HasSubstr("bytes left out]"));
+  EXPECT_THAT(result.out, HasSubstr("bytes omitted]"));
   EXPECT_EQ(result.err, "last words\n");
 }
 
@@ -244,7 +244,11 @@ TEST(ACapture, KeepsTheFirstAndTheLastHalfOfLongText) {
     Capture capture(8);
     const std::string text = "abcdefghijklmnopqrstuvwxyz";
     for (std::size_t at = 0; at < text.size(); at += step) capture.add(std::string_view(text).substr(at, step));
-    EXPECT_EQ(capture.text(), "abcd\n[18 bytes left out]\nwxyz") << step;
+    EXPECT_EQ(capture.text(),
+              "abcd\n"
+              "[18 bytes omitted]\n"
+              "wxyz")
+        << step;
   }
 }
 

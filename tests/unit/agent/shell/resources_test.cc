@@ -115,15 +115,15 @@ TEST_F(AResource, ThatFailsGivesTheAgentsOwnReason) {
   EXPECT_EQ(result.outcome, ActionOutcome::failed);
   EXPECT_EQ(result.code, 5);
   EXPECT_EQ(result.reason,
-            "ocf:test:Scripted start answered OCF_ERR_INSTALLED (5, something that the agent needs is not installed on "
-            "this node): cannot mount /dev/sdb1");
+            "ocf:test:Scripted start returned OCF_ERR_INSTALLED (5, a required program or device is missing on this "
+            "node): cannot mount /dev/sdb1");
 }
 
 TEST_F(AResource, WithoutAReasonGivesTheLastLineOfItsAgent) {
   EXPECT_EQ(run(scripted("echo one >&2; echo two >&2; exit 1"), ResourceAction::start).reason,
-            "ocf:test:Scripted start answered OCF_ERR_GENERIC (1): two");
+            "ocf:test:Scripted start returned OCF_ERR_GENERIC (1): two");
   EXPECT_EQ(run(scripted("echo only this; exit 77"), ResourceAction::start).reason,
-            "ocf:test:Scripted start answered exit code 77, which no OCF agent should: only this");
+            "ocf:test:Scripted start returned exit code 77, which is not an OCF exit code: only this");
 }
 
 TEST_F(AResource, ThatIsNotRunningIsSoOnlyToAMonitor) {
@@ -137,7 +137,7 @@ TEST_F(AResource, ThatIsNotRunningIsSoOnlyToAMonitor) {
 TEST_F(AResource, ThatIsDegradedStillWorks) {
   const auto result = run(scripted("echo ocf-exit-reason:one path lost >&2; exit 190"), ResourceAction::monitor);
   EXPECT_EQ(result.outcome, ActionOutcome::succeeded);
-  EXPECT_THAT(result.reason, HasSubstr("OCF_DEGRADED (190, it works, but the agent expects a failure soon): one path"));
+  EXPECT_THAT(result.reason, HasSubstr("OCF_DEGRADED (190, running, but the agent expects a failure): one path"));
 }
 
 TEST_F(AResource, OfReservedDisksIsAskedOfHapairReserve) {
@@ -171,7 +171,7 @@ TEST_F(AResource, WhoseAgentHangsTimesOut) {
   resource.stop_timeout = milliseconds(200);
   const auto result = run(resource, ResourceAction::stop);
   EXPECT_EQ(result.outcome, ActionOutcome::timed_out);
-  EXPECT_THAT(result.reason, HasSubstr("still ran after 200 ms and was ended with SIGTERM: waiting for the disk"));
+  EXPECT_THAT(result.reason, HasSubstr("timed out after 200 ms and was stopped with SIGTERM: waiting for the disk"));
 }
 
 TEST_F(AResource, IsNotToldStoppedWhileAProcessOfAnEarlierStartHangs) {
@@ -196,7 +196,7 @@ TEST_F(AResource, IsNotToldStoppedWhileAProcessOfAnEarlierStartHangs) {
   EXPECT_EQ(got->outcome, ActionOutcome::timed_out);
   const ActionResult stop = result_of(ResourceAction::stop);
   EXPECT_EQ(stop.outcome, ActionOutcome::failed);
-  EXPECT_THAT(stop.reason, HasSubstr("the agent says that it is stopped, but a process of an earlier action"));
+  EXPECT_THAT(stop.reason, HasSubstr("the agent reports it as stopped, but a process from an earlier action"));
   EXPECT_EQ(result_of(ResourceAction::monitor).outcome, ActionOutcome::failed);
   held.let_go();
   EXPECT_EQ(result_of(ResourceAction::monitor).outcome, ActionOutcome::not_running);
@@ -206,7 +206,7 @@ TEST_F(AResource, IsNotToldStoppedWhileAProcessOfAnEarlierStartHangs) {
 TEST_F(AResource, WhoseAgentDiesFails) {
   const auto result = run(scripted("kill -KILL $$"), ResourceAction::start);
   EXPECT_EQ(result.outcome, ActionOutcome::failed);
-  EXPECT_EQ(result.reason, "ocf:test:Scripted start was ended by SIGKILL");
+  EXPECT_EQ(result.reason, "ocf:test:Scripted start was killed by SIGKILL");
 }
 
 TEST_F(AResource, WhoseAgentIsGoneFails) {
@@ -234,7 +234,7 @@ TEST_F(AResource, ThatIsAUnitIsStartedAndStoppedThroughSystemctl) {
       << "what is not loaded does not run";
   EXPECT_EQ(result.outcome, ActionOutcome::failed);
   EXPECT_EQ(result.reason,
-            "systemctl start thing.service answered exit code 1 (see: journalctl -u thing.service): Job for "
+            "systemctl start thing.service exited with code 1 (see: journalctl -u thing.service): Job for "
             "thing.service failed.");
 }
 
@@ -246,11 +246,11 @@ TEST_F(AResource, ThatIsAUnitIsMonitoredByItsState) {
   EXPECT_EQ(state("reloading").outcome, ActionOutcome::succeeded);
   EXPECT_EQ(state("inactive").outcome, ActionOutcome::not_running);
   EXPECT_EQ(state("failed").outcome, ActionOutcome::not_running);
-  EXPECT_THAT(state("failed").reason, HasSubstr("in the state \"failed\""));
+  EXPECT_THAT(state("failed").reason, HasSubstr("as failed"));
   EXPECT_EQ(state("activating").outcome, ActionOutcome::failed);
   EXPECT_EQ(state("deactivating").outcome, ActionOutcome::failed);
   EXPECT_EQ(state("inactive", "not-found").outcome, ActionOutcome::not_running);
-  EXPECT_THAT(state("inactive", "not-found").reason, HasSubstr("systemd knows no unit thing.service"));
+  EXPECT_THAT(state("inactive", "not-found").reason, HasSubstr("systemd has no unit thing.service"));
 }
 
 TEST_F(AResource, ThatIsAUnitHasStoppedOnlyWhereSystemdShowsItAfterwards) {
@@ -260,7 +260,7 @@ TEST_F(AResource, ThatIsAUnitHasStoppedOnlyWhereSystemdShowsItAfterwards) {
   EXPECT_EQ(stop("ActiveState=failed\\nControlGroup=\\n").outcome, ActionOutcome::succeeded);
   const ActionResult stuck = stop("ActiveState=failed\\nControlGroup=/system.slice/thing.service\\n");
   EXPECT_EQ(stuck.outcome, ActionOutcome::failed) << "it gave up on a process";
-  EXPECT_THAT(stuck.reason, HasSubstr("could not end all processes of thing.service"));
+  EXPECT_THAT(stuck.reason, HasSubstr("could not kill all processes of thing.service"));
   EXPECT_EQ(stop("ActiveState=failed\\nControlGroup=/system.slice/thing.service\\nKillMode=process\\n").outcome,
             ActionOutcome::succeeded)
       << "it is to leave them alone";

@@ -220,7 +220,8 @@ TEST_F(AState, WithAnyByteFlippedIsRefused) {
 TEST_F(AState, ThatCannotBeUsedIsKeptAsideOnceAndStaysInPlace) {
   const std::string cut = good_bytes().substr(0, 150);
   EXPECT_EQ(problem_with(cut),
-            (folder_ / "state") + " cannot be used: it has 150 bytes where its head says 1440: it was cut or is torn");
+            (folder_ / "state") +
+                " cannot be used: it has 150 bytes, but its header says 1440: it is truncated or partly written");
   for (int start = 0; start < 3; ++start) {
     const auto again = load();
     ASSERT_FALSE(again);
@@ -236,11 +237,11 @@ TEST_F(AState, ThatCannotBeUsedIsKeptAsideOnceAndStaysInPlace) {
 TEST_F(AState, OfAnotherNodeOrVersionIsRefusedWithItsName) {
   const StateIdentity other{*PairName::parse("lab"), *NodeName::parse("beta")};
   EXPECT_THAT(problem_with(as_text(encode_state(other, some_state()))),
-              HasSubstr("it is of node beta of pair lab, and this is node alpha of pair lab"));
+              HasSubstr("it belongs to node beta of pair lab, but this is node alpha of pair lab"));
   std::string newer = good_bytes();
   newer[8] = 6;
   EXPECT_THAT(problem_with(newer), HasSubstr("it has version 6; this hapaird reads versions 1 to 5"));
-  EXPECT_THAT(problem_with(std::string(200, 'x')), HasSubstr("it is no state file of hapair"));
+  EXPECT_THAT(problem_with(std::string(200, 'x')), HasSubstr("it is not a hapair state file"));
 }
 
 TEST_F(AState, ThatWasResetIsNoneYet) {
@@ -292,8 +293,8 @@ TEST_F(AState, FolderIsMadeAndLockedForOneProcess) {
   EXPECT_EQ(st.st_mode & 0777, 0700U);
   const auto second = lock_state_dir(dir, identity().node);
   ASSERT_FALSE(second);
-  EXPECT_EQ(second.error(), "hapaird of node alpha already runs as pid " + std::to_string(::getpid()) + ": it holds " +
-                                dir + "/lock; the first is untouched");
+  EXPECT_EQ(second.error(), "hapaird for node alpha is already running as pid " + std::to_string(::getpid()) +
+                                " and holds " + dir + "/lock; it was left running");
 }
 
 TEST_F(AState, FolderIsFreeAgainWhenItsProcessWasKilled) {
@@ -311,7 +312,7 @@ TEST_F(AState, FolderIsFreeAgainWhenItsProcessWasKilled) {
 TEST_F(AState, FolderThatCannotBeMadeIsASentence) {
   folder_.write("file", "");
   EXPECT_EQ(lock_state_dir(folder_ / "file/state", identity().node).error(),
-            "state_dir " + (folder_ / "file/state") + " cannot be made: Not a directory");
+            "state_dir " + (folder_ / "file/state") + " cannot be created: Not a directory");
 }
 
 // A disk that answers when the test says so.

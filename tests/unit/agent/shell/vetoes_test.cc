@@ -59,7 +59,7 @@ TEST_F(TheVetoesOfAPool, AreAllAskedInOrderAndTellTheLastLineThatEachWrote) {
   add("silent", "exit 4");
   add("content", "exit 0");
   EXPECT_THAT(ask(), ElementsAre("mirror says: 312 records behind", "backup says: runs since 02:00",
-                                 "silent says: it answered exit code 4"));
+                                 "silent says: it exited with code 4"));
 }
 
 TEST_F(TheVetoesOfAPool, KnowWhichPoolAndWhichNodesItIsAbout) {
@@ -74,7 +74,7 @@ TEST_F(TheVetoesOfAPool, AreAgainstItWhereAProgramGivesNoAnswer) {
   const auto said = ask();
   ASSERT_EQ(said.size(), 3U);
   EXPECT_TRUE(said[0].starts_with("slow says: ")) << said[0];
-  EXPECT_EQ(said[1], "killed says: it was ended by SIGSEGV");
+  EXPECT_EQ(said[1], "killed says: it was killed by SIGSEGV");
   EXPECT_TRUE(said[2].starts_with("gone says: ")) << said[2];
 }
 

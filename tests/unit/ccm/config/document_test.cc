@@ -106,8 +106,8 @@ TEST(ConfigDocument, AKeyGivenTwiceIsRefusedWithItsPlace) {
   const auto document = load_document(folder / "twice.json");
   ASSERT_TRUE(document);
   EXPECT_THAT(document->problems.lines(),
-              ElementsAre(HasSubstr("twice.json:1:68: pools[2].b.c: found this key a second time (first in line 1)"),
-                          HasSubstr("twice.json:2:66: a: found this key a second time")));
+              ElementsAre(HasSubstr("twice.json:1:68: pools[2].b.c: found a duplicate key (first on line 1)"),
+                          HasSubstr("twice.json:2:66: a: found a duplicate key")));
 }
 
 TEST(ConfigDocument, EveryKeyAndElementHasItsPlace) {

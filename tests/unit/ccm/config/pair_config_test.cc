@@ -142,13 +142,13 @@ TEST(PairConfig, RailsThatCannotBeAreNamed) {
               ElementsAre(HasSubstr("which is this node's own")));
   EXPECT_THAT(
       read_rails(R"([{"name": "r", "fabric": "iwarp", "address": "10.0.0.1", "partner_address": "fd00::2"}])").problems,
-      ElementsAre(HasSubstr("of one family")));
+      ElementsAre(HasSubstr("both be IPv4 or both be IPv6")));
   EXPECT_THAT(read_rails(R"([{"name": "r", "fabric": "verbs", )" + ends + R"(, "retry_count": 7}])").problems,
               ElementsAre(HasSubstr("ccm.rails[0].retry_count: found 7")));
   EXPECT_THAT(read_rails(R"([{"name": "r", "fabric": "iwarp", )" + ends + R"(, "retry_timeout_ms": 200}])").problems,
               ElementsAre(HasSubstr("it would never be reached")));
   EXPECT_THAT(read_rails(R"([{"name": "r", "fabric": "shm"}, {"name": "r", "fabric": "shm", "dir": "/x"}])").problems,
-              ElementsAre(HasSubstr("\"r\" a second time")));
+              ElementsAre(HasSubstr("\"r\" twice")));
   EXPECT_THAT(read_rails(R"([{"name": "r", "fabric": "shm"}, {"name": "s", "fabric": "shm"}])").problems,
               ElementsAre(HasSubstr("both at /dev/shm/hapair")));
 }
@@ -167,7 +167,7 @@ TEST(PairConfig, APoisonedNodeIsResetByItsWatchdogWhereItHasOne) {
 
 TEST(PairConfig, AResetOfAPoisonedNodeThatCannotBeIsRefused) {
   EXPECT_THAT(read(with(R"(, "poison": {"reset": "watchdog"})")).problems,
-              ElementsAre(HasSubstr("ccm.watchdog is not given")));
+              ElementsAre(HasSubstr("ccm.watchdog is not set")));
   EXPECT_THAT(read(with(R"(, "poison": {"reset": "axe"})")).problems, Contains(HasSubstr("ccm.poison.reset")));
   EXPECT_THAT(read(with(R"(, "poison": {"bound_ms": 10})")).problems, Contains(HasSubstr("ccm.poison.bound_ms")));
   EXPECT_THAT(read(with(R"(, "poison": {"bond_ms": 10000})")).problems, Contains(HasSubstr("bound_ms")));
@@ -228,12 +228,12 @@ TEST(PairConfig, MailboxDisksComeAfterTheNetworks) {
 TEST(PairConfig, MailboxDisksThatCannotWorkAreNamed) {
   const std::string disk = R"({"name": "mailbox", "device": "/dev/vdb"})";
   EXPECT_THAT(read_disks("[]", "[" + disk + "," + disk + "]").problems,
-              UnorderedElementsAre(HasSubstr("\"mailbox\" a second time"), HasSubstr("are both /dev/vdb")));
+              UnorderedElementsAre(HasSubstr("\"mailbox\" twice"), HasSubstr("are both /dev/vdb")));
   EXPECT_THAT(read_disks("[]", R"([{"name": "mailbox", "device": "vdb"}])").problems,
               ElementsAre(HasSubstr("mailbox_disks[0].device")));
   EXPECT_THAT(read_disks("[]", R"([{"name": "mailbox"}])").problems, ElementsAre(HasSubstr("mailbox_disks[0].device")));
   EXPECT_THAT(read_disks("[]", R"([{"name": "mailbox", "device": "/dev/vdb", "pace_ms": 15}])").problems,
-              ElementsAre(HasSubstr("no multiple of ccm.pace_ms")));
+              ElementsAre(HasSubstr("a multiple of ccm.pace_ms")));
   EXPECT_THAT(read_disks("[]", R"([{"name": "mailbox", "device": "/dev/vdb", "pace_ms": 300}])").problems,
               ElementsAre(HasSubstr("pace_ms")));
   std::string five;
@@ -241,22 +241,22 @@ TEST(PairConfig, MailboxDisksThatCannotWorkAreNamed) {
     five += (i == 0 ? "" : ",") + std::string(R"({"name": "d)") + std::to_string(i) + R"(", "device": "/dev/vd)" +
             std::to_string(i) + "\"}";
   }
-  EXPECT_THAT(read_disks("[]", "[" + five + "]").problems, ElementsAre(HasSubstr("at most 4 of both together")));
+  EXPECT_THAT(read_disks("[]", "[" + five + "]").problems, ElementsAre(HasSubstr("at most 4 in total")));
 }
 
 TEST(PairConfig, NetworksThatCannotWorkAreNamed) {
   const std::string mgmt = R"({"name": "mgmt", "address": "10.0.0.1", "partner_address": "10.0.0.2"})";
   EXPECT_THAT(read_networks("[" + mgmt + "," + mgmt + "]").problems,
-              UnorderedElementsAre(HasSubstr("\"mgmt\" a second time"), HasSubstr("are both at 10.0.0.1 port 7490")));
+              UnorderedElementsAre(HasSubstr("\"mgmt\" twice"), HasSubstr("are both at 10.0.0.1 port 7490")));
   EXPECT_THAT(read_networks(R"([{"name": "mgmt", "address": "host", "partner_address": "10.0.0.2"}])").problems,
               ElementsAre(HasSubstr("ccm.networks[0].address: found \"host\"")));
   EXPECT_THAT(read_networks(R"([{"name": "m", "address": "10.0.0.1", "partner_address": "10.0.0.1"}])").problems,
               ElementsAre(HasSubstr("which is this node's own")));
   EXPECT_THAT(read_networks(R"([{"name": "m", "address": "10.0.0.1", "partner_address": "fd00::2"}])").problems,
-              ElementsAre(HasSubstr("not of one family")));
+              ElementsAre(HasSubstr("both be IPv4 or both be IPv6")));
   EXPECT_THAT(
       read_networks(R"([{"name": "m", "address": "10.0.0.1", "partner_address": "10.0.0.2", "pace_ms": 15}])").problems,
-      ElementsAre(HasSubstr("pace_ms (15) is no multiple of ccm.pace_ms (10)")));
+      ElementsAre(HasSubstr("pace_ms (15) must be a multiple of ccm.pace_ms (10)")));
   EXPECT_THAT(
       read_networks(R"([{"name": "m", "address": "10.0.0.1", "partner_address": "10.0.0.2", "pace_ms": 1}])").problems,
       Not(IsEmpty()));
@@ -292,9 +292,9 @@ TEST(PairConfig, AWatchdogThatCannotWorkIsNamed) {
   EXPECT_THAT(read_watchdog(R"({"device": "/dev/watchdog0", "timeout_ms": 601000})").problems,
               ElementsAre(HasSubstr("ccm.watchdog.timeout_ms: found 601000")));
   EXPECT_THAT(read_watchdog(R"({"device": "/dev/watchdog0", "timeout_ms": 2500})").problems,
-              ElementsAre(HasSubstr("timeout_ms (2500) is no whole number of seconds")));
+              ElementsAre(HasSubstr("timeout_ms (2500) must be a whole number of seconds")));
   EXPECT_THAT(read_watchdog(R"({"device": "/dev/watchdog0", "timeout_ms": 5000, "pretimeout_ms": 1500})").problems,
-              ElementsAre(HasSubstr("pretimeout_ms (1500) is no whole number of seconds")));
+              ElementsAre(HasSubstr("pretimeout_ms (1500) must be a whole number of seconds")));
   EXPECT_THAT(read_watchdog(R"({"device": "/dev/watchdog0", "timeout_ms": 5000, "pretimout_ms": 1000})").problems,
               ElementsAre(HasSubstr("did you mean \"pretimeout_ms\"?")));
   EXPECT_THAT(read(with(R"(, "watchdgo": {})")).problems, ElementsAre(HasSubstr("did you mean \"watchdog\"?")));
@@ -311,7 +311,7 @@ TEST(PairConfig, ThatAContainerCoversItsPoolsIsPromisedOfNothingElse) {
   EXPECT_TRUE(promised.config.watchdog->container_covers_pools);
   EXPECT_THAT(
       read_watchdog(R"({"device": "/dev/watchdog0", "timeout_ms": 5000, "container_covers_pools": true})").problems,
-      ElementsAre(HasSubstr("/dev/watchdog0 resets the machine")));
+      ElementsAre(HasSubstr("/dev/watchdog0 resets the whole machine")));
 }
 
 TEST(PairConfig, TheTimesOfAWatchdogAreRefusedWithTheArithmetic) {
@@ -361,7 +361,7 @@ TEST_F(KeyFile, OfAnotherUserIsRefused) {
   const std::string file = write(secret_, 0600);
   constexpr uid_t kNobody = 65534;
   if (::chown(file.c_str(), kNobody, kNobody) != 0) GTEST_SKIP() << "only root can give a file away";
-  EXPECT_THAT(error_of(file), HasSubstr("found an owner (uid 65534)"));
+  EXPECT_THAT(error_of(file), HasSubstr("found owner uid 65534"));
 }
 
 TEST_F(KeyFile, TooShortIsRefusedWithItsLength) {

@@ -258,7 +258,7 @@ TEST_F(ContainersWatchdog, DoesNotReplaceOneThatIsServed) {
   ASSERT_TRUE(hold(ccmd_));
   const auto other = WatchdogService::open(path_, false, clock_);
   ASSERT_FALSE(other);
-  EXPECT_NE(other.error().find("somebody serves there"), std::string::npos);
+  EXPECT_NE(other.error().find("is already in use"), std::string::npos);
   EXPECT_EQ(left(), kTimeout);
   EXPECT_EQ(ccmd_.feed(clock_.now()), 0);
 }

@@ -109,7 +109,7 @@ TEST_F(Ccmd, BeatsOnWhileNobodyTakesItsLogAndTellsAfterwardsHowMuchOfItIsMissing
     std::array<char, 4096> part{};
     const ssize_t n = ::read(reads.get(), part.data(), part.size());
     if (n > 0) log.append(part.data(), static_cast<std::size_t>(n));
-    return log.find("lines before this one are missing") != std::string::npos;
+    return log.find("earlier lines were dropped") != std::string::npos;
   }));
 }
 
@@ -229,7 +229,7 @@ TEST_F(Ccmd, AnotherKeyIsRefusedAndSaid) {
   // On a loaded machine a link may fail in between; a greeting under the nonce of the next one is refused again.
   EXPECT_TRUE(eventually([this] { return alpha_.self().value_or(CcmSelfLayout{}).refused_key >= 1; }));
   EXPECT_EQ(alpha_.self()->rails[0].sessions, 0U);
-  EXPECT_NE(alpha_.log().find("does not hold this pair's key"), std::string::npos) << alpha_.log();
+  EXPECT_NE(alpha_.log().find("copy the same key_file to both nodes"), std::string::npos) << alpha_.log();
   // The operator repairs the key: no restart of alpha is needed.
   beta_.options.key = alpha_.options.key;
   beta_.start();
@@ -263,14 +263,14 @@ TEST_F(Ccmd, APartnerWithoutALayoutInCommonIsRefusedWithItsRange) {
   EXPECT_TRUE(eventually([this] { return alpha_.self().value_or(CcmSelfLayout{}).refused_layout == 1; }));
   EXPECT_EQ(alpha_.self()->refused_layout_min, 7);
   EXPECT_EQ(alpha_.self()->refused_layout_max, 9);
-  EXPECT_NE(alpha_.log().find("the partner speaks layouts 7 to 9"), std::string::npos) << alpha_.log();
+  EXPECT_NE(alpha_.log().find("the partner supports formats 7 to 9"), std::string::npos) << alpha_.log();
 }
 
 TEST_F(Ccmd, ASecondOneOfTheSameNodeEndsWithThreeAndTheFirstGoesOn) {
   alpha_.start();
   const auto incarnation = alpha_.page()->incarnation;
   EXPECT_EQ(alpha_.run_to_end(), 3);
-  EXPECT_NE(alpha_.log().find("a ccmd of node alpha already runs as process " + std::to_string(alpha_.pid())),
+  EXPECT_NE(alpha_.log().find("ccmd for node alpha is already running as process " + std::to_string(alpha_.pid())),
             std::string::npos)
       << alpha_.log();
   EXPECT_TRUE(alpha_.running());
@@ -357,9 +357,8 @@ TEST_F(Ccmd, ARailThatHasNoDeviceIsSaidAndTheOthersWork) {
       R"(, {"name": "ib", "fabric": "verbs", "address": "192.0.2.1", "partner_address": "192.0.2.2"})";
   beta_.options.rails = 1;
   start_both();
-  EXPECT_TRUE(eventually([this] {
-    return alpha_.log().find("rail ib (verbs) cannot be used for now: ") != std::string::npos;
-  })) << alpha_.log();
+  EXPECT_TRUE(eventually([this] { return alpha_.log().find("rail ib (verbs) is unavailable: ") != std::string::npos; }))
+      << alpha_.log();
   EXPECT_TRUE(connected());
 }
 

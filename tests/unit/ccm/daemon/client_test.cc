@@ -246,7 +246,7 @@ TEST_F(CcmClient, IsToldWhetherAWatchdogIsArmed) {
   ASSERT_TRUE(again && again->watchdog());
   EXPECT_FALSE(again->watchdog()->armed);
   EXPECT_NE(problem_of(alpha_.self()->watchdog).find("no-watchdog cannot be opened: No such file"), std::string::npos);
-  EXPECT_NE(alpha_.log().find("this node is not guarded by a watchdog as configured"), std::string::npos);
+  EXPECT_NE(alpha_.log().find("the configured watchdog is not protecting this node"), std::string::npos);
 }
 
 TEST_F(CcmClient, ItsTimeOutlivesItAndItsCcmUntilItsNextLifeSpeaks) {

@@ -72,7 +72,7 @@ TEST_F(EarlyBoot, AnotherConfigurationIsNotAdoptedButReplaced) {
   ASSERT_TRUE(eventually([&] { return pid() != early && ccmd_.page() && ccmd_.page()->phase == BootPhase::root; }));
   EXPECT_NE(ccmd_.page()->incarnation.value(), incarnation);
   EXPECT_TRUE(eventually([early] { return ::kill(early, 0) != 0; }));
-  EXPECT_THAT(note().problems, ElementsAre(HasSubstr("its configuration is not the one that this system has")));
+  EXPECT_THAT(note().problems, ElementsAre(HasSubstr("its configuration differs from the installed one")));
   EXPECT_THAT(ccmd_.log(), HasSubstr("update-initramfs -u"));
 }
 

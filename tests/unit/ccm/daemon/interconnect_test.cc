@@ -119,15 +119,15 @@ TEST_F(EarlyInterfaces, AreBroughtUpWithTheirRailsAddressesAlsoWhenTheyComeLater
 
 TEST_F(EarlyInterfaces, AreLeftToTheSystemOnceTheInitramfsIsGone) {
   run("early; kill -0 $early; rm " + ccmd_.config_file() + "; wait $early");
-  EXPECT_THAT(said(), HasSubstr("the initramfs is left; interfaces of slow had not appeared"));
+  EXPECT_THAT(said(), HasSubstr("left the initramfs; the interfaces for slow did not appear"));
   EXPECT_THAT(said(), Not(HasSubstr("rail slow: slow0")));
-  EXPECT_THAT(problems(), ElementsAre(HasSubstr("rail slow: its interface (name:slow0) had not appeared")));
+  EXPECT_THAT(problems(), ElementsAre(HasSubstr("rail slow: its interface (name:slow0) did not appear")));
 }
 
 TEST_F(EarlyInterfaces, WithTheAddressAlreadyAreNoError) {
   run("ip address add 10.9.0.1/20 dev fast0; early; rm " + ccmd_.config_file() + "; wait $early");
   EXPECT_THAT(said(), HasSubstr("rail fast: fast0 is up with 10.9.0.1/20"));
-  EXPECT_THAT(said(), Not(HasSubstr("does not take address")));
+  EXPECT_THAT(said(), Not(HasSubstr("cannot be given the address")));
 }
 
 TEST_F(EarlyInterfaces, HaveTheirSoftDeviceOrItIsToldWhyNot) {

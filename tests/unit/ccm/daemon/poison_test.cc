@@ -91,8 +91,8 @@ TEST_F(PoisonOfARealCcmd, CannotBeObeyedWhereNobodyDoesAndNothingResetsTheNode) 
   const std::uint64_t asked = alpha.ask_for_poison(false);
   EXPECT_TRUE(comes_to(alpha, asked, PoisonProgress::cannot));
   EXPECT_EQ(told(alpha).partner_reason, static_cast<std::uint8_t>(PoisonReason::no_reset));
-  EXPECT_NE(beta_.log().find("this node cannot reset itself (its ccm.poison.reset is \"none\"), for its agent has not "
-                             "said that everything is stopped"),
+  EXPECT_NE(beta_.log().find("this node cannot reset itself (its ccm.poison.reset is \"none\"), because hapaird has "
+                             "not confirmed that all pools stopped"),
             std::string::npos);
 }
 
@@ -105,7 +105,7 @@ TEST_F(PoisonOfARealCcmd, ThatCannotResetTheNodeAsOrderedLeavesItsAgentAlone) {
   EXPECT_EQ(told(alpha).partner_reason, static_cast<std::uint8_t>(PoisonReason::no_reset));
   EXPECT_EQ(told(beta).number, 1U);
   EXPECT_EQ(told(beta).state, static_cast<std::uint8_t>(PoisonState::none));
-  EXPECT_NE(beta_.log().find("as it was ordered to: it is not fenced"), std::string::npos);
+  EXPECT_NE(beta_.log().find("as ordered; it is not fenced"), std::string::npos);
 }
 
 TEST_F(PoisonOfARealCcmd, OfACcmdThatRestartsMeanwhileIsNeverAnswered) {

@@ -103,9 +103,9 @@ TEST_F(ClientPorts, ThatCannotBeHadAreRefusedWithTheLimitAndTheClientStaysRegist
   }
   for (const std::uint64_t memory : {std::uint64_t{0}, std::uint64_t{1} << 40U, std::uint64_t{257} << 20U}) {
     EXPECT_EQ(refused(1, memory).refusal, ClientRefusal::port_memory) << memory;
-    EXPECT_THAT(refused(1, memory).text, HasSubstr("allowed now: 4096 to 268435456 bytes a port"));
+    EXPECT_THAT(refused(1, memory).text, HasSubstr("allowed now: 4096 to 268435456 bytes per port"));
   }
-  EXPECT_THAT(refused(4, std::uint64_t{65} << 20U).text, HasSubstr("4096 to 67108864 bytes a port"));
+  EXPECT_THAT(refused(4, std::uint64_t{65} << 20U).text, HasSubstr("4096 to 67108864 bytes per port"));
   ASSERT_TRUE(client->request_ports(wanted(), kPatience));
   EXPECT_EQ(refused(1, kMemory).refusal, ClientRefusal::ports_taken);
   EXPECT_TRUE(client->alive());

@@ -137,12 +137,12 @@ struct Device {
 TEST_F(WatchdogKeeperTest, OnADeviceThatIsNotAsConfiguredNobodyIsToRely) {
   const std::array devices{
       Device{"it rounds up", [](SimulatedWatchdog& d) { d.timeout = seconds(6); }, WatchdogState::unfit,
-             "runs with a time-out of 6 s, not the 4 s of the configuration"},
+             "uses a timeout of 6 s instead of the configured 4 s"},
       Device{"it rounds down", [](SimulatedWatchdog& d) { d.timeout = seconds(3); }, WatchdogState::armed, ""},
       Device{"too short for this loop", [](SimulatedWatchdog& d) { d.timeout = milliseconds(99); },
-             WatchdogState::unfit, "runs with a time-out"},
+             WatchdogState::unfit, "uses a timeout"},
       Device{"it gives an alarm", [](SimulatedWatchdog& d) { d.resets = false; }, WatchdogState::unfit,
-             "only gives an alarm"},
+             "only raises an alarm"},
       Device{"it stops with its holder", [](SimulatedWatchdog& d) { d.outlives_holder = false; }, WatchdogState::unfit,
              "load the driver with nowayout=1"},
       Device{"softdog", [](SimulatedWatchdog& d) { d.hardware = false; }, WatchdogState::unfit, "softdog"},
@@ -192,7 +192,7 @@ TEST_F(WatchdogKeeperTest, WithoutARecordThatOutlivesItItIsNotTakenUp) {
   run(seconds(1));
   EXPECT_EQ(state(), WatchdogState::absent);
   EXPECT_EQ(device_.holds, 0);
-  EXPECT_THAT(problem(), HasSubstr("cannot be kept in run_dir"));
+  EXPECT_THAT(problem(), HasSubstr("cannot be saved in run_dir"));
 }
 
 TEST_F(WatchdogKeeperTest, AFeedThatIsRefusedIsToldAndTriedAgain) {
@@ -200,7 +200,7 @@ TEST_F(WatchdogKeeperTest, AFeedThatIsRefusedIsToldAndTriedAgain) {
   device_.feed_error = EIO;
   run(seconds(2));
   EXPECT_EQ(state(), WatchdogState::unfit);
-  EXPECT_THAT(problem(), HasSubstr("is not fed: Input/output error"));
+  EXPECT_THAT(problem(), HasSubstr("cannot be fed: Input/output error"));
   device_.feed_error = 0;
   run(kPace);
   EXPECT_EQ(state(), WatchdogState::armed);
@@ -252,14 +252,14 @@ TEST_F(WatchdogKeeperTest, ItIsToldWhetherAMachineIsResetOrAContainerEnded) {
   start();
   run(seconds(1));
   EXPECT_EQ(static_cast<WatchdogKind>(keeper_->self().kind), WatchdogKind::container);
-  EXPECT_EQ(end_by(WatchdogKind::container), "ends this container");
+  EXPECT_EQ(end_by(WatchdogKind::container), "kills this container");
 }
 
 TEST_F(WatchdogKeeperTest, OnAContainersNobodyIsToRelyUnlessItIsPromisedThatThePoolsEndWithItsProcesses) {
   device_.kind = WatchdogKind::container;
   run(seconds(10));
   EXPECT_EQ(state(), WatchdogState::unfit);
-  EXPECT_THAT(problem(), HasSubstr("no lease rests on it; where every resource of every pool ends with the processes"));
+  EXPECT_THAT(problem(), HasSubstr("leases do not use it; if every resource ends with those processes"));
   EXPECT_FALSE(device_.node_was_reset());
   keeper_->end();
   configured_->container_covers_pools = true;
@@ -298,7 +298,7 @@ TEST_F(WatchdogKeeperTest, OnAContainersWithTheHostsBootIdNobodyIsToRely) {
   start();
   run(seconds(1));
   EXPECT_EQ(state(), WatchdogState::unfit);
-  EXPECT_THAT(problem(), HasSubstr("boot_id_file holds the kernel's boot id, which is the host's"));
+  EXPECT_THAT(problem(), HasSubstr("boot_id_file holds the host's boot ID"));
 }
 
 TEST_F(WatchdogKeeperTest, OneThatDoesNotAnswerIsAskedOnceAndWaitedForWithoutStandingStill) {
@@ -329,7 +329,7 @@ TEST_F(WatchdogKeeperTest, OneThatDoesNotAnswerItsFeedsIsFedAndNotReliedUpon) {
   const int fed = device_.feeds;
   run(seconds(10));
   EXPECT_EQ(state(), WatchdogState::unfit);
-  EXPECT_THAT(problem(), HasSubstr("does not answer its feeds"));
+  EXPECT_THAT(problem(), HasSubstr("does not acknowledge feeds"));
   EXPECT_NEAR(device_.feeds - fed, 10, 1) << "at its own pace all the same";
   EXPECT_FALSE(device_.node_was_reset());
   device_.feed_error = 0;
@@ -369,7 +369,7 @@ TEST_F(WatchdogKeeperTest, TheNextCcmdDoesNotFeedItOnceTheTimeOfAClientHasPassed
   run(seconds(2));
   EXPECT_EQ(device_.resets_at(), runs_out) << "taking it up would have fed it";
   EXPECT_EQ(state(), WatchdogState::absent);
-  EXPECT_THAT(problem(), HasSubstr("the time of client server has passed"));
+  EXPECT_THAT(problem(), HasSubstr("the deadline of consumer server has passed"));
   says(seconds(60));
   run(seconds(10));
   EXPECT_EQ(state(), WatchdogState::armed);

@@ -102,7 +102,7 @@ TEST(ShmPortProgram, SetsAndShowsAPortThatAnotherHolds) {
   EXPECT_EQ(run("show " + file).out, "link down, power on\n");
   const Ran second = run("hold " + file);
   EXPECT_EQ(second.status, 1);
-  EXPECT_NE(second.out.find("another process holds this port"), std::string::npos);
+  EXPECT_NE(second.out.find("another process already holds this port"), std::string::npos);
   ::kill(holder, SIGKILL);
   ::waitpid(holder, nullptr, 0);
   EXPECT_EQ(run("show " + file).out, "link down, power off\n");

@@ -1,5 +1,5 @@
-// Golden bytes, made by another implementation (Python: struct, hashlib.blake2b and a CRC32C of its own) from DESIGN.md
-// and the layouts' headers: runs of bytes at their offsets, zero in between.
+// Golden bytes, made by another implementation (Python: struct, hashlib.blake2b and a CRC32C of its own)
+// from the layouts' headers: runs of bytes at their offsets, zero in between.
 #pragma once
 
 #include <cstddef>
