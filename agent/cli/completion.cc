@@ -42,7 +42,7 @@ void add_bash_cases(const CommandWords& command, std::string& out) {
 }
 
 constexpr const char* kBashHead =
-    R"(# Completes hapair's commands in bash. Made by `hapair` when it was built, from the same words as its --help.
+    R"(# Completes hapair's commands in bash. Generated from hapair's command definitions.
 
 # What may stand behind a command: sets commands, options and arguments of the caller.
 _hapair_command() {
@@ -185,8 +185,8 @@ std::string bash_completion(const CommandWords& hapair) {
 std::string zsh_completion(const CommandWords& hapair) {
   std::string out =
       "#compdef hapair\n"
-      "# Completes hapair's commands in zsh. Made by `hapair` when it was built, from the same words as its --help.\n\n"
-      "# Of the agent that runs here; none where none does.\n"
+      "# Completes hapair's commands in zsh. Generated from hapair's command definitions.\n\n"
+      "# Pool and partner names from the running hapaird, if any.\n"
       "_hapair_names() {\n"
       "  local -a names=(${(f)\"$($hapair complete $1 2>/dev/null)\"})\n"
       "  compadd -a names\n"

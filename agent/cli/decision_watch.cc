@@ -28,7 +28,9 @@ std::optional<DecisionWatch::Outcome> DecisionWatch::outcome() const {
   const std::string wanted = goal_ == Goal::served_here ? "serving" : "elsewhere";
   Outcome out{.succeeded = true, .text = ""};
   for (const auto& [pool, state] : pools_) {
-    if (!at_rest(state)) return std::nullopt;
+    // A pool that failed to start is released, and stays so if the partner cannot take it either.
+    const bool given_up = goal_ == Goal::served_here && state == "released";
+    if (!at_rest(state) && !given_up) return std::nullopt;
     out.succeeded = out.succeeded && state == wanted;
     out.text +=
         (out.text.empty() ? "" : ", ") + pool + " is " + (state == "elsewhere" ? "assigned to the partner" : state);

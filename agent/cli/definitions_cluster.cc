@@ -54,7 +54,7 @@ void add_fencing(CommandLine& line, arguments::Command cluster, const std::share
 // For the resource agent.
 void add_pools(CommandLine& line, arguments::Command cluster, const std::shared_ptr<ClusterOptions>& options) {
   const auto of_pool = [&options](arguments::Command command) {
-    command.add_option("pool", options->pool, "which").type_name("POOL").required();
+    command.add_option("pool", options->pool, "the pool's name").type_name("POOL").required();
     return command;
   };
   const auto above = [&options](arguments::Command command) {

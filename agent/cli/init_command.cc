@@ -290,7 +290,7 @@ struct PlannedFile {
 // An option that looks like a password makes the file its owner's alone.
 mode_t mode_for(const std::optional<PlannedFence>& fence) {
   const auto secret = [](const auto& option) {
-    return option.first.starts_with("pass") && !option.first.ends_with("_script");
+    return option.first.starts_with("pass") && !option.first.ends_with("_script") && !option.first.ends_with("_file");
   };
   return fence && std::ranges::any_of(fence->options, secret) ? 0600 : 0644;
 }

@@ -276,7 +276,8 @@ std::string fencing(const StatusReply& status, const Style& style) {
   for (const auto& device : status.fence_health()) {
     std::string health = device.needs_repair() ? "WARNING: " + device.health() : device.health();
     if (device.reading() == "on" || device.reading() == "off") {
-      health += fmt::format(", read {} {} ago", device.reading(), duration_text(status.now_ns() - device.queried_ns()));
+      health +=
+          fmt::format(", read \"{}\" {} ago", device.reading(), duration_text(status.now_ns() - device.queried_ns()));
     }
     out += line("  " + device.name(), device.problem().empty() ? health : health + ": " + device.problem(), style);
   }

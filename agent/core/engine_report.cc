@@ -159,14 +159,18 @@ std::string Engine::implication() const {
   const bool settled = std::ranges::any_of(pools_, [](const Pool& p) {
     return p.state == PoolState::elsewhere || p.state == PoolState::claiming || p.state == PoolState::fencing;
   });
+  const bool eligible =
+      std::ranges::any_of(pools_, [](const Pool& p) { return takes_by_itself(p.state) && !p.failed_here; });
+  const bool barred = !eligible && std::ranges::any_of(pools_, [](const Pool& p) { return takes_by_itself(p.state); });
   const auto after = [](Duration bound) {
     return bound.count() == 0 ? std::string("immediately") : fmt::format("if this lasts {:.0f} ms", ms_of(bound));
   };
-  const std::string automatic = takeover_inhibited() ? inhibition_text() + "; its pools can only be taken over manually"
-                                : !policy.automatic_takeover
-                                    ? "takeover must be started manually (takeover.automatic is false)"
-                                : !settled ? "the partner serves no known pool, so there is nothing to take over"
-                                           : std::string();
+  const std::string automatic =
+      takeover_inhibited()         ? inhibition_text() + "; its pools can only be taken over manually"
+      : !policy.automatic_takeover ? "takeover must be started manually (takeover.automatic is false)"
+      : barred   ? "no automatic takeover, because its pools have failed on this node; run hapair takeover to retry"
+      : !settled ? "the partner serves no known pool, so there is nothing to take over"
+                 : std::string();
   switch (assessment_.verdict) {
     case Verdict::unknown:
       return "no takeover, because the local ccmd cannot observe the partner";
@@ -197,7 +201,7 @@ std::string Engine::implication() const {
     case Verdict::rebooted:
       if (std::ranges::any_of(pools_, [](const Pool& p) { return p.state == PoolState::elsewhere; }) &&
           automatic.empty() && any_rebooted()) {
-        return "it rebooted; takeover starts after its next status update, without fencing";
+        return "it rebooted or panicked; takeover starts after its next status update, without fencing";
       }
       if (assessment_.verdict == Verdict::rebooted)
         return "it is booting, so it is not fenced; it will ask this node before it starts a pool";

@@ -112,7 +112,7 @@ std::optional<TakeoverPermit> TakeoverPermit::from_expiry(const PoolDurable& dur
   return TakeoverPermit(
       PermitKind::expired, durable.pool, decided.value.epoch,
       fmt::format("the claim was committed to the mailbox disks {:.0f} ms ago, and the partner's lease expired within "
-                  "{:.0f} ms, so it has stopped the pool or was reset by its watchdog",
+                  "{:.0f} ms of that, so it has stopped the pool or was reset by its watchdog",
                   ms_of(now - decided_at), ms_of(wait)));
 }
 
@@ -126,7 +126,7 @@ std::optional<TakeoverPermit> TakeoverPermit::from_quorum(const PoolDurable& dur
   return TakeoverPermit(
       PermitKind::expired, durable.pool, durable.claim,
       fmt::format("this node has had quorum without the partner for {:.0f} ms (Corosync ring {}), and the partner's "
-                  "lease expired within {:.0f} ms, so it has stopped the pool or was reset by its watchdog",
+                  "lease expired within {:.0f} ms of that, so it has stopped the pool or was reset by its watchdog",
                   ms_of(vigil.newest - vigil.since), vigil.ring, ms_of(wait)));
 }
 

@@ -103,7 +103,7 @@ void add_parts(CommandLine& line, arguments::Command drill) {
       "inject", {.what = "inject one fault under a dead-man timer", .example = "hapair drill run", .endings = kEndings},
       [&line, options] { return drills::inject(line.common(), *options); }, drill);
   inject.hide();
-  inject.add_option("fault", options->fault, "which").required();
+  inject.add_option("fault", options->fault, "the fault's name").required();
   inject.add_option("--drill", options->drill, "the drill's number").required();
   inject.add_option("--from", options->from, "the node that runs the drill").required();
   inject.add_option("--for-ms", options->for_ms, "undo the fault after this time").required().range(1, 3'600'000);

@@ -132,7 +132,7 @@ void look_at_takeover(const Fault& fault, const agent::AgentConfig& config, cons
   const std::string partner = config.pair.partner.text();
   add(points, fmt::format("{} has a pool to take over", partner),
       std::ranges::any_of(config.pools, [&](const auto& pool) { return pool.home.view() == partner; }),
-      fmt::format("{} is not the home of any pool; run the drill from that node", partner));
+      fmt::format("{0} is not the home of any pool; run the drill on {0} instead", partner));
   for (const Json* status : {&view.here, &view.there}) {
     if (!status->is_object()) continue;
     for (const Json& trouble : status->value("quorum_troubles", Json::array())) {

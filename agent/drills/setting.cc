@@ -47,7 +47,8 @@ PairView look_at_pair(const Common& common, const agent::DrillConfig& drills) {
   PairView view;
   view.here = status_here(common, view.silence);
   if (drills.partner_command.empty()) {
-    view.silence = "drills.partner_command is not set; set it to a command such as [\"/usr/bin/ssh\", \"root@beta\"]";
+    view.silence =
+        "drills.partner_command is not set; set it to a command such as [\"/usr/bin/ssh\", \"root@PARTNER\"]";
     return view;
   }
   const auto ran =

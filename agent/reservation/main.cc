@@ -168,7 +168,7 @@ int main(int argc, char** argv) {
   Arguments given;
   Order chosen;
   const std::vector<std::tuple<const char*, const char*, Order>> orders{
-      {"start", "register, reserve, preempt the partner where it is registered, and verify", start},
+      {"start", "register, reserve, preempt the partner if it is registered, and verify", start},
       {"stop", "release and unregister", stop},
       {"monitor", "check that this node still holds the disks", monitor},
       {"check", "check that the disks can be reserved; changes nothing", check},

@@ -58,8 +58,8 @@ void PoisonKeeper::carry_out(Instant now) {
     case PoisonTaker::Deed::none:
       return;
     case PoisonTaker::Deed::reset_by_sysrq:
-      say(0, "ccmd: " + partner_.text() + " sent a poison order" + std::string(why_reset(taker_.resets())) +
-                 "; resetting this node by sysrq");
+      say(0, "ccmd: " + partner_.text() + " sent a poison order; resetting this node by sysrq" +
+                 std::string(why_reset(taker_.resets())));
       taker_.sysrq_failed(sysrq_->reset());
       [[fallthrough]];
     case PoisonTaker::Deed::starve_watchdog:
@@ -99,8 +99,8 @@ void PoisonKeeper::tell(const PoisonAnswerLayout& before) const {
                         std::string(why_reset(taker_.resets())));
     case PoisonState::cannot:
       return say(2, order + "this node cannot reset itself (" +
-                        std::string(text_of(static_cast<PoisonReason>(answer.reason))) + ")" +
-                        std::string(why_reset(taker_.resets())) + "; it is not fenced. Stop its pools or power it off");
+                        std::string(text_of(static_cast<PoisonReason>(answer.reason))) +
+                        "), so it is not fenced. Stop its pools or power it off");
   }
 }
 

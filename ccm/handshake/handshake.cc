@@ -22,11 +22,11 @@ constexpr int kRefusedRewritePaces = 10;  // the same while the partner is refus
 std::string_view text_of(SessionEnd end) {
   switch (end) {
     case SessionEnd::partner_restarted:
-      return "the partner's CCM restarted";
+      return "the partner's ccmd restarted";
     case SessionEnd::partner_renewed:
       return "the partner began a new handshake";
     case SessionEnd::not_the_partner:
-      return "another node now answers at the partner's address";
+      return "the partner's address no longer returns a valid status";
     case SessionEnd::connection_lost:
       return "the connection was lost";
     case SessionEnd::deadline:

@@ -117,15 +117,15 @@ std::string_view text_of(ClientRefusal refusal) {
     case ClientRefusal::name_taken:
       return "a client with this name is already registered";
     case ClientRefusal::not_permitted:
-      return "only root and the CCM's own user may register";
+      return "only root and ccmd's own user may register";
     case ClientRefusal::malformed:
       return "the packet is malformed";
     case ClientRefusal::phase_backward:
       return "the node is already in a later boot phase";
     case ClientRefusal::port_count:
-      return "too many ports requested";
+      return "unsupported number of ports";
     case ClientRefusal::port_memory:
-      return "too much memory per port requested";
+      return "unsupported port memory size";
     case ClientRefusal::no_memory:
       return "not enough memory on this machine";
     case ClientRefusal::ports_taken:

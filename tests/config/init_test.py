@@ -57,6 +57,13 @@ class Flags(Start):
         self.assertIn('"networks"', self.read("hapair.json"), "a rail gets UDP heartbeats")
         self.assertIn('"fstype": "ext4"', self.read("hapair.json"))
 
+    def test_only_a_password_itself_hides_a_file_from_the_dashboard(self):
+        self.files.run("init", "--dir", self.to, "--node", "alpha", "--partner", "beta", "--link", "10.11.0.1=10.11.0.2",
+                       "--fence", "ipmi ip=10.0.0.12 password_file=/etc/hapair/bmc", "--partner-fence", "ipmi ip=10.0.0.11 password=secret",
+                       "--pool", "name=pool-a,home=alpha,device=/dev/null,directory=/srv/a")
+        modes = [stat.S_IMODE(os.stat(os.path.join(self.to, name)).st_mode) for name in ("hapair.json", "hapair.beta.json")]
+        self.assertEqual(modes, [0o644, 0o600])
+
     def test_without_a_fence_a_mailbox_disk_decides(self):
         done = self.init("--mailbox", "/dev/disk/by-id/wwn-3-part1", without=("--fence", "--partner-fence"))
         self.assertEqual(done.returncode, 0, done.stderr)

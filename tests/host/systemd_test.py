@@ -129,6 +129,14 @@ class TheServices(UnderSystemd):
             self.assertEqual(self.state(service), "active")
             self.assertNotEqual(self.systemd.show(service, "StatusText"), "")
 
+    def test_the_shutdown_phase_is_not_reported_by_a_manual_start(self):
+        name = "hapair-shutting-down.service"
+        with open(f"{SOURCE}/deploy/systemd/{name}", encoding="utf-8") as shipped:
+            self.systemd.unit(name, shipped.read())
+        self.systemd.systemctl("daemon-reload")
+        self.assertEqual(self.systemd.show(name, "LoadState"), "loaded")
+        self.assertNotEqual(self.systemd.systemctl("start", name).returncode, 0)
+
     def test_that_hang_are_replaced_and_the_pool_runs_on(self):
         self.serve()
         thing = self.main_pid("thing.service")

@@ -70,9 +70,9 @@ class Parameters(unittest.TestCase):
 
     def test_what_is_wrong_is_said_in_a_sentence(self):
         self.refused("pool is missing")
-        self.refused("is no pool's name", pool="tank; reboot")
+        self.refused("is not a valid pool name", pool="tank; reboot")
         self.refused("three numbers", pool="tank", promotion_scores="100 10")
-        self.refused('"high" is no number', pool="tank", promotion_scores="high 100 10")
+        self.refused('"high" is not a number', pool="tank", promotion_scores="high 100 10")
         self.refused("true or false", pool="tank", fencing_required="perhaps")
         self.refused("one owner", pool="tank", CRM_meta_promoted_max="2")
         self.refused("globally-unique must be false", pool="tank", CRM_meta_globally_unique="true")

@@ -152,7 +152,7 @@ function troubles() {
   }
   const words = {
     takeover: "automatic takeover is disabled", giveback: "automatic giveback is disabled",
-    maintenance: "maintenance is on", "partner-maintenance": "automatic takeover is off during the partner's maintenance",
+    maintenance: "maintenance is active", "partner-maintenance": "the partner is in maintenance, so automatic takeover is off",
   };
   for (const held of status.inhibitions) {
     const until = held.left_ns === null ? "with no time limit" : `for another ${duration(held.left_ns)}`;

@@ -59,7 +59,7 @@ static void on_received(void* user, unsigned port, const void* message, size_t b
   memcpy(&told, message, sizeof told);
   memcpy(&written, hapair_port_memory(player->client, port, NULL), sizeof written);
   if (told != player->made + 1 || written != told) {
-    fprintf(stderr, "ping_pong: told of %llu, found %llu in memory\n", (unsigned long long)told,
+    fprintf(stderr, "ping_pong: expected %llu, found %llu in memory\n", (unsigned long long)told,
             (unsigned long long)written);
     player->failed = 1;
     return;

@@ -31,7 +31,8 @@ const sockaddr* generic(const sockaddr_un& address) { return reinterpret_cast<co
 std::expected<Fd, std::string> listen_at(const std::string& path) {
   const auto address = address_of(path);
   if (!address) {
-    return std::unexpected(path + ": too long for a Unix socket, whose limit is 107 bytes; choose a shorter shm_dir");
+    return std::unexpected(path +
+                           ": too long for a Unix socket, whose limit is 107 bytes; choose a shorter ccm.rails[].dir");
   }
   Fd socket = new_socket();
   if (!socket.valid()) return std::unexpected(errno_text("socket"));

@@ -48,7 +48,7 @@ ShmPortFabric::~ShmPortFabric() {
 std::expected<void, std::string> ShmPortFabric::open() {
   HAPAIR_CHECK(!listener_.valid(), "a fabric is opened once");
   if (::mkdir(settings_.dir.c_str(), 0700) != 0 && errno != EEXIST) {
-    return std::unexpected(errno_text("shm_dir " + settings_.dir + " cannot be created"));
+    return std::unexpected(errno_text("the rail's dir " + settings_.dir + " cannot be created"));
   }
   const std::string lock_path = own_path_ + ".lock";
   Fd lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));

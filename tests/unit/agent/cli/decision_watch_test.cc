@@ -43,6 +43,14 @@ TEST(ADecision, ThatLeftAPoolElsewhereFailedAsATakeover) {
   EXPECT_EQ(watch.outcome()->text, "pool-b is assigned to the partner; no fence was confirmed");
 }
 
+TEST(ADecision, ThatReleasedAPoolAfterAFailedStartFailedAsATakeover) {
+  DecisionWatch watch(DecisionWatch::Goal::served_here);
+  watch.add(move("pool-b", "starting"));
+  watch.add(move("pool-b", "released"));
+  ASSERT_TRUE(watch.outcome());
+  EXPECT_FALSE(watch.outcome()->succeeded);
+}
+
 TEST(ADecision, ThatLeftAPoolElsewhereSucceededAsAGiveback) {
   DecisionWatch watch(DecisionWatch::Goal::served_by_partner);
   watch.add(move("pool-b", "stopping"));

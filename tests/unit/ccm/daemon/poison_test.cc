@@ -105,7 +105,7 @@ TEST_F(PoisonOfARealCcmd, ThatCannotResetTheNodeAsOrderedLeavesItsAgentAlone) {
   EXPECT_EQ(told(alpha).partner_reason, static_cast<std::uint8_t>(PoisonReason::no_reset));
   EXPECT_EQ(told(beta).number, 1U);
   EXPECT_EQ(told(beta).state, static_cast<std::uint8_t>(PoisonState::none));
-  EXPECT_NE(beta_.log().find("as ordered; it is not fenced"), std::string::npos);
+  EXPECT_NE(beta_.log().find("so it is not fenced"), std::string::npos);
 }
 
 TEST_F(PoisonOfARealCcmd, OfACcmdThatRestartsMeanwhileIsNeverAnswered) {

@@ -231,7 +231,7 @@ TEST_F(ShmPorts, APathTooLongForASocketIsNamed) {
   ShmPortFabric fabric(shm_settings(folder, "alpha", "beta"));
   const auto opened = fabric.open();
   ASSERT_FALSE(opened);
-  EXPECT_NE(opened.error().find("shorter shm_dir"), std::string::npos) << opened.error();
+  EXPECT_NE(opened.error().find("shorter ccm.rails[].dir"), std::string::npos) << opened.error();
 }
 
 // ---- a process of its own, in namespaces of its own ---------------------------------------------------------------
