@@ -9,7 +9,8 @@ import subprocess
 from kernel import cache, quietly
 
 PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps rdma-core ibverbs-providers librdmacm1 libsodium23 libfmt9 libprotobuf32 "
-            "libprometheus-cpp-core1.0 libcpg4 libcmap4 libvotequorum8 libiscsi7 initramfs-tools busybox zstd dracut-core cpio kexec-tools "
+            "libprometheus-cpp-core1.0 libcpg4 libcmap4 libvotequorum8 libiscsi7 libpugixml1v5 "
+            "initramfs-tools busybox zstd dracut-core cpio kexec-tools "
             # What a storage node runs besides: a boot is as long as its system is.
             "openssh-server ifupdown cron rsyslog chrony lvm2 nfs-kernel-server tgt").split()
 SUITE = "bookworm"

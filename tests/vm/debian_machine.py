@@ -124,6 +124,8 @@ def make_root(machine, kernel, preset, configuration, key):
     """Debian's root with hapair, the pair's configuration and the lab's shell."""
     root = Root(machine.path("root"), kernel)
     shutil.copytree(installed(preset, machine.path("installed")), root.folder, dirs_exist_ok=True, symlinks=True)
+    # Report a library that debian.PACKAGES lacks now, not as a timeout after the boot.
+    root.run("sh", "-ec", "ccmd --version; hapaird --version; hapair --version")
     root.write("/etc/hapair/hapair.json", json.dumps(configuration), 0o600)
     root.write("/etc/hapair/pair.key", key, 0o600)
     for name, into in (("note", "/usr/lib/ocf/resource.d/heartbeat/note"), ("fence_lab", "/usr/bin/fence_lab")):
