@@ -34,7 +34,7 @@ if(COROSYNC_FOUND)
   set_target_properties(PkgConfig::COROSYNC PROPERTIES INTERFACE_COMPILE_OPTIONS "")
 endif()
 
-# Includes point one way, and so do these lines; each folder is one target with private links (DESIGN.md, section 7).
+# Includes point one way, and so do these lines; each folder is one target with private links (ARCHITECTURE.md).
 add_subdirectory(ccm)
 add_subdirectory(heartbeat)
 add_subdirectory(proto)
@@ -69,5 +69,6 @@ install(FILES ${words}/hapair.bash DESTINATION share/bash-completion/completions
 install(FILES ${words}/_hapair DESTINATION share/zsh/vendor-completions COMPONENT words)  # where Debian's zsh looks
 install(DIRECTORY ${words}/schema DESTINATION share/hapair COMPONENT words)
 install(FILES deploy/config/hapair.schema.json DESTINATION share/hapair)
-install(FILES deploy/config/hapair.example.json deploy/config/migration docs/fencing.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES deploy/config/hapair.example.json deploy/config/hapair.minimal.json DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING PATTERN *.md PATTERN *.png)
 install(PROGRAMS deploy/config/pacemaker-crm deploy/config/pacemaker-pcs DESTINATION ${CMAKE_INSTALL_DOCDIR})

@@ -1,6 +1,6 @@
 """usage: tests/interop/run migration [--keep]
 
-A pair that stands alone goes under Pacemaker, and back, by the steps of deploy/config/migration, while two clients write to it without end:
+A pair that stands alone goes under Pacemaker, and back, by the steps of docs/pacemaker.md, while two clients write to it without end:
 no resource of any pool is stopped or started on the way, and each time the new master moves a pool to show that it is one.
 
   --keep  keep logs in /var/tmp/hapair-pacemaker.kept

@@ -1,5 +1,5 @@
 /*
- * The permit by "expired" (DESIGN.md, section 5): an owner that serves under a lease, and a claimant that takes the pool
+ * The permit by "expired" (docs/safety.md): an owner that serves under a lease, and a claimant that takes the pool
  * once the lease must have run out (agent/core/lease.h). How both agree on a lease is not modelled.
  *
  * The owner looks at the mailbox disk again and again. A complete look that shows no claim renews its lease, for SERVE
