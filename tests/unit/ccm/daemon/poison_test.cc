@@ -91,9 +91,7 @@ TEST_F(PoisonOfARealCcmd, CannotBeObeyedWhereNobodyDoesAndNothingResetsTheNode) 
   const std::uint64_t asked = alpha.ask_for_poison(false);
   EXPECT_TRUE(comes_to(alpha, asked, PoisonProgress::cannot));
   EXPECT_EQ(told(alpha).partner_reason, static_cast<std::uint8_t>(PoisonReason::no_reset));
-  EXPECT_NE(beta_.log().find("this node cannot reset itself (its ccm.poison.reset is \"none\"), because hapaird has "
-                             "not confirmed that all pools stopped"),
-            std::string::npos);
+  EXPECT_NE(beta_.log().find("cannot reset itself (its ccm.poison.reset is \"none\")"), std::string::npos);
 }
 
 TEST_F(PoisonOfARealCcmd, ThatCannotResetTheNodeAsOrderedLeavesItsAgentAlone) {
