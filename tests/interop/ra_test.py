@@ -131,7 +131,7 @@ class OtherRelease(unittest.TestCase):
         self.expect("stop", SUCCESS, "")
         self.started("served")
         self.expect("monitor", GENERIC, what_to_do, interval=0)  # of a probe, INSTALLED would say that it does not run
-        self.expect("stop", GENERIC, "systemctl restart hapaird; pool pool-a may still be running here")
+        self.expect("stop", GENERIC, "pool pool-a may still be running here")
 
 
 class Actions(World):
