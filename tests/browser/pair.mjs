@@ -31,6 +31,27 @@ async function compare(page, status) {
   assert.deepEqual(lasting(shown), lasting(status));
 }
 
+// A second page gets the live status, edited to show a pool that could start on neither node.
+async function checkFailedPool(healthy) {
+  const page = await healthy.context().newPage();
+  await page.addInitScript(() => {
+    const listen = globalThis.EventSource.prototype.addEventListener;
+    globalThis.EventSource.prototype.addEventListener = function (kind, handler) {
+      listen.call(this, kind, kind !== "status" ? handler : (event) => {
+        const status = JSON.parse(event.data);
+        status.state = status.partner_status.node_state = "failed";
+        Object.assign(status.pools[1], { state: "released", failed_here: true, partner_state: "elsewhere" });
+        handler({ data: JSON.stringify(status) });
+      });
+    };
+  });
+  await page.goto(healthy.url());
+  await see(page, /pool.b failed on beta/);
+  const color = (node) => card(page, node).locator(".word").first().evaluate((word) => globalThis.getComputedStyle(word).color);
+  assert.equal(await color("alpha"), await color("beta"), "two failed nodes have the same color");
+  await page.close();
+}
+
 async function play(demonstration, browser) {
   const page = await browser.open(demonstration.pages.beta);
   const victims = await browser.open(demonstration.pages.alpha);
@@ -39,16 +60,17 @@ async function play(demonstration, browser) {
   await compare(page, await demonstration.status("beta"));
   await browser.everyLook(page, "well");
   say("all is well on the page, as in hapair status --json");
+  await checkFailedPool(page);
 
   // So that the pool waits for the operator's hand.
   await demonstration.run("beta", ["hapair", "disable", "giveback", "--reason", "an operator gives it back on the page"]);
   await page.locator("#todo", { hasText: "automatic giveback is disabled" }).waitFor();
   const off = demonstration.cutPower("alpha", "beta");
-  await see(page, "alpha is unreachable");
+  // alpha is powered on again automatically, so watch both pages before anything slow.
+  await Promise.all([see(page, "alpha is unreachable"), see(victims, "hapaird on alpha does not answer")]);
   await browser.shoot(page, "unreachable");
   await page.locator("#evidence li").first().waitFor();
   say(`alpha lost its power: "${await headline(page).innerText()}"`);
-  await see(victims, "hapaird on alpha does not answer");
   await browser.shoot(victims, "page-of-the-dead-node");
   await browser.check(victims, "page of the dead node");
   await off;

@@ -175,7 +175,7 @@ function headline() {
   const [word, verdictTone] = verdictOf(status.partner_status.verdict);
   const moving = status.pools.filter((pool) => movesOnPartner(pool) || (!SETTLED.includes(pool.state) && pool.state !== "failed"));
   const unserved = status.pools.filter((pool) => pool.state === "elsewhere" && !partnerServes(pool));
-  const failed = status.pools.filter((pool) => pool.state === "failed");
+  const failed = status.pools.filter((pool) => pool.state === "failed" || (pool.failed_here && pool.state === "released"));
   const served = [status.node, status.partner].sort().map((node) => {
     const names = status.pools.filter((pool) => nodeOf(pool) === node && poolTone(pool) === "good").map((pool) => pool.name);
     return names.length ? `${node} serves ${listed(names)}` : "";
@@ -278,10 +278,11 @@ function showPool(li, pool) {
 function showNodes() {
   const partner = status.partner_status;
   const [word, partnerTone] = verdictOf(partner.verdict);
+  const reported = partnerTone === "good" && partner.node_state;
   const nodes = [
     { name: status.node, tone: nodeTone(status.state), word: status.state.replaceAll("-", " "), note: "this node", phase: status.ccm ? status.ccm.phase : "" },
     {
-      name: status.partner, tone: partnerTone, word: partnerTone === "good" && partner.node_state ? partner.node_state.replaceAll("-", " ") : word,
+      name: status.partner, tone: reported ? nodeTone(reported) : partnerTone, word: reported ? reported.replaceAll("-", " ") : word,
       note: "partner", phase: partner.phase, stale: UNSEEN.includes(partner.verdict), booting: partner.verdict === "rebooted",
     },
   ].sort((a, b) => (a.name < b.name ? -1 : 1)); // the same order on both nodes' pages
