@@ -319,7 +319,7 @@ class Story:
 
 def main(argv):
     options = story_run.parse(__doc__, CASES, SHORT, argv)
-    times = Times(lease=2000, stop=2000, watchdog=2000) if options.short else Times(lease=4000, stop=4000, watchdog=3000)
+    times = Times(lease=2000, watchdog=2000) if options.short else Times(lease=4000, watchdog=3000)
 
     def make():
         pair = SplitWorld(options, options.build_folder, times)

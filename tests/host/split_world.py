@@ -22,8 +22,8 @@ RECORD_BYTES, HEAD_BYTES = 32, 32  # deploy/demo/client/ledger.h
 class Times:
     """In milliseconds."""
     lease: int
-    stop: int
     watchdog: int
+    stop: int = 10000  # The shipped default. With less, a slow unmount on a busy disk ends in a watchdog reset.
 
     @property
     def over(self):

@@ -175,7 +175,7 @@ def main(argv):
     options = story_run.parse(__doc__, CASES, SHORT, argv)
 
     def make():
-        pair = QuorumWorld(options, options.build_folder, QuorumTimes(lease=6000, stop=3000, watchdog=2000))
+        pair = QuorumWorld(options, options.build_folder, QuorumTimes(lease=6000, watchdog=2000))
         return pair, Story(pair)
     return story_run.run("quorum", options, make)
 
