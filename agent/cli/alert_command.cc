@@ -4,9 +4,9 @@
 #include <cerrno>
 #include <cstdlib>
 
+#include "agent/alerts/cluster_alert.h"
 #include "agent/cli/answer.h"
 #include "agent/cli/cluster_commands.h"
-#include "agent/shell/cluster_alert.h"
 
 namespace hapair::cli {
 namespace {

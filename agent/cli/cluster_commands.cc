@@ -15,7 +15,7 @@
 
 #include "agent/cli/answer.h"
 #include "agent/config/agent_config.h"
-#include "agent/shell/state_format.h"
+#include "agent/state/state_format.h"
 #include "ccm/base/time.h"
 #include "ccm/config/pair_config.h"
 

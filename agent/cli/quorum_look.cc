@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "agent/cli/program_run.h"
+#include "agent/os/program_run.h"
 
 namespace hapair::cli {
 namespace {

@@ -43,7 +43,7 @@ std::string step_text(const RecordEntry& record) {
 
 std::int64_t when_of(const RecordEntry* record) { return record->when_ns(); }
 
-// What Pacemaker decided, as its alerts told it (agent/shell/alert_book.h).
+// What Pacemaker decided, as its alerts told it (agent/alerts/alert_book.h).
 bool is_clusters(const RecordEntry& record) {
   return record.kind() == "pacemaker-node" || record.kind() == "pacemaker-fencing" ||
          record.kind() == "pacemaker-resource";

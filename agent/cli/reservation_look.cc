@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "agent/cli/program_run.h"
 #include "agent/config/reservation_config.h"
+#include "agent/os/program_run.h"
 #include "ccm/base/time.h"
 
 namespace hapair::cli {

@@ -1,4 +1,4 @@
-// "alerts": programs of the form of Pacemaker's alert agents that this node calls (agent/shell/alert_agents.h).
+// "alerts": programs of the form of Pacemaker's alert agents that this node calls (agent/alerts/alert_agents.h).
 #pragma once
 
 #include <string>

@@ -14,7 +14,7 @@
 #include "agent/corosync/corosync_group.h"
 #include "agent/corosync/corosync_map.h"
 #include "agent/corosync/monitor_keys.h"
-#include "agent/shell/worker_thread.h"
+#include "agent/os/worker_thread.h"
 #include "ccm/base/check.h"
 #include "ccm/base/fd.h"
 

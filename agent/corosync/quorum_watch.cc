@@ -17,7 +17,7 @@
 #include "agent/corosync/corosync_group.h"
 #include "agent/corosync/corosync_votes.h"
 #include "agent/corosync/ring_look.h"
-#include "agent/shell/worker_thread.h"
+#include "agent/os/worker_thread.h"
 #include "ccm/base/check.h"
 #include "ccm/base/fd.h"
 

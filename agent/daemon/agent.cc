@@ -12,8 +12,8 @@
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/programs_missing.h"
 #include "agent/config/reservation_config.h"
+#include "agent/os/local_state.h"
 #include "agent/reservation/held_record.h"
-#include "agent/shell/local_state.h"
 #include "ccm/config/early_boot_note.h"
 
 namespace hapair::agent {

@@ -8,7 +8,7 @@
 
 #include "agent/config/pacemaker_config.h"
 #include "agent/daemon/agent.h"
-#include "agent/shell/printable.h"
+#include "agent/os/printable.h"
 #include "ccm/config/early_boot_note.h"
 #include "ccm/wire/mailbox_disk.h"
 

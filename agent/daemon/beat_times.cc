@@ -1,6 +1,6 @@
 #include "agent/daemon/beat_times.h"
 
-#include "agent/shell/histogram.h"
+#include "agent/events/histogram.h"
 
 namespace hapair::agent {
 namespace {

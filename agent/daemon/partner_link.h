@@ -10,8 +10,8 @@
 
 #include "agent/core/partner_blocks.h"
 #include "agent/daemon/beat_times.h"
-#include "agent/shell/event_source.h"
-#include "agent/shell/poisoner.h"
+#include "agent/fencing/poisoner.h"
+#include "agent/os/event_source.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
 #include "ccm/client/client.h"

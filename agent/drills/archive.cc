@@ -9,8 +9,8 @@
 #include <fstream>
 #include <utility>
 
+#include "agent/control/control_rights.h"
 #include "agent/drills/report.h"
-#include "agent/shell/control_rights.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::drills {

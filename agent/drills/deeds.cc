@@ -26,7 +26,7 @@
 #include "agent/drills/run_to_end.h"
 #include "agent/drills/scarcity.h"
 #include "agent/drills/setting.h"
-#include "agent/shell/resource_call.h"
+#include "agent/resources/resource_call.h"
 #include "ccm/base/fd.h"
 #include "ccm/fabric/shm/port_file.h"
 

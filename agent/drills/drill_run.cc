@@ -17,7 +17,6 @@
 #include <thread>
 
 #include "agent/cli/answer.h"
-#include "agent/cli/program_run.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/drill_config.h"
 #include "agent/drills/archive.h"
@@ -31,6 +30,7 @@
 #include "agent/drills/recovery.h"
 #include "agent/drills/report.h"
 #include "agent/drills/setting.h"
+#include "agent/os/program_run.h"
 
 namespace hapair::drills {
 namespace {

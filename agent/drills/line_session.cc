@@ -12,7 +12,7 @@
 #include <csignal>
 #include <thread>
 
-#include "agent/shell/printable.h"
+#include "agent/os/printable.h"
 
 namespace hapair::drills {
 

@@ -6,7 +6,7 @@
 
 #include "agent/config/limits.h"
 #include "agent/drills/json_fields.h"
-#include "agent/shell/resource_call.h"
+#include "agent/resources/resource_call.h"
 
 namespace hapair::drills {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "agent/cli/text.h"
 #include "agent/drills/json_fields.h"
-#include "agent/shell/printable.h"
+#include "agent/os/printable.h"
 
 namespace hapair::drills {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/shell/process.h"
+#include "agent/os/process.h"
 
 namespace hapair::drills {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "agent/cli/answer.h"
-#include "agent/cli/program_run.h"
+#include "agent/os/program_run.h"
 
 namespace hapair::drills {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "agent/config/fence_config.h"
-#include "agent/shell/printable.h"
+#include "agent/os/printable.h"
 
 namespace hapair::agent {
 namespace {

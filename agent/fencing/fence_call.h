@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "agent/config/pool_config.h"
-#include "agent/shell/process.h"
+#include "agent/os/process.h"
 
 namespace hapair::agent {
 

@@ -10,7 +10,7 @@
 #include "agent/core/engine_events.h"
 #include "agent/fencing/fence_device.h"
 #include "agent/fencing/trust_store.h"
-#include "agent/shell/event_source.h"
+#include "agent/os/event_source.h"
 
 namespace hapair::agent {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "agent/shell/printable.h"
+#include "agent/os/printable.h"
 #include "ccm/base/check.h"
 
 namespace hapair::agent {

@@ -30,9 +30,9 @@
 #include "agent/config/pool_config.h"
 #include "agent/core/model.h"
 #include "agent/fencing/fence_monitor.h"
-#include "agent/shell/event_source.h"
-#include "agent/shell/poisoner.h"
-#include "agent/shell/process.h"
+#include "agent/fencing/poisoner.h"
+#include "agent/os/event_source.h"
+#include "agent/os/process.h"
 #include "ccm/base/ids.h"
 
 namespace hapair::agent {

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "agent/fencing/device_trust.h"
-#include "agent/shell/state_store.h"
+#include "agent/state/state_store.h"
 #include "ccm/wire/mac.h"
 
 namespace hapair::agent {

@@ -1,7 +1,7 @@
 #include "agent/metrics/exporter.h"
 
+#include "agent/events/record_tally.h"
 #include "agent/metrics/metrics.h"
-#include "agent/shell/record_tally.h"
 
 namespace hapair::metrics {
 namespace {

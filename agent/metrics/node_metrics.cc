@@ -3,9 +3,9 @@
 
 #include "agent/core/model.h"
 #include "agent/core/partner_view.h"
+#include "agent/events/record_tally.h"
 #include "agent/fencing/fence_device.h"
 #include "agent/metrics/metrics.h"
-#include "agent/shell/record_tally.h"
 #include "heartbeat/clock_watch.h"
 #include "heartbeat/local_health.h"
 #include "heartbeat/verdict.h"

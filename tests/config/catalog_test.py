@@ -27,7 +27,7 @@ def read(path):
 
 
 def message_id(kind):
-    """As agent/shell/record_text.cc makes it."""
+    """As agent/events/record_text.cc makes it."""
     key = hashlib.blake2b(b"hapair pair key 1\0hapair journal message ids, version 1\0", digest_size=32).digest()
     made = bytearray(hashlib.blake2b(kind.encode(), key=key, digest_size=16).digest())
     made[6] = made[6] & 0x0F | 0x40
@@ -40,8 +40,9 @@ class Catalog(unittest.TestCase):
 
     def test_it_has_what_the_code_makes_and_nothing_else(self):
         made = {f"pacemaker-{alert}" for alert in ALERTS}
-        for folder in ("core", "shell", "daemon"):
-            for path in set(glob.glob(os.path.join(SOURCE, "agent", folder, "*.cc"))) - {os.path.join(SOURCE, "agent/shell/record_text.cc")}:
+        for folder in ("core", "alerts", "control", "events", "mailbox", "corosync", "pacemaker", "state", "daemon"):
+            sources = glob.glob(os.path.join(SOURCE, "agent", folder, "**/*.cc"), recursive=True)
+            for path in set(sources) - {os.path.join(SOURCE, "agent/events/record_text.cc")}:
                 made.update(*({found[1] for found in pattern.finditer(read(path))} for pattern in MADE))
         entries = re.findall(r"^# ([a-z-]+)\n-- ([0-9a-f]{32})$", read(CATALOG), flags=re.MULTILINE)
         self.assertEqual([kind for kind, _ in entries], sorted(made))

@@ -8,9 +8,9 @@
 #include <optional>
 
 #include "agent/cli/json.h"
-#include "agent/shell/control_server.h"
-#include "agent/shell/process.h"
-#include "tests/unit/agent/shell/event_loop.h"
+#include "agent/control/control_server.h"
+#include "agent/os/process.h"
+#include "tests/unit/agent/os/event_loop.h"
 #include "tests/unit/agent/temp_folder.h"
 
 namespace hapair::cli {

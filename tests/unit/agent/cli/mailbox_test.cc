@@ -11,10 +11,10 @@
 #include <thread>
 
 #include "agent/cli/json.h"
-#include "agent/shell/ownership_disks.h"
-#include "agent/shell/process.h"
+#include "agent/mailbox/ownership_disks.h"
+#include "agent/os/process.h"
 #include "ccm/base/crc32c.h"
-#include "tests/unit/agent/shell/event_loop.h"
+#include "tests/unit/agent/os/event_loop.h"
 #include "tests/unit/agent/temp_folder.h"
 
 namespace hapair::cli {

@@ -13,9 +13,9 @@
 #include <future>
 #include <optional>
 
+#include "agent/control/control_server.h"
 #include "agent/dashboard/page.h"
-#include "agent/shell/control_server.h"
-#include "tests/unit/agent/shell/event_loop.h"
+#include "tests/unit/agent/os/event_loop.h"
 #include "tests/unit/agent/temp_folder.h"
 
 namespace hapair::dashboard {

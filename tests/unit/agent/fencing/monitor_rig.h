@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "agent/fencing/fencer.h"
-#include "tests/unit/agent/shell/event_loop.h"
+#include "tests/unit/agent/os/event_loop.h"
 #include "tests/unit/agent/temp_folder.h"
 
 namespace hapair::agent {

@@ -4,7 +4,7 @@
 #include <array>
 #include <chrono>
 
-#include "agent/shell/histogram.h"
+#include "agent/events/histogram.h"
 #include "proto/control.pb.h"
 
 namespace hapair::metrics {

@@ -1,0 +1,58 @@
+#include "agent/os/program_run.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+
+#include "ccm/base/fd.h"
+
+namespace hapair::cli {
+
+// One that hangs in the kernel is left behind: waiting for its end would hang this program too.
+std::expected<Ran, std::string> run_program(const std::vector<std::string>& words, Output output, Duration patience) {
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return std::unexpected(errno_text("pipe"));
+  const Fd out(ends[0]);
+  Fd in(ends[1]);
+  const bool errors = output == Output::errors;
+  posix_spawn_file_actions_t actions;
+  ::posix_spawn_file_actions_init(&actions);
+  ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  ::posix_spawn_file_actions_adddup2(&actions, in.get(), errors ? STDERR_FILENO : STDOUT_FILENO);
+  ::posix_spawn_file_actions_addopen(&actions, errors ? STDOUT_FILENO : STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+  std::vector<char*> argv;
+  argv.reserve(words.size() + 1);
+  for (const std::string& word : words) argv.push_back(const_cast<char*>(word.c_str()));
+  argv.push_back(nullptr);
+  pid_t pid = 0;
+  const int error = ::posix_spawn(&pid, argv.front(), &actions, nullptr, argv.data(), environ);
+  ::posix_spawn_file_actions_destroy(&actions);
+  if (error != 0) {
+    errno = error;
+    return std::unexpected(errno_text(words.front()));
+  }
+  in.reset();
+  Ran ran;
+  const SystemClock clock;
+  const Instant end = clock.now() + patience;
+  while (!ran.ended) {
+    pollfd wait{.fd = out.get(), .events = POLLIN, .revents = 0};
+    const auto left = std::max<std::int64_t>((end - clock.now()) / std::chrono::milliseconds(1), 0);
+    if (::poll(&wait, 1, static_cast<int>(left)) <= 0) break;
+    std::array<char, 4096> bytes{};
+    const ssize_t n = ::read(out.get(), bytes.data(), bytes.size());
+    if (n > 0) ran.said.append(bytes.data(), static_cast<std::size_t>(n));
+    ran.ended = n <= 0;
+  }
+  if (!ran.ended) ::kill(pid, SIGKILL);
+  ::waitpid(pid, &ran.status, ran.ended ? 0 : WNOHANG);
+  return ran;
+}
+
+}  // namespace hapair::cli

@@ -1,0 +1,3 @@
+hapair_test(test_agent_alerts HEADERS protobuf json
+  SOURCES alert_agents_test.cc alert_book_test.cc cluster_alert_test.cc pair_alerts_test.cc
+  LINKS hapair_agent_alerts hapair_agent_core)
