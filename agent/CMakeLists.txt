@@ -17,7 +17,9 @@ if(HAPAIR_SANITIZER STREQUAL "tsan")  # one thread each
 endif()
 add_subdirectory(iscsi)
 add_subdirectory(reservation ${unless_threads})
+add_subdirectory(client ${unless_threads})
+add_subdirectory(render ${unless_threads})
+add_subdirectory(drills ${unless_threads})
 add_subdirectory(cli ${unless_threads})
 # It has threads, but those of Debian's libcpp-httplib, whose locks ThreadSanitizer does not see.
 add_subdirectory(dashboard ${unless_threads})
-add_subdirectory(drills ${unless_threads})

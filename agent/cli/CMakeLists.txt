@@ -1,19 +1,16 @@
 hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
-  SOURCES alert_command.cc answer.cc clients_command.cc clients_text.cc cluster_commands.cc command_line.cc
-          commands.cc completion.cc contact.cc control_client.cc decision_summary.cc decision_watch.cc
-          definitions_acting.cc definitions_cluster.cc definitions_looking.cc definitions_others.cc fence_check.cc
-          fence_commands.cc fence_test_command.cc fleet_text.cc forecast_text.cc fsm_text.cc heartbeat_text.cc
-          init_command.cc json.cc mailbox_commands.cc mailbox_disk.cc mailbox_pools.cc mailbox_sight.cc manual.cc
-          metrics_command.cc node_survey.cc otherwise.cc pair_check.cc pair_plan.cc quorum_look.cc rails_text.cc
-          record_text.cc reload_command.cc reservation_look.cc schema.cc screen.cc status_text.cc text.cc
-          top_command.cc top_text.cc watchdog_text.cc
+  SOURCES alert_command.cc clients_command.cc cluster_commands.cc command_line.cc commands.cc completion.cc
+          decision_watch.cc definitions_acting.cc definitions_cluster.cc definitions_looking.cc definitions_others.cc
+          drill_commands.cc fence_check.cc fence_commands.cc fence_test_command.cc init_command.cc mailbox_commands.cc
+          mailbox_disk.cc mailbox_pools.cc mailbox_sight.cc manual.cc metrics_command.cc node_survey.cc pair_check.cc
+          pair_plan.cc quorum_look.cc reload_command.cc reservation_look.cc schema.cc screen.cc top_command.cc
   LINKS Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
-        hapair_agent_os hapair_agent_state hapair_ccm_config hapair_ccm_watchdog
-  PUBLIC_LINKS hapair_agent_config hapair_agent_core hapair_arguments hapair_ccm_base hapair_ccm_client
+        hapair_agent_os hapair_agent_state hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog
+  PUBLIC_LINKS hapair_agent_client hapair_agent_config hapair_agent_render hapair_arguments hapair_ccm_base
                hapair_ccm_wire hapair_proto nlohmann_json::nlohmann_json)
 target_compile_definitions(hapair_agent_cli PRIVATE HAPAIR_VERSION="${PROJECT_VERSION}")
 
-hapair_program(hapair FRONT_END HEADERS protobuf json SOURCES main.cc LINKS hapair_agent_cli hapair_agent_drills)
+hapair_program(hapair FRONT_END HEADERS protobuf json SOURCES main.cc LINKS hapair_agent_cli)
 # libstdc++ 12 sorts with what it marks as deprecated itself; clang tells it as ours.
 target_compile_options(hapair_agent_cli PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
 

@@ -5,8 +5,8 @@
 #include <cstdlib>
 
 #include "agent/alerts/cluster_alert.h"
-#include "agent/cli/answer.h"
 #include "agent/cli/cluster_commands.h"
+#include "agent/render/answer.h"
 
 namespace hapair::cli {
 namespace {

@@ -5,8 +5,8 @@
 #include <cstring>
 #include <optional>
 
-#include "agent/cli/answer.h"
-#include "agent/cli/clients_text.h"
+#include "agent/render/answer.h"
+#include "agent/render/clients_text.h"
 
 namespace hapair::cli {
 namespace {

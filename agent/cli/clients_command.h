@@ -1,7 +1,7 @@
 // `hapair clients`.
 #pragma once
 
-#include "agent/cli/contact.h"
+#include "agent/client/contact.h"
 
 namespace hapair::cli {
 

@@ -13,8 +13,8 @@
 #include <optional>
 #include <span>
 
-#include "agent/cli/answer.h"
 #include "agent/config/agent_config.h"
+#include "agent/render/answer.h"
 #include "agent/state/state_format.h"
 #include "ccm/base/time.h"
 #include "ccm/config/pair_config.h"

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "agent/cli/commands.h"
+#include "agent/client/contact.h"
 
 namespace hapair::cli {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "agent/cli/command_words.h"
-#include "agent/cli/contact.h"
+#include "agent/client/contact.h"
 #include "ccm/arguments/arguments.h"
 
 namespace hapair::cli {

@@ -5,30 +5,30 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdio>
 #include <iterator>
 #include <optional>
 
-#include "agent/cli/answer.h"
 #include "agent/cli/decision_watch.h"
 #include "agent/cli/fence_check.h"
-#include "agent/cli/fleet_text.h"
-#include "agent/cli/forecast_text.h"
-#include "agent/cli/json.h"
-#include "agent/cli/otherwise.h"
 #include "agent/cli/pair_check.h"
 #include "agent/cli/quorum_look.h"
-#include "agent/cli/rails_text.h"
-#include "agent/cli/record_text.h"
 #include "agent/cli/reservation_look.h"
-#include "agent/cli/status_text.h"
-#include "agent/cli/watchdog_text.h"
+#include "agent/client/length.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/dashboard_config.h"
 #include "agent/config/drill_config.h"
 #include "agent/config/programs_missing.h"
 #include "agent/config/stop_times.h"
+#include "agent/render/answer.h"
+#include "agent/render/fleet_text.h"
+#include "agent/render/forecast_text.h"
+#include "agent/render/json.h"
+#include "agent/render/otherwise.h"
+#include "agent/render/rails_text.h"
+#include "agent/render/record_text.h"
+#include "agent/render/status_text.h"
+#include "agent/render/watchdog_text.h"
 #include "ccm/client/client.h"
 #include "ccm/config/pair_config.h"
 #include "ccm/watchdog/configured_watchdog.h"
@@ -437,20 +437,6 @@ Exit show_version(const Common& common) {
     print("hapair " HAPAIR_VERSION "\n");
   }
   return Exit::ok;
-}
-
-std::optional<std::int64_t> parse_length_us(std::string_view text) {
-  std::int64_t count = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-  constexpr std::int64_t kMost = 100'000;
-  if (error != std::errc{} || count < 0 || count > kMost) return std::nullopt;
-  constexpr std::int64_t kSecondUs = 1'000'000;
-  const std::string_view unit(end, static_cast<std::size_t>(text.data() + text.size() - end));
-  if (unit == "s") return count * kSecondUs;
-  if (unit == "m") return count * 60 * kSecondUs;
-  if (unit == "h") return count * 3600 * kSecondUs;
-  if (unit == "d") return count * 86400 * kSecondUs;
-  return std::nullopt;
 }
 
 }  // namespace hapair::cli

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/cli/contact.h"
+#include "agent/client/contact.h"
 
 namespace hapair::cli {
 
@@ -47,8 +47,5 @@ Exit check(const Common& common, const std::string& file);
 // Asks the CCM itself: this works without the agent, which adds how it judges the partner.
 Exit show_rails(const Common& common);
 Exit show_version(const Common& common);
-
-// How long "30s", "10m", "2h" or "1d" is, in microseconds.
-std::optional<std::int64_t> parse_length_us(std::string_view text);
 
 }  // namespace hapair::cli

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "agent/cli/record_text.h"
+#include "agent/render/record_text.h"
 
 namespace hapair::cli {
 namespace {

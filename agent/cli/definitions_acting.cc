@@ -1,8 +1,8 @@
 #include <memory>
 
-#include "agent/cli/answer.h"
 #include "agent/cli/commands.h"
 #include "agent/cli/definitions.h"
+#include "agent/render/answer.h"
 
 namespace hapair::cli {
 namespace {

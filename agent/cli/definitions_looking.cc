@@ -1,11 +1,11 @@
 #include <memory>
 
-#include "agent/cli/answer.h"
 #include "agent/cli/clients_command.h"
 #include "agent/cli/commands.h"
 #include "agent/cli/definitions.h"
-#include "agent/cli/fsm_text.h"
 #include "agent/cli/top_command.h"
+#include "agent/render/answer.h"
+#include "agent/render/fsm_text.h"
 
 namespace hapair::cli {
 namespace {

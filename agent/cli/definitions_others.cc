@@ -6,12 +6,12 @@
 #include <memory>
 #include <utility>
 
-#include "agent/cli/answer.h"
 #include "agent/cli/commands.h"
 #include "agent/cli/definitions.h"
 #include "agent/cli/mailbox_commands.h"
 #include "agent/cli/pair_check.h"
 #include "agent/cli/schema.h"
+#include "agent/render/answer.h"
 
 namespace hapair::cli {
 

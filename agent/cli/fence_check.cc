@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "agent/cli/contact.h"
+#include "agent/client/contact.h"
 #include "agent/fencing/device_status.h"
 #include "ccm/base/check.h"
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "agent/cli/answer.h"
 #include "agent/cli/cluster_commands.h"
+#include "agent/render/answer.h"
 #include "ccm/base/time.h"
 
 namespace hapair::cli {

@@ -5,11 +5,11 @@
 #include <memory>
 #include <thread>
 
-#include "agent/cli/answer.h"
 #include "agent/cli/cluster_commands.h"
 #include "agent/cli/definitions.h"
 #include "agent/cli/fence_check.h"
 #include "agent/config/fence_config.h"
+#include "agent/render/answer.h"
 
 namespace hapair::cli {
 namespace {

@@ -14,12 +14,12 @@
 #include <memory>
 #include <span>
 
-#include "agent/cli/answer.h"
 #include "agent/cli/definitions.h"
 #include "agent/cli/node_survey.h"
 #include "agent/cli/pair_check.h"
 #include "agent/cli/pair_plan.h"
 #include "agent/config/pair_comparison.h"
+#include "agent/render/answer.h"
 #include "ccm/base/fd.h"
 #include "ccm/wire/mac.h"
 

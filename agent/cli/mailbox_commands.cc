@@ -8,12 +8,12 @@
 #include <cstring>
 #include <utility>
 
-#include "agent/cli/answer.h"
 #include "agent/cli/mailbox_disk.h"
 #include "agent/cli/mailbox_pools.h"
 #include "agent/cli/mailbox_sight.h"
-#include "agent/cli/text.h"
 #include "agent/config/agent_config.h"
+#include "agent/render/answer.h"
+#include "agent/render/text.h"
 #include "ccm/config/pair_config.h"
 
 namespace hapair::cli {

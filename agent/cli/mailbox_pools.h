@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/cli/json.h"
+#include "agent/render/json.h"
 #include "ccm/wire/mac.h"
 #include "ccm/wire/ownership_slot.h"
 

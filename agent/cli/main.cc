@@ -2,7 +2,7 @@
 #include <csignal>
 
 #include "agent/cli/definitions.h"
-#include "agent/drills/commands.h"
+#include "agent/cli/drill_commands.h"
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_DFL);  // `hapair events | head` ends quietly

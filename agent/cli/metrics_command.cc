@@ -1,8 +1,8 @@
 // hapair metrics: what the agent says of itself, once, as Prometheus reads it.
-#include "agent/cli/answer.h"
 #include "agent/cli/commands.h"
 #include "agent/cli/definitions.h"
 #include "agent/metrics/exporter.h"
+#include "agent/render/answer.h"
 
 namespace hapair::cli {
 namespace {

@@ -8,8 +8,8 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
-#include "agent/cli/answer.h"
 #include "agent/config/pair_comparison.h"
+#include "agent/render/answer.h"
 #include "ccm/config/early_boot_note.h"
 #include "ccm/config/pair_config.h"
 

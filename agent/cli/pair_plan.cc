@@ -9,8 +9,8 @@
 #include <map>
 #include <tuple>
 
-#include "agent/cli/json.h"
 #include "agent/config/resource_config.h"
+#include "agent/render/json.h"
 #include "ccm/base/ids.h"
 #include "ccm/wire/beat_datagram.h"
 

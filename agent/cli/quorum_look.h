@@ -5,9 +5,9 @@
 #include <optional>
 #include <string>
 
-#include "agent/cli/json.h"
-#include "agent/cli/text.h"
 #include "agent/config/agent_config.h"
+#include "agent/render/json.h"
+#include "agent/render/text.h"
 #include "ccm/base/time.h"
 
 namespace hapair::cli {

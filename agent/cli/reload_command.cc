@@ -1,8 +1,8 @@
 // `hapair reload`: hapaird reads its configuration anew.
 #include <cstdio>
 
-#include "agent/cli/answer.h"
 #include "agent/cli/definitions.h"
+#include "agent/render/answer.h"
 
 namespace hapair::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <expected>
 #include <string>
 
-#include "agent/cli/json.h"
+#include "agent/render/json.h"
 
 namespace hapair::cli {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/cli/text.h"
+#include "agent/render/text.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/time.h"
 

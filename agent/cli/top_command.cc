@@ -2,9 +2,9 @@
 
 #include <optional>
 
-#include "agent/cli/answer.h"
 #include "agent/cli/screen.h"
-#include "agent/cli/top_text.h"
+#include "agent/render/answer.h"
+#include "agent/render/top_text.h"
 
 namespace hapair::cli {
 namespace {

@@ -7,12 +7,12 @@
 #include <charconv>
 #include <cstring>
 
-#include "agent/cli/json.h"
-#include "agent/cli/rails_text.h"
 #include "agent/dashboard/access.h"
 #include "agent/dashboard/local_user.h"
 #include "agent/dashboard/page.h"
 #include "agent/metrics/exporter.h"
+#include "agent/render/json.h"
+#include "agent/render/rails_text.h"
 
 namespace hapair::dashboard {
 namespace {

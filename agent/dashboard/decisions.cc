@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "agent/cli/record_text.h"
+#include "agent/render/record_text.h"
 
 namespace hapair::dashboard {
 namespace {

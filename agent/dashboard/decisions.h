@@ -3,7 +3,7 @@
 
 #include <cstddef>
 
-#include "agent/cli/json.h"
+#include "agent/render/json.h"
 #include "proto/control.pb.h"
 
 namespace hapair::dashboard {

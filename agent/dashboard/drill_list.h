@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "agent/cli/json.h"
 #include "agent/drills/archive.h"
+#include "agent/render/json.h"
 
 namespace hapair::dashboard {
 

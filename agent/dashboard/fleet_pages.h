@@ -10,8 +10,8 @@
 #include <thread>
 #include <vector>
 
-#include "agent/cli/json.h"
 #include "agent/config/dashboard_config.h"
+#include "agent/render/json.h"
 #include "ccm/base/time.h"
 
 namespace hapair::dashboard {

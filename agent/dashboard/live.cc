@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "agent/cli/otherwise.h"
 #include "agent/dashboard/decisions.h"
+#include "agent/render/otherwise.h"
 #include "ccm/base/check.h"
 
 namespace hapair::dashboard {

@@ -16,9 +16,9 @@
 #include <string>
 #include <thread>
 
-#include "agent/cli/control_client.h"
-#include "agent/cli/json.h"
+#include "agent/client/control_client.h"
 #include "agent/dashboard/wire.h"
+#include "agent/render/json.h"
 #include "proto/control.pb.h"
 
 namespace hapair::dashboard {

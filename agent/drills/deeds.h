@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "agent/cli/commands.h"
+#include "agent/client/contact.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/drill_config.h"
 #include "agent/drills/catalogue.h"

@@ -16,7 +16,7 @@
 #include <sstream>
 #include <thread>
 
-#include "agent/cli/answer.h"
+#include "agent/client/length.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/drill_config.h"
 #include "agent/drills/archive.h"
@@ -31,6 +31,7 @@
 #include "agent/drills/report.h"
 #include "agent/drills/setting.h"
 #include "agent/os/program_run.h"
+#include "agent/render/answer.h"
 
 namespace hapair::drills {
 namespace {

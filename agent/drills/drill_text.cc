@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <sstream>
 
-#include "agent/cli/text.h"
 #include "agent/config/forecast.h"
 #include "agent/config/limits.h"
 #include "agent/drills/report.h"
 #include "agent/drills/scarcity.h"
+#include "agent/render/text.h"
 
 namespace hapair::drills {
 namespace {

@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "agent/cli/json.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/drill_config.h"
 #include "agent/drills/catalogue.h"
 #include "agent/drills/readiness.h"
+#include "agent/render/json.h"
 
 namespace hapair::drills {
 

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <iterator>
 
-#include "agent/cli/answer.h"
 #include "agent/drills/archive.h"
 #include "agent/drills/drill_run.h"
 #include "agent/drills/drill_text.h"
@@ -12,6 +11,7 @@
 #include "agent/drills/line_session.h"
 #include "agent/drills/report.h"
 #include "agent/drills/setting.h"
+#include "agent/render/answer.h"
 
 namespace hapair::drills {
 

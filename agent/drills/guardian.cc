@@ -15,9 +15,9 @@
 #include <thread>
 #include <utility>
 
-#include "agent/cli/json.h"
 #include "agent/drills/deeds.h"
 #include "agent/drills/recovery.h"
+#include "agent/render/json.h"
 
 namespace hapair::drills {
 namespace {

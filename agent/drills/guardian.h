@@ -18,7 +18,7 @@
 #include <expected>
 #include <string>
 
-#include "agent/cli/commands.h"
+#include "agent/client/contact.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/time.h"
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/cli/json.h"
+#include "agent/render/json.h"
 
 namespace hapair::drills {
 

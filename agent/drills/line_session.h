@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/cli/json.h"
+#include "agent/render/json.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/time.h"
 

@@ -14,9 +14,9 @@
 #include <regex>
 #include <sstream>
 
-#include "agent/cli/answer.h"
 #include "agent/drills/iscsi_reads.h"
 #include "agent/drills/run_to_end.h"
+#include "agent/render/answer.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::drills {

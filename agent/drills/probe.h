@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/cli/commands.h"
+#include "agent/client/contact.h"
 
 namespace hapair::drills {
 

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "agent/cli/json.h"
 #include "agent/config/agent_config.h"
 #include "agent/drills/catalogue.h"
+#include "agent/render/json.h"
 
 namespace hapair::drills {
 

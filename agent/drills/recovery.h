@@ -13,10 +13,10 @@
 #include <set>
 #include <string>
 
-#include "agent/cli/commands.h"
-#include "agent/cli/json.h"
+#include "agent/client/contact.h"
 #include "agent/config/agent_config.h"
 #include "agent/drills/partner_power.h"
+#include "agent/render/json.h"
 #include "ccm/base/time.h"
 
 namespace hapair::drills {

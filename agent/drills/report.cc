@@ -8,9 +8,9 @@
 #include <optional>
 #include <string_view>
 
-#include "agent/cli/text.h"
 #include "agent/drills/json_fields.h"
 #include "agent/os/printable.h"
+#include "agent/render/text.h"
 
 namespace hapair::drills {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/cli/json.h"
+#include "agent/render/json.h"
 
 namespace hapair::drills {
 

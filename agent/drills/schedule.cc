@@ -5,11 +5,11 @@
 #include <filesystem>
 #include <fstream>
 
-#include "agent/cli/answer.h"
 #include "agent/config/agent_config.h"
 #include "agent/drills/catalogue.h"
 #include "agent/drills/run_to_end.h"
 #include "agent/drills/setting.h"
+#include "agent/render/answer.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::drills {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/cli/commands.h"
+#include "agent/client/contact.h"
 
 namespace hapair::drills {
 

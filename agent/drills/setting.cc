@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "agent/cli/answer.h"
 #include "agent/os/program_run.h"
+#include "agent/render/answer.h"
 
 namespace hapair::drills {
 

@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "agent/cli/commands.h"
-#include "agent/cli/json.h"
+#include "agent/client/contact.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/drill_config.h"
 #include "agent/drills/catalogue.h"
 #include "agent/drills/readiness.h"
+#include "agent/render/json.h"
 
 namespace hapair::drills {
 

@@ -7,7 +7,7 @@
 // container runs.
 //
 // What it does not cover, against a device that resets a machine (the same list as `hapair check`,
-// agent/cli/watchdog_text.cc, and docs/arbitration.md):
+// agent/render/watchdog_text.cc, and docs/arbitration.md):
 //   - A container that is frozen as a whole, process 1 with it: by the cgroup freezer (`podman pause`), by SIGSTOP from
 //     outside, by a paused virtual machine. Awake again it ends as soon as process 1 runs, and others may have run a
 //     little before.

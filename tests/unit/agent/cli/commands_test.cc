@@ -7,9 +7,10 @@
 
 #include <optional>
 
-#include "agent/cli/json.h"
+#include "agent/client/length.h"
 #include "agent/control/control_server.h"
 #include "agent/os/process.h"
+#include "agent/render/json.h"
 #include "tests/unit/agent/os/event_loop.h"
 #include "tests/unit/agent/temp_folder.h"
 

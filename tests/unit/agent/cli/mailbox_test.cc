@@ -10,9 +10,9 @@
 #include <optional>
 #include <thread>
 
-#include "agent/cli/json.h"
 #include "agent/mailbox/ownership_disks.h"
 #include "agent/os/process.h"
+#include "agent/render/json.h"
 #include "ccm/base/crc32c.h"
 #include "tests/unit/agent/os/event_loop.h"
 #include "tests/unit/agent/temp_folder.h"

@@ -1,0 +1,77 @@
+#include "agent/client/contact.h"
+
+#include <unistd.h>
+
+#include <cstdio>
+
+#include "ccm/config/pair_config.h"
+
+namespace hapair::cli {
+
+using control::v1::Request;
+
+std::expected<std::string, Failure> run_dir_of(const Common& common) {
+  auto document = ccm::load_document(common.config);
+  if (!document) {
+    return std::unexpected(
+        Failure{Exit::configuration, document.error().lines().front() +
+                                         " (use --config to name another file, or --socket to name hapaird's socket)"});
+  }
+  ccm::ConfigObject root(document->root.get(), "", document->problems);
+  std::string run_dir = root.text("run_dir", "/run/hapair");
+  if (!document->problems.empty())
+    return std::unexpected(Failure{Exit::configuration, document->problems.lines().front()});
+  return run_dir;
+}
+
+std::expected<ControlClient, Failure> connect(const Common& common, Duration patience) {
+  if (!common.socket.empty()) return ControlClient::connect(common.socket, patience);
+  const auto run_dir = run_dir_of(common);
+  if (run_dir) return ControlClient::connect(*run_dir + "/hapair.sock", patience);
+  if (common.config != kUsualConfig) return std::unexpected(run_dir.error());
+  auto client = ControlClient::connect(kUsualSocket);
+  // One that is not there is no news: the file is.
+  if (!client && client.error().exit == Exit::not_running) return std::unexpected(run_dir.error());
+  static bool told = false;  // a command asks many times
+  if (client && !told) {
+    told = true;
+    std::fprintf(stderr, "hapair: %s; using the daemon at %s. Correct the file before hapaird restarts\n",
+                 run_dir.error().text.c_str(), kUsualSocket);
+  }
+  return client;
+}
+
+std::expected<control::v1::Reply, Failure> ask(const Common& common, const Request& request) {
+  auto client = connect(common);
+  if (!client) return std::unexpected(client.error());
+  return client->ask(request);
+}
+
+std::expected<ccm::Client, Failure> ccm_client(const Common& common, std::string_view name) {
+  const auto run_dir = run_dir_of(common);
+  if (!run_dir) return std::unexpected(run_dir.error());
+  const SystemClock clock;
+  const Instant end = clock.now() + kPatience;
+  while (true) {
+    auto client = ccm::Client::connect(*run_dir + "/ccm.sock", name, Duration::zero(), kPatience);
+    if (client) return std::move(*client);
+    const bool taken = client.error().refusal == ccm::ClientRefusal::name_taken;
+    if (!taken || clock.now() >= end) {
+      const bool gone = client.error().kind == ccm::ClientError::Kind::not_running;
+      return std::unexpected(Failure{gone ? Exit::not_running : Exit::failed, client.error().text});
+    }
+    ::usleep(20'000);
+  }
+}
+
+AgentsWord agents_word(const Common& common) {
+  auto client = connect(common, kPatience);
+  if (!client) return std::unexpected(client.error().text);
+  Request request;
+  request.mutable_status();
+  const auto reply = client->ask(request);
+  if (!reply) return std::unexpected(reply.error().text);
+  return reply->status();
+}
+
+}  // namespace hapair::cli

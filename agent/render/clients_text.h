@@ -1,0 +1,63 @@
+// `hapair clients`: who is registered with the CCMs of both nodes, as far as this node's CCM and agent know. Pure.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/client/control_client.h"
+#include "agent/render/json.h"
+#include "agent/render/text.h"
+#include "ccm/wire/observation.h"
+
+namespace hapair::cli {
+
+struct PortRow {
+  std::uint32_t index = 0;
+  std::string state;  // of this node's as in `hapair rails`; of the partner's: open or closed to this node
+  std::string rail;   // empty: none
+  std::uint64_t memory_bytes = 0;
+};
+
+struct ClientRow {
+  std::string name;
+  std::string state;          // registered, gone, left
+  std::uint32_t pace_us = 0;  // 0: it has no beat of its own
+  std::uint64_t beat = 0;
+  std::optional<bool> beats;  // nothing: none was due between the two looks
+  std::uint64_t completed = 0;
+  std::uint32_t outstanding = 0;
+  std::uint32_t stall_limit_ms = 0;  // 0: it tells nothing of its work
+  // As this node's agent judges the partner's; zero of its own.
+  std::uint64_t silent_after_us = 0;  // of its agent: the limit of its beat that is in force
+  std::uint64_t stands_us = 0;
+  std::uint64_t limit_us = 0;
+  bool stalled = false;
+  std::vector<PortRow> ports;
+};
+
+struct NodeClients {
+  std::string node;  // empty: only the agent knows it, which does not answer
+  bool partner = false;
+  std::string problem;  // why nothing is known; empty: it is
+  std::vector<ClientRow> clients;
+};
+
+// What was seen of a node at one moment.
+using ClientSlots = std::array<ccm::ClientSlotLayout, ccm::kMaxClients>;
+
+// Two looks tell whose beat moves; `apart` is the time between them. Who only looked and left is left out, as is
+// `self`.
+std::vector<ClientRow> client_rows(const ClientSlots& before, const ClientSlots& after, Duration apart,
+                                   std::string_view self);
+void add_own_ports(const ccm::CcmSelfLayout& ccm, std::vector<ClientRow>& clients);
+void add_partners_ports(const ccm::StatusPageLayout& page, const ccm::CcmSelfLayout& ccm,
+                        std::vector<ClientRow>& clients);
+void add_judgement(const control::v1::StatusReply& agent, std::vector<ClientRow>& clients);
+
+std::string clients_text(const std::vector<NodeClients>& nodes, const Style& style);
+Json clients_json(const std::vector<NodeClients>& nodes);
+
+}  // namespace hapair::cli

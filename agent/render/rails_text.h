@@ -1,0 +1,20 @@
+// `hapair rails`: what this node's CCM says of each of its rails, and how its agent judges the partner by them. Pure.
+#pragma once
+
+#include <string>
+
+#include "agent/client/control_client.h"
+#include "agent/render/json.h"
+#include "agent/render/text.h"
+#include "ccm/base/time.h"
+#include "ccm/wire/observation.h"
+
+namespace hapair::cli {
+
+std::string rails_text(const ccm::CcmSelfLayout& self, Instant now, const Style& style);
+Json rails_json(const ccm::CcmSelfLayout& self, Instant now);
+
+std::string judgement_text(const AgentsWord& agent, const Style& style);
+Json judgement_json(const AgentsWord& agent);
+
+}  // namespace hapair::cli
