@@ -1,9 +1,12 @@
 hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
-  SOURCES alert_command.cc clients_command.cc cluster_commands.cc command_line.cc commands.cc completion.cc
-          decision_watch.cc definitions_acting.cc definitions_cluster.cc definitions_looking.cc definitions_others.cc
-          drill_commands.cc fence_check.cc fence_commands.cc fence_test_command.cc init_command.cc mailbox_commands.cc
-          mailbox_disk.cc mailbox_pools.cc mailbox_sight.cc manual.cc metrics_command.cc node_survey.cc pair_check.cc
-          pair_plan.cc quorum_look.cc reload_command.cc reservation_look.cc schema.cc screen.cc top_command.cc
+  SOURCES commands/clients_command.cc commands/commands.cc commands/decision_watch.cc commands/definitions_acting.cc
+          commands/definitions_cluster.cc commands/definitions_looking.cc commands/definitions_others.cc
+          commands/drill_commands.cc commands/fence_test_command.cc commands/init_command.cc
+          commands/metrics_command.cc commands/reload_command.cc commands/screen.cc commands/top_command.cc
+          mailbox/mailbox_commands.cc mailbox/mailbox_disk.cc mailbox/mailbox_pools.cc mailbox/mailbox_sight.cc
+          pacemaker/alert_command.cc pacemaker/cluster_commands.cc pacemaker/fence_commands.cc parser/command_line.cc
+          parser/completion.cc parser/manual.cc parser/schema.cc setup/fence_check.cc setup/node_survey.cc
+          setup/pair_check.cc setup/pair_plan.cc setup/quorum_look.cc setup/reservation_look.cc
   LINKS Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
         hapair_agent_os hapair_agent_state hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog
   PUBLIC_LINKS hapair_agent_client hapair_agent_config hapair_agent_render hapair_arguments hapair_ccm_base

@@ -1,8 +1,8 @@
 // hapair: the command line.
 #include <csignal>
 
-#include "agent/cli/definitions.h"
-#include "agent/cli/drill_commands.h"
+#include "agent/cli/commands/definitions.h"
+#include "agent/cli/commands/drill_commands.h"
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_DFL);  // `hapair events | head` ends quietly

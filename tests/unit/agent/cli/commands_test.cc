@@ -1,5 +1,5 @@
 // The program itself, against a real control socket.
-#include "agent/cli/commands.h"
+#include "agent/cli/commands/commands.h"
 
 #include <fmt/core.h>
 #include <gmock/gmock.h>

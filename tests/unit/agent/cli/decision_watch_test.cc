@@ -1,4 +1,4 @@
-#include "agent/cli/decision_watch.h"
+#include "agent/cli/commands/decision_watch.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "agent/cli/node_survey.h"
+#include "agent/cli/setup/node_survey.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,0 +1,21 @@
+// The commands that there are: names, options, and the words of their help. What each does:
+// agent/cli/commands/commands.h, cluster_commands.h, mailbox_commands.h.
+#pragma once
+
+#include "agent/cli/parser/command_line.h"
+
+namespace hapair::cli {
+
+void add_looking(CommandLine& line);  // status, rails, clients, top, fleet, why, events, fsm
+void add_acting(
+    CommandLine& line);  // takeover, giveback, confirm-down, maintenance, disable, enable, reset-state, phase
+void add_mailbox(CommandLine& line);
+void add_cluster(CommandLine& line);  // for Pacemaker's agents
+void add_others(CommandLine& line);   // check, version
+void add_fence(CommandLine& line);
+void add_init(CommandLine& line);
+void add_reload(CommandLine& line);
+void add_metrics(CommandLine& line);
+void add_hidden(CommandLine& line);  // what the build and the completion ask hapair itself
+
+}  // namespace hapair::cli

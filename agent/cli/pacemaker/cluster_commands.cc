@@ -1,0 +1,328 @@
+#include "agent/cli/pacemaker/cluster_commands.h"
+
+#include <fmt/core.h>
+#include <strings.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <fstream>
+#include <iterator>
+#include <optional>
+#include <span>
+
+#include "agent/config/agent_config.h"
+#include "agent/render/answer.h"
+#include "agent/state/state_format.h"
+#include "ccm/base/time.h"
+#include "ccm/config/pair_config.h"
+
+namespace hapair::cli {
+namespace {
+
+using control::v1::PoolStatus;
+using control::v1::Request;
+using control::v1::StatusReply;
+
+constexpr useconds_t kLookEvery = 20'000;
+constexpr std::uint32_t kOutlivesWaitS = 3;
+constexpr useconds_t kRestartLookEvery = 100'000;
+constexpr Duration kRestartPatience = std::chrono::seconds(8);  // for a hang, its watchdog and the start
+
+// OCF Resource Agent API 1.1.
+namespace ocf {
+constexpr int kSuccess = 0;
+constexpr int kGeneric = 1;
+constexpr int kArgs = 2;
+constexpr int kInstalled = 5;
+constexpr int kNotRunning = 7;
+constexpr int kRunningPromoted = 8;
+constexpr int kFailedPromoted = 9;
+constexpr int kDegraded = 190;
+constexpr int kDegradedPromoted = 191;
+}  // namespace ocf
+
+Exit exit_of(int status) { return static_cast<Exit>(status); }
+
+const PoolStatus* pool_in(const StatusReply& status, const std::string& name) {
+  const auto& pools = status.pools();
+  const auto it = std::ranges::find_if(pools, [&](const PoolStatus& pool) { return pool.name() == name; });
+  return it == pools.end() ? nullptr : &*it;
+}
+
+std::string no_such_pool(const StatusReply& status, const std::string& name) {
+  std::string known;
+  for (const PoolStatus& pool : status.pools()) known += (known.empty() ? "" : ", ") + pool.name();
+  return fmt::format("pair {} has no pool {}; its pools are: {}", status.pair(), name, known);
+}
+
+std::expected<void, Failure> order(const Common& common, const ClusterOptions& options, bool promoted) {
+  Request request;
+  request.mutable_cluster()->set_pool(options.pool);
+  request.mutable_cluster()->set_promote(promoted);
+  request.mutable_cluster()->set_above(options.above);
+  // It outlives the wait for it, which withdraws it; this is for one that was killed.
+  if (promoted) request.mutable_cluster()->set_seconds(options.timeout_s + kOutlivesWaitS);
+  const auto reply = ask(common, request);
+  if (!reply) return std::unexpected(Failure{reply.error().exit, "refused: " + reply.error().text});
+  if (!reply->command().accepted()) {
+    return std::unexpected(Failure{Exit::failed, "refused: " + reply->command().reason()});
+  }
+  return {};
+}
+
+enum class Progress : std::uint8_t { done, under_way, impossible };
+
+Progress promotion(const PoolStatus& pool) {
+  if (pool.state() == "serving") return Progress::done;
+  return pool.ordered() ? Progress::under_way : Progress::impossible;
+}
+
+bool at_rest(const PoolStatus& pool) {
+  return pool.state() == "released" || pool.state() == "elsewhere" || pool.state() == "unsettled";
+}
+
+// Not before the record, too, says that a restarted agent has nothing here to resume.
+Progress demotion(const PoolStatus& pool) {
+  if (pool.state() == "failed") return Progress::impossible;
+  return at_rest(pool) && !pool.may_be_held() ? Progress::done : Progress::under_way;
+}
+
+// One that is on its way is waited for: what runs of it is not known.
+Progress settling(const PoolStatus& pool) {
+  const bool known = at_rest(pool) || pool.state() == "serving" || pool.state() == "failed" ||
+                     pool.state() == "asking" || pool.state() == "requesting" || pool.state() == "claiming" ||
+                     pool.state() == "fencing";
+  return known ? Progress::done : Progress::under_way;
+}
+
+std::string where_it_stands(const StatusReply& status, const PoolStatus& pool) {
+  std::string text = fmt::format("{} is in state {}: {}", pool.name(), pool.state(), pool.reason());
+  if (!status.reason().empty()) text += fmt::format(" ({}; {})", status.reason(), status.to_do());
+  return text;
+}
+
+// Looks until the pool is as it was ordered; the error says why it is not.
+std::expected<PoolStatus, Failure> await(const Common& common, const ClusterOptions& options, Instant end,
+                                         Progress (*look)(const PoolStatus&)) {
+  const SystemClock clock;
+  const auto failed = [](std::string why) { return std::unexpected(Failure{Exit::failed, std::move(why)}); };
+  while (true) {
+    const auto status = status_of(common);
+    if (!status) return std::unexpected(status.error());
+    const PoolStatus* pool = pool_in(*status, options.pool);
+    if (pool == nullptr) return failed(no_such_pool(*status, options.pool));
+    switch (look(*pool)) {
+      case Progress::done:
+        return *pool;
+      case Progress::impossible:
+        return failed(where_it_stands(*status, *pool));
+      case Progress::under_way:
+        break;
+    }
+    if (clock.now() >= end) {
+      return failed(fmt::format("timed out after {} s; {}", options.timeout_s, where_it_stands(*status, *pool)));
+    }
+    ::usleep(kLookEvery);
+  }
+}
+
+// A rail or a mailbox disk is lost, or the CCM: what is served is served with less than was configured.
+std::string degraded(const StatusReply& status) {
+  if (!status.ccm().running()) return "ccmd is not running on this node";
+  // One that is alive without a rail is heard by other ways.
+  const std::string& verdict = status.partner_status().verdict();
+  const bool partner_there = verdict == "alive" || verdict == "interconnect-lost" || verdict == "storage-stalled";
+  for (const auto& rail : status.ccm().rails()) {
+    if (partner_there && rail.handshake() != "connected")
+      return fmt::format("rail {} is {}", rail.name(), rail.handshake());
+  }
+  for (const auto& network : status.ccm().networks()) {
+    const bool lost = network.is_disk() ? network.state() == "unsent" : partner_there && network.state() != "beats";
+    if (lost) {
+      return fmt::format("{} {} is {}", network.is_disk() ? "mailbox disk" : "network", network.name(),
+                         network.state());
+    }
+  }
+  if (status.mailbox_troubles_size() > 0) return status.mailbox_troubles(0);
+  return {};
+}
+
+// By their names in the cluster the nodes tell it which of them is down.
+std::string misnamed(const StatusReply& status, const std::string& node) {
+  const std::string& known = status.node_in_cluster();
+  // Without regard to case, as Pacemaker compares them.
+  if (node.empty() || known.empty() || ::strcasecmp(node.c_str(), known.c_str()) == 0) return {};
+  return fmt::format(
+      "this node is \"{0}\" in the cluster but \"{1}\" in hapair's configuration, so the wrong node could be reported "
+      "as down. Set \"pacemaker\": {{\"node\": \"{0}\"}} here and the same name as \"partner_node\" on {2}, then "
+      "restart hapaird",
+      node, known, status.partner());
+}
+
+// By the record that an agent which does not run left behind; nothing: it cannot be told.
+std::optional<bool> may_run_by_record(const Common& common, const std::string& pool) {
+  const auto config = agent::load_agent_config(common.config, agent::AgentPlaces::from_environment());
+  if (!config) return std::nullopt;
+  const std::string path = config->state_dir + "/state";
+  // Not what it points to: a link into a disk that is not mounted is no node on which nothing was ever served.
+  struct stat st{};
+  if (::lstat(path.c_str(), &st) != 0) return errno == ENOENT ? std::optional(false) : std::nullopt;
+  std::ifstream in(path, std::ios::binary);
+  const std::string bytes{std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>()};
+  const auto state = agent::decode_state({config->pair.pair, config->pair.node}, std::as_bytes(std::span(bytes)));
+  const auto boot_id = ccm::load_boot_id(config->pair.boot_id_file);
+  if (!state || !boot_id) return std::nullopt;
+  if (state->boot_id != *boot_id) return false;
+  const auto entry = std::ranges::find_if(state->pools, [&](const auto& each) { return each.pool.view() == pool; });
+  return entry != state->pools.end() && entry->held;
+}
+
+Instant end_of(const ClusterOptions& options) { return SystemClock().now() + std::chrono::seconds(options.timeout_s); }
+
+// A hapaird that died or hung is started anew by systemd within moments, and goes on with what it served: until then
+// that is neither stopped nor failed. True: ask again.
+bool comes_again(const Common& common, const ClusterOptions& options, const Failure& failure, Instant end) {
+  if (failure.exit != Exit::not_running || SystemClock().now() >= end) return false;
+  if (!options.started && !may_run_by_record(common, options.pool).value_or(false)) return false;
+  ::usleep(kRestartLookEvery);
+  return true;
+}
+
+std::expected<PoolStatus, Failure> demote_until(const Common& common, const ClusterOptions& options, Instant end) {
+  if (const auto ordered = order(common, options, false); !ordered) return std::unexpected(ordered.error());
+  return await(common, options, end, demotion);
+}
+
+}  // namespace
+
+std::expected<StatusReply, Failure> status_of(const Common& common) {
+  Request request;
+  request.mutable_status();
+  auto reply = ask(common, request);
+  if (!reply) return std::unexpected(reply.error());
+  return std::move(*reply->mutable_status());
+}
+
+Exit promote(const Common& common, const ClusterOptions& options) {
+  const Instant end = end_of(options);
+  if (const auto ordered = order(common, options, true); !ordered) {
+    return complain(common, {Exit::failed, ordered.error().text});
+  }
+  const auto pool = await(common, options, end, promotion);
+  if (pool) {
+    if (common.json) {
+      print_json({{"pool", options.pool}, {"epoch", pool->epoch()}});
+    } else {
+      print(fmt::format("{}\n", pool->epoch()));
+    }
+    return Exit::ok;
+  }
+  static_cast<void>(order(common, options, false));
+  return complain(common, {Exit::failed, pool.error().text});
+}
+
+Exit epoch_to_keep(const Common& common, const ClusterOptions& options) {
+  const auto status = status_of(common);
+  if (!status) return complain(common, status.error());
+  const PoolStatus* pool = pool_in(*status, options.pool);
+  if (pool == nullptr) return complain(common, {Exit::failed, no_such_pool(*status, options.pool)});
+  const std::uint64_t known = std::max({options.above, pool->highest_epoch(), pool->epoch(), pool->claim()});
+  if (known > agent::kHighestKeptEpoch) {
+    return complain(common, {Exit::failed, fmt::format("epoch {} is out of range for {}", known, options.pool)});
+  }
+  if (common.json) {
+    print_json({{"pool", options.pool}, {"epoch", known + agent::kClaimReach}});
+  } else {
+    print(fmt::format("{}\n", known + agent::kClaimReach));
+  }
+  return Exit::ok;
+}
+
+Exit demote(const Common& common, const ClusterOptions& options) {
+  const Instant end = end_of(options);
+  const Instant restart_end = std::min(end, SystemClock().now() + kRestartPatience);
+  auto pool = demote_until(common, options, end);
+  while (!pool && comes_again(common, options, pool.error(), restart_end)) pool = demote_until(common, options, end);
+  if (!pool) return complain(common, {Exit::failed, pool.error().text});
+  if (common.json) print_json({{"pool", options.pool}, {"state", pool->state()}});
+  return Exit::ok;
+}
+
+Exit cluster_monitor(const Common& common, const ClusterOptions& options) {
+  const Instant end = end_of(options);
+  const Instant restart_end = std::min(end, SystemClock().now() + kRestartPatience);
+  auto status = status_of(common);
+  while (!status && comes_again(common, options, status.error(), restart_end)) status = status_of(common);
+  if (!status && status.error().exit == Exit::not_running) {
+    const auto may_run = may_run_by_record(common, options.pool);
+    if (may_run && !*may_run) {
+      std::fprintf(stderr, "hapaird is not running, and left no resource of %s running\n", options.pool.c_str());
+      return exit_of(ocf::kNotRunning);
+    }
+    complain(common, status.error());
+    return exit_of(ocf::kGeneric);
+  }
+  if (!status && status.error().other_release) {
+    complain(common, {Exit::failed,
+                      status.error().text + "; after an upgrade, run systemctl restart hapaird (pools keep running)"});
+    return exit_of(ocf::kInstalled);
+  }
+  if (!status) {
+    complain(common, status.error());
+    return exit_of(status.error().exit == Exit::configuration ? ocf::kInstalled : ocf::kGeneric);
+  }
+  const PoolStatus* runs = pool_in(*status, options.pool);
+  const bool may_run = runs != nullptr && !at_rest(*runs);
+  if (status->arbiter() != "pacemaker" && may_run) {
+    complain(common,
+             {Exit::failed,
+              fmt::format("{} is {} here, but this node's arbiter is \"{}\", so the cluster does not control it",
+                          options.pool, runs->state(), status->arbiter())});
+    return exit_of(ocf::kGeneric);
+  }
+  if (status->arbiter() != "pacemaker") {
+    complain(
+        common,
+        {Exit::failed,
+         fmt::format(
+             "this node's arbiter is \"{}\"; set \"arbiter\": \"pacemaker\" in its configuration and restart hapaird",
+             status->arbiter())});
+    return exit_of(ocf::kInstalled);
+  }
+  const PoolStatus* pool = pool_in(*status, options.pool);
+  if (pool == nullptr) {
+    complain(common, {Exit::failed, no_such_pool(*status, options.pool)});
+    return exit_of(ocf::kArgs);
+  }
+  if (const std::string wrong = misnamed(*status, options.node); !wrong.empty()) {
+    complain(common, {Exit::failed, wrong});
+    return exit_of(ocf::kArgs);
+  }
+  if (status->state() == "offline") {
+    complain(common, {Exit::failed, fmt::format("the state of {} is unknown because this node is offline ({}; {})",
+                                                options.pool, status->reason(), status->to_do())});
+    return exit_of(ocf::kGeneric);
+  }
+  if (settling(*pool) == Progress::under_way) {
+    const auto settled = await(common, options, end, settling);
+    if (settled) return cluster_monitor(common, options);
+    complain(common, {Exit::failed, settled.error().text});
+    return exit_of(ocf::kGeneric);
+  }
+  if (pool->state() == "failed") {
+    complain(common, {Exit::failed, where_it_stands(*status, *pool)});
+    return exit_of(ocf::kFailedPromoted);
+  }
+  const bool promoted = pool->state() == "serving";
+  if (!promoted && pool->failed_here()) std::fprintf(stderr, "%s\n", where_it_stands(*status, *pool).c_str());
+  const std::string less = degraded(*status);
+  if (common.json) print_json({{"pool", options.pool}, {"state", pool->state()}, {"degraded", less}});
+  if (less.empty()) return exit_of(promoted ? ocf::kRunningPromoted : ocf::kSuccess);
+  std::fprintf(stderr, "degraded: %s\n", less.c_str());
+  return exit_of(promoted ? ocf::kDegradedPromoted : ocf::kDegraded);
+}
+
+}  // namespace hapair::cli

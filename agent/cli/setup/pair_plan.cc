@@ -1,0 +1,262 @@
+#include "agent/cli/setup/pair_plan.h"
+
+#include <arpa/inet.h>
+#include <fmt/core.h>
+#include <netinet/in.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <tuple>
+
+#include "agent/config/resource_config.h"
+#include "agent/render/json.h"
+#include "ccm/base/ids.h"
+#include "ccm/wire/beat_datagram.h"
+
+namespace hapair::cli {
+namespace {
+
+// As JSON writes it.
+std::string in_json(std::string_view text) {
+  return Json(std::string(text)).dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+int family_of(const std::string& address) {
+  std::array<unsigned char, sizeof(in6_addr)> bytes{};
+  for (const int family : {AF_INET, AF_INET6}) {
+    if (::inet_pton(family, address.c_str(), bytes.data()) == 1) return family;
+  }
+  return AF_UNSPEC;
+}
+
+std::string not_allowed(std::string_view found, std::string_view allowed) {
+  return fmt::format("found {}; allowed: {}", found.empty() ? "nothing" : in_json(found), allowed);
+}
+
+std::vector<std::string> split(std::string_view text, char at) {
+  std::vector<std::string> parts;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find(at), text.size());
+    if (end > 0) parts.emplace_back(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return parts;
+}
+
+std::string comma_lines(const std::vector<std::string>& lines) {
+  std::string text;
+  for (const std::string& line : lines) text += (text.empty() ? "" : ",\n") + line;
+  return text;
+}
+
+bool is_rail(const PairPlan& plan, const PlannedLink& link) {
+  const bool any_rdma = std::ranges::any_of(plan.links, &PlannedLink::rdma);
+  const auto fit = [any_rdma](const PlannedLink& each) { return any_rdma ? each.rdma : !each.default_route; };
+  if (std::ranges::none_of(plan.links, fit)) return &link == &plan.links.front();
+  return fit(link);
+}
+
+std::string links_text(const PairPlan& plan, Side side, bool rails) {
+  std::vector<std::string> lines;
+  // A rail gets UDP heartbeats too, as far as the other links and the mailbox disks leave room.
+  const auto others = std::ranges::count_if(plan.links, [&](const PlannedLink& link) { return !is_rail(plan, link); });
+  auto room = static_cast<std::ptrdiff_t>(ccm::kMaxNetworks) - others - std::ssize(plan.mailboxes);
+  for (const PlannedLink& link : plan.links) {
+    if (rails ? !is_rail(plan, link) : is_rail(plan, link) && room-- <= 0) continue;
+    const auto& [own, other] = side == Side::node ? std::tie(link.address, link.partner_address)
+                                                  : std::tie(link.partner_address, link.address);
+    const std::string fabric = rails ? fmt::format("\"fabric\": \"{}\", ", link.rdma ? "verbs" : "iwarp") : "";
+    lines.push_back(fmt::format("      {{\"name\": {}, {}\"address\": {}, \"partner_address\": {}}}",
+                                in_json(link.name), fabric, in_json(own), in_json(other)));
+  }
+  return comma_lines(lines);
+}
+
+std::string ccm_text(const PairPlan& plan, Side side, bool leases) {
+  std::vector<std::string> parts{
+      "    // RDMA links to the partner, in the same order on both nodes\n    \"rails\": [\n" +
+      links_text(plan, side, true) + "\n    ]"};
+  if (const std::string networks = links_text(plan, side, false); !networks.empty()) {
+    parts.push_back(
+        "    // UDP heartbeats: they show that the partner is alive while a rail is late or cut\n    \"networks\": "
+        "[\n" +
+        networks + "\n    ]");
+  }
+  std::vector<std::string> disks;
+  disks.reserve(plan.mailboxes.size());
+  for (std::size_t i = 0; i < plan.mailboxes.size(); ++i) {
+    disks.push_back(fmt::format("      {{\"name\": \"mailbox{}\", \"device\": {}}}",
+                                plan.mailboxes.size() == 1 ? "" : "-" + std::to_string(i + 1),
+                                in_json(plan.mailboxes[i])));
+  }
+  if (!disks.empty()) {
+    parts.push_back(
+        "    // Prepare each disk once, for both nodes: hapair mailbox init DEVICE\n    \"mailbox_disks\": [\n" +
+        comma_lines(disks) + "\n    ]");
+  }
+  if (leases) {
+    parts.emplace_back(
+        "    // Resets this node if it cannot stop its pools in time. The partner relies on this.\n"
+        "    \"watchdog\": {\"device\": \"/dev/watchdog0\", \"timeout_ms\": 10000}");
+  }
+  return "  \"ccm\": {\n" + comma_lines(parts) + "\n  }";
+}
+
+std::string fence_text(const PlannedFence& fence) {
+  std::vector<std::string> options;
+  options.reserve(fence.options.size());
+  for (const auto& [name, value] : fence.options) options.push_back(in_json(name) + ": " + in_json(value));
+  std::string all;
+  for (const std::string& option : options) all += (all.empty() ? "" : ", ") + option;
+  return fmt::format(
+      "  // Devices that power off the partner\n"
+      "  \"fencing\": {{\n"
+      "    \"devices\": [\n"
+      "      {{\"name\": \"power\", \"{}\": {}, \"options\": {{{}}}}}\n"
+      "    ]\n"
+      "  }}",
+      fence.agent == "ipmi" ? "type" : "agent", in_json(fence.agent), all);
+}
+
+std::string pool_text(const PlannedPool& pool) {
+  std::vector<std::string> resources{fmt::format(
+      "        {{\"name\": \"fs\", \"type\": \"ocf:heartbeat:Filesystem\",\n         \"parameters\": {{\"device\": {}, "
+      "\"directory\": {}, \"fstype\": {}, \"force_unmount\": \"safe\"}}}}",
+      in_json(pool.device), in_json(pool.directory), in_json(pool.file_system))};
+  if (!pool.address.empty()) {
+    const std::string length =
+        pool.prefix_length.empty() ? "" : fmt::format(", \"cidr_netmask\": {}", pool.prefix_length);
+    resources.push_back(fmt::format(
+        "        {{\"name\": \"ip\", \"type\": \"ocf:heartbeat:IPaddr2\", \"parameters\": {{\"ip\": {}{}}}}}",
+        in_json(pool.address), length));
+  }
+  return fmt::format("    {{\n      \"name\": {},\n      \"home\": {},\n      \"resources\": [\n{}\n      ]\n    }}",
+                     in_json(pool.name), in_json(pool.home), comma_lines(resources));
+}
+
+}  // namespace
+
+std::string configuration_of(const PairPlan& plan, Side side) {
+  const bool here = side == Side::node;
+  const auto& fence = here ? plan.against_partner : plan.against_node;
+  const bool leases = !fence && !plan.mailboxes.empty();
+  std::vector<std::string> parts{
+      "  \"$schema\": \"file:///usr/share/hapair/hapair.schema.json\"",
+      "  \"pair\": " + in_json(plan.pair),
+      "  \"node\": " + in_json(here ? plan.node : plan.partner),
+      "  \"partner\": " + in_json(here ? plan.partner : plan.node),
+      "  \"key_file\": " + in_json(plan.key_file),
+      ccm_text(plan, side, leases),
+  };
+  if (leases) {
+    parts.emplace_back(
+        "  // No fence device: a silent partner is taken over when its lease on the mailbox disk expires\n"
+        "  \"arbiter\": \"mailbox\"");
+  }
+  if (fence) parts.push_back(fence_text(*fence));
+  if (!fence && !leases) {
+    parts.emplace_back(
+        "  // Nothing can prove that a silent partner has stopped, so a takeover needs hapair confirm-down.\n"
+        "  // Add a fence device, or a mailbox disk and a watchdog, then remove this setting.\n"
+        "  \"takeover\": {\"automatic\": false}");
+  }
+  std::vector<std::string> pools;
+  pools.reserve(plan.pools.size());
+  for (const PlannedPool& pool : plan.pools) pools.push_back(pool_text(pool));
+  parts.push_back("  // The same on both nodes, in the same order\n  \"pools\": [\n" + comma_lines(pools) + "\n  ]");
+  return "// Created by hapair init. share/doc/hapair/hapair.example.json lists every key and its default.\n"
+         "// After a change, run hapair check and then hapair reload.\n"
+         "{\n" +
+         comma_lines(parts) + "\n}\n";
+}
+
+Taken<std::string> take_name(std::string_view text) {
+  if (!NodeName::parse(text))
+    return std::unexpected(
+        not_allowed(text, "1 to 31 letters, digits, '-', '_' or '.', beginning with a letter or digit"));
+  return std::string(text);
+}
+
+Taken<std::string> take_address(std::string_view text) {
+  std::string address(text);
+  if (family_of(address) == AF_UNSPEC) return std::unexpected(not_allowed(text, "a numeric IPv4 or IPv6 address"));
+  return address;
+}
+
+Taken<std::string> take_path(std::string_view text) {
+  const bool plain = text.starts_with('/') && text.find_first_of("\n\r") == std::string_view::npos;
+  if (!plain) return std::unexpected(not_allowed(text, "an absolute path"));
+  return std::string(text);
+}
+
+Taken<PlannedFence> take_fence(std::string_view text) {
+  std::vector<std::string> words = split(text, ' ');
+  if (words.empty())
+    return std::unexpected(not_allowed("", "an agent and its options: fence_ipmilan ip=10.0.0.12 lanplus=1"));
+  PlannedFence fence{words.front(), {}};
+  const bool ipmi = fence.agent == "ipmi";
+  const std::string program = ipmi                           ? "/usr/bin/ipmitool"
+                              : fence.agent.starts_with('/') ? fence.agent
+                                                             : "/usr/sbin/" + fence.agent;
+  if (const std::string why = agent::why_not_runnable(program); !why.empty()) {
+    return std::unexpected(
+        fmt::format("found \"{}\", and {} {}; allowed: a fence agent that is installed (Debian: "
+                    "package {})",
+                    fence.agent, program, why, ipmi ? "ipmitool" : "fence-agents"));
+  }
+  words.erase(words.begin());
+  for (const std::string& word : words) {
+    const std::size_t equals = word.find('=');
+    if (equals == 0 || equals == std::string::npos)
+      return std::unexpected(not_allowed(word, "options as NAME=VALUE; see " + fence.agent + " --help"));
+    fence.options.emplace_back(word.substr(0, equals), word.substr(equals + 1));
+  }
+  return fence;
+}
+
+std::expected<void, std::string> take_service_address(std::string_view text, PlannedPool& into) {
+  const std::size_t slash = std::min(text.find('/'), text.size());
+  const auto address = take_address(text.substr(0, slash));
+  const std::string length(text.substr(std::min(slash + 1, text.size())));
+  const bool digits = length.find_first_not_of("0123456789") == std::string::npos && length.size() <= 3;
+  const int most = address && family_of(*address) == AF_INET6 ? 128 : 32;
+  const bool fits =
+      slash == text.size() || (digits && !length.empty() && std::stoi(length) >= 1 && std::stoi(length) <= most);
+  if (!address || !fits) return std::unexpected(not_allowed(text, "an address with its prefix, such as 192.0.2.10/24"));
+  into.address = *address;
+  into.prefix_length = length;
+  return {};
+}
+
+Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan) {
+  PlannedPool pool;
+  pool.file_system = "xfs";
+  const std::map<std::string, std::string*, std::less<>> keys{{"name", &pool.name},
+                                                              {"home", &pool.home},
+                                                              {"device", &pool.device},
+                                                              {"directory", &pool.directory},
+                                                              {"fstype", &pool.file_system}};
+  for (const std::string& part : split(text, ',')) {
+    const std::size_t equals = std::min(part.find('='), part.size());
+    const std::string key = part.substr(0, equals);
+    const std::string value = part.substr(std::min(equals + 1, part.size()));
+    if (key == "ip") {
+      if (const auto taken = take_service_address(value, pool); !taken) return std::unexpected("ip: " + taken.error());
+    } else if (const auto known = keys.find(key); known != keys.end() && !value.empty()) {
+      *known->second = value;
+    } else {
+      return std::unexpected(
+          not_allowed(part, "a comma-separated list of name=, home=, device=, directory=, ip=, fstype="));
+    }
+  }
+  if (const auto name = take_name(pool.name); !name) return std::unexpected("name: " + name.error());
+  if (pool.home != plan.node && pool.home != plan.partner)
+    return std::unexpected("home: " + not_allowed(pool.home, in_json(plan.node) + " or " + in_json(plan.partner)));
+  if (const auto device = take_path(pool.device); !device) return std::unexpected("device: " + device.error());
+  if (const auto directory = take_path(pool.directory); !directory)
+    return std::unexpected("directory: " + directory.error());
+  return pool;
+}
+
+}  // namespace hapair::cli
