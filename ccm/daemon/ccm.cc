@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "ccm/base/check.h"
-#include "ccm/daemon/fabrics.h"
-#include "ccm/daemon/say.h"
+#include "ccm/base/say.h"
+#include "ccm/link/fabrics.h"
 
 namespace hapair::ccm {
 namespace {

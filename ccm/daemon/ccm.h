@@ -8,17 +8,17 @@
 #include <vector>
 
 #include "ccm/base/time.h"
+#include "ccm/boot/phase_record.h"
 #include "ccm/config/pair_config.h"
-#include "ccm/daemon/beat_cost.h"
-#include "ccm/daemon/beat_grid.h"
-#include "ccm/daemon/client_registry.h"
-#include "ccm/daemon/network.h"
-#include "ccm/daemon/phase_record.h"
 #include "ccm/daemon/poison_keeper.h"
-#include "ccm/daemon/port_broker.h"
-#include "ccm/daemon/rail.h"
 #include "ccm/daemon/watchdog_keeper.h"
 #include "ccm/fabric/fabric.h"
+#include "ccm/link/beat_cost.h"
+#include "ccm/link/beat_grid.h"
+#include "ccm/link/network.h"
+#include "ccm/link/rail.h"
+#include "ccm/server/client_registry.h"
+#include "ccm/server/port_broker.h"
 #include "ccm/wire/status_page.h"
 
 namespace hapair::ccm {

@@ -5,7 +5,7 @@
 #include <cstring>
 #include <string>
 
-#include "ccm/daemon/say.h"
+#include "ccm/base/say.h"
 
 namespace hapair::ccm {
 namespace {

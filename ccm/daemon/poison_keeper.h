@@ -8,11 +8,11 @@
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
 #include "ccm/config/pair_config.h"
-#include "ccm/daemon/client_registry.h"
-#include "ccm/daemon/rail.h"
 #include "ccm/daemon/watchdog_keeper.h"
+#include "ccm/link/rail.h"
 #include "ccm/poison/giver.h"
 #include "ccm/poison/taker.h"
+#include "ccm/server/client_registry.h"
 #include "ccm/watchdog/sysrq.h"
 #include "ccm/wire/poison.h"
 

@@ -4,7 +4,7 @@
 #include <cerrno>
 #include <string_view>
 
-#include "ccm/daemon/say.h"
+#include "ccm/base/say.h"
 
 namespace hapair::ccm {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "ccm/base/time.h"
 #include "ccm/config/pair_config.h"
-#include "ccm/daemon/client_registry.h"
+#include "ccm/server/client_registry.h"
 #include "ccm/watchdog/feed.h"
 #include "ccm/watchdog/watchdog.h"
 

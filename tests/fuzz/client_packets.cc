@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "ccm/base/fd.h"
-#include "ccm/daemon/client_registry.h"
+#include "ccm/server/client_registry.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace {

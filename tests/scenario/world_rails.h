@@ -10,9 +10,9 @@
 #include <optional>
 #include <vector>
 
-#include "ccm/daemon/port_broker.h"
-#include "ccm/daemon/rail.h"
-#include "ccm/daemon/say.h"
+#include "ccm/base/say.h"
+#include "ccm/link/rail.h"
+#include "ccm/server/port_broker.h"
 #include "tests/scenario/world.h"
 #include "tests/sim/sim_fabric.h"
 #include "tests/sim/sim_ports.h"

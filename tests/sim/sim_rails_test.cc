@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "ccm/daemon/rail.h"
+#include "ccm/link/rail.h"
 #include "tests/sim/sim_fabric.h"
 
 namespace hapair::sim {

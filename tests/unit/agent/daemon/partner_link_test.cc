@@ -12,7 +12,7 @@
 #include <csignal>
 #include <vector>
 
-#include "ccm/daemon/client_registry.h"
+#include "ccm/server/client_registry.h"
 #include "ccm/wire/mac.h"
 #include "ccm/wire/status_page.h"
 #include "tests/unit/agent/os/event_loop.h"

@@ -1,6 +1,6 @@
 // Whose interface a rail's early_boot means, and what a ccmd in an initramfs makes of it: with the kernel's own
 // interfaces, in a network namespace of the test's own.
-#include "ccm/daemon/interconnect.h"
+#include "ccm/boot/interconnect.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

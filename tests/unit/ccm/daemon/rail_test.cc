@@ -1,4 +1,4 @@
-#include "ccm/daemon/rail.h"
+#include "ccm/link/rail.h"
 
 #include <gtest/gtest.h>
 

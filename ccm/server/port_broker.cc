@@ -1,4 +1,4 @@
-#include "ccm/daemon/port_broker.h"
+#include "ccm/server/port_broker.h"
 
 #include <algorithm>
 #include <cstring>

@@ -1,4 +1,4 @@
-#include "ccm/daemon/boot_plan.h"
+#include "ccm/boot/boot_plan.h"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "ccm/daemon/network.h"
+#include "ccm/link/network.h"
 
 #include <algorithm>
 #include <cstring>
@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "ccm/base/check.h"
-#include "ccm/daemon/say.h"
+#include "ccm/base/say.h"
 #include "ccm/network/beat_socket.h"
 
 namespace hapair::ccm {

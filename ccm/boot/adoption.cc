@@ -1,4 +1,4 @@
-#include "ccm/daemon/adoption.h"
+#include "ccm/boot/adoption.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -12,8 +12,8 @@
 #include <nlohmann/json.hpp>
 
 #include "ccm/base/fd.h"
-#include "ccm/daemon/notify.h"
-#include "ccm/daemon/say.h"
+#include "ccm/base/notify.h"
+#include "ccm/base/say.h"
 
 namespace hapair::ccm {
 namespace {

@@ -1,4 +1,4 @@
-#include "ccm/daemon/early_boot.h"
+#include "ccm/boot/early_boot.h"
 
 #include <fcntl.h>
 #include <sys/wait.h>

@@ -1,4 +1,4 @@
-#include "ccm/daemon/interconnect.h"
+#include "ccm/boot/interconnect.h"
 
 #include <linux/if_addr.h>
 #include <net/if.h>
@@ -20,8 +20,8 @@
 #include <utility>
 
 #include "ccm/base/fd.h"
+#include "ccm/base/say.h"
 #include "ccm/base/time.h"
-#include "ccm/daemon/say.h"
 
 namespace hapair::ccm {
 namespace {

@@ -1,4 +1,4 @@
-#include "ccm/daemon/beat_grid.h"
+#include "ccm/link/beat_grid.h"
 
 #include <algorithm>
 #include <utility>

@@ -10,11 +10,11 @@
 
 #include "ccm/base/fixed_ring.h"
 #include "ccm/base/ids.h"
+#include "ccm/base/say.h"
 #include "ccm/base/time.h"
-#include "ccm/daemon/client_registry.h"
-#include "ccm/daemon/rail.h"
-#include "ccm/daemon/say.h"
+#include "ccm/link/rail.h"
 #include "ccm/ports/port_carrier.h"
+#include "ccm/server/client_registry.h"
 #include "ccm/session/session.h"
 #include "ccm/wire/observation.h"
 

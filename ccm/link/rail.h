@@ -10,8 +10,8 @@
 #include <utility>
 
 #include "ccm/base/ids.h"
+#include "ccm/base/say.h"
 #include "ccm/base/time.h"
-#include "ccm/daemon/say.h"
 #include "ccm/fabric/fabric.h"
 #include "ccm/handshake/handshake.h"
 #include "ccm/poison/giver.h"

@@ -1,4 +1,4 @@
-#include "ccm/daemon/phase_record.h"
+#include "ccm/boot/phase_record.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "ccm/daemon/beat_cost.h"
+#include "ccm/link/beat_cost.h"
 
 #include <algorithm>
 #include <ctime>

@@ -1,4 +1,4 @@
-#include "ccm/daemon/client_registry.h"
+#include "ccm/server/client_registry.h"
 
 #include <fcntl.h>
 #include <sys/epoll.h>
@@ -14,8 +14,8 @@
 #include <cstring>
 #include <span>
 
+#include "ccm/base/say.h"
 #include "ccm/base/shared_memory.h"
-#include "ccm/daemon/say.h"
 
 namespace hapair::ccm {
 namespace {

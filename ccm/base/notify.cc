@@ -1,4 +1,4 @@
-#include "ccm/daemon/notify.h"
+#include "ccm/base/notify.h"
 
 #include <sys/socket.h>
 #include <sys/un.h>

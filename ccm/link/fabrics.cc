@@ -1,4 +1,4 @@
-#include "ccm/daemon/fabrics.h"
+#include "ccm/link/fabrics.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "ccm/daemon/client_registry.h"
+#include "ccm/server/client_registry.h"
 
 #include <gtest/gtest.h>
 #include <poll.h>

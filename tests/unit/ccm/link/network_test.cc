@@ -1,4 +1,4 @@
-#include "ccm/daemon/network.h"
+#include "ccm/link/network.h"
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
