@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "agent/alerts/cluster_alert.h"
-#include "agent/core/model.h"
+#include "agent/core/model/model.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "agent/core/transitions.h"
+#include "agent/core/model/transitions.h"
 
 namespace hapair::agent {
 namespace {

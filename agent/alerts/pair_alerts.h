@@ -13,7 +13,7 @@
 
 #include "agent/alerts/cluster_alert.h"
 #include "agent/config/pool_config.h"
-#include "agent/core/model.h"
+#include "agent/core/model/model.h"
 
 namespace hapair::agent {
 

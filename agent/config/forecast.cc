@@ -10,8 +10,8 @@
 
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
+#include "agent/core/arbiter/lease.h"
 #include "agent/core/fencing/tie_break.h"
-#include "agent/core/lease.h"
 #include "ccm/wire/watchdog_layout.h"
 
 namespace hapair::agent {

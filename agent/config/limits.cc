@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "agent/core/lease.h"
+#include "agent/core/arbiter/lease.h"
 #include "ccm/wire/watchdog_layout.h"
 
 namespace hapair::agent {

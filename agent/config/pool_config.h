@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/core/pool_sequence.h"
+#include "agent/core/pool/pool_sequence.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
 #include "ccm/wire/names.h"
@@ -101,10 +101,10 @@ struct HeartbeatConfig {
 
 enum class ArbiterKind : std::uint8_t {
   none,     // only confirmed fencing, a release or a reboot permits
-  mailbox,  // and the end of a lease that the mailbox disks give (agent/core/lease.h)
+  mailbox,  // and the end of a lease that the mailbox disks give (agent/core/arbiter/lease.h)
   // Pacemaker says which node serves a pool, through ocf:hapair:storage-pair (agent/core/engine_cluster.cc)
   pacemaker,
-  corosync,  // as mailbox, of a lease that Corosync's quorum gives (agent/core/quorum_lease.h)
+  corosync,  // as mailbox, of a lease that Corosync's quorum gives (agent/core/arbiter/quorum_lease.h)
 };
 std::string_view text_of(ArbiterKind arbiter);
 

@@ -1,10 +1,11 @@
-// The partner's leases: arms against them, and claims that their expiry proves. Why this is safe: agent/core/lease.h.
+// The partner's leases: arms against them, and claims that their expiry proves. Why this is safe:
+// agent/core/arbiter/lease.h.
 #include <fmt/core.h>
 
 #include <algorithm>
 
+#include "agent/core/arbiter/lease.h"
 #include "agent/core/engine.h"
-#include "agent/core/lease.h"
 
 namespace hapair::agent {
 

@@ -1,11 +1,11 @@
-// Leases of pools that run here, and what all leases ask of the shell. Why this is safe: agent/core/lease.h.
+// Leases of pools that run here, and what all leases ask of the shell. Why this is safe: agent/core/arbiter/lease.h.
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "agent/core/arbiter/lease.h"
 #include "agent/core/engine.h"
-#include "agent/core/lease.h"
 
 namespace hapair::agent {
 

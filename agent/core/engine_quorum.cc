@@ -1,12 +1,12 @@
 // Leases on Corosync's quorum: looks at it, this node's renewals by them, and the vigil over a partner that is gone.
-// Why this is safe: agent/core/quorum_lease.h.
+// Why this is safe: agent/core/arbiter/quorum_lease.h.
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "agent/core/arbiter/lease.h"
 #include "agent/core/engine.h"
-#include "agent/core/lease.h"
 
 namespace hapair::agent {
 namespace {

@@ -2,7 +2,7 @@
 // (corosync.conf(5), votequorum(5), corosync-qdevice(8), as cmap_keys(8) has them) and from what votequorum says.
 // Without a connection.
 //
-// What agent/core/quorum_lease.h relies on, and where it is not so:
+// What agent/core/arbiter/quorum_lease.h relies on, and where it is not so:
 //  - Two rings without a common member never both have quorum. Not so with two_node. Elsewhere a ring needs `quorum`
 //    votes, and where that is more than half of all votes that the configuration has, two cannot have them: so a look
 //    does not count while fewer are needed (expected_votes set by hand, last_man_standing, allow_downscale). A tie is

@@ -1,6 +1,7 @@
-// This node's looks at Corosync's quorum (agent/core/quorum_lease.h). One thread has everything of Corosync's that they
-// need, for a Corosync that hangs keeps whoever asks it waiting for ever: the loop asks for a look and takes what came
-// of it, under a lock that is never held across a call to Corosync. A look that cannot be completed is no look.
+// This node's looks at Corosync's quorum (agent/core/arbiter/quorum_lease.h). One thread has everything of Corosync's
+// that they need, for a Corosync that hangs keeps whoever asks it waiting for ever: the loop asks for a look and takes
+// what came of it, under a lock that is never held across a call to Corosync. A look that cannot be completed is no
+// look.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/core/quorum_lease.h"
+#include "agent/core/arbiter/quorum_lease.h"
 #include "agent/corosync/quorum_standing.h"
 #include "ccm/base/time.h"
 

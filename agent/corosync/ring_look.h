@@ -1,5 +1,5 @@
-// How a look at Corosync's ring is taken (agent/core/quorum_lease.h): three messages of this process to itself, each
-// sent when the one before has come back, and nothing of another ring between them. Without clock, thread or
+// How a look at Corosync's ring is taken (agent/core/arbiter/quorum_lease.h): three messages of this process to itself,
+// each sent when the one before has come back, and nothing of another ring between them. Without clock, thread or
 // descriptor.
 //
 // Why it is a look. Corosync tells a process of a new ring in the same stream as its messages (cpg_model_initialize(3),

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "agent/core/partner_blocks.h"
+#include "agent/core/partner/partner_blocks.h"
 #include "agent/daemon/beat_times.h"
 #include "agent/fencing/poisoner.h"
 #include "agent/os/event_source.h"

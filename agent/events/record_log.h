@@ -19,7 +19,7 @@
 #include <thread>
 #include <vector>
 
-#include "agent/core/model.h"
+#include "agent/core/model/model.h"
 #include "agent/events/record_text.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/time.h"

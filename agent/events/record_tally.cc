@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/core/permit.h"
-#include "agent/core/transitions.h"
+#include "agent/core/model/transitions.h"
+#include "agent/core/ownership/permit.h"
 #include "agent/events/histogram.h"
 
 namespace hapair::agent {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/core/model.h"
+#include "agent/core/model/model.h"
 
 namespace hapair::agent {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/core/engine_events.h"
+#include "agent/core/model/engine_events.h"
 #include "agent/fencing/fence_device.h"
 #include "agent/fencing/trust_store.h"
 #include "agent/os/event_source.h"

@@ -28,7 +28,7 @@
 #include <vector>
 
 #include "agent/config/pool_config.h"
-#include "agent/core/model.h"
+#include "agent/core/model/model.h"
 #include "agent/fencing/fence_monitor.h"
 #include "agent/fencing/poisoner.h"
 #include "agent/os/event_source.h"

@@ -4,7 +4,7 @@
 #include <span>
 #include <utility>
 
-#include "agent/core/lease.h"
+#include "agent/core/arbiter/lease.h"
 
 namespace hapair::agent {
 namespace {

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/core/model.h"
-#include "agent/core/ownership_ballot.h"
+#include "agent/core/arbiter/ownership_ballot.h"
+#include "agent/core/model/model.h"
 #include "agent/os/event_source.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/time.h"
@@ -32,7 +32,8 @@ struct OwnershipDiskSettings {
   ccm::Key key;         // of slots
   Duration deadline{};  // a disk that has answered nothing for so long is silent until it does
   // The node's lock (lock_state_dir). It is held for as long as a request may be in the kernel, so also when this
-  // process is gone but for that: a write of this life never falls into the next (agent/core/ownership_ballot.h).
+  // process is gone but for that: a write of this life never falls into the next
+  // (agent/core/arbiter/ownership_ballot.h).
   std::shared_ptr<const Fd> lock;
 };
 

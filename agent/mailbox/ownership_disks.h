@@ -1,6 +1,6 @@
 // The ownership of all pools on the mailbox disks that decide it: a thread a disk (ownership_disk.h), a ballot and the
-// looks of each pool (agent/core/ownership_ballot.h, ownership_look.h). It decides nothing: what is proposed, and what
-// an outcome means, is its caller's.
+// looks of each pool (agent/core/arbiter/ownership_ballot.h, ownership_look.h). It decides nothing: what is proposed,
+// and what an outcome means, is its caller's.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "agent/core/model.h"
-#include "agent/core/ownership_ballot.h"
-#include "agent/core/ownership_look.h"
+#include "agent/core/arbiter/ownership_ballot.h"
+#include "agent/core/arbiter/ownership_look.h"
+#include "agent/core/model/model.h"
 #include "agent/mailbox/ownership_disk.h"
 #include "agent/os/event_source.h"
 #include "ccm/base/fd.h"

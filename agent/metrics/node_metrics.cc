@@ -1,8 +1,8 @@
 // This node, what it makes of its partner, and what it has decided.
 #include <algorithm>
 
-#include "agent/core/model.h"
-#include "agent/core/partner_view.h"
+#include "agent/core/model/model.h"
+#include "agent/core/model/partner_view.h"
 #include "agent/events/record_tally.h"
 #include "agent/fencing/fence_device.h"
 #include "agent/metrics/metrics.h"

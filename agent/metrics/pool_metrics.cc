@@ -1,6 +1,6 @@
-#include "agent/core/permit.h"
-#include "agent/core/pool_sequence.h"
-#include "agent/core/transitions.h"
+#include "agent/core/model/transitions.h"
+#include "agent/core/ownership/permit.h"
+#include "agent/core/pool/pool_sequence.h"
 #include "agent/metrics/metrics.h"
 
 namespace hapair::metrics {

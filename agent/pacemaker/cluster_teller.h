@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "agent/config/pool_config.h"
-#include "agent/core/engine_events.h"
+#include "agent/core/model/engine_events.h"
 #include "agent/os/process.h"
 #include "agent/pacemaker/membership_look.h"
 #include "ccm/base/ids.h"

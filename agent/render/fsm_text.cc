@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "agent/core/transitions.h"
+#include "agent/core/model/transitions.h"
 
 namespace hapair::cli {
 namespace {

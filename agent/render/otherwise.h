@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/core/transitions.h"
+#include "agent/core/model/transitions.h"
 #include "agent/render/json.h"
 #include "agent/render/text.h"
 #include "proto/control.pb.h"

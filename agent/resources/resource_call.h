@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "agent/config/pool_config.h"
-#include "agent/core/model.h"
+#include "agent/core/model/model.h"
 #include "agent/os/process.h"
 
 namespace hapair::agent {

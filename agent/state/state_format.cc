@@ -4,7 +4,7 @@
 #include <bit>
 #include <cstring>
 
-#include "agent/core/lease.h"
+#include "agent/core/arbiter/lease.h"
 #include "ccm/base/check.h"
 #include "ccm/base/crc32c.h"
 

@@ -18,7 +18,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/core/model.h"
+#include "agent/core/model/model.h"
 #include "ccm/base/ids.h"
 #include "ccm/wire/status_page.h"
 

@@ -22,7 +22,7 @@
 #include <string>
 #include <thread>
 
-#include "agent/core/model.h"
+#include "agent/core/model/model.h"
 #include "agent/os/event_source.h"
 #include "agent/state/state_format.h"
 #include "ccm/base/fd.h"

@@ -8,7 +8,7 @@
 // The MAC is under a key of its own, derived from the pair's, and covers the beat too: so whose the notice is, of which
 // life, and that it was made a moment ago, is what the beat beside it proves (ccm/network/beat_exchange.h), and a
 // notice of another write than its beat's is none. Whether what it says is newer than what a page said is
-// agent/core/partner_blocks.h's to decide.
+// agent/core/partner/partner_blocks.h's to decide.
 #pragma once
 
 #include <array>

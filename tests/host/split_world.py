@@ -27,7 +27,7 @@ class Times:
 
     @property
     def over(self):
-        """What an owner tells its partner: agent/core/lease.h."""
+        """What an owner tells its partner: agent/core/arbiter/lease.h."""
         return self.lease + self.stop + 2 * self.watchdog + 1000
 
 

@@ -13,8 +13,8 @@
 #include <random>
 #include <vector>
 
-#include "agent/core/engine_events.h"
-#include "agent/core/model.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/model.h"
 #include "tests/scenario/checker.h"
 
 namespace hapair::world {

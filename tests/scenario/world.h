@@ -21,7 +21,7 @@
 #include <vector>
 
 #include "agent/core/engine.h"
-#include "agent/core/partner_blocks.h"
+#include "agent/core/partner/partner_blocks.h"
 #include "ccm/base/time.h"
 #include "ccm/network/beat_exchange.h"
 #include "ccm/poison/giver.h"

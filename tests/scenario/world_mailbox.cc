@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/core/lease.h"
+#include "agent/core/arbiter/lease.h"
 #include "tests/scenario/world.h"
 
 namespace hapair::world {

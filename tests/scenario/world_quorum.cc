@@ -1,7 +1,7 @@
-// Corosync of the world: rings, votequorum, and a third vote, as agent/core/quorum_lease.h relies on them. A ring takes
-// its time to be formed, and nothing is delivered before. The third vote is a third node's, which is in a ring with one
-// of the two or with both; or, with `device_slack`, a quorum device's, which gives it to the one at once when the other
-// is lost, while that goes on counting it for so long.
+// Corosync of the world: rings, votequorum, and a third vote, as agent/core/arbiter/quorum_lease.h relies on them. A
+// ring takes its time to be formed, and nothing is delivered before. The third vote is a third node's, which is in a
+// ring with one of the two or with both; or, with `device_slack`, a quorum device's, which gives it to the one at once
+// when the other is lost, while that goes on counting it for so long.
 #include <fmt/core.h>
 
 #include <algorithm>

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "agent/core/transitions.h"
+#include "agent/core/model/transitions.h"
 
 namespace hapair::sim {
 

@@ -12,7 +12,7 @@ from watchdog import NOISE_S, Resets
 
 WATCHDOG_S = 3
 LEASE_MS, STOP_MS = 4000, 4000
-OVER_MS = LEASE_MS + STOP_MS + (2 * WATCHDOG_S + 1) * 1000  # what an owner tells its partner: agent/core/lease.h
+OVER_MS = LEASE_MS + STOP_MS + (2 * WATCHDOG_S + 1) * 1000  # what an owner tells its partner: agent/core/arbiter/lease.h
 MAILBOX = "/dev/vda"
 MAILBOX_BYTES = 1 << 20
 CLOCKS_MS = 300  # two machines' clocks, read over a serial port of an emulated machine

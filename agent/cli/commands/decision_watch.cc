@@ -7,7 +7,7 @@
 namespace hapair::cli {
 namespace {
 
-// The states of a pool in which nothing is under way (agent/core/transitions.h).
+// The states of a pool in which nothing is under way (agent/core/model/transitions.h).
 bool at_rest(const std::string& state) {
   return state == "serving" || state == "elsewhere" || state == "failed" || state == "unsettled" ||
          state == "held back";

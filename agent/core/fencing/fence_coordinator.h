@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "agent/core/engine_events.h"
+#include "agent/core/model/engine_events.h"
 
 namespace hapair::agent {
 

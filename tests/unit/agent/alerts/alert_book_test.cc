@@ -5,7 +5,7 @@
 
 #include <type_traits>
 
-#include "agent/core/engine_events.h"
+#include "agent/core/model/engine_events.h"
 
 namespace hapair::agent {
 namespace {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "agent/core/transitions.h"
+#include "agent/core/model/transitions.h"
 
 namespace hapair::agent {
 namespace {

@@ -1,7 +1,7 @@
-// Leases on Corosync's quorum: the rules of agent/core/quorum_lease.h, each with what breaks it.
-#include "agent/core/lease.h"
-#include "agent/core/permit.h"
-#include "agent/core/quorum_lease.h"
+// Leases on Corosync's quorum: the rules of agent/core/arbiter/quorum_lease.h, each with what breaks it.
+#include "agent/core/arbiter/lease.h"
+#include "agent/core/arbiter/quorum_lease.h"
+#include "agent/core/ownership/permit.h"
 #include "tests/unit/agent/core/engine_rig.h"
 
 namespace hapair::agent {

@@ -1,4 +1,4 @@
-#include "agent/core/lease.h"
+#include "agent/core/arbiter/lease.h"
 
 #include <gtest/gtest.h>
 

@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "agent/core/ownership_ballot.h"
-#include "agent/core/ownership_look.h"
+#include "agent/core/arbiter/ownership_ballot.h"
+#include "agent/core/arbiter/ownership_look.h"
 
 namespace hapair::agent {
 

@@ -1,4 +1,4 @@
-#include "agent/core/partner_view.h"
+#include "agent/core/model/partner_view.h"
 
 #include <gtest/gtest.h>
 

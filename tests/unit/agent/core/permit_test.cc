@@ -1,4 +1,4 @@
-#include "agent/core/permit.h"
+#include "agent/core/ownership/permit.h"
 
 #include <gtest/gtest.h>
 

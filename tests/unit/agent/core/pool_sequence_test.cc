@@ -1,4 +1,4 @@
-#include "agent/core/pool_sequence.h"
+#include "agent/core/pool/pool_sequence.h"
 
 #include <fmt/core.h>
 #include <gtest/gtest.h>

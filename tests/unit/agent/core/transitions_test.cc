@@ -1,4 +1,4 @@
-#include "agent/core/transitions.h"
+#include "agent/core/model/transitions.h"
 
 #include <gtest/gtest.h>
 

@@ -5,10 +5,10 @@
 
 #include <sstream>
 
-#include "agent/core/partner_view.h"
-#include "agent/core/permit.h"
-#include "agent/core/pool_sequence.h"
-#include "agent/core/transitions.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/core/model/transitions.h"
+#include "agent/core/ownership/permit.h"
+#include "agent/core/pool/pool_sequence.h"
 #include "agent/metrics/exposition.h"
 #include "ccm/wire/beat_datagram.h"
 #include "ccm/wire/names.h"

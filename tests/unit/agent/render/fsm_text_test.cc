@@ -8,7 +8,7 @@
 #include <set>
 #include <sstream>
 
-#include "agent/core/transitions.h"
+#include "agent/core/model/transitions.h"
 
 namespace hapair::cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "agent/core/fencing/silence.h"
+#include "agent/core/partner/silence.h"
 
 #include <algorithm>
 #include <utility>

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/core/inhibition.h"
+#include "agent/core/model/inhibition.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
 

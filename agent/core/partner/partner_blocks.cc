@@ -1,4 +1,4 @@
-#include "agent/core/partner_blocks.h"
+#include "agent/core/partner/partner_blocks.h"
 
 namespace hapair::agent {
 

@@ -30,7 +30,7 @@
 #include <optional>
 #include <string_view>
 
-#include "agent/core/ownership_ballot.h"
+#include "agent/core/arbiter/ownership_ballot.h"
 #include "ccm/base/time.h"
 #include "ccm/wire/ownership_slot.h"
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "agent/core/model.h"
-#include "agent/core/partner_view.h"
-#include "agent/core/quorum_lease.h"
+#include "agent/core/arbiter/quorum_lease.h"
+#include "agent/core/model/model.h"
+#include "agent/core/model/partner_view.h"
 #include "ccm/base/ids.h"
 #include "ccm/wire/ownership_slot.h"
 #include "heartbeat/sighting.h"
@@ -87,13 +87,13 @@ class TakeoverPermit {
 
   // `durable` is what is on disk by now: the claim, and that the owner serves under a lease and for how long. The
   // mailbox disks decided for this node at `decided_at` or before, after the claim was durable. Why it is a proof:
-  // agent/core/lease.h.
+  // agent/core/arbiter/lease.h.
   static std::optional<TakeoverPermit> from_expiry(const PoolDurable& durable, const NodeName& partner,
                                                    const ccm::OwnershipDecision& decided, Instant decided_at,
                                                    Instant now);
 
   // Likewise of Corosync's quorum. `durable` is what is on disk since before the vigil began, and `vigil` was not
-  // broken at its newest look. Why it is a proof: agent/core/quorum_lease.h.
+  // broken at its newest look. Why it is a proof: agent/core/arbiter/quorum_lease.h.
   static std::optional<TakeoverPermit> from_quorum(const PoolDurable& durable, const NodeName& partner,
                                                    const QuorumVigil& vigil);
 

@@ -9,12 +9,13 @@
 #include <variant>
 #include <vector>
 
-#include "agent/core/fencing/tie_break.h"
-#include "agent/core/model.h"
-#include "agent/core/ownership_ballot.h"
-#include "agent/core/ownership_look.h"
-#include "agent/core/pool_sequence.h"
-#include "agent/core/quorum_lease.h"
+#include "agent/core/arbiter/ownership_ballot.h"
+#include "agent/core/arbiter/ownership_look.h"
+#include "agent/core/arbiter/quorum_lease.h"
+#include "agent/core/model/fence_timing.h"
+#include "agent/core/model/model.h"
+#include "agent/core/model/resource_plan.h"
+#include "agent/core/model/transitions.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
 #include "ccm/wire/poison.h"

@@ -1,4 +1,4 @@
-#include "agent/core/ownership_look.h"
+#include "agent/core/arbiter/ownership_look.h"
 
 #include <algorithm>
 #include <span>

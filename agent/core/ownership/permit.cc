@@ -1,10 +1,10 @@
-#include "agent/core/permit.h"
+#include "agent/core/ownership/permit.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
 
-#include "agent/core/lease.h"
+#include "agent/core/arbiter/lease.h"
 
 namespace hapair::agent {
 namespace {

@@ -1,4 +1,4 @@
-#include "agent/core/model.h"
+#include "agent/core/model/model.h"
 
 namespace hapair::agent {
 

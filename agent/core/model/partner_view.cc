@@ -1,6 +1,6 @@
-#include "agent/core/partner_view.h"
+#include "agent/core/model/partner_view.h"
 
-#include "agent/core/lease.h"
+#include "agent/core/arbiter/lease.h"
 #include "ccm/base/check.h"
 
 namespace hapair::agent {

@@ -1,6 +1,6 @@
-#include "agent/core/lease.h"
+#include "agent/core/arbiter/lease.h"
 
-#include "agent/core/quorum_lease.h"
+#include "agent/core/arbiter/quorum_lease.h"
 #include "ccm/base/crc32c.h"
 
 namespace hapair::agent {

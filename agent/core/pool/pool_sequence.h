@@ -15,25 +15,12 @@
 #include <string>
 #include <vector>
 
-#include "agent/core/model.h"
-#include "agent/core/permit.h"
+#include "agent/core/model/model.h"
+#include "agent/core/model/resource_plan.h"
+#include "agent/core/ownership/permit.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
-
-enum class OnFailure : std::uint8_t { restart, give_away, ignore };
-
-struct ResourcePlan {
-  std::string name;
-  std::string type;                // "ocf:heartbeat:Filesystem"; shown, not interpreted
-  std::vector<std::size_t> after;  // places in the pool's list; the configuration was checked for circles
-  Duration start_timeout{};
-  Duration stop_timeout{};
-  Duration monitor_timeout{};
-  Duration monitor_interval{};  // zero: not monitored
-  OnFailure on_failure = OnFailure::restart;
-  int restarts = 3;  // of this resource, since the pool was last started
-};
 
 enum class ResourceState : std::uint8_t { unknown, stopped, starting, running, stopping, failed };
 std::string_view text_of(ResourceState state);
@@ -61,15 +48,6 @@ enum class SequenceOutcome : std::uint8_t {
   all_stopped,
   stop_failed,
   resource_lost,  // failed while the pool was served, and may not or could not be restarted
-};
-
-// What is worth telling about one resource.
-struct ResourceNote {
-  enum class Kind : std::uint8_t { started, stopped, probed, failed, restarting, recovered, ignored };
-  Kind kind = Kind::started;
-  std::size_t resource = 0;
-  ResourceAction action = ResourceAction::monitor;
-  ActionResult result;
 };
 
 class PoolSequence {

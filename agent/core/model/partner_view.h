@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/core/fencing/tie_break.h"
-#include "agent/core/model.h"
-#include "agent/core/transitions.h"
+#include "agent/core/model/fence_timing.h"
+#include "agent/core/model/model.h"
+#include "agent/core/model/transitions.h"
 #include "ccm/base/ids.h"
 #include "ccm/wire/status_page.h"
 

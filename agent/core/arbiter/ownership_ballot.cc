@@ -1,4 +1,4 @@
-#include "agent/core/ownership_ballot.h"
+#include "agent/core/arbiter/ownership_ballot.h"
 
 #include <algorithm>
 #include <span>
