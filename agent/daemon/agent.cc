@@ -14,6 +14,7 @@
 #include "agent/config/reservation_config.h"
 #include "agent/os/local_state.h"
 #include "agent/reservation/held_record.h"
+#include "ccm/base/overloaded.h"
 #include "ccm/config/early_boot_note.h"
 
 namespace hapair::agent {
@@ -289,26 +290,33 @@ void Agent::apply(EngineOutput output) {
 }
 
 void Agent::run(const Command& command) {
-  if (const auto* resource = std::get_if<RunResource>(&command)) return run_resource(*resource);
-  if (fencing_->run(command)) return;
-  if (const auto* vetoes = std::get_if<AskVetoes>(&command)) return vetoes_.ask(vetoes->pool);
-  if (const auto* phase = std::get_if<SetPhase>(&command)) return set_phase(phase->phase);
-  if (const auto* feed = std::get_if<FeedUntil>(&command)) return link_.feed(feed->until);
-  if (const auto* answer = std::get_if<AnswerPoison>(&command))
-    return link_.answer_poison(answer->order, answer->obeyed);
-  if (const auto* ballot = std::get_if<RunBallot>(&command)) {
-    if (mailbox_) mailbox_->run(*ballot);
-    return;
-  }
-  if (const auto* tell = std::get_if<TellCluster>(&command)) return cluster_.tell(tell->word);
-  if (std::holds_alternative<LookAtQuorum>(command)) {
-    if (quorum_) quorum_->look();
-    return;
-  }
-  if (const auto* look = std::get_if<LookAtDisks>(&command)) {
-    if (mailbox_) mailbox_->look(look->pool);
-    return;
-  }
+  std::visit(Overloaded{
+                 [this](const RunResource& c) { run_resource(c); },
+                 [this](const StartFence& c) { fencing_->start_round(c); },
+                 [this](const AbandonFence&) { fencing_->abandon_round(); },
+                 [this](const CancelFence& c) { fencing_->cancel_round(c); },
+                 [this](const QueryPower&) { fencing_->query_power(); },
+                 [this](const RestorePower&) { fencing_->restore_power(); },
+                 [this](const AskVetoes& c) { vetoes_.ask(c.pool); },
+                 [this](const SetPhase& c) { set_phase(c.phase); },
+                 [this](const DiscardRecord&) { discard_record(); },
+                 [this](const RunBallot& c) {
+                   if (mailbox_) mailbox_->run(c);
+                 },
+                 [this](const LookAtDisks& c) {
+                   if (mailbox_) mailbox_->look(c.pool);
+                 },
+                 [this](const LookAtQuorum&) {
+                   if (quorum_) quorum_->look();
+                 },
+                 [this](const FeedUntil& c) { link_.feed(c.until); },
+                 [this](const AnswerPoison& c) { link_.answer_poison(c.order, c.obeyed); },
+                 [this](const TellCluster& c) { cluster_.tell(c.word); },
+             },
+             command);
+}
+
+void Agent::discard_record() {
   if (const auto done = agent::reset_state(config_.state_dir); !done) {
     tell(Severity::error, "record-not-removed", "cannot remove the unreadable ownership record: " + done.error());
   }

@@ -96,6 +96,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void step(const Event& event);
   void apply(EngineOutput output);
   void run(const Command& command);
+  void discard_record();
   void run_resource(const RunResource& command);
   void set_phase(ccm::BootPhase phase);
   void forget_reservations() const;

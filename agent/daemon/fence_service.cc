@@ -27,21 +27,8 @@ FenceService::FenceService(sd_event* loop, const Clock& clock, ProcessRunner& ru
   reconfigure();
 }
 
-bool FenceService::run(const Command& command) {
-  if (const auto* start = std::get_if<StartFence>(&command)) {
-    start_round(*start);
-  } else if (std::holds_alternative<AbandonFence>(command)) {
-    fencer_.abandon();
-  } else if (const auto* cancel = std::get_if<CancelFence>(&command)) {
-    fencer_.cancel(cancel->withdraw_poison);
-  } else if (std::holds_alternative<QueryPower>(command)) {
-    monitor_.query_power();
-  } else if (std::holds_alternative<RestorePower>(command)) {
-    fencer_.restore(monitor_.proven_level(), [this](const FenceStep& step) { log_step(step); });
-  } else {
-    return false;
-  }
-  return true;
+void FenceService::restore_power() {
+  fencer_.restore(monitor_.proven_level(), [this](const FenceStep& step) { log_step(step); });
 }
 
 void FenceService::start_round(StartFence how) {

@@ -22,8 +22,11 @@ class FenceService {
   FenceService(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config, PartnerLink& link,
                Outputs outputs);
 
-  // Returns false if the command is not about fencing.
-  bool run(const Command& command);
+  void start_round(StartFence how);
+  void cancel_round(CancelFence how) { fencer_.cancel(how.withdraw_poison); }
+  void abandon_round() { fencer_.abandon(); }
+  void query_power() { monitor_.query_power(); }
+  void restore_power();
   // After config.fencing has changed. Only while at_rest().
   void reconfigure() { monitor_.configure(config_->fencing.devices); }
   CommandReply test(const std::string& device);
@@ -33,7 +36,6 @@ class FenceService {
   void describe(control::v1::StatusReply& reply) const;
 
  private:
-  void start_round(StartFence how);
   void log(Severity severity, std::string kind, std::string text, ParameterList fields = {}) const;
   void log_step(const FenceStep& step) const;
   void log_health(const FenceDevice& device) const;

@@ -1,0 +1,13 @@
+#pragma once
+
+namespace hapair {
+
+// A visitor made of lambdas. std::visit does not compile if one alternative has none.
+template <class... Cases>
+struct Overloaded : Cases... {
+  using Cases::operator()...;
+};
+template <class... Cases>
+Overloaded(Cases...) -> Overloaded<Cases...>;
+
+}  // namespace hapair
