@@ -147,8 +147,9 @@ bool Engine::make_permit(Instant now, PoolIndex index, PoolEvent event) {
     case PoolState::failed:
       return true;
   }
-  if (permit) pool.permit = std::move(permit);
-  return pool.permit.has_value();
+  if (!permit) return false;
+  pool.permit = std::move(permit);
+  return true;
 }
 
 bool Engine::holds(Guard guard, PoolIndex index) const {
