@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -13,6 +12,7 @@
 #include <thread>
 
 #include "agent/os/printable.h"
+#include "agent/os/spawn.h"
 
 namespace hapair::drills {
 
@@ -29,23 +29,13 @@ std::expected<LineSession, std::string> LineSession::start(const std::vector<std
   session.out_ = Fd(from[0]);
   const Fd its_out(from[1]);
   session.errors_ = Fd(::memfd_create("hapair-drill-errors", MFD_CLOEXEC));
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_adddup2(&actions, its_in.get(), STDIN_FILENO);
-  ::posix_spawn_file_actions_adddup2(&actions, its_out.get(), STDOUT_FILENO);
-  ::posix_spawn_file_actions_adddup2(&actions, session.errors_.get(), STDERR_FILENO);
-  // To itself: it is open there.
-  if (inherited >= 0) ::posix_spawn_file_actions_adddup2(&actions, inherited, inherited);
-  std::vector<char*> argv;
-  argv.reserve(words.size() + 1);
-  for (const std::string& word : words) argv.push_back(const_cast<char*>(word.c_str()));
-  argv.push_back(nullptr);
-  const int error = ::posix_spawn(&session.pid_, argv.front(), &actions, nullptr, argv.data(), environ);
-  ::posix_spawn_file_actions_destroy(&actions);
-  if (error != 0) {
-    errno = error;
+  const auto pid = agent::spawn(
+      {.argv = words, .in = its_in.get(), .out = its_out.get(), .err = session.errors_.get(), .keep_open = inherited});
+  if (!pid) {
+    errno = pid.error();
     return std::unexpected(errno_text(words.front()));
   }
+  session.pid_ = *pid;
   return session;
 }
 

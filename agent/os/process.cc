@@ -1,8 +1,6 @@
 #include "agent/os/process.h"
 
 #include <fcntl.h>
-#include <sched.h>
-#include <spawn.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
@@ -19,6 +17,7 @@
 #include "agent/os/capture.h"
 #include "agent/os/printable.h"
 #include "agent/os/process_table.h"
+#include "agent/os/spawn.h"
 #include "ccm/base/check.h"
 
 namespace hapair::agent {
@@ -52,52 +51,6 @@ std::expected<Fd, int> file_of(const std::string& bytes) {
   return fd;
 }
 
-std::vector<char*> pointers_to(const std::vector<std::string>& strings) {
-  std::vector<char*> pointers;
-  pointers.reserve(strings.size() + 1);
-  for (const std::string& string : strings) pointers.push_back(const_cast<char*>(string.c_str()));
-  pointers.push_back(nullptr);
-  return pointers;
-}
-
-class SpawnActions {
- public:
-  SpawnActions(int in, int out, int err) {
-    posix_spawn_file_actions_init(&files_);
-    posix_spawn_file_actions_adddup2(&files_, in, STDIN_FILENO);
-    posix_spawn_file_actions_adddup2(&files_, out, STDOUT_FILENO);
-    posix_spawn_file_actions_adddup2(&files_, err, STDERR_FILENO);
-    posix_spawn_file_actions_addclosefrom_np(&files_, STDERR_FILENO + 1);
-    posix_spawnattr_init(&attributes_);
-    sigset_t none;
-    sigemptyset(&none);
-    posix_spawnattr_setsigmask(&attributes_, &none);
-    sigset_t all;
-    sigfillset(&all);
-    sigdelset(&all, SIGKILL);
-    sigdelset(&all, SIGSTOP);
-    posix_spawnattr_setsigdefault(&attributes_, &all);
-    // Whatever priority the agent runs at is not for the programs it starts.
-    const sched_param ordinary{};
-    posix_spawnattr_setschedpolicy(&attributes_, SCHED_OTHER);
-    posix_spawnattr_setschedparam(&attributes_, &ordinary);
-    posix_spawnattr_setflags(
-        &attributes_, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSCHEDULER);
-  }
-  SpawnActions(const SpawnActions&) = delete;
-  SpawnActions& operator=(const SpawnActions&) = delete;
-  ~SpawnActions() {
-    posix_spawn_file_actions_destroy(&files_);
-    posix_spawnattr_destroy(&attributes_);
-  }
-  [[nodiscard]] const posix_spawn_file_actions_t* files() const { return &files_; }
-  [[nodiscard]] const posix_spawnattr_t* attributes() const { return &attributes_; }
-
- private:
-  posix_spawn_file_actions_t files_{};
-  posix_spawnattr_t attributes_{};
-};
-
 struct Spawned {
   int pid = 0;
   Fd pidfd;
@@ -105,7 +58,7 @@ struct Spawned {
   Fd err;
 };
 
-std::expected<Spawned, int> spawn(const ProcessSpec& spec) {
+std::expected<Spawned, int> spawn_with_pipes(const ProcessSpec& spec) {
   auto input = file_of(spec.input);
   if (!input) return std::unexpected(input.error());
   auto out = make_pipe();
@@ -114,14 +67,15 @@ std::expected<Spawned, int> spawn(const ProcessSpec& spec) {
   if (!err) return std::unexpected(err.error());
   std::vector<std::string> words = spec.argv;
   if (spec.may_hang) words.insert(words.begin(), {"/bin/sh", "-c", R"(exec "$0" "$@")"});
-  const auto argv = pointers_to(words);
-  const auto environment = pointers_to(spec.environment);
-  const SpawnActions actions(input->get(), out->write_end.get(), err->write_end.get());
+  const auto pid = spawn({.argv = std::move(words),
+                          .environment = spec.environment,
+                          .in = input->get(),
+                          .out = out->write_end.get(),
+                          .err = err->write_end.get(),
+                          .isolated = true});
+  if (!pid) return std::unexpected(pid.error());
   Spawned spawned;
-  // glibc's posix_spawn is vfork-like: it returns when the child's exec has worked or failed, and says which.
-  const int error =
-      ::posix_spawn(&spawned.pid, argv[0], actions.files(), actions.attributes(), argv.data(), environment.data());
-  if (error != 0) return std::unexpected(error);
+  spawned.pid = *pid;
   spawned.pidfd = Fd(static_cast<int>(::syscall(SYS_pidfd_open, spawned.pid, 0)));
   if (!spawned.pidfd.valid()) {
     const int pidfd_error = errno;
@@ -165,7 +119,7 @@ class SystemProcess final : public RunningProcess {
     result_.started_at = runner.clock_->now();
     token_ = runner.ledger_.begin(spec_.what);
     if (!token_.empty()) spec_.environment.push_back(ActionLedger::setting_of(token_));
-    auto spawned = spawn(spec_);
+    auto spawned = spawn_with_pipes(spec_);
     if (!spawned) {
       result_.end = ProcessResult::End::could_not_start;
       result_.code = spawned.error();

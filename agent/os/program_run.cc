@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -10,6 +9,7 @@
 #include <array>
 #include <csignal>
 
+#include "agent/os/spawn.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::cli {
@@ -21,20 +21,9 @@ std::expected<Ran, std::string> run_program(const std::vector<std::string>& word
   const Fd out(ends[0]);
   Fd in(ends[1]);
   const bool errors = output == Output::errors;
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  ::posix_spawn_file_actions_adddup2(&actions, in.get(), errors ? STDERR_FILENO : STDOUT_FILENO);
-  ::posix_spawn_file_actions_addopen(&actions, errors ? STDOUT_FILENO : STDERR_FILENO, "/dev/null", O_WRONLY, 0);
-  std::vector<char*> argv;
-  argv.reserve(words.size() + 1);
-  for (const std::string& word : words) argv.push_back(const_cast<char*>(word.c_str()));
-  argv.push_back(nullptr);
-  pid_t pid = 0;
-  const int error = ::posix_spawn(&pid, argv.front(), &actions, nullptr, argv.data(), environ);
-  ::posix_spawn_file_actions_destroy(&actions);
-  if (error != 0) {
-    errno = error;
+  const auto pid = agent::spawn({.argv = words, .out = errors ? -1 : in.get(), .err = errors ? in.get() : -1});
+  if (!pid) {
+    errno = pid.error();
     return std::unexpected(errno_text(words.front()));
   }
   in.reset();
@@ -50,8 +39,8 @@ std::expected<Ran, std::string> run_program(const std::vector<std::string>& word
     if (n > 0) ran.said.append(bytes.data(), static_cast<std::size_t>(n));
     ran.ended = n <= 0;
   }
-  if (!ran.ended) ::kill(pid, SIGKILL);
-  ::waitpid(pid, &ran.status, ran.ended ? 0 : WNOHANG);
+  if (!ran.ended) ::kill(*pid, SIGKILL);
+  ::waitpid(*pid, &ran.status, ran.ended ? 0 : WNOHANG);
   return ran;
 }
 

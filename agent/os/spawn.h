@@ -1,0 +1,28 @@
+// Starts another program. The callers read from it and wait for it in their own ways.
+#pragma once
+
+#include <sys/types.h>
+
+#include <expected>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace hapair::agent {
+
+struct SpawnSpec {
+  std::vector<std::string> argv;                          // argv[0] is the program's absolute path
+  std::optional<std::vector<std::string>> environment{};  // nothing: this process's own
+  // Its standard descriptors; -1 is /dev/null.
+  int in = -1;
+  int out = -1;
+  int err = -1;
+  int keep_open = -1;  // one more descriptor, under the same number; not with `isolated`
+  // It gets its own session, no other descriptors, default signals and ordinary scheduling.
+  bool isolated = false;
+};
+
+// Returns when the program's exec has succeeded. The error is an errno value.
+std::expected<pid_t, int> spawn(const SpawnSpec& spec);
+
+}  // namespace hapair::agent
