@@ -31,7 +31,7 @@ class NewCode(unittest.TestCase):
 
     def test_tests_need_no_types_and_old_files_are_left_alone(self):
         done = lint({"tests/host/helper.py": UNTYPED, "deploy/demo/demonstration.py": UNUSED_IMPORT,
-                     "agent/dashboard/page/page.js": "missing();\n"})
+                     "agent/dashboard/page/js/state.js": "missing();\n"})
         self.assertEqual(done.returncode, 0, done.stdout)
         self.assertIn("1 by flake8, 0 by mypy, 0 by ESLint", done.stdout)
 

@@ -1,0 +1,69 @@
+// --- nodes and pools ---
+
+function createNode() {
+  const phases = make("ol", "phases", ...PHASES.map(() => make("li")));
+  phases.setAttribute("aria-hidden", "true");
+  const word = make("span", "word", dot(), make("span", "state"));
+  return make("article", "card", make("div", "node-head", make("h2"), word, make("span", "dim")), phases, make("p", "phase"), make("ul", "pools"));
+}
+
+function showNode(card, node) {
+  say(card.querySelector("h2"), node.name);
+  tone(card, node.tone);
+  say(card.querySelector(".state"), node.word);
+  say(card.querySelector(".node-head .dim"), node.note);
+  const reached = PHASES.indexOf(node.phase);
+  card.querySelector(".phases").hidden = !node.booting;
+  card.querySelectorAll(".phases li").forEach((li, i) => li.classList.toggle("reached", i <= reached));
+  say(card.querySelector(".phase"), `${node.stale ? "Last seen" : "Node"}: ${PHASE_WORDS[node.phase] || node.phase || "unknown"}`);
+  const pools = status.pools.filter((pool) => nodeOf(pool) === node.name);
+  reconcile(card.querySelector(".pools"), pools, (pool) => pool.name, createPool, showPool);
+}
+
+function createPool(pool) {
+  const button = make("button");
+  button.type = "button";
+  button.addEventListener("click", () => askToMove(pool.name));
+  const word = make("span", "word", dot(), make("span", "state"));
+  return make("li", "pool", make("div", "pool-head", make("h3", "", pool.name), word, button), make("p", "facts"), make("p", "reason"), make("ul", "resources"));
+}
+
+function showPool(li, pool) {
+  tone(li, poolTone(pool));
+  say(li.querySelector(".state"), poolWord(pool));
+  li.querySelector(".word").classList.toggle("busy", !SETTLED.includes(pool.state) && pool.state !== "failed");
+  const facts = [nodeOf(pool) === pool.home ? "at home" : `home is ${pool.home}`];
+  if (pool.since_ns > 0) facts.push(`for ${duration(status.now_ns - pool.since_ns)}`);
+  if (pool.giveback_due_ns !== null) facts.push(`giveback in ${duration(pool.giveback_due_ns - status.now_ns)}`);
+  if (pool.leased) facts.push("under a lease");
+  if (pool.expiry_ns !== null) facts.push(`the partner's lease expires in ${duration(pool.expiry_ns - status.now_ns)}`);
+  facts.push(`epoch ${pool.epoch}`);
+  say(li.querySelector(".facts"), facts.join(" · "));
+  say(li.querySelector(".reason"), poolTone(pool) === "good" ? "" : pool.reason);
+  const button = li.querySelector("button");
+  const move = moveOf(pool);
+  button.hidden = !greeting.actions || !move;
+  if (move) say(button, move.label);
+  // Of a pool that is elsewhere nothing runs here, and that is no news.
+  const shown = HERE.includes(pool.state) ? pool.resources : [];
+  reconcile(li.querySelector(".resources"), shown, (resource) => resource.name, () => make("li", "", dot(), make("span")), (item, resource) => {
+    const tones = { running: "good", failed: "bad", stopped: "none", unknown: "none" };
+    tone(item, tones[resource.state] || "wary");
+    item.classList.toggle("busy", resource.state === "starting" || resource.state === "stopping");
+    say(item.lastChild, resource.state === "running" ? resource.name : `${resource.name} ${resource.state}`);
+  });
+}
+
+function showNodes() {
+  const partner = status.partner_status;
+  const [word, partnerTone] = verdictOf(partner.verdict);
+  const reported = partnerTone === "good" && partner.node_state;
+  const nodes = [
+    { name: status.node, tone: nodeTone(status.state), word: status.state.replaceAll("-", " "), note: "this node", phase: status.ccm ? status.ccm.phase : "" },
+    {
+      name: status.partner, tone: reported ? nodeTone(reported) : partnerTone, word: reported ? reported.replaceAll("-", " ") : word,
+      note: "partner", phase: partner.phase, stale: UNSEEN.includes(partner.verdict), booting: partner.verdict === "rebooted",
+    },
+  ].sort((a, b) => (a.name < b.name ? -1 : 1)); // the same order on both nodes' pages
+  reconcile(byId("nodes"), nodes, (node) => node.name, createNode, showNode);
+}
