@@ -26,6 +26,10 @@ function(hapair_compile name)
     set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 24)
   endif()
   hapair_precompile(${name} "${level}" ${ARG_HEADERS})
+  # For tests/lint/layers.
+  file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  string(REPLACE ";" " " row "${name}|${folder}|${ARG_LINKS}|${ARG_PUBLIC_LINKS}")
+  set_property(GLOBAL APPEND_STRING PROPERTY hapair_targets "${row}\n")
 endfunction()
 
 function(hapair_library name)
