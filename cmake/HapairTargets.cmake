@@ -32,6 +32,22 @@ function(hapair_compile name)
   set_property(GLOBAL APPEND_STRING PROPERTY hapair_targets "${row}\n")
 endfunction()
 
+# Compiles the target's sources in one batch for each folder of agent/core. A simulator mutant replaces a whole batch.
+# The sources in arbiter share file-local names.
+function(hapair_batch_by_folder name)
+  if(NOT HAPAIR_UNITY)
+    return()
+  endif()
+  set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
+  get_target_property(sources ${name} SOURCES)
+  foreach(source ${sources})
+    get_filename_component(source ${source} ABSOLUTE)
+    if(source MATCHES "/agent/core/([a-z]+)/[^/]+$" AND NOT CMAKE_MATCH_1 STREQUAL "arbiter")
+      set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${CMAKE_MATCH_1})
+    endif()
+  endforeach()
+endfunction()
+
 function(hapair_library name)
   cmake_parse_arguments(ARG "UNITY;OPTIMISED;FRONT_END" "" "HEADERS;SOURCES;LINKS;PUBLIC_LINKS" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})

@@ -18,12 +18,9 @@ constexpr Duration kRewriteAfter = std::chrono::seconds(1);
 }  // namespace
 
 Engine::Engine(EngineConfig config)
-    : config_(std::move(config)),
-      own_side_(ccm::side_of(config_.self, config_.partner)),
-      next_decision_(config_.first_decision) {
+    : config_(std::move(config)), out_(config_, {config_.policy.cluster_decides, by_quorum()}) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
   for (const PoolPlan& pool : config_.pools) {
-    names_.push_back(pool.name);
     pools_.emplace_back(pool);
     PoolDurable entry;
     entry.pool = pool.name;
@@ -35,16 +32,15 @@ Engine::Engine(EngineConfig config)
 }
 
 EngineOutput Engine::step(Instant now, const Event& event) {
-  out_ = EngineOutput{};
   if (config_.policy.silence > Duration{}) silence_.on_step(now, next_wakeup());
   last_step_ = now;
   std::visit([this, now](const auto& e) { on(now, e); }, event);
   if (const auto* command = std::get_if<OperatorCommand>(&event)) {
-    for (Record& each : out_.records) each.fields.emplace_back("by", command->by);
+    out_.tag_events("by", command->by);
   }
   if (started_ && !offline_) settle(now);
   finish(now);
-  return std::exchange(out_, EngineOutput{});
+  return out_.take();
 }
 
 // What every step ends with: one write for all that changed, the phase, the page.
@@ -57,7 +53,7 @@ void Engine::finish(Instant now) {
     wanted_.boot_id = boot_id_;
     ++generation_;
     in_flight_ = PersistRequest{generation_, wanted_};
-    out_.persist = in_flight_;
+    out_.persist(*in_flight_);
   }
   if (started_ && !offline_) set_phase();
   publish_changes(now);
@@ -69,7 +65,7 @@ void Engine::on(Instant now, const Started& event) {
   started_at_ = now;
   boot_id_ = event.boot_id;
   for (Pool& pool : pools_) pool.since = now;
-  const std::uint64_t decision = new_decision();
+  const std::uint64_t decision = out_.new_decision();
   if (event.record_problem) {
     offline_ = true;
     offline_reason_ = *event.record_problem;
@@ -169,7 +165,7 @@ void Engine::on(Instant now, const PartnerAssessed& event) {
     case Verdict::unreachable:
       break;
   }
-  partner_decision_ = new_decision();
+  partner_decision_ = out_.new_decision();
   if (before != assessment_.verdict) {
     for (Pool& pool : pools_) {
       pool.giveback_refused = false;
@@ -195,7 +191,9 @@ void Engine::on(Instant now, const PartnerBlock& event) {
 }
 
 void Engine::take_block(Instant now, const PartnerBlock& event) {
-  const auto view = read_block(event.block, names_);
+  std::vector<PoolName> names;
+  for (const PoolPlan& pool : config_.pools) names.push_back(pool.name);
+  const auto view = read_block(event.block, names);
   if (!view) return;
   if (partner_down_proven_) {
     unheeded_ = view;
@@ -300,7 +298,7 @@ void Engine::on(Instant now, const ActionDone& event) {
 
 void Engine::take_sequence(Instant now, PoolIndex index, const PoolSequence::Output& output) {
   for (const RunAction& run : output.runs) {
-    out_.commands.emplace_back(RunResource{{index, run.resource}, run.action, run.timeout});
+    out_.send(RunResource{{index, run.resource}, run.action, run.timeout});
   }
   record_notes(now, index, output);
   if (!output.outcome) return;
@@ -362,7 +360,7 @@ void Engine::on(Instant now, const ShutdownAsked& /*event*/) {
   if (shutting_down_) return;
   shutting_down_ = true;
   shutdown_at_ = now;
-  const std::uint64_t decision = new_decision();
+  const std::uint64_t decision = out_.new_decision();
   record(now, Severity::notice, "shutdown", std::nullopt, decision,
          hands_over() ? fmt::format("hapaird on {} is stopping and hands its pools over to {}", config_.self.view(),
                                     config_.partner.view())
@@ -459,7 +457,5 @@ bool Engine::may_exit() const {
 const PartnerPool* Engine::partner_pool(PoolIndex index) const { return partner_ ? &partner_->pools[index] : nullptr; }
 
 bool Engine::partner_able() const { return assessment_.verdict == Verdict::alive && partner_ready(); }
-
-std::uint64_t Engine::new_decision() { return next_decision_++; }
 
 }  // namespace hapair::agent

@@ -23,6 +23,7 @@
 #include "agent/core/fencing/fence_coordinator.h"
 #include "agent/core/fencing/power_poll.h"
 #include "agent/core/fencing/tie_break.h"
+#include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
@@ -358,7 +359,7 @@ class Engine {
   [[nodiscard]] std::string inhibition_text() const;
   void recall_inhibitions(Instant now, const DurableState& kept);
   void end_inhibitions(Instant now);
-  void end_inhibition(Instant now, Inhibited what, const std::string& how);
+  std::string end_inhibition(Instant now, Inhibited what, const std::string& how);
   void apply_maintenance(Instant now);
   void note_partner_maintenance(Instant now);
   [[nodiscard]] WallTime wall(Instant now) const;
@@ -443,10 +444,11 @@ class Engine {
   [[nodiscard]] Epoch held_epoch(PoolIndex index) const;
   [[nodiscard]] Epoch epoch_to_claim(PoolIndex index) const;
   [[nodiscard]] bool partner_able() const;  // alive, its agent answers, and it does not leave
-  std::uint64_t new_decision();
 
   EngineConfig config_;
-  std::vector<PoolName> names_;
+  Outbox out_;
+  FenceCoordinator fence_;
+  PowerPoll power_;
   std::vector<Pool> pools_;
   BootId boot_id_;
   bool started_ = false;
@@ -456,7 +458,6 @@ class Engine {
   bool shutting_down_ = false;
   Instant started_at_;
   Instant shutdown_at_;
-  ccm::PairSide own_side_;
   LeaseGround ground_;
   std::optional<QuorumLook> quorum_look_;  // the newest
   Instant quorum_look_at_;                 // the next one is due
@@ -511,8 +512,6 @@ class Engine {
   };
   DownWord down_word_;  // the one by which it is proven
 
-  FenceCoordinator fence_;
-  PowerPoll power_;
   Silence silence_;
   Instant last_step_;
   std::optional<FenceReport> last_fence_;
@@ -528,14 +527,12 @@ class Engine {
   // Since when this node has seen nothing: its own CCM was gone, and the partner was not seen since.
   std::optional<Instant> blind_since_;
 
-  std::uint64_t next_decision_;
   std::uint64_t serial_ = 1;
   PublishedView shown_;
   std::uint64_t shown_saw_serial_ = 0;
   std::uint64_t shown_saw_life_ = 0;
   std::optional<ccm::BootPhase> phase_;
   std::vector<std::uint64_t> rows_taken_;
-  EngineOutput out_;
 };
 
 }  // namespace hapair::agent

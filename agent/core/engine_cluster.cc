@@ -38,7 +38,7 @@ void Engine::command_promote(Instant now, const OperatorCommand& command) {
   const bool comes_here = pool.ordered && (pool.state == PoolState::acquiring || pool.state == PoolState::starting ||
                                            pool.state == PoolState::serving);
   if (comes_here) {
-    out_.reply = CommandReply{true, fmt::format("promotion of {} is already requested", name), pool.decision};
+    out_.reply(CommandReply{true, fmt::format("promotion of {} is already requested", name), pool.decision});
     return;
   }
   pool.ordered = true;
@@ -48,11 +48,11 @@ void Engine::command_promote(Instant now, const OperatorCommand& command) {
   pool.ordered_above = std::max(pool.ordered_above, command.above);
   pool.failed_here = false;
   pool.takeover_refused = false;
-  pool.decision = new_decision();
+  pool.decision = out_.new_decision();
   pool.decided_at = now;
   record(now, Severity::notice, "command", index, pool.decision,
          fmt::format("{}: promotion requested by {}", name, command.by));
-  out_.reply = CommandReply{true, fmt::format("promotion of {} started", name), pool.decision};
+  out_.reply(CommandReply{true, fmt::format("promotion of {} started", name), pool.decision});
 }
 
 Epoch Engine::known_epoch(PoolIndex index) const {
@@ -76,7 +76,7 @@ Epoch Engine::epoch_to_claim(PoolIndex index) const {
   // And, of a pool that this node let go of, above what the partner claimed and took when its lease was over.
   if (config_.policy.lease_arbiter != LeaseArbiter::none && wanted_.pools[index].released) claim = claim.next();
   // Two that do not hear each other never come to the same: the one side's are odd, the other's even.
-  const bool other_sides = claim.value() % 2 == (own_side_ == ccm::PairSide::lower ? 0 : 1);
+  const bool other_sides = claim.value() % 2 == (config_.own_side() == ccm::PairSide::lower ? 0 : 1);
   return other_sides ? claim.next() : claim;
 }
 
@@ -93,7 +93,7 @@ void Engine::command_demote(Instant now, const OperatorCommand& command) {
   Pool& pool = pools_[index];
   const std::string_view name = plan(index).name.view();
   if (pool.ordered || pool.state == PoolState::failed) {
-    pool.decision = new_decision();
+    pool.decision = out_.new_decision();
     pool.decided_at = now;
     record(now, Severity::notice, "command", index, pool.decision,
            fmt::format("{}: demotion requested by {}", name, command.by));
@@ -102,7 +102,7 @@ void Engine::command_demote(Instant now, const OperatorCommand& command) {
   pool.unwanted = true;
   pool.order_until.reset();
   if (pool.state == PoolState::failed) fire(now, index, PoolEvent::cluster_demote, pool.decision);
-  out_.reply = CommandReply{true, fmt::format("demotion of {} accepted", name), pool.decision};
+  out_.reply(CommandReply{true, fmt::format("demotion of {} accepted", name), pool.decision});
 }
 
 // What operators ask for elsewhere is asked of the cluster here; true: it was refused.
@@ -281,7 +281,7 @@ void Engine::tell_cluster(Instant now) {
   ClusterWord word = config_.policy.asks_for_fences ? ClusterWord::fence : ClusterWord::look;
   if (down) word = ClusterWord::down;
   record(now, Severity::notice, "cluster-told", std::nullopt, partner_decision_, cluster_words(word));
-  out_.commands.emplace_back(TellCluster{word});
+  out_.send(TellCluster{word});
 }
 
 std::string Engine::cluster_words(ClusterWord word) const {

@@ -77,10 +77,10 @@ void Engine::refuse(Instant now, const OperatorCommand& command, const std::stri
     const bool meant = command.pools.empty() || std::ranges::find(command.pools, i) != command.pools.end();
     if (meant) fields.emplace_back("state." + plan(i).name.text(), text_of(pools_[i].state));
   }
-  const std::uint64_t decision = new_decision();
+  const std::uint64_t decision = out_.new_decision();
   record(now, Severity::notice, "command-refused", std::nullopt, decision,
          fmt::format("{} by {} refused: {}", name_of(command), command.by, why), std::move(fields));
-  out_.reply = CommandReply{false, why, decision};
+  out_.reply(CommandReply{false, why, decision});
 }
 
 std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force) const {
@@ -178,7 +178,7 @@ void Engine::command_takeover(Instant now, const OperatorCommand& command) {
     if (i >= pools_.size()) return refuse(now, command, "no such pool");
     if (const auto why = takeover_refusal(i, command.force)) return refuse(now, command, *why);
   }
-  const std::uint64_t decision = new_decision();
+  const std::uint64_t decision = out_.new_decision();
   std::string names;
   for (const PoolIndex i : chosen) names += (names.empty() ? "" : ", ") + plan(i).name.text();
   std::string how;
@@ -205,7 +205,7 @@ void Engine::command_takeover(Instant now, const OperatorCommand& command) {
     fire(now, i, command.force && !retry ? PoolEvent::operator_force : PoolEvent::operator_takeover, decision);
     pools_[i].start_wanted = retry;
   }
-  out_.reply = CommandReply{true, fmt::format("takeover of {} started", names), decision};
+  out_.reply(CommandReply{true, fmt::format("takeover of {} started", names), decision});
 }
 
 std::string Engine::deaf_text() const {
@@ -258,7 +258,7 @@ void Engine::command_giveback(Instant now, const OperatorCommand& command) {
     if (i >= pools_.size()) return refuse(now, command, "no such pool");
     if (const auto why = giveback_refusal(i)) return refuse(now, command, *why);
   }
-  const std::uint64_t decision = new_decision();
+  const std::uint64_t decision = out_.new_decision();
   std::string names;
   for (const PoolIndex i : chosen) names += (names.empty() ? "" : ", ") + plan(i).name.text();
   record(now, Severity::notice, "command", std::nullopt, decision,
@@ -274,10 +274,10 @@ void Engine::command_giveback(Instant now, const OperatorCommand& command) {
       fire(now, i, PoolEvent::operator_giveback, decision);
     }
   }
-  out_.reply = CommandReply{true,
-                            fmt::format("giveback of {} to {} started{}", names, config_.partner.view(),
-                                        asks ? "; veto checks run first" : ""),
-                            decision};
+  out_.reply(CommandReply{true,
+                          fmt::format("giveback of {} to {} started{}", names, config_.partner.view(),
+                                      asks ? "; veto checks run first" : ""),
+                          decision});
 }
 
 // Why the word of an operator is not enough: whatever was seen of the partner, or may have been missed, is against it.
@@ -321,7 +321,7 @@ std::optional<std::string> Engine::confirm_down_refusal(Instant now, const Opera
 // well.
 void Engine::command_confirm_down(Instant now, const OperatorCommand& command) {
   if (const auto why = confirm_down_refusal(now, command)) return refuse(now, command, *why);
-  const std::uint64_t decision = new_decision();
+  const std::uint64_t decision = out_.new_decision();
   record(now, Severity::warning, "confirmed-down", std::nullopt, decision,
          fmt::format("{} confirmed manually that {} is down; taking over its pools without fencing", command.by,
                      config_.partner.view()));
@@ -340,29 +340,29 @@ void Engine::command_confirm_down(Instant now, const OperatorCommand& command) {
       fire(now, i, PoolEvent::operator_takeover, decision);
     }
   }
-  out_.reply =
-      CommandReply{true, fmt::format("{} is confirmed down; taking over its pools", config_.partner.view()), decision};
+  out_.reply(
+      CommandReply{true, fmt::format("{} is confirmed down; taking over its pools", config_.partner.view()), decision});
 }
 
 void Engine::command_reset(Instant now, const OperatorCommand& command) {
   if (!offline_) return refuse(now, command, "this node's ownership record is valid; there is nothing to reset");
   if (dropped_)
     return refuse(now, command, "the ownership record is valid, but the configuration is not: " + node_reason().text());
-  const std::uint64_t decision = new_decision();
+  const std::uint64_t decision = out_.new_decision();
   record(now, Severity::warning, "command", std::nullopt, decision,
          fmt::format(
              "{} discarded the unreadable ownership record ({}); this node will learn the pool owners from its partner",
              command.by, offline_reason_));
   offline_ = false;
   offline_reason_.clear();
-  out_.commands.emplace_back(DiscardRecord{});
+  out_.send(DiscardRecord{});
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].decision = decision;
     pools_[i].decided_at = now;
     pools_[i].lease.past_unknown = true;
     take_sequence(now, i, pools_[i].sequence.probe(now));
   }
-  out_.reply = CommandReply{true, "ownership record discarded; probing the pools and asking the partner", decision};
+  out_.reply(CommandReply{true, "ownership record discarded; probing the pools and asking the partner", decision});
 }
 
 }  // namespace hapair::agent

@@ -18,7 +18,7 @@ void Engine::follow_arms(PoolIndex index) {
   if (mine.owner != config_.partner || mine.armed != mine.epoch || !holds) disarm(index);
   if (!may_arm(index)) return;
   const Lease& lease = pools_[index].lease;
-  const bool decided = lease.learnt && lease.known && lease.known->value.owner == ccm::other(own_side_) &&
+  const bool decided = lease.learnt && lease.known && lease.known->value.owner == ccm::other(config_.own_side()) &&
                        lease.known->value.epoch >= partner->epoch;
   if (by_quorum() ? !partner_in_ring() : !decided) return;
   PoolDurable& record = draft(index);
@@ -105,7 +105,7 @@ void Engine::refuse_unprovable(Instant now, PoolIndex index) {
 void Engine::take_claim(Instant now, PoolIndex index) {
   Pool& pool = pools_[index];
   const ccm::OwnershipDecision& decided = *pool.lease.known;
-  if (pool.state != PoolState::fencing || decided.value.owner != own_side_ ||
+  if (pool.state != PoolState::fencing || decided.value.owner != config_.own_side() ||
       decided.value.epoch < durable(index).claim) {
     return;
   }

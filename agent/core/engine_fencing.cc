@@ -46,7 +46,7 @@ TieBreak Engine::tie_break() const {
   assumed.fence_delay = {};
   return {.own = fence_timing(policy),
           .partner = partner_ && partner_->fence_timing ? *partner_->fence_timing : fence_timing(assumed),
-          .name_sorts_first = own_side_ == ccm::PairSide::lower,
+          .name_sorts_first = config_.own_side() == ccm::PairSide::lower,
           .delay_configured = policy.fence_delay > Duration{},
           .own_link_down = silence_.own_link_was_down()};
 }
@@ -93,12 +93,12 @@ void Engine::settle_fence(Instant now) {
     claims.need_fence |= needs_fence(now, i);
   }
   const FenceCoordinator::Actions actions = fence_.set_claims(claims);
-  if (actions.cancel) out_.commands.emplace_back(*actions.cancel);
+  if (actions.cancel) out_.send(*actions.cancel);
   if (actions.refund && !wanted_.fences.empty()) {
     dirty_ = true;
     wanted_.fences.pop_back();
   }
-  if (power_.update(now, wants_power_state())) out_.commands.emplace_back(QueryPower{});
+  if (power_.update(now, wants_power_state())) out_.send(QueryPower{});
 }
 
 void Engine::fence_if_wanted(Instant now) {
@@ -146,7 +146,7 @@ void Engine::on(Instant now, const PowerQueried& event) {
       now,
       {.result = FenceResult::confirmed, .device = event.device, .reason = "", .took = event.took, .by_query = true},
       proven);
-  out_.commands.emplace_back(RestorePower{});
+  out_.send(RestorePower{});
 }
 
 // The outage that hid the device may have hidden the partner too. Its heartbeats get time to return, and in a lasting
@@ -156,7 +156,7 @@ void Engine::on(Instant now, const FenceDeviceBack& /*event*/) {
   const bool mutual = assessment_.verdict == Verdict::unreachable;
   if (!silence_.restart(now, mutual ? split_cycle(tie_break()) : Duration{})) return;
   fence_.hurry(now);
-  if (fence_.cancel()) out_.commands.emplace_back(CancelFence{});
+  if (fence_.cancel()) out_.send(CancelFence{});
 }
 
 // Two nodes that cannot see each other, and come up again each time, would go on shooting each other for ever.
@@ -422,7 +422,7 @@ void Engine::start_fence_round(Instant now) {
          fmt::format("fencing {}: attempt {} of {}", config_.partner.view(), fence_.attempt(),
                      config_.policy.fence_attempts));
   const bool first = fence_.attempt() == 1 && !fence_.failing();
-  out_.commands.emplace_back(StartFence{.in_turn = first && assessment_.verdict == Verdict::unreachable});
+  out_.send(StartFence{.in_turn = first && assessment_.verdict == Verdict::unreachable});
 }
 
 }  // namespace hapair::agent

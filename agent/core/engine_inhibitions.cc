@@ -197,7 +197,7 @@ void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
   record(now, Severity::warning, "inhibited", std::nullopt, 0,
          fmt::format("{}. Set by {}: {}", text, command.by, command.reason),
          {{"what", std::string(text_of(command.what))}});
-  out_.reply = CommandReply{true, text, 0};
+  out_.reply(CommandReply{true, text, 0});
 }
 
 void Engine::command_allow(Instant now, const OperatorCommand& command) {
@@ -211,11 +211,10 @@ void Engine::command_allow(Instant now, const OperatorCommand& command) {
             : fmt::format("{} is not {} here", text_of(command.what),
                           command.what == Inhibited::maintenance ? "on" : "disabled"));
   }
-  end_inhibition(now, command.what, "requested by " + command.by);
-  out_.reply = CommandReply{true, out_.records.back().text, 0};
+  out_.reply({true, end_inhibition(now, command.what, "requested by " + command.by), 0});
 }
 
-void Engine::end_inhibition(Instant now, Inhibited what, const std::string& how) {
+std::string Engine::end_inhibition(Instant now, Inhibited what, const std::string& how) {
   wanted_.inhibitions[static_cast<std::size_t>(what)] = {};
   dirty_ = true;
   std::string text;
@@ -236,6 +235,7 @@ void Engine::end_inhibition(Instant now, Inhibited what, const std::string& how)
   }
   record(now, Severity::notice, "inhibition-ended", std::nullopt, 0, fmt::format("{}: {}", text, how),
          {{"what", std::string(text_of(what))}});
+  return fmt::format("{}: {}", text, how);
 }
 
 void Engine::end_inhibitions(Instant now) {

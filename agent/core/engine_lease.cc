@@ -169,7 +169,8 @@ void Engine::take_own(Instant now, PoolIndex index) {
   Lease& lease = pool.lease;
   const ccm::OwnershipDecision& known = *lease.known;
   const bool runs = pool.state == PoolState::serving || (pool.state == PoolState::probing && bound(index));
-  if (!runs || lease.mine || known.value.owner != own_side_ || known.value.epoch < wanted_.pools[index].epoch) return;
+  if (!runs || lease.mine || known.value.owner != config_.own_side() || known.value.epoch < wanted_.pools[index].epoch)
+    return;
   lease.mine = known;
   lease.looked = now;
   lease.look_at = now;
@@ -232,11 +233,11 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
   const bool leaves = shutting_down_ && hands_over() && lease.awaited;
   if (!claimed && !leaves && (!over || now < *over)) return false;
   if (pool.state == PoolState::probing && !lease.awaited) return false;
-  const std::uint64_t decision = next_decision_;
+  const std::uint64_t decision = out_.next_decision();
   const std::string why = why_no_lease(now, index);
   lease.taken = claimed;
   if (!fire(now, index, PoolEvent::lease_lost, decision)) return false;
-  ++next_decision_;
+  out_.use_decision(decision);
   record(now, Severity::error, "lease-lost", index, decision,
          fmt::format(
              "{}: {}. Stopping the pool; the watchdog resets this node if that takes more than {:.0f} ms. {}",
@@ -327,7 +328,8 @@ bool Engine::taken_by_partner(PoolIndex index) const {
   const Epoch mine = wanted_.pools[index].epoch;
   // A disk that fails for good shows nothing any more: then the partner's word is all there is.
   const bool decided = lease.mine ? lease.shows == ClaimSight::decided
-                                  : lease.learnt && lease.known && lease.known->value.owner == ccm::other(own_side_) &&
+                                  : lease.learnt && lease.known &&
+                                        lease.known->value.owner == ccm::other(config_.own_side()) &&
                                         lease.known->value.epoch > mine;
   return decided || partner_has_it(index);
 }
@@ -475,19 +477,19 @@ void Engine::ask_disks(Instant now, PoolIndex index) {
     if (wanted != Lease::Ballot::learns) {
       const bool claims = wanted == Lease::Ballot::claims;
       run.proposal = Proposal{.epoch = claims ? durable(index).claim : wanted_.pools[index].epoch,
-                              .owner = own_side_,
+                              .owner = config_.own_side(),
                               .rests_on = lease.known->instance};
     }
     lease.ballot = wanted;
     // The next one, where this one leads to nothing.
     lease.ballot_at = now + kBallotAgain;
     lease.learnt = false;
-    out_.commands.emplace_back(run);
+    out_.send(run);
   }
   if (!lease.mine || !may_run_here(index) || now < lease.look_at) return;
   lease.look_at = now + renewal_interval(lease_time());
   prepare_lease(now, index);
-  out_.commands.emplace_back(LookAtDisks{index});
+  out_.send(LookAtDisks{index});
 }
 
 // The look that is about to begin may be the first of a lease: the watchdog is to be fed to its end before.
@@ -521,7 +523,7 @@ void Engine::feed() {
   if (!told_feed_ && !least && !ground_.fed_until) return;
   if (told_feed_ && told_feed_->until == least) return;
   told_feed_ = FeedUntil{least};
-  out_.commands.emplace_back(*told_feed_);
+  out_.send(*told_feed_);
 }
 
 std::optional<Instant> Engine::lease_due(PoolIndex index) const {

@@ -18,7 +18,7 @@ void Engine::on(Instant now, const Poisoned& event) {
   if (event.order == poison_known_) return;
   poison_known_ = event.order;
   poison_ = event.order;
-  poison_decision_ = new_decision();
+  poison_decision_ = out_.new_decision();
   poison_failed_ = false;
   partner_.reset();
   unheeded_.reset();
@@ -62,7 +62,7 @@ void Engine::obey_poison(Instant now) {
     fire(now, i, PoolEvent::poisoned, poison_decision_);
   }
   const bool claims = std::ranges::any_of(pools_, [](const Pool& pool) { return pool.state == PoolState::fencing; });
-  if (!claims && fence_.abandon()) out_.commands.emplace_back(AbandonFence{});
+  if (!claims && fence_.abandon()) out_.send(AbandonFence{});
   answer_poison(now);
 }
 
@@ -113,7 +113,7 @@ void Engine::answer_poison(Instant now) {
              fmt::format("cannot obey the order from {} to stop all pools ({}). ccmd resets this node if "
                          "ccm.poison.reset allows it; otherwise stop the resources manually",
                          partner, why));
-      out_.commands.emplace_back(AnswerPoison{order, false});
+      out_.send(AnswerPoison{order, false});
     }
     return;
   }
@@ -122,7 +122,7 @@ void Engine::answer_poison(Instant now) {
   if (!nothing) return;
   record(now, Severity::notice, "poison-obeyed", std::nullopt, poison_decision_,
          fmt::format("all pools are stopped and given up; confirming the poison order to {}", partner));
-  out_.commands.emplace_back(AnswerPoison{*std::exchange(poison_, std::nullopt), true});
+  out_.send(AnswerPoison{*std::exchange(poison_, std::nullopt), true});
 }
 
 }  // namespace hapair::agent

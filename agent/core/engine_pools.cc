@@ -137,7 +137,7 @@ bool Engine::make_permit(Instant now, PoolIndex index, PoolEvent event) {
       if (sighting_) permit = TakeoverPermit::from_reboot(durable(index), config_.partner, *sighting_, pool.claimed_at);
       break;
     case PoolState::probing:
-      permit = TakeoverPermit::from_possession(confirmed_, names_[index], config_.self, boot_id_);
+      permit = TakeoverPermit::from_possession(confirmed_, plan(index).name, config_.self, boot_id_);
       break;
     case PoolState::acquiring:
     case PoolState::starting:
@@ -387,7 +387,7 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
   const std::optional<Instant> giveback = giveback_at(index);
   if (!giveback || now < *giveback) return false;
   if (pool.move || giveback_limit_reached(now, index)) return false;
-  const std::uint64_t decision = new_decision();
+  const std::uint64_t decision = out_.new_decision();
   if (!vetted(index, {PoolEvent::giveback_due, decision, false})) return false;
   pool.givebacks.push_back(now);
   return fire(now, index, PoolEvent::giveback_due, decision);
@@ -458,7 +458,7 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   }
   const bool must_stop = pool.state == PoolState::starting || pool.state == PoolState::serving ||
                          (pool.state == PoolState::failed && now >= pool.since + kStopAgain);
-  if (must_stop && partner_runs_above(index) && fire(now, index, PoolEvent::superseded, new_decision())) {
+  if (must_stop && partner_runs_above(index) && fire(now, index, PoolEvent::superseded, out_.new_decision())) {
     return true;
   }
   if (pool.state == PoolState::elsewhere || pool.state == PoolState::unsettled) follow_partner_record(index);
@@ -472,10 +472,10 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
     // its epoch goes above.
     draft(index).epoch = partner->epoch.next();
   }
-  const std::uint64_t decision = begins_a_decision(pool.state) ? next_decision_ : pool.decision;
+  const std::uint64_t decision = begins_a_decision(pool.state) ? out_.next_decision() : pool.decision;
   const auto try_event = [&](bool condition, PoolEvent event) {
     if (!condition || !fire(now, index, event, decision)) return false;
-    if (decision == next_decision_) ++next_decision_;
+    out_.use_decision(decision);
     return true;
   };
   const bool alive = hears_partner();
@@ -507,7 +507,7 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   const bool asked_already = pool.move && (pool.move->ignore_vetoes || !now_at_once);
   if (!wanted || asked_already || pool.vetoes_request || fence_.in_flight()) return false;
   if (!vetted(index, {PoolEvent::partner_wants, decision, now_at_once})) {
-    if (decision == next_decision_) ++next_decision_;
+    out_.use_decision(decision);
     return false;
   }
   return try_event(wanted, PoolEvent::partner_wants);

@@ -258,7 +258,7 @@ void Engine::ask_quorum(Instant now) {
     if (const auto over = vigil_over(i); over && *over > now) quorum_look_at_ = std::min(quorum_look_at_, *over);
   }
   ++quorum_unanswered_;
-  out_.commands.emplace_back(LookAtQuorum{});
+  out_.send(LookAtQuorum{});
 }
 
 }  // namespace hapair::agent

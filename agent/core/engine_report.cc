@@ -33,8 +33,12 @@ std::string_view advice_for(heartbeat::StrainCause cause) {
 
 void Engine::record(Instant now, Severity severity, std::string kind, std::optional<PoolIndex> pool,
                     std::uint64_t decision, std::string text, std::vector<std::pair<std::string, std::string>> fields) {
-  out_.records.push_back({now, severity, std::move(kind), pool ? names_[*pool] : PoolName{}, decision, std::move(text),
-                          std::move(fields)});
+  struct Rendered {
+    msg::Message message;
+    [[nodiscard]] msg::Message render(const msg::Names& /*names*/) const { return message; }
+  };
+  const Rendered rendered{{severity, std::move(kind), std::move(text), std::move(fields)}};
+  pool ? out_.log(now, *pool, decision, rendered) : out_.log(now, decision, rendered);
 }
 
 void Engine::record_transition(Instant now, PoolIndex index, const Transition& row) {
@@ -252,7 +256,7 @@ PublishedView Engine::published(Instant now) const {
     const Pool& pool = pools_[i];
     const PoolDurable& record = confirmed_.pools[i];
     PublishedPool entry;
-    entry.name = names_[i];
+    entry.name = plan(i).name;
     entry.epoch = record.epoch;
     entry.claim = record.claim;
     entry.owner = record.owner == config_.self      ? PoolOwner::publisher
@@ -298,7 +302,7 @@ void Engine::publish_changes(Instant now) {
   if (!offline_) shown_saw_life_ = heard_life;
   if (partner_ && !offline_ && !doubtful_) shown_saw_serial_ = partner_->serial;
   if (!safe || deaf) shown_saw_serial_ = 0;
-  out_.publish = true;
+  out_.publish();
 }
 
 ccm::AgentBlockLayout Engine::block() const {
@@ -321,7 +325,7 @@ void Engine::set_phase() {
   }
   if (phase == ccm::BootPhase::unknown || phase_ == phase) return;
   phase_ = phase;
-  out_.commands.emplace(out_.commands.begin(), SetPhase{phase});
+  out_.send_first(SetPhase{phase});
 }
 
 NodeState Engine::node_state() const {

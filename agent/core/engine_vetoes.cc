@@ -28,7 +28,7 @@ bool Engine::vetted(PoolIndex index, PlannedMove move) {
   // Whoever asks by hand is answered in place of what was to be done by itself.
   if (!asked || move.event == PoolEvent::operator_giveback || move.ignore_vetoes) pool.move = move;
   if (asked) return false;
-  out_.commands.emplace_back(AskVetoes{index});
+  out_.send(AskVetoes{index});
   return false;
 }
 

@@ -94,6 +94,9 @@ struct EngineConfig {
   std::uint64_t shared_config_hash = 0;
   std::uint64_t life = 0;            // drawn at the agent's start, never 0
   std::uint64_t first_decision = 1;  // above every decision in the records of earlier lives
+
+  [[nodiscard]] bool at_home(PoolIndex pool) const { return pools[pool].home == self; }
+  [[nodiscard]] ccm::PairSide own_side() const { return ccm::side_of(self, partner); }
 };
 
 // Events.
