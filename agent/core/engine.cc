@@ -33,12 +33,12 @@ Engine::Engine(EngineConfig config)
 
 EngineOutput Engine::step(Instant now, const Event& event) {
   if (config_.policy.silence > Duration{}) silence_.on_step(now, next_wakeup());
-  last_step_ = now;
+  lifecycle_.begin_step(now);
   std::visit([this, now](const auto& e) { on(now, e); }, event);
   if (const auto* command = std::get_if<OperatorCommand>(&event)) {
     out_.tag_events("by", command->by);
   }
-  if (started_ && !offline_) settle(now);
+  if (lifecycle_.active()) settle(now);
   finish(now);
   return out_.take();
 }
@@ -48,32 +48,29 @@ void Engine::finish(Instant now) {
   const bool awaited = std::ranges::any_of(pools_, [](const Pool& pool) { return pool.awaits_generation != 0; });
   const bool paused = rewrite_at_ && now < *rewrite_at_ && !awaited;
   // Of a record that was not read, or cannot be, nothing is known that could be written in its place.
-  if (dirty_ && started_ && !offline_ && !in_flight_ && !paused) {
+  if (dirty_ && lifecycle_.active() && !in_flight_ && !paused) {
     dirty_ = false;
     wanted_.boot_id = boot_id_;
     ++generation_;
     in_flight_ = PersistRequest{generation_, wanted_};
     out_.persist(*in_flight_);
   }
-  if (started_ && !offline_) set_phase();
+  if (lifecycle_.active()) set_phase();
   publish_changes(now);
 }
 
 void Engine::on(Instant now, const Started& event) {
-  HAPAIR_CHECK(!started_, "an engine starts once");
-  started_ = true;
-  started_at_ = now;
+  lifecycle_.start(now);
   boot_id_ = event.boot_id;
   for (Pool& pool : pools_) pool.since = now;
   const std::uint64_t decision = out_.new_decision();
   if (event.record_problem) {
-    offline_ = true;
-    offline_reason_ = *event.record_problem;
+    lifecycle_.set_offline(Lifecycle::Offline::record_unusable, *event.record_problem);
     for (Pool& pool : pools_) pool.reason = "no action is taken until the ownership record is repaired or reset";
     record(now, Severity::error, "offline", std::nullopt, decision,
            fmt::format("this node's ownership record is unusable: {}. This node will not start, stop or claim any "
                        "pool. Find out which node serves the pools, then run: hapair reset-state --yes",
-                       offline_reason_));
+                       lifecycle_.offline_reason()));
     return;
   }
   std::string dropped;
@@ -121,13 +118,12 @@ void Engine::on(Instant now, const Started& event) {
 
 // Whoever knows nothing of a pool that runs here under a lease cannot stop it when that is over.
 void Engine::refuse_dropped(Instant now, const std::string& pool, std::uint64_t decision) {
-  offline_ = dropped_ = true;
-  offline_reason_ = fmt::format("{} is served here under a lease, but is missing from the configuration", pool);
+  lifecycle_.set_offline(Lifecycle::Offline::pool_dropped, out_.render(msg::LeasedPoolMissing{pool}));
   for (Pool& each : pools_) each.reason = "no action is taken until the configuration is corrected";
   record(now, Severity::error, "offline", std::nullopt, decision,
          fmt::format("{}. This node takes no action, and its watchdog resets it when the lease expires. Add {} to the "
                      "file again and restart hapaird. Stop or move a pool before you remove it",
-                     offline_reason_, pool));
+                     lifecycle_.offline_reason(), pool));
 }
 
 void Engine::on(Instant now, const PartnerAssessed& event) {
@@ -357,9 +353,8 @@ void Engine::on(Instant now, const OperatorCommand& command) {
 }
 
 void Engine::on(Instant now, const ShutdownAsked& /*event*/) {
-  if (shutting_down_) return;
-  shutting_down_ = true;
-  shutdown_at_ = now;
+  if (lifecycle_.shutting_down()) return;
+  lifecycle_.shut_down(now);
   const std::uint64_t decision = out_.new_decision();
   record(now, Severity::notice, "shutdown", std::nullopt, decision,
          hands_over() ? fmt::format("hapaird on {} is stopping and hands its pools over to {}", config_.self.view(),
@@ -378,7 +373,7 @@ void Engine::on(Instant now, const ShutdownAsked& /*event*/) {
 }
 
 void Engine::on(Instant now, const Tick& /*event*/) {
-  if (offline_) return;
+  if (lifecycle_.offline()) return;
   if (fence_.phase() == FenceCoordinator::Phase::verifying && now >= *fence_.deadline()) end_doubt(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) take_sequence(now, i, pools_[i].sequence.tick(now));
 }
@@ -388,46 +383,48 @@ std::optional<Instant> Engine::next_wakeup() const {
   const auto consider = [&due](std::optional<Instant> at) {
     if (at && (!due || *at < *due)) due = at;
   };
-  if (!started_ || offline_) return due;
+  if (!lifecycle_.started() || lifecycle_.offline()) return due;
   if (!in_flight_) consider(rewrite_at_);
   consider(one_way_at());
   if (const auto tell = tell_cluster_at(); tell && told_cluster_ != assessment_.since) consider(tell);
-  if (deaf_since_ && *deaf_since_ + kOneWayTold > last_step_) consider(*deaf_since_ + kOneWayTold);
+  if (deaf_since_ && *deaf_since_ + kOneWayTold > lifecycle_.last_step()) consider(*deaf_since_ + kOneWayTold);
   for (std::size_t i = 0; i < kInhibited; ++i) consider(end_of(static_cast<Inhibited>(i)));
   // The rest of a maintenance is published anew each minute.
-  if (const auto end = end_of(Inhibited::maintenance); end && *end > last_step_) {
-    consider(*end - (*end - last_step_ - Duration(1)) / kMinute * kMinute);
+  if (const auto end = end_of(Inhibited::maintenance); end && *end > lifecycle_.last_step()) {
+    consider(*end - (*end - lifecycle_.last_step() - Duration(1)) / kMinute * kMinute);
   }
   consider(fence_.deadline());
   consider(power_.next_wakeup());
-  if (silence_.recovered_at() > last_step_) consider(silence_.recovered_at());
-  if (shutting_down_ && leaves_bound(last_step_)) consider(shutdown_at_ + kLeaveBound);
+  if (silence_.recovered_at() > lifecycle_.last_step()) consider(silence_.recovered_at());
+  if (lifecycle_.shutting_down() && leaves_bound(lifecycle_.last_step()))
+    consider(lifecycle_.shutdown_at() + kLeaveBound);
   const std::optional<Instant> down = down_at();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     consider(pools_[i].sequence.next_due());
     consider(pools_[i].bound);
     consider(pools_[i].order_until);
     consider(lease_due(i));
-    if (pools_[i].state == PoolState::fencing && fence_at(i) > last_step_) consider(fence_at(i));
+    if (pools_[i].state == PoolState::fencing && fence_at(i) > lifecycle_.last_step()) consider(fence_at(i));
     const Instant again = pools_[i].since + kStopAgain;
-    if (pools_[i].state == PoolState::failed && partner_runs_above(i) && again > last_step_) consider(again);
+    if (pools_[i].state == PoolState::failed && partner_runs_above(i) && again > lifecycle_.last_step())
+      consider(again);
     if (!pools_[i].move) consider(giveback_at(i));
     const bool waits_for_down = pools_[i].state == PoolState::elsewhere || pools_[i].state == PoolState::requesting ||
                                 pools_[i].state == PoolState::asking || pools_[i].state == PoolState::released;
     // One that has passed was acted on, or is not to be.
     const bool refused = pools_[i].takeover_refused && takes_by_itself(pools_[i].state);
-    if (waits_for_down && !refused && down && *down > last_step_) consider(down);
+    if (waits_for_down && !refused && down && *down > lifecycle_.last_step()) consider(down);
   }
   return due;
 }
 
 bool Engine::may_exit() const {
-  if (!shutting_down_) return false;
+  if (!lifecycle_.shutting_down()) return false;
   // What was forbidden, or seen last, is to be on disk, where the disk works.
-  if (!offline_ && started_ && !rewrite_at_ && (in_flight_ || dirty_)) return false;
-  if (offline_ || !started_) return true;
+  if (!lifecycle_.offline() && lifecycle_.started() && !rewrite_at_ && (in_flight_ || dirty_)) return false;
+  if (lifecycle_.offline() || !lifecycle_.started()) return true;
   if (poisoned() && !poison_failed_) return false;
-  if (leaves_bound(last_step_)) return false;
+  if (leaves_bound(lifecycle_.last_step())) return false;
   if (!hands_over()) return true;
   return std::ranges::all_of(pools_, [this](const Pool& pool) {
     switch (pool.state) {

@@ -23,11 +23,13 @@
 #include "agent/core/fencing/fence_coordinator.h"
 #include "agent/core/fencing/power_poll.h"
 #include "agent/core/fencing/tie_break.h"
+#include "agent/core/messages/node_messages.h"
 #include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
+#include "agent/core/node/lifecycle.h"
 #include "agent/core/ownership/permit.h"
 #include "agent/core/partner/silence.h"
 #include "agent/core/pool/pool_sequence.h"
@@ -55,10 +57,7 @@ class Engine {
 
   EngineOutput step(Instant now, const Event& event);
   // What the wall clock shows, told again before each step: it may be set at any time.
-  void tell_wall(Instant now, WallTime wall) {
-    wall_at_ = now;
-    wall_ = wall;
-  }
+  void tell_wall(Instant now, WallTime wall) { lifecycle_.set_wall(now, wall); }
   [[nodiscard]] std::optional<Instant> next_wakeup() const;
 
   [[nodiscard]] ccm::AgentBlockLayout block() const;
@@ -362,7 +361,6 @@ class Engine {
   std::string end_inhibition(Instant now, Inhibited what, const std::string& how);
   void apply_maintenance(Instant now);
   void note_partner_maintenance(Instant now);
-  [[nodiscard]] WallTime wall(Instant now) const;
   [[nodiscard]] std::optional<Instant> end_of(Inhibited what) const;
   [[nodiscard]] std::uint32_t maintenance_left_s(Instant now) const;
 
@@ -447,17 +445,11 @@ class Engine {
 
   EngineConfig config_;
   Outbox out_;
+  Lifecycle lifecycle_;
   FenceCoordinator fence_;
   PowerPoll power_;
   std::vector<Pool> pools_;
   BootId boot_id_;
-  bool started_ = false;
-  bool offline_ = false;
-  bool dropped_ = false;  // for the configuration has no pool that is served here under a lease
-  std::string offline_reason_;
-  bool shutting_down_ = false;
-  Instant started_at_;
-  Instant shutdown_at_;
   LeaseGround ground_;
   std::optional<QuorumLook> quorum_look_;  // the newest
   Instant quorum_look_at_;                 // the next one is due
@@ -513,7 +505,6 @@ class Engine {
   DownWord down_word_;  // the one by which it is proven
 
   Silence silence_;
-  Instant last_step_;
   std::optional<FenceReport> last_fence_;
   std::optional<ccm::PoisonOrder> poison_;  // the partner's, that is not answered yet
   ccm::PoisonOrder poison_known_;           // the last one

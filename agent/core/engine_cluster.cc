@@ -16,8 +16,8 @@ void Engine::command_promote(Instant now, const OperatorCommand& command) {
     return refuse(now, command,
                   "this pair is not managed by Pacemaker (arbiter is not \"pacemaker\"); use hapair takeover");
   }
-  if (offline_) return refuse(now, command, "this node is offline: " + node_reason().text());
-  if (shutting_down_) return refuse(now, command, "this node is shutting down");
+  if (lifecycle_.offline()) return refuse(now, command, "this node is offline: " + node_reason().text());
+  if (lifecycle_.shutting_down()) return refuse(now, command, "this node is shutting down");
   if (command.pools.size() != 1 || command.pools.front() >= pools_.size()) {
     return refuse(now, command, "no such pool");
   }
@@ -85,7 +85,7 @@ void Engine::command_demote(Instant now, const OperatorCommand& command) {
     return refuse(now, command,
                   "this pair is not managed by Pacemaker (arbiter is not \"pacemaker\"); use hapair giveback");
   }
-  if (offline_) return refuse(now, command, "this node is offline: " + node_reason().text());
+  if (lifecycle_.offline()) return refuse(now, command, "this node is offline: " + node_reason().text());
   if (command.pools.size() != 1 || command.pools.front() >= pools_.size()) {
     return refuse(now, command, "no such pool");
   }
@@ -206,7 +206,8 @@ bool Engine::follow_cluster(Instant now, PoolIndex index) {
     case PoolState::unsettled:
     case PoolState::elsewhere:
     case PoolState::released: {
-      if (!pool.ordered || shutting_down_ || pool.failed_here || pool.takeover_refused || poisoned()) return false;
+      if (!pool.ordered || lifecycle_.shutting_down() || pool.failed_here || pool.takeover_refused || poisoned())
+        return false;
       if (!hears_partner()) {
         return cluster_vouches(index) && fire(now, index, PoolEvent::cluster_order, pool.decision);
       }
@@ -236,7 +237,7 @@ bool Engine::cluster_needs_news() const {
     return record.owner == config_.partner && !record.released && !record.earlier_life;
   });
   // One of the two files may name a third node of the cluster as the partner.
-  return config_.policy.cluster_decides && !shutting_down_ && has_pool && !config_differs_;
+  return config_.policy.cluster_decides && !lifecycle_.shutting_down() && has_pool && !config_differs_;
 }
 
 // A forced membership check can split a healthy cluster, so it needs proof or the full silence timeout.

@@ -136,9 +136,10 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
     case PoolState::starting:
     case PoolState::stopping:
     case PoolState::releasing:
-      if (pool.state == PoolState::fencing && !fence_.in_flight() && needs_fence(last_step_, index))
+      if (pool.state == PoolState::fencing && !fence_.in_flight() && needs_fence(lifecycle_.last_step(), index))
         return std::nullopt;
-      if (quorum_withholds(last_step_, index)) return std::nullopt;  // the operator decides what this node does not
+      if (quorum_withholds(lifecycle_.last_step(), index))
+        return std::nullopt;  // the operator decides what this node does not
       return fmt::format("{} is in state {}: {}", name, text_of(pool.state), pool.reason);
   }
   if (force) return std::nullopt;
@@ -165,8 +166,8 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
 }
 
 void Engine::command_takeover(Instant now, const OperatorCommand& command) {
-  if (offline_) return refuse(now, command, "this node is offline: " + node_reason().text());
-  if (shutting_down_) return refuse(now, command, "this node is shutting down");
+  if (lifecycle_.offline()) return refuse(now, command, "this node is offline: " + node_reason().text());
+  if (lifecycle_.shutting_down()) return refuse(now, command, "this node is shutting down");
   std::vector<PoolIndex> chosen = command.pools;
   if (chosen.empty()) {
     for (PoolIndex i = 0; i < pools_.size(); ++i) {
@@ -246,7 +247,7 @@ std::optional<std::string> Engine::giveback_refusal(PoolIndex index) const {
 }
 
 void Engine::command_giveback(Instant now, const OperatorCommand& command) {
-  if (offline_) return refuse(now, command, "this node is offline: " + node_reason().text());
+  if (lifecycle_.offline()) return refuse(now, command, "this node is offline: " + node_reason().text());
   std::vector<PoolIndex> chosen = command.pools;
   if (chosen.empty()) {
     for (PoolIndex i = 0; i < pools_.size(); ++i) {
@@ -283,8 +284,8 @@ void Engine::command_giveback(Instant now, const OperatorCommand& command) {
 // Why the word of an operator is not enough: whatever was seen of the partner, or may have been missed, is against it.
 std::optional<std::string> Engine::confirm_down_refusal(Instant now, const OperatorCommand& command) const {
   const std::string_view partner = config_.partner.view();
-  if (offline_) return "this node is offline: " + node_reason().text();
-  if (shutting_down_) return "this node is shutting down";
+  if (lifecycle_.offline()) return "this node is offline: " + node_reason().text();
+  if (lifecycle_.shutting_down()) return "this node is shutting down";
   if (command.partner != partner) {
     return fmt::format("\"{}\" is not the partner of {}; the partner is {}. Check which machine is down",
                        command.partner, config_.self.view(), partner);
@@ -345,16 +346,16 @@ void Engine::command_confirm_down(Instant now, const OperatorCommand& command) {
 }
 
 void Engine::command_reset(Instant now, const OperatorCommand& command) {
-  if (!offline_) return refuse(now, command, "this node's ownership record is valid; there is nothing to reset");
-  if (dropped_)
+  if (!lifecycle_.offline())
+    return refuse(now, command, "this node's ownership record is valid; there is nothing to reset");
+  if (lifecycle_.pool_dropped())
     return refuse(now, command, "the ownership record is valid, but the configuration is not: " + node_reason().text());
   const std::uint64_t decision = out_.new_decision();
   record(now, Severity::warning, "command", std::nullopt, decision,
          fmt::format(
              "{} discarded the unreadable ownership record ({}); this node will learn the pool owners from its partner",
-             command.by, offline_reason_));
-  offline_ = false;
-  offline_reason_.clear();
+             command.by, lifecycle_.offline_reason()));
+  lifecycle_.set_offline(Lifecycle::Offline::no, {});
   out_.send(DiscardRecord{});
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].decision = decision;

@@ -22,7 +22,7 @@ bool Engine::needs_fence(Instant now, PoolIndex index) const {
   const Pool& pool = pools_[index];
   if (pool.state != PoolState::fencing || config_.policy.cluster_decides || operator_word_holds()) return false;
   if (!claim_carried(now, index) || reboot_awaited(index)) return false;
-  if (shutting_down_ && pool.claim_cause != ClaimCause::force) return false;
+  if (lifecycle_.shutting_down() && pool.claim_cause != ClaimCause::force) return false;
   if (quorum_withholds(now, index)) return false;
   return !expiry_possible(index) || (config_.policy.fences && !pool.fence_over);
 }
@@ -172,7 +172,7 @@ std::optional<std::uint32_t> Engine::fences_left(Instant now) const {
 
 void Engine::count_fence(Instant now) {
   dirty_ = true;
-  wanted_.fences.push_back({wall(now), now});
+  wanted_.fences.push_back({lifecycle_.wall(now), now});
   if (wanted_.fences.size() > kFencesKept) wanted_.fences.erase(wanted_.fences.begin());
 }
 
@@ -390,7 +390,7 @@ void Engine::look_whether_it_was_down(Instant now) {
       dirty_ = true;
       takeover = {
           .on = true,
-          .since = wall(now),
+          .since = lifecycle_.wall(now),
           .length = {},
           .until = {},
           .ends = {},

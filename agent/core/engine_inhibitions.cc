@@ -9,8 +9,6 @@
 namespace hapair::agent {
 namespace {
 
-WallTime wall_of(Duration duration) { return std::chrono::duration_cast<WallTime>(duration); }
-
 std::string length_text(WallTime length) {
   const std::int64_t s = (length.count() + 999) / 1000;
   if (s >= 7200) return fmt::format("{} h {} min", s / 3600, s % 3600 / 60);
@@ -46,8 +44,6 @@ bool at_rest(PoolState state) {
 }
 
 }  // namespace
-
-WallTime Engine::wall(Instant now) const { return wall_ + wall_of(now - wall_at_); }
 
 bool Engine::inhibited(Inhibited what) const { return wanted_.inhibitions[static_cast<std::size_t>(what)].on; }
 
@@ -118,14 +114,14 @@ void Engine::recall_inhibitions(Instant now, const DurableState& kept) {
   dirty_ = true;
   for (Inhibition& inhibition : wanted_.inhibitions) {
     if (!inhibition.on || inhibition.length.count() == 0) continue;
-    const WallTime left = std::clamp(inhibition.until - wall(now), WallTime(1), inhibition.length);
+    const WallTime left = std::clamp(inhibition.until - lifecycle_.wall(now), WallTime(1), inhibition.length);
     inhibition.length = left;
-    inhibition.until = wall(now) + left;
+    inhibition.until = lifecycle_.wall(now) + left;
     inhibition.ends = now + left;
   }
   for (FenceStamp& fence : wanted_.fences) {
     constexpr WallTime kLongAgo = std::chrono::hours(24 * 365);
-    fence.when = now - std::clamp(wall(now) - fence.wall, WallTime::zero(), kLongAgo);
+    fence.when = now - std::clamp(lifecycle_.wall(now) - fence.wall, WallTime::zero(), kLongAgo);
   }
   apply_maintenance(now);
 }
@@ -142,7 +138,7 @@ void Engine::apply_maintenance(Instant now) {
 }
 
 void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
-  if (offline_) return refuse(now, command, "this node is offline: " + node_reason().text());
+  if (lifecycle_.offline()) return refuse(now, command, "this node is offline: " + node_reason().text());
   if (command.reason.empty()) return refuse(now, command, "a reason is required; it is shown in hapair status");
   if (command.reason.size() > kReasonBytes) {
     return refuse(now, command,
@@ -164,9 +160,9 @@ void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
   dirty_ = true;
   Inhibition& inhibition = wanted_.inhibitions[static_cast<std::size_t>(command.what)];
   inhibition = {.on = true,
-                .since = wall(now),
+                .since = lifecycle_.wall(now),
                 .length = command.length.value_or(std::chrono::seconds(0)),
-                .until = wall(now) + command.length.value_or(std::chrono::seconds(0)),
+                .until = lifecycle_.wall(now) + command.length.value_or(std::chrono::seconds(0)),
                 .ends = now + command.length.value_or(std::chrono::seconds(0)),
                 .by = command.by.substr(0, kByBytes),
                 .reason = command.reason};
@@ -263,9 +259,9 @@ void Engine::note_partner_maintenance(Instant now) {
   if (told && more > -kMinute && more <= kMinute) return;
   dirty_ = true;
   known = {.on = true,
-           .since = wall(now),
+           .since = lifecycle_.wall(now),
            .length = left,
-           .until = wall(now) + left,
+           .until = lifecycle_.wall(now) + left,
            .ends = now + left,
            .by = config_.partner.text(),
            .reason = "reported by that node"};

@@ -230,7 +230,7 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
   const auto over = lease_over_at(index);
   const bool claimed = bound(index) && taken_by_partner(index);
   // One that shuts down waits for no lease.
-  const bool leaves = shutting_down_ && hands_over() && lease.awaited;
+  const bool leaves = lifecycle_.shutting_down() && hands_over() && lease.awaited;
   if (!claimed && !leaves && (!over || now < *over)) return false;
   if (pool.state == PoolState::probing && !lease.awaited) return false;
   const std::uint64_t decision = out_.next_decision();
@@ -347,7 +347,7 @@ std::optional<Instant> Engine::lease_over_at(PoolIndex index) const {
                     (pool.lease.awaited && anything_runs(index));
   if (!runs || !bound(index)) return std::nullopt;
   if (pool.lease.until != Instant()) return pool.lease.until;
-  const Instant since_start = started_at_ + lease_time();
+  const Instant since_start = lifecycle_.started_at() + lease_time();
   // In time for a stop before the watchdog's.
   return standing_ ? std::min(since_start, *standing_ - config_.policy.lease_stop) : since_start;
 }
@@ -368,7 +368,7 @@ void Engine::free_from_lease(PoolIndex index) {
 void Engine::offer_lease(Instant now, PoolIndex index) {
   Pool& pool = pools_[index];
   Lease& lease = pool.lease;
-  const bool stays = !shutting_down_ || (hands_over() && pool.state != PoolState::failed);
+  const bool stays = !lifecycle_.shutting_down() || (hands_over() && pool.state != PoolState::failed);
   if (lease.offered) {
     // After a pause of this node the lease is old, but its renewal has had no chance yet.
     const bool renewing = grounded() && now < std::min(silence_.recovered_at(), lease.until);
@@ -453,7 +453,7 @@ Engine::Lease::Ballot Engine::ballot_wanted(PoolIndex index) const {
     return bound(index) || pool.state != PoolState::serving ? Ballot::none : Ballot::decides;
   }
   // A claim that is only kept until a fence has answered is withdrawn then, and a decision could not be.
-  if (pool.state == PoolState::fencing && expiry_possible(index) && claim_carried(last_step_, index)) {
+  if (pool.state == PoolState::fencing && expiry_possible(index) && claim_carried(lifecycle_.last_step(), index)) {
     if (lease.claim_decided) return Ballot::none;
     return lease.learnt && lease.known ? Ballot::claims : Ballot::learns;
   }
@@ -529,7 +529,7 @@ void Engine::feed() {
 std::optional<Instant> Engine::lease_due(PoolIndex index) const {
   std::optional<Instant> due;
   const auto consider = [&](std::optional<Instant> at) {
-    if (at && *at > last_step_ && (!due || *at < *due)) due = at;
+    if (at && *at > lifecycle_.last_step() && (!due || *at < *due)) due = at;
   };
   const Pool& pool = pools_[index];
   const Lease& lease = pool.lease;
@@ -549,7 +549,7 @@ std::optional<Instant> Engine::lease_due(PoolIndex index) const {
 
 // One that leaves pools running first gets free of their leases, or the watchdog would end what it leaves.
 bool Engine::leaves_bound(Instant now) const {
-  if (now >= shutdown_at_ + kLeaveBound || !hears_partner()) return false;
+  if (now >= lifecycle_.shutdown_at() + kLeaveBound || !hears_partner()) return false;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (bound(i) && may_run_here(i) && (!hands_over() || pools_[i].state == PoolState::failed)) return true;
   }
@@ -557,7 +557,7 @@ bool Engine::leaves_bound(Instant now) const {
 }
 
 void Engine::tell_left_bound(Instant now) {
-  if (!shutting_down_ || told_left_bound_ || leaves_bound(now) || !told_feed_ || !told_feed_->until) return;
+  if (!lifecycle_.shutting_down() || told_left_bound_ || leaves_bound(now) || !told_feed_ || !told_feed_->until) return;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (!bound(i) || !may_run_here(i) || (hands_over() && pools_[i].state != PoolState::failed)) continue;
     told_left_bound_ = true;

@@ -27,7 +27,7 @@ void Engine::on(Instant now, const Poisoned& event) {
          fmt::format("{} ordered this node to stop all pools (poison order {}). Starting a pool here again requires a "
                      "new permit. Run hapair why on {}",
                      config_.partner.view(), event.order.serial, config_.partner.view()));
-  if (started_ && offline_) answer_poison(now);
+  if (lifecycle_.started() && lifecycle_.offline()) answer_poison(now);
 }
 
 // What was stopped for it is settled as after a start: by the partner's word, which no longer claims it, or not at all.
@@ -92,7 +92,7 @@ bool Engine::holds_nothing_here(PoolIndex index) const {
 
 // Why it cannot be obeyed: nothing may be touched, or a resource did not stop, twice. Empty: it can.
 std::string Engine::poison_fails() const {
-  if (offline_) return offline_reason_;
+  if (lifecycle_.offline()) return lifecycle_.offline_reason();
   if (!unlisted_.empty()) return fmt::format("{} was started here, but is no longer in the configuration", unlisted_);
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const Pool& pool = pools_[i];

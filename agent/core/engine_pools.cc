@@ -157,7 +157,8 @@ bool Engine::holds(Guard guard, PoolIndex index) const {
   const PoolDurable& record = wanted_.pools[index];
   const bool owner_here = record.owner == config_.self && record.epoch.value() != 0;
   const bool by_cluster = config_.policy.cluster_decides;
-  const bool may_take = !shutting_down_ && !pool.failed_here && !poisoned() && (!by_cluster || pool.ordered);
+  const bool may_take =
+      !lifecycle_.shutting_down() && !pool.failed_here && !poisoned() && (!by_cluster || pool.ordered);
   switch (guard) {
     case Guard::always:
       return true;
@@ -190,7 +191,7 @@ bool Engine::holds(Guard guard, PoolIndex index) const {
     case Guard::by_partner:
       return last_fence_ && last_fence_->by_partner;
     case Guard::lease_may_return:
-      return pool.stop_cause == StopCause::lease && !pool.lease.taken && bound(index) && !shutting_down_;
+      return pool.stop_cause == StopCause::lease && !pool.lease.taken && bound(index) && !lifecycle_.shutting_down();
     case Guard::lease_awaited:
       return pool.lease.awaited && !anything_runs(index);
     case Guard::give_back_home:
@@ -344,7 +345,7 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
   // No pool goes to a partner that a power-off may still reach.
   const bool runs = pool.state == PoolState::serving || pool.state == PoolState::starting;
   const bool keeps = runs && fence_.in_flight() && hears_partner();
-  if (shutting_down_ && !keeps && fire(now, index, PoolEvent::shutdown, pool.decision)) return true;
+  if (lifecycle_.shutting_down() && !keeps && fire(now, index, PoolEvent::shutdown, pool.decision)) return true;
   const std::optional<Instant> down = down_at();
   // One that answers although it counts as down has its bound to answer in.
   const bool asked = pool.state == PoolState::asking || pool.state == PoolState::requesting;
@@ -369,8 +370,9 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
   }
   if (take_expiry(now, index)) return true;
   // A node that shuts down waits neither for a disk nor for its turn to fence.
-  if (shutting_down_ && pool.state == PoolState::fencing && !fence_.in_flight() && !needs_fence(now, index) &&
-      !pool.lease.claim_decided && fire(now, index, PoolEvent::fence_given_up, pool.decision)) {
+  if (lifecycle_.shutting_down() && pool.state == PoolState::fencing && !fence_.in_flight() &&
+      !needs_fence(now, index) && !pool.lease.claim_decided &&
+      fire(now, index, PoolEvent::fence_given_up, pool.decision)) {
     return true;
   }
   if (pool.bound && now >= *pool.bound) {
@@ -582,8 +584,8 @@ std::optional<Instant> Engine::giveback_at(PoolIndex index) const {
   const Pool& pool = pools_[index];
   const PartnerPool* partner = partner_pool(index);
   if (pool.state != PoolState::serving || at_home(index) || !config_.policy.automatic_giveback ||
-      giveback_inhibited() || shutting_down_ || fence_.in_flight() || pool.giveback_refused || !partner_able() ||
-      partner == nullptr || partner->failed_there || partner->state != PoolState::elsewhere) {
+      giveback_inhibited() || lifecycle_.shutting_down() || fence_.in_flight() || pool.giveback_refused ||
+      !partner_able() || partner == nullptr || partner->failed_there || partner->state != PoolState::elsewhere) {
     return std::nullopt;
   }
   const Instant due = std::max(assessment_.since, pool.since) + config_.policy.giveback_stable;

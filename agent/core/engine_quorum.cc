@@ -135,7 +135,7 @@ void Engine::tell_standby_quorum(Instant now) {
 // By this node's newest look: its ring is the one that the owner's looks speak of.
 bool Engine::partner_in_ring() const {
   return quorum_look_ && quorum_look_->quorate && quorum_look_->partner_member &&
-         last_step_ - quorum_look_->began < lease_time();
+         lifecycle_.last_step() - quorum_look_->began < lease_time();
 }
 
 // A partner that is only silent is not fenced by this node's own decision while Corosync has it, for then hapair's own
@@ -218,7 +218,8 @@ void Engine::tell_no_vigil(Instant now, PoolIndex index) {
 
 // When a claim whose proof is a vigil should long have had one.
 std::optional<Instant> Engine::no_vigil_at(PoolIndex index) const {
-  if (!waits_for_quorum(last_step_, index) || pools_[index].lease.vigil || pools_[index].lease.trouble_told) {
+  if (!waits_for_quorum(lifecycle_.last_step(), index) || pools_[index].lease.vigil ||
+      pools_[index].lease.trouble_told) {
     return std::nullopt;
   }
   return pools_[index].claimed_at + lease_time();

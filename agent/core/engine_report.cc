@@ -246,8 +246,8 @@ std::string Engine::implication() const {
 PublishedView Engine::published(Instant now) const {
   PublishedView view;
   view.node_state = node_state();
-  view.leaving = shutting_down_;
-  view.keeps_pools = shutting_down_ && !hands_over();
+  view.leaving = lifecycle_.shutting_down();
+  view.keeps_pools = lifecycle_.shutting_down() && !hands_over();
   view.maintenance_left_s = view.node_state == NodeState::maintenance ? maintenance_left_s(now) : 0;
   view.lease_over = lease_over();
   view.fence_timing = fence_timing(config_.policy);
@@ -286,7 +286,7 @@ PublishedView Engine::published(Instant now) const {
 void Engine::publish_changes(Instant now) {
   PublishedView view = published(now);
   const bool safe = may_answer(view);
-  const bool tells = partner_ && !offline_ && started_ && !doubtful_;
+  const bool tells = partner_ && !lifecycle_.offline() && lifecycle_.started() && !doubtful_;
   const bool deaf = deaf_since_ && now >= *deaf_since_ + kOneWayTold;
   const bool asked =
       tells && safe && !deaf && (partner_->serial != shown_saw_serial_ || partner_->life != shown_saw_life_) &&
@@ -295,12 +295,12 @@ void Engine::publish_changes(Instant now) {
   // So it knows whether it is heard (engine_notices.cc). That it is not needs no record that can be relied on, nor that
   // anything of it is remembered.
   const std::uint64_t heard_life = deaf ? 0 : partner_ && !doubtful_ ? partner_->life : shown_saw_life_;
-  const bool met = started_ && !offline_ && heard_life != shown_saw_life_;
+  const bool met = lifecycle_.active() && heard_life != shown_saw_life_;
   if (view == shown_ && !asked && !met) return;
   shown_ = std::move(view);
   ++serial_;
-  if (!offline_) shown_saw_life_ = heard_life;
-  if (partner_ && !offline_ && !doubtful_) shown_saw_serial_ = partner_->serial;
+  if (!lifecycle_.offline()) shown_saw_life_ = heard_life;
+  if (partner_ && !lifecycle_.offline() && !doubtful_) shown_saw_serial_ = partner_->serial;
   if (!safe || deaf) shown_saw_serial_ = 0;
   out_.publish();
 }
@@ -313,7 +313,7 @@ void Engine::set_phase() {
   const auto any = [this](auto condition) { return std::ranges::any_of(pools_, condition); };
   const auto in = [](PoolState state) { return [state](const Pool& p) { return p.state == state; }; };
   ccm::BootPhase phase = phase_.value_or(ccm::BootPhase::unknown);
-  if (shutting_down_ && hands_over()) {
+  if (lifecycle_.shutting_down() && hands_over()) {
     phase = ccm::BootPhase::storage_stopping;
   } else if (any(in(PoolState::serving))) {
     phase = ccm::BootPhase::storage_active;
@@ -329,7 +329,7 @@ void Engine::set_phase() {
 }
 
 NodeState Engine::node_state() const {
-  if (offline_) return NodeState::offline;
+  if (lifecycle_.offline()) return NodeState::offline;
   if (inhibited(Inhibited::maintenance)) return NodeState::maintenance;
   const auto any = [this](auto condition) {
     for (PoolIndex i = 0; i < pools_.size(); ++i) {
@@ -392,9 +392,10 @@ void Engine::tell_what_is_waited_for(Instant now) {
 
 NodeReason Engine::node_reason() const {
   const std::string_view partner = config_.partner.view();
-  if (dropped_) return {offline_reason_, "add the pool to the configuration again and restart hapaird"};
-  if (offline_) {
-    return {offline_reason_, "find out which node serves the pools, then run: hapair reset-state --yes"};
+  if (lifecycle_.pool_dropped())
+    return {lifecycle_.offline_reason(), "add the pool to the configuration again and restart hapaird"};
+  if (lifecycle_.offline()) {
+    return {lifecycle_.offline_reason(), "find out which node serves the pools, then run: hapair reset-state --yes"};
   }
   if (poisoned()) {
     const std::string why = poison_fails();
@@ -432,7 +433,7 @@ NodeReason Engine::node_reason() const {
                                : "repair the cause (see hapair why), then " + way_to_take(i) + way_without_a_fence()};
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (!quorum_withholds(last_step_, i)) continue;
+    if (!quorum_withholds(lifecycle_.last_step(), i)) continue;
     return {fmt::format("{} is not taken over: {} is silent, but Corosync {}", plan(i).name.view(), partner,
                         partner_in_ring() ? "still lists it as a member" : "reports no quorum for this node"),
             fmt::format("repair the links; if you know that {} is down, run here: hapair takeover {} (this fences it)",
