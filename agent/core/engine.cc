@@ -11,22 +11,12 @@ namespace hapair::agent {
 
 using heartbeat::Verdict;
 
-namespace {
-
-constexpr Duration kRewriteAfter = std::chrono::seconds(1);
-
-}  // namespace
-
 Engine::Engine(EngineConfig config)
-    : config_(std::move(config)), out_(config_, {config_.policy.cluster_decides, by_quorum()}) {
+    : config_(std::move(config)), out_(config_, {config_.policy.cluster_decides, by_quorum()}), store_(config_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
   for (const PoolPlan& pool : config_.pools) {
     pools_.emplace_back(pool);
-    PoolDurable entry;
-    entry.pool = pool.name;
-    wanted_.pools.push_back(entry);
   }
-  confirmed_ = wanted_;
   rows_taken_.resize(transitions().size());
   shown_ = published(Instant());
 }
@@ -46,14 +36,8 @@ EngineOutput Engine::step(Instant now, const Event& event) {
 // What every step ends with: one write for all that changed, the phase, the page.
 void Engine::finish(Instant now) {
   const bool awaited = std::ranges::any_of(pools_, [](const Pool& pool) { return pool.awaits_generation != 0; });
-  const bool paused = rewrite_at_ && now < *rewrite_at_ && !awaited;
-  // Of a record that was not read, or cannot be, nothing is known that could be written in its place.
-  if (dirty_ && lifecycle_.active() && !in_flight_ && !paused) {
-    dirty_ = false;
-    wanted_.boot_id = boot_id_;
-    ++generation_;
-    in_flight_ = PersistRequest{generation_, wanted_};
-    out_.persist(*in_flight_);
+  if (lifecycle_.active()) {
+    if (auto write = store_.next_write(now, awaited)) out_.persist(std::move(*write));
   }
   if (lifecycle_.active()) set_phase();
   publish_changes(now);
@@ -61,7 +45,7 @@ void Engine::finish(Instant now) {
 
 void Engine::on(Instant now, const Started& event) {
   lifecycle_.start(now);
-  boot_id_ = event.boot_id;
+  const auto loaded = store_.load(event.record_problem ? std::nullopt : event.durable, event.boot_id);
   for (Pool& pool : pools_) pool.since = now;
   const std::uint64_t decision = out_.new_decision();
   if (event.record_problem) {
@@ -73,37 +57,9 @@ void Engine::on(Instant now, const Started& event) {
                        lifecycle_.offline_reason()));
     return;
   }
-  std::string dropped;
-  if (event.durable) {
-    for (const PoolDurable& entry : event.durable->pools) {
-      const auto it = std::ranges::find(wanted_.pools, entry.pool, &PoolDurable::pool);
-      if (it == wanted_.pools.end()) {  // a pool that the configuration no longer has
-        if (event.durable->boot_id != boot_id_) continue;
-        if (entry.leased) dropped = entry.pool.text();
-        if (entry.held) unlisted_ = entry.pool.text();
-        continue;
-      }
-      *it = entry;
-      it->held = entry.held && event.durable->boot_id == boot_id_;
-      // While this node was away the partner may have come to the pool in another way than by this node's consent.
-      if (event.durable->boot_id != boot_id_) {
-        it->earlier_life = true;
-        it->partner_boot = BootId();
-        it->leased = false;
-        it->armed = Epoch();
-        it->lease_over = {};
-        it->mailbox = 0;
-      }
-      it->claim = Epoch();  // a claim of an earlier life of this agent has no one who pursues it
-    }
-  }
-  if (!dropped.empty()) return refuse_dropped(now, dropped, decision);
+  if (!loaded) return refuse_dropped(now, loaded.error().text(), decision);
   for (Pool& pool : pools_) pool.lease.past_unknown = !event.durable.has_value();
-  if (event.durable) {
-    wanted_.boot_id = event.durable->boot_id;
-    recall_inhibitions(now, *event.durable);
-  }
-  confirmed_ = wanted_;
+  if (event.durable) recall_inhibitions(now, *event.durable);
   record(now, Severity::info, "agent-started", std::nullopt, decision,
          event.durable
              ? fmt::format("hapaird started on {} and read its ownership record", config_.self.view())
@@ -224,11 +180,9 @@ void Engine::take_block(Instant now, const PartnerBlock& event) {
 }
 
 void Engine::on(Instant now, const Durable& event) {
-  if (!in_flight_ || in_flight_->generation > event.generation) return;
-  confirmed_ = std::exchange(in_flight_, std::nullopt)->state;
-  doubtful_ = false;
-  if (rewrite_at_) {
-    rewrite_at_.reset();
+  const auto write = store_.on_written(event.generation);
+  if (write == OwnershipStore::Write::stale) return;
+  if (write == OwnershipStore::Write::health_changed) {
     record(now, Severity::notice, "record-written", std::nullopt, 0, "the ownership record is writable again");
     for (Pool& pool : pools_) {
       if (std::exchange(pool.disk_refused, false)) pool.failed_here = pool.takeover_refused = false;
@@ -244,7 +198,7 @@ void Engine::on(Instant now, const Durable& event) {
                                                                        : "epoch";
     record(now, Severity::info, claim ? "claim-durable" : "epoch-durable", i, pool.decision,
            fmt::format("{}: {} {} written to disk", plan(i).name.view(), what,
-                       claim ? durable(i).claim.value() : durable(i).epoch.value()));
+                       claim ? store_.durable(i).claim.value() : store_.durable(i).epoch.value()));
     // Whether it is still carried, and whether by a reboot or by a fence, is looked at with the rest of the world.
     if (claim) pools_[i].claimed_at = now;
     if (claim) continue;
@@ -254,29 +208,19 @@ void Engine::on(Instant now, const Durable& event) {
 
 void Engine::on(Instant now, const NotDurable& event) {
   // What was not written was never true: what is wanted goes back to what is on disk, in the pools that waited for it.
-  if (!in_flight_ || in_flight_->generation > event.generation) return;
-  // The failed write may be on the disk all the same; where it said that this node holds a pool, or may wait for the
-  // end of the partner's lease, a restarted agent would believe it.
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const PoolDurable& failed = in_flight_->state.pools[i];
-    doubtful_ = doubtful_ || (failed.held && !confirmed_.pools[i].held) ||
-                (failed.armed.value() != 0 && confirmed_.pools[i].armed.value() == 0);
-  }
-  in_flight_.reset();
-  const bool told = rewrite_at_.has_value();
-  rewrite_at_ = now + kRewriteAfter;
-  dirty_ = true;
-  if (!told) {
+  const auto write = store_.on_failed(now, event.generation);
+  if (write == OwnershipStore::Write::stale) return;
+  if (write == OwnershipStore::Write::health_changed) {
     record(now, Severity::error, "record-not-written", std::nullopt, 0,
            fmt::format("cannot write the ownership record: {}. Actions that depend on it are blocked. Free or repair "
                        "the disk that holds state_dir; the write is retried every {:.0f} ms",
-                       event.why, ms_of(kRewriteAfter)));
+                       event.why, ms_of(OwnershipStore::kRetry)));
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     Pool& pool = pools_[i];
     if (pool.awaits_generation == 0 || pool.awaits_generation > event.generation) continue;
     pool.awaits_generation = 0;
-    wanted_.pools[i] = confirmed_.pools[i];
+    store_.roll_back(i);
     // Not again before the disk works, or it would take an offer and fail as fast as the disk does.
     if (pool.state == PoolState::claiming || pool.state == PoolState::acquiring) {
       pool.disk_refused = pool.takeover_refused = true;
@@ -384,7 +328,7 @@ std::optional<Instant> Engine::next_wakeup() const {
     if (at && (!due || *at < *due)) due = at;
   };
   if (!lifecycle_.started() || lifecycle_.offline()) return due;
-  if (!in_flight_) consider(rewrite_at_);
+  consider(store_.next_wakeup());
   consider(one_way_at());
   if (const auto tell = tell_cluster_at(); tell && told_cluster_ != assessment_.since) consider(tell);
   if (deaf_since_ && *deaf_since_ + kOneWayTold > lifecycle_.last_step()) consider(*deaf_since_ + kOneWayTold);
@@ -421,7 +365,7 @@ std::optional<Instant> Engine::next_wakeup() const {
 bool Engine::may_exit() const {
   if (!lifecycle_.shutting_down()) return false;
   // What was forbidden, or seen last, is to be on disk, where the disk works.
-  if (!lifecycle_.offline() && lifecycle_.started() && !rewrite_at_ && (in_flight_ || dirty_)) return false;
+  if (!lifecycle_.offline() && lifecycle_.started() && !store_.failing() && !store_.flushed()) return false;
   if (lifecycle_.offline() || !lifecycle_.started()) return true;
   if (poisoned() && !poison_failed_) return false;
   if (leaves_bound(lifecycle_.last_step())) return false;

@@ -30,6 +30,7 @@
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/node/lifecycle.h"
+#include "agent/core/ownership/ownership_store.h"
 #include "agent/core/ownership/permit.h"
 #include "agent/core/partner/silence.h"
 #include "agent/core/pool/pool_sequence.h"
@@ -249,7 +250,6 @@ class Engine {
   void on(Instant now, const LeaseGround& event);
   void on(Instant now, const OwnershipSeen& event);
   void on(Instant now, const BallotDone& event);
-  [[nodiscard]] bool bound(PoolIndex index) const;
   [[nodiscard]] bool may_run_here(PoolIndex index) const;
   [[nodiscard]] bool anything_runs(PoolIndex index) const;
   [[nodiscard]] bool keeps_promise(PoolIndex index) const;
@@ -312,7 +312,6 @@ class Engine {
   [[nodiscard]] bool may_arm(PoolIndex index) const;
   [[nodiscard]] bool expiry_possible(PoolIndex index) const;
   [[nodiscard]] bool provable(PoolIndex index) const;
-  void disarm(PoolIndex index);
   [[nodiscard]] bool takes_a_witness(PoolIndex index) const;
   [[nodiscard]] std::string way_to_take(PoolIndex index) const;
   [[nodiscard]] std::string way_without_a_fence() const;
@@ -432,11 +431,6 @@ class Engine {
 
   [[nodiscard]] const PoolPlan& plan(PoolIndex index) const { return config_.pools[index]; }
   [[nodiscard]] bool at_home(PoolIndex index) const { return plan(index).home == config_.self; }
-  [[nodiscard]] const PoolDurable& durable(PoolIndex index) const { return confirmed_.pools[index]; }
-  [[nodiscard]] PoolDurable& draft(PoolIndex index) {
-    dirty_ = true;
-    return wanted_.pools[index];
-  }
   [[nodiscard]] const PartnerPool* partner_pool(PoolIndex index) const;
   [[nodiscard]] Epoch known_epoch(PoolIndex index) const;
   [[nodiscard]] Epoch held_epoch(PoolIndex index) const;
@@ -446,10 +440,10 @@ class Engine {
   EngineConfig config_;
   Outbox out_;
   Lifecycle lifecycle_;
+  OwnershipStore store_;
   FenceCoordinator fence_;
   PowerPoll power_;
   std::vector<Pool> pools_;
-  BootId boot_id_;
   LeaseGround ground_;
   std::optional<QuorumLook> quorum_look_;  // the newest
   Instant quorum_look_at_;                 // the next one is due
@@ -461,14 +455,7 @@ class Engine {
   std::optional<Instant> standing_;  // what an earlier life of this agent had the watchdog fed to
   bool told_left_bound_ = false;
 
-  DurableState wanted_;                      // as it will be once everything that was asked for is written
-  DurableState confirmed_;                   // as it is on disk
-  std::optional<PersistRequest> in_flight_;  // one at a time, so that a failed write takes no later one with it
-  std::uint64_t generation_ = 0;
   bool dirty_ = false;
-  std::optional<Instant> rewrite_at_;  // the last write failed
-  bool doubtful_ = false;  // and the disk may say that this node holds a pool or is armed: no question is answered
-                           // until one succeeds
 
   WallTime wall_{};
   Instant wall_at_;
@@ -510,7 +497,6 @@ class Engine {
   ccm::PoisonOrder poison_known_;           // the last one
   std::uint64_t poison_decision_ = 0;
   bool poison_failed_ = false;  // and the CCM was told that it cannot be
-  std::string unlisted_;        // a pool that this node had started and its configuration no longer has; else empty
   // An operator's word that the partner is down, while the verdict stays what it was when it was given.
   std::optional<FenceReport> operator_word_;
   bool runs_ = false;                                              // when it was last looked at

@@ -58,7 +58,7 @@ void Engine::command_promote(Instant now, const OperatorCommand& command) {
 Epoch Engine::known_epoch(PoolIndex index) const {
   const PartnerPool* partner = partner_pool(index);
   const Pool& pool = pools_[index];
-  return std::max({wanted_.pools[index].epoch, pool.partner_known, pool.ordered_above,
+  return std::max({store_.wanted(index).epoch, pool.partner_known, pool.ordered_above,
                    partner ? partner->epoch : Epoch(), partner ? partner->claim : Epoch()});
 }
 
@@ -66,7 +66,7 @@ Epoch Engine::known_epoch(PoolIndex index) const {
 // may take: who goes above that claim would be the higher one of the two when the partner proves it.
 Epoch Engine::held_epoch(PoolIndex index) const {
   const PartnerPool* partner = partner_pool(index);
-  return std::max({wanted_.pools[index].epoch, pools_[index].ordered_above, partner ? partner->epoch : Epoch()});
+  return std::max({store_.wanted(index).epoch, pools_[index].ordered_above, partner ? partner->epoch : Epoch()});
 }
 
 // At most kClaimReach above what is known, so that a cluster can keep it before there is a claim.
@@ -74,7 +74,7 @@ Epoch Engine::epoch_to_claim(PoolIndex index) const {
   // Above what the partner may have made durable, on this node's own answer, just before it went silent.
   Epoch claim = known_epoch(index).next().next();
   // And, of a pool that this node let go of, above what the partner claimed and took when its lease was over.
-  if (config_.policy.lease_arbiter != LeaseArbiter::none && wanted_.pools[index].released) claim = claim.next();
+  if (config_.policy.lease_arbiter != LeaseArbiter::none && store_.wanted(index).released) claim = claim.next();
   // Two that do not hear each other never come to the same: the one side's are odd, the other's even.
   const bool other_sides = claim.value() % 2 == (config_.own_side() == ccm::PairSide::lower ? 0 : 1);
   return other_sides ? claim.next() : claim;
@@ -233,7 +233,7 @@ bool Engine::follow_cluster(Instant now, PoolIndex index) {
 
 // Only while the partner owns a pool. One that left the cluster cleanly may be switched off on purpose.
 bool Engine::cluster_needs_news() const {
-  const bool has_pool = std::ranges::any_of(wanted_.pools, [this](const PoolDurable& record) {
+  const bool has_pool = std::ranges::any_of(store_.wanted().pools, [this](const PoolDurable& record) {
     return record.owner == config_.partner && !record.released && !record.earlier_life;
   });
   // One of the two files may name a third node of the cluster as the partner.

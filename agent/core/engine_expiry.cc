@@ -12,33 +12,25 @@ namespace hapair::agent {
 // The record is armed against the owner's epoch while the owner says that it serves under a lease.
 void Engine::follow_arms(PoolIndex index) {
   const PartnerPool* partner = partner_pool(index);
-  const PoolDurable& mine = wanted_.pools[index];
+  const PoolDurable& mine = store_.wanted(index);
   const bool holds = partner == nullptr || (partner->leased && partner->owner == PoolOwner::publisher &&
                                             partner_->lease_over <= mine.lease_over);
-  if (mine.owner != config_.partner || mine.armed != mine.epoch || !holds) disarm(index);
+  if (mine.owner != config_.partner || mine.armed != mine.epoch || !holds) store_.disarm(index);
   if (!may_arm(index)) return;
   const Lease& lease = pools_[index].lease;
   const bool decided = lease.learnt && lease.known && lease.known->value.owner == ccm::other(config_.own_side()) &&
                        lease.known->value.epoch >= partner->epoch;
   if (by_quorum() ? !partner_in_ring() : !decided) return;
-  PoolDurable& record = draft(index);
+  PoolDurable& record = store_.edit(index);
   record.armed = partner->epoch;
   record.lease_over = partner_->lease_over;
   record.mailbox = ground_.mailbox;
 }
 
-void Engine::disarm(PoolIndex index) {
-  if (wanted_.pools[index].armed.value() == 0) return;
-  PoolDurable& record = draft(index);
-  record.armed = Epoch();
-  record.lease_over = {};
-  record.mailbox = 0;
-}
-
 // All that is known without the disks, or Corosync, lets this node be armed, and it is not.
 bool Engine::may_arm(PoolIndex index) const {
   const PartnerPool* partner = partner_pool(index);
-  const PoolDurable& mine = wanted_.pools[index];
+  const PoolDurable& mine = store_.wanted(index);
   return pools_[index].state == PoolState::elsewhere && !poisoned() && partner != nullptr && partner->leased &&
          partner->owner == PoolOwner::publisher && partner_may_arm() && partner_->lease_over.count() > 0 &&
          mine.owner == config_.partner && mine.epoch == partner->epoch && mine.armed != partner->epoch;
@@ -51,7 +43,8 @@ bool Engine::expiry_possible(PoolIndex index) const {
     return record.owner == config_.partner && record.armed.value() != 0 && record.armed == record.epoch;
   };
   return config_.policy.lease_arbiter != LeaseArbiter::none && (!partner_ || one_mailbox()) &&
-         same_mailbox(ground_.mailbox, durable(index).mailbox) && armed(durable(index)) && armed(wanted_.pools[index]);
+         same_mailbox(ground_.mailbox, store_.durable(index).mailbox) && armed(store_.durable(index)) &&
+         armed(store_.wanted(index));
 }
 
 // What there is no fence for is taken when its lease is over, and nothing at Corosync ends the lease of one that lives.
@@ -86,7 +79,8 @@ void Engine::refuse_unprovable(Instant now, PoolIndex index) {
   pool.takeover_refused = true;
   const std::string_view partner = config_.partner.view();
   const bool renews = renews_at_corosync();
-  const bool armed = durable(index).armed.value() != 0 && durable(index).armed == durable(index).epoch;
+  const bool armed =
+      store_.durable(index).armed.value() != 0 && store_.durable(index).armed == store_.durable(index).epoch;
   pool.reason =
       armed && ground_.mailbox == 0
           ? fmt::format("there is no fence device, and the arbiter is not available yet to time the lease of {}",
@@ -106,12 +100,12 @@ void Engine::take_claim(Instant now, PoolIndex index) {
   Pool& pool = pools_[index];
   const ccm::OwnershipDecision& decided = *pool.lease.known;
   if (pool.state != PoolState::fencing || decided.value.owner != config_.own_side() ||
-      decided.value.epoch < durable(index).claim) {
+      decided.value.epoch < store_.durable(index).claim) {
     return;
   }
   pool.lease.claim_decided = decided;
   pool.lease.claim_decided_at = now;
-  const Duration wait = expiry_wait(durable(index).lease_over);
+  const Duration wait = expiry_wait(store_.durable(index).lease_over);
   record(now, Severity::notice, "claim-decided", index, pool.decision,
          fmt::format("{}: claim for epoch {} committed to the mailbox disks; the lease of {} expires within {:.0f} ms",
                      plan(index).name.view(), decided.value.epoch.value(), config_.partner.view(), ms_of(wait)),
@@ -122,7 +116,7 @@ std::optional<Instant> Engine::expiry_at(PoolIndex index) const {
   if (by_quorum()) return vigil_over(index);
   const Lease& lease = pools_[index].lease;
   if (pools_[index].state != PoolState::fencing || !lease.claim_decided || !expiry_possible(index)) return std::nullopt;
-  return lease.claim_decided_at + expiry_wait(durable(index).lease_over);
+  return lease.claim_decided_at + expiry_wait(store_.durable(index).lease_over);
 }
 
 bool Engine::take_expiry(Instant now, PoolIndex index) {

@@ -94,9 +94,8 @@ void Engine::settle_fence(Instant now) {
   }
   const FenceCoordinator::Actions actions = fence_.set_claims(claims);
   if (actions.cancel) out_.send(*actions.cancel);
-  if (actions.refund && !wanted_.fences.empty()) {
-    dirty_ = true;
-    wanted_.fences.pop_back();
+  if (actions.refund && !store_.wanted().fences.empty()) {
+    store_.edit_fences().pop_back();
   }
   if (power_.update(now, wants_power_state())) out_.send(QueryPower{});
 }
@@ -109,7 +108,7 @@ void Engine::fence_if_wanted(Instant now) {
     if (!needs_fence(now, i) || now < fence_at(i)) continue;
     const bool counts = pools_[i].claim_cause == ClaimCause::verdict && !fence_.counted() && !partner_down_proven_;
     if (!counts || !fence_limit_reached(now)) return start_fence_round(now);
-    const FenceStamp& oldest = *(wanted_.fences.end() - config_.policy.fence_limit);
+    const FenceStamp& oldest = *(store_.wanted().fences.end() - config_.policy.fence_limit);
     fence_.back_off_until(std::max(oldest.when + config_.policy.fence_window, now + std::chrono::seconds(1)));
     if (expiry_possible(i)) {
       pools_[i].fence_over = true;
@@ -166,14 +165,13 @@ std::optional<std::uint32_t> Engine::fences_left(Instant now) const {
   const EnginePolicy& policy = config_.policy;
   if (policy.fence_limit == 0 || !policy.fences) return std::nullopt;
   const auto recent = std::ranges::count_if(
-      wanted_.fences, [&](const FenceStamp& fence) { return now - fence.when < policy.fence_window; });
+      store_.wanted().fences, [&](const FenceStamp& fence) { return now - fence.when < policy.fence_window; });
   return recent >= policy.fence_limit ? 0U : static_cast<std::uint32_t>(policy.fence_limit - recent);
 }
 
 void Engine::count_fence(Instant now) {
-  dirty_ = true;
-  wanted_.fences.push_back({lifecycle_.wall(now), now});
-  if (wanted_.fences.size() > kFencesKept) wanted_.fences.erase(wanted_.fences.begin());
+  store_.edit_fences().push_back({lifecycle_.wall(now), now});
+  if (store_.wanted().fences.size() > kFencesKept) store_.edit_fences().erase(store_.wanted().fences.begin());
 }
 
 void Engine::refuse_fence(Instant now, PoolIndex index) {
@@ -385,10 +383,9 @@ void Engine::look_whether_it_was_down(Instant now) {
   std::string next;
   if (!by.by_operator) {
     next = fmt::format(". Check that {} powers off {} and no other machine", by.device, partner);
-    Inhibition& takeover = wanted_.inhibitions[static_cast<std::size_t>(Inhibited::takeover)];
+    const Inhibition& takeover = store_.wanted().inhibitions[static_cast<std::size_t>(Inhibited::takeover)];
     if (!takeover.on || takeover.length.count() != 0) {
-      dirty_ = true;
-      takeover = {
+      store_.edit_inhibitions()[static_cast<std::size_t>(Inhibited::takeover)] = {
           .on = true,
           .since = lifecycle_.wall(now),
           .length = {},

@@ -45,7 +45,7 @@ bool at_rest(PoolState state) {
 
 }  // namespace
 
-bool Engine::inhibited(Inhibited what) const { return wanted_.inhibitions[static_cast<std::size_t>(what)].on; }
+bool Engine::inhibited(Inhibited what) const { return store_.wanted().inhibitions[static_cast<std::size_t>(what)].on; }
 
 bool Engine::takeover_inhibited() const {
   return inhibited(Inhibited::takeover) || inhibited(Inhibited::maintenance) ||
@@ -63,7 +63,7 @@ bool Engine::hands_over() const { return config_.policy.hand_over_at_shutdown &&
 std::string Engine::inhibition_text() const {
   for (const Inhibited what : {Inhibited::maintenance, Inhibited::takeover}) {
     if (!inhibited(what)) continue;
-    const Inhibition& by = wanted_.inhibitions[static_cast<std::size_t>(what)];
+    const Inhibition& by = store_.wanted().inhibitions[static_cast<std::size_t>(what)];
     return fmt::format(
         "{} ({}: {})",
         what == Inhibited::maintenance ? "this node is in maintenance" : "automatic takeover is disabled", by.by,
@@ -74,7 +74,7 @@ std::string Engine::inhibition_text() const {
 }
 
 std::optional<Instant> Engine::end_of(Inhibited what) const {
-  const Inhibition& inhibition = wanted_.inhibitions[static_cast<std::size_t>(what)];
+  const Inhibition& inhibition = store_.wanted().inhibitions[static_cast<std::size_t>(what)];
   if (!inhibition.on || inhibition.length.count() == 0) return std::nullopt;
   return inhibition.ends;
 }
@@ -92,7 +92,7 @@ std::vector<InhibitionReport> Engine::inhibitions(Instant now) const {
   for (std::size_t i = 0; i < kInhibited; ++i) {
     const auto what = static_cast<Inhibited>(i);
     if (!inhibited(what)) continue;
-    InhibitionReport report{what, wanted_.inhibitions[i], std::nullopt};
+    InhibitionReport report{what, store_.wanted().inhibitions[i], std::nullopt};
     if (const auto end = end_of(what)) report.left = std::max(*end - now, Duration::zero());
     all.push_back(std::move(report));
   }
@@ -102,24 +102,21 @@ std::vector<InhibitionReport> Engine::inhibitions(Instant now) const {
 // In the same boot CLOCK_BOOTTIME tells what is left. In another one only the wall clock can, which may be wrong after
 // a power failure: what it makes of the end is never more than was left in the record, and no fence lies in the future.
 void Engine::recall_inhibitions(Instant now, const DurableState& kept) {
-  wanted_.inhibitions = kept.inhibitions;
   if (config_.policy.cluster_decides && std::ranges::any_of(kept.inhibitions, &Inhibition::on)) {
-    wanted_.inhibitions = {};
-    dirty_ = true;
+    store_.edit_inhibitions() = {};
     record(now, Severity::notice, "allowed", std::nullopt, 0,
            "maintenance and the takeover and giveback settings were cleared, because Pacemaker now manages this pair");
   }
-  wanted_.fences = kept.fences;
-  if (kept.boot_id == boot_id_) return apply_maintenance(now);
-  dirty_ = true;
-  for (Inhibition& inhibition : wanted_.inhibitions) {
+
+  if (kept.boot_id == store_.boot_id()) return apply_maintenance(now);
+  for (Inhibition& inhibition : store_.edit_inhibitions()) {
     if (!inhibition.on || inhibition.length.count() == 0) continue;
     const WallTime left = std::clamp(inhibition.until - lifecycle_.wall(now), WallTime(1), inhibition.length);
     inhibition.length = left;
     inhibition.until = lifecycle_.wall(now) + left;
     inhibition.ends = now + left;
   }
-  for (FenceStamp& fence : wanted_.fences) {
+  for (FenceStamp& fence : store_.edit_fences()) {
     constexpr WallTime kLongAgo = std::chrono::hours(24 * 365);
     fence.when = now - std::clamp(lifecycle_.wall(now) - fence.wall, WallTime::zero(), kLongAgo);
   }
@@ -157,8 +154,7 @@ void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
                                 text_of(pools_[i].state), pools_[i].reason));
     }
   }
-  dirty_ = true;
-  Inhibition& inhibition = wanted_.inhibitions[static_cast<std::size_t>(command.what)];
+  Inhibition& inhibition = store_.edit_inhibitions()[static_cast<std::size_t>(command.what)];
   inhibition = {.on = true,
                 .since = lifecycle_.wall(now),
                 .length = command.length.value_or(std::chrono::seconds(0)),
@@ -189,7 +185,7 @@ void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
       apply_maintenance(now);
       break;
   }
-  if (rewrite_at_) text += ". The state disk is not writable, so this setting will not survive a restart";
+  if (store_.failing()) text += ". The state disk is not writable, so this setting will not survive a restart";
   record(now, Severity::warning, "inhibited", std::nullopt, 0,
          fmt::format("{}. Set by {}: {}", text, command.by, command.reason),
          {{"what", std::string(text_of(command.what))}});
@@ -211,8 +207,7 @@ void Engine::command_allow(Instant now, const OperatorCommand& command) {
 }
 
 std::string Engine::end_inhibition(Instant now, Inhibited what, const std::string& how) {
-  wanted_.inhibitions[static_cast<std::size_t>(what)] = {};
-  dirty_ = true;
+  store_.edit_inhibitions()[static_cast<std::size_t>(what)] = {};
   std::string text;
   switch (what) {
     case Inhibited::takeover:
@@ -244,7 +239,7 @@ void Engine::end_inhibitions(Instant now) {
 // By its page, which is proved to be its own. What is known of it is kept while it is dark, or knows nothing itself.
 void Engine::note_partner_maintenance(Instant now) {
   if (partner_->node_state == NodeState::offline) return;
-  Inhibition& known = wanted_.inhibitions[static_cast<std::size_t>(Inhibited::partner_maintenance)];
+  const Inhibition& known = store_.wanted().inhibitions[static_cast<std::size_t>(Inhibited::partner_maintenance)];
   if (partner_->node_state != NodeState::maintenance) {
     if (known.on) end_inhibition(now, Inhibited::partner_maintenance, "reported by that node");
     return;
@@ -257,14 +252,14 @@ void Engine::note_partner_maintenance(Instant now) {
   if (told && endless && was_endless) return;
   const Duration more = endless || was_endless ? Duration::max() : now + left - known.ends;
   if (told && more > -kMinute && more <= kMinute) return;
-  dirty_ = true;
-  known = {.on = true,
-           .since = lifecycle_.wall(now),
-           .length = left,
-           .until = lifecycle_.wall(now) + left,
-           .ends = now + left,
-           .by = config_.partner.text(),
-           .reason = "reported by that node"};
+  store_.edit_inhibitions()[static_cast<std::size_t>(Inhibited::partner_maintenance)] = {
+      .on = true,
+      .since = lifecycle_.wall(now),
+      .length = left,
+      .until = lifecycle_.wall(now) + left,
+      .ends = now + left,
+      .by = config_.partner.text(),
+      .reason = "reported by that node"};
   if (told) return;
   record(now, Severity::warning, "inhibited", std::nullopt, 0,
          fmt::format("{} is in maintenance{}; this node will not take over automatically, even if it fails. To move "

@@ -20,8 +20,6 @@ constexpr Duration kLeaseAnyway = std::chrono::seconds(5);
 
 }  // namespace
 
-bool Engine::bound(PoolIndex index) const { return wanted_.pools[index].leased || durable(index).leased; }
-
 // Resources of it may run here.
 bool Engine::may_run_here(PoolIndex index) const {
   switch (pools_[index].state) {
@@ -63,8 +61,8 @@ bool Engine::anything_runs(PoolIndex index) const {
 // The partner waits for as long as it was told, and claims on the disks that it was told: no lease of a later
 // configuration is longer, or rests on others.
 bool Engine::keeps_promise(PoolIndex index) const {
-  const PoolDurable& record = wanted_.pools[index];
-  return !bound(index) || (lease_over() <= record.lease_over && same_mailbox(record.mailbox, ground_.mailbox));
+  const PoolDurable& record = store_.wanted(index);
+  return !store_.leased(index) || (lease_over() <= record.lease_over && same_mailbox(record.mailbox, ground_.mailbox));
 }
 
 // What a lease may rest on: the watchdog is fed up to a time that this node tells.
@@ -168,8 +166,8 @@ void Engine::take_own(Instant now, PoolIndex index) {
   Pool& pool = pools_[index];
   Lease& lease = pool.lease;
   const ccm::OwnershipDecision& known = *lease.known;
-  const bool runs = pool.state == PoolState::serving || (pool.state == PoolState::probing && bound(index));
-  if (!runs || lease.mine || known.value.owner != config_.own_side() || known.value.epoch < wanted_.pools[index].epoch)
+  const bool runs = pool.state == PoolState::serving || (pool.state == PoolState::probing && store_.leased(index));
+  if (!runs || lease.mine || known.value.owner != config_.own_side() || known.value.epoch < store_.wanted(index).epoch)
     return;
   lease.mine = known;
   lease.looked = now;
@@ -202,8 +200,8 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
     lease.trouble_told = false;
   }
   // Of one that nobody waits for, what is on the disks is decided anew where it is another's by now, or gone.
-  if (lease.mine && !bound(index) &&
-      (lease.mine->value.epoch < wanted_.pools[index].epoch || !renews_lease(lease.shows))) {
+  if (lease.mine && !store_.leased(index) &&
+      (lease.mine->value.epoch < store_.wanted(index).epoch || !renews_lease(lease.shows))) {
     lease.mine.reset();
     lease.learnt = false;
     lease.shows = ClaimSight::none;
@@ -222,13 +220,13 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
   }
   offer_lease(now, index);
   tell_absence(now, index);
-  if (lease.awaited && (!bound(index) || now < lease.until)) {
+  if (lease.awaited && (!store_.leased(index) || now < lease.until)) {
     lease.awaited = false;
     take_sequence(now, index, pool.sequence.probe(now));
     return true;
   }
   const auto over = lease_over_at(index);
-  const bool claimed = bound(index) && taken_by_partner(index);
+  const bool claimed = store_.leased(index) && taken_by_partner(index);
   // One that shuts down waits for no lease.
   const bool leaves = lifecycle_.shutting_down() && hands_over() && lease.awaited;
   if (!claimed && !leaves && (!over || now < *over)) return false;
@@ -264,9 +262,9 @@ void Engine::forget_lease(PoolIndex index) {
   lease.shows = ClaimSight::none;
   lease.awaited = lease.past_unknown = lease.taken = false;
   lease.prepared_until.reset();
-  const PoolDurable& record = wanted_.pools[index];
+  const PoolDurable& record = store_.wanted(index);
   if (!record.leased || record.owner == config_.self) return;
-  draft(index).leased = false;
+  store_.edit(index).leased = false;
 }
 
 std::string Engine::why_no_lease(Instant now, PoolIndex index) const {
@@ -325,7 +323,7 @@ void Engine::tell_absence(Instant now, PoolIndex index) {
 // By what the mailbox disks say, or the partner itself.
 bool Engine::taken_by_partner(PoolIndex index) const {
   const Lease& lease = pools_[index].lease;
-  const Epoch mine = wanted_.pools[index].epoch;
+  const Epoch mine = store_.wanted(index).epoch;
   // A disk that fails for good shows nothing any more: then the partner's word is all there is.
   const bool decided = lease.mine ? lease.shows == ClaimSight::decided
                                   : lease.learnt && lease.known &&
@@ -337,7 +335,7 @@ bool Engine::taken_by_partner(PoolIndex index) const {
 // By its own word.
 bool Engine::partner_has_it(PoolIndex index) const {
   const PartnerPool* partner = partner_pool(index);
-  return partner != nullptr && partner->owner == PoolOwner::publisher && partner->epoch > wanted_.pools[index].epoch;
+  return partner != nullptr && partner->owner == PoolOwner::publisher && partner->epoch > store_.wanted(index).epoch;
 }
 
 // When the lease of what runs here is over; of one that this life of the agent never had, since its start.
@@ -345,7 +343,7 @@ std::optional<Instant> Engine::lease_over_at(PoolIndex index) const {
   const Pool& pool = pools_[index];
   const bool runs = pool.state == PoolState::serving || pool.state == PoolState::starting ||
                     (pool.lease.awaited && anything_runs(index));
-  if (!runs || !bound(index)) return std::nullopt;
+  if (!runs || !store_.leased(index)) return std::nullopt;
   if (pool.lease.until != Instant()) return pool.lease.until;
   const Instant since_start = lifecycle_.started_at() + lease_time();
   // In time for a stop before the watchdog's.
@@ -355,14 +353,14 @@ std::optional<Instant> Engine::lease_over_at(PoolIndex index) const {
 // By the partner's word, or because its kernel's life is proved to be over.
 void Engine::free_from_lease(PoolIndex index) {
   Lease& lease = pools_[index].lease;
-  if (!wanted_.pools[index].leased || !lease.freeing) return;
+  if (!store_.wanted(index).leased || !lease.freeing) return;
   const PartnerPool* partner = partner_pool(index);
   // Nor has it the pool by now, or is about to; one that has not looked yet what runs there cannot say so.
   const bool word = partner != nullptr && !partner->armed && holds_nothing(*partner) &&
                     partner_->saw_life == config_.life && partner_->saw_serial >= lease.unoffered_serial;
   if (!word && !partner_down_proven_) return;
   // What was promised stays until the next bond: before this is on disk it still counts.
-  draft(index).leased = false;
+  store_.edit(index).leased = false;
 }
 
 void Engine::offer_lease(Instant now, PoolIndex index) {
@@ -391,19 +389,19 @@ void Engine::offer_lease(Instant now, PoolIndex index) {
   if (!lease.prepared_until) lease.look_at = quorum_look_at_ = now;
   if (!lease_good(now, index) || !renews_lease(lease.shows) || !keeps_promise(index)) return;
   lease.freeing = false;
-  if (!bound(index)) {
-    PoolDurable& record = draft(index);
+  if (!store_.leased(index)) {
+    PoolDurable& record = store_.edit(index);
     record.leased = true;
     record.lease_over = lease_over();
     record.mailbox = ground_.mailbox;
-  } else if (durable(index).leased && wanted_.pools[index].leased) {
+  } else if (store_.durable(index).leased && store_.wanted(index).leased) {
     // What is told is what is promised on disk.
-    const PoolDurable& record = wanted_.pools[index];
+    const PoolDurable& record = store_.wanted(index);
     if (record.lease_over != lease_over() || record.mailbox != ground_.mailbox) {
-      draft(index).lease_over = lease_over();
-      draft(index).mailbox = ground_.mailbox;
+      store_.edit(index).lease_over = lease_over();
+      store_.edit(index).mailbox = ground_.mailbox;
     }
-    const PoolDurable& told = durable(index);
+    const PoolDurable& told = store_.durable(index);
     if (told.lease_over == lease_over() && told.mailbox == ground_.mailbox) set_offered(now, index, true, "");
   }
 }
@@ -446,11 +444,11 @@ Engine::Lease::Ballot Engine::ballot_wanted(PoolIndex index) const {
   const Lease& lease = pool.lease;
   using Ballot = Lease::Ballot;
   if (!by_mailbox()) return Ballot::none;
-  if (pool.state == PoolState::serving || (pool.state == PoolState::probing && bound(index))) {
+  if (pool.state == PoolState::serving || (pool.state == PoolState::probing && store_.leased(index))) {
     if (lease.mine) return Ballot::none;
     if (!lease.learnt || !lease.known) return Ballot::learns;
     // Bound, it proposes nothing: what is not there any more, or another's by now, is what its looks would have shown.
-    return bound(index) || pool.state != PoolState::serving ? Ballot::none : Ballot::decides;
+    return store_.leased(index) || pool.state != PoolState::serving ? Ballot::none : Ballot::decides;
   }
   // A claim that is only kept until a fence has answered is withdrawn then, and a decision could not be.
   if (pool.state == PoolState::fencing && expiry_possible(index) && claim_carried(lifecycle_.last_step(), index)) {
@@ -476,7 +474,7 @@ void Engine::ask_disks(Instant now, PoolIndex index) {
     RunBallot run{.pool = index, .proposal = {}};
     if (wanted != Lease::Ballot::learns) {
       const bool claims = wanted == Lease::Ballot::claims;
-      run.proposal = Proposal{.epoch = claims ? durable(index).claim : wanted_.pools[index].epoch,
+      run.proposal = Proposal{.epoch = claims ? store_.durable(index).claim : store_.wanted(index).epoch,
                               .owner = config_.own_side(),
                               .rests_on = lease.known->instance};
     }
@@ -511,9 +509,9 @@ void Engine::feed() {
     if (!may_run_here(i)) continue;
     const bool only_awaited = lease.awaited && !anything_runs(i);
     std::optional<Instant> until;
-    if (only_awaited || (!bound(i) && !lease.past_unknown)) {
+    if (only_awaited || (!store_.leased(i) && !lease.past_unknown)) {
       until = lease.prepared_until;
-    } else if (bound(i) && lease.until != Instant()) {
+    } else if (store_.leased(i) && lease.until != Instant()) {
       until = lease.until + config_.policy.lease_stop;
     } else {
       until = standing_;
@@ -551,7 +549,7 @@ std::optional<Instant> Engine::lease_due(PoolIndex index) const {
 bool Engine::leaves_bound(Instant now) const {
   if (now >= lifecycle_.shutdown_at() + kLeaveBound || !hears_partner()) return false;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (bound(i) && may_run_here(i) && (!hands_over() || pools_[i].state == PoolState::failed)) return true;
+    if (store_.leased(i) && may_run_here(i) && (!hands_over() || pools_[i].state == PoolState::failed)) return true;
   }
   return false;
 }
@@ -559,7 +557,7 @@ bool Engine::leaves_bound(Instant now) const {
 void Engine::tell_left_bound(Instant now) {
   if (!lifecycle_.shutting_down() || told_left_bound_ || leaves_bound(now) || !told_feed_ || !told_feed_->until) return;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (!bound(i) || !may_run_here(i) || (hands_over() && pools_[i].state != PoolState::failed)) continue;
+    if (!store_.leased(i) || !may_run_here(i) || (hands_over() && pools_[i].state != PoolState::failed)) continue;
     told_left_bound_ = true;
     record(now, Severity::error, "left-under-lease", i, 0,
            fmt::format("{}: hapaird is stopping while the pool runs under a lease that {} has not cancelled. Start "

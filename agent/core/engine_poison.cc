@@ -47,9 +47,9 @@ void Engine::obey_poison(Instant now) {
   if (!poisoned()) return;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     Pool& pool = pools_[i];
-    if (wanted_.pools[i].held) draft(i).held = false;
+    if (store_.wanted(i).held) store_.edit(i).held = false;
     // Whoever takes a pool on this node's word is bound by no lease of it that this node could wait for.
-    disarm(i);
+    store_.disarm(i);
     if (pool.state == PoolState::stopping && pool.stop_cause != StopCause::superseded) {
       pool.stop_cause = StopCause::poison;
     }
@@ -86,14 +86,15 @@ bool Engine::holds_nothing_here(PoolIndex index) const {
     case PoolState::failed:
       return false;
   }
-  return !durable(index).held && durable(index).claim.value() == 0 && durable(index).armed.value() == 0 &&
-         !wanted_.pools[index].held;
+  return !store_.durable(index).held && store_.durable(index).claim.value() == 0 &&
+         store_.durable(index).armed.value() == 0 && !store_.wanted(index).held;
 }
 
 // Why it cannot be obeyed: nothing may be touched, or a resource did not stop, twice. Empty: it can.
 std::string Engine::poison_fails() const {
   if (lifecycle_.offline()) return lifecycle_.offline_reason();
-  if (!unlisted_.empty()) return fmt::format("{} was started here, but is no longer in the configuration", unlisted_);
+  if (!store_.unlisted_pool().empty())
+    return fmt::format("{} was started here, but is no longer in the configuration", store_.unlisted_pool().view());
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const Pool& pool = pools_[i];
     if (pool.state != PoolState::failed || !pool.stopped_again) continue;
@@ -117,7 +118,7 @@ void Engine::answer_poison(Instant now) {
     }
     return;
   }
-  bool nothing = !in_flight_ && !dirty_ && !doubtful_;
+  bool nothing = store_.flushed() && !store_.doubtful();
   for (PoolIndex i = 0; i < pools_.size(); ++i) nothing = nothing && holds_nothing_here(i);
   if (!nothing) return;
   record(now, Severity::notice, "poison-obeyed", std::nullopt, poison_decision_,

@@ -40,7 +40,8 @@ bool Engine::fire(Instant now, PoolIndex index, PoolEvent event, std::uint64_t d
              fmt::format("{}: {}. To start it, run: hapair maintenance off", plan(index).name.view(), pool.reason));
       return false;
     }
-    if (row.from == PoolState::probing && row.to == PoolState::starting && bound(index) && now >= pool.lease.until) {
+    if (row.from == PoolState::probing && row.to == PoolState::starting && store_.leased(index) &&
+        now >= pool.lease.until) {
       pool.lease.awaited = true;
       pool.reason =
           by_quorum()
@@ -109,35 +110,36 @@ bool Engine::make_permit(Instant now, PoolIndex index, PoolEvent event) {
     case PoolState::requesting:
     case PoolState::released:
       if (event == PoolEvent::partner_released && partner)
-        permit = TakeoverPermit::from_release(wanted_.pools[index], *partner, known_epoch(index), partner_channel_);
+        permit = TakeoverPermit::from_release(store_.wanted(index), *partner, known_epoch(index), partner_channel_);
       break;
     case PoolState::asking:
       if (!partner) break;
       permit = event == PoolEvent::partner_released
-                   ? TakeoverPermit::from_release(wanted_.pools[index], *partner, known_epoch(index), partner_channel_)
-                   : TakeoverPermit::from_disclaimer(wanted_.pools[index], *partner, known_epoch(index), *partner_,
+                   ? TakeoverPermit::from_release(store_.wanted(index), *partner, known_epoch(index), partner_channel_)
+                   : TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, known_epoch(index), *partner_,
                                                      config_.life, pool.asked_serial, partner_channel_);
       break;
     case PoolState::fencing:
       if (event == PoolEvent::fence_confirmed && last_fence_)
-        permit = TakeoverPermit::from_fence(durable(index), *last_fence_,
+        permit = TakeoverPermit::from_fence(store_.durable(index), *last_fence_,
                                             last_fence_->by_partner ? held_epoch(index) : known_epoch(index));
       if (event == PoolEvent::cluster_vouches && cluster_vouches(index))
-        permit = TakeoverPermit::from_order(durable(index), heartbeat::text_of(assessment_.verdict));
+        permit = TakeoverPermit::from_order(store_.durable(index), heartbeat::text_of(assessment_.verdict));
       if (event == PoolEvent::reboot_proved && sighting_)
-        permit = TakeoverPermit::from_reboot(durable(index), config_.partner, *sighting_, pool.claimed_at);
+        permit = TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *sighting_, pool.claimed_at);
       if (event == PoolEvent::lease_expired && pool.lease.vigil)
-        permit = TakeoverPermit::from_quorum(durable(index), config_.partner, *pool.lease.vigil);
+        permit = TakeoverPermit::from_quorum(store_.durable(index), config_.partner, *pool.lease.vigil);
       if (event == PoolEvent::lease_expired && pool.lease.claim_decided)
-        permit = TakeoverPermit::from_expiry(durable(index), config_.partner, *pool.lease.claim_decided,
+        permit = TakeoverPermit::from_expiry(store_.durable(index), config_.partner, *pool.lease.claim_decided,
                                              pool.lease.claim_decided_at, now);
       break;
     case PoolState::claiming:
       if (event != PoolEvent::reboot_proved) return true;
-      if (sighting_) permit = TakeoverPermit::from_reboot(durable(index), config_.partner, *sighting_, pool.claimed_at);
+      if (sighting_)
+        permit = TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *sighting_, pool.claimed_at);
       break;
     case PoolState::probing:
-      permit = TakeoverPermit::from_possession(confirmed_, plan(index).name, config_.self, boot_id_);
+      permit = TakeoverPermit::from_possession(store_.durable(), plan(index).name, config_.self, store_.boot_id());
       break;
     case PoolState::acquiring:
     case PoolState::starting:
@@ -154,7 +156,7 @@ bool Engine::make_permit(Instant now, PoolIndex index, PoolEvent event) {
 
 bool Engine::holds(Guard guard, PoolIndex index) const {
   const Pool& pool = pools_[index];
-  const PoolDurable& record = wanted_.pools[index];
+  const PoolDurable& record = store_.wanted(index);
   const bool owner_here = record.owner == config_.self && record.epoch.value() != 0;
   const bool by_cluster = config_.policy.cluster_decides;
   const bool may_take =
@@ -191,7 +193,8 @@ bool Engine::holds(Guard guard, PoolIndex index) const {
     case Guard::by_partner:
       return last_fence_ && last_fence_->by_partner;
     case Guard::lease_may_return:
-      return pool.stop_cause == StopCause::lease && !pool.lease.taken && bound(index) && !lifecycle_.shutting_down();
+      return pool.stop_cause == StopCause::lease && !pool.lease.taken && store_.leased(index) &&
+             !lifecycle_.shutting_down();
     case Guard::lease_awaited:
       return pool.lease.awaited && !anything_runs(index);
     case Guard::give_back_home:
@@ -199,7 +202,7 @@ bool Engine::holds(Guard guard, PoolIndex index) const {
     case Guard::taker_is_deaf:
       // Not by whether it is ready: one that asks and is not would have it stopped again and again.
       return (pool.stop_cause == StopCause::giveback || pool.stop_cause == StopCause::request) && may_take &&
-             !hears_partner() && !(bound(index) && taken_by_partner(index));
+             !hears_partner() && !(store_.leased(index) && taken_by_partner(index));
     case Guard::clusters_held:
       return by_cluster && owner_here && record.held && !record.released;
     case Guard::cluster_decides:
@@ -241,7 +244,7 @@ void Engine::enter(Instant now, PoolIndex index) {
       return;
     case PoolState::elsewhere:
       pool.permit.reset();
-      if (wanted_.pools[index].claim.value() != 0) draft(index).claim = Epoch();
+      if (store_.wanted(index).claim.value() != 0) store_.edit(index).claim = Epoch();
       follow_partner_record(index);
       return;
     case PoolState::requesting:
@@ -249,9 +252,9 @@ void Engine::enter(Instant now, PoolIndex index) {
       pool.bound = now + plan(index).vetoes_time + stop_bound(index) + kRequestMargin;
       return;
     case PoolState::claiming: {
-      draft(index).claim = epoch_to_claim(index);
+      store_.edit(index).claim = epoch_to_claim(index);
       pool.claimed_in_silence = is_silent(assessment_.verdict);
-      pool.awaits_generation = generation_ + 1;
+      pool.awaits_generation = store_.next_generation();
       return;
     }
     case PoolState::fencing:
@@ -263,20 +266,9 @@ void Engine::enter(Instant now, PoolIndex index) {
       return;
     case PoolState::acquiring: {
       HAPAIR_CHECK(pool.permit.has_value(), "no way into this state without a permit");
-      PoolDurable& entry = draft(index);
       pool.order_until.reset();
-      entry.epoch = pool.permit->epoch();
-      entry.owner = config_.self;
-      entry.released = false;
-      entry.partner_boot = BootId();
-      entry.claim = Epoch();
-      entry.held = true;
-      entry.earlier_life = false;
-      entry.leased = false;
-      entry.armed = Epoch();
-      entry.lease_over = {};
-      entry.mailbox = 0;
-      pool.awaits_generation = generation_ + 1;
+      store_.acquire(index, pool.permit->epoch());
+      pool.awaits_generation = store_.next_generation();
       record(now, Severity::notice, "permit", index, pool.decision,
              fmt::format("{0}: authorized to start at epoch {2} (permit {1}): {3}", plan(index).name.view(),
                          text_of(pool.permit->kind()), pool.permit->epoch().value(), pool.permit->proof()),
@@ -302,11 +294,8 @@ void Engine::enter(Instant now, PoolIndex index) {
       return;
     case PoolState::releasing: {
       pool.permit.reset();
-      PoolDurable& entry = draft(index);
-      entry.released = true;
-      entry.held = false;
-      entry.earlier_life = false;
-      pool.awaits_generation = generation_ + 1;
+      store_.release(index);
+      pool.awaits_generation = store_.next_generation();
       return;
     }
     case PoolState::released:
@@ -416,7 +405,7 @@ bool Engine::partner_runs_above(PoolIndex index) const {
   const PartnerPool* partner = partner_pool(index);
   if (partner == nullptr || partner->owner != PoolOwner::publisher) return false;
   if (partner->state != PoolState::starting && partner->state != PoolState::serving) return false;
-  const Epoch mine = wanted_.pools[index].epoch;
+  const Epoch mine = store_.wanted(index).epoch;
   // Equal epochs of two that run: the home node goes on.
   return partner->epoch > mine || (partner->epoch == mine && !at_home(index));
 }
@@ -464,15 +453,15 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
     return true;
   }
   if (pool.state == PoolState::elsewhere || pool.state == PoolState::unsettled) follow_partner_record(index);
-  const Epoch mine = wanted_.pools[index].epoch;
+  const Epoch mine = store_.wanted(index).epoch;
   const bool remembers_more =
       partner->epoch > mine || (partner->epoch == mine && partner->owner == PoolOwner::publisher);
-  if (pool.state == PoolState::serving && remembers_more && !partner_runs_above(index) && bound(index)) {
+  if (pool.state == PoolState::serving && remembers_more && !partner_runs_above(index) && store_.leased(index)) {
     set_offered(now, index, false, "its epoch must be raised above the one that the partner has recorded");
   } else if (pool.state == PoolState::serving && remembers_more && !partner_runs_above(index)) {
     // The partner remembers more than this node does: this node's record was lost once. It has the pool by proof, so
     // its epoch goes above.
-    draft(index).epoch = partner->epoch.next();
+    store_.edit(index).epoch = partner->epoch.next();
   }
   const std::uint64_t decision = begins_a_decision(pool.state) ? out_.next_decision() : pool.decision;
   const auto try_event = [&](bool condition, PoolEvent event) {
@@ -484,7 +473,7 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   // Where a cluster's word moves pools too, what the partner said last may be untrue by now.
   const bool counts = alive || !config_.policy.cluster_decides;
   const bool offered =
-      counts && TakeoverPermit::from_release(wanted_.pools[index], *partner, known_epoch(index)).has_value();
+      counts && TakeoverPermit::from_release(store_.wanted(index), *partner, known_epoch(index)).has_value();
   if (try_event(offered, PoolEvent::partner_released)) return true;
   if (try_event(counts && !offered && partner_holds(index), PoolEvent::partner_holds)) return true;
   // Both were ordered: the home node's question goes first, as between two that ask.
@@ -493,7 +482,7 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
                       !inhibited(Inhibited::maintenance) && !poisoned() && !asks_first;
   if (try_event(vacant, PoolEvent::partner_vacant)) return true;
   const bool answered = pool.state == PoolState::asking &&
-                        TakeoverPermit::from_disclaimer(wanted_.pools[index], *partner, known_epoch(index), *partner_,
+                        TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, known_epoch(index), *partner_,
                                                         config_.life, pool.asked_serial)
                             .has_value();
   if (try_event(answered, PoolEvent::partner_answered)) return true;
@@ -517,13 +506,13 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
 
 bool Engine::partner_holds(PoolIndex index) const {
   const PartnerPool& partner = partner_->pools[index];
-  const PoolDurable& mine = wanted_.pools[index];
+  const PoolDurable& mine = store_.wanted(index);
   if (may_run(partner)) return true;
   if (partner.state == PoolState::claiming || partner.state == PoolState::fencing) return true;
   // Both ask at once: the newer ownership goes first, then the home node.
   if (partner.state == PoolState::asking && pools_[index].state == PoolState::asking) {
     const Epoch theirs = partner.owner == PoolOwner::publisher ? partner.epoch : Epoch();
-    const Epoch ours = durable(index).owner == config_.self ? durable(index).epoch : Epoch();
+    const Epoch ours = store_.durable(index).owner == config_.self ? store_.durable(index).epoch : Epoch();
     return theirs > ours || (theirs == ours && !at_home(index));
   }
   if (partner.owner != PoolOwner::publisher || partner.released) return false;
@@ -535,12 +524,12 @@ bool Engine::partner_holds(PoolIndex index) const {
 void Engine::follow_partner_record(PoolIndex index) {
   const PartnerPool* partner = partner_pool(index);
   if (partner == nullptr || partner->owner != PoolOwner::publisher || !partner_holds(index)) return;
-  const PoolDurable& mine = wanted_.pools[index];
+  const PoolDurable& mine = store_.wanted(index);
   const Epoch epoch = std::max(mine.epoch, partner->epoch);
   const bool known =
       mine.owner == config_.partner && mine.epoch == epoch && !mine.released && !mine.held && !mine.earlier_life;
   if (known && mine.partner_boot == partner_boot_) return;
-  PoolDurable& record = draft(index);
+  PoolDurable& record = store_.edit(index);
   record.owner = config_.partner;
   record.partner_boot = partner_boot_;
   record.epoch = epoch;

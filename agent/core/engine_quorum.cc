@@ -48,7 +48,7 @@ bool Engine::looks_count(PoolIndex index) const {
 
 // The partner may count its last lease as over, and nothing would show a later one that it has taken the pool since.
 bool Engine::lapsed(Instant now, PoolIndex index) const {
-  if (!bound(index)) return false;
+  if (!store_.leased(index)) return false;
   const Lease& lease = pools_[index].lease;
   if (lease.until != Instant()) return now >= lease.until;
   // Of an earlier life of this agent. What the watchdog is fed to is the least of all leases of what ran then: of a
@@ -165,7 +165,7 @@ bool Engine::waits_for_quorum(Instant now, PoolIndex index) const {
 }
 
 bool Engine::keeps_vigil(PoolIndex index) const {
-  return by_quorum() && pools_[index].state == PoolState::fencing && durable(index).claim.value() != 0 &&
+  return by_quorum() && pools_[index].state == PoolState::fencing && store_.durable(index).claim.value() != 0 &&
          expiry_possible(index);
 }
 
@@ -190,7 +190,7 @@ void Engine::keep_vigil(Instant now, PoolIndex index, const QuorumLook& look) {
   vigil = QuorumVigil{
       .since = now, .standing = look.standing, .slack = look.slack, .ring = look.ring, .newest = look.began};
   pool.lease.trouble_told = false;
-  const Duration wait = vigil_wait(look.slack, durable(index).lease_over);
+  const Duration wait = vigil_wait(look.slack, store_.durable(index).lease_over);
   record(
       now, Severity::notice, "vigil", index, pool.decision,
       fmt::format(
@@ -228,7 +228,7 @@ std::optional<Instant> Engine::no_vigil_at(PoolIndex index) const {
 std::optional<Instant> Engine::vigil_over(PoolIndex index) const {
   const auto& vigil = pools_[index].lease.vigil;
   if (!vigil || !keeps_vigil(index)) return std::nullopt;
-  return vigil->since + vigil_wait(vigil->slack, durable(index).lease_over);
+  return vigil->since + vigil_wait(vigil->slack, store_.durable(index).lease_over);
 }
 
 // ---- what is asked of the shell ----------------------------------------------------------------------------------

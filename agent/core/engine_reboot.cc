@@ -36,8 +36,8 @@ bool Engine::wants_sighting() const {
 // By what is on disk, and by what is on its way there, the partner held the pool in an earlier life of its kernel than
 // the one in which it is seen now.
 bool Engine::partner_rebooted(PoolIndex index) const {
-  return sighting_ && rebooted_since(durable(index), config_.partner, *sighting_) &&
-         rebooted_since(wanted_.pools[index], config_.partner, *sighting_);
+  return sighting_ && rebooted_since(store_.durable(index), config_.partner, *sighting_) &&
+         rebooted_since(store_.wanted(index), config_.partner, *sighting_);
 }
 
 bool Engine::any_rebooted() const {
@@ -64,7 +64,7 @@ bool Engine::look_for_reboot(Instant now, PoolIndex index) {
   const bool claimed =
       (pool.state == PoolState::claiming && pool.awaits_generation == 0) || pool.state == PoolState::fencing;
   if (!claimed) return false;
-  if (sighting_ && TakeoverPermit::from_reboot(durable(index), config_.partner, *sighting_, pool.claimed_at) &&
+  if (sighting_ && TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *sighting_, pool.claimed_at) &&
       fire(now, index, PoolEvent::reboot_proved, pool.decision)) {
     return true;
   }
@@ -83,8 +83,7 @@ bool Engine::may_answer(const PublishedView& view) const {
     const PublishedPool& shown = view.pools[i];
     if (shown.owner == PoolOwner::publisher || shown.claim.value() != 0) continue;
     // On disk, on the way there, or about to be: a restarted agent may find any of the three.
-    const bool on_the_way = in_flight_ && of_an_earlier_life(in_flight_->state.pools[i]);
-    if (on_the_way || of_an_earlier_life(durable(i)) || of_an_earlier_life(wanted_.pools[i])) return false;
+    if (store_.in_any_version(i, of_an_earlier_life)) return false;
   }
   return true;
 }
@@ -94,10 +93,10 @@ void Engine::note_asking_life(PoolIndex index) {
   const PartnerPool* partner = partner_pool(index);
   const bool idle =
       pool.state == PoolState::unsettled || pool.state == PoolState::elsewhere || pool.state == PoolState::requesting;
-  const PoolDurable& record = wanted_.pools[index];
+  const PoolDurable& record = store_.wanted(index);
   if (!idle || partner == nullptr || partner->request != PoolRequest::answer) return;
   if (record.owner != config_.partner || !record.partner_boot.known() || record.partner_boot == partner_boot_) return;
-  draft(index).partner_boot = partner_boot_;
+  store_.edit(index).partner_boot = partner_boot_;
 }
 
 void Engine::record_stall(Instant now, const std::optional<heartbeat::PhaseStall>& before) {

@@ -58,7 +58,7 @@ void Engine::record_transition(Instant now, PoolIndex index, const Transition& r
          {{"from", std::string(text_of(row.from))},
           {"to", std::string(text_of(row.to))},
           {"event", std::string(text_of(row.event))},
-          {"epoch", std::to_string(wanted_.pools[index].epoch.value())}});
+          {"epoch", std::to_string(store_.wanted(index).epoch.value())}});
 }
 
 void Engine::record_notes(Instant now, PoolIndex index, const PoolSequence::Output& output) {
@@ -122,7 +122,7 @@ void Engine::record_serving(Instant now, PoolIndex index) {
   const bool held = pool.permit->kind() == PermitKind::held;
   record(now, Severity::notice, "pool-serving", index, pool.decision,
          fmt::format("{} is served here at epoch {} (permit {}){}", plan(index).name.view(),
-                     wanted_.pools[index].epoch.value(), text_of(pool.permit->kind()),
+                     store_.wanted(index).epoch.value(), text_of(pool.permit->kind()),
                      held ? "" : fmt::format(", {:.0f} ms after the decision", ms_of(now - pool.decided_at))),
          {{"permit", std::string(text_of(pool.permit->kind()))}, {"took_ms", took}});
 }
@@ -254,7 +254,7 @@ PublishedView Engine::published(Instant now) const {
   view.mailbox = config_.policy.lease_arbiter != LeaseArbiter::none ? ground_.mailbox : 0;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const Pool& pool = pools_[i];
-    const PoolDurable& record = confirmed_.pools[i];
+    const PoolDurable& record = store_.durable(i);
     PublishedPool entry;
     entry.name = plan(i).name;
     entry.epoch = record.epoch;
@@ -271,11 +271,10 @@ PublishedView Engine::published(Instant now) const {
                                                       : PoolRequest::none;
     entry.failed_here = pool.failed_here;
     entry.vetoes = pool.vetoes_request;
-    entry.leased = pool.lease.offered && record.leased && wanted_.pools[i].leased;
-    entry.unleased = bound(i) && pool.lease.freeing;
+    entry.leased = pool.lease.offered && record.leased && store_.wanted(i).leased;
+    entry.unleased = store_.leased(i) && pool.lease.freeing;
     // Until a record that is not is on disk.
-    entry.armed = record.armed.value() != 0 || wanted_.pools[i].armed.value() != 0 ||
-                  (in_flight_ && in_flight_->state.pools[i].armed.value() != 0);
+    entry.armed = store_.in_any_version(i, [](const PoolDurable& each) { return each.armed.value() != 0; });
     view.pools.push_back(entry);
   }
   return view;
@@ -286,7 +285,7 @@ PublishedView Engine::published(Instant now) const {
 void Engine::publish_changes(Instant now) {
   PublishedView view = published(now);
   const bool safe = may_answer(view);
-  const bool tells = partner_ && !lifecycle_.offline() && lifecycle_.started() && !doubtful_;
+  const bool tells = partner_ && !lifecycle_.offline() && lifecycle_.started() && !store_.doubtful();
   const bool deaf = deaf_since_ && now >= *deaf_since_ + kOneWayTold;
   const bool asked =
       tells && safe && !deaf && (partner_->serial != shown_saw_serial_ || partner_->life != shown_saw_life_) &&
@@ -294,13 +293,13 @@ void Engine::publish_changes(Instant now) {
                           [](const PartnerPool& p) { return p.request != PoolRequest::none || p.unleased; });
   // So it knows whether it is heard (engine_notices.cc). That it is not needs no record that can be relied on, nor that
   // anything of it is remembered.
-  const std::uint64_t heard_life = deaf ? 0 : partner_ && !doubtful_ ? partner_->life : shown_saw_life_;
+  const std::uint64_t heard_life = deaf ? 0 : partner_ && !store_.doubtful() ? partner_->life : shown_saw_life_;
   const bool met = lifecycle_.active() && heard_life != shown_saw_life_;
   if (view == shown_ && !asked && !met) return;
   shown_ = std::move(view);
   ++serial_;
   if (!lifecycle_.offline()) shown_saw_life_ = heard_life;
-  if (partner_ && !lifecycle_.offline() && !doubtful_) shown_saw_serial_ = partner_->serial;
+  if (partner_ && !lifecycle_.offline() && !store_.doubtful()) shown_saw_serial_ = partner_->serial;
   if (!safe || deaf) shown_saw_serial_ = 0;
   out_.publish();
 }
@@ -457,7 +456,7 @@ NodeReason Engine::node_reason() const {
 
 PoolReport Engine::pool_report(PoolIndex index) const {
   const Pool& pool = pools_[index];
-  const PoolDurable& record = confirmed_.pools[index];
+  const PoolDurable& record = store_.durable(index);
   const PartnerPool* theirs = hears_partner() ? partner_pool(index) : nullptr;
   std::string reason = pool.reason;
   // The last transition says what was true then. The partner may have lost the pool since.
@@ -481,13 +480,13 @@ PoolReport Engine::pool_report(PoolIndex index) const {
           .partner_state = theirs != nullptr ? std::optional(theirs->state) : std::nullopt,
           .failed_here = pool.failed_here,
           .giveback_due = pool.veto.empty() ? giveback_at(index) : std::nullopt,
-          .leased = bound(index),
+          .leased = store_.leased(index),
           .lease_over = lease_over_at(index),
           .armed = expiry_possible(index),
           .expiry = expiry_at(index),
           .ordered = pool.ordered,
-          .may_be_held = doubtful_ || record.held || wanted_.pools[index].held ||
-                         (in_flight_ && in_flight_->state.pools[index].held),
+          .may_be_held =
+              store_.doubtful() || store_.in_any_version(index, [](const PoolDurable& each) { return each.held; }),
           .highest = known_epoch(index)};
 }
 

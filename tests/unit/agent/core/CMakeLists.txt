@@ -4,3 +4,7 @@ hapair_test(agent_core_test
   LINKS hapair_agent_core fmt::fmt)
 # Here it is the run that takes long, not the compiler.
 set_source_files_properties(ownership_exploration_test.cc ownership_world.cc PROPERTIES COMPILE_OPTIONS -O1 SKIP_PRECOMPILE_HEADERS ON)
+
+hapair_test(agent_core_classes_test UNITY
+  SOURCES ownership/ownership_store_test.cc
+  LINKS hapair_agent_core)

@@ -1,0 +1,94 @@
+#include "agent/core/ownership/ownership_store.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace hapair::agent {
+
+OwnershipStore::OwnershipStore(const EngineConfig& config) : self_(config.self) {
+  for (const PoolPlan& pool : config.pools) wanted_.pools.emplace_back().pool = pool.name;
+  durable_ = wanted_;
+}
+
+std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableState>& found, const BootId& boot_id) {
+  boot_id_ = boot_id;
+  if (!found) return {};
+  const bool same_boot = found->boot_id == boot_id;
+  PoolName dropped;
+  for (const PoolDurable& entry : found->pools) {
+    const auto it = std::ranges::find(wanted_.pools, entry.pool, &PoolDurable::pool);
+    if (it == wanted_.pools.end()) {
+      if (same_boot && entry.leased) dropped = entry.pool;
+      if (same_boot && entry.held) unlisted_ = entry.pool;
+      continue;
+    }
+    *it = entry;
+    it->held = entry.held && same_boot;
+    // While this node was down, the partner may have taken the pool without its consent.
+    if (!same_boot) {
+      it->earlier_life = true;
+      it->partner_boot = BootId();
+      it->leased = false;
+      it->armed = Epoch();
+      it->lease_over = {};
+      it->mailbox = 0;
+    }
+    it->claim = Epoch();  // nobody pursues the claim of an earlier hapaird
+  }
+  if (!dropped.empty()) return std::unexpected(dropped);
+  wanted_.boot_id = found->boot_id;
+  wanted_.inhibitions = found->inhibitions;
+  wanted_.fences = found->fences;
+  durable_ = wanted_;
+  return {};
+}
+
+void OwnershipStore::acquire(PoolIndex pool, Epoch epoch) {
+  edit(pool) = {
+      .pool = wanted(pool).pool, .epoch = epoch, .owner = self_, .claim = {}, .partner_boot = {}, .held = true};
+}
+
+void OwnershipStore::release(PoolIndex pool) {
+  PoolDurable& record = edit(pool);
+  record.released = true;
+  record.held = false;
+  record.earlier_life = false;
+}
+
+void OwnershipStore::disarm(PoolIndex pool) {
+  if (wanted(pool).armed.value() == 0) return;
+  PoolDurable& record = edit(pool);
+  record.armed = Epoch();
+  record.lease_over = {};
+  record.mailbox = 0;
+}
+
+std::optional<PersistRequest> OwnershipStore::next_write(Instant now, bool urgent) {
+  const bool paused = retry_at_ && now < *retry_at_ && !urgent;
+  if (!dirty_ || in_flight_ || paused) return std::nullopt;
+  dirty_ = false;
+  wanted_.boot_id = boot_id_;
+  in_flight_ = PersistRequest{++generation_, wanted_};
+  return in_flight_;
+}
+
+OwnershipStore::Write OwnershipStore::on_written(std::uint64_t generation) {
+  if (!in_flight_ || in_flight_->generation > generation) return Write::stale;
+  durable_ = std::exchange(in_flight_, std::nullopt)->state;
+  doubtful_ = false;
+  return std::exchange(retry_at_, std::nullopt) ? Write::health_changed : Write::same_health;
+}
+
+OwnershipStore::Write OwnershipStore::on_failed(Instant now, std::uint64_t generation) {
+  if (!in_flight_ || in_flight_->generation > generation) return Write::stale;
+  for (PoolIndex i = 0; i < durable_.pools.size(); ++i) {
+    const PoolDurable& failed = in_flight_->state.pools[i];
+    doubtful_ |= failed.held && !durable(i).held;
+    doubtful_ |= failed.armed.value() != 0 && durable(i).armed.value() == 0;
+  }
+  in_flight_.reset();
+  dirty_ = true;
+  return std::exchange(retry_at_, now + kRetry) ? Write::same_health : Write::health_changed;
+}
+
+}  // namespace hapair::agent
