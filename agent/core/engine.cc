@@ -12,7 +12,10 @@ namespace hapair::agent {
 using heartbeat::Verdict;
 
 Engine::Engine(EngineConfig config)
-    : config_(std::move(config)), out_(config_, {config_.policy.cluster_decides, by_quorum()}), store_(config_) {
+    : config_(std::move(config)),
+      out_(config_, {config_.policy.cluster_decides, by_quorum()}),
+      store_(config_),
+      inhibitions_(config_, out_, lifecycle_, store_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
   for (const PoolPlan& pool : config_.pools) {
     pools_.emplace_back(pool);
@@ -166,7 +169,7 @@ void Engine::take_block(Instant now, const PartnerBlock& event) {
   partner_ = view;
   partner_boot_ = event.boot_id;
   partner_channel_ = event.channel;
-  note_partner_maintenance(now);
+  inhibitions_.follow_partner(now, *partner_);
   const bool differs = view->config_hash != config_.shared_config_hash;
   if (differs && (first || !config_differs_)) {
     record(now, Severity::warning, "configuration-differs", std::nullopt, 0,
@@ -301,14 +304,15 @@ void Engine::on(Instant now, const ShutdownAsked& /*event*/) {
   lifecycle_.shut_down(now);
   const std::uint64_t decision = out_.new_decision();
   record(now, Severity::notice, "shutdown", std::nullopt, decision,
-         hands_over() ? fmt::format("hapaird on {} is stopping and hands its pools over to {}", config_.self.view(),
-                                    config_.partner.view())
-                      : fmt::format("hapaird on {} is stopping and leaves its pools running, {}", config_.self.view(),
-                                    inhibited(Inhibited::maintenance) ? "because the node is in maintenance"
-                                    : config_.policy.cluster_decides
-                                        ? "and they cannot be stopped until it is back. Unless the cluster is in "
-                                          "maintenance mode, it fences this node when the monitor fails"
-                                        : "as configured (shutdown.hand_over false)"));
+         inhibitions_.hands_over()
+             ? fmt::format("hapaird on {} is stopping and hands its pools over to {}", config_.self.view(),
+                           config_.partner.view())
+             : fmt::format("hapaird on {} is stopping and leaves its pools running, {}", config_.self.view(),
+                           inhibitions_.in_maintenance() ? "because the node is in maintenance"
+                           : config_.policy.cluster_decides
+                               ? "and they cannot be stopped until it is back. Unless the cluster is in "
+                                 "maintenance mode, it fences this node when the monitor fails"
+                               : "as configured (shutdown.hand_over false)"));
   for (Pool& pool : pools_) {
     if (pool.state != PoolState::serving && pool.state != PoolState::starting) continue;
     pool.decision = decision;
@@ -332,11 +336,8 @@ std::optional<Instant> Engine::next_wakeup() const {
   consider(one_way_at());
   if (const auto tell = tell_cluster_at(); tell && told_cluster_ != assessment_.since) consider(tell);
   if (deaf_since_ && *deaf_since_ + kOneWayTold > lifecycle_.last_step()) consider(*deaf_since_ + kOneWayTold);
-  for (std::size_t i = 0; i < kInhibited; ++i) consider(end_of(static_cast<Inhibited>(i)));
-  // The rest of a maintenance is published anew each minute.
-  if (const auto end = end_of(Inhibited::maintenance); end && *end > lifecycle_.last_step()) {
-    consider(*end - (*end - lifecycle_.last_step() - Duration(1)) / kMinute * kMinute);
-  }
+  Wakeup wakeup(lifecycle_.last_step());
+  inhibitions_.add_wakeups(wakeup);
   consider(fence_.deadline());
   consider(power_.next_wakeup());
   if (silence_.recovered_at() > lifecycle_.last_step()) consider(silence_.recovered_at());
@@ -359,6 +360,7 @@ std::optional<Instant> Engine::next_wakeup() const {
     const bool refused = pools_[i].takeover_refused && takes_by_itself(pools_[i].state);
     if (waits_for_down && !refused && down && *down > lifecycle_.last_step()) consider(down);
   }
+  consider(wakeup.earliest());
   return due;
 }
 
@@ -369,7 +371,7 @@ bool Engine::may_exit() const {
   if (lifecycle_.offline() || !lifecycle_.started()) return true;
   if (poisoned() && !poison_failed_) return false;
   if (leaves_bound(lifecycle_.last_step())) return false;
-  if (!hands_over()) return true;
+  if (!inhibitions_.hands_over()) return true;
   return std::ranges::all_of(pools_, [this](const Pool& pool) {
     switch (pool.state) {
       case PoolState::unsettled:

@@ -29,6 +29,7 @@
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
+#include "agent/core/node/inhibition_set.h"
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/ownership/ownership_store.h"
 #include "agent/core/ownership/permit.h"
@@ -67,7 +68,7 @@ class Engine {
   [[nodiscard]] const EngineConfig& config() const { return config_; }
   [[nodiscard]] PoolReport pool_report(PoolIndex pool) const;
   [[nodiscard]] const PoolSequence& sequence(PoolIndex pool) const { return pools_[pool].sequence; }
-  [[nodiscard]] std::vector<InhibitionReport> inhibitions(Instant now) const;
+  [[nodiscard]] std::vector<InhibitionReport> inhibitions(Instant now) const { return inhibitions_.report(now); }
   [[nodiscard]] const heartbeat::Assessment& assessment() const { return assessment_; }
   [[nodiscard]] const std::optional<PartnerView>& partner() const { return partner_; }
   [[nodiscard]] const std::optional<FenceReport>& last_fence() const { return last_fence_; }
@@ -350,18 +351,9 @@ class Engine {
   // engine_inhibitions.cc: what an operator has forbidden
   void command_inhibit(Instant now, const OperatorCommand& command);
   void command_allow(Instant now, const OperatorCommand& command);
-  [[nodiscard]] bool inhibited(Inhibited what) const;
-  [[nodiscard]] bool takeover_inhibited() const;
-  [[nodiscard]] bool giveback_inhibited() const;
-  [[nodiscard]] bool hands_over() const;
   [[nodiscard]] std::string inhibition_text() const;
   void recall_inhibitions(Instant now, const DurableState& kept);
-  void end_inhibitions(Instant now);
-  std::string end_inhibition(Instant now, Inhibited what, const std::string& how);
   void apply_maintenance(Instant now);
-  void note_partner_maintenance(Instant now);
-  [[nodiscard]] std::optional<Instant> end_of(Inhibited what) const;
-  [[nodiscard]] std::uint32_t maintenance_left_s(Instant now) const;
 
   // engine_cluster.cc: a cluster decides which node serves a pool
   void command_promote(Instant now, const OperatorCommand& command);
@@ -441,6 +433,7 @@ class Engine {
   Outbox out_;
   Lifecycle lifecycle_;
   OwnershipStore store_;
+  InhibitionSet inhibitions_;
   FenceCoordinator fence_;
   PowerPoll power_;
   std::vector<Pool> pools_;

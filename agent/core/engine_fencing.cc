@@ -383,18 +383,8 @@ void Engine::look_whether_it_was_down(Instant now) {
   std::string next;
   if (!by.by_operator) {
     next = fmt::format(". Check that {} powers off {} and no other machine", by.device, partner);
-    const Inhibition& takeover = store_.wanted().inhibitions[static_cast<std::size_t>(Inhibited::takeover)];
-    if (!takeover.on || takeover.length.count() != 0) {
-      store_.edit_inhibitions()[static_cast<std::size_t>(Inhibited::takeover)] = {
-          .on = true,
-          .since = lifecycle_.wall(now),
-          .length = {},
-          .until = {},
-          .ends = {},
-          .by = "hapaird",
-          .reason =
-              fmt::format("{} reported {} as down while it was running", by.device, partner).substr(0, kReasonBytes)};
-    }
+    inhibitions_.set_by_agent(now, Inhibited::takeover,
+                              fmt::format("{} reported {} as down while it was running", by.device, partner));
     next += "; automatic takeover is disabled until you run here: hapair enable takeover";
   }
   record(now, Severity::error, "fence-was-wrong", std::nullopt, partner_decision_,

@@ -228,7 +228,7 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
   const auto over = lease_over_at(index);
   const bool claimed = store_.leased(index) && taken_by_partner(index);
   // One that shuts down waits for no lease.
-  const bool leaves = lifecycle_.shutting_down() && hands_over() && lease.awaited;
+  const bool leaves = lifecycle_.shutting_down() && inhibitions_.hands_over() && lease.awaited;
   if (!claimed && !leaves && (!over || now < *over)) return false;
   if (pool.state == PoolState::probing && !lease.awaited) return false;
   const std::uint64_t decision = out_.next_decision();
@@ -366,7 +366,7 @@ void Engine::free_from_lease(PoolIndex index) {
 void Engine::offer_lease(Instant now, PoolIndex index) {
   Pool& pool = pools_[index];
   Lease& lease = pool.lease;
-  const bool stays = !lifecycle_.shutting_down() || (hands_over() && pool.state != PoolState::failed);
+  const bool stays = !lifecycle_.shutting_down() || (inhibitions_.hands_over() && pool.state != PoolState::failed);
   if (lease.offered) {
     // After a pause of this node the lease is old, but its renewal has had no chance yet.
     const bool renewing = grounded() && now < std::min(silence_.recovered_at(), lease.until);
@@ -549,7 +549,8 @@ std::optional<Instant> Engine::lease_due(PoolIndex index) const {
 bool Engine::leaves_bound(Instant now) const {
   if (now >= lifecycle_.shutdown_at() + kLeaveBound || !hears_partner()) return false;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (store_.leased(i) && may_run_here(i) && (!hands_over() || pools_[i].state == PoolState::failed)) return true;
+    if (store_.leased(i) && may_run_here(i) && (!inhibitions_.hands_over() || pools_[i].state == PoolState::failed))
+      return true;
   }
   return false;
 }
@@ -557,7 +558,8 @@ bool Engine::leaves_bound(Instant now) const {
 void Engine::tell_left_bound(Instant now) {
   if (!lifecycle_.shutting_down() || told_left_bound_ || leaves_bound(now) || !told_feed_ || !told_feed_->until) return;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (!store_.leased(i) || !may_run_here(i) || (hands_over() && pools_[i].state != PoolState::failed)) continue;
+    if (!store_.leased(i) || !may_run_here(i) || (inhibitions_.hands_over() && pools_[i].state != PoolState::failed))
+      continue;
     told_left_bound_ = true;
     record(now, Severity::error, "left-under-lease", i, 0,
            fmt::format("{}: hapaird is stopping while the pool runs under a lease that {} has not cancelled. Start "

@@ -32,7 +32,7 @@ bool Engine::fire(Instant now, PoolIndex index, PoolEvent event, std::uint64_t d
     const bool needs_permit =
         row.to == PoolState::acquiring ||
         (row.from == PoolState::probing && (row.to == PoolState::starting || row.to == PoolState::serving));
-    if (row.from == PoolState::probing && row.to == PoolState::starting && inhibited(Inhibited::maintenance) &&
+    if (row.from == PoolState::probing && row.to == PoolState::starting && inhibitions_.in_maintenance() &&
         !pool.start_wanted) {
       pool.held_back = true;
       pool.reason = "owned by this node but not fully running; left unchanged during maintenance";
@@ -179,11 +179,11 @@ bool Engine::holds(Guard guard, PoolIndex index) const {
     case Guard::may_take:
       return may_take;
     case Guard::automatic_may_take:
-      return config_.policy.automatic_takeover && may_take && !takeover_inhibited();
+      return config_.policy.automatic_takeover && may_take && !inhibitions_.blocks_takeover();
     case Guard::partner_alive:
       return hears_partner();
     case Guard::hands_over:
-      return hands_over();
+      return inhibitions_.hands_over();
     case Guard::was_superseded:
       return pool.stop_cause == StopCause::superseded;
     case Guard::was_stray:
@@ -307,7 +307,7 @@ void Engine::enter(Instant now, PoolIndex index) {
 
 // Events that are states of the world, looked at after every step until nothing more follows from them.
 void Engine::settle(Instant now) {
-  end_inhibitions(now);
+  if (inhibitions_.end_expired(now)) apply_maintenance(now);
   tell_heard(now);
   resume_fencing(now);
   obey_poison(now);
@@ -429,7 +429,7 @@ bool Engine::claim_carried(Instant now, PoolIndex index) const {
       if (hears_partner()) return false;
       break;
     case ClaimCause::verdict:
-      if (takeover_inhibited() && !pools_[index].lease.claim_decided && !operator_word_holds()) return false;
+      if (inhibitions_.blocks_takeover() && !pools_[index].lease.claim_decided && !operator_word_holds()) return false;
       break;
   }
   const bool down = is_silent(verdict);
@@ -479,7 +479,7 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   // Both were ordered: the home node's question goes first, as between two that ask.
   const bool asks_first = config_.policy.cluster_decides && partner->state == PoolState::asking && !at_home(index);
   const bool vacant = alive && !offered && !partner_holds(index) && partner->claim.value() == 0 &&
-                      !inhibited(Inhibited::maintenance) && !poisoned() && !asks_first;
+                      !inhibitions_.in_maintenance() && !poisoned() && !asks_first;
   if (try_event(vacant, PoolEvent::partner_vacant)) return true;
   const bool answered = pool.state == PoolState::asking &&
                         TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, known_epoch(index), *partner_,
@@ -573,7 +573,7 @@ std::optional<Instant> Engine::giveback_at(PoolIndex index) const {
   const Pool& pool = pools_[index];
   const PartnerPool* partner = partner_pool(index);
   if (pool.state != PoolState::serving || at_home(index) || !config_.policy.automatic_giveback ||
-      giveback_inhibited() || lifecycle_.shutting_down() || fence_.in_flight() || pool.giveback_refused ||
+      inhibitions_.blocks_giveback() || lifecycle_.shutting_down() || fence_.in_flight() || pool.giveback_refused ||
       !partner_able() || partner == nullptr || partner->failed_there || partner->state != PoolState::elsewhere) {
     return std::nullopt;
   }

@@ -170,8 +170,8 @@ std::string Engine::implication() const {
     return bound.count() == 0 ? std::string("immediately") : fmt::format("if this lasts {:.0f} ms", ms_of(bound));
   };
   const std::string automatic =
-      takeover_inhibited()         ? inhibition_text() + "; its pools can only be taken over manually"
-      : !policy.automatic_takeover ? "takeover must be started manually (takeover.automatic is false)"
+      inhibitions_.blocks_takeover() ? inhibition_text() + "; its pools can only be taken over manually"
+      : !policy.automatic_takeover   ? "takeover must be started manually (takeover.automatic is false)"
       : barred   ? "no automatic takeover, because its pools have failed on this node; run hapair takeover to retry"
       : !settled ? "the partner serves no known pool, so there is nothing to take over"
                  : std::string();
@@ -247,8 +247,8 @@ PublishedView Engine::published(Instant now) const {
   PublishedView view;
   view.node_state = node_state();
   view.leaving = lifecycle_.shutting_down();
-  view.keeps_pools = lifecycle_.shutting_down() && !hands_over();
-  view.maintenance_left_s = view.node_state == NodeState::maintenance ? maintenance_left_s(now) : 0;
+  view.keeps_pools = lifecycle_.shutting_down() && !inhibitions_.hands_over();
+  view.maintenance_left_s = view.node_state == NodeState::maintenance ? inhibitions_.maintenance_left_s(now) : 0;
   view.lease_over = lease_over();
   view.fence_timing = fence_timing(config_.policy);
   view.mailbox = config_.policy.lease_arbiter != LeaseArbiter::none ? ground_.mailbox : 0;
@@ -312,7 +312,7 @@ void Engine::set_phase() {
   const auto any = [this](auto condition) { return std::ranges::any_of(pools_, condition); };
   const auto in = [](PoolState state) { return [state](const Pool& p) { return p.state == state; }; };
   ccm::BootPhase phase = phase_.value_or(ccm::BootPhase::unknown);
-  if (lifecycle_.shutting_down() && hands_over()) {
+  if (lifecycle_.shutting_down() && inhibitions_.hands_over()) {
     phase = ccm::BootPhase::storage_stopping;
   } else if (any(in(PoolState::serving))) {
     phase = ccm::BootPhase::storage_active;
@@ -329,7 +329,7 @@ void Engine::set_phase() {
 
 NodeState Engine::node_state() const {
   if (lifecycle_.offline()) return NodeState::offline;
-  if (inhibited(Inhibited::maintenance)) return NodeState::maintenance;
+  if (inhibitions_.in_maintenance()) return NodeState::maintenance;
   const auto any = [this](auto condition) {
     for (PoolIndex i = 0; i < pools_.size(); ++i) {
       if (condition(i, pools_[i].state)) return true;
@@ -403,7 +403,7 @@ NodeReason Engine::node_reason() const {
         why.empty() ? fmt::format("run hapair why on {}", partner)
                     : fmt::format("stop the remaining resources manually, or run hapair why on {}", partner)};
   }
-  if (inhibited(Inhibited::maintenance)) {
+  if (inhibitions_.in_maintenance()) {
     return {"in maintenance: automatic failover and resource monitoring are off",
             "when the work is done, run: hapair maintenance off"};
   }

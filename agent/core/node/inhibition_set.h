@@ -1,0 +1,62 @@
+// Maintenance and disabled automatic actions, on this node and on the partner. They are kept in the ownership record.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "agent/core/messages/inhibition_messages.h"
+#include "agent/core/messages/outbox.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/inhibition.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/core/model/wakeup.h"
+#include "agent/core/node/lifecycle.h"
+#include "agent/core/ownership/ownership_store.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+class InhibitionSet {
+ public:
+  InhibitionSet(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store);
+
+  // A zero `length` has no end.
+  const Inhibition& set(Instant now, Inhibited what, std::string_view by, std::string_view reason, WallTime length);
+  // Sets it without an end, unless it is already.
+  void set_by_agent(Instant now, Inhibited what, std::string_view reason);
+  void end(Instant now, const msg::InhibitionEnded& end);
+  // Returns true if this node's maintenance ended.
+  bool end_expired(Instant now);
+  // The partner's maintenance is remembered while the partner is silent or offline.
+  void follow_partner(Instant now, const PartnerView& partner);
+  // After the record is loaded: drops everything, or converts the end times from an earlier boot.
+  void clear(Instant now);
+  void rebase(Instant now);
+
+  [[nodiscard]] const Inhibition& get(Inhibited what) const {
+    return store_.wanted().inhibitions[static_cast<std::size_t>(what)];
+  }
+  [[nodiscard]] bool in_maintenance() const { return get(Inhibited::maintenance).on; }
+  [[nodiscard]] bool blocks_takeover() const { return get(Inhibited::takeover).on || any_maintenance(); }
+  [[nodiscard]] bool blocks_giveback() const { return get(Inhibited::giveback).on || any_maintenance(); }
+  // A shutdown gives the pools to the partner.
+  [[nodiscard]] bool hands_over() const { return config_.policy.hand_over_at_shutdown && !in_maintenance(); }
+  // Rounded up to minutes, so that it is not published at each step.
+  [[nodiscard]] std::uint32_t maintenance_left_s(Instant now) const;
+  [[nodiscard]] std::vector<InhibitionReport> report(Instant now) const;
+  void add_wakeups(Wakeup& wakeup) const;
+
+ private:
+  Inhibition& edit(Inhibited what) { return store_.edit_inhibitions()[static_cast<std::size_t>(what)]; }
+  [[nodiscard]] bool any_maintenance() const { return in_maintenance() || get(Inhibited::partner_maintenance).on; }
+  [[nodiscard]] std::optional<Instant> end_of(Inhibited what) const;
+
+  const EngineConfig& config_;
+  Outbox& out_;
+  const Lifecycle& lifecycle_;
+  OwnershipStore& store_;
+};
+
+}  // namespace hapair::agent
