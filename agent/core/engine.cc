@@ -15,7 +15,9 @@ Engine::Engine(EngineConfig config)
     : config_(std::move(config)),
       out_(config_, {config_.policy.cluster_decides, by_quorum()}),
       store_(config_),
-      inhibitions_(config_, out_, lifecycle_, store_) {
+      inhibitions_(config_, out_, lifecycle_, store_),
+      partner_(config_, out_),
+      contact_(out_, partner_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
   for (const PoolPlan& pool : config_.pools) {
     pools_.emplace_back(pool);
@@ -25,7 +27,7 @@ Engine::Engine(EngineConfig config)
 }
 
 EngineOutput Engine::step(Instant now, const Event& event) {
-  if (config_.policy.silence > Duration{}) silence_.on_step(now, next_wakeup());
+  if (config_.policy.silence > Duration{}) partner_.silence().on_step(now, next_wakeup());
   lifecycle_.begin_step(now);
   std::visit([this, now](const auto& e) { on(now, e); }, event);
   if (const auto* command = std::get_if<OperatorCommand>(&event)) {
@@ -86,100 +88,31 @@ void Engine::refuse_dropped(Instant now, const std::string& pool, std::uint64_t 
 }
 
 void Engine::on(Instant now, const PartnerAssessed& event) {
-  const Verdict before = assessment_.verdict;
-  const auto stalled_before = assessment_.stalled;
-  const std::string hung_before = assessment_.hung_client;
-  const bool verdict_stands = before == event.assessment.verdict && assessment_.since == event.assessment.since;
-  assessment_ = event.assessment;
-  record_hung_client(now, hung_before);
-  if (verdict_stands) return record_stall(now, stalled_before);
-  if (before != assessment_.verdict) operator_word_.reset();
-  switch (assessment_.verdict) {
-    case Verdict::alive:
-    case Verdict::storage_stalled:
-    case Verdict::agent_hung:
-    case Verdict::rebooted:
-    case Verdict::ccm_restarted:
-    case Verdict::leaving:
-      // A later life of the partner publishes anew; but a partner that beats on was never down.
-      if (partner_down_proven_ && heartbeat::answers(assessment_.verdict)) {
-        partner_ = unheeded_;
-        partner_boot_ = unheeded_boot_;
-        partner_channel_.clear();
-      }
-      unheeded_.reset();
-      look_whether_it_was_down(now);
-      partner_down_proven_ = false;
-      break;
-    case Verdict::unknown:
-    case Verdict::unproven:
-    case Verdict::hung:
-    case Verdict::panicked:
-    case Verdict::ccm_gone:
-    case Verdict::interconnect_lost:
-    case Verdict::unreachable:
-      break;
+  const std::optional<heartbeat::Assessment> before = partner_.assess(now, event.assessment);
+  if (!before) return;
+  if (shows_life(partner_.verdict())) look_whether_it_was_down(now);
+  partner_.open_decision(now, before->verdict);
+  for (PoolIndex i = 0; before->verdict != event.assessment.verdict && i < pools_.size(); ++i) {
+    pools_[i].takeover_refused = false;
+    pools_[i].giveback_refused = false;
   }
-  partner_decision_ = out_.new_decision();
-  if (before != assessment_.verdict) {
-    for (Pool& pool : pools_) {
-      pool.giveback_refused = false;
-      pool.takeover_refused = false;
-    }
-  }
-  note_going_down(before);
-  silence_.on_verdict(assessment_, sighting_ ? sighting_->boot_id : BootId());
-  record_assessment(now, event.assessment);
-  record_stall(now, stalled_before);
-  note_running(now, before);
+  out_.log(now, partner_.decision(), msg::Implication{implication()});
+  partner_.log_stall(now, before->stalled);
   if (fence_.phase() != FenceCoordinator::Phase::verifying) return;
-  if (blind_since_) fence_.verify_until(std::max(*fence_.deadline(), *blind_since_ + config_.policy.beats_end));
-  if (!partner_runs(now)) end_of_partner_seen(now);
+  if (const auto blind = partner_.running().blind_since())
+    fence_.verify_until(std::max(*fence_.deadline(), *blind + config_.policy.beats_end));
+  if (!partner_.runs(now)) end_of_partner_seen(now);
 }
 
 void Engine::on(Instant now, const PartnerBlock& event) {
-  if (!event.channel.empty()) {
-    agent_heard_ = event.heard;
-    heard_channel_ = event.channel;
-  }
-  take_block(now, event);
-}
-
-void Engine::take_block(Instant now, const PartnerBlock& event) {
-  std::vector<PoolName> names;
-  for (const PoolPlan& pool : config_.pools) names.push_back(pool.name);
-  const auto view = read_block(event.block, names);
-  if (!view) return;
-  if (partner_down_proven_) {
-    unheeded_ = view;
-    unheeded_boot_ = event.boot_id;
-    return;
-  }
-  const bool first = !partner_ || partner_->life != view->life;
-  // A read over another rail that took longer.
-  const bool replaced = view->life == replaced_life_ && view->serial <= replaced_serial_;
-  if (replaced || (!first && view->serial < partner_->serial)) return;
-  if (first) {
-    if (partner_) {
-      replaced_life_ = partner_->life;
-      replaced_serial_ = partner_->serial;
-    }
+  const PartnerStatus::News news = partner_.on_block(event);
+  if (news == PartnerStatus::News::ignored) return;
+  const bool restarted = news == PartnerStatus::News::restarted;
+  if (restarted) {
     for (Pool& pool : pools_) pool.lease.learnt = false;
   }
-  partner_ = view;
-  partner_boot_ = event.boot_id;
-  partner_channel_ = event.channel;
-  inhibitions_.follow_partner(now, *partner_);
-  const bool differs = view->config_hash != config_.shared_config_hash;
-  if (differs && (first || !config_differs_)) {
-    record(now, Severity::warning, "configuration-differs", std::nullopt, 0,
-           fmt::format(
-               "configuration mismatch with {} (arbiter, cluster node names, pools, homes, resources or their order). "
-               "Compare the two files and restart hapaird on the node whose file is wrong{}",
-               config_.partner.view(),
-               config_.policy.cluster_decides ? "; until then, that node's state is not reported to the cluster" : ""));
-  }
-  config_differs_ = differs;
+  inhibitions_.follow_partner(now, *partner_.view());
+  partner_.compare_configuration(now, restarted);
 }
 
 void Engine::on(Instant now, const Durable& event) {
@@ -333,17 +266,18 @@ std::optional<Instant> Engine::next_wakeup() const {
   };
   if (!lifecycle_.started() || lifecycle_.offline()) return due;
   consider(store_.next_wakeup());
-  consider(one_way_at());
-  if (const auto tell = tell_cluster_at(); tell && told_cluster_ != assessment_.since) consider(tell);
-  if (deaf_since_ && *deaf_since_ + kOneWayTold > lifecycle_.last_step()) consider(*deaf_since_ + kOneWayTold);
+
+  if (const auto tell = tell_cluster_at(); tell && told_cluster_ != partner_.assessment().since) consider(tell);
+
   Wakeup wakeup(lifecycle_.last_step());
   inhibitions_.add_wakeups(wakeup);
+  contact_.add_wakeups(wakeup);
   consider(fence_.deadline());
   consider(power_.next_wakeup());
-  if (silence_.recovered_at() > lifecycle_.last_step()) consider(silence_.recovered_at());
+  if (partner_.silence().recovered_at() > lifecycle_.last_step()) consider(partner_.silence().recovered_at());
   if (lifecycle_.shutting_down() && leaves_bound(lifecycle_.last_step()))
     consider(lifecycle_.shutdown_at() + kLeaveBound);
-  const std::optional<Instant> down = down_at();
+  const std::optional<Instant> down = partner_.down_at();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     consider(pools_[i].sequence.next_due());
     consider(pools_[i].bound);
@@ -380,7 +314,7 @@ bool Engine::may_exit() const {
         return true;
       // The partner is given the time to take it, so that its page says so before this node's goes dark.
       case PoolState::released:
-        return !partner_can_take() || !pool.bound;
+        return !partner_.can_take() || !pool.bound;
       case PoolState::probing:
       case PoolState::asking:
       case PoolState::requesting:
@@ -396,9 +330,5 @@ bool Engine::may_exit() const {
     return true;
   });
 }
-
-const PartnerPool* Engine::partner_pool(PoolIndex index) const { return partner_ ? &partner_->pools[index] : nullptr; }
-
-bool Engine::partner_able() const { return assessment_.verdict == Verdict::alive && partner_ready(); }
 
 }  // namespace hapair::agent

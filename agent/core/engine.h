@@ -33,6 +33,8 @@
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/ownership/ownership_store.h"
 #include "agent/core/ownership/permit.h"
+#include "agent/core/partner/disk_contact.h"
+#include "agent/core/partner/partner_tracker.h"
 #include "agent/core/partner/silence.h"
 #include "agent/core/pool/pool_sequence.h"
 #include "ccm/base/ids.h"
@@ -50,8 +52,6 @@ inline constexpr Duration kStopAgain = std::chrono::seconds(5);
 
 // An agent that leaves its pools running waits so long for the word that frees them from their leases.
 inline constexpr Duration kLeaveBound = std::chrono::seconds(5);
-// How long it lasts before it is told that the partner is not heard over a disk, or does not hear.
-inline constexpr Duration kOneWayTold = std::chrono::seconds(1);
 
 class Engine {
  public:
@@ -69,15 +69,17 @@ class Engine {
   [[nodiscard]] PoolReport pool_report(PoolIndex pool) const;
   [[nodiscard]] const PoolSequence& sequence(PoolIndex pool) const { return pools_[pool].sequence; }
   [[nodiscard]] std::vector<InhibitionReport> inhibitions(Instant now) const { return inhibitions_.report(now); }
-  [[nodiscard]] const heartbeat::Assessment& assessment() const { return assessment_; }
-  [[nodiscard]] const std::optional<PartnerView>& partner() const { return partner_; }
+  [[nodiscard]] const heartbeat::Assessment& assessment() const { return partner_.assessment(); }
+  [[nodiscard]] const std::optional<PartnerView>& partner() const { return partner_.view(); }
   [[nodiscard]] const std::optional<FenceReport>& last_fence() const { return last_fence_; }
   // How many times more it fences its partner by itself; nothing where there is no limit, or no device.
   [[nodiscard]] std::optional<std::uint32_t> fences_left(Instant now) const;
-  [[nodiscard]] Duration longest_silence() const { return silence_.longest(); }
+  [[nodiscard]] Duration longest_silence() const { return partner_.silence().longest(); }
   // How much longer than the silence timeout this node would wait before fencing in a split.
   [[nodiscard]] Duration tie_break_delay() const;
-  [[nodiscard]] bool configuration_differs() const { return config_differs_; }  // as the partner's last page says
+  [[nodiscard]] bool configuration_differs() const {
+    return partner_.configuration_differs();
+  }  // as the partner's last page says
   // What the verdict means for this node's next act, in one sentence.
   [[nodiscard]] std::string implication() const;
   // What a look at the mailbox disks is held against; nothing: none is due.
@@ -87,7 +89,7 @@ class Engine {
   // Every page of the partner that carries the session's MAC is to be told, not only one that shows another place.
   [[nodiscard]] bool wants_sighting() const;
   // The partner's agent answers, over the rails or a mailbox disk: it can be asked for a pool, and given one.
-  [[nodiscard]] bool hears_partner() const;
+  [[nodiscard]] bool hears_partner() const { return partner_.responds(); }
   // After ShutdownAsked: nothing is left to wait for.
   [[nodiscard]] bool may_exit() const;
   // Of what is being moved, decided by the policy in force: a sentence; empty: nothing is.
@@ -168,7 +170,6 @@ class Engine {
     Instant decided_at;
     std::uint64_t asked_serial = 0;
     Instant claimed_at;             // since when the claim is durable
-    Epoch partner_known;            // the highest epoch that an earlier life of the partner's kernel showed
     std::uint64_t fence_round = 0;  // the first round whose answer counts for this pool
     std::uint64_t power_query = 0;  // likewise the first power query
     StopCause stop_cause = StopCause::none;
@@ -204,7 +205,6 @@ class Engine {
   void on(Instant now, const PartnerSeen& event);
   void on(Instant now, const LocalStrained& event);
   void on(Instant now, const PartnerBlock& event);
-  void take_block(Instant now, const PartnerBlock& event);
   void on(Instant now, const Durable& event);
   void on(Instant now, const NotDurable& event);
   void on(Instant now, const FenceProgress& event);
@@ -225,8 +225,6 @@ class Engine {
   void resume_fencing(Instant now);
   void settle_fence(Instant now);
   [[nodiscard]] bool needs_fence(Instant now, PoolIndex index) const;
-  [[nodiscard]] Duration silence_timeout() const;
-  [[nodiscard]] Instant silence_over_at() const;
   [[nodiscard]] Instant automatic_fence_at() const;
   [[nodiscard]] Instant fence_at(PoolIndex index) const;
   [[nodiscard]] bool wants_power_state() const;
@@ -235,13 +233,9 @@ class Engine {
   void start_fence_round(Instant now);
   void take_fence_report(Instant now, const FenceReport& report);
   void conclude_fence(Instant now, const FenceReport& report, const std::vector<PoolIndex>& concerned);
-  void note_running(Instant now, heartbeat::Verdict before);
-  void keep_partner_epochs();  // of what it published, before that is forgotten
   void end_of_partner_seen(Instant now);
   void end_doubt(Instant now);
-  [[nodiscard]] bool partner_runs(Instant now) const;
   void heed_operator(Instant now);
-  [[nodiscard]] bool operator_word_holds() const;
   void look_whether_it_was_down(Instant now);
   [[nodiscard]] bool fence_limit_reached(Instant now) const;
   void count_fence(Instant now);
@@ -266,7 +260,6 @@ class Engine {
   [[nodiscard]] bool grounded() const;
   [[nodiscard]] bool one_mailbox() const;
   [[nodiscard]] bool partner_may_arm() const;
-  [[nodiscard]] bool partner_hears() const;
   [[nodiscard]] bool lease_good(Instant now, PoolIndex index) const;
   void take_own(Instant now, PoolIndex index);
   void tell_mailbox_trouble(Instant now, PoolIndex index, std::string_view what);
@@ -333,15 +326,6 @@ class Engine {
 
   // engine_notices.cc: a partner that is heard over mailbox disks alone
   void on(Instant now, const PartnerHeard& event);
-  // Over mailbox disks, while every link is cut. Both: the partner's agent is heard, and has seen this one.
-  enum class Hearing : std::uint8_t { none, one_way, both };
-  [[nodiscard]] Hearing hearing() const;
-  [[nodiscard]] std::string_view one_way_text() const;
-  [[nodiscard]] bool deaf() const;
-  void tell_heard(Instant now);
-  [[nodiscard]] std::optional<Instant> one_way_at() const;
-  [[nodiscard]] bool partner_can_take() const;
-  [[nodiscard]] bool partner_ready() const;
   void tell_channel(Instant now, PoolIndex index, const Transition& row);
 
   // engine_vetoes.cc: planned moves
@@ -391,12 +375,10 @@ class Engine {
   void follow_partner_record(PoolIndex index);
   [[nodiscard]] bool partner_holds(PoolIndex index) const;
   [[nodiscard]] bool partner_runs_above(PoolIndex index) const;
-  [[nodiscard]] std::optional<Instant> down_at() const;
   [[nodiscard]] bool claim_carried(Instant now, PoolIndex index) const;
   [[nodiscard]] std::optional<Instant> giveback_at(PoolIndex index) const;
   [[nodiscard]] bool giveback_limit_reached(Instant now, PoolIndex index);
   [[nodiscard]] Duration stop_bound(PoolIndex index) const;
-  void note_going_down(heartbeat::Verdict before);
   bool make_permit(Instant now, PoolIndex index, PoolEvent event);
 
   // engine_reboot.cc: a partner that reboots
@@ -406,8 +388,6 @@ class Engine {
   bool look_for_reboot(Instant now, PoolIndex index);
   [[nodiscard]] bool may_answer(const PublishedView& view) const;
   void note_asking_life(PoolIndex index);
-  void record_stall(Instant now, const std::optional<heartbeat::PhaseStall>& before);
-  void record_hung_client(Instant now, const std::string& before);
 
   // engine_report.cc: what others see
   void record(Instant now, Severity severity, std::string kind, std::optional<PoolIndex> pool, std::uint64_t decision,
@@ -416,24 +396,23 @@ class Engine {
   void record_notes(Instant now, PoolIndex index, const PoolSequence::Output& output);
   void record_serving(Instant now, PoolIndex index);
   void tell_what_is_waited_for(Instant now);
-  void record_assessment(Instant now, const heartbeat::Assessment& assessment);
   [[nodiscard]] PublishedView published(Instant now) const;
   void publish_changes(Instant now);
   void set_phase();
 
   [[nodiscard]] const PoolPlan& plan(PoolIndex index) const { return config_.pools[index]; }
   [[nodiscard]] bool at_home(PoolIndex index) const { return plan(index).home == config_.self; }
-  [[nodiscard]] const PartnerPool* partner_pool(PoolIndex index) const;
   [[nodiscard]] Epoch known_epoch(PoolIndex index) const;
   [[nodiscard]] Epoch held_epoch(PoolIndex index) const;
   [[nodiscard]] Epoch epoch_to_claim(PoolIndex index) const;
-  [[nodiscard]] bool partner_able() const;  // alive, its agent answers, and it does not leave
 
   EngineConfig config_;
   Outbox out_;
   Lifecycle lifecycle_;
   OwnershipStore store_;
   InhibitionSet inhibitions_;
+  PartnerTracker partner_;
+  DiskContact contact_;
   FenceCoordinator fence_;
   PowerPoll power_;
   std::vector<Pool> pools_;
@@ -455,27 +434,8 @@ class Engine {
   int strain_ = 1;  // by how much this node's own state widens its limits
   std::string strain_fact_;
 
-  heartbeat::Assessment assessment_;
-  std::optional<PartnerView> partner_;
-  std::string partner_channel_;  // by which `partner_` came; empty: a rail
-  bool agent_heard_ = false;     // over mailbox disks
-  std::string heard_channel_;    // of them
-  Hearing hearing_ = Hearing::none;
-  Instant hearing_since_;
-  std::optional<Instant> deaf_since_;
-  Hearing told_hearing_ = Hearing::none;
-  std::optional<PartnerView> unheeded_;  // what the partner published while a fence proves that it is down
-  std::uint64_t replaced_life_ = 0;      // of the partner's agent: its pages that come late are old ones
-  std::uint64_t replaced_serial_ = 0;    // up to this one
-  BootId partner_boot_;                  // of the page that `partner_` is from
-  BootId unheeded_boot_;                 // of the page that `unheeded_` is from
-  std::optional<heartbeat::Sighting> sighting_;
-  bool went_down_with_pools_ = false;   // it said that it goes down and keeps its pools, and is dark since
-  Instant told_cluster_;                // since when the verdict stands that the cluster was told of last
-  bool told_to_wait_ = false;           // the operator was told what this node waits for
-  std::uint64_t partner_decision_ = 0;  // the decision that the last change of the verdict opened
-  bool config_differs_ = false;
-  bool partner_down_proven_ = false;  // by a fence; until a page of a later life is read
+  Instant told_cluster_;       // since when the verdict stands that the cluster was told of last
+  bool told_to_wait_ = false;  // the operator was told what this node waits for
   struct DownWord {
     FenceReport by;
     BootId life;  // of the partner's kernel, as far as it is known
@@ -484,18 +444,11 @@ class Engine {
   };
   DownWord down_word_;  // the one by which it is proven
 
-  Silence silence_;
   std::optional<FenceReport> last_fence_;
   std::optional<ccm::PoisonOrder> poison_;  // the partner's, that is not answered yet
   ccm::PoisonOrder poison_known_;           // the last one
   std::uint64_t poison_decision_ = 0;
   bool poison_failed_ = false;  // and the CCM was told that it cannot be
-  // An operator's word that the partner is down, while the verdict stays what it was when it was given.
-  std::optional<FenceReport> operator_word_;
-  bool runs_ = false;                                              // when it was last looked at
-  heartbeat::Verdict seen_running_ = heartbeat::Verdict::unknown;  // by which verdict
-  // Since when this node has seen nothing: its own CCM was gone, and the partner was not seen since.
-  std::optional<Instant> blind_since_;
 
   std::uint64_t serial_ = 1;
   PublishedView shown_;

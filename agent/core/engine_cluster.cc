@@ -56,16 +56,16 @@ void Engine::command_promote(Instant now, const OperatorCommand& command) {
 }
 
 Epoch Engine::known_epoch(PoolIndex index) const {
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   const Pool& pool = pools_[index];
-  return std::max({store_.wanted(index).epoch, pool.partner_known, pool.ordered_above,
+  return std::max({store_.wanted(index).epoch, partner_.status().earlier_epoch(index), pool.ordered_above,
                    partner ? partner->epoch : Epoch(), partner ? partner->claim : Epoch()});
 }
 
 // What a partner claims that has just obeyed this node's poison it does not have, and it claimed above what this node
 // may take: who goes above that claim would be the higher one of the two when the partner proves it.
 Epoch Engine::held_epoch(PoolIndex index) const {
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   return std::max({store_.wanted(index).epoch, pools_[index].ordered_above, partner ? partner->epoch : Epoch()});
 }
 
@@ -136,8 +136,8 @@ bool Engine::refuse_for_cluster(Instant now, const OperatorCommand& command) {
 // have the pool stands against it: of the two this node yields, and waits for the cluster's fence to be seen, or for
 // its agent to speak.
 bool Engine::cluster_vouches(PoolIndex index) const {
-  if (hears_partner()) return false;
-  switch (assessment_.verdict) {
+  if (partner_.responds()) return false;
+  switch (partner_.verdict()) {
     case Verdict::unreachable:
     case Verdict::interconnect_lost:  // the cluster has links of its own
     case Verdict::unproven:
@@ -162,8 +162,8 @@ bool Engine::cluster_vouches(PoolIndex index) const {
 // acquiring, so one that was shown at rest has started nothing since. Of an agent that is offline, or has not spoken,
 // or knows no such pool, nothing follows.
 bool Engine::partner_had_nothing(PoolIndex index) const {
-  const PartnerPool* partner = partner_pool(index);
-  if (partner == nullptr || partner_->node_state == NodeState::offline) return false;
+  const PartnerPool* partner = partner_.pool(index);
+  if (partner == nullptr || partner_.view()->node_state == NodeState::offline) return false;
   switch (partner->state) {
     case PoolState::unsettled:
     case PoolState::elsewhere:
@@ -208,11 +208,11 @@ bool Engine::follow_cluster(Instant now, PoolIndex index) {
     case PoolState::released: {
       if (!pool.ordered || lifecycle_.shutting_down() || pool.failed_here || pool.takeover_refused || poisoned())
         return false;
-      if (!hears_partner()) {
+      if (!partner_.responds()) {
         return cluster_vouches(index) && fire(now, index, PoolEvent::cluster_order, pool.decision);
       }
       // What it offers, or does not have, is seen on its page; what is its by the record alone it is asked for.
-      const PartnerPool* partner = partner_pool(index);
+      const PartnerPool* partner = partner_.pool(index);
       if (partner == nullptr || pool.state == PoolState::unsettled) return false;
       const bool holds_it = partner_holds(index);
       const bool by_record = partner->owner == PoolOwner::publisher && !partner->released &&
@@ -237,28 +237,29 @@ bool Engine::cluster_needs_news() const {
     return record.owner == config_.partner && !record.released && !record.earlier_life;
   });
   // One of the two files may name a third node of the cluster as the partner.
-  return config_.policy.cluster_decides && !lifecycle_.shutting_down() && has_pool && !config_differs_;
+  return config_.policy.cluster_decides && !lifecycle_.shutting_down() && has_pool && !partner_.configuration_differs();
 }
 
 // A forced membership check can split a healthy cluster, so it needs proof or the full silence timeout.
 std::optional<Instant> Engine::tell_cluster_at() const {
   const EnginePolicy& policy = config_.policy;
   if (!cluster_needs_news()) return std::nullopt;
-  switch (assessment_.verdict) {
+  switch (partner_.verdict()) {
     case Verdict::rebooted:
     case Verdict::panicked:
       // Later in its boot the partner may be a member of the cluster again, which takes this word for its present life.
-      if (any_rebooted() && ccm::ccm_alone(sighting_->phase)) return assessment_.since;
+      if (any_rebooted() && ccm::ccm_alone(partner_.sighting()->phase)) return partner_.assessment().since;
       return std::nullopt;
     case Verdict::unreachable:
     case Verdict::hung:
       // One whose own link is down may itself be the one that is cut off; one that has never seen its partner run knows
       // nothing.
       if (!policy.asks_for_fences && !policy.has_cluster_look) return std::nullopt;
-      if (power_.reads_off()) return assessment_.since;
+      if (power_.reads_off()) return partner_.assessment().since;
       // What a strained node misses may be its own doing, and its Corosync, too, may stand when it is to listen.
-      if (assessment_.own_link_down || seen_running_ == Verdict::unknown || strain_ > 1) return std::nullopt;
-      return silence_over_at();
+      if (partner_.assessment().own_link_down || partner_.running().last_seen() == Verdict::unknown || strain_ > 1)
+        return std::nullopt;
+      return partner_.silence_over_at();
     case Verdict::unknown:
     case Verdict::unproven:
     case Verdict::alive:
@@ -276,18 +277,18 @@ std::optional<Instant> Engine::tell_cluster_at() const {
 // Once for each verdict.
 void Engine::tell_cluster(Instant now) {
   const std::optional<Instant> due = tell_cluster_at();
-  if (!due || now < *due || told_cluster_ == assessment_.since) return;
-  told_cluster_ = assessment_.since;
-  const bool down = assessment_.verdict == Verdict::rebooted || assessment_.verdict == Verdict::panicked;
+  if (!due || now < *due || told_cluster_ == partner_.assessment().since) return;
+  told_cluster_ = partner_.assessment().since;
+  const bool down = partner_.verdict() == Verdict::rebooted || partner_.verdict() == Verdict::panicked;
   ClusterWord word = config_.policy.asks_for_fences ? ClusterWord::fence : ClusterWord::look;
   if (down) word = ClusterWord::down;
-  record(now, Severity::notice, "cluster-told", std::nullopt, partner_decision_, cluster_words(word));
+  record(now, Severity::notice, "cluster-told", std::nullopt, partner_.decision(), cluster_words(word));
   out_.send(TellCluster{word});
 }
 
 std::string Engine::cluster_words(ClusterWord word) const {
   const std::string_view partner = config_.partner.view();
-  const std::string_view seen = heartbeat::text_of(assessment_.verdict);
+  const std::string_view seen = heartbeat::text_of(partner_.verdict());
   const std::string why =
       power_.reads_off() ? "its power is off" : fmt::format("it is {} on all of hapair's links", seen);
   switch (word) {
@@ -297,7 +298,7 @@ std::string Engine::cluster_words(ClusterWord word) const {
       return fmt::format("asking the cluster to fence {}: {}", partner, why);
     case ClusterWord::down:
       return fmt::format("reporting {} to the cluster as down: it {}, so its pools have stopped", partner,
-                         assessment_.verdict == Verdict::panicked ? "panicked" : "rebooted");
+                         partner_.verdict() == Verdict::panicked ? "panicked" : "rebooted");
   }
   return {};
 }
@@ -332,7 +333,7 @@ void Engine::on(Instant now, const ClusterTold& event) {
                               partner, event.said);
       break;
   }
-  record(now, event.done ? Severity::info : Severity::warning, "cluster-answered", std::nullopt, partner_decision_,
+  record(now, event.done ? Severity::info : Severity::warning, "cluster-answered", std::nullopt, partner_.decision(),
          std::move(text));
 }
 
@@ -347,19 +348,19 @@ NodeReason Engine::cluster_reason() const {
       return {fmt::format("{} cannot be promoted here: its claim could not be written to disk", name),
               "free or repair the disk that holds state_dir"};
     }
-    const PartnerPool* theirs = partner_pool(i);
-    if (hears_partner() && theirs != nullptr && may_run(*theirs)) {
+    const PartnerPool* theirs = partner_.pool(i);
+    if (partner_.responds() && theirs != nullptr && may_run(*theirs)) {
       return {
           fmt::format("{} cannot be promoted here yet: {} still holds it ({})", name, partner, text_of(theirs->state)),
           fmt::format("check crm_mon; the clone must be demoted on {} first", partner)};
     }
     const bool idle = pool.state == PoolState::unsettled || pool.state == PoolState::elsewhere ||
                       pool.state == PoolState::released || pool.state == PoolState::fencing;
-    if (idle && !hears_partner() && !cluster_vouches(i)) {
+    if (idle && !partner_.responds() && !cluster_vouches(i)) {
       return {fmt::format("{} cannot be promoted here yet: {} is {}, does not answer, and may still be running it",
-                          name, partner, heartbeat::text_of(assessment_.verdict)),
-              assessment_.verdict == Verdict::unknown ? std::string("start ccmd on this node")
-                                                      : fmt::format("fence {} through the cluster", partner)};
+                          name, partner, heartbeat::text_of(partner_.verdict())),
+              partner_.verdict() == Verdict::unknown ? std::string("start ccmd on this node")
+                                                     : fmt::format("fence {} through the cluster", partner)};
     }
     return {fmt::format("{} is being promoted here and is in state {}: {}", name, text_of(pool.state), pool.reason),
             "see hapair why"};

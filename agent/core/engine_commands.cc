@@ -103,7 +103,7 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
   const bool would_claim = pool.state == PoolState::unsettled || pool.state == PoolState::elsewhere ||
                            pool.state == PoolState::released || pool.state == PoolState::asking ||
                            pool.state == PoolState::requesting || waits_here;
-  if (would_claim && (force || !hears_partner()) && !provable(index) && !reboot_awaited(index)) {
+  if (would_claim && (force || !partner_.responds()) && !provable(index) && !reboot_awaited(index)) {
     return fmt::format("{}: without a fence device there is no proof that {} has stopped the pool; {}", name,
                        config_.partner.view(), way_to_take(index));
   }
@@ -111,11 +111,11 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
     case PoolState::serving:
       return fmt::format("{} is already served here", name);
     case PoolState::unsettled:
-      if (!force && (assessment_.verdict == Verdict::rebooted || assessment_.verdict == Verdict::leaving)) {
+      if (!force && (partner_.verdict() == Verdict::rebooted || partner_.verdict() == Verdict::leaving)) {
         return fmt::format("{}: the partner {}, and the owner is not known yet; wait, or use --force to fence it", name,
-                           assessment_.verdict == Verdict::rebooted ? "is booting" : "is shutting down");
+                           partner_.verdict() == Verdict::rebooted ? "is booting" : "is shutting down");
       }
-      if (force || !hears_partner()) return std::nullopt;
+      if (force || !partner_.responds()) return std::nullopt;
       return fmt::format("{}: the partner is alive and the nodes are still agreeing on the owner; try again shortly",
                          name);
     case PoolState::failed:
@@ -143,21 +143,21 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
       return fmt::format("{} is in state {}: {}", name, text_of(pool.state), pool.reason);
   }
   if (force) return std::nullopt;
-  const bool down = assessment_.verdict == Verdict::unreachable || assessment_.verdict == Verdict::hung ||
-                    assessment_.verdict == Verdict::panicked;
+  const bool down = partner_.verdict() == Verdict::unreachable || partner_.verdict() == Verdict::hung ||
+                    partner_.verdict() == Verdict::panicked;
   if (down || reboot_awaited(index)) return std::nullopt;
-  if (!hears_partner()) {
+  if (!partner_.responds()) {
     return fmt::format(
         "{}: the partner is {}{} and cannot be asked to release the pool; wait, or use --force to fence it", name,
-        heartbeat::text_of(assessment_.verdict), deaf_text());
+        heartbeat::text_of(partner_.verdict()), deaf_text());
   }
-  if (partner_ && partner_->node_state == NodeState::offline) {
+  if (partner_.view() && partner_.view()->node_state == NodeState::offline) {
     return fmt::format(
         "{}: {} is offline because its ownership record is unreadable, so it cannot release the pool. Follow the "
         "advice of hapair status on that node, or use --force to fence it",
         name, config_.partner.view());
   }
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   if (partner != nullptr && partner->state == PoolState::failed) {
     return fmt::format(
         "{}: the pool failed on the partner and cannot be released there; use --force to fence the partner", name);
@@ -186,7 +186,7 @@ void Engine::command_takeover(Instant now, const OperatorCommand& command) {
   // A pool that failed here is only tried again.
   if (command.force &&
       std::ranges::any_of(chosen, [this](PoolIndex i) { return pools_[i].state != PoolState::failed; })) {
-    const std::string against = overridden(assessment_.verdict, inhibitions(now), fence_limit_reached(now));
+    const std::string against = overridden(partner_.verdict(), inhibitions(now), fence_limit_reached(now));
     how = fmt::format(", forced: {} will be fenced{}{}", config_.partner.view(), against.empty() ? "" : " although ",
                       against);
   }
@@ -210,7 +210,7 @@ void Engine::command_takeover(Instant now, const OperatorCommand& command) {
 }
 
 std::string Engine::deaf_text() const {
-  return hearing() == Hearing::one_way ? fmt::format(" ({})", one_way_text()) : std::string();
+  return partner_.hearing() == Hearing::one_way ? fmt::format(" ({})", text_of(partner_.one_way())) : std::string();
 }
 
 std::optional<std::string> Engine::giveback_refusal(PoolIndex index) const {
@@ -229,15 +229,16 @@ std::optional<std::string> Engine::giveback_refusal(PoolIndex index) const {
     return fmt::format("{}: a power-off may still reach {}. Try again when the fence device has answered", name,
                        config_.partner.view());
   }
-  if (!partner_can_take()) {
+  if (!partner_.can_take()) {
     return fmt::format("{}: {} cannot take the pool because it is {}{}{}", name, config_.partner.view(),
-                       heartbeat::text_of(assessment_.verdict), deaf_text(),
-                       partner_ && partner_->leaving                                ? ", and is shutting down"
-                       : partner_ && partner_->node_state == NodeState::maintenance ? ", and is in maintenance"
-                       : partner_ && partner_->node_state == NodeState::offline     ? ", and is offline"
-                                                                                    : "");
+                       heartbeat::text_of(partner_.verdict()), deaf_text(),
+                       partner_.view() && partner_.view()->leaving ? ", and is shutting down"
+                       : partner_.view() && partner_.view()->node_state == NodeState::maintenance
+                           ? ", and is in maintenance"
+                       : partner_.view() && partner_.view()->node_state == NodeState::offline ? ", and is offline"
+                                                                                              : "");
   }
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   if (partner != nullptr && partner->failed_there) {
     return fmt::format(
         "{}: the pool previously failed on {}. Repair the cause, then run on that node: hapair takeover {}", name,
@@ -290,7 +291,7 @@ std::optional<std::string> Engine::confirm_down_refusal(Instant now, const Opera
     return fmt::format("\"{}\" is not the partner of {}; the partner is {}. Check which machine is down",
                        command.partner, config_.self.view(), partner);
   }
-  const Verdict verdict = assessment_.verdict;
+  const Verdict verdict = partner_.verdict();
   if (verdict == Verdict::unknown) {
     return fmt::format("the state of {0} is unknown because the local ccmd is not running; start ccmd on this node",
                        partner, partner);
@@ -304,8 +305,8 @@ std::optional<std::string> Engine::confirm_down_refusal(Instant now, const Opera
         "{} on this node may be hiding heartbeats from {}; wait until hapair status no longer reports it", strain_fact_,
         partner);
   }
-  const Duration silent = now - assessment_.since;
-  if (silent < config_.policy.beats_end || partner_runs(now)) {
+  const Duration silent = now - partner_.assessment().since;
+  if (silent < config_.policy.beats_end || partner_.runs(now)) {
     return fmt::format(
         "{} has been silent for only {:.0f} ms, and heartbeats can be up to {:.0f} ms late; try again shortly", partner,
         ms_of(silent), ms_of(config_.policy.beats_end));
@@ -326,11 +327,7 @@ void Engine::command_confirm_down(Instant now, const OperatorCommand& command) {
   record(now, Severity::warning, "confirmed-down", std::nullopt, decision,
          fmt::format("{} confirmed manually that {} is down; taking over its pools without fencing", command.by,
                      config_.partner.view()));
-  operator_word_ = FenceReport{.result = FenceResult::confirmed,
-                               .device = command.by,
-                               .reason = "",
-                               .took = Duration::zero(),
-                               .by_operator = true};
+  partner_.confirm_down(command.by);
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].failed_here = false;
     pools_[i].takeover_refused = false;

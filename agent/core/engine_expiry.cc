@@ -11,10 +11,10 @@ namespace hapair::agent {
 
 // The record is armed against the owner's epoch while the owner says that it serves under a lease.
 void Engine::follow_arms(PoolIndex index) {
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   const PoolDurable& mine = store_.wanted(index);
   const bool holds = partner == nullptr || (partner->leased && partner->owner == PoolOwner::publisher &&
-                                            partner_->lease_over <= mine.lease_over);
+                                            partner_.view()->lease_over <= mine.lease_over);
   if (mine.owner != config_.partner || mine.armed != mine.epoch || !holds) store_.disarm(index);
   if (!may_arm(index)) return;
   const Lease& lease = pools_[index].lease;
@@ -23,16 +23,16 @@ void Engine::follow_arms(PoolIndex index) {
   if (by_quorum() ? !partner_in_ring() : !decided) return;
   PoolDurable& record = store_.edit(index);
   record.armed = partner->epoch;
-  record.lease_over = partner_->lease_over;
+  record.lease_over = partner_.view()->lease_over;
   record.mailbox = ground_.mailbox;
 }
 
 // All that is known without the disks, or Corosync, lets this node be armed, and it is not.
 bool Engine::may_arm(PoolIndex index) const {
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   const PoolDurable& mine = store_.wanted(index);
   return pools_[index].state == PoolState::elsewhere && !poisoned() && partner != nullptr && partner->leased &&
-         partner->owner == PoolOwner::publisher && partner_may_arm() && partner_->lease_over.count() > 0 &&
+         partner->owner == PoolOwner::publisher && partner_may_arm() && partner_.view()->lease_over.count() > 0 &&
          mine.owner == config_.partner && mine.epoch == partner->epoch && mine.armed != partner->epoch;
 }
 
@@ -42,22 +42,22 @@ bool Engine::expiry_possible(PoolIndex index) const {
   const auto armed = [this](const PoolDurable& record) {
     return record.owner == config_.partner && record.armed.value() != 0 && record.armed == record.epoch;
   };
-  return config_.policy.lease_arbiter != LeaseArbiter::none && (!partner_ || one_mailbox()) &&
+  return config_.policy.lease_arbiter != LeaseArbiter::none && (!partner_.view() || one_mailbox()) &&
          same_mailbox(ground_.mailbox, store_.durable(index).mailbox) && armed(store_.durable(index)) &&
          armed(store_.wanted(index));
 }
 
 // What there is no fence for is taken when its lease is over, and nothing at Corosync ends the lease of one that lives.
-bool Engine::renews_at_corosync() const { return by_quorum() && !config_.policy.fences && hears_partner(); }
+bool Engine::renews_at_corosync() const { return by_quorum() && !config_.policy.fences && partner_.responds(); }
 
 // A claim of it may come to a proof without an operator, or is for a life of the partner that is proved to be over.
 bool Engine::provable(PoolIndex index) const {
-  return config_.policy.fences || (expiry_possible(index) && !renews_at_corosync()) || partner_down_proven_ ||
-         operator_word_holds();
+  return config_.policy.fences || (expiry_possible(index) && !renews_at_corosync()) || partner_.proven_down() ||
+         partner_.confirmed_down();
 }
 
 // Where its owner cannot be asked, and nothing here could prove that it has stopped, a command is not enough.
-bool Engine::takes_a_witness(PoolIndex index) const { return !hears_partner() && !provable(index); }
+bool Engine::takes_a_witness(PoolIndex index) const { return !partner_.responds() && !provable(index); }
 
 std::string Engine::way_to_take(PoolIndex index) const {
   return !takes_a_witness(index) ? fmt::format("run here: hapair takeover {}", plan(index).name.view())
@@ -68,7 +68,7 @@ std::string Engine::way_to_take(PoolIndex index) const {
 // Where no fence device has confirmed anything: each may have died with the partner.
 std::string Engine::way_without_a_fence() const {
   const bool failed = last_fence_ && last_fence_->result != FenceResult::confirmed;
-  if (!failed || assessment_.verdict != heartbeat::Verdict::unreachable) return {};
+  if (!failed || partner_.verdict() != heartbeat::Verdict::unreachable) return {};
   return fmt::format(
       "; if no fence device can answer, verify that {0} is powered off, then run here: hapair confirm-down {0}",
       config_.partner.view());
@@ -91,7 +91,7 @@ void Engine::refuse_unprovable(Instant now, PoolIndex index) {
   const std::string proof =
       renews ? fmt::format("Check its storage. To move the pool here, power {} off. After verifying", partner)
              : std::string("A reboot of that node allows the takeover. Otherwise, after verifying");
-  record(now, Severity::error, "needs-operator", index, partner_decision_,
+  record(now, Severity::error, "needs-operator", index, partner_.decision(),
          fmt::format("{}: not taken over: {}. {} that it is off, run here: hapair confirm-down {}",
                      plan(index).name.view(), pool.reason, proof, partner));
 }

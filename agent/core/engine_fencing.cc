@@ -20,48 +20,39 @@ constexpr Duration kHeardAll = std::chrono::milliseconds(10);     // what was wa
 // Not while a status block with a new boot ID is about to prove the claim.
 bool Engine::needs_fence(Instant now, PoolIndex index) const {
   const Pool& pool = pools_[index];
-  if (pool.state != PoolState::fencing || config_.policy.cluster_decides || operator_word_holds()) return false;
+  if (pool.state != PoolState::fencing || config_.policy.cluster_decides || partner_.confirmed_down()) return false;
   if (!claim_carried(now, index) || reboot_awaited(index)) return false;
   if (lifecycle_.shutting_down() && pool.claim_cause != ClaimCause::force) return false;
   if (quorum_withholds(now, index)) return false;
   return !expiry_possible(index) || (config_.policy.fences && !pool.fence_over);
 }
 
-// Stalled storage is reported by a partner that is not silent, and has a timeout of its own.
-Duration Engine::silence_timeout() const {
-  if (assessment_.verdict == Verdict::storage_stalled) return {};
-  return std::max(config_.policy.silence, config_.policy.takeover_hold);
-}
-
-Instant Engine::silence_over_at() const {
-  return std::max(silence_.since() + silence_timeout(), silence_.recovered_at());
-}
-
 TieBreak Engine::tie_break() const {
   // Only the side with quorum fences an unreachable partner.
-  const bool reachable = assessment_.verdict == Verdict::ccm_gone || assessment_.verdict == Verdict::storage_stalled;
+  const bool reachable = partner_.verdict() == Verdict::ccm_gone || partner_.verdict() == Verdict::storage_stalled;
   if (by_quorum() && !reachable && ground_.problem.empty() && corosync_answers()) return {};
   const EnginePolicy& policy = config_.policy;
   EnginePolicy assumed = policy;  // of a partner that has published no timing
   assumed.fence_delay = {};
   return {.own = fence_timing(policy),
-          .partner = partner_ && partner_->fence_timing ? *partner_->fence_timing : fence_timing(assumed),
+          .partner =
+              partner_.view() && partner_.view()->fence_timing ? *partner_.view()->fence_timing : fence_timing(assumed),
           .name_sorts_first = config_.own_side() == ccm::PairSide::lower,
           .delay_configured = policy.fence_delay > Duration{},
-          .own_link_down = silence_.own_link_was_down()};
+          .own_link_down = partner_.silence().own_link_was_down()};
 }
 
 Duration Engine::tie_break_delay() const { return split_delay(tie_break()); }
 
 // The tie-break applies wherever the partner's daemon may be running and may see this node in the same state.
 Instant Engine::automatic_fence_at() const {
-  const Verdict verdict = assessment_.verdict;
-  Instant due = silence_.turns_since() + silence_timeout();
-  if (!is_silent(verdict)) due = std::max(due, down_at().value_or(due));
+  const Verdict verdict = partner_.verdict();
+  Instant due = partner_.silence().turns_since() + partner_.silence_timeout();
+  if (!is_silent(verdict)) due = std::max(due, partner_.down_at().value_or(due));
   const bool mutual =
       verdict == Verdict::unreachable || verdict == Verdict::ccm_gone || verdict == Verdict::storage_stalled;
-  if (mutual && !partner_down_proven_) due += tie_break_delay();
-  return std::max(due, silence_.recovered_at());
+  if (mutual && !partner_.proven_down()) due += tie_break_delay();
+  return std::max(due, partner_.silence().recovered_at());
 }
 
 Instant Engine::fence_at(PoolIndex index) const {
@@ -69,7 +60,7 @@ Instant Engine::fence_at(PoolIndex index) const {
     case ClaimCause::force:
       return {};
     case ClaimCause::operator_:
-      return is_silent(assessment_.verdict) ? automatic_fence_at() : silence_over_at();
+      return is_silent(partner_.verdict()) ? automatic_fence_at() : partner_.silence_over_at();
     case ClaimCause::request:
     case ClaimCause::verdict:
       break;
@@ -87,7 +78,7 @@ void Engine::resume_fencing(Instant now) {
 
 void Engine::settle_fence(Instant now) {
   fence_if_wanted(now);
-  FenceCoordinator::Claims claims{.partner_down = down_at().has_value()};
+  FenceCoordinator::Claims claims{.partner_down = partner_.down_at().has_value()};
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     claims.any |= pools_[i].state == PoolState::fencing;
     claims.need_fence |= needs_fence(now, i);
@@ -103,10 +94,10 @@ void Engine::settle_fence(Instant now) {
 void Engine::fence_if_wanted(Instant now) {
   if (!fence_.may_start()) return;
   if (power_.reads_off() && wants_power_state()) return;  // the next query is about to prove the claims
-  if (one_way_at()) return;  // it is heard, and may be about to say that it hears: then it is asked, not fenced
+  if (contact_.pending()) return;  // it is heard, and may be about to say that it hears: then it is asked, not fenced
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (!needs_fence(now, i) || now < fence_at(i)) continue;
-    const bool counts = pools_[i].claim_cause == ClaimCause::verdict && !fence_.counted() && !partner_down_proven_;
+    const bool counts = pools_[i].claim_cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
     if (!counts || !fence_limit_reached(now)) return start_fence_round(now);
     const FenceStamp& oldest = *(store_.wanted().fences.end() - config_.policy.fence_limit);
     fence_.back_off_until(std::max(oldest.when + config_.policy.fence_window, now + std::chrono::seconds(1)));
@@ -121,10 +112,10 @@ void Engine::fence_if_wanted(Instant now) {
 
 bool Engine::wants_power_state() const {
   const EnginePolicy& policy = config_.policy;
-  if (!policy.queries_power || assessment_.verdict != Verdict::unreachable) return false;
+  if (!policy.queries_power || partner_.verdict() != Verdict::unreachable) return false;
   if (policy.cluster_decides) {
     return cluster_needs_news() && (policy.has_cluster_look || policy.asks_for_fences) &&
-           told_cluster_ != assessment_.since;
+           told_cluster_ != partner_.assessment().since;
   }
   return fence_.phase() == FenceCoordinator::Phase::backing_off ||
          std::ranges::any_of(pools_, [this](const Pool& pool) {
@@ -133,7 +124,7 @@ bool Engine::wants_power_state() const {
 }
 
 void Engine::on(Instant now, const PowerQueried& event) {
-  const bool off = event.off && !partner_runs(now);
+  const bool off = event.off && !partner_.runs(now);
   if (!power_.on_answer(now, off) || !off || config_.policy.cluster_decides) return;
   fence_.hurry(now);  // pools that were given up are claimed again
   std::vector<PoolIndex> proven;
@@ -152,8 +143,8 @@ void Engine::on(Instant now, const PowerQueried& event) {
 // split both nodes take turns again. A turn that is still to come stays where the partner expects it.
 void Engine::on(Instant now, const FenceDeviceBack& /*event*/) {
   if (now < automatic_fence_at() + config_.policy.fence_delay) return;
-  const bool mutual = assessment_.verdict == Verdict::unreachable;
-  if (!silence_.restart(now, mutual ? split_cycle(tie_break()) : Duration{})) return;
+  const bool mutual = partner_.verdict() == Verdict::unreachable;
+  if (!partner_.silence().restart(now, mutual ? split_cycle(tie_break()) : Duration{})) return;
   fence_.hurry(now);
   if (fence_.cancel()) out_.send(CancelFence{});
 }
@@ -176,7 +167,7 @@ void Engine::count_fence(Instant now) {
 
 void Engine::refuse_fence(Instant now, PoolIndex index) {
   Pool& pool = pools_[index];
-  const Verdict verdict = assessment_.verdict;
+  const Verdict verdict = partner_.verdict();
   const std::string command =
       fmt::format("hapair takeover {}{}", plan(index).name.view(), is_silent(verdict) ? "" : " --force");
   pool.takeover_refused = true;
@@ -187,13 +178,13 @@ void Engine::refuse_fence(Instant now, PoolIndex index) {
       config_.policy.fence_limit == 1 ? "once" : fmt::format("{} times", config_.policy.fence_limit),
       ms_of(config_.policy.fence_window) / 60'000, command);
   record(
-      now, Severity::error, "fence-limit", index, partner_decision_,
+      now, Severity::error, "fence-limit", index, partner_.decision(),
       fmt::format("{}: not taken over: {}. The partner may be healthy. Find out why it is repeatedly {}, then run: {}",
                   plan(index).name.view(), pool.reason, heartbeat::text_of(verdict), command));
 }
 
 void Engine::on(Instant now, const FenceProgress& event) {
-  record(now, Severity::info, "fence-device", std::nullopt, partner_decision_, event.text);
+  record(now, Severity::info, "fence-device", std::nullopt, partner_.decision(), event.text);
 }
 
 void Engine::on(Instant now, const FenceDone& event) {
@@ -201,7 +192,7 @@ void Engine::on(Instant now, const FenceDone& event) {
   // By poison it is the partner itself who says what it has stopped, under the session's key: it may well be seen to
   // run.
   const bool confirmed = event.report.result == FenceResult::confirmed;
-  if (confirmed && event.report.by_partner && (!partner_ || config_differs_)) {
+  if (confirmed && event.report.by_partner && (!partner_.view() || partner_.configuration_differs())) {
     FenceReport doubted = event.report;
     doubted.result = FenceResult::unknown;
     doubted.reason =
@@ -209,83 +200,40 @@ void Engine::on(Instant now, const FenceDone& event) {
                     config_.partner.view());
     return take_fence_report(now, doubted);
   }
-  if (!confirmed || event.report.by_partner || !partner_runs(now)) return take_fence_report(now, event.report);
+  if (!confirmed || event.report.by_partner || !partner_.runs(now)) return take_fence_report(now, event.report);
   // A device that switched off another plug confirms it as well, and here is evidence against it: what is off answers
   // no more. It is waited for, since it takes a moment to be seen.
-  fence_.verify(event.report, std::max(now, blind_since_.value_or(now)) + config_.policy.beats_end);
-  record(now, Severity::info, "fence-doubted", std::nullopt, partner_decision_,
+  fence_.verify(event.report, std::max(now, partner_.running().blind_since().value_or(now)) + config_.policy.beats_end);
+  record(now, Severity::info, "fence-doubted", std::nullopt, partner_.decision(),
          fmt::format("fence device {} reports that {} is off, but it was just seen running ({}); waiting up to {:.0f} "
                      "ms for its heartbeats to stop",
-                     event.report.device, config_.partner.view(), heartbeat::text_of(seen_running_),
+                     event.report.device, config_.partner.view(), heartbeat::text_of(partner_.running().last_seen()),
                      ms_of(*fence_.deadline() - now)));
-}
-
-// What the verdict says of the partner's machine: whether something was seen of it that only a running one does. A host
-// that answers without its CCM runs on, and so does a memory that is read, and whoever answers without a proof may. Of
-// one that was never seen to run, the device's word is all there is.
-void Engine::note_running(Instant now, Verdict before) {
-  switch (assessment_.verdict) {
-    case Verdict::unknown:  // this node's own CCM is gone: no sign of anything, nor is the silence after it
-      blind_since_ = now;
-      return;
-    case Verdict::unreachable:
-      if (blind_since_) {
-        if (before != Verdict::unreachable) blind_since_ = now;
-        return;
-      }
-      [[fallthrough]];
-    case Verdict::rebooted:  // so that life of it is over
-    case Verdict::panicked:
-      blind_since_.reset();
-      runs_ = false;
-      return;
-    case Verdict::alive:
-    case Verdict::storage_stalled:
-    case Verdict::agent_hung:
-    case Verdict::hung:
-    case Verdict::ccm_restarted:
-    case Verdict::leaving:
-    case Verdict::interconnect_lost:
-    case Verdict::unproven:
-      blind_since_.reset();
-      runs_ = true;
-      seen_running_ = assessment_.verdict;
-      return;
-    case Verdict::ccm_gone:  // its host runs on, as far as it ever was seen to
-      blind_since_.reset();
-      return;
-  }
-}
-
-// As far as is known. A partner that runs is seen by an own CCM that is back within the time in which beats end.
-bool Engine::partner_runs(Instant now) const {
-  const bool looked_in_vain =
-      blind_since_ && assessment_.verdict == Verdict::unreachable && now - *blind_since_ >= config_.policy.beats_end;
-  return runs_ && !looked_in_vain;
 }
 
 // An agent that did not run for a while hears late what was seen meanwhile, one after the other: that the partner was
 // silent for a moment proves nothing while word of its next beat may be waiting. So late a verdict is looked at again
 // when all of that was heard.
 void Engine::end_of_partner_seen(Instant now) {
-  if (now - assessment_.since <= kLateVerdict) return take_fence_report(now, FenceReport(fence_.unverified()));
+  if (now - partner_.assessment().since <= kLateVerdict)
+    return take_fence_report(now, FenceReport(fence_.unverified()));
   fence_.verify_until(now + kHeardAll);
 }
 
 // The time in which it must have been seen to stop has passed.
 void Engine::end_doubt(Instant now) {
   FenceReport report = fence_.unverified();
-  if (partner_runs(now)) {
+  if (partner_.runs(now)) {
     report.result = FenceResult::unknown;
-    report.reason = assessment_.verdict == Verdict::unknown
+    report.reason = partner_.verdict() == Verdict::unknown
                         ? fmt::format(
                               "the device reports that {} is off, but it was last seen running ({}) and cannot be "
                               "checked while the local ccmd is down; start ccmd on this node",
-                              config_.partner.view(), heartbeat::text_of(seen_running_))
+                              config_.partner.view(), heartbeat::text_of(partner_.running().last_seen()))
                         : fmt::format(
                               "the device reports that {} is off, but it is still running ({}). Another machine may "
                               "have been powered off; check the device's plug and options",
-                              config_.partner.view(), heartbeat::text_of(assessment_.verdict));
+                              config_.partner.view(), heartbeat::text_of(partner_.verdict()));
   }
   take_fence_report(now, report);
 }
@@ -298,7 +246,7 @@ void Engine::take_fence_report(Instant now, const FenceReport& report) {
   }
   const Outcome outcome = fence_.on_result(now, report.result, config_.policy);
   if (outcome == Outcome::cancelled && report.result == FenceResult::failed) {
-    return record(now, Severity::notice, "fence-cancelled", std::nullopt, partner_decision_,
+    return record(now, Severity::notice, "fence-cancelled", std::nullopt, partner_.decision(),
                   fmt::format("fencing of {} was cancelled before it took effect", config_.partner.view()));
   }
   conclude_fence(now, report, concerned);
@@ -322,23 +270,23 @@ void Engine::give_up_fence(Instant now, const std::vector<PoolIndex>& concerned)
   }
 }
 
-bool Engine::operator_word_holds() const { return operator_word_ && assessment_.verdict == Verdict::unreachable; }
-
 // It was given after, or holds on since before, each of these claims became durable.
 void Engine::heed_operator(Instant now) {
-  if (!operator_word_holds()) return;
+  if (!partner_.confirmed_down()) return;
   std::vector<PoolIndex> concerned;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (pools_[i].state == PoolState::fencing) concerned.push_back(i);
   }
   if (concerned.empty()) return;
-  conclude_fence(now, FenceReport(*operator_word_), concerned);
+  conclude_fence(
+      now, {.result = FenceResult::confirmed, .device = partner_.confirmed_by(), .reason = "", .by_operator = true},
+      concerned);
 }
 
 void Engine::conclude_fence(Instant now, const FenceReport& report, const std::vector<PoolIndex>& concerned) {
   last_fence_ = report;
   const bool confirmed = report.result == FenceResult::confirmed;
-  const std::uint64_t decision = concerned.empty() ? partner_decision_ : pools_[concerned.front()].decision;
+  const std::uint64_t decision = concerned.empty() ? partner_.decision() : pools_[concerned.front()].decision;
   record(
       now, confirmed ? Severity::notice : Severity::warning, confirmed ? "fence-confirmed" : "fence-failed",
       std::nullopt, decision,
@@ -355,12 +303,10 @@ void Engine::conclude_fence(Instant now, const FenceReport& report, const std::v
        {"took_ms", fmt::format("{:.3f}", ms_of(report.took))}});
   if (confirmed) {
     if (!report.by_partner) {
-      keep_partner_epochs();
-      unheeded_boot_ = partner_boot_;
-      unheeded_ = std::exchange(partner_, std::nullopt);  // that life of the partner is over, and so is its page
-      if (!std::exchange(partner_down_proven_, true)) down_word_ = {};
+      if (!partner_.proven_down()) down_word_ = {};
+      partner_.prove_down();
       down_word_.by = report;
-      down_word_.life = sighting_ ? sighting_->boot_id : BootId();
+      down_word_.life = partner_.sighting() ? partner_.sighting()->boot_id : BootId();
       down_word_.when = now;
     }
     for (const PoolIndex i : concerned) {
@@ -374,8 +320,9 @@ void Engine::conclude_fence(Instant now, const FenceReport& report, const std::v
 // pools have been served twice, which nothing can undo; but a device that was believed once is not believed again
 // before somebody has looked at it. One that only takes the disks away leaves the partner running, as it should.
 void Engine::look_whether_it_was_down(Instant now) {
-  const bool seen = partner_down_proven_ && sighting_ && sighting_->when > down_word_.when;
-  if (!seen || !down_word_.life.known() || sighting_->boot_id != down_word_.life || down_word_.by.by_disks) return;
+  const bool seen = partner_.proven_down() && partner_.sighting() && partner_.sighting()->when > down_word_.when;
+  if (!seen || !down_word_.life.known() || partner_.sighting()->boot_id != down_word_.life || down_word_.by.by_disks)
+    return;
   const std::string_view partner = config_.partner.view();
   const FenceReport& by = down_word_.by;
   std::string pools;
@@ -387,7 +334,7 @@ void Engine::look_whether_it_was_down(Instant now) {
                               fmt::format("{} reported {} as down while it was running", by.device, partner));
     next += "; automatic takeover is disabled until you run here: hapair enable takeover";
   }
-  record(now, Severity::error, "fence-was-wrong", std::nullopt, partner_decision_,
+  record(now, Severity::error, "fence-was-wrong", std::nullopt, partner_.decision(),
          fmt::format("{} was never down, although {} confirmed it: its boot ID is unchanged. {}{}", partner, by.device,
                      pools.empty() ? "No pool was started here on that confirmation"
                                    : pools + " was started here on that confirmation and may have been written to by "
@@ -397,19 +344,19 @@ void Engine::look_whether_it_was_down(Instant now) {
 }
 
 void Engine::start_fence_round(Instant now) {
-  std::uint64_t decision = partner_decision_;
+  std::uint64_t decision = partner_.decision();
   bool by_itself = false;
   for (const Pool& pool : pools_) {
     if (pool.state != PoolState::fencing) continue;
     decision = pool.decision;
     by_itself |= pool.claim_cause == ClaimCause::verdict;
   }
-  if (fence_.start(by_itself && !partner_down_proven_)) count_fence(now);
+  if (fence_.start(by_itself && !partner_.proven_down())) count_fence(now);
   record(now, Severity::notice, "fence-started", std::nullopt, decision,
          fmt::format("fencing {}: attempt {} of {}", config_.partner.view(), fence_.attempt(),
                      config_.policy.fence_attempts));
   const bool first = fence_.attempt() == 1 && !fence_.failing();
-  out_.send(StartFence{.in_turn = first && assessment_.verdict == Verdict::unreachable});
+  out_.send(StartFence{.in_turn = first && partner_.verdict() == Verdict::unreachable});
 }
 
 }  // namespace hapair::agent

@@ -96,8 +96,9 @@ void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
   const Inhibition& inhibition =
       inhibitions_.set(now, command.what, command.by, command.reason, command.length.value_or(std::chrono::seconds(0)));
   if (command.what == Inhibited::maintenance) apply_maintenance(now);
-  const msg::InhibitionEffect effect{
-      command.what, inhibition, hears_partner() ? std::nullopt : std::optional(assessment_.verdict), store_.failing()};
+  const msg::InhibitionEffect effect{command.what, inhibition,
+                                     partner_.responds() ? std::nullopt : std::optional(partner_.verdict()),
+                                     store_.failing()};
   out_.log(now, 0, msg::InhibitionStarted{effect, command.by});
   out_.reply({true, out_.render(effect), 0});
 }

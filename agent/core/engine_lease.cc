@@ -70,14 +70,12 @@ bool Engine::grounded() const { return ground_since_.has_value(); }
 
 // By what the partner published last.
 bool Engine::one_mailbox() const {
-  return config_.policy.lease_arbiter != LeaseArbiter::none && partner_ &&
-         same_mailbox(ground_.mailbox, partner_->mailbox);
+  return config_.policy.lease_arbiter != LeaseArbiter::none && partner_.view() &&
+         same_mailbox(ground_.mailbox, partner_.view()->mailbox);
 }
 
 // And the partner is there to be armed.
-bool Engine::partner_may_arm() const { return partner_hears() && one_mailbox(); }
-
-bool Engine::partner_hears() const { return assessment_.verdict == Verdict::alive || hearing() == Hearing::both; }
+bool Engine::partner_may_arm() const { return partner_.healthy() && one_mailbox(); }
 
 // Young enough to be built on: half of it is left.
 bool Engine::lease_good(Instant now, PoolIndex index) const {
@@ -211,7 +209,7 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
     forget_lease(index);
   }
   free_from_lease(index);
-  if (looks_count(index) && now - lease.looked >= lease_time() / 2 && now >= silence_.recovered_at()) {
+  if (looks_count(index) && now - lease.looked >= lease_time() / 2 && now >= partner_.silence().recovered_at()) {
     if (by_quorum()) {
       tell_quorum_trouble(now, index, no_quorum_text(now));
     } else {
@@ -290,10 +288,11 @@ std::optional<Instant> Engine::absence_at(PoolIndex index) const {
   const Pool& pool = pools_[index];
   const bool told = pool.lease.offered || pool.lease.absence_told || pool.lease.trouble_told;
   if (config_.policy.lease_arbiter == LeaseArbiter::none || told || pool.state != PoolState::serving ||
-      !partner_hears()) {
+      !partner_.healthy()) {
     return std::nullopt;
   }
-  return std::max({pool.since, assessment_.since, hearing_since_, pool.lease.offer_from}) + 2 * lease_time();
+  return std::max({pool.since, partner_.assessment().since, contact_.changed_at(), pool.lease.offer_from}) +
+         2 * lease_time();
 }
 
 void Engine::tell_absence(Instant now, PoolIndex index) {
@@ -304,12 +303,13 @@ void Engine::tell_absence(Instant now, PoolIndex index) {
   lease.absence_told = true;
   const std::string_view partner = config_.partner.view();
   const std::string why =
-      !looks_count(index)      ? std::string("its ownership is not committed to the mailbox disks")
-      : !ground_.watchdog      ? why_no_lease(now, index)
-      : !partner_              ? fmt::format("no status has been received from {}", partner)
-      : by_quorum()            ? why_no_quorum_lease(now, index)
-      : partner_->mailbox == 0 ? fmt::format("{} does not use the mailbox disks; check its arbiter and disks", partner)
-      : other_mailbox(ground_.mailbox, partner_->mailbox)
+      !looks_count(index) ? std::string("its ownership is not committed to the mailbox disks")
+      : !ground_.watchdog ? why_no_lease(now, index)
+      : !partner_.view()  ? fmt::format("no status has been received from {}", partner)
+      : by_quorum()       ? why_no_quorum_lease(now, index)
+      : partner_.view()->mailbox == 0
+          ? fmt::format("{} does not use the mailbox disks; check its arbiter and disks", partner)
+      : other_mailbox(ground_.mailbox, partner_.view()->mailbox)
           ? fmt::format("{} uses different mailbox disks, or lists them in a different order", partner)
       : !one_mailbox() ? std::string("the nodes have not compared their mailbox disks yet")
                        : why_no_lease(now, index);
@@ -334,7 +334,7 @@ bool Engine::taken_by_partner(PoolIndex index) const {
 
 // By its own word.
 bool Engine::partner_has_it(PoolIndex index) const {
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   return partner != nullptr && partner->owner == PoolOwner::publisher && partner->epoch > store_.wanted(index).epoch;
 }
 
@@ -354,11 +354,11 @@ std::optional<Instant> Engine::lease_over_at(PoolIndex index) const {
 void Engine::free_from_lease(PoolIndex index) {
   Lease& lease = pools_[index].lease;
   if (!store_.wanted(index).leased || !lease.freeing) return;
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   // Nor has it the pool by now, or is about to; one that has not looked yet what runs there cannot say so.
   const bool word = partner != nullptr && !partner->armed && holds_nothing(*partner) &&
-                    partner_->saw_life == config_.life && partner_->saw_serial >= lease.unoffered_serial;
-  if (!word && !partner_down_proven_) return;
+                    partner_.view()->saw_life == config_.life && partner_.view()->saw_serial >= lease.unoffered_serial;
+  if (!word && !partner_.proven_down()) return;
   // What was promised stays until the next bond: before this is on disk it still counts.
   store_.edit(index).leased = false;
 }
@@ -369,9 +369,9 @@ void Engine::offer_lease(Instant now, PoolIndex index) {
   const bool stays = !lifecycle_.shutting_down() || (inhibitions_.hands_over() && pool.state != PoolState::failed);
   if (lease.offered) {
     // After a pause of this node the lease is old, but its renewal has had no chance yet.
-    const bool renewing = grounded() && now < std::min(silence_.recovered_at(), lease.until);
+    const bool renewing = grounded() && now < std::min(partner_.silence().recovered_at(), lease.until);
     const std::string why = !stays ? std::string("hapaird is stopping and leaves the pool running")
-                            : partner_ && other_mailbox(ground_.mailbox, partner_->mailbox)
+                            : partner_.view() && other_mailbox(ground_.mailbox, partner_.view()->mailbox)
                                 ? fmt::format("the two nodes do not {}", by_quorum() ? "see the same Corosync cluster"
                                                                                      : "use the same mailbox disks")
                             : !lease_good(now, index) && !renewing ? why_no_lease(now, index)
@@ -464,7 +464,7 @@ Instant Engine::ballot_at(PoolIndex index, Lease::Ballot wanted) const {
   const Pool& pool = pools_[index];
   if (wanted != Lease::Ballot::claims) return pool.lease.ballot_at;
   const Instant rested = std::max(pool.lease.ballot_at, pool.claimed_at + kClaimRests);
-  return pool.claim_cause == ClaimCause::force ? rested : std::max(rested, silence_over_at());
+  return pool.claim_cause == ClaimCause::force ? rested : std::max(rested, partner_.silence_over_at());
 }
 
 void Engine::ask_disks(Instant now, PoolIndex index) {
@@ -547,7 +547,7 @@ std::optional<Instant> Engine::lease_due(PoolIndex index) const {
 
 // One that leaves pools running first gets free of their leases, or the watchdog would end what it leaves.
 bool Engine::leaves_bound(Instant now) const {
-  if (now >= lifecycle_.shutdown_at() + kLeaveBound || !hears_partner()) return false;
+  if (now >= lifecycle_.shutdown_at() + kLeaveBound || !partner_.responds()) return false;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (store_.leased(i) && may_run_here(i) && (!inhibitions_.hands_over() || pools_[i].state == PoolState::failed))
       return true;

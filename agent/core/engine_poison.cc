@@ -20,8 +20,7 @@ void Engine::on(Instant now, const Poisoned& event) {
   poison_ = event.order;
   poison_decision_ = out_.new_decision();
   poison_failed_ = false;
-  partner_.reset();
-  unheeded_.reset();
+  partner_.forget_status();
   for (Pool& pool : pools_) pool.stopped_again = false;
   record(now, Severity::error, "poisoned", std::nullopt, poison_decision_,
          fmt::format("{} ordered this node to stop all pools (poison order {}). Starting a pool here again requires a "

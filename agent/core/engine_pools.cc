@@ -102,7 +102,7 @@ bool Engine::fire(Instant now, PoolIndex index, PoolEvent event, std::uint64_t d
 // The proof for the states that need one; true where none is needed or it was made.
 bool Engine::make_permit(Instant now, PoolIndex index, PoolEvent event) {
   Pool& pool = pools_[index];
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   std::optional<TakeoverPermit> permit;
   switch (pool.state) {
     case PoolState::unsettled:
@@ -110,23 +110,27 @@ bool Engine::make_permit(Instant now, PoolIndex index, PoolEvent event) {
     case PoolState::requesting:
     case PoolState::released:
       if (event == PoolEvent::partner_released && partner)
-        permit = TakeoverPermit::from_release(store_.wanted(index), *partner, known_epoch(index), partner_channel_);
+        permit = TakeoverPermit::from_release(store_.wanted(index), *partner, known_epoch(index),
+                                              partner_.status().channel());
       break;
     case PoolState::asking:
       if (!partner) break;
-      permit = event == PoolEvent::partner_released
-                   ? TakeoverPermit::from_release(store_.wanted(index), *partner, known_epoch(index), partner_channel_)
-                   : TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, known_epoch(index), *partner_,
-                                                     config_.life, pool.asked_serial, partner_channel_);
+      permit =
+          event == PoolEvent::partner_released
+              ? TakeoverPermit::from_release(store_.wanted(index), *partner, known_epoch(index),
+                                             partner_.status().channel())
+              : TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, known_epoch(index), *partner_.view(),
+                                                config_.life, pool.asked_serial, partner_.status().channel());
       break;
     case PoolState::fencing:
       if (event == PoolEvent::fence_confirmed && last_fence_)
         permit = TakeoverPermit::from_fence(store_.durable(index), *last_fence_,
                                             last_fence_->by_partner ? held_epoch(index) : known_epoch(index));
       if (event == PoolEvent::cluster_vouches && cluster_vouches(index))
-        permit = TakeoverPermit::from_order(store_.durable(index), heartbeat::text_of(assessment_.verdict));
-      if (event == PoolEvent::reboot_proved && sighting_)
-        permit = TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *sighting_, pool.claimed_at);
+        permit = TakeoverPermit::from_order(store_.durable(index), heartbeat::text_of(partner_.verdict()));
+      if (event == PoolEvent::reboot_proved && partner_.sighting())
+        permit =
+            TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *partner_.sighting(), pool.claimed_at);
       if (event == PoolEvent::lease_expired && pool.lease.vigil)
         permit = TakeoverPermit::from_quorum(store_.durable(index), config_.partner, *pool.lease.vigil);
       if (event == PoolEvent::lease_expired && pool.lease.claim_decided)
@@ -135,8 +139,9 @@ bool Engine::make_permit(Instant now, PoolIndex index, PoolEvent event) {
       break;
     case PoolState::claiming:
       if (event != PoolEvent::reboot_proved) return true;
-      if (sighting_)
-        permit = TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *sighting_, pool.claimed_at);
+      if (partner_.sighting())
+        permit =
+            TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *partner_.sighting(), pool.claimed_at);
       break;
     case PoolState::probing:
       permit = TakeoverPermit::from_possession(store_.durable(), plan(index).name, config_.self, store_.boot_id());
@@ -181,7 +186,7 @@ bool Engine::holds(Guard guard, PoolIndex index) const {
     case Guard::automatic_may_take:
       return config_.policy.automatic_takeover && may_take && !inhibitions_.blocks_takeover();
     case Guard::partner_alive:
-      return hears_partner();
+      return partner_.responds();
     case Guard::hands_over:
       return inhibitions_.hands_over();
     case Guard::was_superseded:
@@ -202,7 +207,7 @@ bool Engine::holds(Guard guard, PoolIndex index) const {
     case Guard::taker_is_deaf:
       // Not by whether it is ready: one that asks and is not would have it stopped again and again.
       return (pool.stop_cause == StopCause::giveback || pool.stop_cause == StopCause::request) && may_take &&
-             !hears_partner() && !(store_.leased(index) && taken_by_partner(index));
+             !partner_.responds() && !(store_.leased(index) && taken_by_partner(index));
     case Guard::clusters_held:
       return by_cluster && owner_here && record.held && !record.released;
     case Guard::cluster_decides:
@@ -253,7 +258,7 @@ void Engine::enter(Instant now, PoolIndex index) {
       return;
     case PoolState::claiming: {
       store_.edit(index).claim = epoch_to_claim(index);
-      pool.claimed_in_silence = is_silent(assessment_.verdict);
+      pool.claimed_in_silence = is_silent(partner_.verdict());
       pool.awaits_generation = store_.next_generation();
       return;
     }
@@ -308,7 +313,7 @@ void Engine::enter(Instant now, PoolIndex index) {
 // Events that are states of the world, looked at after every step until nothing more follows from them.
 void Engine::settle(Instant now) {
   if (inhibitions_.end_expired(now)) apply_maintenance(now);
-  tell_heard(now);
+  contact_.update(now);
   resume_fencing(now);
   obey_poison(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
@@ -333,23 +338,23 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
   if (look_at_partner(now, index) || look_for_reboot(now, index) || follow_cluster(now, index)) return true;
   // No pool goes to a partner that a power-off may still reach.
   const bool runs = pool.state == PoolState::serving || pool.state == PoolState::starting;
-  const bool keeps = runs && fence_.in_flight() && hears_partner();
+  const bool keeps = runs && fence_.in_flight() && partner_.responds();
   if (lifecycle_.shutting_down() && !keeps && fire(now, index, PoolEvent::shutdown, pool.decision)) return true;
-  const std::optional<Instant> down = down_at();
+  const std::optional<Instant> down = partner_.down_at();
   // One that answers although it counts as down has its bound to answer in.
   const bool asked = pool.state == PoolState::asking || pool.state == PoolState::requesting;
-  const bool waits = asked && hears_partner();
+  const bool waits = asked && partner_.responds();
   const bool by_itself = takes_by_itself(pool.state);
   if (down && now >= *down && !waits && !(by_itself && pool.takeover_refused)) {
     if (by_itself && holds(Guard::automatic_may_take, index) && !provable(index)) {
       refuse_unprovable(now, index);
-    } else if (fire(now, index, PoolEvent::partner_down, partner_decision_)) {
+    } else if (fire(now, index, PoolEvent::partner_down, partner_.decision())) {
       return true;
     }
   }
   // Cut off, and not heard over a disk: the question is not answered by that, and an operator is to know.
-  if (pool.state == PoolState::asking && assessment_.verdict == Verdict::interconnect_lost && !waits &&
-      fire(now, index, PoolEvent::partner_down, partner_decision_)) {
+  if (pool.state == PoolState::asking && partner_.verdict() == Verdict::interconnect_lost && !waits &&
+      fire(now, index, PoolEvent::partner_down, partner_.decision())) {
     return true;
   }
   const bool claims = pool.state == PoolState::claiming || pool.state == PoolState::fencing;
@@ -402,7 +407,7 @@ bool Engine::giveback_limit_reached(Instant now, PoolIndex index) {
 }
 
 bool Engine::partner_runs_above(PoolIndex index) const {
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   if (partner == nullptr || partner->owner != PoolOwner::publisher) return false;
   if (partner->state != PoolState::starting && partner->state != PoolState::serving) return false;
   const Epoch mine = store_.wanted(index).epoch;
@@ -412,33 +417,34 @@ bool Engine::partner_runs_above(PoolIndex index) const {
 
 // Whether what a claim was made for still holds.
 bool Engine::claim_carried(Instant now, PoolIndex index) const {
-  const Verdict verdict = assessment_.verdict;
-  if (config_.policy.cluster_decides) return pools_[index].ordered && !hears_partner();
+  const Verdict verdict = partner_.verdict();
+  if (config_.policy.cluster_decides) return pools_[index].ordered && !partner_.responds();
   if (reboot_awaited(index)) return true;
   switch (pools_[index].claim_cause) {
     case ClaimCause::force:
       // Without a fence there is only the end of its lease, and that never comes while it renews it in the same ring.
-      return !by_quorum() || (config_.policy.fences && !pools_[index].fence_over) || !hears_partner() ||
+      return !by_quorum() || (config_.policy.fences && !pools_[index].fence_over) || !partner_.responds() ||
              !partner_in_ring();
     case ClaimCause::operator_: {
       const bool heard_again =
           pools_[index].claimed_in_silence && (verdict == Verdict::interconnect_lost || verdict == Verdict::leaving);
-      return !hears_partner() && verdict != Verdict::rebooted && !heard_again;
+      return !partner_.responds() && verdict != Verdict::rebooted && !heard_again;
     }
     case ClaimCause::request:
-      if (hears_partner()) return false;
+      if (partner_.responds()) return false;
       break;
     case ClaimCause::verdict:
-      if (inhibitions_.blocks_takeover() && !pools_[index].lease.claim_decided && !operator_word_holds()) return false;
+      if (inhibitions_.blocks_takeover() && !pools_[index].lease.claim_decided && !partner_.confirmed_down())
+        return false;
       break;
   }
   const bool down = is_silent(verdict);
-  const std::optional<Instant> due = down_at();
+  const std::optional<Instant> due = partner_.down_at();
   return down || (due && now >= *due && !renews_at_corosync());
 }
 
 bool Engine::look_at_partner(Instant now, PoolIndex index) {
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   if (partner == nullptr) return false;
   Pool& pool = pools_[index];
   // What runs of it must stop, maintenance or not: the table says so for what a new look finds.
@@ -469,7 +475,7 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
     out_.use_decision(decision);
     return true;
   };
-  const bool alive = hears_partner();
+  const bool alive = partner_.responds();
   // Where a cluster's word moves pools too, what the partner said last may be untrue by now.
   const bool counts = alive || !config_.policy.cluster_decides;
   const bool offered =
@@ -482,11 +488,11 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
                       !inhibitions_.in_maintenance() && !poisoned() && !asks_first;
   if (try_event(vacant, PoolEvent::partner_vacant)) return true;
   const bool answered = pool.state == PoolState::asking &&
-                        TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, known_epoch(index), *partner_,
-                                                        config_.life, pool.asked_serial)
+                        TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, known_epoch(index),
+                                                        *partner_.view(), config_.life, pool.asked_serial)
                             .has_value();
   if (try_event(answered, PoolEvent::partner_answered)) return true;
-  const bool replied = partner_->saw_life == config_.life && partner_->saw_serial >= pool.asked_serial;
+  const bool replied = partner_.view()->saw_life == config_.life && partner_.view()->saw_serial >= pool.asked_serial;
   if (try_event(pool.state == PoolState::requesting && partner->vetoes && replied, PoolEvent::partner_vetoes)) {
     return true;
   }
@@ -505,7 +511,7 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
 }
 
 bool Engine::partner_holds(PoolIndex index) const {
-  const PartnerPool& partner = partner_->pools[index];
+  const PartnerPool& partner = partner_.view()->pools[index];
   const PoolDurable& mine = store_.wanted(index);
   if (may_run(partner)) return true;
   if (partner.state == PoolState::claiming || partner.state == PoolState::fencing) return true;
@@ -522,89 +528,33 @@ bool Engine::partner_holds(PoolIndex index) const {
 
 // What the partner proves to know about the ownership and this node does not is made durable here too.
 void Engine::follow_partner_record(PoolIndex index) {
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   if (partner == nullptr || partner->owner != PoolOwner::publisher || !partner_holds(index)) return;
   const PoolDurable& mine = store_.wanted(index);
   const Epoch epoch = std::max(mine.epoch, partner->epoch);
   const bool known =
       mine.owner == config_.partner && mine.epoch == epoch && !mine.released && !mine.held && !mine.earlier_life;
-  if (known && mine.partner_boot == partner_boot_) return;
+  if (known && mine.partner_boot == partner_.status().boot_id()) return;
   PoolDurable& record = store_.edit(index);
   record.owner = config_.partner;
-  record.partner_boot = partner_boot_;
+  record.partner_boot = partner_.status().boot_id();
   record.epoch = epoch;
   record.released = false;
   record.held = false;
   record.earlier_life = false;
 }
 
-// When the verdict has stood long enough to cost a takeover; nothing where it never may.
-std::optional<Instant> Engine::down_at() const {
-  const EnginePolicy& policy = config_.policy;
-  switch (assessment_.verdict) {
-    case Verdict::unreachable:
-      return assessment_.since +
-             std::max(policy.takeover_hold, went_down_with_pools_ ? policy.reboot_silent : Duration{});
-    case Verdict::hung:
-    case Verdict::panicked:
-      return assessment_.since + policy.takeover_hold;
-    case Verdict::agent_hung:
-      if (assessment_.agent_left) return std::nullopt;  // an operator stopped it on purpose; its pools run on
-      return assessment_.since + policy.agent_silent;
-    case Verdict::ccm_restarted:  // and its agent has not come back to it
-      return assessment_.since + policy.agent_silent;
-    case Verdict::ccm_gone:
-      return assessment_.since + std::max(policy.ccm_silent, went_down_with_pools_ ? policy.reboot_silent : Duration{});
-    case Verdict::storage_stalled:
-      if (!policy.storage_stalled) return std::nullopt;
-      return assessment_.since + *policy.storage_stalled;
-    case Verdict::unknown:
-    case Verdict::unproven:
-    case Verdict::alive:
-    case Verdict::rebooted:  // it boots: it is never fenced for that, and it asks before it serves
-    case Verdict::leaving:   // it hands over, or goes dark and becomes unreachable
-    case Verdict::interconnect_lost:
-      return std::nullopt;
-  }
-  return std::nullopt;
-}
-
 std::optional<Instant> Engine::giveback_at(PoolIndex index) const {
   const Pool& pool = pools_[index];
-  const PartnerPool* partner = partner_pool(index);
+  const PartnerPool* partner = partner_.pool(index);
   if (pool.state != PoolState::serving || at_home(index) || !config_.policy.automatic_giveback ||
       inhibitions_.blocks_giveback() || lifecycle_.shutting_down() || fence_.in_flight() || pool.giveback_refused ||
-      !partner_able() || partner == nullptr || partner->failed_there || partner->state != PoolState::elsewhere) {
+      !(partner_.verdict() == Verdict::alive && partner_.ready()) || partner == nullptr || partner->failed_there ||
+      partner->state != PoolState::elsewhere) {
     return std::nullopt;
   }
-  const Instant due = std::max(assessment_.since, pool.since) + config_.policy.giveback_stable;
+  const Instant due = std::max(partner_.assessment().since, pool.since) + config_.policy.giveback_stable;
   return pool.veto_until ? std::max(due, *pool.veto_until) : due;
-}
-
-// A partner that went down in an orderly way and keeps its pools says so first; what it does after it is dark.
-void Engine::note_going_down(Verdict before) {
-  switch (assessment_.verdict) {
-    case Verdict::unreachable:
-    case Verdict::ccm_gone:
-    case Verdict::unproven:
-    case Verdict::interconnect_lost:  // its interfaces go down one after the other
-      if (before == Verdict::leaving) {
-        went_down_with_pools_ =
-            partner_ && partner_->keeps_pools && sighting_ && sighting_->phase == ccm::BootPhase::shutting_down;
-      }
-      return;
-    case Verdict::unknown:
-    case Verdict::alive:
-    case Verdict::storage_stalled:
-    case Verdict::agent_hung:
-    case Verdict::hung:
-    case Verdict::rebooted:
-    case Verdict::ccm_restarted:
-    case Verdict::leaving:
-    case Verdict::panicked:
-      went_down_with_pools_ = false;
-      return;
-  }
 }
 
 // The longest that an orderly stop of the pool may take: resources may have to stop one after the other.

@@ -74,10 +74,10 @@ std::string Engine::why_no_quorum_lease(Instant now, PoolIndex index) const {
   const std::string_view partner = config_.partner.view();
   if (!ground_.problem.empty()) return ground_.problem;
   if (ground_.mailbox == 0) return "the local Corosync configuration has not been read yet";
-  if (partner_->mailbox == 0) {
+  if (partner_.view()->mailbox == 0) {
     return fmt::format("{} does not use Corosync leases; check its arbiter and run hapair status there", partner);
   }
-  if (other_mailbox(ground_.mailbox, partner_->mailbox)) {
+  if (other_mailbox(ground_.mailbox, partner_.view()->mailbox)) {
     return fmt::format(
         "{} sees a different Corosync cluster, or different nodes, votes or timeouts; make corosync.conf match on both "
         "nodes, then run corosync-cfgtool -R",
@@ -146,7 +146,7 @@ bool Engine::quorum_withholds(Instant now, PoolIndex index) const {
   const Pool& pool = pools_[index];
   const bool own_judgement = pool.claim_cause == ClaimCause::verdict || pool.claim_cause == ClaimCause::request;
   if (!by_quorum() || !ground_.problem.empty() || !config_.policy.fences || pool.state != PoolState::fencing ||
-      !own_judgement || assessment_.verdict != heartbeat::Verdict::unreachable) {
+      !own_judgement || partner_.verdict() != heartbeat::Verdict::unreachable) {
     return false;
   }
   if (!corosync_answers()) return false;
@@ -209,7 +209,7 @@ void Engine::tell_no_vigil(Instant now, PoolIndex index) {
   record(now, Severity::warning, "partner-in-ring", index, pool.decision,
          fmt::format("{}: {} is {}, but is a member of Corosync ring {}: {}it can renew its lease until it leaves the "
                      "ring. Check the rails, and hapaird and ccmd on that node{}",
-                     plan(index).name.view(), partner, heartbeat::text_of(assessment_.verdict), quorum_look_->ring,
+                     plan(index).name.view(), partner, heartbeat::text_of(partner_.verdict()), quorum_look_->ring,
                      quorum_withholds(now, index) ? "it is alive and will not be fenced; " : "",
                      quorum_withholds(now, index)
                          ? fmt::format("; to fence it anyway, run here: hapair takeover {}", plan(index).name.view())

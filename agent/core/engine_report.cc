@@ -127,19 +127,6 @@ void Engine::record_serving(Instant now, PoolIndex index) {
          {{"permit", std::string(text_of(pool.permit->kind()))}, {"took_ms", took}});
 }
 
-void Engine::record_assessment(Instant now, const heartbeat::Assessment& assessment) {
-  for (const heartbeat::Evidence& evidence : assessment.because) {
-    record(evidence.when, Severity::info, "evidence", std::nullopt, partner_decision_,
-           fmt::format("{}: {}", evidence.channel, evidence.fact), {{"channel", evidence.channel}});
-  }
-  const bool good = assessment.verdict == Verdict::alive;
-  record(assessment.since, good ? Severity::notice : Severity::warning, "verdict", std::nullopt, partner_decision_,
-         fmt::format("{} is {}", config_.partner.view(), heartbeat::text_of(assessment.verdict)),
-         {{"verdict", std::string(heartbeat::text_of(assessment.verdict))},
-          {"decided_ms_later", fmt::format("{:.3f}", ms_of(now - assessment.since))}});
-  record(now, Severity::info, "implication", std::nullopt, partner_decision_, implication());
-}
-
 void Engine::on(Instant now, const LocalStrained& event) {
   const heartbeat::Strain& strain = event.strain;
   strain_ = strain.factor;
@@ -175,7 +162,7 @@ std::string Engine::implication() const {
       : barred   ? "no automatic takeover, because its pools have failed on this node; run hapair takeover to retry"
       : !settled ? "the partner serves no known pool, so there is nothing to take over"
                  : std::string();
-  switch (assessment_.verdict) {
+  switch (partner_.verdict()) {
     case Verdict::unknown:
       return "no takeover, because the local ccmd cannot observe the partner";
     case Verdict::unproven:
@@ -195,7 +182,8 @@ std::string Engine::implication() const {
                                              after(*policy.storage_stalled))
                                : automatic;
     case Verdict::agent_hung:
-      if (assessment_.agent_left) return "its hapaird was stopped deliberately and its pools keep running; no takeover";
+      if (partner_.assessment().agent_left)
+        return "its hapaird was stopped deliberately and its pools keep running; no takeover";
       return fmt::format("its pools keep running while its hapaird restarts; they are taken over {}",
                          automatic.empty() ? after(policy.agent_silent) : "only manually");
     case Verdict::ccm_gone:
@@ -207,7 +195,7 @@ std::string Engine::implication() const {
           automatic.empty() && any_rebooted()) {
         return "it rebooted or panicked; takeover starts after its next status update, without fencing";
       }
-      if (assessment_.verdict == Verdict::rebooted)
+      if (partner_.verdict() == Verdict::rebooted)
         return "it is booting, so it is not fenced; it will ask this node before it starts a pool";
       return automatic.empty() ? fmt::format("its pools are claimed {} and start once fencing is confirmed",
                                              after(policy.takeover_hold))
@@ -218,14 +206,14 @@ std::string Engine::implication() const {
         return fmt::format("its pools are claimed {}; those under a lease start when the lease expires",
                            after(policy.takeover_hold));
       }
-      if (went_down_with_pools_ && automatic.empty()) {
+      if (partner_.went_down_with_pools() && automatic.empty()) {
         return fmt::format(
             "it shut down cleanly and kept its pools; they are taken over when it boots, or by fencing {}",
             after(policy.reboot_silent));
       }
       if (automatic.empty() && policy.silence > policy.takeover_hold) {
         return fmt::format("takeover starts as soon as it is proven down; without proof it is fenced {}",
-                           after(std::max(automatic_fence_at() - assessment_.since, Duration{})));
+                           after(std::max(automatic_fence_at() - partner_.assessment().since, Duration{})));
       }
       return automatic.empty() ? fmt::format("its pools are claimed {} and start once fencing is confirmed",
                                              after(policy.takeover_hold))
@@ -236,7 +224,7 @@ std::string Engine::implication() const {
     case Verdict::leaving:
       return "it is shutting down and may serve its pools until it releases them";
     case Verdict::interconnect_lost:
-      return hearing() == Hearing::both
+      return partner_.hearing() == Hearing::both
                  ? "it is alive on another link, so there is no automatic takeover; manual moves use the mailbox disk"
                  : "it is alive on another link, so there is no takeover";
   }
@@ -285,21 +273,24 @@ PublishedView Engine::published(Instant now) const {
 void Engine::publish_changes(Instant now) {
   PublishedView view = published(now);
   const bool safe = may_answer(view);
-  const bool tells = partner_ && !lifecycle_.offline() && lifecycle_.started() && !store_.doubtful();
-  const bool deaf = deaf_since_ && now >= *deaf_since_ + kOneWayTold;
-  const bool asked =
-      tells && safe && !deaf && (partner_->serial != shown_saw_serial_ || partner_->life != shown_saw_life_) &&
-      std::ranges::any_of(partner_->pools,
-                          [](const PartnerPool& p) { return p.request != PoolRequest::none || p.unleased; });
+  const bool tells = partner_.view() && !lifecycle_.offline() && lifecycle_.started() && !store_.doubtful();
+  const bool deaf = contact_.lost(now);
+  const bool asked = tells && safe && !deaf &&
+                     (partner_.view()->serial != shown_saw_serial_ || partner_.view()->life != shown_saw_life_) &&
+                     std::ranges::any_of(partner_.view()->pools, [](const PartnerPool& p) {
+                       return p.request != PoolRequest::none || p.unleased;
+                     });
   // So it knows whether it is heard (engine_notices.cc). That it is not needs no record that can be relied on, nor that
   // anything of it is remembered.
-  const std::uint64_t heard_life = deaf ? 0 : partner_ && !store_.doubtful() ? partner_->life : shown_saw_life_;
+  const std::uint64_t heard_life = deaf                                    ? 0
+                                   : partner_.view() && !store_.doubtful() ? partner_.view()->life
+                                                                           : shown_saw_life_;
   const bool met = lifecycle_.active() && heard_life != shown_saw_life_;
   if (view == shown_ && !asked && !met) return;
   shown_ = std::move(view);
   ++serial_;
   if (!lifecycle_.offline()) shown_saw_life_ = heard_life;
-  if (partner_ && !lifecycle_.offline() && !store_.doubtful()) shown_saw_serial_ = partner_->serial;
+  if (partner_.view() && !lifecycle_.offline() && !store_.doubtful()) shown_saw_serial_ = partner_.view()->serial;
   if (!safe || deaf) shown_saw_serial_ = 0;
   out_.publish();
 }
@@ -339,11 +330,11 @@ NodeState Engine::node_state() const {
   if (any([this](PoolIndex i, PoolState s) { return s == PoolState::failed || pools_[i].failed_here; })) {
     return NodeState::failed;
   }
-  const bool blind = assessment_.verdict == Verdict::unreachable || assessment_.verdict == Verdict::unknown ||
-                     assessment_.verdict == Verdict::unproven || assessment_.verdict == Verdict::interconnect_lost;
+  const bool blind = partner_.verdict() == Verdict::unreachable || partner_.verdict() == Verdict::unknown ||
+                     partner_.verdict() == Verdict::unproven || partner_.verdict() == Verdict::interconnect_lost;
   const bool by_cluster = config_.policy.cluster_decides;
   if (any([&](PoolIndex i, PoolState s) { return s == PoolState::unsettled && (!by_cluster || pools_[i].ordered); })) {
-    return blind && assessment_.verdict != Verdict::unknown ? NodeState::isolated : NodeState::joining;
+    return blind && partner_.verdict() != Verdict::unknown ? NodeState::isolated : NodeState::joining;
   }
   if (any([this](PoolIndex i, PoolState s) {
         const bool on_the_way = s == PoolState::requesting || s == PoolState::claiming || s == PoolState::fencing ||
@@ -384,7 +375,7 @@ void Engine::tell_what_is_waited_for(Instant now) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (pools_[i].state == PoolState::unsettled) names += (names.empty() ? "" : ", ") + plan(i).name.text();
   }
-  record(now, Severity::warning, "waits-for-partner", std::nullopt, partner_decision_,
+  record(now, Severity::warning, "waits-for-partner", std::nullopt, partner_.decision(),
          fmt::format("{}: not started, because there is no proof that {} is not serving it: {}", names,
                      config_.partner.view(), node_reason().text()));
 }
@@ -439,14 +430,14 @@ NodeReason Engine::node_reason() const {
                         partner, plan(i).name.view())};
   }
   const NodeState state = node_state();
-  if (state == NodeState::isolated && assessment_.verdict == Verdict::unproven) {
+  if (state == NodeState::isolated && partner_.verdict() == Verdict::unproven) {
     return {fmt::format("authentication of {} failed, so the pool owners cannot be determined", partner),
             "compare key_file, pair, node names and versions on both nodes; \"rejected\" in hapair status shows what "
             "differs"};
   }
-  if ((state == NodeState::isolated || state == NodeState::joining) && !hears_partner()) {
+  if ((state == NodeState::isolated || state == NodeState::joining) && !partner_.responds()) {
     return {fmt::format("waiting for {} (currently {}) to report which pools it serves", partner,
-                        heartbeat::text_of(assessment_.verdict)),
+                        heartbeat::text_of(partner_.verdict())),
             config_.policy.fences
                 ? fmt::format("if {} will stay down, run: hapair takeover", partner)
                 : fmt::format("if {0} is powered off and will stay down, run: hapair confirm-down {0}", partner)};
@@ -457,13 +448,13 @@ NodeReason Engine::node_reason() const {
 PoolReport Engine::pool_report(PoolIndex index) const {
   const Pool& pool = pools_[index];
   const PoolDurable& record = store_.durable(index);
-  const PartnerPool* theirs = hears_partner() ? partner_pool(index) : nullptr;
+  const PartnerPool* theirs = partner_.responds() ? partner_.pool(index) : nullptr;
   std::string reason = pool.reason;
   // The last transition says what was true then. The partner may have lost the pool since.
   if (pool.state == PoolState::elsewhere && !pool.takeover_refused) {
     if (theirs == nullptr) {
       reason = fmt::format("not known to be served: no current report from {} ({})", config_.partner.view(),
-                           heartbeat::text_of(assessment_.verdict));
+                           heartbeat::text_of(partner_.verdict()));
     } else if (!may_run(*theirs)) {
       reason = fmt::format("neither node serves it{}",
                            theirs->failed_there ? fmt::format("; it failed on {}", config_.partner.view()) : "");

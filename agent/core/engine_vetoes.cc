@@ -62,8 +62,8 @@ void Engine::on(Instant now, const VetoDone& event) {
     if (!due || now < *due) return;
     pool.givebacks.push_back(now);
   } else {
-    const PartnerPool* partner = partner_pool(event.pool);
-    if (partner == nullptr || !wants_pool(*partner) || !hears_partner() || fence_.in_flight()) return;
+    const PartnerPool* partner = partner_.pool(event.pool);
+    if (partner == nullptr || !wants_pool(*partner) || !partner_.responds() || fence_.in_flight()) return;
   }
   fire(now, event.pool, move->event, move->decision);
 }

@@ -1,0 +1,37 @@
+#include "agent/core/partner/disk_contact.h"
+
+#include <utility>
+
+#include "agent/core/messages/partner_messages.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+
+DiskContact::DiskContact(Outbox& out, const PartnerTracker& partner) : out_(out), partner_(partner) {}
+
+void DiskContact::update(Instant now) {
+  if (!partner_.unheard()) {
+    unheard_since_.reset();
+  } else if (!unheard_since_) {
+    unheard_since_ = now;
+  }
+  if (const Hearing current = partner_.hearing(); std::exchange(hearing_, current) != current) changed_at_ = now;
+  if (logged_ == hearing_ || (pending() && now < changed_at_ + kGrace)) return;
+  logged_ = hearing_;
+  if (hearing_ == Hearing::both) {
+    out_.log(now, partner_.decision(), msg::DiskContactMade{partner_.disk_channel()});
+  } else if (hearing_ == Hearing::one_way) {
+    out_.log(now, partner_.decision(), msg::DiskContactOneWay{partner_.disk_channel(), partner_.one_way()});
+  } else if (partner_.view() && partner_.view()->leaving) {
+    out_.log(now, partner_.decision(), msg::DiskContactClosed{});
+  } else if (partner_.verdict() == heartbeat::Verdict::interconnect_lost) {
+    out_.log(now, partner_.decision(), msg::DiskContactLost{});
+  }
+}
+
+void DiskContact::add_wakeups(Wakeup& wakeup) const {
+  if (pending()) wakeup.at(changed_at_ + kGrace);
+  if (unheard_since_) wakeup.if_ahead(*unheard_since_ + kGrace);
+}
+
+}  // namespace hapair::agent

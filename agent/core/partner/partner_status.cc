@@ -1,0 +1,71 @@
+#include "agent/core/partner/partner_status.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace hapair::agent {
+
+PartnerStatus::PartnerStatus(const EngineConfig& config) : earlier_epochs_(config.pools.size()) {
+  for (const PoolPlan& pool : config.pools) pools_.push_back(pool.name);
+}
+
+PartnerStatus::News PartnerStatus::take(const PartnerBlock& block) {
+  auto view = read_block(block.block, pools_);
+  if (!view) return News::ignored;
+  if (proven_down_) {
+    set_aside_ = std::move(view);
+    set_aside_boot_id_ = block.boot_id;
+    return News::ignored;
+  }
+  const bool restarted = !view_ || view_->life != view->life;
+  // A read over another rail took longer.
+  const bool replaced = view->life == replaced_life_ && view->serial <= replaced_serial_;
+  if (replaced || (!restarted && view->serial < view_->serial)) return News::ignored;
+  if (restarted && view_) {
+    replaced_life_ = view_->life;
+    replaced_serial_ = view_->serial;
+  }
+  view_ = std::move(view);
+  boot_id_ = block.boot_id;
+  channel_ = block.channel;
+  return restarted ? News::restarted : News::updated;
+}
+
+void PartnerStatus::on_boot_seen(const BootId& boot_id) {
+  if (view_ && boot_id_.known() && boot_id_ != boot_id) {
+    keep_epochs();
+    view_.reset();
+  }
+  if (set_aside_boot_id_.known() && set_aside_boot_id_ != boot_id) set_aside_.reset();
+}
+
+void PartnerStatus::prove_down() {
+  keep_epochs();
+  set_aside_boot_id_ = boot_id_;
+  set_aside_ = std::exchange(view_, std::nullopt);
+  proven_down_ = true;
+}
+
+void PartnerStatus::on_signs_of_life(bool answers) {
+  if (proven_down_ && answers) {
+    view_ = set_aside_;
+    boot_id_ = set_aside_boot_id_;
+    channel_.clear();
+  }
+  set_aside_.reset();
+  proven_down_ = false;
+}
+
+void PartnerStatus::forget() {
+  view_.reset();
+  set_aside_.reset();
+}
+
+void PartnerStatus::keep_epochs() {
+  if (!view_) return;
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    earlier_epochs_[i] = std::max({earlier_epochs_[i], view_->pools[i].epoch, view_->pools[i].claim});
+  }
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,53 @@
+// The newest status that the partner's hapaird published, as long as it still counts.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/model.h"
+#include "agent/core/model/partner_view.h"
+
+namespace hapair::agent {
+
+class PartnerStatus {
+ public:
+  enum class News : std::uint8_t { ignored, updated, restarted };
+
+  explicit PartnerStatus(const EngineConfig& config);
+
+  News take(const PartnerBlock& block);
+  // A status from another boot is void, but its epochs still count.
+  void on_boot_seen(const BootId& boot_id);
+  // After a confirmed fence, the status is set aside until the partner shows signs of life.
+  void prove_down();
+  // `answers`: its hapaird runs, so the status that was set aside is current.
+  void on_signs_of_life(bool answers);
+  void forget();
+
+  [[nodiscard]] const std::optional<PartnerView>& view() const { return view_; }
+  [[nodiscard]] const BootId& boot_id() const { return boot_id_; }
+  // How the status arrived; empty for a rail.
+  [[nodiscard]] const std::string& channel() const { return channel_; }
+  [[nodiscard]] bool proven_down() const { return proven_down_; }
+  // The highest epoch or claim in a status that no longer counts.
+  [[nodiscard]] Epoch earlier_epoch(PoolIndex pool) const { return earlier_epochs_[pool]; }
+
+ private:
+  void keep_epochs();
+
+  std::vector<PoolName> pools_;
+  std::optional<PartnerView> view_;
+  BootId boot_id_;
+  std::string channel_;
+  std::optional<PartnerView> set_aside_;
+  BootId set_aside_boot_id_;
+  std::uint64_t replaced_life_ = 0;  // the previous hapaird, whose last reads may arrive late
+  std::uint64_t replaced_serial_ = 0;
+  std::vector<Epoch> earlier_epochs_;
+  bool proven_down_ = false;
+};
+
+}  // namespace hapair::agent

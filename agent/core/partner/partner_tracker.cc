@@ -1,0 +1,189 @@
+#include "agent/core/partner/partner_tracker.h"
+
+#include <utility>
+
+namespace hapair::agent {
+
+using heartbeat::Verdict;
+
+bool shows_life(Verdict verdict) {
+  switch (verdict) {
+    case Verdict::alive:
+    case Verdict::storage_stalled:
+    case Verdict::agent_hung:
+    case Verdict::rebooted:
+    case Verdict::ccm_restarted:
+    case Verdict::leaving:
+      return true;
+    case Verdict::unknown:
+    case Verdict::unproven:
+    case Verdict::hung:
+    case Verdict::panicked:
+    case Verdict::ccm_gone:
+    case Verdict::interconnect_lost:
+    case Verdict::unreachable:
+      return false;
+  }
+  return false;
+}
+
+PartnerTracker::PartnerTracker(const EngineConfig& config, Outbox& out) : config_(config), out_(out) {}
+
+std::optional<heartbeat::Assessment> PartnerTracker::assess(Instant now, const heartbeat::Assessment& assessment) {
+  heartbeat::Assessment before = std::exchange(assessment_, assessment);
+  log_hung_consumer(now, before.hung_client);
+  if (before.verdict != assessment.verdict || before.since != assessment.since) return before;
+  log_stall(now, before.stalled);
+  return std::nullopt;
+}
+
+void PartnerTracker::open_decision(Instant now, Verdict before) {
+  if (before != verdict()) confirmed_by_.reset();
+  if (shows_life(verdict())) status_.on_signs_of_life(heartbeat::answers(verdict()));
+  decision_ = out_.new_decision();
+  note_going_down(before);
+  silence_.on_verdict(assessment_, sighting_ ? sighting_->boot_id : BootId());
+  running_.on_verdict(now, before, verdict());
+  for (const heartbeat::Evidence& evidence : assessment_.because)
+    out_.log(evidence.when, decision_, msg::EvidenceSeen{evidence});
+  out_.log(assessment_.since, decision_, msg::VerdictReached{verdict(), now - assessment_.since});
+}
+
+void PartnerTracker::log_stall(Instant now, const std::optional<heartbeat::PhaseStall>& before) {
+  const auto& stall = assessment_.stalled;
+  if (before && stall && before->boot_id == stall->boot_id && before->phase == stall->phase) return;
+  if (before) out_.log(now, decision_, msg::PhaseMovedOn{before->phase});
+  if (stall) out_.log(now, decision_, msg::PhaseStalled{*stall});
+}
+
+// No pool moves, because it is not known which pool depends on that consumer.
+void PartnerTracker::log_hung_consumer(Instant now, const std::string& before) {
+  const std::string& hung = assessment_.hung_client;
+  if (hung == before) return;
+  if (!before.empty()) out_.log(now, decision_, msg::ConsumerRecovered{before});
+  if (!hung.empty()) out_.log(now, decision_, msg::ConsumerHung{hung});
+}
+
+// A partner that went down in an orderly way and keeps its pools says so first; what it does after it is dark.
+void PartnerTracker::note_going_down(Verdict before) {
+  switch (assessment_.verdict) {
+    case Verdict::unreachable:
+    case Verdict::ccm_gone:
+    case Verdict::unproven:
+    case Verdict::interconnect_lost:  // its interfaces go down one after the other
+      if (before == Verdict::leaving) {
+        went_down_with_pools_ =
+            view() && view()->keeps_pools && sighting_ && sighting_->phase == ccm::BootPhase::shutting_down;
+      }
+      return;
+    case Verdict::unknown:
+    case Verdict::alive:
+    case Verdict::storage_stalled:
+    case Verdict::agent_hung:
+    case Verdict::hung:
+    case Verdict::rebooted:
+    case Verdict::ccm_restarted:
+    case Verdict::leaving:
+    case Verdict::panicked:
+      went_down_with_pools_ = false;
+      return;
+  }
+}
+
+void PartnerTracker::on_sighting(const heartbeat::Sighting& sighting) {
+  sighting_ = sighting;
+  status_.on_boot_seen(sighting.boot_id);
+}
+
+void PartnerTracker::on_heard(bool heard, const std::string& channel) {
+  heard_on_disk_ = heard;
+  disk_channel_ = channel;
+}
+
+PartnerStatus::News PartnerTracker::on_block(const PartnerBlock& block) {
+  if (!block.channel.empty()) on_heard(block.heard, block.channel);
+  return status_.take(block);
+}
+
+void PartnerTracker::compare_configuration(Instant now, bool restarted) {
+  const bool differs = view()->config_hash != config_.shared_config_hash;
+  if (differs && (restarted || !configuration_differs_)) out_.log(now, 0, msg::ConfigurationDiffers{});
+  configuration_differs_ = differs;
+}
+
+Hearing PartnerTracker::hearing() const {
+  if (verdict() != Verdict::interconnect_lost || !heard_on_disk_) return Hearing::none;
+  return has_seen(0) && !proven_down() ? Hearing::both : Hearing::one_way;
+}
+
+msg::OneWay PartnerTracker::one_way() const {
+  if (hearing() != Hearing::one_way) return msg::OneWay::no;
+  if (proven_down()) return msg::OneWay::proven_down;
+  return view() && view()->node_state == NodeState::offline ? msg::OneWay::offline : msg::OneWay::deaf;
+}
+
+bool PartnerTracker::ready() const {
+  return view() && !view()->leaving && view()->node_state != NodeState::offline &&
+         view()->node_state != NodeState::maintenance;
+}
+
+bool PartnerTracker::unheard() const {
+  if (proven_down()) return true;
+  switch (assessment_.verdict) {
+    case Verdict::interconnect_lost:
+      return !heard_on_disk_;
+    case Verdict::unreachable:
+    case Verdict::unproven:
+    case Verdict::ccm_gone:
+      return true;
+    case Verdict::unknown:
+    case Verdict::alive:
+    case Verdict::storage_stalled:
+    case Verdict::agent_hung:
+    case Verdict::ccm_restarted:
+    case Verdict::leaving:
+    case Verdict::rebooted:
+    case Verdict::hung:
+    case Verdict::panicked:
+      return false;  // its pages are read, or are about to be
+  }
+  return false;
+}
+
+std::optional<Instant> PartnerTracker::down_at() const {
+  const EnginePolicy& policy = config_.policy;
+  switch (assessment_.verdict) {
+    case Verdict::unreachable:
+      return assessment_.since +
+             std::max(policy.takeover_hold, went_down_with_pools_ ? policy.reboot_silent : Duration{});
+    case Verdict::hung:
+    case Verdict::panicked:
+      return assessment_.since + policy.takeover_hold;
+    case Verdict::agent_hung:
+      if (assessment_.agent_left) return std::nullopt;  // an operator stopped it on purpose; its pools run on
+      return assessment_.since + policy.agent_silent;
+    case Verdict::ccm_restarted:  // and its agent has not come back to it
+      return assessment_.since + policy.agent_silent;
+    case Verdict::ccm_gone:
+      return assessment_.since + std::max(policy.ccm_silent, went_down_with_pools_ ? policy.reboot_silent : Duration{});
+    case Verdict::storage_stalled:
+      if (!policy.storage_stalled) return std::nullopt;
+      return assessment_.since + *policy.storage_stalled;
+    case Verdict::unknown:
+    case Verdict::unproven:
+    case Verdict::alive:
+    case Verdict::rebooted:  // it boots: it is never fenced for that, and it asks before it serves
+    case Verdict::leaving:   // it hands over, or goes dark and becomes unreachable
+    case Verdict::interconnect_lost:
+      return std::nullopt;
+  }
+  return std::nullopt;
+}
+
+// Stalled storage is reported by a partner that is not silent, and has a timeout of its own.
+Duration PartnerTracker::silence_timeout() const {
+  if (verdict() == Verdict::storage_stalled) return {};
+  return std::max(config_.policy.silence, config_.policy.takeover_hold);
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,107 @@
+// What is known about the partner: its verdict, its published status, and whether it can be talked to.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "agent/core/messages/outbox.h"
+#include "agent/core/messages/partner_messages.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/model.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/core/partner/partner_status.h"
+#include "agent/core/partner/running_evidence.h"
+#include "agent/core/partner/silence.h"
+#include "ccm/base/time.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+
+// Contact through the mailbox disks while every link is cut.
+enum class Hearing : std::uint8_t { none, one_way, both };
+
+// Its kernel or ccmd was heard, which ends a proof that it is down.
+bool shows_life(heartbeat::Verdict verdict);
+
+class PartnerTracker {
+ public:
+  PartnerTracker(const EngineConfig& config, Outbox& out);
+
+  // If the verdict is new, returns the previous assessment, and open_decision() must follow.
+  std::optional<heartbeat::Assessment> assess(Instant now, const heartbeat::Assessment& assessment);
+  void open_decision(Instant now, heartbeat::Verdict before);
+  void log_stall(Instant now, const std::optional<heartbeat::PhaseStall>& before);
+  void on_sighting(const heartbeat::Sighting& sighting);
+  void on_heard(bool heard, const std::string& channel);
+  PartnerStatus::News on_block(const PartnerBlock& block);
+  void compare_configuration(Instant now, bool restarted);
+  void prove_down() { status_.prove_down(); }
+  void forget_status() { status_.forget(); }
+  // An operator says that the partner is down. This holds until the verdict changes.
+  void confirm_down(const std::string& by) { confirmed_by_ = by; }
+  Silence& silence() { return silence_; }
+
+  [[nodiscard]] const heartbeat::Assessment& assessment() const { return assessment_; }
+  [[nodiscard]] heartbeat::Verdict verdict() const { return assessment_.verdict; }
+  // The decision that the current verdict opened.
+  [[nodiscard]] std::uint64_t decision() const { return decision_; }
+  [[nodiscard]] const PartnerStatus& status() const { return status_; }
+  [[nodiscard]] const std::optional<PartnerView>& view() const { return status_.view(); }
+  [[nodiscard]] const PartnerPool* pool(PoolIndex index) const { return view() ? &view()->pools[index] : nullptr; }
+  [[nodiscard]] const std::optional<heartbeat::Sighting>& sighting() const { return sighting_; }
+  [[nodiscard]] const Silence& silence() const { return silence_; }
+  [[nodiscard]] const RunningEvidence& running() const { return running_; }
+  [[nodiscard]] bool runs(Instant now) const { return running_.runs(now, config_.policy.beats_end); }
+  [[nodiscard]] bool configuration_differs() const { return configuration_differs_; }
+  [[nodiscard]] bool proven_down() const { return status_.proven_down(); }
+  [[nodiscard]] bool confirmed_down() const { return confirmed_by_ && verdict() == heartbeat::Verdict::unreachable; }
+  [[nodiscard]] const std::string& confirmed_by() const { return *confirmed_by_; }
+  // It announced a shutdown that keeps its pools, and has been silent since.
+  [[nodiscard]] bool went_down_with_pools() const { return went_down_with_pools_; }
+
+  [[nodiscard]] Hearing hearing() const;
+  [[nodiscard]] msg::OneWay one_way() const;
+  [[nodiscard]] const std::string& disk_channel() const { return disk_channel_; }
+  // Its status is current and it reads this node's, so it can be asked for a pool or given one.
+  [[nodiscard]] bool responds() const { return heartbeat::answers(verdict()) || hearing() == Hearing::both; }
+  // It responds, and its storage is not known to be stalled.
+  [[nodiscard]] bool healthy() const { return verdict() == heartbeat::Verdict::alive || hearing() == Hearing::both; }
+  // It is not shutting down, offline or in maintenance.
+  [[nodiscard]] bool ready() const;
+  [[nodiscard]] bool can_take() const { return healthy() && ready(); }
+  // Nothing that it publishes reaches this node.
+  [[nodiscard]] bool unheard() const;
+  // It has read this node's publication `serial`.
+  [[nodiscard]] bool has_seen(std::uint64_t serial) const {
+    return view() && view()->saw_life == config_.life && view()->saw_serial >= serial;
+  }
+
+  // When the verdict has lasted long enough for a takeover; nothing if it never allows one.
+  [[nodiscard]] std::optional<Instant> down_at() const;
+  [[nodiscard]] Duration silence_timeout() const;
+  [[nodiscard]] Instant silence_over_at() const {
+    return std::max(silence_.since() + silence_timeout(), silence_.recovered_at());
+  }
+
+ private:
+  void log_hung_consumer(Instant now, const std::string& before);
+  void note_going_down(heartbeat::Verdict before);
+
+  const EngineConfig& config_;
+  Outbox& out_;
+  heartbeat::Assessment assessment_;
+  std::uint64_t decision_ = 0;
+  PartnerStatus status_{config_};
+  std::optional<heartbeat::Sighting> sighting_;
+  Silence silence_;
+  RunningEvidence running_;
+  std::optional<std::string> confirmed_by_;
+  std::string disk_channel_;
+  bool heard_on_disk_ = false;
+  bool went_down_with_pools_ = false;
+  bool configuration_differs_ = false;
+};
+
+}  // namespace hapair::agent
