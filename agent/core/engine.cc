@@ -17,7 +17,8 @@ Engine::Engine(EngineConfig config)
       store_(config_),
       inhibitions_(config_, out_, lifecycle_, store_),
       partner_(config_, out_),
-      contact_(out_, partner_) {
+      contact_(out_, partner_),
+      ownership_(config_, store_, partner_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
   for (const PoolPlan& pool : config_.pools) {
     pools_.emplace_back(pool);
@@ -285,7 +286,7 @@ std::optional<Instant> Engine::next_wakeup() const {
     consider(lease_due(i));
     if (pools_[i].state == PoolState::fencing && fence_at(i) > lifecycle_.last_step()) consider(fence_at(i));
     const Instant again = pools_[i].since + kStopAgain;
-    if (pools_[i].state == PoolState::failed && partner_runs_above(i) && again > lifecycle_.last_step())
+    if (pools_[i].state == PoolState::failed && ownership_.partner_runs_above(i) && again > lifecycle_.last_step())
       consider(again);
     if (!pools_[i].move) consider(giveback_at(i));
     const bool waits_for_down = pools_[i].state == PoolState::elsewhere || pools_[i].state == PoolState::requesting ||

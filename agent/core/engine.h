@@ -34,6 +34,7 @@
 #include "agent/core/ownership/ownership_store.h"
 #include "agent/core/ownership/permit.h"
 #include "agent/core/partner/disk_contact.h"
+#include "agent/core/partner/partner_ownership.h"
 #include "agent/core/partner/partner_tracker.h"
 #include "agent/core/partner/silence.h"
 #include "agent/core/pool/pool_sequence.h"
@@ -188,7 +189,6 @@ class Engine {
     bool unwanted = false;  // the cluster has said that it does not, in this life of the agent
     // Of an order that nothing has come of: nobody waits for it then any more, and the cluster may have decided anew.
     std::optional<Instant> order_until;
-    Epoch ordered_above;         // what the cluster has seen of its epochs, where the partner does not tell
     bool start_wanted = false;   // by an operator, who said that the cause is repaired
     bool held_back = false;      // it is looked at, and nothing is started: maintenance
     bool stopped_again = false;  // after a stop that failed, for the poison that stands
@@ -249,7 +249,6 @@ class Engine {
   [[nodiscard]] bool anything_runs(PoolIndex index) const;
   [[nodiscard]] bool keeps_promise(PoolIndex index) const;
   [[nodiscard]] bool taken_by_partner(PoolIndex index) const;
-  [[nodiscard]] bool partner_has_it(PoolIndex index) const;
   [[nodiscard]] std::string why_no_lease(Instant now, PoolIndex index) const;
   void forget_lease(PoolIndex index);
   [[nodiscard]] std::optional<Instant> absence_at(PoolIndex index) const;
@@ -372,9 +371,6 @@ class Engine {
   void settle(Instant now);
   bool settle_pool(Instant now, PoolIndex index);
   bool look_at_partner(Instant now, PoolIndex index);
-  void follow_partner_record(PoolIndex index);
-  [[nodiscard]] bool partner_holds(PoolIndex index) const;
-  [[nodiscard]] bool partner_runs_above(PoolIndex index) const;
   [[nodiscard]] bool claim_carried(Instant now, PoolIndex index) const;
   [[nodiscard]] std::optional<Instant> giveback_at(PoolIndex index) const;
   [[nodiscard]] bool giveback_limit_reached(Instant now, PoolIndex index);
@@ -382,12 +378,8 @@ class Engine {
   bool make_permit(Instant now, PoolIndex index, PoolEvent event);
 
   // engine_reboot.cc: a partner that reboots
-  [[nodiscard]] bool partner_rebooted(PoolIndex index) const;
-  [[nodiscard]] bool any_rebooted() const;
-  [[nodiscard]] bool reboot_awaited(PoolIndex index) const;
   bool look_for_reboot(Instant now, PoolIndex index);
   [[nodiscard]] bool may_answer(const PublishedView& view) const;
-  void note_asking_life(PoolIndex index);
 
   // engine_report.cc: what others see
   void record(Instant now, Severity severity, std::string kind, std::optional<PoolIndex> pool, std::uint64_t decision,
@@ -402,9 +394,6 @@ class Engine {
 
   [[nodiscard]] const PoolPlan& plan(PoolIndex index) const { return config_.pools[index]; }
   [[nodiscard]] bool at_home(PoolIndex index) const { return plan(index).home == config_.self; }
-  [[nodiscard]] Epoch known_epoch(PoolIndex index) const;
-  [[nodiscard]] Epoch held_epoch(PoolIndex index) const;
-  [[nodiscard]] Epoch epoch_to_claim(PoolIndex index) const;
 
   EngineConfig config_;
   Outbox out_;
@@ -413,6 +402,7 @@ class Engine {
   InhibitionSet inhibitions_;
   PartnerTracker partner_;
   DiskContact contact_;
+  PartnerOwnership ownership_;
   FenceCoordinator fence_;
   PowerPoll power_;
   std::vector<Pool> pools_;

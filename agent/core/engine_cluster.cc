@@ -45,7 +45,7 @@ void Engine::command_promote(Instant now, const OperatorCommand& command) {
   pool.unwanted = false;
   pool.order_until.reset();
   if (command.length) pool.order_until = now + *command.length;
-  pool.ordered_above = std::max(pool.ordered_above, command.above);
+  ownership_.raise_epoch_floor(index, command.above);
   pool.failed_here = false;
   pool.takeover_refused = false;
   pool.decision = out_.new_decision();
@@ -53,31 +53,6 @@ void Engine::command_promote(Instant now, const OperatorCommand& command) {
   record(now, Severity::notice, "command", index, pool.decision,
          fmt::format("{}: promotion requested by {}", name, command.by));
   out_.reply(CommandReply{true, fmt::format("promotion of {} started", name), pool.decision});
-}
-
-Epoch Engine::known_epoch(PoolIndex index) const {
-  const PartnerPool* partner = partner_.pool(index);
-  const Pool& pool = pools_[index];
-  return std::max({store_.wanted(index).epoch, partner_.status().earlier_epoch(index), pool.ordered_above,
-                   partner ? partner->epoch : Epoch(), partner ? partner->claim : Epoch()});
-}
-
-// What a partner claims that has just obeyed this node's poison it does not have, and it claimed above what this node
-// may take: who goes above that claim would be the higher one of the two when the partner proves it.
-Epoch Engine::held_epoch(PoolIndex index) const {
-  const PartnerPool* partner = partner_.pool(index);
-  return std::max({store_.wanted(index).epoch, pools_[index].ordered_above, partner ? partner->epoch : Epoch()});
-}
-
-// At most kClaimReach above what is known, so that a cluster can keep it before there is a claim.
-Epoch Engine::epoch_to_claim(PoolIndex index) const {
-  // Above what the partner may have made durable, on this node's own answer, just before it went silent.
-  Epoch claim = known_epoch(index).next().next();
-  // And, of a pool that this node let go of, above what the partner claimed and took when its lease was over.
-  if (config_.policy.lease_arbiter != LeaseArbiter::none && store_.wanted(index).released) claim = claim.next();
-  // Two that do not hear each other never come to the same: the one side's are odd, the other's even.
-  const bool other_sides = claim.value() % 2 == (config_.own_side() == ccm::PairSide::lower ? 0 : 1);
-  return other_sides ? claim.next() : claim;
 }
 
 void Engine::command_demote(Instant now, const OperatorCommand& command) {
@@ -214,7 +189,7 @@ bool Engine::follow_cluster(Instant now, PoolIndex index) {
       // What it offers, or does not have, is seen on its page; what is its by the record alone it is asked for.
       const PartnerPool* partner = partner_.pool(index);
       if (partner == nullptr || pool.state == PoolState::unsettled) return false;
-      const bool holds_it = partner_holds(index);
+      const bool holds_it = ownership_.partner_holds(index, pools_[index].state);
       const bool by_record = partner->owner == PoolOwner::publisher && !partner->released &&
                              (partner->state == PoolState::unsettled || partner->state == PoolState::elsewhere);
       const bool ask = pool.state == PoolState::elsewhere ? holds_it && by_record : !holds_it;
@@ -248,7 +223,7 @@ std::optional<Instant> Engine::tell_cluster_at() const {
     case Verdict::rebooted:
     case Verdict::panicked:
       // Later in its boot the partner may be a member of the cluster again, which takes this word for its present life.
-      if (any_rebooted() && ccm::ccm_alone(partner_.sighting()->phase)) return partner_.assessment().since;
+      if (ownership_.any_rebooted() && ccm::ccm_alone(partner_.sighting()->phase)) return partner_.assessment().since;
       return std::nullopt;
     case Verdict::unreachable:
     case Verdict::hung:

@@ -103,7 +103,7 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
   const bool would_claim = pool.state == PoolState::unsettled || pool.state == PoolState::elsewhere ||
                            pool.state == PoolState::released || pool.state == PoolState::asking ||
                            pool.state == PoolState::requesting || waits_here;
-  if (would_claim && (force || !partner_.responds()) && !provable(index) && !reboot_awaited(index)) {
+  if (would_claim && (force || !partner_.responds()) && !provable(index) && !ownership_.reboot_awaited(index)) {
     return fmt::format("{}: without a fence device there is no proof that {} has stopped the pool; {}", name,
                        config_.partner.view(), way_to_take(index));
   }
@@ -145,7 +145,7 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
   if (force) return std::nullopt;
   const bool down = partner_.verdict() == Verdict::unreachable || partner_.verdict() == Verdict::hung ||
                     partner_.verdict() == Verdict::panicked;
-  if (down || reboot_awaited(index)) return std::nullopt;
+  if (down || ownership_.reboot_awaited(index)) return std::nullopt;
   if (!partner_.responds()) {
     return fmt::format(
         "{}: the partner is {}{} and cannot be asked to release the pool; wait, or use --force to fence it", name,

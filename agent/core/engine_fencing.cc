@@ -21,7 +21,7 @@ constexpr Duration kHeardAll = std::chrono::milliseconds(10);     // what was wa
 bool Engine::needs_fence(Instant now, PoolIndex index) const {
   const Pool& pool = pools_[index];
   if (pool.state != PoolState::fencing || config_.policy.cluster_decides || partner_.confirmed_down()) return false;
-  if (!claim_carried(now, index) || reboot_awaited(index)) return false;
+  if (!claim_carried(now, index) || ownership_.reboot_awaited(index)) return false;
   if (lifecycle_.shutting_down() && pool.claim_cause != ClaimCause::force) return false;
   if (quorum_withholds(now, index)) return false;
   return !expiry_possible(index) || (config_.policy.fences && !pool.fence_over);

@@ -234,21 +234,22 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
   lease.taken = claimed;
   if (!fire(now, index, PoolEvent::lease_lost, decision)) return false;
   out_.use_decision(decision);
-  record(now, Severity::error, "lease-lost", index, decision,
-         fmt::format(
-             "{}: {}. Stopping the pool; the watchdog resets this node if that takes more than {:.0f} ms. {}",
-             plan(index).name.view(),
-             claimed ? fmt::format("{}{}", config_.partner.view(),
-                                   partner_has_it(index) ? " has taken it over" : " has committed a claim for it")
-                     : fmt::format("its lease expired ({}), and {} may be waiting to take it over", why,
-                                   config_.partner.view()),
-             ms_of(config_.policy.lease_stop),
-             claimed       ? "Run hapair why on that node"
-             : by_quorum() ? fmt::format("Repair the cause (hapair status, corosync-quorumtool -s). The pool restarts "
-                                         "when the partner agrees. If {0} is powered off, run: hapair confirm-down {0}",
-                                         config_.partner.view())
-                           : std::string("Repair the cause (hapair status, hapair mailbox check). The pool restarts "
-                                         "when the lease is renewed or the partner agrees")));
+  record(
+      now, Severity::error, "lease-lost", index, decision,
+      fmt::format(
+          "{}: {}. Stopping the pool; the watchdog resets this node if that takes more than {:.0f} ms. {}",
+          plan(index).name.view(),
+          claimed ? fmt::format("{}{}", config_.partner.view(),
+                                ownership_.partner_took(index) ? " has taken it over" : " has committed a claim for it")
+                  : fmt::format("its lease expired ({}), and {} may be waiting to take it over", why,
+                                config_.partner.view()),
+          ms_of(config_.policy.lease_stop),
+          claimed       ? "Run hapair why on that node"
+          : by_quorum() ? fmt::format("Repair the cause (hapair status, corosync-quorumtool -s). The pool restarts "
+                                      "when the partner agrees. If {0} is powered off, run: hapair confirm-down {0}",
+                                      config_.partner.view())
+                        : std::string("Repair the cause (hapair status, hapair mailbox check). The pool restarts "
+                                      "when the lease is renewed or the partner agrees")));
   return true;
 }
 
@@ -329,13 +330,7 @@ bool Engine::taken_by_partner(PoolIndex index) const {
                                   : lease.learnt && lease.known &&
                                         lease.known->value.owner == ccm::other(config_.own_side()) &&
                                         lease.known->value.epoch > mine;
-  return decided || partner_has_it(index);
-}
-
-// By its own word.
-bool Engine::partner_has_it(PoolIndex index) const {
-  const PartnerPool* partner = partner_.pool(index);
-  return partner != nullptr && partner->owner == PoolOwner::publisher && partner->epoch > store_.wanted(index).epoch;
+  return decided || ownership_.partner_took(index);
 }
 
 // When the lease of what runs here is over; of one that this life of the agent never had, since its start.

@@ -110,22 +110,20 @@ bool Engine::make_permit(Instant now, PoolIndex index, PoolEvent event) {
     case PoolState::requesting:
     case PoolState::released:
       if (event == PoolEvent::partner_released && partner)
-        permit = TakeoverPermit::from_release(store_.wanted(index), *partner, known_epoch(index),
+        permit = TakeoverPermit::from_release(store_.wanted(index), *partner, ownership_.known_epoch(index),
                                               partner_.status().channel());
       break;
     case PoolState::asking:
       if (!partner) break;
-      permit =
-          event == PoolEvent::partner_released
-              ? TakeoverPermit::from_release(store_.wanted(index), *partner, known_epoch(index),
-                                             partner_.status().channel())
-              : TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, known_epoch(index), *partner_.view(),
-                                                config_.life, pool.asked_serial, partner_.status().channel());
+      permit = event == PoolEvent::partner_released
+                   ? TakeoverPermit::from_release(store_.wanted(index), *partner, ownership_.known_epoch(index),
+                                                  partner_.status().channel())
+                   : TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, ownership_.known_epoch(index),
+                                                     *partner_.view(), config_.life, pool.asked_serial,
+                                                     partner_.status().channel());
       break;
     case PoolState::fencing:
-      if (event == PoolEvent::fence_confirmed && last_fence_)
-        permit = TakeoverPermit::from_fence(store_.durable(index), *last_fence_,
-                                            last_fence_->by_partner ? held_epoch(index) : known_epoch(index));
+      if (event == PoolEvent::fence_confirmed && last_fence_) permit = ownership_.fence_permit(index, *last_fence_);
       if (event == PoolEvent::cluster_vouches && cluster_vouches(index))
         permit = TakeoverPermit::from_order(store_.durable(index), heartbeat::text_of(partner_.verdict()));
       if (event == PoolEvent::reboot_proved && partner_.sighting())
@@ -176,7 +174,7 @@ bool Engine::holds(Guard guard, PoolIndex index) const {
     case Guard::partners_by_record:
       return record.owner == config_.partner && !record.earlier_life;
     case Guard::runs_above:
-      return partner_runs_above(index);
+      return ownership_.partner_runs_above(index);
     case Guard::home_or_owner_here:
       return (at_home(index) || owner_here || by_cluster) && may_take;
     case Guard::owner_here:
@@ -250,14 +248,14 @@ void Engine::enter(Instant now, PoolIndex index) {
     case PoolState::elsewhere:
       pool.permit.reset();
       if (store_.wanted(index).claim.value() != 0) store_.edit(index).claim = Epoch();
-      follow_partner_record(index);
+      ownership_.follow(index, pools_[index].state);
       return;
     case PoolState::requesting:
       pool.asked_serial = serial_ + 1;
       pool.bound = now + plan(index).vetoes_time + stop_bound(index) + kRequestMargin;
       return;
     case PoolState::claiming: {
-      store_.edit(index).claim = epoch_to_claim(index);
+      store_.edit(index).claim = ownership_.epoch_to_claim(index, config_.policy.lease_arbiter != LeaseArbiter::none);
       pool.claimed_in_silence = is_silent(partner_.verdict());
       pool.awaits_generation = store_.next_generation();
       return;
@@ -294,7 +292,7 @@ void Engine::enter(Instant now, PoolIndex index) {
     case PoolState::stopping:
       if (pool.stop_cause == StopCause::failure) pool.failed_here = true;
       // From here on the record says so too: an agent that restarts must not start it again.
-      if (pool.stop_cause == StopCause::superseded) follow_partner_record(index);
+      if (pool.stop_cause == StopCause::superseded) ownership_.follow(index, pools_[index].state);
       take_sequence(now, index, pool.sequence.stop(now));
       return;
     case PoolState::releasing: {
@@ -319,7 +317,7 @@ void Engine::settle(Instant now) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     int rounds = 0;
     while (settle_pool(now, i)) HAPAIR_CHECK(++rounds < 16, "the transition table runs in a circle");
-    note_asking_life(i);
+    ownership_.note_asking_boot(i, pools_[i].state);
   }
   obey_poison(now);
   heed_operator(now);
@@ -406,20 +404,11 @@ bool Engine::giveback_limit_reached(Instant now, PoolIndex index) {
   return true;
 }
 
-bool Engine::partner_runs_above(PoolIndex index) const {
-  const PartnerPool* partner = partner_.pool(index);
-  if (partner == nullptr || partner->owner != PoolOwner::publisher) return false;
-  if (partner->state != PoolState::starting && partner->state != PoolState::serving) return false;
-  const Epoch mine = store_.wanted(index).epoch;
-  // Equal epochs of two that run: the home node goes on.
-  return partner->epoch > mine || (partner->epoch == mine && !at_home(index));
-}
-
 // Whether what a claim was made for still holds.
 bool Engine::claim_carried(Instant now, PoolIndex index) const {
   const Verdict verdict = partner_.verdict();
   if (config_.policy.cluster_decides) return pools_[index].ordered && !partner_.responds();
-  if (reboot_awaited(index)) return true;
+  if (ownership_.reboot_awaited(index)) return true;
   switch (pools_[index].claim_cause) {
     case ClaimCause::force:
       // Without a fence there is only the end of its lease, and that never comes while it renews it in the same ring.
@@ -448,23 +437,26 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   if (partner == nullptr) return false;
   Pool& pool = pools_[index];
   // What runs of it must stop, maintenance or not: the table says so for what a new look finds.
-  if (pool.held_back && partner_runs_above(index)) {
+  if (pool.held_back && ownership_.partner_runs_above(index)) {
     pool.held_back = false;
     take_sequence(now, index, pool.sequence.probe(now));
     return true;
   }
   const bool must_stop = pool.state == PoolState::starting || pool.state == PoolState::serving ||
                          (pool.state == PoolState::failed && now >= pool.since + kStopAgain);
-  if (must_stop && partner_runs_above(index) && fire(now, index, PoolEvent::superseded, out_.new_decision())) {
+  if (must_stop && ownership_.partner_runs_above(index) &&
+      fire(now, index, PoolEvent::superseded, out_.new_decision())) {
     return true;
   }
-  if (pool.state == PoolState::elsewhere || pool.state == PoolState::unsettled) follow_partner_record(index);
+  if (pool.state == PoolState::elsewhere || pool.state == PoolState::unsettled)
+    ownership_.follow(index, pools_[index].state);
   const Epoch mine = store_.wanted(index).epoch;
   const bool remembers_more =
       partner->epoch > mine || (partner->epoch == mine && partner->owner == PoolOwner::publisher);
-  if (pool.state == PoolState::serving && remembers_more && !partner_runs_above(index) && store_.leased(index)) {
+  if (pool.state == PoolState::serving && remembers_more && !ownership_.partner_runs_above(index) &&
+      store_.leased(index)) {
     set_offered(now, index, false, "its epoch must be raised above the one that the partner has recorded");
-  } else if (pool.state == PoolState::serving && remembers_more && !partner_runs_above(index)) {
+  } else if (pool.state == PoolState::serving && remembers_more && !ownership_.partner_runs_above(index)) {
     // The partner remembers more than this node does: this node's record was lost once. It has the pool by proof, so
     // its epoch goes above.
     store_.edit(index).epoch = partner->epoch.next();
@@ -479,16 +471,17 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   // Where a cluster's word moves pools too, what the partner said last may be untrue by now.
   const bool counts = alive || !config_.policy.cluster_decides;
   const bool offered =
-      counts && TakeoverPermit::from_release(store_.wanted(index), *partner, known_epoch(index)).has_value();
+      counts && TakeoverPermit::from_release(store_.wanted(index), *partner, ownership_.known_epoch(index)).has_value();
   if (try_event(offered, PoolEvent::partner_released)) return true;
-  if (try_event(counts && !offered && partner_holds(index), PoolEvent::partner_holds)) return true;
+  if (try_event(counts && !offered && ownership_.partner_holds(index, pools_[index].state), PoolEvent::partner_holds))
+    return true;
   // Both were ordered: the home node's question goes first, as between two that ask.
   const bool asks_first = config_.policy.cluster_decides && partner->state == PoolState::asking && !at_home(index);
-  const bool vacant = alive && !offered && !partner_holds(index) && partner->claim.value() == 0 &&
-                      !inhibitions_.in_maintenance() && !poisoned() && !asks_first;
+  const bool vacant = alive && !offered && !ownership_.partner_holds(index, pools_[index].state) &&
+                      partner->claim.value() == 0 && !inhibitions_.in_maintenance() && !poisoned() && !asks_first;
   if (try_event(vacant, PoolEvent::partner_vacant)) return true;
   const bool answered = pool.state == PoolState::asking &&
-                        TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, known_epoch(index),
+                        TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, ownership_.known_epoch(index),
                                                         *partner_.view(), config_.life, pool.asked_serial)
                             .has_value();
   if (try_event(answered, PoolEvent::partner_answered)) return true;
@@ -508,40 +501,6 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
     return false;
   }
   return try_event(wanted, PoolEvent::partner_wants);
-}
-
-bool Engine::partner_holds(PoolIndex index) const {
-  const PartnerPool& partner = partner_.view()->pools[index];
-  const PoolDurable& mine = store_.wanted(index);
-  if (may_run(partner)) return true;
-  if (partner.state == PoolState::claiming || partner.state == PoolState::fencing) return true;
-  // Both ask at once: the newer ownership goes first, then the home node.
-  if (partner.state == PoolState::asking && pools_[index].state == PoolState::asking) {
-    const Epoch theirs = partner.owner == PoolOwner::publisher ? partner.epoch : Epoch();
-    const Epoch ours = store_.durable(index).owner == config_.self ? store_.durable(index).epoch : Epoch();
-    return theirs > ours || (theirs == ours && !at_home(index));
-  }
-  if (partner.owner != PoolOwner::publisher || partner.released) return false;
-  if (mine.owner != config_.self) return true;
-  return partner.epoch > mine.epoch || (partner.epoch == mine.epoch && !at_home(index));
-}
-
-// What the partner proves to know about the ownership and this node does not is made durable here too.
-void Engine::follow_partner_record(PoolIndex index) {
-  const PartnerPool* partner = partner_.pool(index);
-  if (partner == nullptr || partner->owner != PoolOwner::publisher || !partner_holds(index)) return;
-  const PoolDurable& mine = store_.wanted(index);
-  const Epoch epoch = std::max(mine.epoch, partner->epoch);
-  const bool known =
-      mine.owner == config_.partner && mine.epoch == epoch && !mine.released && !mine.held && !mine.earlier_life;
-  if (known && mine.partner_boot == partner_.status().boot_id()) return;
-  PoolDurable& record = store_.edit(index);
-  record.owner = config_.partner;
-  record.partner_boot = partner_.status().boot_id();
-  record.epoch = epoch;
-  record.released = false;
-  record.held = false;
-  record.earlier_life = false;
 }
 
 std::optional<Instant> Engine::giveback_at(PoolIndex index) const {

@@ -18,31 +18,10 @@ bool Engine::wants_sighting() const {
       pools_, [](const Pool& pool) { return pool.state == PoolState::claiming || pool.state == PoolState::fencing; });
 }
 
-// By what is on disk, and by what is on its way there, the partner held the pool in an earlier life of its kernel than
-// the one in which it is seen now.
-bool Engine::partner_rebooted(PoolIndex index) const {
-  return partner_.sighting() && rebooted_since(store_.durable(index), config_.partner, *partner_.sighting()) &&
-         rebooted_since(store_.wanted(index), config_.partner, *partner_.sighting());
-}
-
-bool Engine::any_rebooted() const {
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (partner_rebooted(i)) return true;
-  }
-  return false;
-}
-
-// Its pages are read, so one that was read after the claim was durable is at hand in a moment, and nobody is fenced.
-bool Engine::reboot_awaited(PoolIndex index) const {
-  const Verdict verdict = partner_.verdict();
-  const bool read = verdict == Verdict::rebooted || verdict == Verdict::panicked || heartbeat::answers(verdict);
-  return read && partner_rebooted(index);
-}
-
 bool Engine::look_for_reboot(Instant now, PoolIndex index) {
   Pool& pool = pools_[index];
   const bool boots = partner_.verdict() == Verdict::rebooted || partner_.verdict() == Verdict::panicked;
-  if (boots && !pool.takeover_refused && partner_rebooted(index) &&
+  if (boots && !pool.takeover_refused && ownership_.partner_rebooted(index) &&
       fire(now, index, PoolEvent::partner_rebooted, partner_.decision())) {
     return true;
   }
@@ -55,7 +34,7 @@ bool Engine::look_for_reboot(Instant now, PoolIndex index) {
     return true;
   }
   // Not by a reboot, or not seen any more before its next page: then it takes a fence.
-  return pool.state == PoolState::claiming && !reboot_awaited(index) && claim_carried(now, index) &&
+  return pool.state == PoolState::claiming && !ownership_.reboot_awaited(index) && claim_carried(now, index) &&
          fire(now, index, PoolEvent::durable, pool.decision);
 }
 
@@ -73,19 +52,6 @@ bool Engine::may_answer(const PublishedView& view) const {
     if (store_.in_any_version(i, of_an_earlier_life)) return false;
   }
   return true;
-}
-
-void Engine::note_asking_life(PoolIndex index) {
-  const Pool& pool = pools_[index];
-  const PartnerPool* partner = partner_.pool(index);
-  const bool idle =
-      pool.state == PoolState::unsettled || pool.state == PoolState::elsewhere || pool.state == PoolState::requesting;
-  const PoolDurable& record = store_.wanted(index);
-  if (!idle || partner == nullptr || partner->request != PoolRequest::answer) return;
-  if (record.owner != config_.partner || !record.partner_boot.known() ||
-      record.partner_boot == partner_.status().boot_id())
-    return;
-  store_.edit(index).partner_boot = partner_.status().boot_id();
 }
 
 }  // namespace hapair::agent

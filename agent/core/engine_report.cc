@@ -192,7 +192,7 @@ std::string Engine::implication() const {
     case Verdict::panicked:
     case Verdict::rebooted:
       if (std::ranges::any_of(pools_, [](const Pool& p) { return p.state == PoolState::elsewhere; }) &&
-          automatic.empty() && any_rebooted()) {
+          automatic.empty() && ownership_.any_rebooted()) {
         return "it rebooted or panicked; takeover starts after its next status update, without fencing";
       }
       if (partner_.verdict() == Verdict::rebooted)
@@ -478,7 +478,7 @@ PoolReport Engine::pool_report(PoolIndex index) const {
           .ordered = pool.ordered,
           .may_be_held =
               store_.doubtful() || store_.in_any_version(index, [](const PoolDurable& each) { return each.held; }),
-          .highest = known_epoch(index)};
+          .highest = ownership_.known_epoch(index)};
 }
 
 }  // namespace hapair::agent

@@ -1,0 +1,130 @@
+#include "agent/core/partner/partner_ownership.h"
+
+#include "agent/core/model/partner_view.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+
+using heartbeat::Verdict;
+
+PartnerOwnership::PartnerOwnership(const EngineConfig& config, OwnershipStore& store, const PartnerTracker& partner)
+    : config_(config), store_(store), partner_(partner) {}
+
+void PartnerOwnership::follow(PoolIndex pool, PoolState state) {
+  const PartnerPool* theirs = partner_.pool(pool);
+  if (theirs == nullptr || theirs->owner != PoolOwner::publisher || !partner_holds(pool, state)) return;
+  const PoolDurable& mine = store_.wanted(pool);
+  const Epoch epoch = std::max(mine.epoch, theirs->epoch);
+  const bool known =
+      mine.owner == config_.partner && mine.epoch == epoch && !mine.released && !mine.held && !mine.earlier_life;
+  if (known && mine.partner_boot == partner_.status().boot_id()) return;
+  PoolDurable& record = store_.edit(pool);
+  record.owner = config_.partner;
+  record.partner_boot = partner_.status().boot_id();
+  record.epoch = epoch;
+  record.released = false;
+  record.held = false;
+  record.earlier_life = false;
+}
+
+void PartnerOwnership::note_asking_boot(PoolIndex pool, PoolState state) {
+  const PartnerPool* theirs = partner_.pool(pool);
+  const bool idle = state == PoolState::unsettled || state == PoolState::elsewhere || state == PoolState::requesting;
+  if (!idle || theirs == nullptr || theirs->request != PoolRequest::answer) return;
+  const PoolDurable& record = store_.wanted(pool);
+  const BootId& boot_id = partner_.status().boot_id();
+  if (record.owner != config_.partner || !record.partner_boot.known() || record.partner_boot == boot_id) return;
+  store_.edit(pool).partner_boot = boot_id;
+}
+
+bool PartnerOwnership::partner_holds(PoolIndex pool, PoolState state) const {
+  const PartnerPool& theirs = *partner_.pool(pool);
+  const PoolDurable& mine = store_.wanted(pool);
+  if (may_run(theirs)) return true;
+  if (theirs.state == PoolState::claiming || theirs.state == PoolState::fencing) return true;
+  // Both ask at once: the newer ownership goes first, then the home node.
+  if (theirs.state == PoolState::asking && state == PoolState::asking) {
+    const Epoch other = theirs.owner == PoolOwner::publisher ? theirs.epoch : Epoch();
+    const Epoch own = store_.durable(pool).owner == config_.self ? store_.durable(pool).epoch : Epoch();
+    return other > own || (other == own && !config_.at_home(pool));
+  }
+  if (theirs.owner != PoolOwner::publisher || theirs.released) return false;
+  if (mine.owner != config_.self) return true;
+  return theirs.epoch > mine.epoch || (theirs.epoch == mine.epoch && !config_.at_home(pool));
+}
+
+bool PartnerOwnership::partner_runs_above(PoolIndex pool) const {
+  const PartnerPool* theirs = partner_.pool(pool);
+  if (theirs == nullptr || theirs->owner != PoolOwner::publisher) return false;
+  if (theirs->state != PoolState::starting && theirs->state != PoolState::serving) return false;
+  const Epoch mine = store_.wanted(pool).epoch;
+  // With equal epochs, the home node goes on.
+  return theirs->epoch > mine || (theirs->epoch == mine && !config_.at_home(pool));
+}
+
+bool PartnerOwnership::partner_took(PoolIndex pool) const {
+  const PartnerPool* theirs = partner_.pool(pool);
+  return theirs != nullptr && theirs->owner == PoolOwner::publisher && theirs->epoch > store_.wanted(pool).epoch;
+}
+
+bool PartnerOwnership::partner_rebooted(PoolIndex pool) const {
+  const auto& seen = partner_.sighting();
+  return seen && rebooted_since(store_.durable(pool), config_.partner, *seen) &&
+         rebooted_since(store_.wanted(pool), config_.partner, *seen);
+}
+
+bool PartnerOwnership::any_rebooted() const {
+  for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
+    if (partner_rebooted(i)) return true;
+  }
+  return false;
+}
+
+bool PartnerOwnership::reboot_awaited(PoolIndex pool) const {
+  const Verdict verdict = partner_.verdict();
+  const bool read = verdict == Verdict::rebooted || verdict == Verdict::panicked || heartbeat::answers(verdict);
+  return read && partner_rebooted(pool);
+}
+
+Epoch PartnerOwnership::known_epoch(PoolIndex pool) const {
+  const PartnerPool* theirs = partner_.pool(pool);
+  return std::max({store_.wanted(pool).epoch, partner_.status().earlier_epoch(pool), floors_[pool],
+                   theirs ? theirs->epoch : Epoch(), theirs ? theirs->claim : Epoch()});
+}
+
+Epoch PartnerOwnership::epoch_to_claim(PoolIndex pool, bool uses_leases) const {
+  // The partner may have written the next epoch on this node's answer, just before it went silent.
+  Epoch claim = known_epoch(pool).next().next();
+  // It may also have claimed a released pool when the lease expired.
+  if (uses_leases && store_.wanted(pool).released) claim = claim.next();
+  // One node's claims are odd and the other's even, so two nodes without contact never claim the same epoch.
+  const bool partners_turn = claim.value() % 2 == (config_.own_side() == ccm::PairSide::lower ? 0 : 1);
+  return partners_turn ? claim.next() : claim;
+}
+
+std::optional<TakeoverPermit> PartnerOwnership::release_permit(PoolIndex pool) const {
+  return TakeoverPermit::from_release(store_.wanted(pool), *partner_.pool(pool), known_epoch(pool),
+                                      partner_.status().channel());
+}
+
+std::optional<TakeoverPermit> PartnerOwnership::consent_permit(PoolIndex pool, std::uint64_t asked_serial) const {
+  return TakeoverPermit::from_disclaimer(store_.wanted(pool), *partner_.pool(pool), known_epoch(pool), *partner_.view(),
+                                         config_.life, asked_serial, partner_.status().channel());
+}
+
+std::optional<TakeoverPermit> PartnerOwnership::reboot_permit(PoolIndex pool, Instant claimed_at) const {
+  if (!partner_.sighting()) return std::nullopt;
+  return TakeoverPermit::from_reboot(store_.durable(pool), config_.partner, *partner_.sighting(), claimed_at);
+}
+
+std::optional<TakeoverPermit> PartnerOwnership::fence_permit(PoolIndex pool, const FenceReport& report) const {
+  if (!report.by_partner) return TakeoverPermit::from_fence(store_.durable(pool), report, known_epoch(pool));
+  // A partner that obeyed a poison order keeps running. Going above its claim would make this node the winner when
+  // the partner later proves that claim.
+  const PartnerPool* theirs = partner_.pool(pool);
+  return TakeoverPermit::from_fence(
+      store_.durable(pool), report,
+      std::max({store_.wanted(pool).epoch, floors_[pool], theirs ? theirs->epoch : Epoch()}));
+}
+
+}  // namespace hapair::agent
