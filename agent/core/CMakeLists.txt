@@ -7,7 +7,7 @@ hapair_library(hapair_agent_core OPTIMISED
           messages/outbox.cc messages/partner_messages.cc model/model.cc model/partner_view.cc model/transitions.cc
           node/inhibition_set.cc ownership/ownership_store.cc ownership/permit.cc partner/disk_contact.cc
           partner/partner_blocks.cc partner/partner_ownership.cc partner/partner_status.cc partner/partner_tracker.cc
-          partner/running_evidence.cc partner/silence.cc pool/pool_sequence.cc
+          partner/publisher.cc partner/running_evidence.cc partner/silence.cc pool/pool_sequence.cc
   LINKS fmt::fmt
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire hapair_heartbeat)
 hapair_batch_by_folder(hapair_agent_core)

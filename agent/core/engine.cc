@@ -18,13 +18,14 @@ Engine::Engine(EngineConfig config)
       inhibitions_(config_, out_, lifecycle_, store_),
       partner_(config_, out_),
       contact_(out_, partner_),
-      ownership_(config_, store_, partner_) {
+      ownership_(config_, store_, partner_),
+      publisher_(config_, out_, lifecycle_, store_, partner_, contact_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
   for (const PoolPlan& pool : config_.pools) {
     pools_.emplace_back(pool);
   }
   rows_taken_.resize(transitions().size());
-  shown_ = published(Instant());
+  publisher_.reset(published(Instant()));
 }
 
 EngineOutput Engine::step(Instant now, const Event& event) {
@@ -46,7 +47,7 @@ void Engine::finish(Instant now) {
     if (auto write = store_.next_write(now, awaited)) out_.persist(std::move(*write));
   }
   if (lifecycle_.active()) set_phase();
-  publish_changes(now);
+  publisher_.update(now, published(now));
 }
 
 void Engine::on(Instant now, const Started& event) {

@@ -36,6 +36,7 @@
 #include "agent/core/partner/disk_contact.h"
 #include "agent/core/partner/partner_ownership.h"
 #include "agent/core/partner/partner_tracker.h"
+#include "agent/core/partner/publisher.h"
 #include "agent/core/partner/silence.h"
 #include "agent/core/pool/pool_sequence.h"
 #include "ccm/base/ids.h"
@@ -63,7 +64,7 @@ class Engine {
   void tell_wall(Instant now, WallTime wall) { lifecycle_.set_wall(now, wall); }
   [[nodiscard]] std::optional<Instant> next_wakeup() const;
 
-  [[nodiscard]] ccm::AgentBlockLayout block() const;
+  [[nodiscard]] ccm::AgentBlockLayout block() const { return publisher_.block(); }
   [[nodiscard]] NodeState node_state() const;
   [[nodiscard]] NodeReason node_reason() const;
   [[nodiscard]] const EngineConfig& config() const { return config_; }
@@ -379,7 +380,6 @@ class Engine {
 
   // engine_reboot.cc: a partner that reboots
   bool look_for_reboot(Instant now, PoolIndex index);
-  [[nodiscard]] bool may_answer(const PublishedView& view) const;
 
   // engine_report.cc: what others see
   void record(Instant now, Severity severity, std::string kind, std::optional<PoolIndex> pool, std::uint64_t decision,
@@ -389,7 +389,6 @@ class Engine {
   void record_serving(Instant now, PoolIndex index);
   void tell_what_is_waited_for(Instant now);
   [[nodiscard]] PublishedView published(Instant now) const;
-  void publish_changes(Instant now);
   void set_phase();
 
   [[nodiscard]] const PoolPlan& plan(PoolIndex index) const { return config_.pools[index]; }
@@ -403,6 +402,7 @@ class Engine {
   PartnerTracker partner_;
   DiskContact contact_;
   PartnerOwnership ownership_;
+  Publisher publisher_;
   FenceCoordinator fence_;
   PowerPoll power_;
   std::vector<Pool> pools_;
@@ -440,11 +440,6 @@ class Engine {
   std::uint64_t poison_decision_ = 0;
   bool poison_failed_ = false;  // and the CCM was told that it cannot be
 
-  std::uint64_t serial_ = 1;
-  PublishedView shown_;
-  std::uint64_t shown_saw_serial_ = 0;
-  std::uint64_t shown_saw_life_ = 0;
-  std::optional<ccm::BootPhase> phase_;
   std::vector<std::uint64_t> rows_taken_;
 };
 

@@ -428,7 +428,7 @@ void Engine::set_offered(Instant now, PoolIndex index, bool offered, const std::
 void Engine::ask_for_freedom(PoolIndex index) {
   Lease& lease = pools_[index].lease;
   if (std::exchange(lease.freeing, true)) return;
-  lease.unoffered_serial = serial_ + 1;  // the publication at the end of this step says so
+  lease.unoffered_serial = publisher_.next_serial();  // the publication at the end of this step says so
 }
 
 // ---- what is asked of the shell ----------------------------------------------------------------------------------

@@ -243,7 +243,7 @@ void Engine::enter(Instant now, PoolIndex index) {
       return;
     case PoolState::asking:
       pool.failed_here = false;
-      pool.asked_serial = serial_ + 1;  // the publication at the end of this step carries the question
+      pool.asked_serial = publisher_.next_serial();  // the publication at the end of this step carries the question
       return;
     case PoolState::elsewhere:
       pool.permit.reset();
@@ -251,7 +251,7 @@ void Engine::enter(Instant now, PoolIndex index) {
       ownership_.follow(index, pools_[index].state);
       return;
     case PoolState::requesting:
-      pool.asked_serial = serial_ + 1;
+      pool.asked_serial = publisher_.next_serial();
       pool.bound = now + plan(index).vetoes_time + stop_bound(index) + kRequestMargin;
       return;
     case PoolState::claiming: {

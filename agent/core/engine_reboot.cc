@@ -38,20 +38,4 @@ bool Engine::look_for_reboot(Instant now, PoolIndex index) {
          fire(now, index, PoolEvent::durable, pool.decision);
 }
 
-// Before the partner is told that this node neither has nor claims a pool, the record names the life of the partner's
-// kernel that is told so: from then on a reboot of that one, not of an earlier one, is what must be seen.
-bool Engine::may_answer(const PublishedView& view) const {
-  const auto of_an_earlier_life = [this](const PoolDurable& record) {
-    return record.owner == config_.partner && record.partner_boot.known() &&
-           record.partner_boot != partner_.status().boot_id();
-  };
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const PublishedPool& shown = view.pools[i];
-    if (shown.owner == PoolOwner::publisher || shown.claim.value() != 0) continue;
-    // On disk, on the way there, or about to be: a restarted agent may find any of the three.
-    if (store_.in_any_version(i, of_an_earlier_life)) return false;
-  }
-  return true;
-}
-
 }  // namespace hapair::agent

@@ -268,41 +268,10 @@ PublishedView Engine::published(Instant now) const {
   return view;
 }
 
-// Publishes what changed. A node that is asked for an answer answers by saying what it has seen; otherwise what it has
-// seen is no reason to publish, or the two would publish at each other for ever.
-void Engine::publish_changes(Instant now) {
-  PublishedView view = published(now);
-  const bool safe = may_answer(view);
-  const bool tells = partner_.view() && !lifecycle_.offline() && lifecycle_.started() && !store_.doubtful();
-  const bool deaf = contact_.lost(now);
-  const bool asked = tells && safe && !deaf &&
-                     (partner_.view()->serial != shown_saw_serial_ || partner_.view()->life != shown_saw_life_) &&
-                     std::ranges::any_of(partner_.view()->pools, [](const PartnerPool& p) {
-                       return p.request != PoolRequest::none || p.unleased;
-                     });
-  // So it knows whether it is heard (engine_notices.cc). That it is not needs no record that can be relied on, nor that
-  // anything of it is remembered.
-  const std::uint64_t heard_life = deaf                                    ? 0
-                                   : partner_.view() && !store_.doubtful() ? partner_.view()->life
-                                                                           : shown_saw_life_;
-  const bool met = lifecycle_.active() && heard_life != shown_saw_life_;
-  if (view == shown_ && !asked && !met) return;
-  shown_ = std::move(view);
-  ++serial_;
-  if (!lifecycle_.offline()) shown_saw_life_ = heard_life;
-  if (partner_.view() && !lifecycle_.offline() && !store_.doubtful()) shown_saw_serial_ = partner_.view()->serial;
-  if (!safe || deaf) shown_saw_serial_ = 0;
-  out_.publish();
-}
-
-ccm::AgentBlockLayout Engine::block() const {
-  return write_block(shown_, serial_, config_.life, config_.shared_config_hash, shown_saw_serial_, shown_saw_life_);
-}
-
 void Engine::set_phase() {
   const auto any = [this](auto condition) { return std::ranges::any_of(pools_, condition); };
   const auto in = [](PoolState state) { return [state](const Pool& p) { return p.state == state; }; };
-  ccm::BootPhase phase = phase_.value_or(ccm::BootPhase::unknown);
+  ccm::BootPhase phase = ccm::BootPhase::unknown;
   if (lifecycle_.shutting_down() && inhibitions_.hands_over()) {
     phase = ccm::BootPhase::storage_stopping;
   } else if (any(in(PoolState::serving))) {
@@ -313,9 +282,7 @@ void Engine::set_phase() {
              !any(in(PoolState::stopping))) {
     phase = ccm::BootPhase::awaiting_giveback;
   }
-  if (phase == ccm::BootPhase::unknown || phase_ == phase) return;
-  phase_ = phase;
-  out_.send_first(SetPhase{phase});
+  publisher_.set_phase(phase);
 }
 
 NodeState Engine::node_state() const {

@@ -1,0 +1,60 @@
+#include "agent/core/partner/publisher.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "agent/core/model/model.h"
+
+namespace hapair::agent {
+
+Publisher::Publisher(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const OwnershipStore& store,
+                     const PartnerTracker& partner, const DiskContact& contact)
+    : config_(config), out_(out), lifecycle_(lifecycle), store_(store), partner_(partner), contact_(contact) {}
+
+// An acknowledgement alone is published only on request. Otherwise the two nodes would publish at each other forever.
+void Publisher::update(Instant now, PublishedView view) {
+  const std::optional<PartnerView>& theirs = partner_.view();
+  const bool reliable = theirs && !store_.doubtful();
+  const bool unheard = contact_.lost(now);
+  const bool answers = may_answer(view) && !unheard;
+  const bool asked = lifecycle_.active() && reliable && answers &&
+                     (theirs->serial != acknowledged_serial_ || theirs->life != acknowledged_life_) &&
+                     std::ranges::any_of(theirs->pools, [](const PartnerPool& p) {
+                       return p.request != PoolRequest::none || p.unleased;
+                     });
+  // This tells the partner whether it is heard. Saying that it is not needs no reliable record.
+  const std::uint64_t heard_life = unheard ? 0 : reliable ? theirs->life : acknowledged_life_;
+  const bool contact_changed = lifecycle_.active() && heard_life != acknowledged_life_;
+  if (view == shown_ && !asked && !contact_changed) return;
+  shown_ = std::move(view);
+  ++serial_;
+  if (!lifecycle_.offline()) acknowledged_life_ = heard_life;
+  if (!lifecycle_.offline() && reliable) acknowledged_serial_ = theirs->serial;
+  if (!answers) acknowledged_serial_ = 0;
+  out_.publish();
+}
+
+void Publisher::set_phase(ccm::BootPhase phase) {
+  if (phase != ccm::BootPhase::unknown && std::exchange(phase_, phase) != phase) out_.send_first(SetPhase{phase});
+}
+
+ccm::AgentBlockLayout Publisher::block() const {
+  return write_block(shown_, serial_, config_.life, config_.shared_config_hash, acknowledged_serial_,
+                     acknowledged_life_);
+}
+
+// Before the partner learns that this node neither holds nor claims a pool, the record must name the boot that learns
+// it. Otherwise that boot would count as a reboot, and prove a takeover.
+bool Publisher::may_answer(const PublishedView& view) const {
+  const auto names_earlier_boot = [this](const PoolDurable& record) {
+    return record.owner == config_.partner && record.partner_boot.known() &&
+           record.partner_boot != partner_.status().boot_id();
+  };
+  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+    const bool disclaimed = view.pools[i].owner != PoolOwner::publisher && view.pools[i].claim.value() == 0;
+    if (disclaimed && store_.in_any_version(i, names_earlier_boot)) return false;
+  }
+  return true;
+}
+
+}  // namespace hapair::agent
