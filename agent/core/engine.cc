@@ -19,7 +19,9 @@ Engine::Engine(EngineConfig config)
       partner_(config_, out_),
       contact_(out_, partner_),
       ownership_(config_, store_, partner_),
-      publisher_(config_, out_, lifecycle_, store_, partner_, contact_) {
+      publisher_(config_, out_, lifecycle_, store_, partner_, contact_),
+      limit_(config_, lifecycle_, store_),
+      history_(config_, out_, inhibitions_, partner_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
   for (const PoolPlan& pool : config_.pools) {
     pools_.emplace_back(pool);
@@ -92,7 +94,7 @@ void Engine::refuse_dropped(Instant now, const std::string& pool, std::uint64_t 
 void Engine::on(Instant now, const PartnerAssessed& event) {
   const std::optional<heartbeat::Assessment> before = partner_.assess(now, event.assessment);
   if (!before) return;
-  if (shows_life(partner_.verdict())) look_whether_it_was_down(now);
+  history_.check_proof(now);
   partner_.open_decision(now, before->verdict);
   for (PoolIndex i = 0; before->verdict != event.assessment.verdict && i < pools_.size(); ++i) {
     pools_[i].takeover_refused = false;

@@ -21,6 +21,8 @@
 #include "agent/core/arbiter/ownership_ballot.h"
 #include "agent/core/arbiter/ownership_look.h"
 #include "agent/core/fencing/fence_coordinator.h"
+#include "agent/core/fencing/fence_history.h"
+#include "agent/core/fencing/fence_limit.h"
 #include "agent/core/fencing/power_poll.h"
 #include "agent/core/fencing/tie_break.h"
 #include "agent/core/messages/node_messages.h"
@@ -73,9 +75,9 @@ class Engine {
   [[nodiscard]] std::vector<InhibitionReport> inhibitions(Instant now) const { return inhibitions_.report(now); }
   [[nodiscard]] const heartbeat::Assessment& assessment() const { return partner_.assessment(); }
   [[nodiscard]] const std::optional<PartnerView>& partner() const { return partner_.view(); }
-  [[nodiscard]] const std::optional<FenceReport>& last_fence() const { return last_fence_; }
+  [[nodiscard]] const std::optional<FenceReport>& last_fence() const { return history_.last(); }
   // How many times more it fences its partner by itself; nothing where there is no limit, or no device.
-  [[nodiscard]] std::optional<std::uint32_t> fences_left(Instant now) const;
+  [[nodiscard]] std::optional<std::uint32_t> fences_left(Instant now) const { return limit_.left(now); }
   [[nodiscard]] Duration longest_silence() const { return partner_.silence().longest(); }
   // How much longer than the silence timeout this node would wait before fencing in a split.
   [[nodiscard]] Duration tie_break_delay() const;
@@ -237,9 +239,6 @@ class Engine {
   void end_of_partner_seen(Instant now);
   void end_doubt(Instant now);
   void heed_operator(Instant now);
-  void look_whether_it_was_down(Instant now);
-  [[nodiscard]] bool fence_limit_reached(Instant now) const;
-  void count_fence(Instant now);
   void refuse_fence(Instant now, PoolIndex index);
 
   // engine_lease.cc: this node's leases
@@ -405,6 +404,8 @@ class Engine {
   Publisher publisher_;
   FenceCoordinator fence_;
   PowerPoll power_;
+  FenceLimit limit_;
+  FenceHistory history_;
   std::vector<Pool> pools_;
   LeaseGround ground_;
   std::optional<QuorumLook> quorum_look_;  // the newest
@@ -426,15 +427,7 @@ class Engine {
 
   Instant told_cluster_;       // since when the verdict stands that the cluster was told of last
   bool told_to_wait_ = false;  // the operator was told what this node waits for
-  struct DownWord {
-    FenceReport by;
-    BootId life;  // of the partner's kernel, as far as it is known
-    Instant when;
-    std::vector<PoolIndex> pools;  // that were taken by it
-  };
-  DownWord down_word_;  // the one by which it is proven
 
-  std::optional<FenceReport> last_fence_;
   std::optional<ccm::PoisonOrder> poison_;  // the partner's, that is not answered yet
   ccm::PoisonOrder poison_known_;           // the last one
   std::uint64_t poison_decision_ = 0;

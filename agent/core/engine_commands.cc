@@ -186,7 +186,7 @@ void Engine::command_takeover(Instant now, const OperatorCommand& command) {
   // A pool that failed here is only tried again.
   if (command.force &&
       std::ranges::any_of(chosen, [this](PoolIndex i) { return pools_[i].state != PoolState::failed; })) {
-    const std::string against = overridden(partner_.verdict(), inhibitions(now), fence_limit_reached(now));
+    const std::string against = overridden(partner_.verdict(), inhibitions(now), limit_.reached(now));
     how = fmt::format(", forced: {} will be fenced{}{}", config_.partner.view(), against.empty() ? "" : " although ",
                       against);
   }

@@ -67,7 +67,7 @@ std::string Engine::way_to_take(PoolIndex index) const {
 
 // Where no fence device has confirmed anything: each may have died with the partner.
 std::string Engine::way_without_a_fence() const {
-  const bool failed = last_fence_ && last_fence_->result != FenceResult::confirmed;
+  const bool failed = history_.last() && history_.last()->result != FenceResult::confirmed;
   if (!failed || partner_.verdict() != heartbeat::Verdict::unreachable) return {};
   return fmt::format(
       "; if no fence device can answer, verify that {0} is powered off, then run here: hapair confirm-down {0}",

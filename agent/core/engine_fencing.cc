@@ -85,9 +85,7 @@ void Engine::settle_fence(Instant now) {
   }
   const FenceCoordinator::Actions actions = fence_.set_claims(claims);
   if (actions.cancel) out_.send(*actions.cancel);
-  if (actions.refund && !store_.wanted().fences.empty()) {
-    store_.edit_fences().pop_back();
-  }
+  if (actions.refund) limit_.refund();
   if (power_.update(now, wants_power_state())) out_.send(QueryPower{});
 }
 
@@ -98,9 +96,8 @@ void Engine::fence_if_wanted(Instant now) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (!needs_fence(now, i) || now < fence_at(i)) continue;
     const bool counts = pools_[i].claim_cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
-    if (!counts || !fence_limit_reached(now)) return start_fence_round(now);
-    const FenceStamp& oldest = *(store_.wanted().fences.end() - config_.policy.fence_limit);
-    fence_.back_off_until(std::max(oldest.when + config_.policy.fence_window, now + std::chrono::seconds(1)));
+    if (!counts || !limit_.reached(now)) return start_fence_round(now);
+    fence_.back_off_until(std::max(limit_.lifts_at(), now + std::chrono::seconds(1)));
     if (expiry_possible(i)) {
       pools_[i].fence_over = true;
       continue;
@@ -147,22 +144,6 @@ void Engine::on(Instant now, const FenceDeviceBack& /*event*/) {
   if (!partner_.silence().restart(now, mutual ? split_cycle(tie_break()) : Duration{})) return;
   fence_.hurry(now);
   if (fence_.cancel()) out_.send(CancelFence{});
-}
-
-// Two nodes that cannot see each other, and come up again each time, would go on shooting each other for ever.
-bool Engine::fence_limit_reached(Instant now) const { return fences_left(now) == 0U; }
-
-std::optional<std::uint32_t> Engine::fences_left(Instant now) const {
-  const EnginePolicy& policy = config_.policy;
-  if (policy.fence_limit == 0 || !policy.fences) return std::nullopt;
-  const auto recent = std::ranges::count_if(
-      store_.wanted().fences, [&](const FenceStamp& fence) { return now - fence.when < policy.fence_window; });
-  return recent >= policy.fence_limit ? 0U : static_cast<std::uint32_t>(policy.fence_limit - recent);
-}
-
-void Engine::count_fence(Instant now) {
-  store_.edit_fences().push_back({lifecycle_.wall(now), now});
-  if (store_.wanted().fences.size() > kFencesKept) store_.edit_fences().erase(store_.wanted().fences.begin());
 }
 
 void Engine::refuse_fence(Instant now, PoolIndex index) {
@@ -284,7 +265,7 @@ void Engine::heed_operator(Instant now) {
 }
 
 void Engine::conclude_fence(Instant now, const FenceReport& report, const std::vector<PoolIndex>& concerned) {
-  last_fence_ = report;
+  history_.record(now, report);
   const bool confirmed = report.result == FenceResult::confirmed;
   const std::uint64_t decision = concerned.empty() ? partner_.decision() : pools_[concerned.front()].decision;
   record(
@@ -302,45 +283,11 @@ void Engine::conclude_fence(Instant now, const FenceReport& report, const std::v
        {"device", report.device},
        {"took_ms", fmt::format("{:.3f}", ms_of(report.took))}});
   if (confirmed) {
-    if (!report.by_partner) {
-      if (!partner_.proven_down()) down_word_ = {};
-      partner_.prove_down();
-      down_word_.by = report;
-      down_word_.life = partner_.sighting() ? partner_.sighting()->boot_id : BootId();
-      down_word_.when = now;
-    }
+    if (!report.by_partner) partner_.prove_down();
     for (const PoolIndex i : concerned) {
-      if (fire(now, i, PoolEvent::fence_confirmed, pools_[i].decision) && !report.by_partner)
-        down_word_.pools.push_back(i);
+      if (fire(now, i, PoolEvent::fence_confirmed, pools_[i].decision) && !report.by_partner) history_.note_takeover(i);
     }
   }
-}
-
-// A partner that is seen in the very life of its kernel in which it was said to be down was never down. By then its
-// pools have been served twice, which nothing can undo; but a device that was believed once is not believed again
-// before somebody has looked at it. One that only takes the disks away leaves the partner running, as it should.
-void Engine::look_whether_it_was_down(Instant now) {
-  const bool seen = partner_.proven_down() && partner_.sighting() && partner_.sighting()->when > down_word_.when;
-  if (!seen || !down_word_.life.known() || partner_.sighting()->boot_id != down_word_.life || down_word_.by.by_disks)
-    return;
-  const std::string_view partner = config_.partner.view();
-  const FenceReport& by = down_word_.by;
-  std::string pools;
-  for (const PoolIndex i : down_word_.pools) pools += (pools.empty() ? "" : ", ") + plan(i).name.text();
-  std::string next;
-  if (!by.by_operator) {
-    next = fmt::format(". Check that {} powers off {} and no other machine", by.device, partner);
-    inhibitions_.set_by_agent(now, Inhibited::takeover,
-                              fmt::format("{} reported {} as down while it was running", by.device, partner));
-    next += "; automatic takeover is disabled until you run here: hapair enable takeover";
-  }
-  record(now, Severity::error, "fence-was-wrong", std::nullopt, partner_.decision(),
-         fmt::format("{} was never down, although {} confirmed it: its boot ID is unchanged. {}{}", partner, by.device,
-                     pools.empty() ? "No pool was started here on that confirmation"
-                                   : pools + " was started here on that confirmation and may have been written to by "
-                                             "both nodes; check the data before you use it",
-                     next),
-         {{"device", by.device}});
 }
 
 void Engine::start_fence_round(Instant now) {
@@ -351,7 +298,7 @@ void Engine::start_fence_round(Instant now) {
     decision = pool.decision;
     by_itself |= pool.claim_cause == ClaimCause::verdict;
   }
-  if (fence_.start(by_itself && !partner_.proven_down())) count_fence(now);
+  if (fence_.start(by_itself && !partner_.proven_down())) limit_.count(now);
   record(now, Severity::notice, "fence-started", std::nullopt, decision,
          fmt::format("fencing {}: attempt {} of {}", config_.partner.view(), fence_.attempt(),
                      config_.policy.fence_attempts));

@@ -55,10 +55,7 @@ void Engine::recall_inhibitions(Instant now, const DurableState& kept) {
 
   if (kept.boot_id == store_.boot_id()) return apply_maintenance(now);
   inhibitions_.rebase(now);
-  for (FenceStamp& fence : store_.edit_fences()) {
-    constexpr WallTime kLongAgo = std::chrono::hours(24 * 365);
-    fence.when = now - std::clamp(lifecycle_.wall(now) - fence.wall, WallTime::zero(), kLongAgo);
-  }
+  limit_.rebase(now);
   apply_maintenance(now);
 }
 

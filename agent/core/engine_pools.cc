@@ -123,7 +123,8 @@ bool Engine::make_permit(Instant now, PoolIndex index, PoolEvent event) {
                                                      partner_.status().channel());
       break;
     case PoolState::fencing:
-      if (event == PoolEvent::fence_confirmed && last_fence_) permit = ownership_.fence_permit(index, *last_fence_);
+      if (event == PoolEvent::fence_confirmed && history_.last())
+        permit = ownership_.fence_permit(index, *history_.last());
       if (event == PoolEvent::cluster_vouches && cluster_vouches(index))
         permit = TakeoverPermit::from_order(store_.durable(index), heartbeat::text_of(partner_.verdict()));
       if (event == PoolEvent::reboot_proved && partner_.sighting())
@@ -194,7 +195,7 @@ bool Engine::holds(Guard guard, PoolIndex index) const {
     case Guard::was_poisoned:
       return pool.stop_cause == StopCause::poison;
     case Guard::by_partner:
-      return last_fence_ && last_fence_->by_partner;
+      return history_.last() && history_.last()->by_partner;
     case Guard::lease_may_return:
       return pool.stop_cause == StopCause::lease && !pool.lease.taken && store_.leased(index) &&
              !lifecycle_.shutting_down();

@@ -1,0 +1,33 @@
+#include "agent/core/fencing/fence_history.h"
+
+#include "agent/core/messages/fence_messages.h"
+#include "agent/core/messages/message.h"
+#include "agent/core/model/inhibition.h"
+
+namespace hapair::agent {
+
+FenceHistory::FenceHistory(const EngineConfig& config, Outbox& out, InhibitionSet& inhibitions,
+                           const PartnerTracker& partner)
+    : config_(config), out_(out), inhibitions_(inhibitions), partner_(partner) {}
+
+void FenceHistory::record(Instant now, const FenceReport& report) {
+  last_ = report;
+  if (report.result != FenceResult::confirmed || report.by_partner) return;
+  if (!partner_.proven_down()) taken_.clear();
+  proof_ = report;
+  proven_at_ = now;
+  proven_boot_ = partner_.sighting() ? partner_.sighting()->boot_id : BootId();
+}
+
+// The pools may already have been served twice, which cannot be undone. But the device is not used automatically again
+// until somebody has checked it. A device that only takes the disks away leaves the partner running by design.
+void FenceHistory::check_proof(Instant now) {
+  const auto& seen = partner_.sighting();
+  if (!partner_.proven_down() || !shows_life(partner_.verdict()) || !seen || seen->when <= proven_at_) return;
+  if (!proven_boot_.known() || seen->boot_id != proven_boot_ || proof_.by_disks) return;
+  if (!proof_.by_operator)
+    inhibitions_.set_by_agent(now, Inhibited::takeover, out_.render(msg::DeviceWasWrong{proof_.device}));
+  out_.log(now, partner_.decision(), msg::FenceWasWrong{proof_, msg::list_of(config_, taken_)});
+}
+
+}  // namespace hapair::agent

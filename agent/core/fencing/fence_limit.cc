@@ -1,0 +1,44 @@
+#include "agent/core/fencing/fence_limit.h"
+
+#include <algorithm>
+#include <chrono>
+#include <vector>
+
+#include "agent/core/model/inhibition.h"
+#include "agent/core/model/model.h"
+
+namespace hapair::agent {
+
+FenceLimit::FenceLimit(const EngineConfig& config, const Lifecycle& lifecycle, OwnershipStore& store)
+    : config_(config), lifecycle_(lifecycle), store_(store) {}
+
+void FenceLimit::count(Instant now) {
+  std::vector<FenceStamp>& fences = store_.edit_fences();
+  fences.push_back({lifecycle_.wall(now), now});
+  if (fences.size() > kFencesKept) fences.erase(fences.begin());
+}
+
+void FenceLimit::refund() {
+  if (!store_.wanted().fences.empty()) store_.edit_fences().pop_back();
+}
+
+void FenceLimit::rebase(Instant now) {
+  constexpr WallTime kLongAgo = std::chrono::hours(24 * 365);
+  for (FenceStamp& fence : store_.edit_fences()) {
+    fence.when = now - std::clamp(lifecycle_.wall(now) - fence.wall, WallTime::zero(), kLongAgo);
+  }
+}
+
+std::optional<std::uint32_t> FenceLimit::left(Instant now) const {
+  const EnginePolicy& policy = config_.policy;
+  if (policy.fence_limit == 0 || !policy.fences) return std::nullopt;
+  const auto recent = std::ranges::count_if(
+      store_.wanted().fences, [&](const FenceStamp& fence) { return now - fence.when < policy.fence_window; });
+  return recent >= policy.fence_limit ? 0U : static_cast<std::uint32_t>(policy.fence_limit - recent);
+}
+
+Instant FenceLimit::lifts_at() const {
+  return (store_.wanted().fences.end() - config_.policy.fence_limit)->when + config_.policy.fence_window;
+}
+
+}  // namespace hapair::agent
