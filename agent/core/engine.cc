@@ -20,12 +20,11 @@ Engine::Engine(EngineConfig config)
       contact_(out_, partner_),
       ownership_(config_, store_, partner_),
       publisher_(config_, out_, lifecycle_, store_, partner_, contact_),
+      pools_(make_pools(config_, out_, store_)),
       limit_(config_, lifecycle_, store_),
       history_(config_, out_, inhibitions_, partner_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
-  for (const PoolPlan& pool : config_.pools) {
-    pools_.emplace_back(pool);
-  }
+
   rows_taken_.resize(transitions().size());
   publisher_.reset(published(Instant()));
 }
@@ -44,7 +43,7 @@ EngineOutput Engine::step(Instant now, const Event& event) {
 
 // What every step ends with: one write for all that changed, the phase, the page.
 void Engine::finish(Instant now) {
-  const bool awaited = std::ranges::any_of(pools_, [](const Pool& pool) { return pool.awaits_generation != 0; });
+  const bool awaited = std::ranges::any_of(pools_, &PoolMachine::awaits_write);
   if (lifecycle_.active()) {
     if (auto write = store_.next_write(now, awaited)) out_.persist(std::move(*write));
   }
@@ -55,11 +54,11 @@ void Engine::finish(Instant now) {
 void Engine::on(Instant now, const Started& event) {
   lifecycle_.start(now);
   const auto loaded = store_.load(event.record_problem ? std::nullopt : event.durable, event.boot_id);
-  for (Pool& pool : pools_) pool.since = now;
+  for (PoolMachine& pool : pools_) pool.begin(now);
   const std::uint64_t decision = out_.new_decision();
   if (event.record_problem) {
     lifecycle_.set_offline(Lifecycle::Offline::record_unusable, *event.record_problem);
-    for (Pool& pool : pools_) pool.reason = "no action is taken until the ownership record is repaired or reset";
+    for (PoolMachine& pool : pools_) pool.explain("no action is taken until the ownership record is repaired or reset");
     record(now, Severity::error, "offline", std::nullopt, decision,
            fmt::format("this node's ownership record is unusable: {}. This node will not start, stop or claim any "
                        "pool. Find out which node serves the pools, then run: hapair reset-state --yes",
@@ -67,24 +66,23 @@ void Engine::on(Instant now, const Started& event) {
     return;
   }
   if (!loaded) return refuse_dropped(now, loaded.error().text(), decision);
-  for (Pool& pool : pools_) pool.lease.past_unknown = !event.durable.has_value();
+  for (PoolMachine& pool : pools_) extra(pool).lease.past_unknown = !event.durable.has_value();
   if (event.durable) recall_inhibitions(now, *event.durable);
   record(now, Severity::info, "agent-started", std::nullopt, decision,
          event.durable
              ? fmt::format("hapaird started on {} and read its ownership record", config_.self.view())
              : fmt::format("hapaird started on {} without an ownership record (first start)", config_.self.view()));
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    pools_[i].decision = decision;
-    pools_[i].decided_at = now;
-    pools_[i].reason = "probing which resources run here";
-    take_sequence(now, i, pools_[i].sequence.probe(now));
+    pools_[i].open_decision(now, decision);
+    pools_[i].explain("probing which resources run here");
+    follow(now, i, pools_[i].probe(now));
   }
 }
 
 // Whoever knows nothing of a pool that runs here under a lease cannot stop it when that is over.
 void Engine::refuse_dropped(Instant now, const std::string& pool, std::uint64_t decision) {
   lifecycle_.set_offline(Lifecycle::Offline::pool_dropped, out_.render(msg::LeasedPoolMissing{pool}));
-  for (Pool& each : pools_) each.reason = "no action is taken until the configuration is corrected";
+  for (PoolMachine& each : pools_) each.explain("no action is taken until the configuration is corrected");
   record(now, Severity::error, "offline", std::nullopt, decision,
          fmt::format("{}. This node takes no action, and its watchdog resets it when the lease expires. Add {} to the "
                      "file again and restart hapaird. Stop or move a pool before you remove it",
@@ -97,8 +95,8 @@ void Engine::on(Instant now, const PartnerAssessed& event) {
   history_.check_proof(now);
   partner_.open_decision(now, before->verdict);
   for (PoolIndex i = 0; before->verdict != event.assessment.verdict && i < pools_.size(); ++i) {
-    pools_[i].takeover_refused = false;
-    pools_[i].giveback_refused = false;
+    pools_[i].allow_takeover();
+    extras_[i].giveback_refused = false;
   }
   out_.log(now, partner_.decision(), msg::Implication{implication()});
   partner_.log_stall(now, before->stalled);
@@ -113,7 +111,7 @@ void Engine::on(Instant now, const PartnerBlock& event) {
   if (news == PartnerStatus::News::ignored) return;
   const bool restarted = news == PartnerStatus::News::restarted;
   if (restarted) {
-    for (Pool& pool : pools_) pool.lease.learnt = false;
+    for (PoolMachine& pool : pools_) extra(pool).lease.learnt = false;
   }
   inhibitions_.follow_partner(now, *partner_.view());
   partner_.compare_configuration(now, restarted);
@@ -124,25 +122,12 @@ void Engine::on(Instant now, const Durable& event) {
   if (write == OwnershipStore::Write::stale) return;
   if (write == OwnershipStore::Write::health_changed) {
     record(now, Severity::notice, "record-written", std::nullopt, 0, "the ownership record is writable again");
-    for (Pool& pool : pools_) {
-      if (std::exchange(pool.disk_refused, false)) pool.failed_here = pool.takeover_refused = false;
+    for (PoolMachine& pool : pools_) {
+      pool.on_disk_recovered();
     }
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    Pool& pool = pools_[i];
-    if (pool.awaits_generation == 0 || pool.awaits_generation > event.generation) continue;
-    pool.awaits_generation = 0;
-    const bool claim = pool.state == PoolState::claiming;
-    const std::string_view what = claim                                ? "claim for epoch"
-                                  : pool.state == PoolState::releasing ? "release of epoch"
-                                                                       : "epoch";
-    record(now, Severity::info, claim ? "claim-durable" : "epoch-durable", i, pool.decision,
-           fmt::format("{}: {} {} written to disk", plan(i).name.view(), what,
-                       claim ? store_.durable(i).claim.value() : store_.durable(i).epoch.value()));
-    // Whether it is still carried, and whether by a reboot or by a fence, is looked at with the rest of the world.
-    if (claim) pools_[i].claimed_at = now;
-    if (claim) continue;
-    fire(now, i, PoolEvent::durable, pool.decision);
+    follow(now, i, pools_[i].on_written(now, event.generation));
   }
 }
 
@@ -157,53 +142,14 @@ void Engine::on(Instant now, const NotDurable& event) {
                        event.why, ms_of(OwnershipStore::kRetry)));
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    Pool& pool = pools_[i];
-    if (pool.awaits_generation == 0 || pool.awaits_generation > event.generation) continue;
-    pool.awaits_generation = 0;
-    store_.roll_back(i);
-    // Not again before the disk works, or it would take an offer and fail as fast as the disk does.
-    if (pool.state == PoolState::claiming || pool.state == PoolState::acquiring) {
-      pool.disk_refused = pool.takeover_refused = true;
-      pool.failed_here = pool.failed_here || pool.state == PoolState::acquiring;
-    }
-    fire(now, i, PoolEvent::not_durable, pool.decision);
+    follow(now, i, pools_[i].on_write_failed(event.generation));
   }
 }
 
 void Engine::on(Instant now, const ActionDone& event) {
   if (event.resource.pool >= pools_.size()) return;
-  Pool& pool = pools_[event.resource.pool];
-  take_sequence(now, event.resource.pool, pool.sequence.done(now, event.resource.resource, event.action, event.result));
-}
-
-void Engine::take_sequence(Instant now, PoolIndex index, const PoolSequence::Output& output) {
-  for (const RunAction& run : output.runs) {
-    out_.send(RunResource{{index, run.resource}, run.action, run.timeout});
-  }
-  record_notes(now, index, output);
-  if (!output.outcome) return;
-  const auto event = [&] {
-    switch (*output.outcome) {
-      case SequenceOutcome::all_running:
-        return PoolEvent::all_running;
-      case SequenceOutcome::some_running:
-        return PoolEvent::some_running;
-      case SequenceOutcome::none_running:
-        return PoolEvent::none_running;
-      case SequenceOutcome::all_started:
-        return PoolEvent::all_started;
-      case SequenceOutcome::start_failed:
-        return PoolEvent::start_failed;
-      case SequenceOutcome::all_stopped:
-        return PoolEvent::all_stopped;
-      case SequenceOutcome::stop_failed:
-        return PoolEvent::stop_failed;
-      case SequenceOutcome::resource_lost:
-        return PoolEvent::resource_lost;
-    }
-    return PoolEvent::stop_failed;
-  }();
-  fire(now, index, event, pools_[index].decision);
+  PoolMachine& pool = pools_[event.resource.pool];
+  follow(now, event.resource.pool, pool.on_action_done(now, event));
 }
 
 void Engine::on(Instant now, const OperatorCommand& command) {
@@ -250,17 +196,16 @@ void Engine::on(Instant now, const ShutdownAsked& /*event*/) {
                                ? "and they cannot be stopped until it is back. Unless the cluster is in "
                                  "maintenance mode, it fences this node when the monitor fails"
                                : "as configured (shutdown.hand_over false)"));
-  for (Pool& pool : pools_) {
-    if (pool.state != PoolState::serving && pool.state != PoolState::starting) continue;
-    pool.decision = decision;
-    pool.decided_at = now;
+  for (PoolMachine& pool : pools_) {
+    if (pool.state() != PoolState::serving && pool.state() != PoolState::starting) continue;
+    pool.open_decision(now, decision);
   }
 }
 
 void Engine::on(Instant now, const Tick& /*event*/) {
   if (lifecycle_.offline()) return;
   if (fence_.phase() == FenceCoordinator::Phase::verifying && now >= *fence_.deadline()) end_doubt(now);
-  for (PoolIndex i = 0; i < pools_.size(); ++i) take_sequence(now, i, pools_[i].sequence.tick(now));
+  for (PoolIndex i = 0; i < pools_.size(); ++i) follow(now, i, pools_[i].tick(now));
 }
 
 std::optional<Instant> Engine::next_wakeup() const {
@@ -283,19 +228,19 @@ std::optional<Instant> Engine::next_wakeup() const {
     consider(lifecycle_.shutdown_at() + kLeaveBound);
   const std::optional<Instant> down = partner_.down_at();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    consider(pools_[i].sequence.next_due());
-    consider(pools_[i].bound);
-    consider(pools_[i].order_until);
+    pools_[i].add_wakeups(wakeup);
+    consider(extras_[i].order_until);
     consider(lease_due(i));
-    if (pools_[i].state == PoolState::fencing && fence_at(i) > lifecycle_.last_step()) consider(fence_at(i));
-    const Instant again = pools_[i].since + kStopAgain;
-    if (pools_[i].state == PoolState::failed && ownership_.partner_runs_above(i) && again > lifecycle_.last_step())
+    if (pools_[i].state() == PoolState::fencing && fence_at(i) > lifecycle_.last_step()) consider(fence_at(i));
+    const Instant again = pools_[i].since() + kStopAgain;
+    if (pools_[i].state() == PoolState::failed && ownership_.partner_runs_above(i) && again > lifecycle_.last_step())
       consider(again);
-    if (!pools_[i].move) consider(giveback_at(i));
-    const bool waits_for_down = pools_[i].state == PoolState::elsewhere || pools_[i].state == PoolState::requesting ||
-                                pools_[i].state == PoolState::asking || pools_[i].state == PoolState::released;
+    if (!extras_[i].move) consider(giveback_at(i));
+    const bool waits_for_down = pools_[i].state() == PoolState::elsewhere ||
+                                pools_[i].state() == PoolState::requesting || pools_[i].state() == PoolState::asking ||
+                                pools_[i].state() == PoolState::released;
     // One that has passed was acted on, or is not to be.
-    const bool refused = pools_[i].takeover_refused && takes_by_itself(pools_[i].state);
+    const bool refused = pools_[i].takeover_refused() && takes_by_itself(pools_[i].state());
     if (waits_for_down && !refused && down && *down > lifecycle_.last_step()) consider(down);
   }
   consider(wakeup.earliest());
@@ -310,15 +255,15 @@ bool Engine::may_exit() const {
   if (poisoned() && !poison_failed_) return false;
   if (leaves_bound(lifecycle_.last_step())) return false;
   if (!inhibitions_.hands_over()) return true;
-  return std::ranges::all_of(pools_, [this](const Pool& pool) {
-    switch (pool.state) {
+  return std::ranges::all_of(pools_, [this](const PoolMachine& pool) {
+    switch (pool.state()) {
       case PoolState::unsettled:
       case PoolState::elsewhere:
       case PoolState::failed:
         return true;
       // The partner is given the time to take it, so that its page says so before this node's goes dark.
       case PoolState::released:
-        return !partner_.can_take() || !pool.bound;
+        return !partner_.can_take() || !pool.has_timeout();
       case PoolState::probing:
       case PoolState::asking:
       case PoolState::requesting:

@@ -40,6 +40,7 @@
 #include "agent/core/partner/partner_tracker.h"
 #include "agent/core/partner/publisher.h"
 #include "agent/core/partner/silence.h"
+#include "agent/core/pool/pool_machine.h"
 #include "agent/core/pool/pool_sequence.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
@@ -71,7 +72,7 @@ class Engine {
   [[nodiscard]] NodeReason node_reason() const;
   [[nodiscard]] const EngineConfig& config() const { return config_; }
   [[nodiscard]] PoolReport pool_report(PoolIndex pool) const;
-  [[nodiscard]] const PoolSequence& sequence(PoolIndex pool) const { return pools_[pool].sequence; }
+  [[nodiscard]] const PoolSequence& sequence(PoolIndex pool) const { return pools_[pool].sequence(); }
   [[nodiscard]] std::vector<InhibitionReport> inhibitions(Instant now) const { return inhibitions_.report(now); }
   [[nodiscard]] const heartbeat::Assessment& assessment() const { return partner_.assessment(); }
   [[nodiscard]] const std::optional<PartnerView>& partner() const { return partner_.view(); }
@@ -88,7 +89,7 @@ class Engine {
   [[nodiscard]] std::string implication() const;
   // What a look at the mailbox disks is held against; nothing: none is due.
   [[nodiscard]] const std::optional<ccm::OwnershipDecision>& lease_decision(PoolIndex pool) const {
-    return pools_[pool].lease.mine;
+    return extras_[pool].lease.mine;
   }
   // Every page of the partner that carries the session's MAC is to be told, not only one that shows another place.
   [[nodiscard]] bool wants_sighting() const;
@@ -106,30 +107,11 @@ class Engine {
   [[nodiscard]] const std::vector<std::uint64_t>& rows_taken() const { return rows_taken_; }
 
  private:
-  // Why a claim was made: what may end it again before it is proved.
-  enum class ClaimCause : std::uint8_t {
-    verdict,    // withdrawn when the verdict no longer allows a takeover, unless its reboot is the proof
-    operator_,  // likewise when the partner is seen alive or booting
-    request,    // likewise; it was well when the operator asked, so that it is down is this node's own judgement
-    force,      // never withdrawn: the operator knows that the partner may be well
-  };
   // Of a pool that is served, decided and not begun: the vetoes are asked first.
   struct PlannedMove {
     PoolEvent event = PoolEvent::giveback_due;
     std::uint64_t decision = 0;
     bool ignore_vetoes = false;
-  };
-  enum class StopCause : std::uint8_t {
-    none,
-    request,
-    giveback,
-    shutdown,
-    failure,
-    superseded,
-    stray,
-    lease,
-    poison,
-    cluster,
   };
   struct Lease {
     enum class Ballot : std::uint8_t { none, learns, decides, claims };
@@ -149,7 +131,6 @@ class Engine {
     bool offered = false;                   // the partner is told that it runs under a lease
     bool freeing = true;                    // it is asked to give its arms up; at first, for what an earlier life said
     std::uint64_t unoffered_serial = 1;     // the publication by which it was asked
-    bool awaited = false;                   // it is looked at, and nothing is started before there is a lease
     bool taken = false;                     // by the partner, while it had no lease here
     bool past_unknown = false;              // what runs may be bound by what this life's record does not say
     Instant offer_from;                     // none is offered before: the last one had to be given up
@@ -161,45 +142,19 @@ class Engine {
     Instant claim_decided_at;
   };
 
-  struct Pool {
-    explicit Pool(const PoolPlan& pool_plan) : sequence(pool_plan.resources) {}
-
-    PoolState state = PoolState::probing;
-    Instant since;
-    std::string reason;
-    PoolSequence sequence;
-    std::optional<TakeoverPermit> permit;
-    std::uint64_t awaits_generation = 0;
-    std::uint64_t decision = 0;
-    Instant decided_at;
-    std::uint64_t asked_serial = 0;
-    Instant claimed_at;             // since when the claim is durable
-    std::uint64_t fence_round = 0;  // the first round whose answer counts for this pool
-    std::uint64_t power_query = 0;  // likewise the first power query
-    StopCause stop_cause = StopCause::none;
-    ClaimCause claim_cause = ClaimCause::verdict;
-    std::optional<Instant> bound;
+  struct PoolExtra {
     std::vector<Instant> givebacks;  // by itself, in this life of the agent
     std::optional<PlannedMove> move;
     std::string veto;  // what was said last against a giveback by itself
     std::optional<Instant> veto_until;
     bool vetoes_request = false;  // of the partner's; until it is withdrawn
-    bool requests_now = false;    // this node's request overrides vetoes
-    bool claimed_in_silence = false;
-    bool fence_over = false;  // no fence was confirmed; the end of the partner's lease is waited for
     Lease lease;
     bool ordered = false;   // the cluster wants it here, and it was not lost since
     bool unwanted = false;  // the cluster has said that it does not, in this life of the agent
     // Of an order that nothing has come of: nobody waits for it then any more, and the cluster may have decided anew.
     std::optional<Instant> order_until;
-    bool start_wanted = false;   // by an operator, who said that the cause is repaired
-    bool held_back = false;      // it is looked at, and nothing is started: maintenance
-    bool stopped_again = false;  // after a stop that failed, for the poison that stands
-    bool failed_here = false;
-    bool disk_refused = false;      // failed_here or takeover_refused is the disk's fault: over when a write succeeds
+    bool stopped_again = false;     // after a stop that failed, for the poison that stands
     bool giveback_refused = false;  // the home node did not take it: not again before something changes
-    bool takeover_refused = false;  // no fence was confirmed, or no claim could be written: not again before something
-                                    // changes
   };
 
   // engine.cc: events
@@ -218,8 +173,13 @@ class Engine {
   void on(Instant now, const ShutdownAsked& event);
   void on(Instant now, const Tick& event);
   void refuse_dropped(Instant now, const std::string& pool, std::uint64_t decision);
-  void take_sequence(Instant now, PoolIndex index, const PoolSequence::Output& output);
   void finish(Instant now);
+  void follow(Instant now, PoolIndex index, std::optional<PoolEvent> event);
+  [[nodiscard]] PoolFacts facts(Instant now, PoolIndex pool) const;
+  PoolExtra& extra(const PoolMachine& pool) { return extras_[static_cast<std::size_t>(&pool - pools_.data())]; }
+  [[nodiscard]] const PoolExtra& extra(const PoolMachine& pool) const {
+    return extras_[static_cast<std::size_t>(&pool - pools_.data())];
+  }
 
   // engine_fencing.cc: when the partner is fenced, and whether the answer is believed
   void on(Instant now, const PowerQueried& event);
@@ -245,8 +205,6 @@ class Engine {
   void on(Instant now, const LeaseGround& event);
   void on(Instant now, const OwnershipSeen& event);
   void on(Instant now, const BallotDone& event);
-  [[nodiscard]] bool may_run_here(PoolIndex index) const;
-  [[nodiscard]] bool anything_runs(PoolIndex index) const;
   [[nodiscard]] bool keeps_promise(PoolIndex index) const;
   [[nodiscard]] bool taken_by_partner(PoolIndex index) const;
   [[nodiscard]] std::string why_no_lease(Instant now, PoolIndex index) const;
@@ -325,7 +283,6 @@ class Engine {
 
   // engine_notices.cc: a partner that is heard over mailbox disks alone
   void on(Instant now, const PartnerHeard& event);
-  void tell_channel(Instant now, PoolIndex index, const Transition& row);
 
   // engine_vetoes.cc: planned moves
   bool vetted(PoolIndex index, PlannedMove move);
@@ -365,17 +322,13 @@ class Engine {
 
   // engine_pools.cc: the transition table at work
   bool fire(Instant now, PoolIndex index, PoolEvent event, std::uint64_t decision);
-  [[nodiscard]] bool holds(Guard guard, PoolIndex index) const;
-  void enter(Instant now, PoolIndex index);
-  void leave(PoolIndex index);
   void settle(Instant now);
   bool settle_pool(Instant now, PoolIndex index);
   bool look_at_partner(Instant now, PoolIndex index);
   [[nodiscard]] bool claim_carried(Instant now, PoolIndex index) const;
   [[nodiscard]] std::optional<Instant> giveback_at(PoolIndex index) const;
   [[nodiscard]] bool giveback_limit_reached(Instant now, PoolIndex index);
-  [[nodiscard]] Duration stop_bound(PoolIndex index) const;
-  bool make_permit(Instant now, PoolIndex index, PoolEvent event);
+  std::optional<TakeoverPermit> make_permit(Instant now, PoolIndex index, PoolEvent event);
 
   // engine_reboot.cc: a partner that reboots
   bool look_for_reboot(Instant now, PoolIndex index);
@@ -383,9 +336,6 @@ class Engine {
   // engine_report.cc: what others see
   void record(Instant now, Severity severity, std::string kind, std::optional<PoolIndex> pool, std::uint64_t decision,
               std::string text, std::vector<std::pair<std::string, std::string>> fields = {});
-  void record_transition(Instant now, PoolIndex index, const Transition& row);
-  void record_notes(Instant now, PoolIndex index, const PoolSequence::Output& output);
-  void record_serving(Instant now, PoolIndex index);
   void tell_what_is_waited_for(Instant now);
   [[nodiscard]] PublishedView published(Instant now) const;
   void set_phase();
@@ -402,11 +352,12 @@ class Engine {
   DiskContact contact_;
   PartnerOwnership ownership_;
   Publisher publisher_;
+  Pools pools_;
   FenceCoordinator fence_;
   PowerPoll power_;
   FenceLimit limit_;
   FenceHistory history_;
-  std::vector<Pool> pools_;
+  std::vector<PoolExtra> extras_ = std::vector<PoolExtra>(pools_.size());
   LeaseGround ground_;
   std::optional<QuorumLook> quorum_look_;  // the newest
   Instant quorum_look_at_;                 // the next one is due

@@ -22,37 +22,36 @@ void Engine::command_promote(Instant now, const OperatorCommand& command) {
     return refuse(now, command, "no such pool");
   }
   const PoolIndex index = command.pools.front();
-  Pool& pool = pools_[index];
+  PoolMachine& pool = pools_[index];
   const std::string_view name = plan(index).name.view();
   if (poisoned())
     return refuse(now, command,
                   fmt::format("{} has ordered this node to stop all pools (poison)", config_.partner.view()));
-  if (pool.state == PoolState::failed) {
-    return refuse(now, command, fmt::format("{} failed to stop here and cannot be started: {}", name, pool.reason));
+  if (pool.state() == PoolState::failed) {
+    return refuse(now, command, fmt::format("{} failed to stop here and cannot be started: {}", name, pool.reason()));
   }
   if (command.above.value() > kHighestKeptEpoch) {
     return refuse(now, command,
                   fmt::format("epoch {} is out of range for {}; correct the cluster property hapair-epoch-{}",
                               command.above.value(), name, name));
   }
-  const bool comes_here = pool.ordered && (pool.state == PoolState::acquiring || pool.state == PoolState::starting ||
-                                           pool.state == PoolState::serving);
+  const bool comes_here =
+      extra(pool).ordered && (pool.state() == PoolState::acquiring || pool.state() == PoolState::starting ||
+                              pool.state() == PoolState::serving);
   if (comes_here) {
-    out_.reply(CommandReply{true, fmt::format("promotion of {} is already requested", name), pool.decision});
+    out_.reply(CommandReply{true, fmt::format("promotion of {} is already requested", name), pool.decision()});
     return;
   }
-  pool.ordered = true;
-  pool.unwanted = false;
-  pool.order_until.reset();
-  if (command.length) pool.order_until = now + *command.length;
+  extra(pool).ordered = true;
+  extra(pool).unwanted = false;
+  extra(pool).order_until.reset();
+  if (command.length) extra(pool).order_until = now + *command.length;
   ownership_.raise_epoch_floor(index, command.above);
-  pool.failed_here = false;
-  pool.takeover_refused = false;
-  pool.decision = out_.new_decision();
-  pool.decided_at = now;
-  record(now, Severity::notice, "command", index, pool.decision,
+  pool.clear_failure();
+  pool.open_decision(now, out_.new_decision());
+  record(now, Severity::notice, "command", index, pool.decision(),
          fmt::format("{}: promotion requested by {}", name, command.by));
-  out_.reply(CommandReply{true, fmt::format("promotion of {} started", name), pool.decision});
+  out_.reply(CommandReply{true, fmt::format("promotion of {} started", name), pool.decision()});
 }
 
 void Engine::command_demote(Instant now, const OperatorCommand& command) {
@@ -65,19 +64,18 @@ void Engine::command_demote(Instant now, const OperatorCommand& command) {
     return refuse(now, command, "no such pool");
   }
   const PoolIndex index = command.pools.front();
-  Pool& pool = pools_[index];
+  PoolMachine& pool = pools_[index];
   const std::string_view name = plan(index).name.view();
-  if (pool.ordered || pool.state == PoolState::failed) {
-    pool.decision = out_.new_decision();
-    pool.decided_at = now;
-    record(now, Severity::notice, "command", index, pool.decision,
+  if (extra(pool).ordered || pool.state() == PoolState::failed) {
+    pool.open_decision(now, out_.new_decision());
+    record(now, Severity::notice, "command", index, pool.decision(),
            fmt::format("{}: demotion requested by {}", name, command.by));
   }
-  pool.ordered = false;
-  pool.unwanted = true;
-  pool.order_until.reset();
-  if (pool.state == PoolState::failed) fire(now, index, PoolEvent::cluster_demote, pool.decision);
-  out_.reply(CommandReply{true, fmt::format("demotion of {} accepted", name), pool.decision});
+  extra(pool).ordered = false;
+  extra(pool).unwanted = true;
+  extra(pool).order_until.reset();
+  if (pool.state() == PoolState::failed) fire(now, index, PoolEvent::cluster_demote, pool.decision());
+  out_.reply(CommandReply{true, fmt::format("demotion of {} accepted", name), pool.decision()});
 }
 
 // What operators ask for elsewhere is asked of the cluster here; true: it was refused.
@@ -162,38 +160,40 @@ bool Engine::partner_had_nothing(PoolIndex index) const {
 
 bool Engine::follow_cluster(Instant now, PoolIndex index) {
   if (!config_.policy.cluster_decides) return false;
-  Pool& pool = pools_[index];
-  if (pool.order_until && now >= *pool.order_until) {
-    pool.order_until.reset();
-    pool.ordered = false;
-    record(now, Severity::warning, "order-over", index, pool.decision,
+  PoolMachine& pool = pools_[index];
+  if (extra(pool).order_until && now >= *extra(pool).order_until) {
+    extra(pool).order_until.reset();
+    extra(pool).ordered = false;
+    record(now, Severity::warning, "order-over", index, pool.decision(),
            fmt::format("{}: promotion timed out and is cancelled ({}: {})", plan(index).name.view(),
-                       text_of(pool.state), pool.reason));
+                       text_of(pool.state()), pool.reason()));
   }
-  switch (pool.state) {
+  switch (pool.state()) {
     case PoolState::asking:
     case PoolState::requesting:
     case PoolState::starting:
     case PoolState::serving:
-      return !pool.ordered && fire(now, index, PoolEvent::cluster_demote, pool.decision);
+      return !extra(pool).ordered && fire(now, index, PoolEvent::cluster_demote, pool.decision());
     case PoolState::fencing:
-      return pool.ordered && cluster_vouches(index) && fire(now, index, PoolEvent::cluster_vouches, pool.decision);
+      return extra(pool).ordered && cluster_vouches(index) &&
+             fire(now, index, PoolEvent::cluster_vouches, pool.decision());
     case PoolState::unsettled:
     case PoolState::elsewhere:
     case PoolState::released: {
-      if (!pool.ordered || lifecycle_.shutting_down() || pool.failed_here || pool.takeover_refused || poisoned())
+      if (!extra(pool).ordered || lifecycle_.shutting_down() || pool.failed_here() || pool.takeover_refused() ||
+          poisoned())
         return false;
       if (!partner_.responds()) {
-        return cluster_vouches(index) && fire(now, index, PoolEvent::cluster_order, pool.decision);
+        return cluster_vouches(index) && fire(now, index, PoolEvent::cluster_order, pool.decision());
       }
       // What it offers, or does not have, is seen on its page; what is its by the record alone it is asked for.
       const PartnerPool* partner = partner_.pool(index);
-      if (partner == nullptr || pool.state == PoolState::unsettled) return false;
-      const bool holds_it = ownership_.partner_holds(index, pools_[index].state);
+      if (partner == nullptr || pool.state() == PoolState::unsettled) return false;
+      const bool holds_it = ownership_.partner_holds(index, pools_[index].state());
       const bool by_record = partner->owner == PoolOwner::publisher && !partner->released &&
                              (partner->state == PoolState::unsettled || partner->state == PoolState::elsewhere);
-      const bool ask = pool.state == PoolState::elsewhere ? holds_it && by_record : !holds_it;
-      return ask && fire(now, index, PoolEvent::cluster_order, pool.decision);
+      const bool ask = pool.state() == PoolState::elsewhere ? holds_it && by_record : !holds_it;
+      return ask && fire(now, index, PoolEvent::cluster_order, pool.decision());
     }
     case PoolState::probing:
     case PoolState::claiming:
@@ -316,10 +316,10 @@ void Engine::on(Instant now, const ClusterTold& event) {
 NodeReason Engine::cluster_reason() const {
   const std::string_view partner = config_.partner.view();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const Pool& pool = pools_[i];
-    if (!pool.ordered || pool.state == PoolState::serving) continue;
+    const PoolMachine& pool = pools_[i];
+    if (!extra(pool).ordered || pool.state() == PoolState::serving) continue;
     const std::string_view name = plan(i).name.view();
-    if (pool.takeover_refused) {
+    if (pool.takeover_refused()) {
       return {fmt::format("{} cannot be promoted here: its claim could not be written to disk", name),
               "free or repair the disk that holds state_dir"};
     }
@@ -329,15 +329,15 @@ NodeReason Engine::cluster_reason() const {
           fmt::format("{} cannot be promoted here yet: {} still holds it ({})", name, partner, text_of(theirs->state)),
           fmt::format("check crm_mon; the clone must be demoted on {} first", partner)};
     }
-    const bool idle = pool.state == PoolState::unsettled || pool.state == PoolState::elsewhere ||
-                      pool.state == PoolState::released || pool.state == PoolState::fencing;
+    const bool idle = pool.state() == PoolState::unsettled || pool.state() == PoolState::elsewhere ||
+                      pool.state() == PoolState::released || pool.state() == PoolState::fencing;
     if (idle && !partner_.responds() && !cluster_vouches(i)) {
       return {fmt::format("{} cannot be promoted here yet: {} is {}, does not answer, and may still be running it",
                           name, partner, heartbeat::text_of(partner_.verdict())),
               partner_.verdict() == Verdict::unknown ? std::string("start ccmd on this node")
                                                      : fmt::format("fence {} through the cluster", partner)};
     }
-    return {fmt::format("{} is being promoted here and is in state {}: {}", name, text_of(pool.state), pool.reason),
+    return {fmt::format("{} is being promoted here and is in state {}: {}", name, text_of(pool.state()), pool.reason()),
             "see hapair why"};
   }
   return {};

@@ -75,7 +75,7 @@ void Engine::refuse(Instant now, const OperatorCommand& command, const std::stri
   std::vector<std::pair<std::string, std::string>> fields{{"command", std::string(name_of(command))}};
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const bool meant = command.pools.empty() || std::ranges::find(command.pools, i) != command.pools.end();
-    if (meant) fields.emplace_back("state." + plan(i).name.text(), text_of(pools_[i].state));
+    if (meant) fields.emplace_back("state." + plan(i).name.text(), text_of(pools_[i].state()));
   }
   const std::uint64_t decision = out_.new_decision();
   record(now, Severity::notice, "command-refused", std::nullopt, decision,
@@ -84,30 +84,30 @@ void Engine::refuse(Instant now, const OperatorCommand& command, const std::stri
 }
 
 std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force) const {
-  const Pool& pool = pools_[index];
+  const PoolMachine& pool = pools_[index];
   const std::string_view name = plan(index).name.view();
-  if (poisoned() && pool.state != PoolState::failed) {
+  if (poisoned() && pool.state() != PoolState::failed) {
     return fmt::format(
         "{}: {} has ordered this node to stop all pools (poison), and that must finish first; see hapair why", name,
         config_.partner.view());
   }
-  if (force && renews_at_corosync() && partner_in_ring() && pool.state != PoolState::serving &&
-      pool.state != PoolState::failed) {
+  if (force && renews_at_corosync() && partner_in_ring() && pool.state() != PoolState::serving &&
+      pool.state() != PoolState::failed) {
     const std::string_view partner = config_.partner.view();
     return fmt::format(
         "{}: there is no fence device, and {} is alive and renews its lease through Corosync. Run hapair takeover "
         "without --force, or power {} off and then run here: hapair confirm-down {}",
         name, partner, partner, partner);
   }
-  const bool waits_here = pool.state == PoolState::probing && pool.lease.awaited && !anything_runs(index);
-  const bool would_claim = pool.state == PoolState::unsettled || pool.state == PoolState::elsewhere ||
-                           pool.state == PoolState::released || pool.state == PoolState::asking ||
-                           pool.state == PoolState::requesting || waits_here;
+  const bool waits_here = pool.state() == PoolState::probing && pool.awaits_lease() && !pools_[index].anything_runs();
+  const bool would_claim = pool.state() == PoolState::unsettled || pool.state() == PoolState::elsewhere ||
+                           pool.state() == PoolState::released || pool.state() == PoolState::asking ||
+                           pool.state() == PoolState::requesting || waits_here;
   if (would_claim && (force || !partner_.responds()) && !provable(index) && !ownership_.reboot_awaited(index)) {
     return fmt::format("{}: without a fence device there is no proof that {} has stopped the pool; {}", name,
                        config_.partner.view(), way_to_take(index));
   }
-  switch (pool.state) {
+  switch (pool.state()) {
     case PoolState::serving:
       return fmt::format("{} is already served here", name);
     case PoolState::unsettled:
@@ -126,7 +126,7 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
     case PoolState::asking:
     case PoolState::requesting:
       if (force) return std::nullopt;
-      return fmt::format("{} is already in state {}: {}", name, text_of(pool.state), pool.reason);
+      return fmt::format("{} is already in state {}: {}", name, text_of(pool.state()), pool.reason());
     case PoolState::probing:
       if (waits_here) break;
       [[fallthrough]];
@@ -136,11 +136,11 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
     case PoolState::starting:
     case PoolState::stopping:
     case PoolState::releasing:
-      if (pool.state == PoolState::fencing && !fence_.in_flight() && needs_fence(lifecycle_.last_step(), index))
+      if (pool.state() == PoolState::fencing && !fence_.in_flight() && needs_fence(lifecycle_.last_step(), index))
         return std::nullopt;
       if (quorum_withholds(lifecycle_.last_step(), index))
         return std::nullopt;  // the operator decides what this node does not
-      return fmt::format("{} is in state {}: {}", name, text_of(pool.state), pool.reason);
+      return fmt::format("{} is in state {}: {}", name, text_of(pool.state()), pool.reason());
   }
   if (force) return std::nullopt;
   const bool down = partner_.verdict() == Verdict::unreachable || partner_.verdict() == Verdict::hung ||
@@ -171,7 +171,7 @@ void Engine::command_takeover(Instant now, const OperatorCommand& command) {
   std::vector<PoolIndex> chosen = command.pools;
   if (chosen.empty()) {
     for (PoolIndex i = 0; i < pools_.size(); ++i) {
-      if (pools_[i].state != PoolState::serving) chosen.push_back(i);
+      if (pools_[i].state() != PoolState::serving) chosen.push_back(i);
     }
     if (chosen.empty()) return refuse(now, command, "this node already serves every pool");
   }
@@ -185,7 +185,7 @@ void Engine::command_takeover(Instant now, const OperatorCommand& command) {
   std::string how;
   // A pool that failed here is only tried again.
   if (command.force &&
-      std::ranges::any_of(chosen, [this](PoolIndex i) { return pools_[i].state != PoolState::failed; })) {
+      std::ranges::any_of(chosen, [this](PoolIndex i) { return pools_[i].state() != PoolState::failed; })) {
     const std::string against = overridden(partner_.verdict(), inhibitions(now), limit_.reached(now));
     how = fmt::format(", forced: {} will be fenced{}{}", config_.partner.view(), against.empty() ? "" : " although ",
                       against);
@@ -193,18 +193,17 @@ void Engine::command_takeover(Instant now, const OperatorCommand& command) {
   record(now, Severity::notice, "command", std::nullopt, decision,
          fmt::format("takeover of {} requested by {}{}", names, command.by, how));
   for (const PoolIndex i : chosen) {
-    pools_[i].failed_here = false;
-    pools_[i].takeover_refused = false;
-    pools_[i].requests_now = command.ignore_vetoes;
-    if (pools_[i].state == PoolState::fencing) {
-      pools_[i].claim_cause = command.force ? ClaimCause::force : ClaimCause::operator_;
-      pools_[i].decision = decision;
+    pools_[i].clear_failure();
+    pools_[i].set_overrides_vetoes(command.ignore_vetoes);
+    if (pools_[i].state() == PoolState::fencing) {
+      pools_[i].claim().cause = command.force ? ClaimCause::force : ClaimCause::operator_;
+      pools_[i].join_decision(decision);
       fence_.hurry(now);
       continue;
     }
-    const bool retry = pools_[i].state == PoolState::failed;
+    const bool retry = pools_[i].state() == PoolState::failed;
     fire(now, i, command.force && !retry ? PoolEvent::operator_force : PoolEvent::operator_takeover, decision);
-    pools_[i].start_wanted = retry;
+    pools_[i].set_start_wanted(retry);
   }
   out_.reply(CommandReply{true, fmt::format("takeover of {} started", names), decision});
 }
@@ -214,17 +213,18 @@ std::string Engine::deaf_text() const {
 }
 
 std::optional<std::string> Engine::giveback_refusal(PoolIndex index) const {
-  const Pool& pool = pools_[index];
+  const PoolMachine& pool = pools_[index];
   const std::string_view name = plan(index).name.view();
   const bool here =
-      pool.state == PoolState::serving || pool.state == PoolState::starting || pool.state == PoolState::failed;
-  if (!here && pool.state == PoolState::elsewhere) {
+      pool.state() == PoolState::serving || pool.state() == PoolState::starting || pool.state() == PoolState::failed;
+  if (!here && pool.state() == PoolState::elsewhere) {
     return fmt::format("{} is not served here; {} owns it", name, config_.partner.view());
   }
-  if (pool.move && pool.move->event == PoolEvent::operator_giveback) {
+  if (extra(pool).move && extra(pool).move->event == PoolEvent::operator_giveback) {
     return fmt::format("{}: its veto checks are already running", name);
   }
-  if (!here) return fmt::format("{} is not served here; its state is {} ({})", name, text_of(pool.state), pool.reason);
+  if (!here)
+    return fmt::format("{} is not served here; its state is {} ({})", name, text_of(pool.state()), pool.reason());
   if (fence_.in_flight()) {
     return fmt::format("{}: a power-off may still reach {}. Try again when the fence device has answered", name,
                        config_.partner.view());
@@ -252,7 +252,7 @@ void Engine::command_giveback(Instant now, const OperatorCommand& command) {
   std::vector<PoolIndex> chosen = command.pools;
   if (chosen.empty()) {
     for (PoolIndex i = 0; i < pools_.size(); ++i) {
-      if (!at_home(i) && pools_[i].state == PoolState::serving) chosen.push_back(i);
+      if (!at_home(i) && pools_[i].state() == PoolState::serving) chosen.push_back(i);
     }
     if (chosen.empty()) return refuse(now, command, "this node serves none of its partner's pools");
   }
@@ -267,7 +267,7 @@ void Engine::command_giveback(Instant now, const OperatorCommand& command) {
          fmt::format("giveback of {} to {} requested by {}", names, config_.partner.view(), command.by));
   bool asks = false;
   for (const PoolIndex i : chosen) {
-    const bool served = pools_[i].state == PoolState::serving;
+    const bool served = pools_[i].state() == PoolState::serving;
     if (served && !vetted(i, {PoolEvent::operator_giveback, decision, command.ignore_vetoes})) {
       asks = true;
       record(now, Severity::info, "vetoes-asked", i, decision,
@@ -311,9 +311,10 @@ std::optional<std::string> Engine::confirm_down_refusal(Instant now, const Opera
         "{} has been silent for only {:.0f} ms, and heartbeats can be up to {:.0f} ms late; try again shortly", partner,
         ms_of(silent), ms_of(config_.policy.beats_end));
   }
-  const bool any_to_take = std::ranges::any_of(pools_, [](const Pool& pool) {
-    return pool.lease.awaited || pool.state == PoolState::unsettled || pool.state == PoolState::elsewhere ||
-           pool.state == PoolState::released || pool.state == PoolState::claiming || pool.state == PoolState::fencing;
+  const bool any_to_take = std::ranges::any_of(pools_, [](const PoolMachine& pool) {
+    return pool.awaits_lease() || pool.state() == PoolState::unsettled || pool.state() == PoolState::elsewhere ||
+           pool.state() == PoolState::released || pool.state() == PoolState::claiming ||
+           pool.state() == PoolState::fencing;
   });
   if (!any_to_take) return "no pool is waiting for a takeover";
   return std::nullopt;
@@ -329,12 +330,11 @@ void Engine::command_confirm_down(Instant now, const OperatorCommand& command) {
                      config_.partner.view()));
   partner_.confirm_down(command.by);
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    pools_[i].failed_here = false;
-    pools_[i].takeover_refused = false;
-    const PoolState state = pools_[i].state;
-    if (state == PoolState::claiming || state == PoolState::fencing) pools_[i].decision = decision;
+    pools_[i].clear_failure();
+    const PoolState state = pools_[i].state();
+    if (state == PoolState::claiming || state == PoolState::fencing) pools_[i].join_decision(decision);
     const bool waits = state == PoolState::unsettled || state == PoolState::elsewhere || state == PoolState::released;
-    if (waits || pools_[i].lease.awaited) {
+    if (waits || pools_[i].awaits_lease()) {
       fire(now, i, PoolEvent::operator_takeover, decision);
     }
   }
@@ -355,10 +355,9 @@ void Engine::command_reset(Instant now, const OperatorCommand& command) {
   lifecycle_.set_offline(Lifecycle::Offline::no, {});
   out_.send(DiscardRecord{});
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    pools_[i].decision = decision;
-    pools_[i].decided_at = now;
-    pools_[i].lease.past_unknown = true;
-    take_sequence(now, i, pools_[i].sequence.probe(now));
+    pools_[i].open_decision(now, decision);
+    extras_[i].lease.past_unknown = true;
+    follow(now, i, pools_[i].probe(now));
   }
   out_.reply(CommandReply{true, "ownership record discarded; probing the pools and asking the partner", decision});
 }

@@ -17,7 +17,7 @@ void Engine::follow_arms(PoolIndex index) {
                                             partner_.view()->lease_over <= mine.lease_over);
   if (mine.owner != config_.partner || mine.armed != mine.epoch || !holds) store_.disarm(index);
   if (!may_arm(index)) return;
-  const Lease& lease = pools_[index].lease;
+  const Lease& lease = extras_[index].lease;
   const bool decided = lease.learnt && lease.known && lease.known->value.owner == ccm::other(config_.own_side()) &&
                        lease.known->value.epoch >= partner->epoch;
   if (by_quorum() ? !partner_in_ring() : !decided) return;
@@ -31,7 +31,7 @@ void Engine::follow_arms(PoolIndex index) {
 bool Engine::may_arm(PoolIndex index) const {
   const PartnerPool* partner = partner_.pool(index);
   const PoolDurable& mine = store_.wanted(index);
-  return pools_[index].state == PoolState::elsewhere && !poisoned() && partner != nullptr && partner->leased &&
+  return pools_[index].state() == PoolState::elsewhere && !poisoned() && partner != nullptr && partner->leased &&
          partner->owner == PoolOwner::publisher && partner_may_arm() && partner_.view()->lease_over.count() > 0 &&
          mine.owner == config_.partner && mine.epoch == partner->epoch && mine.armed != partner->epoch;
 }
@@ -75,38 +75,38 @@ std::string Engine::way_without_a_fence() const {
 }
 
 void Engine::refuse_unprovable(Instant now, PoolIndex index) {
-  Pool& pool = pools_[index];
-  pool.takeover_refused = true;
+  PoolMachine& pool = pools_[index];
+  pool.refuse_takeover();
   const std::string_view partner = config_.partner.view();
   const bool renews = renews_at_corosync();
   const bool armed =
       store_.durable(index).armed.value() != 0 && store_.durable(index).armed == store_.durable(index).epoch;
-  pool.reason =
+  pool.explain(
       armed && ground_.mailbox == 0
           ? fmt::format("there is no fence device, and the arbiter is not available yet to time the lease of {}",
                         partner)
       : renews ? fmt::format("there is no fence device, and {} is alive and renews its lease through Corosync", partner)
                : fmt::format("there is no fence device, and {} does not serve the pool under a lease{}", partner,
-                             by_quorum() && !ground_.problem.empty() ? fmt::format(" ({})", ground_.problem) : "");
+                             by_quorum() && !ground_.problem.empty() ? fmt::format(" ({})", ground_.problem) : ""));
   const std::string proof =
       renews ? fmt::format("Check its storage. To move the pool here, power {} off. After verifying", partner)
              : std::string("A reboot of that node allows the takeover. Otherwise, after verifying");
   record(now, Severity::error, "needs-operator", index, partner_.decision(),
          fmt::format("{}: not taken over: {}. {} that it is off, run here: hapair confirm-down {}",
-                     plan(index).name.view(), pool.reason, proof, partner));
+                     plan(index).name.view(), pool.reason(), proof, partner));
 }
 
 void Engine::take_claim(Instant now, PoolIndex index) {
-  Pool& pool = pools_[index];
-  const ccm::OwnershipDecision& decided = *pool.lease.known;
-  if (pool.state != PoolState::fencing || decided.value.owner != config_.own_side() ||
+  PoolMachine& pool = pools_[index];
+  const ccm::OwnershipDecision& decided = *extra(pool).lease.known;
+  if (pool.state() != PoolState::fencing || decided.value.owner != config_.own_side() ||
       decided.value.epoch < store_.durable(index).claim) {
     return;
   }
-  pool.lease.claim_decided = decided;
-  pool.lease.claim_decided_at = now;
+  extra(pool).lease.claim_decided = decided;
+  extra(pool).lease.claim_decided_at = now;
   const Duration wait = expiry_wait(store_.durable(index).lease_over);
-  record(now, Severity::notice, "claim-decided", index, pool.decision,
+  record(now, Severity::notice, "claim-decided", index, pool.decision(),
          fmt::format("{}: claim for epoch {} committed to the mailbox disks; the lease of {} expires within {:.0f} ms",
                      plan(index).name.view(), decided.value.epoch.value(), config_.partner.view(), ms_of(wait)),
          {{"wait_ms", fmt::format("{:.0f}", ms_of(wait))}});
@@ -114,8 +114,9 @@ void Engine::take_claim(Instant now, PoolIndex index) {
 
 std::optional<Instant> Engine::expiry_at(PoolIndex index) const {
   if (by_quorum()) return vigil_over(index);
-  const Lease& lease = pools_[index].lease;
-  if (pools_[index].state != PoolState::fencing || !lease.claim_decided || !expiry_possible(index)) return std::nullopt;
+  const Lease& lease = extras_[index].lease;
+  if (pools_[index].state() != PoolState::fencing || !lease.claim_decided || !expiry_possible(index))
+    return std::nullopt;
   return lease.claim_decided_at + expiry_wait(store_.durable(index).lease_over);
 }
 
@@ -123,8 +124,8 @@ bool Engine::take_expiry(Instant now, PoolIndex index) {
   const auto at = expiry_at(index);
   if (!at || now < *at) return false;
   // The last look of a vigil is yet to come.
-  if (by_quorum() && pools_[index].lease.vigil->newest < *at) return false;
-  return fire(now, index, PoolEvent::lease_expired, pools_[index].decision);
+  if (by_quorum() && extras_[index].lease.vigil->newest < *at) return false;
+  return fire(now, index, PoolEvent::lease_expired, pools_[index].decision());
 }
 
 }  // namespace hapair::agent

@@ -19,12 +19,12 @@ constexpr Duration kHeardAll = std::chrono::milliseconds(10);     // what was wa
 
 // Not while a status block with a new boot ID is about to prove the claim.
 bool Engine::needs_fence(Instant now, PoolIndex index) const {
-  const Pool& pool = pools_[index];
-  if (pool.state != PoolState::fencing || config_.policy.cluster_decides || partner_.confirmed_down()) return false;
+  const PoolMachine& pool = pools_[index];
+  if (pool.state() != PoolState::fencing || config_.policy.cluster_decides || partner_.confirmed_down()) return false;
   if (!claim_carried(now, index) || ownership_.reboot_awaited(index)) return false;
-  if (lifecycle_.shutting_down() && pool.claim_cause != ClaimCause::force) return false;
+  if (lifecycle_.shutting_down() && pool.claim().cause != ClaimCause::force) return false;
   if (quorum_withholds(now, index)) return false;
-  return !expiry_possible(index) || (config_.policy.fences && !pool.fence_over);
+  return !expiry_possible(index) || (config_.policy.fences && !pool.claim().fence_failed);
 }
 
 TieBreak Engine::tie_break() const {
@@ -56,7 +56,7 @@ Instant Engine::automatic_fence_at() const {
 }
 
 Instant Engine::fence_at(PoolIndex index) const {
-  switch (pools_[index].claim_cause) {
+  switch (pools_[index].claim().cause) {
     case ClaimCause::force:
       return {};
     case ClaimCause::operator_:
@@ -70,9 +70,9 @@ Instant Engine::fence_at(PoolIndex index) const {
 
 void Engine::resume_fencing(Instant now) {
   if (!fence_.tick(now)) return;
-  for (Pool& pool : pools_) {
-    pool.takeover_refused = pool.takeover_refused && pool.disk_refused;
-    pool.fence_over = false;
+  for (PoolMachine& pool : pools_) {
+    pool.allow_takeover_unless_disk_failed();
+    pool.claim().fence_failed = false;
   }
 }
 
@@ -80,7 +80,7 @@ void Engine::settle_fence(Instant now) {
   fence_if_wanted(now);
   FenceCoordinator::Claims claims{.partner_down = partner_.down_at().has_value()};
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    claims.any |= pools_[i].state == PoolState::fencing;
+    claims.any |= pools_[i].state() == PoolState::fencing;
     claims.need_fence |= needs_fence(now, i);
   }
   const FenceCoordinator::Actions actions = fence_.set_claims(claims);
@@ -95,14 +95,14 @@ void Engine::fence_if_wanted(Instant now) {
   if (contact_.pending()) return;  // it is heard, and may be about to say that it hears: then it is asked, not fenced
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (!needs_fence(now, i) || now < fence_at(i)) continue;
-    const bool counts = pools_[i].claim_cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
+    const bool counts = pools_[i].claim().cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
     if (!counts || !limit_.reached(now)) return start_fence_round(now);
     fence_.back_off_until(std::max(limit_.lifts_at(), now + std::chrono::seconds(1)));
     if (expiry_possible(i)) {
-      pools_[i].fence_over = true;
+      pools_[i].claim().fence_failed = true;
       continue;
     }
-    fire(now, i, PoolEvent::fence_given_up, pools_[i].decision);
+    fire(now, i, PoolEvent::fence_given_up, pools_[i].decision());
     refuse_fence(now, i);
   }
 }
@@ -115,8 +115,8 @@ bool Engine::wants_power_state() const {
            told_cluster_ != partner_.assessment().since;
   }
   return fence_.phase() == FenceCoordinator::Phase::backing_off ||
-         std::ranges::any_of(pools_, [this](const Pool& pool) {
-           return pool.state == PoolState::fencing || (pool.state == PoolState::claiming && power_.reads_off());
+         std::ranges::any_of(pools_, [this](const PoolMachine& pool) {
+           return pool.state() == PoolState::fencing || (pool.state() == PoolState::claiming && power_.reads_off());
          });
 }
 
@@ -126,7 +126,8 @@ void Engine::on(Instant now, const PowerQueried& event) {
   fence_.hurry(now);  // pools that were given up are claimed again
   std::vector<PoolIndex> proven;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (pools_[i].state == PoolState::fencing && pools_[i].power_query <= power_.number()) proven.push_back(i);
+    if (pools_[i].state() == PoolState::fencing && pools_[i].claim().first_query <= power_.number())
+      proven.push_back(i);
   }
   if (proven.empty()) return;
   conclude_fence(
@@ -147,21 +148,21 @@ void Engine::on(Instant now, const FenceDeviceBack& /*event*/) {
 }
 
 void Engine::refuse_fence(Instant now, PoolIndex index) {
-  Pool& pool = pools_[index];
+  PoolMachine& pool = pools_[index];
   const Verdict verdict = partner_.verdict();
   const std::string command =
       fmt::format("hapair takeover {}{}", plan(index).name.view(), is_silent(verdict) ? "" : " --force");
-  pool.takeover_refused = true;
-  pool.reason = fmt::format(
+  pool.refuse_takeover();
+  pool.explain(fmt::format(
       "automatic fencing is suspended because this node fenced {}, or may have, {} within {:.0f} min ({} still fences "
       "it)",
       config_.partner.view(),
       config_.policy.fence_limit == 1 ? "once" : fmt::format("{} times", config_.policy.fence_limit),
-      ms_of(config_.policy.fence_window) / 60'000, command);
+      ms_of(config_.policy.fence_window) / 60'000, command));
   record(
       now, Severity::error, "fence-limit", index, partner_.decision(),
       fmt::format("{}: not taken over: {}. The partner may be healthy. Find out why it is repeatedly {}, then run: {}",
-                  plan(index).name.view(), pool.reason, heartbeat::text_of(verdict), command));
+                  plan(index).name.view(), pool.reason(), heartbeat::text_of(verdict), command));
 }
 
 void Engine::on(Instant now, const FenceProgress& event) {
@@ -223,7 +224,8 @@ void Engine::take_fence_report(Instant now, const FenceReport& report) {
   using Outcome = FenceCoordinator::Outcome;
   std::vector<PoolIndex> concerned;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (pools_[i].state == PoolState::fencing && pools_[i].fence_round <= fence_.round()) concerned.push_back(i);
+    if (pools_[i].state() == PoolState::fencing && pools_[i].claim().first_round <= fence_.round())
+      concerned.push_back(i);
   }
   const Outcome outcome = fence_.on_result(now, report.result, config_.policy);
   if (outcome == Outcome::cancelled && report.result == FenceResult::failed) {
@@ -233,21 +235,21 @@ void Engine::take_fence_report(Instant now, const FenceReport& report) {
   conclude_fence(now, report, concerned);
   if (outcome == Outcome::give_up) return give_up_fence(now, concerned);
   if (outcome != Outcome::retry) return;
-  for (const PoolIndex i : concerned) fire(now, i, PoolEvent::fence_failed, pools_[i].decision);
+  for (const PoolIndex i : concerned) fire(now, i, PoolEvent::fence_failed, pools_[i].decision());
 }
 
 // Until the backoff ends.
 void Engine::give_up_fence(Instant now, const std::vector<PoolIndex>& concerned) {
   for (const PoolIndex i : concerned) {
     if (expiry_possible(i)) {
-      pools_[i].fence_over = true;
-      record(now, Severity::warning, "lease-waited-for", i, pools_[i].decision,
+      pools_[i].claim().fence_failed = true;
+      record(now, Severity::warning, "lease-waited-for", i, pools_[i].decision(),
              fmt::format("{}: fencing was not confirmed; takeover starts when the lease of {} expires",
                          plan(i).name.view(), config_.partner.view()));
       continue;
     }
-    pools_[i].takeover_refused = true;
-    fire(now, i, PoolEvent::fence_given_up, pools_[i].decision);
+    pools_[i].refuse_takeover();
+    fire(now, i, PoolEvent::fence_given_up, pools_[i].decision());
   }
 }
 
@@ -256,7 +258,7 @@ void Engine::heed_operator(Instant now) {
   if (!partner_.confirmed_down()) return;
   std::vector<PoolIndex> concerned;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (pools_[i].state == PoolState::fencing) concerned.push_back(i);
+    if (pools_[i].state() == PoolState::fencing) concerned.push_back(i);
   }
   if (concerned.empty()) return;
   conclude_fence(
@@ -267,7 +269,7 @@ void Engine::heed_operator(Instant now) {
 void Engine::conclude_fence(Instant now, const FenceReport& report, const std::vector<PoolIndex>& concerned) {
   history_.record(now, report);
   const bool confirmed = report.result == FenceResult::confirmed;
-  const std::uint64_t decision = concerned.empty() ? partner_.decision() : pools_[concerned.front()].decision;
+  const std::uint64_t decision = concerned.empty() ? partner_.decision() : pools_[concerned.front()].decision();
   record(
       now, confirmed ? Severity::notice : Severity::warning, confirmed ? "fence-confirmed" : "fence-failed",
       std::nullopt, decision,
@@ -285,7 +287,8 @@ void Engine::conclude_fence(Instant now, const FenceReport& report, const std::v
   if (confirmed) {
     if (!report.by_partner) partner_.prove_down();
     for (const PoolIndex i : concerned) {
-      if (fire(now, i, PoolEvent::fence_confirmed, pools_[i].decision) && !report.by_partner) history_.note_takeover(i);
+      if (fire(now, i, PoolEvent::fence_confirmed, pools_[i].decision()) && !report.by_partner)
+        history_.note_takeover(i);
     }
   }
 }
@@ -293,10 +296,10 @@ void Engine::conclude_fence(Instant now, const FenceReport& report, const std::v
 void Engine::start_fence_round(Instant now) {
   std::uint64_t decision = partner_.decision();
   bool by_itself = false;
-  for (const Pool& pool : pools_) {
-    if (pool.state != PoolState::fencing) continue;
-    decision = pool.decision;
-    by_itself |= pool.claim_cause == ClaimCause::verdict;
+  for (const PoolMachine& pool : pools_) {
+    if (pool.state() != PoolState::fencing) continue;
+    decision = pool.decision();
+    by_itself |= pool.claim().cause == ClaimCause::verdict;
   }
   if (fence_.start(by_itself && !partner_.proven_down())) limit_.count(now);
   record(now, Severity::notice, "fence-started", std::nullopt, decision,

@@ -62,11 +62,11 @@ void Engine::recall_inhibitions(Instant now, const DurableState& kept) {
 void Engine::apply_maintenance(Instant now) {
   const bool on = inhibitions_.in_maintenance();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    pools_[i].sequence.set_watched(!on);
+    pools_[i].set_monitored(!on);
     if (on) continue;
-    const bool held_back = std::exchange(pools_[i].held_back, false);
-    const bool waits = held_back && pools_[i].state == PoolState::probing;
-    take_sequence(now, i, waits ? pools_[i].sequence.probe(now) : pools_[i].sequence.tick(now));
+    const bool held_back = pools_[i].held_back();
+    const bool waits = held_back && pools_[i].state() == PoolState::probing;
+    follow(now, i, waits ? pools_[i].probe(now) : pools_[i].tick(now));
   }
 }
 
@@ -79,15 +79,15 @@ void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
   }
   if (command.what == Inhibited::maintenance) {
     for (PoolIndex i = 0; i < pools_.size(); ++i) {
-      if (pools_[i].state == PoolState::serving && !pools_[i].sequence.steady()) {
+      if (pools_[i].state() == PoolState::serving && !pools_[i].sequence().steady()) {
         return refuse(
             now, command,
             fmt::format("a resource of {} is restarting; try again when it has finished", plan(i).name.view()));
       }
-      if (at_rest(pools_[i].state)) continue;
+      if (at_rest(pools_[i].state())) continue;
       return refuse(now, command,
                     fmt::format("{} is in state {} ({}); try again when that has finished", plan(i).name.view(),
-                                text_of(pools_[i].state), pools_[i].reason));
+                                text_of(pools_[i].state()), pools_[i].reason()));
     }
   }
   const Inhibition& inhibition =

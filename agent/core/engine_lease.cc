@@ -20,42 +20,11 @@ constexpr Duration kLeaseAnyway = std::chrono::seconds(5);
 
 }  // namespace
 
-// Resources of it may run here.
-bool Engine::may_run_here(PoolIndex index) const {
-  switch (pools_[index].state) {
-    case PoolState::probing:
-    case PoolState::starting:
-    case PoolState::serving:
-    case PoolState::stopping:
-    case PoolState::failed:
-      return true;
-    case PoolState::unsettled:
-    case PoolState::asking:
-    case PoolState::elsewhere:
-    case PoolState::requesting:
-    case PoolState::claiming:
-    case PoolState::fencing:
-    case PoolState::acquiring:
-    case PoolState::releasing:
-    case PoolState::released:
-      return false;
-  }
-  return true;
-}
-
 Duration Engine::lease_time() const { return config_.policy.lease.count() > 0 ? config_.policy.lease : kLeaseAnyway; }
 
 std::chrono::milliseconds Engine::lease_over() const {
   if (config_.policy.lease_arbiter == LeaseArbiter::none || !ground_.watchdog) return {};
   return std::chrono::ceil<std::chrono::milliseconds>(lease_time() + config_.policy.lease_stop + ground_.bound);
-}
-
-bool Engine::anything_runs(PoolIndex index) const {
-  const PoolSequence& sequence = pools_[index].sequence;
-  for (std::size_t i = 0; i < sequence.plan().size(); ++i) {
-    if (sequence.status(i).state != ResourceState::stopped) return true;
-  }
-  return false;
 }
 
 // The partner waits for as long as it was told, and claims on the disks that it was told: no lease of a later
@@ -79,7 +48,7 @@ bool Engine::partner_may_arm() const { return partner_.healthy() && one_mailbox(
 
 // Young enough to be built on: half of it is left.
 bool Engine::lease_good(Instant now, PoolIndex index) const {
-  return grounded() && now < pools_[index].lease.until - lease_time() / 2;
+  return grounded() && now < extras_[index].lease.until - lease_time() / 2;
 }
 
 // ---- events ------------------------------------------------------------------------------------------------------
@@ -87,7 +56,7 @@ bool Engine::lease_good(Instant now, PoolIndex index) const {
 void Engine::on(Instant now, const LeaseGround& event) {
   // What was refused because nothing was known of it yet is looked at again.
   if (ground_.mailbox != event.mailbox && !config_.policy.fences) {
-    for (Pool& pool : pools_) pool.takeover_refused = pool.takeover_refused && pool.disk_refused;
+    for (PoolMachine& pool : pools_) pool.allow_takeover_unless_disk_failed();
   }
   ground_ = event;
   if (!told_feed_ && !standing_) standing_ = event.fed_until;
@@ -96,14 +65,14 @@ void Engine::on(Instant now, const LeaseGround& event) {
     ground_since_.reset();
   } else if (!ground_since_) {
     ground_since_ = now;
-    for (Pool& pool : pools_) pool.lease.look_at = now;
+    for (PoolMachine& pool : pools_) extra(pool).lease.look_at = now;
     quorum_look_at_ = now;
   }
 }
 
 void Engine::on(Instant now, const OwnershipSeen& event) {
   if (event.pool >= pools_.size()) return;
-  Lease& lease = pools_[event.pool].lease;
+  Lease& lease = extras_[event.pool].lease;
   if (!lease.mine || event.look.began <= lease.looked) return;
   lease.looked = event.look.began;
   lease.shows = event.look.shows;
@@ -118,7 +87,7 @@ void Engine::on(Instant now, const OwnershipSeen& event) {
 
 // By a look that was begun then, and shows nothing against it.
 void Engine::renew_lease(Instant now, PoolIndex index, Instant began) {
-  Lease& lease = pools_[index].lease;
+  Lease& lease = extras_[index].lease;
   if (!ground_since_ || began < *ground_since_ || !keeps_promise(index)) return;
   if (by_quorum() && lapsed(now, index)) return;
   lease.until = std::max(lease.until, began + lease_time());
@@ -126,8 +95,8 @@ void Engine::renew_lease(Instant now, PoolIndex index, Instant began) {
 
 void Engine::on(Instant now, const BallotDone& event) {
   if (event.pool >= pools_.size()) return;
-  Pool& pool = pools_[event.pool];
-  Lease& lease = pool.lease;
+  PoolMachine& pool = pools_[event.pool];
+  Lease& lease = extra(pool).lease;
   const auto purpose = std::exchange(lease.ballot, Lease::Ballot::none);
   const BallotOutcome& outcome = event.outcome;
   lease.known = outcome.decided;
@@ -155,16 +124,16 @@ void Engine::on(Instant now, const BallotDone& event) {
       return;
   }
   // Who only wants to see what its partner has decided looks again in a while.
-  lease.ballot_at = pool.state == PoolState::elsewhere ? now + kBallotAgain : now;
+  lease.ballot_at = pool.state() == PoolState::elsewhere ? now + kBallotAgain : now;
   take_own(now, event.pool);
 }
 
 // This node's ownership is decided, or was in an earlier life of its agent.
 void Engine::take_own(Instant now, PoolIndex index) {
-  Pool& pool = pools_[index];
-  Lease& lease = pool.lease;
+  PoolMachine& pool = pools_[index];
+  Lease& lease = extra(pool).lease;
   const ccm::OwnershipDecision& known = *lease.known;
-  const bool runs = pool.state == PoolState::serving || (pool.state == PoolState::probing && store_.leased(index));
+  const bool runs = pool.state() == PoolState::serving || (pool.state() == PoolState::probing && store_.leased(index));
   if (!runs || lease.mine || known.value.owner != config_.own_side() || known.value.epoch < store_.wanted(index).epoch)
     return;
   lease.mine = known;
@@ -174,10 +143,10 @@ void Engine::take_own(Instant now, PoolIndex index) {
 }
 
 void Engine::tell_mailbox_trouble(Instant now, PoolIndex index, std::string_view what) {
-  Pool& pool = pools_[index];
-  if (std::exchange(pool.lease.trouble_told, true)) return;
-  const bool claims = pool.state == PoolState::fencing;
-  record(now, Severity::error, "mailbox-lost", index, claims ? pool.decision : 0,
+  PoolMachine& pool = pools_[index];
+  if (std::exchange(extra(pool).lease.trouble_told, true)) return;
+  const bool claims = pool.state() == PoolState::fencing;
+  record(now, Severity::error, "mailbox-lost", index, claims ? pool.decision() : 0,
          fmt::format("{}: too few mailbox disks are available ({}): {}. Run hapair mailbox check, and repair the disks "
                      "or their paths",
                      plan(index).name.view(), what,
@@ -190,10 +159,10 @@ void Engine::tell_mailbox_trouble(Instant now, PoolIndex index, std::string_view
 
 // True where the pool's state changed.
 bool Engine::settle_lease(Instant now, PoolIndex index) {
-  Pool& pool = pools_[index];
-  Lease& lease = pool.lease;
+  PoolMachine& pool = pools_[index];
+  Lease& lease = extra(pool).lease;
   follow_arms(index);
-  if (by_quorum() && may_run_here(index) && lease.looked == Instant()) {
+  if (by_quorum() && pools_[index].may_run() && lease.looked == Instant()) {
     lease.looked = now;
     lease.trouble_told = false;
   }
@@ -204,7 +173,7 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
     lease.learnt = false;
     lease.shows = ClaimSight::none;
   }
-  if (!may_run_here(index)) {
+  if (!pools_[index].may_run()) {
     set_offered(now, index, false, "");
     forget_lease(index);
   }
@@ -218,17 +187,16 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
   }
   offer_lease(now, index);
   tell_absence(now, index);
-  if (lease.awaited && (!store_.leased(index) || now < lease.until)) {
-    lease.awaited = false;
-    take_sequence(now, index, pool.sequence.probe(now));
+  if (pools_[index].awaits_lease() && (!store_.leased(index) || now < lease.until)) {
+    follow(now, index, pool.probe(now));
     return true;
   }
   const auto over = lease_over_at(index);
   const bool claimed = store_.leased(index) && taken_by_partner(index);
   // One that shuts down waits for no lease.
-  const bool leaves = lifecycle_.shutting_down() && inhibitions_.hands_over() && lease.awaited;
+  const bool leaves = lifecycle_.shutting_down() && inhibitions_.hands_over() && pools_[index].awaits_lease();
   if (!claimed && !leaves && (!over || now < *over)) return false;
-  if (pool.state == PoolState::probing && !lease.awaited) return false;
+  if (pool.state() == PoolState::probing && !pools_[index].awaits_lease()) return false;
   const std::uint64_t decision = out_.next_decision();
   const std::string why = why_no_lease(now, index);
   lease.taken = claimed;
@@ -255,11 +223,11 @@ bool Engine::settle_lease(Instant now, PoolIndex index) {
 
 // Nothing of the pool runs here.
 void Engine::forget_lease(PoolIndex index) {
-  Lease& lease = pools_[index].lease;
+  Lease& lease = extras_[index].lease;
   lease.mine.reset();
   lease.looked = Instant();
   lease.shows = ClaimSight::none;
-  lease.awaited = lease.past_unknown = lease.taken = false;
+  lease.past_unknown = lease.taken = false;
   lease.prepared_until.reset();
   const PoolDurable& record = store_.wanted(index);
   if (!record.leased || record.owner == config_.self) return;
@@ -267,7 +235,7 @@ void Engine::forget_lease(PoolIndex index) {
 }
 
 std::string Engine::why_no_lease(Instant now, PoolIndex index) const {
-  const Lease& lease = pools_[index].lease;
+  const Lease& lease = extras_[index].lease;
   if (!ground_.watchdog) return "the local ccmd or its watchdog is unavailable";
   if (!grounded()) return "the watchdog is not being fed as hapaird requested";
   if (by_quorum() && !ground_.problem.empty()) return ground_.problem;
@@ -286,18 +254,18 @@ std::string Engine::why_no_lease(Instant now, PoolIndex index) const {
 
 // When a pool that is served without a lease, beside a partner that is well, should long have had one.
 std::optional<Instant> Engine::absence_at(PoolIndex index) const {
-  const Pool& pool = pools_[index];
-  const bool told = pool.lease.offered || pool.lease.absence_told || pool.lease.trouble_told;
-  if (config_.policy.lease_arbiter == LeaseArbiter::none || told || pool.state != PoolState::serving ||
+  const PoolMachine& pool = pools_[index];
+  const bool told = extra(pool).lease.offered || extra(pool).lease.absence_told || extra(pool).lease.trouble_told;
+  if (config_.policy.lease_arbiter == LeaseArbiter::none || told || pool.state() != PoolState::serving ||
       !partner_.healthy()) {
     return std::nullopt;
   }
-  return std::max({pool.since, partner_.assessment().since, contact_.changed_at(), pool.lease.offer_from}) +
+  return std::max({pool.since(), partner_.assessment().since, contact_.changed_at(), extra(pool).lease.offer_from}) +
          2 * lease_time();
 }
 
 void Engine::tell_absence(Instant now, PoolIndex index) {
-  Lease& lease = pools_[index].lease;
+  Lease& lease = extras_[index].lease;
   if (lease.offered) lease.absence_told = false;
   const auto at = absence_at(index);
   if (!at || now < *at) return;
@@ -323,7 +291,7 @@ void Engine::tell_absence(Instant now, PoolIndex index) {
 
 // By what the mailbox disks say, or the partner itself.
 bool Engine::taken_by_partner(PoolIndex index) const {
-  const Lease& lease = pools_[index].lease;
+  const Lease& lease = extras_[index].lease;
   const Epoch mine = store_.wanted(index).epoch;
   // A disk that fails for good shows nothing any more: then the partner's word is all there is.
   const bool decided = lease.mine ? lease.shows == ClaimSight::decided
@@ -335,11 +303,11 @@ bool Engine::taken_by_partner(PoolIndex index) const {
 
 // When the lease of what runs here is over; of one that this life of the agent never had, since its start.
 std::optional<Instant> Engine::lease_over_at(PoolIndex index) const {
-  const Pool& pool = pools_[index];
-  const bool runs = pool.state == PoolState::serving || pool.state == PoolState::starting ||
-                    (pool.lease.awaited && anything_runs(index));
+  const PoolMachine& pool = pools_[index];
+  const bool runs = pool.state() == PoolState::serving || pool.state() == PoolState::starting ||
+                    (pool.awaits_lease() && pools_[index].anything_runs());
   if (!runs || !store_.leased(index)) return std::nullopt;
-  if (pool.lease.until != Instant()) return pool.lease.until;
+  if (extra(pool).lease.until != Instant()) return extra(pool).lease.until;
   const Instant since_start = lifecycle_.started_at() + lease_time();
   // In time for a stop before the watchdog's.
   return standing_ ? std::min(since_start, *standing_ - config_.policy.lease_stop) : since_start;
@@ -347,7 +315,7 @@ std::optional<Instant> Engine::lease_over_at(PoolIndex index) const {
 
 // By the partner's word, or because its kernel's life is proved to be over.
 void Engine::free_from_lease(PoolIndex index) {
-  Lease& lease = pools_[index].lease;
+  Lease& lease = extras_[index].lease;
   if (!store_.wanted(index).leased || !lease.freeing) return;
   const PartnerPool* partner = partner_.pool(index);
   // Nor has it the pool by now, or is about to; one that has not looked yet what runs there cannot say so.
@@ -359,9 +327,9 @@ void Engine::free_from_lease(PoolIndex index) {
 }
 
 void Engine::offer_lease(Instant now, PoolIndex index) {
-  Pool& pool = pools_[index];
-  Lease& lease = pool.lease;
-  const bool stays = !lifecycle_.shutting_down() || (inhibitions_.hands_over() && pool.state != PoolState::failed);
+  PoolMachine& pool = pools_[index];
+  Lease& lease = extra(pool).lease;
+  const bool stays = !lifecycle_.shutting_down() || (inhibitions_.hands_over() && pool.state() != PoolState::failed);
   if (lease.offered) {
     // After a pause of this node the lease is old, but its renewal has had no chance yet.
     const bool renewing = grounded() && now < std::min(partner_.silence().recovered_at(), lease.until);
@@ -374,10 +342,10 @@ void Engine::offer_lease(Instant now, PoolIndex index) {
     if (!why.empty()) set_offered(now, index, false, why);
     return;
   }
-  const bool fit = pool.state == PoolState::serving && looks_count(index) && stays && partner_may_arm() &&
+  const bool fit = pool.state() == PoolState::serving && looks_count(index) && stays && partner_may_arm() &&
                    now >= lease.offer_from && now - lease.looked < lease_time();
   if (!fit || !ground_.watchdog) {
-    if (!lease.awaited) lease.prepared_until.reset();
+    if (!pools_[index].awaits_lease()) lease.prepared_until.reset();
     ask_for_freedom(index);
     return;
   }
@@ -402,7 +370,7 @@ void Engine::offer_lease(Instant now, PoolIndex index) {
 }
 
 void Engine::set_offered(Instant now, PoolIndex index, bool offered, const std::string& why) {
-  Lease& lease = pools_[index].lease;
+  Lease& lease = extras_[index].lease;
   if (lease.offered == offered) return;
   lease.offered = offered;
   if (offered) {
@@ -426,7 +394,7 @@ void Engine::set_offered(Instant now, PoolIndex index, bool offered, const std::
 }
 
 void Engine::ask_for_freedom(PoolIndex index) {
-  Lease& lease = pools_[index].lease;
+  Lease& lease = extras_[index].lease;
   if (std::exchange(lease.freeing, true)) return;
   lease.unoffered_serial = publisher_.next_serial();  // the publication at the end of this step says so
 }
@@ -435,18 +403,18 @@ void Engine::ask_for_freedom(PoolIndex index) {
 
 // Which ballot the pool needs now.
 Engine::Lease::Ballot Engine::ballot_wanted(PoolIndex index) const {
-  const Pool& pool = pools_[index];
-  const Lease& lease = pool.lease;
+  const PoolMachine& pool = pools_[index];
+  const Lease& lease = extra(pool).lease;
   using Ballot = Lease::Ballot;
   if (!by_mailbox()) return Ballot::none;
-  if (pool.state == PoolState::serving || (pool.state == PoolState::probing && store_.leased(index))) {
+  if (pool.state() == PoolState::serving || (pool.state() == PoolState::probing && store_.leased(index))) {
     if (lease.mine) return Ballot::none;
     if (!lease.learnt || !lease.known) return Ballot::learns;
     // Bound, it proposes nothing: what is not there any more, or another's by now, is what its looks would have shown.
-    return store_.leased(index) || pool.state != PoolState::serving ? Ballot::none : Ballot::decides;
+    return store_.leased(index) || pool.state() != PoolState::serving ? Ballot::none : Ballot::decides;
   }
   // A claim that is only kept until a fence has answered is withdrawn then, and a decision could not be.
-  if (pool.state == PoolState::fencing && expiry_possible(index) && claim_carried(lifecycle_.last_step(), index)) {
+  if (pool.state() == PoolState::fencing && expiry_possible(index) && claim_carried(lifecycle_.last_step(), index)) {
     if (lease.claim_decided) return Ballot::none;
     return lease.learnt && lease.known ? Ballot::claims : Ballot::learns;
   }
@@ -456,14 +424,14 @@ Engine::Lease::Ballot Engine::ballot_wanted(PoolIndex index) const {
 // A claim that is decided stands, also against an owner that was silent for a moment and then stops its pool. So it is
 // withheld until the silence timeout has passed: a false failover costs more than a late one.
 Instant Engine::ballot_at(PoolIndex index, Lease::Ballot wanted) const {
-  const Pool& pool = pools_[index];
-  if (wanted != Lease::Ballot::claims) return pool.lease.ballot_at;
-  const Instant rested = std::max(pool.lease.ballot_at, pool.claimed_at + kClaimRests);
-  return pool.claim_cause == ClaimCause::force ? rested : std::max(rested, partner_.silence_over_at());
+  const PoolMachine& pool = pools_[index];
+  if (wanted != Lease::Ballot::claims) return extra(pool).lease.ballot_at;
+  const Instant rested = std::max(extra(pool).lease.ballot_at, pool.claim().written_at + kClaimRests);
+  return pool.claim().cause == ClaimCause::force ? rested : std::max(rested, partner_.silence_over_at());
 }
 
 void Engine::ask_disks(Instant now, PoolIndex index) {
-  Lease& lease = pools_[index].lease;
+  Lease& lease = extras_[index].lease;
   const Lease::Ballot wanted = lease.ballot == Lease::Ballot::none ? ballot_wanted(index) : Lease::Ballot::none;
   if (wanted != Lease::Ballot::none && now >= ballot_at(index, wanted)) {
     RunBallot run{.pool = index, .proposal = {}};
@@ -479,7 +447,7 @@ void Engine::ask_disks(Instant now, PoolIndex index) {
     lease.learnt = false;
     out_.send(run);
   }
-  if (!lease.mine || !may_run_here(index) || now < lease.look_at) return;
+  if (!lease.mine || !pools_[index].may_run() || now < lease.look_at) return;
   lease.look_at = now + renewal_interval(lease_time());
   prepare_lease(now, index);
   out_.send(LookAtDisks{index});
@@ -487,11 +455,11 @@ void Engine::ask_disks(Instant now, PoolIndex index) {
 
 // The look that is about to begin may be the first of a lease: the watchdog is to be fed to its end before.
 void Engine::prepare_lease(Instant now, PoolIndex index) {
-  Lease& lease = pools_[index].lease;
-  const bool serves = pools_[index].state == PoolState::serving && partner_may_arm() && now >= lease.offer_from &&
+  Lease& lease = extras_[index].lease;
+  const bool serves = pools_[index].state() == PoolState::serving && partner_may_arm() && now >= lease.offer_from &&
                       now - lease.looked < lease_time();
   // By quorum a pool that awaits one has it already, or the partner's word starts it.
-  const bool prepares = ground_.watchdog && (serves || (lease.awaited && !by_quorum()));
+  const bool prepares = ground_.watchdog && (serves || (pools_[index].awaits_lease() && !by_quorum()));
   if (prepares) lease.prepared_until = now + lease_time() + config_.policy.lease_stop;
 }
 
@@ -500,9 +468,9 @@ void Engine::prepare_lease(Instant now, PoolIndex index) {
 void Engine::feed() {
   std::optional<Instant> least;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const Lease& lease = pools_[i].lease;
-    if (!may_run_here(i)) continue;
-    const bool only_awaited = lease.awaited && !anything_runs(i);
+    const Lease& lease = extras_[i].lease;
+    if (!pools_[i].may_run()) continue;
+    const bool only_awaited = pools_[i].awaits_lease() && !pools_[i].anything_runs();
     std::optional<Instant> until;
     if (only_awaited || (!store_.leased(i) && !lease.past_unknown)) {
       until = lease.prepared_until;
@@ -524,13 +492,13 @@ std::optional<Instant> Engine::lease_due(PoolIndex index) const {
   const auto consider = [&](std::optional<Instant> at) {
     if (at && *at > lifecycle_.last_step() && (!due || *at < *due)) due = at;
   };
-  const Pool& pool = pools_[index];
-  const Lease& lease = pool.lease;
+  const PoolMachine& pool = pools_[index];
+  const Lease& lease = extra(pool).lease;
   const Lease::Ballot wanted = lease.ballot == Lease::Ballot::none ? ballot_wanted(index) : Lease::Ballot::none;
   if (wanted != Lease::Ballot::none) consider(ballot_at(index, wanted));
-  if (lease.mine && may_run_here(index)) consider(lease.look_at);
+  if (lease.mine && pools_[index].may_run()) consider(lease.look_at);
   if (by_quorum()) consider(quorum_look_at_);
-  if (looks_count(index) && may_run_here(index) && !lease.trouble_told) consider(lease.looked + lease_time() / 2);
+  if (looks_count(index) && pools_[index].may_run() && !lease.trouble_told) consider(lease.looked + lease_time() / 2);
   if (lease.offered) consider(lease.until - lease_time() / 2);
   if (looks_count(index) && !lease.offered) consider(lease.offer_from);
   consider(no_vigil_at(index));
@@ -544,7 +512,8 @@ std::optional<Instant> Engine::lease_due(PoolIndex index) const {
 bool Engine::leaves_bound(Instant now) const {
   if (now >= lifecycle_.shutdown_at() + kLeaveBound || !partner_.responds()) return false;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (store_.leased(i) && may_run_here(i) && (!inhibitions_.hands_over() || pools_[i].state == PoolState::failed))
+    if (store_.leased(i) && pools_[i].may_run() &&
+        (!inhibitions_.hands_over() || pools_[i].state() == PoolState::failed))
       return true;
   }
   return false;
@@ -553,7 +522,8 @@ bool Engine::leaves_bound(Instant now) const {
 void Engine::tell_left_bound(Instant now) {
   if (!lifecycle_.shutting_down() || told_left_bound_ || leaves_bound(now) || !told_feed_ || !told_feed_->until) return;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (!store_.leased(i) || !may_run_here(i) || (inhibitions_.hands_over() && pools_[i].state != PoolState::failed))
+    if (!store_.leased(i) || !pools_[i].may_run() ||
+        (inhibitions_.hands_over() && pools_[i].state() != PoolState::failed))
       continue;
     told_left_bound_ = true;
     record(now, Severity::error, "left-under-lease", i, 0,

@@ -17,14 +17,4 @@ using heartbeat::Verdict;
 
 void Engine::on(Instant /*now*/, const PartnerHeard& event) { partner_.on_heard(event.heard, event.channel); }
 
-// By which way the word came that moves a pool; a permit says so itself.
-void Engine::tell_channel(Instant now, PoolIndex index, const Transition& row) {
-  const bool word = row.event == PoolEvent::partner_wants || row.event == PoolEvent::partner_vetoes ||
-                    row.event == PoolEvent::partner_holds || row.event == PoolEvent::superseded;
-  if (partner_.status().channel().empty() || !word) return;
-  record(now, Severity::info, "over-disk", index, pools_[index].decision,
-         fmt::format("{}: reported by {} through {}", plan(index).name.view(), config_.partner.view(),
-                     partner_.status().channel()));
-}
-
 }  // namespace hapair::agent

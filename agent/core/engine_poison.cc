@@ -21,7 +21,7 @@ void Engine::on(Instant now, const Poisoned& event) {
   poison_decision_ = out_.new_decision();
   poison_failed_ = false;
   partner_.forget_status();
-  for (Pool& pool : pools_) pool.stopped_again = false;
+  for (PoolMachine& pool : pools_) extra(pool).stopped_again = false;
   record(now, Severity::error, "poisoned", std::nullopt, poison_decision_,
          fmt::format("{} ordered this node to stop all pools (poison order {}). Starting a pool here again requires a "
                      "new permit. Run hapair why on {}",
@@ -45,29 +45,27 @@ void Engine::on(Instant now, const PoisonOver& event) {
 void Engine::obey_poison(Instant now) {
   if (!poisoned()) return;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    Pool& pool = pools_[i];
+    PoolMachine& pool = pools_[i];
     if (store_.wanted(i).held) store_.edit(i).held = false;
     // Whoever takes a pool on this node's word is bound by no lease of it that this node could wait for.
     store_.disarm(i);
-    if (pool.state == PoolState::stopping && pool.stop_cause != StopCause::superseded) {
-      pool.stop_cause = StopCause::poison;
-    }
+    pool.stop_for_poison();
     // It is left as it was found, or waits for a lease: it is looked at anew, and what runs of it is stopped.
-    if (pool.state == PoolState::probing && (pool.held_back || pool.lease.awaited)) {
-      pool.held_back = pool.lease.awaited = false;
-      take_sequence(now, i, pool.sequence.probe(now));
+    if (pool.state() == PoolState::probing && (pool.held_back() || pool.awaits_lease())) {
+      follow(now, i, pool.probe(now));
     }
-    if (pool.state == PoolState::failed && std::exchange(pool.stopped_again, true)) continue;
+    if (pool.state() == PoolState::failed && std::exchange(extra(pool).stopped_again, true)) continue;
     fire(now, i, PoolEvent::poisoned, poison_decision_);
   }
-  const bool claims = std::ranges::any_of(pools_, [](const Pool& pool) { return pool.state == PoolState::fencing; });
+  const bool claims =
+      std::ranges::any_of(pools_, [](const PoolMachine& pool) { return pool.state() == PoolState::fencing; });
   if (!claims && fence_.abandon()) out_.send(AbandonFence{});
   answer_poison(now);
 }
 
 // By the state of the pool, by what is on disk, and by what is on its way there.
 bool Engine::holds_nothing_here(PoolIndex index) const {
-  switch (pools_[index].state) {
+  switch (pools_[index].state()) {
     case PoolState::unsettled:
     case PoolState::elsewhere:
       break;
@@ -95,9 +93,9 @@ std::string Engine::poison_fails() const {
   if (!store_.unlisted_pool().empty())
     return fmt::format("{} was started here, but is no longer in the configuration", store_.unlisted_pool().view());
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const Pool& pool = pools_[i];
-    if (pool.state != PoolState::failed || !pool.stopped_again) continue;
-    const std::string failure = pool.sequence.failure();
+    const PoolMachine& pool = pools_[i];
+    if (pool.state() != PoolState::failed || !extra(pool).stopped_again) continue;
+    const std::string failure = pool.sequence().failure();
     return fmt::format("{} failed to stop{}", plan(i).name.view(), failure.empty() ? "" : ": " + failure);
   }
   return {};

@@ -9,9 +9,9 @@ namespace hapair::agent {
 std::string Engine::under_way() const {
   if (fence_.in_flight()) return fmt::format("{} is being fenced", config_.partner.view());
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const Pool& pool = pools_[i];
-    if (pool.state == PoolState::fencing && pool.fence_over) continue;  // the devices may need a correction
-    switch (pool.state) {
+    const PoolMachine& pool = pools_[i];
+    if (pool.state() == PoolState::fencing && pool.claim().fence_failed) continue;  // the devices may need a correction
+    switch (pool.state()) {
       case PoolState::requesting:
       case PoolState::claiming:
       case PoolState::fencing:
@@ -19,7 +19,7 @@ std::string Engine::under_way() const {
       case PoolState::starting:
       case PoolState::stopping:
       case PoolState::releasing:
-        return fmt::format("{} is {}", plan(i).name.view(), text_of(pool.state));
+        return fmt::format("{} is {}", plan(i).name.view(), text_of(pool.state()));
       case PoolState::probing:
       case PoolState::unsettled:
       case PoolState::asking:
@@ -29,7 +29,7 @@ std::string Engine::under_way() const {
       case PoolState::failed:
         break;
     }
-    if (pool.move) return fmt::format("{} is about to be moved", plan(i).name.view());
+    if (extra(pool).move) return fmt::format("{} is about to be moved", plan(i).name.view());
   }
   return "";
 }
@@ -41,9 +41,10 @@ void Engine::take_policy(Instant now, const EngineConfig& next, bool anew) {
   config_.policy = next.policy;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     config_.pools[i] = next.pools[i];
-    pools_[i].sequence.take_times(now, next.pools[i].resources);
-    if (!anew || pools_[i].disk_refused) continue;
-    pools_[i].takeover_refused = pools_[i].giveback_refused = false;
+    pools_[i].take_times(now);
+    if (!anew || pools_[i].disk_refused()) continue;
+    pools_[i].allow_takeover();
+    extras_[i].giveback_refused = false;
   }
 }
 

@@ -27,8 +27,8 @@ void Engine::on(Instant now, const QuorumSeen& event) {
   tell_standby_quorum(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (keeps_vigil(i)) keep_vigil(now, i, look);
-    Lease& lease = pools_[i].lease;
-    if (!look.quorate || !may_run_here(i) || look.began <= lease.looked) continue;
+    Lease& lease = extras_[i].lease;
+    if (!look.quorate || !pools_[i].may_run() || look.began <= lease.looked) continue;
     lease.looked = look.began;
     renew_lease(now, i, look.began);
     if (!lease.trouble_told || now - lease.looked >= lease_time() / 2) continue;
@@ -43,18 +43,18 @@ void Engine::on(Instant now, const QuorumSeen& event) {
 
 // What looks show is of this pool, as it stands here.
 bool Engine::looks_count(PoolIndex index) const {
-  return by_quorum() ? may_run_here(index) : pools_[index].lease.mine.has_value();
+  return by_quorum() ? pools_[index].may_run() : extras_[index].lease.mine.has_value();
 }
 
 // The partner may count its last lease as over, and nothing would show a later one that it has taken the pool since.
 bool Engine::lapsed(Instant now, PoolIndex index) const {
   if (!store_.leased(index)) return false;
-  const Lease& lease = pools_[index].lease;
+  const Lease& lease = extras_[index].lease;
   if (lease.until != Instant()) return now >= lease.until;
   // Of an earlier life of this agent. What the watchdog is fed to is the least of all leases of what ran then: of a
   // pool that was stopped because its own was over it says nothing.
-  const bool found = pools_[index].state != PoolState::probing || lease.awaited;
-  if (!found || !anything_runs(index)) return true;
+  const bool found = pools_[index].state() != PoolState::probing || pools_[index].awaits_lease();
+  if (!found || !pools_[index].anything_runs()) return true;
   return !standing_ || now >= *standing_ - config_.policy.lease_stop;
 }
 
@@ -87,9 +87,9 @@ std::string Engine::why_no_quorum_lease(Instant now, PoolIndex index) const {
 }
 
 void Engine::tell_quorum_trouble(Instant now, PoolIndex index, const std::string& why) {
-  Pool& pool = pools_[index];
-  if (std::exchange(pool.lease.trouble_told, true)) return;
-  const bool claims = pool.state == PoolState::fencing;
+  PoolMachine& pool = pools_[index];
+  if (std::exchange(extra(pool).lease.trouble_told, true)) return;
+  const bool claims = pool.state() == PoolState::fencing;
   const bool outvoted =
       ground_.problem.empty() && quorum_look_ && !quorum_look_->quorate && now - quorum_look_->began < lease_time() / 2;
   const std::string what =
@@ -102,7 +102,7 @@ void Engine::tell_quorum_trouble(Instant now, PoolIndex index, const std::string
           ? "leases and fencing of a silent node are unavailable, so a takeover after a node failure needs a reboot or "
             "an operator"
           : "leases are unavailable, so a takeover after a node failure needs fencing, a reboot or manual confirmation";
-  record(now, Severity::error, "quorum-lost", index, claims ? pool.decision : 0,
+  record(now, Severity::error, "quorum-lost", index, claims ? pool.decision() : 0,
          fmt::format("{}: {}: {}. Run corosync-quorumtool -s, and repair Corosync or its links to the other nodes and "
                      "the quorum device",
                      plan(index).name.view(), why, what));
@@ -112,11 +112,11 @@ void Engine::tell_quorum_trouble(Instant now, PoolIndex index, const std::string
 void Engine::tell_standby_quorum(Instant now) {
   bool armed = false;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (may_run_here(i)) {
+    if (pools_[i].may_run()) {
       standby_told_ = false;  // it is told of what runs
       return;
     }
-    armed = armed || (pools_[i].state == PoolState::elsewhere && (config_.policy.fences || expiry_possible(i)));
+    armed = armed || (pools_[i].state() == PoolState::elsewhere && (config_.policy.fences || expiry_possible(i)));
   }
   if (quorum_look_->quorate) {
     if (!std::exchange(standby_told_, false)) return;
@@ -143,9 +143,9 @@ bool Engine::partner_in_ring() const {
 // a true verdict comes before speed. Where Corosync does not answer here, or grants no leases, there is no arbiter to
 // wait for; that nothing is known of it yet, as in an agent that has just started, is neither.
 bool Engine::quorum_withholds(Instant now, PoolIndex index) const {
-  const Pool& pool = pools_[index];
-  const bool own_judgement = pool.claim_cause == ClaimCause::verdict || pool.claim_cause == ClaimCause::request;
-  if (!by_quorum() || !ground_.problem.empty() || !config_.policy.fences || pool.state != PoolState::fencing ||
+  const PoolMachine& pool = pools_[index];
+  const bool own_judgement = pool.claim().cause == ClaimCause::verdict || pool.claim().cause == ClaimCause::request;
+  if (!by_quorum() || !ground_.problem.empty() || !config_.policy.fences || pool.state() != PoolState::fencing ||
       !own_judgement || partner_.verdict() != heartbeat::Verdict::unreachable) {
     return false;
   }
@@ -165,13 +165,13 @@ bool Engine::waits_for_quorum(Instant now, PoolIndex index) const {
 }
 
 bool Engine::keeps_vigil(PoolIndex index) const {
-  return by_quorum() && pools_[index].state == PoolState::fencing && store_.durable(index).claim.value() != 0 &&
+  return by_quorum() && pools_[index].state() == PoolState::fencing && store_.durable(index).claim.value() != 0 &&
          expiry_possible(index);
 }
 
 void Engine::keep_vigil(Instant now, PoolIndex index, const QuorumLook& look) {
-  Pool& pool = pools_[index];
-  std::optional<QuorumVigil>& vigil = pool.lease.vigil;
+  PoolMachine& pool = pools_[index];
+  std::optional<QuorumVigil>& vigil = extra(pool).lease.vigil;
   const std::string_view partner = config_.partner.view();
   const bool alone = look.quorate && !look.partner_member;
   if (vigil && alone && look.standing == vigil->standing && look.slack <= vigil->slack) {
@@ -180,7 +180,7 @@ void Engine::keep_vigil(Instant now, PoolIndex index, const QuorumLook& look) {
   }
   if (vigil) {
     vigil.reset();
-    record(now, Severity::notice, "vigil-broken", index, pool.decision,
+    record(now, Severity::notice, "vigil-broken", index, pool.decision(),
            fmt::format("{}: restarting the wait for {}'s lease to expire: {}", plan(index).name.view(), partner,
                        !look.quorate         ? std::string("this node has no quorum")
                        : look.partner_member ? fmt::format("{} is a member of Corosync ring {}", partner, look.ring)
@@ -189,10 +189,10 @@ void Engine::keep_vigil(Instant now, PoolIndex index, const QuorumLook& look) {
   if (!alone) return;  // as long as Corosync has not missed the partner too
   vigil = QuorumVigil{
       .since = now, .standing = look.standing, .slack = look.slack, .ring = look.ring, .newest = look.began};
-  pool.lease.trouble_told = false;
+  extra(pool).lease.trouble_told = false;
   const Duration wait = vigil_wait(look.slack, store_.durable(index).lease_over);
   record(
-      now, Severity::notice, "vigil", index, pool.decision,
+      now, Severity::notice, "vigil", index, pool.decision(),
       fmt::format(
           "{}: this node has quorum without {} (Corosync ring {}); if that lasts, its lease expires within {:.0f} ms",
           plan(index).name.view(), partner, look.ring, ms_of(wait)),
@@ -200,13 +200,13 @@ void Engine::keep_vigil(Instant now, PoolIndex index, const QuorumLook& look) {
 }
 
 void Engine::tell_no_vigil(Instant now, PoolIndex index) {
-  Pool& pool = pools_[index];
+  PoolMachine& pool = pools_[index];
   if (!quorum_look_ || !quorum_look_->partner_member || now - quorum_look_->began >= lease_time()) {
     return tell_quorum_trouble(now, index, no_quorum_text(now));
   }
-  if (std::exchange(pool.lease.trouble_told, true)) return;
+  if (std::exchange(extra(pool).lease.trouble_told, true)) return;
   const std::string_view partner = config_.partner.view();
-  record(now, Severity::warning, "partner-in-ring", index, pool.decision,
+  record(now, Severity::warning, "partner-in-ring", index, pool.decision(),
          fmt::format("{}: {} is {}, but is a member of Corosync ring {}: {}it can renew its lease until it leaves the "
                      "ring. Check the rails, and hapaird and ccmd on that node{}",
                      plan(index).name.view(), partner, heartbeat::text_of(partner_.verdict()), quorum_look_->ring,
@@ -218,15 +218,15 @@ void Engine::tell_no_vigil(Instant now, PoolIndex index) {
 
 // When a claim whose proof is a vigil should long have had one.
 std::optional<Instant> Engine::no_vigil_at(PoolIndex index) const {
-  if (!waits_for_quorum(lifecycle_.last_step(), index) || pools_[index].lease.vigil ||
-      pools_[index].lease.trouble_told) {
+  if (!waits_for_quorum(lifecycle_.last_step(), index) || extras_[index].lease.vigil ||
+      extras_[index].lease.trouble_told) {
     return std::nullopt;
   }
-  return pools_[index].claimed_at + lease_time();
+  return pools_[index].claim().written_at + lease_time();
 }
 
 std::optional<Instant> Engine::vigil_over(PoolIndex index) const {
-  const auto& vigil = pools_[index].lease.vigil;
+  const auto& vigil = extras_[index].lease.vigil;
   if (!vigil || !keeps_vigil(index)) return std::nullopt;
   return vigil->since + vigil_wait(vigil->slack, store_.durable(index).lease_over);
 }
@@ -237,7 +237,7 @@ std::optional<Instant> Engine::vigil_over(PoolIndex index) const {
 std::optional<Duration> Engine::quorum_pace(Instant now) const {
   if (!by_quorum()) return std::nullopt;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (may_run_here(i) || may_arm(i) || waits_for_quorum(now, i)) {
+    if (pools_[i].may_run() || may_arm(i) || waits_for_quorum(now, i)) {
       return look_pace();
     }
   }
@@ -254,7 +254,7 @@ void Engine::ask_quorum(Instant now) {
   if (now < quorum_look_at_) return;
   quorum_look_at_ = now + *pace;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (may_run_here(i)) prepare_lease(now, i);
+    if (pools_[i].may_run()) prepare_lease(now, i);
     // The last look of a vigil.
     if (const auto over = vigil_over(i); over && *over > now) quorum_look_at_ = std::min(quorum_look_at_, *over);
   }

@@ -14,28 +14,30 @@ void Engine::on(Instant /*now*/, const PartnerSeen& event) { partner_.on_sightin
 
 bool Engine::wants_sighting() const {
   if (partner_.proven_down()) return true;
-  return std::ranges::any_of(
-      pools_, [](const Pool& pool) { return pool.state == PoolState::claiming || pool.state == PoolState::fencing; });
+  return std::ranges::any_of(pools_, [](const PoolMachine& pool) {
+    return pool.state() == PoolState::claiming || pool.state() == PoolState::fencing;
+  });
 }
 
 bool Engine::look_for_reboot(Instant now, PoolIndex index) {
-  Pool& pool = pools_[index];
+  PoolMachine& pool = pools_[index];
   const bool boots = partner_.verdict() == Verdict::rebooted || partner_.verdict() == Verdict::panicked;
-  if (boots && !pool.takeover_refused && ownership_.partner_rebooted(index) &&
+  if (boots && !pool.takeover_refused() && ownership_.partner_rebooted(index) &&
       fire(now, index, PoolEvent::partner_rebooted, partner_.decision())) {
     return true;
   }
   const bool claimed =
-      (pool.state == PoolState::claiming && pool.awaits_generation == 0) || pool.state == PoolState::fencing;
+      (pool.state() == PoolState::claiming && !pool.awaits_write()) || pool.state() == PoolState::fencing;
   if (!claimed) return false;
   if (partner_.sighting() &&
-      TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *partner_.sighting(), pool.claimed_at) &&
-      fire(now, index, PoolEvent::reboot_proved, pool.decision)) {
+      TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *partner_.sighting(),
+                                  pool.claim().written_at) &&
+      fire(now, index, PoolEvent::reboot_proved, pool.decision())) {
     return true;
   }
   // Not by a reboot, or not seen any more before its next page: then it takes a fence.
-  return pool.state == PoolState::claiming && !ownership_.reboot_awaited(index) && claim_carried(now, index) &&
-         fire(now, index, PoolEvent::durable, pool.decision);
+  return pool.state() == PoolState::claiming && !ownership_.reboot_awaited(index) && claim_carried(now, index) &&
+         fire(now, index, PoolEvent::durable, pool.decision());
 }
 
 }  // namespace hapair::agent

@@ -41,92 +41,6 @@ void Engine::record(Instant now, Severity severity, std::string kind, std::optio
   pool ? out_.log(now, *pool, decision, rendered) : out_.log(now, decision, rendered);
 }
 
-void Engine::record_transition(Instant now, PoolIndex index, const Transition& row) {
-  const Pool& pool = pools_[index];
-  const bool bad = row.to == PoolState::failed || row.event == PoolEvent::superseded ||
-                   row.event == PoolEvent::fence_given_up || row.event == PoolEvent::resource_lost ||
-                   row.event == PoolEvent::start_failed;
-  std::string text =
-      fmt::format("{}: {} -> {}: {}", plan(index).name.view(), text_of(row.from), text_of(row.to), row.sentence);
-  const bool by_resource = row.event == PoolEvent::start_failed || row.event == PoolEvent::stop_failed ||
-                           row.event == PoolEvent::resource_lost;
-  if (by_resource) text += fmt::format(" ({})", pool.sequence.failure());
-  const Severity severity = bad                                      ? Severity::error
-                            : row.event == PoolEvent::partner_vetoes ? Severity::warning
-                                                                     : Severity::notice;
-  record(now, severity, "pool-state", index, pool.decision, std::move(text),
-         {{"from", std::string(text_of(row.from))},
-          {"to", std::string(text_of(row.to))},
-          {"event", std::string(text_of(row.event))},
-          {"epoch", std::to_string(store_.wanted(index).epoch.value())}});
-}
-
-void Engine::record_notes(Instant now, PoolIndex index, const PoolSequence::Output& output) {
-  for (const ResourceNote& note : output.notes) {
-    const ResourcePlan& resource = plan(index).resources[note.resource];
-    const std::string what = fmt::format("{}/{}", plan(index).name.view(), resource.name);
-    const std::string took = fmt::format("{:.3f}", ms_of(note.result.took));
-    std::string kind;
-    std::string text;
-    Severity severity = Severity::info;
-    switch (note.kind) {
-      case ResourceNote::Kind::started:
-        kind = "resource-started";
-        text = fmt::format("{} started in {:.0f} ms", what, ms_of(note.result.took));
-        break;
-      case ResourceNote::Kind::recovered:
-        kind = "resource-recovered";
-        text = fmt::format("{} restarted in {:.0f} ms", what, ms_of(note.result.took));
-        severity = Severity::notice;
-        break;
-      case ResourceNote::Kind::stopped:
-        kind = "resource-stopped";
-        text = fmt::format("{} stopped in {:.0f} ms", what, ms_of(note.result.took));
-        break;
-      case ResourceNote::Kind::probed:
-        kind = "resource-probed";
-        text = fmt::format("{} probed: {}{}{}", what, text_of(note.result.outcome),
-                           note.result.reason.empty() ? "" : ": ", note.result.reason);
-        break;
-      case ResourceNote::Kind::failed:
-        kind = "resource-failed";
-        text = fmt::format("{}: {} {}{}{}", what, text_of(note.action), text_of(note.result.outcome),
-                           note.result.reason.empty() ? "" : ": ", note.result.reason);
-        severity = Severity::error;
-        break;
-      case ResourceNote::Kind::restarting:
-        kind = "resource-restarting";
-        text = fmt::format("{} is not running ({}{}{}); restarting it and its dependents, attempt {} of {}", what,
-                           text_of(note.result.outcome), note.result.reason.empty() ? "" : ": ", note.result.reason,
-                           pools_[index].sequence.status(note.resource).restarts_used, resource.restarts);
-        severity = Severity::warning;
-        break;
-      case ResourceNote::Kind::ignored:
-        kind = "resource-failure-ignored";
-        text = fmt::format("{} is not running ({}); ignored because on_failure is ignore", what,
-                           text_of(note.result.outcome));
-        severity = Severity::warning;
-        break;
-    }
-    record(now, severity, std::move(kind), index, pools_[index].decision, std::move(text),
-           {{"resource", resource.name},
-            {"action", std::string(text_of(note.action))},
-            {"took_ms", took},
-            {"outcome", std::string(text_of(note.result.outcome))}});
-  }
-}
-
-void Engine::record_serving(Instant now, PoolIndex index) {
-  const Pool& pool = pools_[index];
-  const std::string took = fmt::format("{:.3f}", ms_of(now - pool.decided_at));
-  const bool held = pool.permit->kind() == PermitKind::held;
-  record(now, Severity::notice, "pool-serving", index, pool.decision,
-         fmt::format("{} is served here at epoch {} (permit {}){}", plan(index).name.view(),
-                     store_.wanted(index).epoch.value(), text_of(pool.permit->kind()),
-                     held ? "" : fmt::format(", {:.0f} ms after the decision", ms_of(now - pool.decided_at))),
-         {{"permit", std::string(text_of(pool.permit->kind()))}, {"took_ms", took}});
-}
-
 void Engine::on(Instant now, const LocalStrained& event) {
   const heartbeat::Strain& strain = event.strain;
   strain_ = strain.factor;
@@ -147,12 +61,13 @@ std::string Engine::implication() const {
   const EnginePolicy& policy = config_.policy;
   if (policy.cluster_decides) return "Pacemaker decides on any action";
   // A claim under way is of a pool that is served there too; this verdict may withdraw it.
-  const bool settled = std::ranges::any_of(pools_, [](const Pool& p) {
-    return p.state == PoolState::elsewhere || p.state == PoolState::claiming || p.state == PoolState::fencing;
+  const bool settled = std::ranges::any_of(pools_, [](const PoolMachine& p) {
+    return p.state() == PoolState::elsewhere || p.state() == PoolState::claiming || p.state() == PoolState::fencing;
   });
   const bool eligible =
-      std::ranges::any_of(pools_, [](const Pool& p) { return takes_by_itself(p.state) && !p.failed_here; });
-  const bool barred = !eligible && std::ranges::any_of(pools_, [](const Pool& p) { return takes_by_itself(p.state); });
+      std::ranges::any_of(pools_, [](const PoolMachine& p) { return takes_by_itself(p.state()) && !p.failed_here(); });
+  const bool barred =
+      !eligible && std::ranges::any_of(pools_, [](const PoolMachine& p) { return takes_by_itself(p.state()); });
   const auto after = [](Duration bound) {
     return bound.count() == 0 ? std::string("immediately") : fmt::format("if this lasts {:.0f} ms", ms_of(bound));
   };
@@ -191,7 +106,7 @@ std::string Engine::implication() const {
                          automatic.empty() ? after(policy.ccm_silent) : "only manually");
     case Verdict::panicked:
     case Verdict::rebooted:
-      if (std::ranges::any_of(pools_, [](const Pool& p) { return p.state == PoolState::elsewhere; }) &&
+      if (std::ranges::any_of(pools_, [](const PoolMachine& p) { return p.state() == PoolState::elsewhere; }) &&
           automatic.empty() && ownership_.any_rebooted()) {
         return "it rebooted or panicked; takeover starts after its next status update, without fencing";
       }
@@ -241,7 +156,7 @@ PublishedView Engine::published(Instant now) const {
   view.fence_timing = fence_timing(config_.policy);
   view.mailbox = config_.policy.lease_arbiter != LeaseArbiter::none ? ground_.mailbox : 0;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const Pool& pool = pools_[i];
+    const PoolMachine& pool = pools_[i];
     const PoolDurable& record = store_.durable(i);
     PublishedPool entry;
     entry.name = plan(i).name;
@@ -250,17 +165,17 @@ PublishedView Engine::published(Instant now) const {
     entry.owner = record.owner == config_.self      ? PoolOwner::publisher
                   : record.owner == config_.partner ? PoolOwner::reader
                                                     : PoolOwner::nobody;
-    entry.state = pool.state;
+    entry.state = pool.state();
     // An offer is withdrawn the moment this node asks for the pool itself.
-    entry.released = record.released && pool.state == PoolState::released;
-    entry.request = pool.state == PoolState::requesting
-                        ? (pool.requests_now ? PoolRequest::hand_over_now : PoolRequest::hand_over)
-                    : pool.state == PoolState::asking ? PoolRequest::answer
-                                                      : PoolRequest::none;
-    entry.failed_here = pool.failed_here;
-    entry.vetoes = pool.vetoes_request;
-    entry.leased = pool.lease.offered && record.leased && store_.wanted(i).leased;
-    entry.unleased = store_.leased(i) && pool.lease.freeing;
+    entry.released = record.released && pool.state() == PoolState::released;
+    entry.request = pool.state() == PoolState::requesting
+                        ? (pool.overrides_vetoes() ? PoolRequest::hand_over_now : PoolRequest::hand_over)
+                    : pool.state() == PoolState::asking ? PoolRequest::answer
+                                                        : PoolRequest::none;
+    entry.failed_here = pool.failed_here();
+    entry.vetoes = extra(pool).vetoes_request;
+    entry.leased = extra(pool).lease.offered && record.leased && store_.wanted(i).leased;
+    entry.unleased = store_.leased(i) && extra(pool).lease.freeing;
     // Until a record that is not is on disk.
     entry.armed = store_.in_any_version(i, [](const PoolDurable& each) { return each.armed.value() != 0; });
     view.pools.push_back(entry);
@@ -270,7 +185,7 @@ PublishedView Engine::published(Instant now) const {
 
 void Engine::set_phase() {
   const auto any = [this](auto condition) { return std::ranges::any_of(pools_, condition); };
-  const auto in = [](PoolState state) { return [state](const Pool& p) { return p.state == state; }; };
+  const auto in = [](PoolState state) { return [state](const PoolMachine& p) { return p.state() == state; }; };
   ccm::BootPhase phase = ccm::BootPhase::unknown;
   if (lifecycle_.shutting_down() && inhibitions_.hands_over()) {
     phase = ccm::BootPhase::storage_stopping;
@@ -290,17 +205,17 @@ NodeState Engine::node_state() const {
   if (inhibitions_.in_maintenance()) return NodeState::maintenance;
   const auto any = [this](auto condition) {
     for (PoolIndex i = 0; i < pools_.size(); ++i) {
-      if (condition(i, pools_[i].state)) return true;
+      if (condition(i, pools_[i].state())) return true;
     }
     return false;
   };
-  if (any([this](PoolIndex i, PoolState s) { return s == PoolState::failed || pools_[i].failed_here; })) {
+  if (any([this](PoolIndex i, PoolState s) { return s == PoolState::failed || pools_[i].failed_here(); })) {
     return NodeState::failed;
   }
   const bool blind = partner_.verdict() == Verdict::unreachable || partner_.verdict() == Verdict::unknown ||
                      partner_.verdict() == Verdict::unproven || partner_.verdict() == Verdict::interconnect_lost;
   const bool by_cluster = config_.policy.cluster_decides;
-  if (any([&](PoolIndex i, PoolState s) { return s == PoolState::unsettled && (!by_cluster || pools_[i].ordered); })) {
+  if (any([&](PoolIndex i, PoolState s) { return s == PoolState::unsettled && (!by_cluster || extras_[i].ordered); })) {
     return blind && partner_.verdict() != Verdict::unknown ? NodeState::isolated : NodeState::joining;
   }
   if (any([this](PoolIndex i, PoolState s) {
@@ -333,14 +248,15 @@ NodeState Engine::node_state() const {
 // A node that serves nothing because it cannot prove that its partner does not tells that once, not only in its status.
 void Engine::tell_what_is_waited_for(Instant now) {
   if (config_.policy.cluster_decides) return;
-  const bool unsettled = std::ranges::any_of(pools_, [](const Pool& p) { return p.state == PoolState::unsettled; });
+  const bool unsettled =
+      std::ranges::any_of(pools_, [](const PoolMachine& p) { return p.state() == PoolState::unsettled; });
   const bool waits = unsettled && node_state() == NodeState::isolated;
   if (!unsettled) told_to_wait_ = false;
   if (!waits || told_to_wait_) return;
   told_to_wait_ = true;
   std::string names;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (pools_[i].state == PoolState::unsettled) names += (names.empty() ? "" : ", ") + plan(i).name.text();
+    if (pools_[i].state() == PoolState::unsettled) names += (names.empty() ? "" : ", ") + plan(i).name.text();
   }
   record(now, Severity::warning, "waits-for-partner", std::nullopt, partner_.decision(),
          fmt::format("{}: not started, because there is no proof that {} is not serving it: {}", names,
@@ -366,11 +282,11 @@ NodeReason Engine::node_reason() const {
             "when the work is done, run: hapair maintenance off"};
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const Pool& pool = pools_[i];
-    if (pool.state != PoolState::failed && !pool.failed_here) continue;
-    const std::string failure = pool.sequence.failure();
+    const PoolMachine& pool = pools_[i];
+    if (pool.state() != PoolState::failed && !pool.failed_here()) continue;
+    const std::string failure = pool.sequence().failure();
     return {fmt::format("{} failed here{} and is now in state {}: {}", plan(i).name.view(),
-                        failure.empty() ? "" : " (" + failure + ")", text_of(pool.state), pool_report(i).reason),
+                        failure.empty() ? "" : " (" + failure + ")", text_of(pool.state()), pool_report(i).reason),
             config_.policy.cluster_decides
                 ? std::string("repair the cause, then clear the failure so that the cluster can use this node again "
                               "(crm or pcs resource cleanup)")
@@ -378,14 +294,16 @@ NodeReason Engine::node_reason() const {
   }
   if (const NodeReason waits = cluster_reason(); config_.policy.cluster_decides) return waits;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const bool claims = pools_[i].state == PoolState::claiming || pools_[i].state == PoolState::fencing;
-    const bool retried = fence_.failing() && holds(Guard::automatic_may_take, i) && !expiry_possible(i);
-    if (retried && (claims || pools_[i].takeover_refused) && !pools_[i].disk_refused) {
+    const bool claims = pools_[i].state() == PoolState::claiming || pools_[i].state() == PoolState::fencing;
+    const bool retried = fence_.failing() &&
+                         pools_[i].holds(Guard::automatic_may_take, facts(lifecycle_.last_step(), i)) &&
+                         !expiry_possible(i);
+    if (retried && (claims || pools_[i].takeover_refused()) && !pools_[i].disk_refused()) {
       return {fmt::format("{} is not taken over: fencing was not confirmed", plan(i).name.view()),
               "repair the fence device (hapair fence test); fencing is retried automatically" + way_without_a_fence()};
     }
-    if (!pools_[i].takeover_refused) continue;
-    return {fmt::format("{} is not taken over: {}", plan(i).name.view(), pools_[i].reason),
+    if (!pools_[i].takeover_refused()) continue;
+    return {fmt::format("{} is not taken over: {}", plan(i).name.view(), pools_[i].reason()),
             takes_a_witness(i) ? "repair the cause (see hapair why), or " + way_to_take(i)
                                : "repair the cause (see hapair why), then " + way_to_take(i) + way_without_a_fence()};
   }
@@ -413,12 +331,12 @@ NodeReason Engine::node_reason() const {
 }
 
 PoolReport Engine::pool_report(PoolIndex index) const {
-  const Pool& pool = pools_[index];
+  const PoolMachine& pool = pools_[index];
   const PoolDurable& record = store_.durable(index);
   const PartnerPool* theirs = partner_.responds() ? partner_.pool(index) : nullptr;
-  std::string reason = pool.reason;
+  std::string reason = pool.reason();
   // The last transition says what was true then. The partner may have lost the pool since.
-  if (pool.state == PoolState::elsewhere && !pool.takeover_refused) {
+  if (pool.state() == PoolState::elsewhere && !pool.takeover_refused()) {
     if (theirs == nullptr) {
       reason = fmt::format("not known to be served: no current report from {} ({})", config_.partner.view(),
                            heartbeat::text_of(partner_.verdict()));
@@ -429,20 +347,20 @@ PoolReport Engine::pool_report(PoolIndex index) const {
       reason = fmt::format("its state on {} is {}", config_.partner.view(), text_of(theirs->state));
     }
   }
-  return {.state = pool.state,
-          .since = pool.since,
+  return {.state = pool.state(),
+          .since = pool.since(),
           .owner = record.owner,
           .epoch = record.epoch,
           .claim = record.claim,
           .reason = std::move(reason),
           .partner_state = theirs != nullptr ? std::optional(theirs->state) : std::nullopt,
-          .failed_here = pool.failed_here,
-          .giveback_due = pool.veto.empty() ? giveback_at(index) : std::nullopt,
+          .failed_here = pool.failed_here(),
+          .giveback_due = extra(pool).veto.empty() ? giveback_at(index) : std::nullopt,
           .leased = store_.leased(index),
           .lease_over = lease_over_at(index),
           .armed = expiry_possible(index),
           .expiry = expiry_at(index),
-          .ordered = pool.ordered,
+          .ordered = extra(pool).ordered,
           .may_be_held =
               store_.doubtful() || store_.in_any_version(index, [](const PoolDurable& each) { return each.held; }),
           .highest = ownership_.known_epoch(index)};

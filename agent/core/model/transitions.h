@@ -110,6 +110,15 @@ struct Transition {
 };
 std::span<const Transition> transitions();
 
+// A probe found the pool owned by this node, and it goes on without a takeover.
+inline bool resumes(const Transition& row) {
+  return row.from == PoolState::probing && (row.to == PoolState::starting || row.to == PoolState::serving);
+}
+// The partner runs the pool under a newer ownership.
+inline bool supersedes(const Transition& row) {
+  return row.event == PoolEvent::superseded || row.guard == Guard::runs_above;
+}
+
 // Events that a state may meet and does nothing about.
 struct Ignored {
   PoolState state;

@@ -1,0 +1,132 @@
+#include "agent/core/messages/pool_messages.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "agent/core/model/model.h"
+
+namespace hapair::agent::msg {
+
+std::string PoolWaits::render(const Names& names) const {
+  switch (cause) {
+    case Waiting::probe:
+      return "probing which resources run here";
+    case Waiting::record_repair:
+      return "no action is taken until the ownership record is repaired or reset";
+    case Waiting::configuration_repair:
+      return "no action is taken until the configuration is corrected";
+    case Waiting::maintenance:
+      return "owned by this node but not fully running; left unchanged during maintenance";
+    case Waiting::lease:
+      return names.wording.corosync
+                 ? "owned by this node but not fully running; it starts when its lease is confirmed or the partner "
+                   "agrees"
+                 : "owned by this node but not fully running; it starts when the mailbox disks grant a lease";
+  }
+  return {};
+}
+
+Message HeldBack::render(const Names& names) const {
+  return {Severity::warning, "held-back",
+          fmt::format("{}: {}. To start it, run: hapair maintenance off", names.pool,
+                      PoolWaits{Waiting::maintenance}.render(names))};
+}
+
+Message StateChanged::render(const Names& names) const {
+  const bool bad = row.to == PoolState::failed || row.event == PoolEvent::superseded ||
+                   row.event == PoolEvent::fence_given_up || row.event == PoolEvent::resource_lost ||
+                   row.event == PoolEvent::start_failed;
+  std::string text = fmt::format("{}: {} -> {}: {}", names.pool, text_of(row.from), text_of(row.to), row.sentence);
+  const bool by_resource = row.event == PoolEvent::start_failed || row.event == PoolEvent::stop_failed ||
+                           row.event == PoolEvent::resource_lost;
+  if (by_resource) text += fmt::format(" ({})", failure);
+  const Severity severity = bad                                      ? Severity::error
+                            : row.event == PoolEvent::partner_vetoes ? Severity::warning
+                                                                     : Severity::notice;
+  return {severity,
+          "pool-state",
+          std::move(text),
+          {{"from", std::string(text_of(row.from))},
+           {"to", std::string(text_of(row.to))},
+           {"event", std::string(text_of(row.event))},
+           {"epoch", std::to_string(epoch.value())}}};
+}
+
+Message ReportedOverDisk::render(const Names& names) const {
+  return {Severity::info, "over-disk",
+          fmt::format("{}: reported by {} through {}", names.pool, names.partner, channel)};
+}
+
+Message ClaimWritten::render(const Names& names) const {
+  return {Severity::info, "claim-durable",
+          fmt::format("{}: claim for epoch {} written to disk", names.pool, epoch.value())};
+}
+
+Message EpochWritten::render(const Names& names) const {
+  return {Severity::info, "epoch-durable",
+          fmt::format("{}: {} {} written to disk", names.pool, released ? "release of epoch" : "epoch", epoch.value())};
+}
+
+Message PermitIssued::render(const Names& names) const {
+  return {Severity::notice,
+          "permit",
+          fmt::format("{}: authorized to start at epoch {} (permit {}): {}", names.pool, epoch.value(), permit, proof),
+          {{"permit", std::string(permit)}, {"epoch", std::to_string(epoch.value())}}};
+}
+
+Message PoolServing::render(const Names& names) const {
+  return {Severity::notice,
+          "pool-serving",
+          fmt::format("{} is served here at epoch {} (permit {}){}", names.pool, epoch.value(), permit,
+                      resumed ? "" : fmt::format(", {:.0f} ms after the decision", ms_of(took))),
+          {{"permit", std::string(permit)}, {"took_ms", fmt::format("{:.3f}", ms_of(took))}}};
+}
+
+Message ResourceChanged::render(const Names& names) const {
+  const std::string what = fmt::format("{}/{}", names.pool, resource.name);
+  const double took_ms = ms_of(note.result.took);
+  const std::string outcome = fmt::format("{}{}", text_of(note.result.outcome), after_colon(note.result.reason));
+  Message message;
+  switch (note.kind) {
+    case ResourceNote::Kind::started:
+      message = {Severity::info, "resource-started", fmt::format("{} started in {:.0f} ms", what, took_ms)};
+      break;
+    case ResourceNote::Kind::recovered:
+      message = {Severity::notice, "resource-recovered", fmt::format("{} restarted in {:.0f} ms", what, took_ms)};
+      break;
+    case ResourceNote::Kind::stopped:
+      message = {Severity::info, "resource-stopped", fmt::format("{} stopped in {:.0f} ms", what, took_ms)};
+      break;
+    case ResourceNote::Kind::probed:
+      message = {Severity::info, "resource-probed", fmt::format("{} probed: {}", what, outcome)};
+      break;
+    case ResourceNote::Kind::failed:
+      message = {Severity::error, "resource-failed", fmt::format("{}: {} {}", what, text_of(note.action), outcome)};
+      break;
+    case ResourceNote::Kind::restarting:
+      message = {Severity::warning, "resource-restarting",
+                 fmt::format("{} is not running ({}); restarting it and its dependents, attempt {} of {}", what,
+                             outcome, restarts_used, resource.restarts)};
+      break;
+    case ResourceNote::Kind::ignored:
+      message = {Severity::warning, "resource-failure-ignored",
+                 fmt::format("{} is not running ({}); ignored because on_failure is ignore", what,
+                             text_of(note.result.outcome))};
+      break;
+  }
+  message.fields = {{"resource", resource.name},
+                    {"action", std::string(text_of(note.action))},
+                    {"took_ms", fmt::format("{:.3f}", took_ms)},
+                    {"outcome", std::string(text_of(note.result.outcome))}};
+  return message;
+}
+
+Message ReleaseNotTaken::render(const Names& names) const {
+  return {Severity::error, "needs-operator",
+          fmt::format("{0}: released, but {1} did not take it, so no node serves it. Repair the cause, then run: "
+                      "hapair takeover {0}",
+                      names.pool, names.partner)};
+}
+
+}  // namespace hapair::agent::msg

@@ -1,0 +1,338 @@
+#include "agent/core/pool/pool_machine.h"
+
+#include <array>
+#include <chrono>
+
+#include "agent/core/messages/pool_messages.h"
+#include "agent/core/model/resource_plan.h"
+#include "ccm/base/check.h"
+
+namespace hapair::agent {
+namespace {
+
+// What a request may take besides the partner's veto checks and stop timeouts.
+constexpr Duration kRequestMargin = std::chrono::seconds(5);
+
+// Resources may have to stop one after the other.
+Duration request_timeout(const PoolPlan& plan) {
+  Duration timeout = plan.vetoes_time + kRequestMargin;
+  for (const ResourcePlan& resource : plan.resources) timeout += resource.stop_timeout;
+  return timeout;
+}
+
+ClaimCause claim_cause_of(const Transition& row) {
+  if (row.event == PoolEvent::operator_force) return ClaimCause::force;
+  if (row.event == PoolEvent::operator_takeover) return ClaimCause::operator_;
+  return row.from == PoolState::requesting ? ClaimCause::request : ClaimCause::verdict;
+}
+
+PoolEvent event_of(SequenceOutcome outcome) {
+  switch (outcome) {
+    case SequenceOutcome::all_running:
+      return PoolEvent::all_running;
+    case SequenceOutcome::some_running:
+      return PoolEvent::some_running;
+    case SequenceOutcome::none_running:
+      return PoolEvent::none_running;
+    case SequenceOutcome::all_started:
+      return PoolEvent::all_started;
+    case SequenceOutcome::start_failed:
+      return PoolEvent::start_failed;
+    case SequenceOutcome::all_stopped:
+      return PoolEvent::all_stopped;
+    case SequenceOutcome::stop_failed:
+      return PoolEvent::stop_failed;
+    case SequenceOutcome::resource_lost:
+      return PoolEvent::resource_lost;
+  }
+  return PoolEvent::stop_failed;
+}
+
+}  // namespace
+
+Pools make_pools(const EngineConfig& config, Outbox& out, OwnershipStore& store) {
+  Pools pools;
+  pools.reserve(config.pools.size());
+  for (PoolIndex i = 0; i < config.pools.size(); ++i) pools.emplace_back(config, out, store, i);
+  return pools;
+}
+
+PoolMachine::PoolMachine(const EngineConfig& config, Outbox& out, OwnershipStore& store, PoolIndex index)
+    : config_(config), out_(out), store_(store), index_(index) {}
+
+bool PoolMachine::handles(PoolEvent event) const {
+  static_assert(kPoolEvents <= 64);
+  static const auto kEventsByState = [] {
+    std::array<std::uint64_t, kPoolStates> events{};
+    for (const Transition& row : transitions())
+      events[std::to_underlying(row.from)] |= std::uint64_t{1} << std::to_underlying(row.event);
+    return events;
+  }();
+  return (kEventsByState[std::to_underlying(state_)] >> std::to_underlying(event) & 1U) != 0;
+}
+
+const Transition* PoolMachine::fire(Instant now, Trigger trigger, const PoolFacts& facts) {
+  const auto rows = transitions();
+  const auto row = std::ranges::find_if(rows, [&](const Transition& each) {
+    return each.from == state_ && each.event == trigger.event && holds(each.guard, facts);
+  });
+  if (row == rows.end()) return nullptr;
+  if (resumes(*row)) {
+    if (row->to == PoolState::starting && postpone_start(now, trigger.decision, facts)) return nullptr;
+    trigger.permit =
+        TakeoverPermit::from_possession(store_.durable(), config_.pools[index_].name, config_.self, store_.boot_id());
+  }
+  if (resumes(*row) || row->to == PoolState::acquiring) {
+    if (!trigger.permit) return nullptr;
+    permit_ = std::move(trigger.permit);
+  }
+  if ((at_rest() || state_ == PoolState::released) && decision_ != trigger.decision)
+    open_decision(now, trigger.decision);
+  change_state(now, *row, facts);
+  enter(now, *row, facts);
+  return &*row;
+}
+
+bool PoolMachine::postpone_start(Instant now, std::uint64_t decision, const PoolFacts& facts) {
+  if (facts.in_maintenance && !start_wanted_) {
+    held_back_ = true;
+    reason_ = out_.render(msg::PoolWaits{msg::Waiting::maintenance});
+    out_.log(now, index_, decision, msg::HeldBack{});
+    return true;
+  }
+  if (!facts.lease_expired) return false;
+  awaits_lease_ = true;
+  reason_ = out_.render(msg::PoolWaits{msg::Waiting::lease});
+  return true;
+}
+
+bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
+  const PoolDurable& record = store_.wanted(index_);
+  const bool owner_here = record.owner == config_.self && record.epoch.value() != 0;
+  const bool held_here = owner_here && record.held && !record.released;
+  const bool by_cluster = facts.order != ClusterOrder::none;
+  const bool may_take =
+      !facts.shutting_down && !failed_here_ && !facts.poisoned && facts.order != ClusterOrder::demoted;
+  switch (guard) {
+    case Guard::always:
+      return true;
+    case Guard::held_here:
+      return held_here;
+    case Guard::offered_here:
+      return owner_here && record.released && !record.earlier_life;
+    case Guard::partners_by_record:
+      return record.owner == config_.partner && !record.earlier_life;
+    case Guard::runs_above:
+      return facts.partner_runs_above;
+    case Guard::home_or_owner_here:
+      return (at_home_ || owner_here || by_cluster) && may_take;
+    case Guard::owner_here:
+      return owner_here;
+    case Guard::may_take:
+    case Guard::give_back_home:
+      return may_take;
+    case Guard::automatic_may_take:
+      return config_.policy.automatic_takeover && may_take && !facts.takeover_inhibited;
+    case Guard::partner_alive:
+      return facts.partner_responds;
+    case Guard::hands_over:
+      return facts.hands_over;
+    case Guard::was_superseded:
+      return stop_cause_ == StopCause::superseded;
+    case Guard::was_stray:
+      return stop_cause_ == StopCause::stray;
+    case Guard::was_poisoned:
+      return stop_cause_ == StopCause::poison;
+    case Guard::by_partner:
+      return facts.partner_obeyed_poison;
+    case Guard::lease_may_return:
+      return stop_cause_ == StopCause::lease && !facts.lost_to_claim && store_.leased(index_) && !facts.shutting_down;
+    case Guard::lease_awaited:
+      return awaits_lease_ && !anything_runs();
+    case Guard::taker_is_deaf:
+      // Readiness does not count: a partner that asks without being ready would have the pool stopped again and again.
+      return (stop_cause_ == StopCause::giveback || stop_cause_ == StopCause::request) && may_take &&
+             !facts.partner_responds && !facts.lease_claimed;
+    case Guard::clusters_held:
+      return by_cluster && held_here;
+    case Guard::cluster_decides:
+      return by_cluster;
+    case Guard::clusters_to_give:
+      return facts.order == ClusterOrder::demoted && owner_here;
+  }
+  return false;
+}
+
+PoolMachine::StopCause PoolMachine::stop_cause_of(const Transition& row) {
+  if (row.event == PoolEvent::poisoned) return StopCause::poison;
+  if (row.event == PoolEvent::partner_wants) return StopCause::request;
+  if (row.event == PoolEvent::giveback_due || row.event == PoolEvent::operator_giveback) return StopCause::giveback;
+  if (row.event == PoolEvent::shutdown) return StopCause::shutdown;
+  if (row.event == PoolEvent::cluster_demote || row.guard == Guard::clusters_held) return StopCause::cluster;
+  if (row.event == PoolEvent::lease_lost) return StopCause::lease;
+  if (supersedes(row)) return StopCause::superseded;
+  return row.from == PoolState::probing ? StopCause::stray : StopCause::failure;
+}
+
+void PoolMachine::change_state(Instant now, const Transition& row, const PoolFacts& facts) {
+  timeout_at_.reset();
+  awaited_generation_ = asked_serial_ = 0;
+  held_back_ = awaits_lease_ = false;
+  // It was served a moment ago, so maintenance does not hold it back.
+  start_wanted_ = row.guard == Guard::taker_is_deaf;
+  if (row.to != row.from) claim_.fence_failed = false;
+  state_ = row.to;
+  since_ = now;
+  reason_ = row.sentence;
+  out_.log(now, index_, decision_, msg::StateChanged{row, store_.wanted(index_).epoch, sequence_.failure()});
+  const bool reported = row.event == PoolEvent::partner_wants || row.event == PoolEvent::partner_vetoes ||
+                        row.event == PoolEvent::partner_holds || row.event == PoolEvent::superseded;
+  if (reported && !facts.channel.empty()) out_.log(now, index_, decision_, msg::ReportedOverDisk{facts.channel});
+}
+
+void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& facts) {
+  switch (state_) {
+    case PoolState::probing:
+      failed_here_ = false;
+      return;
+    case PoolState::unsettled:
+      permit_.reset();
+      return;
+    case PoolState::asking:
+      failed_here_ = false;
+      asked_serial_ = facts.next_serial;
+      return;
+    case PoolState::elsewhere:
+      permit_.reset();
+      if (store_.wanted(index_).claim.value() != 0) store_.edit(index_).claim = Epoch();
+      return;
+    case PoolState::requesting:
+      asked_serial_ = facts.next_serial;
+      timeout_at_ = now + request_timeout(config_.pools[index_]);
+      return;
+    case PoolState::claiming:
+      claim_.cause = claim_cause_of(row);
+      claim_.made_in_silence = facts.partner_silent;
+      store_.edit(index_).claim = facts.epoch_to_claim;
+      awaited_generation_ = store_.next_generation();
+      return;
+    case PoolState::acquiring:
+      store_.acquire(index_, permit_->epoch());
+      awaited_generation_ = store_.next_generation();
+      out_.log(now, index_, decision_, msg::PermitIssued{text_of(permit_->kind()), permit_->epoch(), permit_->proof()});
+      return;
+    case PoolState::serving:
+      out_.log(now, index_, decision_,
+               msg::PoolServing{text_of(permit_->kind()), store_.wanted(index_).epoch, now - decided_at_,
+                                permit_->kind() == PermitKind::held});
+      return;
+    case PoolState::stopping:
+      stop_cause_ = stop_cause_of(row);
+      failed_here_ |= stop_cause_ == StopCause::failure;
+      return;
+    case PoolState::releasing:
+      permit_.reset();
+      store_.release(index_);
+      awaited_generation_ = store_.next_generation();
+      return;
+    case PoolState::released:
+      if (facts.offer_timeout) timeout_at_ = now + *facts.offer_timeout;
+      return;
+    case PoolState::fencing:
+    case PoolState::starting:
+    case PoolState::failed:
+      return;
+  }
+}
+
+std::optional<PoolEvent> PoolMachine::run_entry_actions(Instant now) {
+  if (state_ == PoolState::probing) return probe(now);
+  if (state_ == PoolState::stopping) return apply(now, sequence_.stop(now));
+  if (!in(PoolState::starting, PoolState::serving)) return std::nullopt;
+  HAPAIR_CHECK(permit_.has_value(), "no way into this state without a permit");
+  if (state_ == PoolState::starting) return apply(now, sequence_.start(now, *permit_));
+  if (permit_->kind() == PermitKind::held) return apply(now, sequence_.adopt(now, *permit_));
+  return std::nullopt;
+}
+
+std::optional<PoolEvent> PoolMachine::probe(Instant now) {
+  held_back_ = awaits_lease_ = false;
+  return apply(now, sequence_.probe(now));
+}
+
+std::optional<PoolEvent> PoolMachine::on_action_done(Instant now, const ActionDone& done) {
+  return apply(now, sequence_.done(now, done.resource.resource, done.action, done.result));
+}
+
+std::optional<PoolEvent> PoolMachine::apply(Instant now, const PoolSequence::Output& output) {
+  for (const RunAction& run : output.runs) out_.send(RunResource{{index_, run.resource}, run.action, run.timeout});
+  for (const ResourceNote& note : output.notes) {
+    out_.log(now, index_, decision_,
+             msg::ResourceChanged{config_.pools[index_].resources[note.resource], note,
+                                  sequence_.status(note.resource).restarts_used});
+  }
+  if (!output.outcome) return std::nullopt;
+  return event_of(*output.outcome);
+}
+
+bool PoolMachine::take_write(std::uint64_t generation) {
+  if (!awaits_write() || awaited_generation_ > generation) return false;
+  awaited_generation_ = 0;
+  return true;
+}
+
+std::optional<PoolEvent> PoolMachine::on_written(Instant now, std::uint64_t generation) {
+  if (!take_write(generation)) return std::nullopt;
+  if (state_ != PoolState::claiming) {
+    out_.log(now, index_, decision_, msg::EpochWritten{store_.durable(index_).epoch, state_ == PoolState::releasing});
+    return PoolEvent::durable;
+  }
+  // What follows depends on whether the claim still holds, and on which proof is at hand.
+  out_.log(now, index_, decision_, msg::ClaimWritten{store_.durable(index_).claim});
+  claim_.written_at = now;
+  return std::nullopt;
+}
+
+std::optional<PoolEvent> PoolMachine::on_write_failed(std::uint64_t generation) {
+  if (!take_write(generation)) return std::nullopt;
+  store_.roll_back(index_);
+  // Otherwise it would accept the next offer and fail again, as fast as the disk does.
+  if (in(PoolState::claiming, PoolState::acquiring)) {
+    disk_refused_ = takeover_refused_ = true;
+    failed_here_ |= state_ == PoolState::acquiring;
+  }
+  return PoolEvent::not_durable;
+}
+
+void PoolMachine::on_disk_recovered() {
+  if (std::exchange(disk_refused_, false)) clear_failure();
+}
+
+void PoolMachine::open_decision(Instant now, std::uint64_t decision) {
+  decision_ = decision;
+  decided_at_ = now;
+}
+
+bool PoolMachine::take_timeout(Instant now) {
+  if (!timeout_at_ || now < *timeout_at_) return false;
+  timeout_at_.reset();
+  return true;
+}
+
+void PoolMachine::stop_for_poison() {
+  if (state_ == PoolState::stopping && stop_cause_ != StopCause::superseded) stop_cause_ = StopCause::poison;
+}
+
+bool PoolMachine::anything_runs() const {
+  for (std::size_t i = 0; i < sequence_.plan().size(); ++i) {
+    if (sequence_.status(i).state != ResourceState::stopped) return true;
+  }
+  return false;
+}
+
+void PoolMachine::add_wakeups(Wakeup& wakeup) const {
+  wakeup.at(sequence_.next_due());
+  wakeup.at(timeout_at_);
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,204 @@
+// The state machine of one pool. It takes the rows of the transition table, and carries out what entering a state means
+// for the ownership record and the resources.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "agent/core/messages/outbox.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/model.h"
+#include "agent/core/model/transitions.h"
+#include "agent/core/model/wakeup.h"
+#include "agent/core/ownership/ownership_store.h"
+#include "agent/core/ownership/permit.h"
+#include "agent/core/pool/pool_sequence.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+// Why a pool was claimed, which decides what withdraws the claim.
+enum class ClaimCause : std::uint8_t {
+  verdict,    // withdrawn when the verdict no longer allows a takeover, unless a reboot is the proof
+  operator_,  // withdrawn when the partner is seen alive or booting
+  request,    // as verdict: the partner was healthy when the operator asked, so this node judged it down
+  force,      // never withdrawn: the operator knows that the partner may be healthy
+};
+
+struct Claim {
+  ClaimCause cause = ClaimCause::verdict;
+  bool made_in_silence = false;
+  bool fence_failed = false;  // it waits for the partner's lease to expire instead
+  Instant written_at;
+  // A fence round or power query that began before the claim was on disk proves nothing for it.
+  std::uint64_t first_round = 0;
+  std::uint64_t first_query = 0;
+};
+
+enum class ClusterOrder : std::uint8_t { none, promoted, demoted };
+
+// What the guards and entry actions need to know from outside the pool.
+struct PoolFacts {
+  ClusterOrder order = ClusterOrder::none;
+  bool shutting_down = false;
+  bool hands_over = false;
+  bool in_maintenance = false;
+  bool takeover_inhibited = false;
+  bool poisoned = false;
+  bool partner_responds = false;
+  bool partner_silent = false;
+  bool partner_runs_above = false;
+  bool partner_obeyed_poison = false;  // the last fence was confirmed that way
+  bool lease_expired = false;          // it runs only under a lease, and has none now
+  bool lease_claimed = false;          // it runs only under a lease, and the partner has committed a claim
+  bool lost_to_claim = false;          // such a claim ended its last lease
+  Epoch epoch_to_claim{};
+  std::uint64_t next_serial = 0;  // of this node's status
+  std::optional<Duration> offer_timeout{};
+  std::string_view channel{};  // of the partner's status; empty for a rail
+};
+
+struct Trigger {
+  PoolEvent event = PoolEvent::durable;
+  std::uint64_t decision = 0;
+  std::optional<TakeoverPermit> permit{};  // required for a row into `acquiring`
+};
+
+class PoolMachine {
+ public:
+  PoolMachine(const EngineConfig& config, Outbox& out, OwnershipStore& store, PoolIndex index);
+
+  // Takes the first row whose guard holds, or returns nullptr. After a transition, run_entry_actions() must follow.
+  const Transition* fire(Instant now, Trigger trigger, const PoolFacts& facts);
+  [[nodiscard]] bool handles(PoolEvent event) const;
+  [[nodiscard]] bool holds(Guard guard, const PoolFacts& facts) const;
+
+  // These run resource actions, and return the event to fire when a sequence has finished.
+  std::optional<PoolEvent> run_entry_actions(Instant now);
+  std::optional<PoolEvent> probe(Instant now);
+  std::optional<PoolEvent> tick(Instant now) { return apply(now, sequence_.tick(now)); }
+  std::optional<PoolEvent> on_action_done(Instant now, const ActionDone& done);
+  // These return the event to fire if the pool waited for that write.
+  std::optional<PoolEvent> on_written(Instant now, std::uint64_t generation);
+  std::optional<PoolEvent> on_write_failed(std::uint64_t generation);
+  void on_disk_recovered();
+
+  void begin(Instant now) { since_ = now; }
+  void explain(std::string reason) { reason_ = std::move(reason); }
+  void open_decision(Instant now, std::uint64_t decision);
+  // Continues under another decision without restarting its clock.
+  void join_decision(std::uint64_t decision) { decision_ = decision; }
+  void set_monitored(bool monitored) { sequence_.set_watched(monitored); }
+  void take_times(Instant now) { sequence_.take_times(now, config_.pools[index_].resources); }
+  // Returns true once, when the state has lasted as long as it may.
+  bool take_timeout(Instant now);
+  // A stop under way ends as a poison order requires.
+  void stop_for_poison();
+
+  // No automatic takeover until something changes.
+  void refuse_takeover() { takeover_refused_ = true; }
+  void allow_takeover() { takeover_refused_ = false; }
+  void allow_takeover_unless_disk_failed() { takeover_refused_ = takeover_refused_ && disk_refused_; }
+  void clear_failure() { failed_here_ = takeover_refused_ = false; }
+  // An operator's retry starts the pool even during maintenance.
+  void set_start_wanted(bool wanted) { start_wanted_ = wanted; }
+  void set_overrides_vetoes(bool overrides) { overrides_vetoes_ = overrides; }
+  Claim& claim() { return claim_; }
+
+  [[nodiscard]] PoolState state() const { return state_; }
+  template <class... States>
+  [[nodiscard]] bool in(States... states) const {
+    return ((state_ == states) || ...);
+  }
+  [[nodiscard]] bool at_home() const { return at_home_; }
+  [[nodiscard]] Instant since() const { return since_; }
+  [[nodiscard]] const std::string& reason() const { return reason_; }
+  [[nodiscard]] std::uint64_t decision() const { return decision_; }
+  // In this state, news from the partner starts a new decision.
+  [[nodiscard]] bool at_rest() const {
+    return in(PoolState::unsettled, PoolState::elsewhere, PoolState::serving, PoolState::failed);
+  }
+  [[nodiscard]] bool claims() const { return in(PoolState::claiming, PoolState::fencing); }
+  // Resources may run in this state.
+  [[nodiscard]] bool may_run() const {
+    return in(PoolState::probing, PoolState::starting, PoolState::serving, PoolState::stopping, PoolState::failed);
+  }
+  [[nodiscard]] bool anything_runs() const;
+  [[nodiscard]] const PoolSequence& sequence() const { return sequence_; }
+  [[nodiscard]] const Claim& claim() const { return claim_; }
+  // The publication that carries this node's question or request.
+  [[nodiscard]] std::uint64_t asked_serial() const { return asked_serial_; }
+  [[nodiscard]] bool has_timeout() const { return timeout_at_.has_value(); }
+  [[nodiscard]] bool awaits_write() const { return awaited_generation_ != 0; }
+  // Probed, and not started because of maintenance.
+  [[nodiscard]] bool held_back() const { return held_back_; }
+  // Probed, and not started before there is a lease.
+  [[nodiscard]] bool awaits_lease() const { return awaits_lease_; }
+  [[nodiscard]] bool failed_here() const { return failed_here_; }
+  [[nodiscard]] bool takeover_refused() const { return takeover_refused_; }
+  // failed_here() or takeover_refused() is the state disk's fault, and ends when a write succeeds.
+  [[nodiscard]] bool disk_refused() const { return disk_refused_; }
+  [[nodiscard]] bool overrides_vetoes() const { return overrides_vetoes_; }
+  void add_wakeups(Wakeup& wakeup) const;
+
+ private:
+  enum class StopCause : std::uint8_t {
+    none,
+    request,
+    giveback,
+    shutdown,
+    failure,
+    superseded,
+    stray,
+    lease,
+    poison,
+    cluster
+  };
+
+  static StopCause stop_cause_of(const Transition& row);
+  bool postpone_start(Instant now, std::uint64_t decision, const PoolFacts& facts);
+  void change_state(Instant now, const Transition& row, const PoolFacts& facts);
+  void enter(Instant now, const Transition& row, const PoolFacts& facts);
+  std::optional<PoolEvent> apply(Instant now, const PoolSequence::Output& output);
+  bool take_write(std::uint64_t generation);
+
+  const EngineConfig& config_;
+  Outbox& out_;
+  OwnershipStore& store_;
+  PoolIndex index_;
+  PoolSequence sequence_{config_.pools[index_].resources};
+  bool at_home_ = config_.at_home(index_);
+  PoolState state_ = PoolState::probing;
+  Instant since_;
+  std::string reason_;
+  std::uint64_t decision_ = 0;
+  Instant decided_at_;
+  std::optional<TakeoverPermit> permit_;
+  Claim claim_;
+  StopCause stop_cause_ = StopCause::none;
+  std::optional<Instant> timeout_at_;
+  std::uint64_t awaited_generation_ = 0;
+  std::uint64_t asked_serial_ = 0;
+  bool held_back_ = false;
+  bool awaits_lease_ = false;
+  bool start_wanted_ = false;
+  bool overrides_vetoes_ = false;
+  bool failed_here_ = false;
+  bool takeover_refused_ = false;
+  bool disk_refused_ = false;
+};
+
+using Pools = std::vector<PoolMachine>;
+Pools make_pools(const EngineConfig& config, Outbox& out, OwnershipStore& store);
+
+template <class... States>
+bool any_in(const Pools& pools, States... states) {
+  return std::ranges::any_of(pools, [=](const PoolMachine& pool) { return pool.in(states...); });
+}
+
+}  // namespace hapair::agent
