@@ -252,7 +252,7 @@ bool Engine::may_exit() const {
   // What was forbidden, or seen last, is to be on disk, where the disk works.
   if (!lifecycle_.offline() && lifecycle_.started() && !store_.failing() && !store_.flushed()) return false;
   if (lifecycle_.offline() || !lifecycle_.started()) return true;
-  if (poisoned() && !poison_failed_) return false;
+  if (poison_.pending() && !poison_failed_) return false;
   if (leaves_bound(lifecycle_.last_step())) return false;
   if (!inhibitions_.hands_over()) return true;
   return std::ranges::all_of(pools_, [this](const PoolMachine& pool) {

@@ -33,6 +33,7 @@
 #include "agent/core/model/transitions.h"
 #include "agent/core/node/inhibition_set.h"
 #include "agent/core/node/lifecycle.h"
+#include "agent/core/node/poison_state.h"
 #include "agent/core/ownership/ownership_store.h"
 #include "agent/core/ownership/permit.h"
 #include "agent/core/partner/disk_contact.h"
@@ -275,7 +276,6 @@ class Engine {
   // engine_poison.cc: the partner has this node stop everything
   void on(Instant now, const Poisoned& event);
   void on(Instant now, const PoisonOver& event);
-  [[nodiscard]] bool poisoned() const { return poison_.has_value(); }
   void obey_poison(Instant now);
   void answer_poison(Instant now);
   [[nodiscard]] std::string poison_fails() const;
@@ -348,6 +348,7 @@ class Engine {
   Lifecycle lifecycle_;
   OwnershipStore store_;
   InhibitionSet inhibitions_;
+  PoisonState poison_;
   PartnerTracker partner_;
   DiskContact contact_;
   PartnerOwnership ownership_;
@@ -379,8 +380,6 @@ class Engine {
   Instant told_cluster_;       // since when the verdict stands that the cluster was told of last
   bool told_to_wait_ = false;  // the operator was told what this node waits for
 
-  std::optional<ccm::PoisonOrder> poison_;  // the partner's, that is not answered yet
-  ccm::PoisonOrder poison_known_;           // the last one
   std::uint64_t poison_decision_ = 0;
   bool poison_failed_ = false;  // and the CCM was told that it cannot be
 

@@ -24,7 +24,7 @@ void Engine::command_promote(Instant now, const OperatorCommand& command) {
   const PoolIndex index = command.pools.front();
   PoolMachine& pool = pools_[index];
   const std::string_view name = plan(index).name.view();
-  if (poisoned())
+  if (poison_.pending())
     return refuse(now, command,
                   fmt::format("{} has ordered this node to stop all pools (poison)", config_.partner.view()));
   if (pool.state() == PoolState::failed) {
@@ -181,7 +181,7 @@ bool Engine::follow_cluster(Instant now, PoolIndex index) {
     case PoolState::elsewhere:
     case PoolState::released: {
       if (!extra(pool).ordered || lifecycle_.shutting_down() || pool.failed_here() || pool.takeover_refused() ||
-          poisoned())
+          poison_.pending())
         return false;
       if (!partner_.responds()) {
         return cluster_vouches(index) && fire(now, index, PoolEvent::cluster_order, pool.decision());

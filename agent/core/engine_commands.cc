@@ -86,7 +86,7 @@ void Engine::refuse(Instant now, const OperatorCommand& command, const std::stri
 std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force) const {
   const PoolMachine& pool = pools_[index];
   const std::string_view name = plan(index).name.view();
-  if (poisoned() && pool.state() != PoolState::failed) {
+  if (poison_.pending() && pool.state() != PoolState::failed) {
     return fmt::format(
         "{}: {} has ordered this node to stop all pools (poison), and that must finish first; see hapair why", name,
         config_.partner.view());

@@ -31,7 +31,7 @@ void Engine::follow_arms(PoolIndex index) {
 bool Engine::may_arm(PoolIndex index) const {
   const PartnerPool* partner = partner_.pool(index);
   const PoolDurable& mine = store_.wanted(index);
-  return pools_[index].state() == PoolState::elsewhere && !poisoned() && partner != nullptr && partner->leased &&
+  return pools_[index].state() == PoolState::elsewhere && !poison_.pending() && partner != nullptr && partner->leased &&
          partner->owner == PoolOwner::publisher && partner_may_arm() && partner_.view()->lease_over.count() > 0 &&
          mine.owner == config_.partner && mine.epoch == partner->epoch && mine.armed != partner->epoch;
 }

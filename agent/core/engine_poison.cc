@@ -15,9 +15,7 @@
 namespace hapair::agent {
 
 void Engine::on(Instant now, const Poisoned& event) {
-  if (event.order == poison_known_) return;
-  poison_known_ = event.order;
-  poison_ = event.order;
+  if (!poison_.receive(event.order)) return;
   poison_decision_ = out_.new_decision();
   poison_failed_ = false;
   partner_.forget_status();
@@ -31,9 +29,7 @@ void Engine::on(Instant now, const Poisoned& event) {
 
 // What was stopped for it is settled as after a start: by the partner's word, which no longer claims it, or not at all.
 void Engine::on(Instant now, const PoisonOver& event) {
-  if (event.order != poison_known_) return;
-  poison_known_ = {};  // told again it is obeyed again
-  if (!std::exchange(poison_, std::nullopt)) return;
+  if (!poison_.withdraw(event.order)) return;
   poison_failed_ = false;
   record(now, Severity::notice, "poison-over", std::nullopt, poison_decision_,
          fmt::format(
@@ -43,7 +39,7 @@ void Engine::on(Instant now, const PoisonOver& event) {
 
 // Again and again until it is answered: what is under way leads to states in which there is more to undo.
 void Engine::obey_poison(Instant now) {
-  if (!poisoned()) return;
+  if (!poison_.pending()) return;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     PoolMachine& pool = pools_[i];
     if (store_.wanted(i).held) store_.edit(i).held = false;
@@ -104,7 +100,7 @@ std::string Engine::poison_fails() const {
 void Engine::answer_poison(Instant now) {
   const std::string_view partner = config_.partner.view();
   if (const std::string why = poison_fails(); !why.empty()) {
-    const ccm::PoisonOrder order = *poison_;
+    const ccm::PoisonOrder order = poison_.order();
     // It stands all the same: nothing is started here.
     if (!std::exchange(poison_failed_, true)) {
       record(now, Severity::error, "poison-not-obeyed", std::nullopt, poison_decision_,
@@ -120,7 +116,8 @@ void Engine::answer_poison(Instant now) {
   if (!nothing) return;
   record(now, Severity::notice, "poison-obeyed", std::nullopt, poison_decision_,
          fmt::format("all pools are stopped and given up; confirming the poison order to {}", partner));
-  out_.send(AnswerPoison{*std::exchange(poison_, std::nullopt), true});
+  out_.send(AnswerPoison{poison_.order(), true});
+  poison_.mark_obeyed();
 }
 
 }  // namespace hapair::agent

@@ -62,7 +62,7 @@ PoolFacts Engine::facts(Instant now, PoolIndex pool) const {
           .hands_over = inhibitions_.hands_over(),
           .in_maintenance = inhibitions_.in_maintenance(),
           .takeover_inhibited = inhibitions_.blocks_takeover(),
-          .poisoned = poisoned(),
+          .poisoned = poison_.pending(),
           .partner_responds = partner_.responds(),
           .partner_silent = is_silent(partner_.verdict()),
           .partner_runs_above = ownership_.partner_runs_above(pool),
@@ -299,7 +299,8 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   // Both were ordered: the home node's question goes first, as between two that ask.
   const bool asks_first = config_.policy.cluster_decides && partner->state == PoolState::asking && !at_home(index);
   const bool vacant = alive && !offered && !ownership_.partner_holds(index, pools_[index].state()) &&
-                      partner->claim.value() == 0 && !inhibitions_.in_maintenance() && !poisoned() && !asks_first;
+                      partner->claim.value() == 0 && !inhibitions_.in_maintenance() && !poison_.pending() &&
+                      !asks_first;
   if (try_event(vacant, PoolEvent::partner_vacant)) return true;
   const bool answered = pool.state() == PoolState::asking &&
                         TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, ownership_.known_epoch(index),

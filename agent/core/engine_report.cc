@@ -270,7 +270,7 @@ NodeReason Engine::node_reason() const {
   if (lifecycle_.offline()) {
     return {lifecycle_.offline_reason(), "find out which node serves the pools, then run: hapair reset-state --yes"};
   }
-  if (poisoned()) {
+  if (poison_.pending()) {
     const std::string why = poison_fails();
     return {
         fmt::format("{} ordered this node to stop all pools (poison){}", partner, why.empty() ? "" : ", and " + why),
