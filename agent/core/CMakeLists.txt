@@ -1,15 +1,16 @@
 hapair_library(hapair_agent_core OPTIMISED
-  SOURCES engine.cc engine_cluster.cc engine_commands.cc engine_expiry.cc engine_fencing.cc engine_inhibitions.cc
-          engine_lease.cc engine_notices.cc engine_poison.cc engine_policy.cc engine_pools.cc engine_quorum.cc
-          engine_reboot.cc engine_report.cc engine_vetoes.cc arbiter/lease.cc arbiter/ownership_ballot.cc
-          arbiter/ownership_look.cc arbiter/quorum_lease.cc fencing/fence_coordinator.cc fencing/fence_history.cc
-          fencing/fence_limit.cc fencing/power_poll.cc fencing/tie_break.cc messages/fence_messages.cc
-          messages/inhibition_messages.cc messages/message.cc messages/node_messages.cc messages/outbox.cc
-          messages/partner_messages.cc messages/pool_messages.cc model/model.cc model/partner_view.cc
-          model/transitions.cc node/inhibition_set.cc ownership/ownership_store.cc ownership/permit.cc
-          partner/disk_contact.cc partner/partner_blocks.cc partner/partner_ownership.cc partner/partner_status.cc
-          partner/partner_tracker.cc partner/publisher.cc partner/running_evidence.cc partner/silence.cc
-          pool/pool_machine.cc pool/pool_sequence.cc
+  SOURCES arbitration.cc engine.cc engine_cluster.cc engine_commands.cc engine_expiry.cc engine_fencing.cc
+          engine_inhibitions.cc engine_lease.cc engine_notices.cc engine_poison.cc engine_policy.cc engine_pools.cc
+          engine_quorum.cc engine_reboot.cc engine_report.cc engine_vetoes.cc arbiter/lease.cc
+          arbiter/ownership_ballot.cc arbiter/ownership_look.cc arbiter/quorum_lease.cc fencing/fence_coordinator.cc
+          fencing/fence_history.cc fencing/fence_limit.cc fencing/power_poll.cc fencing/tie_break.cc
+          lease/lease_basis.cc lease/lease_manager.cc lease/mailbox_source.cc lease/partner_leases.cc
+          lease/quorum_source.cc messages/fence_messages.cc messages/inhibition_messages.cc messages/lease_messages.cc
+          messages/message.cc messages/node_messages.cc messages/outbox.cc messages/partner_messages.cc
+          messages/pool_messages.cc model/model.cc model/partner_view.cc model/transitions.cc node/inhibition_set.cc
+          ownership/ownership_store.cc ownership/permit.cc partner/disk_contact.cc partner/partner_blocks.cc
+          partner/partner_ownership.cc partner/partner_status.cc partner/partner_tracker.cc partner/publisher.cc
+          partner/running_evidence.cc partner/silence.cc pool/pool_machine.cc pool/pool_sequence.cc
   LINKS fmt::fmt
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire hapair_heartbeat)
 hapair_batch_by_folder(hapair_agent_core)

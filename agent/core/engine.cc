@@ -13,7 +13,7 @@ using heartbeat::Verdict;
 
 Engine::Engine(EngineConfig config)
     : config_(std::move(config)),
-      out_(config_, {config_.policy.cluster_decides, by_quorum()}),
+      out_(config_, arbitration_of(config_.policy).wording),
       store_(config_),
       inhibitions_(config_, out_, lifecycle_, store_),
       partner_(config_, out_),
@@ -21,6 +21,11 @@ Engine::Engine(EngineConfig config)
       ownership_(config_, store_, partner_),
       publisher_(config_, out_, lifecycle_, store_, partner_, contact_),
       pools_(make_pools(config_, out_, store_)),
+      basis_(config_, out_, store_, arbitration_of(config_.policy).uses_leases),
+      partner_leases_(config_, store_, poison_, partner_, pools_, basis_),
+      source_(make_lease_source(config_, out_, lifecycle_, store_, partner_, pools_, basis_, partner_leases_)),
+      leases_(config_, out_, lifecycle_, store_, inhibitions_, partner_, contact_, ownership_, publisher_, pools_,
+              basis_, partner_leases_, *source_),
       limit_(config_, lifecycle_, store_),
       history_(config_, out_, inhibitions_, partner_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
@@ -66,7 +71,7 @@ void Engine::on(Instant now, const Started& event) {
     return;
   }
   if (!loaded) return refuse_dropped(now, loaded.error().text(), decision);
-  for (PoolMachine& pool : pools_) extra(pool).lease.past_unknown = !event.durable.has_value();
+  if (!event.durable) leases_.assume_unknown_past();
   if (event.durable) recall_inhibitions(now, *event.durable);
   record(now, Severity::info, "agent-started", std::nullopt, decision,
          event.durable
@@ -110,9 +115,7 @@ void Engine::on(Instant now, const PartnerBlock& event) {
   const PartnerStatus::News news = partner_.on_block(event);
   if (news == PartnerStatus::News::ignored) return;
   const bool restarted = news == PartnerStatus::News::restarted;
-  if (restarted) {
-    for (PoolMachine& pool : pools_) extra(pool).lease.learnt = false;
-  }
+  if (restarted) source_->on_partner_restart();
   inhibitions_.follow_partner(now, *partner_.view());
   partner_.compare_configuration(now, restarted);
 }
@@ -224,13 +227,12 @@ std::optional<Instant> Engine::next_wakeup() const {
   consider(fence_.deadline());
   consider(power_.next_wakeup());
   if (partner_.silence().recovered_at() > lifecycle_.last_step()) consider(partner_.silence().recovered_at());
-  if (lifecycle_.shutting_down() && leaves_bound(lifecycle_.last_step()))
-    consider(lifecycle_.shutdown_at() + kLeaveBound);
+
   const std::optional<Instant> down = partner_.down_at();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].add_wakeups(wakeup);
     consider(extras_[i].order_until);
-    consider(lease_due(i));
+    leases_.add_wakeups(wakeup, i, pools_[i].in(PoolState::fencing) && claim_carried(lifecycle_.last_step(), i));
     if (pools_[i].state() == PoolState::fencing && fence_at(i) > lifecycle_.last_step()) consider(fence_at(i));
     const Instant again = pools_[i].since() + kStopAgain;
     if (pools_[i].state() == PoolState::failed && ownership_.partner_runs_above(i) && again > lifecycle_.last_step())
@@ -253,7 +255,7 @@ bool Engine::may_exit() const {
   if (!lifecycle_.offline() && lifecycle_.started() && !store_.failing() && !store_.flushed()) return false;
   if (lifecycle_.offline() || !lifecycle_.started()) return true;
   if (poison_.pending() && !poison_failed_) return false;
-  if (leaves_bound(lifecycle_.last_step())) return false;
+  if (leases_.delays_exit(lifecycle_.last_step())) return false;
   if (!inhibitions_.hands_over()) return true;
   return std::ranges::all_of(pools_, [this](const PoolMachine& pool) {
     switch (pool.state()) {

@@ -20,11 +20,16 @@
 
 #include "agent/core/arbiter/ownership_ballot.h"
 #include "agent/core/arbiter/ownership_look.h"
+#include "agent/core/arbitration.h"
 #include "agent/core/fencing/fence_coordinator.h"
 #include "agent/core/fencing/fence_history.h"
 #include "agent/core/fencing/fence_limit.h"
 #include "agent/core/fencing/power_poll.h"
 #include "agent/core/fencing/tie_break.h"
+#include "agent/core/lease/lease_basis.h"
+#include "agent/core/lease/lease_manager.h"
+#include "agent/core/lease/lease_source.h"
+#include "agent/core/lease/partner_leases.h"
 #include "agent/core/messages/node_messages.h"
 #include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
@@ -55,9 +60,6 @@ namespace hapair::agent {
 
 // How long after a stop that failed it is tried again, where the partner runs the pool and it must stop here.
 inline constexpr Duration kStopAgain = std::chrono::seconds(5);
-
-// An agent that leaves its pools running waits so long for the word that frees them from their leases.
-inline constexpr Duration kLeaveBound = std::chrono::seconds(5);
 
 class Engine {
  public:
@@ -90,7 +92,7 @@ class Engine {
   [[nodiscard]] std::string implication() const;
   // What a look at the mailbox disks is held against; nothing: none is due.
   [[nodiscard]] const std::optional<ccm::OwnershipDecision>& lease_decision(PoolIndex pool) const {
-    return extras_[pool].lease.mine;
+    return source_->own_decision(pool);
   }
   // Every page of the partner that carries the session's MAC is to be told, not only one that shows another place.
   [[nodiscard]] bool wants_sighting() const;
@@ -114,34 +116,6 @@ class Engine {
     std::uint64_t decision = 0;
     bool ignore_vetoes = false;
   };
-  struct Lease {
-    enum class Ballot : std::uint8_t { none, learns, decides, claims };
-    Ballot ballot = Ballot::none;  // that is out
-    Instant ballot_at;             // none before
-    bool learnt = false;           // `known` is of this state of the pool
-    std::optional<ccm::OwnershipDecision> known;
-    // Of a pool that runs here:
-    std::optional<ccm::OwnershipDecision> mine;
-    // The beginning of the newest complete look at the disks since `mine` is known, or with quorum since the pool may
-    // run here.
-    Instant looked;
-    ClaimSight shows = ClaimSight::none;
-    Instant until;  // nothing yet in this life of the agent: the epoch of the clock
-    Instant look_at;
-    std::optional<Instant> prepared_until;  // a lease is about to begin
-    bool offered = false;                   // the partner is told that it runs under a lease
-    bool freeing = true;                    // it is asked to give its arms up; at first, for what an earlier life said
-    std::uint64_t unoffered_serial = 1;     // the publication by which it was asked
-    bool taken = false;                     // by the partner, while it had no lease here
-    bool past_unknown = false;              // what runs may be bound by what this life's record does not say
-    Instant offer_from;                     // none is offered before: the last one had to be given up
-    bool trouble_told = false;
-    bool absence_told = false;  // it is served without a lease for longer than it takes to come to one
-    // Of a pool that is claimed, on the mailbox disks or by Corosync's quorum:
-    std::optional<QuorumVigil> vigil;
-    std::optional<ccm::OwnershipDecision> claim_decided;
-    Instant claim_decided_at;
-  };
 
   struct PoolExtra {
     std::vector<Instant> givebacks;  // by itself, in this life of the agent
@@ -149,9 +123,8 @@ class Engine {
     std::string veto;  // what was said last against a giveback by itself
     std::optional<Instant> veto_until;
     bool vetoes_request = false;  // of the partner's; until it is withdrawn
-    Lease lease;
-    bool ordered = false;   // the cluster wants it here, and it was not lost since
-    bool unwanted = false;  // the cluster has said that it does not, in this life of the agent
+    bool ordered = false;         // the cluster wants it here, and it was not lost since
+    bool unwanted = false;        // the cluster has said that it does not, in this life of the agent
     // Of an order that nothing has come of: nobody waits for it then any more, and the cluster may have decided anew.
     std::optional<Instant> order_until;
     bool stopped_again = false;     // after a stop that failed, for the poison that stands
@@ -206,71 +179,17 @@ class Engine {
   void on(Instant now, const LeaseGround& event);
   void on(Instant now, const OwnershipSeen& event);
   void on(Instant now, const BallotDone& event);
-  [[nodiscard]] bool keeps_promise(PoolIndex index) const;
-  [[nodiscard]] bool taken_by_partner(PoolIndex index) const;
-  [[nodiscard]] std::string why_no_lease(Instant now, PoolIndex index) const;
-  void forget_lease(PoolIndex index);
-  [[nodiscard]] std::optional<Instant> absence_at(PoolIndex index) const;
-  void tell_absence(Instant now, PoolIndex index);
-  void tell_left_bound(Instant now);
-  [[nodiscard]] Duration lease_time() const;
-  [[nodiscard]] std::chrono::milliseconds lease_over() const;
-  [[nodiscard]] bool grounded() const;
-  [[nodiscard]] bool one_mailbox() const;
-  [[nodiscard]] bool partner_may_arm() const;
-  [[nodiscard]] bool lease_good(Instant now, PoolIndex index) const;
-  void take_own(Instant now, PoolIndex index);
-  void tell_mailbox_trouble(Instant now, PoolIndex index, std::string_view what);
-  void renew_lease(Instant now, PoolIndex index, Instant began);
-  void prepare_lease(Instant now, PoolIndex index);
   bool settle_lease(Instant now, PoolIndex index);
-  [[nodiscard]] std::optional<Instant> lease_over_at(PoolIndex index) const;
-  void free_from_lease(PoolIndex index);
-  void offer_lease(Instant now, PoolIndex index);
-  void set_offered(Instant now, PoolIndex index, bool offered, const std::string& why);
-  void ask_for_freedom(PoolIndex index);
-  [[nodiscard]] Lease::Ballot ballot_wanted(PoolIndex index) const;
-  [[nodiscard]] Instant ballot_at(PoolIndex index, Lease::Ballot wanted) const;
-  void ask_disks(Instant now, PoolIndex index);
-  void feed();
-  [[nodiscard]] std::optional<Instant> lease_due(PoolIndex index) const;
-  [[nodiscard]] bool leaves_bound(Instant now) const;
 
   // engine_quorum.cc: leases on Corosync's quorum
   void on(Instant now, const QuorumSeen& event);
-  [[nodiscard]] bool by_mailbox() const { return config_.policy.lease_arbiter == LeaseArbiter::mailbox; }
-  [[nodiscard]] bool by_quorum() const { return config_.policy.lease_arbiter == LeaseArbiter::quorum; }
-  [[nodiscard]] bool looks_count(PoolIndex index) const;
-  [[nodiscard]] bool lapsed(Instant now, PoolIndex index) const;
-  [[nodiscard]] bool partner_in_ring() const;
-  [[nodiscard]] std::string no_quorum_text(Instant now) const;
-  [[nodiscard]] std::string why_no_quorum_lease(Instant now, PoolIndex index) const;
-  void tell_quorum_trouble(Instant now, PoolIndex index, const std::string& why);
-  void keep_vigil(Instant now, PoolIndex index, const QuorumLook& look);
-  void tell_no_vigil(Instant now, PoolIndex index);
-  [[nodiscard]] std::optional<Instant> no_vigil_at(PoolIndex index) const;
-  [[nodiscard]] bool corosync_answers() const;
-  [[nodiscard]] Duration look_pace() const;
-  [[nodiscard]] bool quorum_withholds(Instant now, PoolIndex index) const;
-  [[nodiscard]] bool waits_for_quorum(Instant now, PoolIndex index) const;
-  void tell_standby_quorum(Instant now);
-  [[nodiscard]] bool keeps_vigil(PoolIndex index) const;
-  [[nodiscard]] std::optional<Instant> vigil_over(PoolIndex index) const;
-  [[nodiscard]] std::optional<Duration> quorum_pace(Instant now) const;
-  void ask_quorum(Instant now);
 
   // engine_expiry.cc: the partner's leases
-  void follow_arms(PoolIndex index);
-  [[nodiscard]] bool may_arm(PoolIndex index) const;
-  [[nodiscard]] bool expiry_possible(PoolIndex index) const;
   [[nodiscard]] bool provable(PoolIndex index) const;
   [[nodiscard]] bool takes_a_witness(PoolIndex index) const;
   [[nodiscard]] std::string way_to_take(PoolIndex index) const;
   [[nodiscard]] std::string way_without_a_fence() const;
-  [[nodiscard]] bool renews_at_corosync() const;
   void refuse_unprovable(Instant now, PoolIndex index);
-  void take_claim(Instant now, PoolIndex index);
-  [[nodiscard]] std::optional<Instant> expiry_at(PoolIndex index) const;
   bool take_expiry(Instant now, PoolIndex index);
 
   // engine_poison.cc: the partner has this node stop everything
@@ -354,21 +273,15 @@ class Engine {
   PartnerOwnership ownership_;
   Publisher publisher_;
   Pools pools_;
+  LeaseBasis basis_;
+  PartnerLeases partner_leases_;
+  std::unique_ptr<LeaseSource> source_;
+  LeaseManager leases_;
   FenceCoordinator fence_;
   PowerPoll power_;
   FenceLimit limit_;
   FenceHistory history_;
   std::vector<PoolExtra> extras_ = std::vector<PoolExtra>(pools_.size());
-  LeaseGround ground_;
-  std::optional<QuorumLook> quorum_look_;  // the newest
-  Instant quorum_look_at_;                 // the next one is due
-  std::optional<Duration> quorum_pace_;    // of the looks since the last one
-  std::int64_t quorum_unanswered_ = 0;     // looks that were asked for since one was completed
-  bool standby_told_ = false;              // that this node has no quorum, and nothing runs on it
-  std::optional<Instant> ground_since_;    // the watchdog is fed as leases need it
-  std::optional<FeedUntil> told_feed_;
-  std::optional<Instant> standing_;  // what an earlier life of this agent had the watchdog fed to
-  bool told_left_bound_ = false;
 
   bool dirty_ = false;
 

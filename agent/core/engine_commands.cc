@@ -91,7 +91,7 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
         "{}: {} has ordered this node to stop all pools (poison), and that must finish first; see hapair why", name,
         config_.partner.view());
   }
-  if (force && renews_at_corosync() && partner_in_ring() && pool.state() != PoolState::serving &&
+  if (force && source_->partner_keeps_lease() && source_->partner_is_member() && pool.state() != PoolState::serving &&
       pool.state() != PoolState::failed) {
     const std::string_view partner = config_.partner.view();
     return fmt::format(
@@ -138,7 +138,7 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
     case PoolState::releasing:
       if (pool.state() == PoolState::fencing && !fence_.in_flight() && needs_fence(lifecycle_.last_step(), index))
         return std::nullopt;
-      if (quorum_withholds(lifecycle_.last_step(), index))
+      if (source_->withholds_fence(lifecycle_.last_step(), index))
         return std::nullopt;  // the operator decides what this node does not
       return fmt::format("{} is in state {}: {}", name, text_of(pool.state()), pool.reason());
   }
@@ -354,9 +354,10 @@ void Engine::command_reset(Instant now, const OperatorCommand& command) {
              command.by, lifecycle_.offline_reason()));
   lifecycle_.set_offline(Lifecycle::Offline::no, {});
   out_.send(DiscardRecord{});
+  leases_.assume_unknown_past();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].open_decision(now, decision);
-    extras_[i].lease.past_unknown = true;
+
     follow(now, i, pools_[i].probe(now));
   }
   out_.reply(CommandReply{true, "ownership record discarded; probing the pools and asking the partner", decision});

@@ -23,14 +23,14 @@ bool Engine::needs_fence(Instant now, PoolIndex index) const {
   if (pool.state() != PoolState::fencing || config_.policy.cluster_decides || partner_.confirmed_down()) return false;
   if (!claim_carried(now, index) || ownership_.reboot_awaited(index)) return false;
   if (lifecycle_.shutting_down() && pool.claim().cause != ClaimCause::force) return false;
-  if (quorum_withholds(now, index)) return false;
-  return !expiry_possible(index) || (config_.policy.fences && !pool.claim().fence_failed);
+  if (source_->withholds_fence(now, index)) return false;
+  return !partner_leases_.expiry_possible(index) || (config_.policy.fences && !pool.claim().fence_failed);
 }
 
 TieBreak Engine::tie_break() const {
   // Only the side with quorum fences an unreachable partner.
   const bool reachable = partner_.verdict() == Verdict::ccm_gone || partner_.verdict() == Verdict::storage_stalled;
-  if (by_quorum() && !reachable && ground_.problem.empty() && corosync_answers()) return {};
+  if (!reachable && source_->breaks_ties()) return {};
   const EnginePolicy& policy = config_.policy;
   EnginePolicy assumed = policy;  // of a partner that has published no timing
   assumed.fence_delay = {};
@@ -98,7 +98,7 @@ void Engine::fence_if_wanted(Instant now) {
     const bool counts = pools_[i].claim().cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
     if (!counts || !limit_.reached(now)) return start_fence_round(now);
     fence_.back_off_until(std::max(limit_.lifts_at(), now + std::chrono::seconds(1)));
-    if (expiry_possible(i)) {
+    if (partner_leases_.expiry_possible(i)) {
       pools_[i].claim().fence_failed = true;
       continue;
     }
@@ -241,7 +241,7 @@ void Engine::take_fence_report(Instant now, const FenceReport& report) {
 // Until the backoff ends.
 void Engine::give_up_fence(Instant now, const std::vector<PoolIndex>& concerned) {
   for (const PoolIndex i : concerned) {
-    if (expiry_possible(i)) {
+    if (partner_leases_.expiry_possible(i)) {
       pools_[i].claim().fence_failed = true;
       record(now, Severity::warning, "lease-waited-for", i, pools_[i].decision(),
              fmt::format("{}: fencing was not confirmed; takeover starts when the lease of {} expires",

@@ -33,14 +33,8 @@ bool Engine::fire(Instant now, PoolIndex index, PoolEvent event, std::uint64_t d
   extra.vetoes_request = false;
   extra.veto.clear();
   extra.veto_until.reset();
-  if (row->to != row->from) {
-    extra.lease.learnt = false;
-    extra.lease.claim_decided.reset();
-    extra.lease.vigil.reset();
-  }
+  source_->on_transition(now, index, *row);
   if (row->to == PoolState::fencing) {
-    extra.lease.trouble_told = false;
-    extra.lease.ballot_at = now;
     pool.claim().first_round = fence_.round() + 1;
     pool.claim().first_query = power_.request(now);
   }
@@ -67,10 +61,10 @@ PoolFacts Engine::facts(Instant now, PoolIndex pool) const {
           .partner_silent = is_silent(partner_.verdict()),
           .partner_runs_above = ownership_.partner_runs_above(pool),
           .partner_obeyed_poison = history_.last() && history_.last()->by_partner,
-          .lease_expired = store_.leased(pool) && now >= extras_[pool].lease.until,
-          .lease_claimed = store_.leased(pool) && taken_by_partner(pool),
-          .lost_to_claim = extras_[pool].lease.taken,
-          .epoch_to_claim = ownership_.epoch_to_claim(pool, config_.policy.lease_arbiter != LeaseArbiter::none),
+          .lease_expired = leases_.expired(now, pool),
+          .lease_claimed = leases_.claimed(pool),
+          .lost_to_claim = leases_.lost_to_claim(pool),
+          .epoch_to_claim = ownership_.epoch_to_claim(pool, basis_.enabled()),
           .next_serial = publisher_.next_serial(),
           .offer_timeout = config_.policy.cluster_decides ? std::nullopt : std::optional(config_.policy.giveback_bound),
           .channel = partner_.status().channel()};
@@ -107,11 +101,7 @@ std::optional<TakeoverPermit> Engine::make_permit(Instant now, PoolIndex index, 
       if (event == PoolEvent::reboot_proved && partner_.sighting())
         permit = TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *partner_.sighting(),
                                              pool.claim().written_at);
-      if (event == PoolEvent::lease_expired && extra(pool).lease.vigil)
-        permit = TakeoverPermit::from_quorum(store_.durable(index), config_.partner, *extra(pool).lease.vigil);
-      if (event == PoolEvent::lease_expired && extra(pool).lease.claim_decided)
-        permit = TakeoverPermit::from_expiry(store_.durable(index), config_.partner, *extra(pool).lease.claim_decided,
-                                             extra(pool).lease.claim_decided_at, now);
+      if (event == PoolEvent::lease_expired) permit = source_->expiry_permit(now, index);
       break;
     case PoolState::claiming:
       if (event != PoolEvent::reboot_proved) break;
@@ -145,11 +135,12 @@ void Engine::settle(Instant now) {
   obey_poison(now);
   heed_operator(now);
   settle_fence(now);
-  for (PoolIndex i = 0; i < pools_.size(); ++i) ask_disks(now, i);
-  ask_quorum(now);
-  feed();
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    leases_.poll_pool(now, i, pools_[i].in(PoolState::fencing) && claim_carried(now, i));
+  }
+  leases_.poll_node(now);
   tell_cluster(now);
-  tell_left_bound(now);
+  leases_.log_left_under_lease(now);
   tell_what_is_waited_for(now);
 }
 
@@ -186,7 +177,7 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
   if (take_expiry(now, index)) return true;
   // A node that shuts down waits neither for a disk nor for its turn to fence.
   if (lifecycle_.shutting_down() && pool.state() == PoolState::fencing && !fence_.in_flight() &&
-      !needs_fence(now, index) && !extra(pool).lease.claim_decided &&
+      !needs_fence(now, index) && !source_->claim_committed(index) &&
       fire(now, index, PoolEvent::fence_given_up, pool.decision())) {
     return true;
   }
@@ -234,8 +225,8 @@ bool Engine::claim_carried(Instant now, PoolIndex index) const {
   switch (pools_[index].claim().cause) {
     case ClaimCause::force:
       // Without a fence there is only the end of its lease, and that never comes while it renews it in the same ring.
-      return !by_quorum() || (config_.policy.fences && !pools_[index].claim().fence_failed) || !partner_.responds() ||
-             !partner_in_ring();
+      return (config_.policy.fences && !pools_[index].claim().fence_failed) || !partner_.responds() ||
+             !source_->partner_is_member();
     case ClaimCause::operator_: {
       const bool heard_again = pools_[index].claim().made_in_silence &&
                                (verdict == Verdict::interconnect_lost || verdict == Verdict::leaving);
@@ -245,13 +236,13 @@ bool Engine::claim_carried(Instant now, PoolIndex index) const {
       if (partner_.responds()) return false;
       break;
     case ClaimCause::verdict:
-      if (inhibitions_.blocks_takeover() && !extras_[index].lease.claim_decided && !partner_.confirmed_down())
+      if (inhibitions_.blocks_takeover() && !source_->claim_committed(index) && !partner_.confirmed_down())
         return false;
       break;
   }
   const bool down = is_silent(verdict);
   const std::optional<Instant> due = partner_.down_at();
-  return down || (due && now >= *due && !renews_at_corosync());
+  return down || (due && now >= *due && !source_->partner_keeps_lease());
 }
 
 bool Engine::look_at_partner(Instant now, PoolIndex index) {
@@ -276,7 +267,7 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
       partner->epoch > mine || (partner->epoch == mine && partner->owner == PoolOwner::publisher);
   if (pool.state() == PoolState::serving && remembers_more && !ownership_.partner_runs_above(index) &&
       store_.leased(index)) {
-    set_offered(now, index, false, "its epoch must be raised above the one that the partner has recorded");
+    leases_.give_up(now, index, {msg::LeaseCause::epoch_behind});
   } else if (pool.state() == PoolState::serving && remembers_more && !ownership_.partner_runs_above(index)) {
     // The partner remembers more than this node does: this node's record was lost once. It has the pool by proof, so
     // its epoch goes above.

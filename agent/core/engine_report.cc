@@ -89,7 +89,7 @@ std::string Engine::implication() const {
         return "only its storage is stalled; to fence it and take over, run hapair takeover --force or set "
                "takeover.storage_stalled_ms";
       }
-      if (automatic.empty() && renews_at_corosync()) {
+      if (automatic.empty() && source_->partner_keeps_lease()) {
         return "only its storage is stalled, so it still renews its Corosync lease; without a fence device, takeover "
                "needs an operator";
       }
@@ -152,9 +152,9 @@ PublishedView Engine::published(Instant now) const {
   view.leaving = lifecycle_.shutting_down();
   view.keeps_pools = lifecycle_.shutting_down() && !inhibitions_.hands_over();
   view.maintenance_left_s = view.node_state == NodeState::maintenance ? inhibitions_.maintenance_left_s(now) : 0;
-  view.lease_over = lease_over();
+  view.lease_over = basis_.lease_over();
   view.fence_timing = fence_timing(config_.policy);
-  view.mailbox = config_.policy.lease_arbiter != LeaseArbiter::none ? ground_.mailbox : 0;
+  view.mailbox = basis_.digest();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const PoolMachine& pool = pools_[i];
     const PoolDurable& record = store_.durable(i);
@@ -174,8 +174,8 @@ PublishedView Engine::published(Instant now) const {
                                                         : PoolRequest::none;
     entry.failed_here = pool.failed_here();
     entry.vetoes = extra(pool).vetoes_request;
-    entry.leased = extra(pool).lease.offered && record.leased && store_.wanted(i).leased;
-    entry.unleased = store_.leased(i) && extra(pool).lease.freeing;
+    entry.leased = leases_.offered(i) && record.leased && store_.wanted(i).leased;
+    entry.unleased = leases_.cancelling(i);
     // Until a record that is not is on disk.
     entry.armed = store_.in_any_version(i, [](const PoolDurable& each) { return each.armed.value() != 0; });
     view.pools.push_back(entry);
@@ -297,7 +297,7 @@ NodeReason Engine::node_reason() const {
     const bool claims = pools_[i].state() == PoolState::claiming || pools_[i].state() == PoolState::fencing;
     const bool retried = fence_.failing() &&
                          pools_[i].holds(Guard::automatic_may_take, facts(lifecycle_.last_step(), i)) &&
-                         !expiry_possible(i);
+                         !partner_leases_.expiry_possible(i);
     if (retried && (claims || pools_[i].takeover_refused()) && !pools_[i].disk_refused()) {
       return {fmt::format("{} is not taken over: fencing was not confirmed", plan(i).name.view()),
               "repair the fence device (hapair fence test); fencing is retried automatically" + way_without_a_fence()};
@@ -308,11 +308,12 @@ NodeReason Engine::node_reason() const {
                                : "repair the cause (see hapair why), then " + way_to_take(i) + way_without_a_fence()};
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (!quorum_withholds(lifecycle_.last_step(), i)) continue;
-    return {fmt::format("{} is not taken over: {} is silent, but Corosync {}", plan(i).name.view(), partner,
-                        partner_in_ring() ? "still lists it as a member" : "reports no quorum for this node"),
-            fmt::format("repair the links; if you know that {} is down, run here: hapair takeover {} (this fences it)",
-                        partner, plan(i).name.view())};
+    if (!source_->withholds_fence(lifecycle_.last_step(), i)) continue;
+    return {
+        fmt::format("{} is not taken over: {} is silent, but Corosync {}", plan(i).name.view(), partner,
+                    source_->partner_is_member() ? "still lists it as a member" : "reports no quorum for this node"),
+        fmt::format("repair the links; if you know that {} is down, run here: hapair takeover {} (this fences it)",
+                    partner, plan(i).name.view())};
   }
   const NodeState state = node_state();
   if (state == NodeState::isolated && partner_.verdict() == Verdict::unproven) {
@@ -357,9 +358,9 @@ PoolReport Engine::pool_report(PoolIndex index) const {
           .failed_here = pool.failed_here(),
           .giveback_due = extra(pool).veto.empty() ? giveback_at(index) : std::nullopt,
           .leased = store_.leased(index),
-          .lease_over = lease_over_at(index),
-          .armed = expiry_possible(index),
-          .expiry = expiry_at(index),
+          .lease_over = leases_.end_of(index),
+          .armed = partner_leases_.expiry_possible(index),
+          .expiry = source_->expiry_at(index),
           .ordered = extra(pool).ordered,
           .may_be_held =
               store_.doubtful() || store_.in_any_version(index, [](const PoolDurable& each) { return each.held; }),

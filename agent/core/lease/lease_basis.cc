@@ -1,0 +1,46 @@
+#include "agent/core/lease/lease_basis.h"
+
+#include "agent/core/arbiter/lease.h"
+
+namespace hapair::agent {
+namespace {
+
+// A restarted hapaird has this long to end a lease if its configuration no longer has any.
+constexpr Duration kFallbackLease = std::chrono::seconds(5);
+
+}  // namespace
+
+LeaseBasis::LeaseBasis(const EngineConfig& config, Outbox& out, const OwnershipStore& store, bool enabled)
+    : config_(config), out_(out), store_(store), enabled_(enabled) {}
+
+bool LeaseBasis::update(Instant now, const LeaseGround& ground) {
+  ground_ = ground;
+  if (!requested_ && !inherited_) inherited_ = ground.fed_until;
+  const bool guarded = ground.watchdog && ground.fed_until && *ground.fed_until > now;
+  if (!guarded) guarded_since_.reset();
+  if (!guarded || guarded_since_) return false;
+  guarded_since_ = now;
+  return true;
+}
+
+void LeaseBasis::feed_until(std::optional<Instant> until) {
+  if (requested_ ? requested_->until == until : !until && !ground_.fed_until) return;
+  requested_ = FeedUntil{until};
+  out_.send(*requested_);
+}
+
+Duration LeaseBasis::duration() const {
+  return config_.policy.lease.count() > 0 ? config_.policy.lease : kFallbackLease;
+}
+
+std::chrono::milliseconds LeaseBasis::lease_over() const {
+  if (!enabled_ || !ground_.watchdog) return {};
+  return std::chrono::ceil<std::chrono::milliseconds>(duration() + config_.policy.lease_stop + ground_.bound);
+}
+
+bool LeaseBasis::keeps_promise(PoolIndex pool) const {
+  const PoolDurable& record = store_.wanted(pool);
+  return !store_.leased(pool) || (lease_over() <= record.lease_over && same_mailbox(record.mailbox, ground_.mailbox));
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,55 @@
+// What this node's leases rest on: the watchdog, and the identity of the mailbox disks or the Corosync cluster.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "agent/core/messages/outbox.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/model.h"
+#include "agent/core/ownership/ownership_store.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+class LeaseBasis {
+ public:
+  LeaseBasis(const EngineConfig& config, Outbox& out, const OwnershipStore& store, bool enabled);
+
+  // Returns true if the watchdog has just begun to be fed as leases need it.
+  bool update(Instant now, const LeaseGround& ground);
+  // Nothing means without a limit.
+  void feed_until(std::optional<Instant> until);
+
+  // The arbiter grants leases.
+  [[nodiscard]] bool enabled() const { return enabled_; }
+  [[nodiscard]] Duration duration() const;
+  // From a committed claim until this node has stopped or was reset; zero without leases.
+  [[nodiscard]] std::chrono::milliseconds lease_over() const;
+  // Identifies the arbiter; zero while it is unknown.
+  [[nodiscard]] std::uint64_t digest() const { return enabled_ ? ground_.mailbox : 0; }
+  // Why Corosync's quorum is unusable for leases; otherwise empty.
+  [[nodiscard]] const std::string& problem() const { return ground_.problem; }
+  [[nodiscard]] bool has_watchdog() const { return ground_.watchdog; }
+  // Since when the watchdog has been fed only up to a deadline.
+  [[nodiscard]] std::optional<Instant> guarded_since() const { return guarded_since_; }
+  [[nodiscard]] std::optional<Instant> deadline() const { return requested_ ? requested_->until : std::nullopt; }
+  // The deadline that an earlier hapaird set.
+  [[nodiscard]] std::optional<Instant> inherited_deadline() const { return inherited_; }
+  // The partner waits as long as it was told, and claims where it was told. A later configuration must keep to both.
+  [[nodiscard]] bool keeps_promise(PoolIndex pool) const;
+
+ private:
+  const EngineConfig& config_;
+  Outbox& out_;
+  const OwnershipStore& store_;
+  bool enabled_;
+  LeaseGround ground_;
+  std::optional<Instant> guarded_since_;
+  std::optional<FeedUntil> requested_;
+  std::optional<Instant> inherited_;
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,282 @@
+#include "agent/core/lease/lease_manager.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "agent/core/arbiter/lease.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/core/model/transitions.h"
+
+namespace hapair::agent {
+namespace {
+
+// How long a shutdown waits for the partner to cancel the leases of pools that keep running.
+constexpr Duration kCancelTimeout = std::chrono::seconds(5);
+
+}  // namespace
+
+LeaseManager::LeaseManager(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store,
+                           const InhibitionSet& inhibitions, const PartnerTracker& partner, const DiskContact& contact,
+                           const PartnerOwnership& ownership, const Publisher& publisher, const Pools& pools,
+                           LeaseBasis& basis, PartnerLeases& partner_leases, LeaseSource& source)
+    : config_(config),
+      out_(out),
+      lifecycle_(lifecycle),
+      store_(store),
+      inhibitions_(inhibitions),
+      partner_(partner),
+      contact_(contact),
+      ownership_(ownership),
+      publisher_(publisher),
+      pools_(pools),
+      basis_(basis),
+      partner_leases_(partner_leases),
+      source_(source) {}
+
+void LeaseManager::assume_unknown_past() {
+  for (Lease& lease : leases_) lease.past_unknown = true;
+}
+
+void LeaseManager::on_ground(Instant now, const LeaseGround& ground) {
+  if (!basis_.update(now, ground)) return;
+  for (PoolIndex i = 0; i < leases_.size(); ++i) source_.check_soon(now, i);
+}
+
+void LeaseManager::on_checks(Instant now, const std::vector<LeaseSource::Check>& checks) {
+  for (const auto& [pool, began, recovered] : checks) {
+    Lease& lease = leases_[pool];
+    if (recovered) lease.offer_from = std::max(lease.offer_from, now);
+    const std::optional<Instant> guarded = basis_.guarded_since();
+    if (!source_.allows_renewal(pool) || !guarded || began < *guarded || !basis_.keeps_promise(pool)) continue;
+    if (!source_.stores_claims() && lapsed(now, pool)) continue;
+    lease.until = std::max(lease.until, began + basis_.duration());
+  }
+}
+
+// The partner may count the last lease as expired.
+bool LeaseManager::lapsed(Instant now, PoolIndex pool) const {
+  if (!store_.leased(pool)) return false;
+  if (leases_[pool].until != Instant()) return now >= leases_[pool].until;
+  // The inherited deadline covers what was running then. It says nothing about a pool that had already been stopped.
+  const bool probed = !pools_[pool].in(PoolState::probing) || pools_[pool].awaits_lease();
+  if (!probed || !pools_[pool].anything_runs()) return true;
+  const std::optional<Instant> inherited = basis_.inherited_deadline();
+  return !inherited || now >= *inherited - config_.policy.lease_stop;
+}
+
+void LeaseManager::update(Instant now, PoolIndex pool) {
+  partner_leases_.disarm_if_stale(pool);
+  if (partner_leases_.may_arm(pool) && source_.confirms_owner(pool)) partner_leases_.arm(pool);
+  source_.update(now, pool);
+  if (!pools_[pool].may_run()) forget(pool);
+  finish_cancellation(pool);
+  if (leases_[pool].offered) {
+    review_offer(now, pool);
+  } else {
+    make_offer(now, pool);
+  }
+  log_absence(now, pool);
+}
+
+void LeaseManager::forget(PoolIndex pool) {
+  Lease& lease = leases_[pool];
+  if (std::exchange(lease.offered, false)) ask_to_cancel(pool);
+  lease.past_unknown = lease.lost_to_claim = false;
+  lease.prepared_until.reset();
+  if (store_.wanted(pool).leased && store_.wanted(pool).owner != config_.self) store_.edit(pool).leased = false;
+}
+
+void LeaseManager::ask_to_cancel(PoolIndex pool) {
+  if (!std::exchange(leases_[pool].cancelling, true)) leases_[pool].cancel_serial = publisher_.next_serial();
+}
+
+// The promised terms stay in the record: they count until this change is on disk.
+void LeaseManager::finish_cancellation(PoolIndex pool) {
+  if (!store_.wanted(pool).leased || !leases_[pool].cancelling) return;
+  const PartnerPool* theirs = partner_.pool(pool);
+  const bool agreed =
+      theirs != nullptr && !theirs->armed && holds_nothing(*theirs) && partner_.has_seen(leases_[pool].cancel_serial);
+  if (agreed || partner_.proven_down()) store_.edit(pool).leased = false;
+}
+
+void LeaseManager::give_up(Instant now, PoolIndex pool, const msg::LeaseProblem& problem) {
+  if (!std::exchange(leases_[pool].offered, false)) return;
+  ask_to_cancel(pool);
+  // A disk that answers only now and then would give no lease for long.
+  leases_[pool].offer_from = now + 2 * basis_.duration();
+  out_.log(now, pool, 0, msg::LeaseGivenUp{problem});
+}
+
+void LeaseManager::review_offer(Instant now, PoolIndex pool) {
+  if (left_running(pool)) return give_up(now, pool, {msg::LeaseCause::hapaird_stopping});
+  if (partner_.view() && other_mailbox(basis_.digest(), partner_.view()->mailbox)) {
+    return give_up(now, pool, {msg::LeaseCause::arbiter_changed});
+  }
+  // After a pause of this node the lease is old, but its renewal has had no chance yet.
+  const bool renewing =
+      basis_.guarded_since() && now < std::min(partner_.silence().recovered_at(), leases_[pool].until);
+  if (!fresh(now, pool) && !renewing) give_up(now, pool, problem(now, pool));
+}
+
+void LeaseManager::make_offer(Instant now, PoolIndex pool) {
+  Lease& lease = leases_[pool];
+  if (!basis_.has_watchdog() || !source_.tracks(pool) || left_running(pool) || !can_offer(now, pool)) {
+    if (!pools_[pool].awaits_lease()) lease.prepared_until.reset();
+    ask_to_cancel(pool);
+    return;
+  }
+  if (!lease.prepared_until) source_.check_soon(now, pool);
+  if (!fresh(now, pool) || !source_.allows_renewal(pool) || !basis_.keeps_promise(pool)) return;
+  lease.cancelling = false;
+  const auto has_terms = [this](const PoolDurable& record) {
+    return record.lease_over == basis_.lease_over() && record.mailbox == basis_.digest();
+  };
+  const bool written = store_.durable(pool).leased && store_.wanted(pool).leased;
+  if (!store_.leased(pool) || (written && !has_terms(store_.wanted(pool)))) {
+    PoolDurable& record = store_.edit(pool);
+    record.leased = true;
+    record.lease_over = basis_.lease_over();
+    record.mailbox = basis_.digest();
+  }
+  // The partner is told only what is promised on disk.
+  if (!written || !has_terms(store_.durable(pool))) return;
+  lease.offered = true;
+  out_.log(now, pool, 0, msg::LeaseStarted{source_.takeover_wait()});
+}
+
+bool LeaseManager::can_offer(Instant now, PoolIndex pool) const {
+  return pools_[pool].in(PoolState::serving) && partner_leases_.can_agree() && now >= leases_[pool].offer_from &&
+         now - source_.checked_at(pool) < basis_.duration();
+}
+
+// At least half of the lease is left.
+bool LeaseManager::fresh(Instant now, PoolIndex pool) const {
+  return basis_.guarded_since() && now < leases_[pool].until - basis_.duration() / 2;
+}
+
+bool LeaseManager::left_running(PoolIndex pool) const {
+  return lifecycle_.shutting_down() && (!inhibitions_.hands_over() || pools_[pool].in(PoolState::failed));
+}
+
+// When a pool that is served beside a healthy partner should long have had a lease.
+std::optional<Instant> LeaseManager::absence_at(PoolIndex pool) const {
+  const Lease& lease = leases_[pool];
+  if (!basis_.enabled() || lease.offered || lease.absence_logged || !pools_[pool].in(PoolState::serving) ||
+      source_.loss_logged(pool) || !partner_.healthy()) {
+    return std::nullopt;
+  }
+  return std::max({pools_[pool].since(), partner_.assessment().since, contact_.changed_at(), lease.offer_from}) +
+         2 * basis_.duration();
+}
+
+void LeaseManager::log_absence(Instant now, PoolIndex pool) {
+  Lease& lease = leases_[pool];
+  if (lease.offered) lease.absence_logged = false;
+  if (const auto at = absence_at(pool); !at || now < *at) return;
+  lease.absence_logged = true;
+  const msg::LeaseProblem cause = !source_.tracks(pool)    ? msg::LeaseProblem{msg::LeaseCause::not_committed}
+                                  : !basis_.has_watchdog() ? msg::LeaseProblem{msg::LeaseCause::no_watchdog}
+                                  : !partner_.view()       ? msg::LeaseProblem{msg::LeaseCause::no_partner_status}
+                                                           : source_.agreement_problem().value_or(problem(now, pool));
+  out_.log(now, pool, 0, msg::NoLease{cause});
+}
+
+msg::LeaseProblem LeaseManager::problem(Instant now, PoolIndex pool) const {
+  if (!basis_.has_watchdog()) return {msg::LeaseCause::no_watchdog};
+  if (!basis_.guarded_since()) return {msg::LeaseCause::watchdog_not_fed};
+  if (basis_.problem().empty() && !basis_.keeps_promise(pool)) return {msg::LeaseCause::terms_changed};
+  return source_.renewal_problem(now, pool);
+}
+
+// Disks that have failed for good show no claim. Then the partner's status is all there is.
+bool LeaseManager::claimed(PoolIndex pool) const {
+  return store_.leased(pool) && (source_.partner_claimed(pool) || ownership_.partner_took(pool));
+}
+
+std::optional<Instant> LeaseManager::end_of(PoolIndex pool) const {
+  const PoolMachine& machine = pools_[pool];
+  const bool runs =
+      machine.in(PoolState::serving, PoolState::starting) || (machine.awaits_lease() && machine.anything_runs());
+  if (!runs || !store_.leased(pool)) return std::nullopt;
+  if (leases_[pool].until != Instant()) return leases_[pool].until;
+  const Instant since_start = lifecycle_.started_at() + basis_.duration();
+  const std::optional<Instant> inherited = basis_.inherited_deadline();
+  return inherited ? std::min(since_start, *inherited - config_.policy.lease_stop) : since_start;
+}
+
+std::optional<msg::LeaseLost> LeaseManager::take_loss(Instant now, PoolIndex pool) {
+  const PoolMachine& machine = pools_[pool];
+  const std::optional<Instant> end = end_of(pool);
+  const bool taken = claimed(pool);
+  // A shutdown does not wait for a lease.
+  const bool leaves = machine.awaits_lease() && lifecycle_.shutting_down() && inhibitions_.hands_over();
+  if (!taken && !leaves && (!end || now < *end)) return std::nullopt;
+  if (machine.in(PoolState::probing) && !machine.awaits_lease()) return std::nullopt;
+  leases_[pool].lost_to_claim = taken;
+  return msg::LeaseLost{problem(now, pool), taken, ownership_.partner_took(pool), config_.policy.lease_stop};
+}
+
+void LeaseManager::poll_pool(Instant now, PoolIndex pool, bool claim_holds) {
+  if (source_.poll_pool(now, pool, claim_holds)) prepare(now, pool);
+}
+
+void LeaseManager::poll_node(Instant now) {
+  const bool checks = source_.poll_node(now);
+  std::optional<Instant> earliest;
+  for (PoolIndex i = 0; i < leases_.size(); ++i) {
+    if (!pools_[i].may_run()) continue;
+    if (checks) prepare(now, i);
+    if (const auto until = watchdog_deadline(i)) earliest = std::min(earliest.value_or(*until), *until);
+  }
+  basis_.feed_until(earliest);
+}
+
+// The check that begins now may start a lease, so the watchdog must be limited to its end first.
+void LeaseManager::prepare(Instant now, PoolIndex pool) {
+  const bool may_begin = can_offer(now, pool) || (pools_[pool].awaits_lease() && source_.stores_claims());
+  if (basis_.has_watchdog() && may_begin)
+    leases_[pool].prepared_until = now + basis_.duration() + config_.policy.lease_stop;
+}
+
+// The inherited deadline stands until this hapaird has a lease for the pool, or knows that nobody waits for one.
+std::optional<Instant> LeaseManager::watchdog_deadline(PoolIndex pool) const {
+  const Lease& lease = leases_[pool];
+  const bool only_waits = pools_[pool].awaits_lease() && !pools_[pool].anything_runs();
+  if (only_waits || (!store_.leased(pool) && !lease.past_unknown)) return lease.prepared_until;
+  if (store_.leased(pool) && lease.until != Instant()) return lease.until + config_.policy.lease_stop;
+  return basis_.inherited_deadline();
+}
+
+bool LeaseManager::delays_exit(Instant now) const {
+  if (!lifecycle_.shutting_down() || now >= lifecycle_.shutdown_at() + kCancelTimeout || !partner_.responds())
+    return false;
+  for (PoolIndex i = 0; i < leases_.size(); ++i) {
+    if (store_.leased(i) && pools_[i].may_run() && left_running(i)) return true;
+  }
+  return false;
+}
+
+void LeaseManager::log_left_under_lease(Instant now) {
+  if (!lifecycle_.shutting_down() || exit_logged_ || delays_exit(now) || !basis_.deadline()) return;
+  for (PoolIndex i = 0; i < leases_.size() && !exit_logged_; ++i) {
+    exit_logged_ = store_.leased(i) && pools_[i].may_run() && left_running(i);
+    if (exit_logged_) out_.log(now, i, 0, msg::LeftUnderLease{*basis_.deadline() - now});
+  }
+}
+
+void LeaseManager::add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds) const {
+  const Lease& lease = leases_[pool];
+  source_.add_wakeups(wakeup, pool, claim_holds);
+  if (source_.tracks(pool)) {
+    if (pools_[pool].may_run() && !source_.loss_logged(pool))
+      wakeup.if_ahead(source_.checked_at(pool) + basis_.duration() / 2);
+    if (!lease.offered) wakeup.if_ahead(lease.offer_from);
+  }
+  if (lease.offered) wakeup.if_ahead(lease.until - basis_.duration() / 2);
+  wakeup.if_ahead(absence_at(pool));
+  wakeup.if_ahead(end_of(pool));
+  if (delays_exit(lifecycle_.last_step())) wakeup.at(lifecycle_.shutdown_at() + kCancelTimeout);
+}
+
+}  // namespace hapair::agent

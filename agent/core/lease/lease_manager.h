@@ -1,0 +1,111 @@
+// The leases of the pools that run here: agreeing on them with the partner, renewing and cancelling them, and limiting
+// the watchdog to their end. The safety argument is in agent/core/arbiter/lease.h.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "agent/core/lease/lease_basis.h"
+#include "agent/core/lease/lease_source.h"
+#include "agent/core/lease/partner_leases.h"
+#include "agent/core/messages/lease_messages.h"
+#include "agent/core/messages/outbox.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/model.h"
+#include "agent/core/model/wakeup.h"
+#include "agent/core/node/inhibition_set.h"
+#include "agent/core/node/lifecycle.h"
+#include "agent/core/ownership/ownership_store.h"
+#include "agent/core/partner/disk_contact.h"
+#include "agent/core/partner/partner_ownership.h"
+#include "agent/core/partner/partner_tracker.h"
+#include "agent/core/partner/publisher.h"
+#include "agent/core/pool/pool_machine.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+class LeaseManager {
+ public:
+  LeaseManager(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store,
+               const InhibitionSet& inhibitions, const PartnerTracker& partner, const DiskContact& contact,
+               const PartnerOwnership& ownership, const Publisher& publisher, const Pools& pools, LeaseBasis& basis,
+               PartnerLeases& partner_leases, LeaseSource& source);
+
+  // Without an ownership record, whatever runs may be under a lease of an earlier hapaird.
+  void assume_unknown_past();
+  void on_ground(Instant now, const LeaseGround& ground);
+  void on_checks(Instant now, const std::vector<LeaseSource::Check>& checks);
+  // Called whenever the pool is reconciled.
+  void update(Instant now, PoolIndex pool);
+  // Returns why the pool must stop now, if it must.
+  std::optional<msg::LeaseLost> take_loss(Instant now, PoolIndex pool);
+  // Asks the partner to cancel the lease.
+  void give_up(Instant now, PoolIndex pool, const msg::LeaseProblem& problem);
+  // Called at the end of a step, in this order.
+  void poll_pool(Instant now, PoolIndex pool, bool claim_holds);
+  void poll_node(Instant now);
+  void log_left_under_lease(Instant now);
+
+  // The pool may run only under a lease, and has none now.
+  [[nodiscard]] bool expired(Instant now, PoolIndex pool) const {
+    return store_.leased(pool) && now >= leases_[pool].until;
+  }
+  // The pool may run only under a lease, and the partner has claimed or taken it.
+  [[nodiscard]] bool claimed(PoolIndex pool) const;
+  [[nodiscard]] bool lost_to_claim(PoolIndex pool) const { return leases_[pool].lost_to_claim; }
+  [[nodiscard]] bool offered(PoolIndex pool) const { return leases_[pool].offered; }
+  [[nodiscard]] bool cancelling(PoolIndex pool) const { return store_.leased(pool) && leases_[pool].cancelling; }
+  // When the lease of what runs here ends without a renewal.
+  [[nodiscard]] std::optional<Instant> end_of(PoolIndex pool) const;
+  // A hapaird that leaves pools running first has their leases cancelled, or the watchdog would reset the node.
+  [[nodiscard]] bool delays_exit(Instant now) const;
+  void add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds) const;
+
+ private:
+  struct Lease {
+    Instant until;                          // zero: this hapaird has had none yet
+    std::optional<Instant> prepared_until;  // the watchdog's deadline for a lease that is about to begin
+    Instant offer_from;                     // a pause after a lease that had to be given up
+    bool offered = false;                   // the partner is told that the pool runs under a lease
+    bool cancelling = true;                 // at first, for what an earlier hapaird offered
+    std::uint64_t cancel_serial = 1;        // the publication that asks for it
+    bool lost_to_claim = false;
+    bool past_unknown = false;
+    bool absence_logged = false;
+  };
+
+  void forget(PoolIndex pool);
+  void finish_cancellation(PoolIndex pool);
+  void ask_to_cancel(PoolIndex pool);
+  void review_offer(Instant now, PoolIndex pool);
+  void make_offer(Instant now, PoolIndex pool);
+  void prepare(Instant now, PoolIndex pool);
+  void log_absence(Instant now, PoolIndex pool);
+  [[nodiscard]] bool can_offer(Instant now, PoolIndex pool) const;
+  [[nodiscard]] bool fresh(Instant now, PoolIndex pool) const;
+  [[nodiscard]] bool lapsed(Instant now, PoolIndex pool) const;
+  [[nodiscard]] bool left_running(PoolIndex pool) const;
+  [[nodiscard]] std::optional<Instant> watchdog_deadline(PoolIndex pool) const;
+  [[nodiscard]] std::optional<Instant> absence_at(PoolIndex pool) const;
+  [[nodiscard]] msg::LeaseProblem problem(Instant now, PoolIndex pool) const;
+
+  const EngineConfig& config_;
+  Outbox& out_;
+  const Lifecycle& lifecycle_;
+  OwnershipStore& store_;
+  const InhibitionSet& inhibitions_;
+  const PartnerTracker& partner_;
+  const DiskContact& contact_;
+  const PartnerOwnership& ownership_;
+  const Publisher& publisher_;
+  const Pools& pools_;
+  LeaseBasis& basis_;
+  PartnerLeases& partner_leases_;
+  LeaseSource& source_;
+  std::vector<Lease> leases_ = std::vector<Lease>(pools_.size());
+  bool exit_logged_ = false;
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,234 @@
+#include "agent/core/lease/mailbox_source.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace hapair::agent {
+namespace {
+
+// After a ballot that came to nothing and gave no time of its own.
+constexpr Duration kBallotRetry = std::chrono::seconds(1);
+
+}  // namespace
+
+MailboxSource::MailboxSource(const EngineConfig& config, Outbox& out, const OwnershipStore& store,
+                             const PartnerTracker& partner, const Pools& pools, const LeaseBasis& basis,
+                             const PartnerLeases& partner_leases)
+    : config_(config),
+      out_(out),
+      store_(store),
+      partner_(partner),
+      pools_(pools),
+      basis_(basis),
+      partner_leases_(partner_leases) {}
+
+std::vector<LeaseSource::Check> MailboxSource::on_disks_read(Instant now, const OwnershipSeen& event) {
+  if (event.pool >= slots_.size()) return {};
+  Slot& slot = slots_[event.pool];
+  if (!slot.own || event.look.began <= slot.checked_at) return {};
+  slot.checked_at = event.look.began;
+  slot.shows = event.look.shows;
+  const bool recovered = now - slot.checked_at < basis_.duration() / 2 && std::exchange(slot.loss_logged, false);
+  if (recovered) out_.log(now, event.pool, 0, msg::MailboxBack{});
+  return {{event.pool, slot.checked_at, recovered}};
+}
+
+void MailboxSource::on_ballot_done(Instant now, const BallotDone& event) {
+  if (event.pool >= slots_.size()) return;
+  Slot& slot = slots_[event.pool];
+  const Ballot purpose = std::exchange(slot.running, Ballot::none);
+  const BallotOutcome& outcome = event.outcome;
+  slot.newest = outcome.decided;
+  switch (outcome.kind) {
+    case BallotOutcome::Kind::known:
+      slot.current = true;
+      break;
+    case BallotOutcome::Kind::decided:
+      slot.current = true;
+      if (purpose == Ballot::claim) take_claim(now, event.pool);
+      break;
+    case BallotOutcome::Kind::overtaken:
+      slot.current = true;
+      slot.ballot_at = now + kBallotRetry / 10;
+      return;
+    case BallotOutcome::Kind::lost:
+      slot.current = false;
+      slot.ballot_at = now + std::max(outcome.wait, Duration(1));
+      return;
+    case BallotOutcome::Kind::no_majority:
+    case BallotOutcome::Kind::unfounded:
+      slot.current = false;
+      slot.ballot_at = now + kBallotRetry;
+      log_loss(now, event.pool, outcome.kind);
+      return;
+  }
+  // A standby that waits for the partner's ballot need not hurry.
+  slot.ballot_at = pools_[event.pool].in(PoolState::elsewhere) ? now + kBallotRetry : now;
+  take_ownership(now, event.pool);
+}
+
+// This node's ownership is committed, possibly by an earlier hapaird.
+void MailboxSource::take_ownership(Instant now, PoolIndex pool) {
+  Slot& slot = slots_[pool];
+  const ccm::OwnershipValue& value = slot.newest->value;
+  if (!runs(pool) || slot.own || value.owner != config_.own_side() || value.epoch < store_.wanted(pool).epoch) return;
+  slot.own = slot.newest;
+  slot.checked_at = slot.read_at = now;
+  slot.loss_logged = false;
+}
+
+void MailboxSource::take_claim(Instant now, PoolIndex pool) {
+  Slot& slot = slots_[pool];
+  const ccm::OwnershipValue& value = slot.newest->value;
+  const PoolDurable& record = store_.durable(pool);
+  if (!pools_[pool].in(PoolState::fencing) || value.owner != config_.own_side() || value.epoch < record.claim) return;
+  slot.claim = slot.newest;
+  slot.claim_committed_at = now;
+  out_.log(now, pool, pools_[pool].decision(), msg::ClaimCommitted{value.epoch, expiry_wait(record.lease_over)});
+}
+
+void MailboxSource::log_loss(Instant now, PoolIndex pool, std::optional<BallotOutcome::Kind> ballot) {
+  if (std::exchange(slots_[pool].loss_logged, true)) return;
+  const bool claiming = pools_[pool].in(PoolState::fencing);
+  out_.log(now, pool, claiming ? pools_[pool].decision() : 0, msg::MailboxLost{ballot, claiming});
+}
+
+void MailboxSource::on_transition(Instant now, PoolIndex pool, const Transition& row) {
+  Slot& slot = slots_[pool];
+  if (row.to != row.from) {
+    slot.current = false;
+    slot.claim.reset();
+  }
+  if (row.to == PoolState::fencing) {
+    slot.loss_logged = false;
+    slot.ballot_at = now;
+  }
+}
+
+void MailboxSource::on_partner_restart() {
+  for (Slot& slot : slots_) slot.current = false;
+}
+
+void MailboxSource::update(Instant now, PoolIndex pool) {
+  Slot& slot = slots_[pool];
+  // Without a lease nobody counts on the disks, so an ownership that is outdated or gone is committed again.
+  if (slot.own && !store_.leased(pool) &&
+      (slot.own->value.epoch < store_.wanted(pool).epoch || !allows_renewal(pool))) {
+    slot.own.reset();
+    slot.current = false;
+    slot.shows = ClaimSight::none;
+  }
+  if (!pools_[pool].may_run()) {
+    slot.own.reset();
+    slot.checked_at = Instant();
+    slot.shows = ClaimSight::none;
+  }
+  if (slot.own && now - slot.checked_at >= basis_.duration() / 2 && now >= partner_.silence().recovered_at()) {
+    log_loss(now, pool, std::nullopt);
+  }
+}
+
+bool MailboxSource::poll_pool(Instant now, PoolIndex pool, bool claim_holds) {
+  Slot& slot = slots_[pool];
+  if (const Ballot ballot = next_ballot(pool, claim_holds); ballot != Ballot::none && now >= ballot_at(pool, ballot)) {
+    RunBallot run{.pool = pool};
+    if (ballot != Ballot::learn) {
+      run.proposal = Proposal{.epoch = ballot == Ballot::claim ? store_.durable(pool).claim : store_.wanted(pool).epoch,
+                              .owner = config_.own_side(),
+                              .rests_on = slot.newest->instance};
+    }
+    slot.running = ballot;
+    slot.ballot_at = now + kBallotRetry;
+    slot.current = false;
+    out_.send(run);
+  }
+  if (!slot.own || !pools_[pool].may_run() || now < slot.read_at) return false;
+  slot.read_at = now + renewal_interval(basis_.duration());
+  out_.send(LookAtDisks{pool});
+  return true;
+}
+
+void MailboxSource::add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds) const {
+  if (const Ballot ballot = next_ballot(pool, claim_holds); ballot != Ballot::none)
+    wakeup.if_ahead(ballot_at(pool, ballot));
+  if (slots_[pool].own && pools_[pool].may_run()) wakeup.if_ahead(slots_[pool].read_at);
+  wakeup.if_ahead(expiry_at(pool));
+}
+
+bool MailboxSource::runs(PoolIndex pool) const {
+  return pools_[pool].in(PoolState::serving) || (pools_[pool].in(PoolState::probing) && store_.leased(pool));
+}
+
+MailboxSource::Ballot MailboxSource::next_ballot(PoolIndex pool, bool claim_holds) const {
+  const Slot& slot = slots_[pool];
+  if (slot.running != Ballot::none) return Ballot::none;
+  const bool known = slot.current && slot.newest;
+  if (runs(pool)) {
+    if (slot.own) return Ballot::none;
+    if (!known) return Ballot::learn;
+    // Under a lease it proposes nothing: its reads would have shown an ownership that is gone or taken.
+    return store_.leased(pool) ? Ballot::none : Ballot::own;
+  }
+  // A claim that only waits for a fence to answer is withdrawn afterwards, and a committed one could not be.
+  if (claim_holds && partner_leases_.expiry_possible(pool)) {
+    if (slot.claim) return Ballot::none;
+    return known ? Ballot::claim : Ballot::learn;
+  }
+  return partner_leases_.may_arm(pool) ? Ballot::learn : Ballot::none;
+}
+
+// A committed claim also stops an owner that was silent only for a moment, so it waits for the silence timeout.
+Instant MailboxSource::ballot_at(PoolIndex pool, Ballot ballot) const {
+  if (ballot != Ballot::claim) return slots_[pool].ballot_at;
+  const Claim& claim = pools_[pool].claim();
+  const Instant rested = std::max(slots_[pool].ballot_at, claim.written_at + kClaimRests);
+  return claim.cause == ClaimCause::force ? rested : std::max(rested, partner_.silence_over_at());
+}
+
+std::optional<Epoch> MailboxSource::partner_epoch(PoolIndex pool) const {
+  const Slot& slot = slots_[pool];
+  if (!slot.current || !slot.newest || slot.newest->value.owner != ccm::other(config_.own_side())) return std::nullopt;
+  return slot.newest->value.epoch;
+}
+
+bool MailboxSource::partner_claimed(PoolIndex pool) const {
+  if (slots_[pool].own) return slots_[pool].shows == ClaimSight::decided;
+  const auto epoch = partner_epoch(pool);
+  return epoch && *epoch > store_.wanted(pool).epoch;
+}
+
+bool MailboxSource::confirms_owner(PoolIndex pool) const {
+  const auto epoch = partner_epoch(pool);
+  return epoch && *epoch >= partner_.pool(pool)->epoch;
+}
+
+msg::LeaseProblem MailboxSource::renewal_problem(Instant now, PoolIndex pool) const {
+  if (slots_[pool].shows == ClaimSight::forgotten) return {msg::LeaseCause::disks_reinitialized};
+  if (!allows_renewal(pool)) return {msg::LeaseCause::claimed_on_disks};
+  if (now - checked_at(pool) >= basis_.duration() / 2) return {msg::LeaseCause::too_few_disks};
+  return {msg::LeaseCause::not_renewed};
+}
+
+std::optional<msg::LeaseProblem> MailboxSource::agreement_problem() const {
+  const std::uint64_t theirs = partner_.view()->mailbox;
+  if (theirs == 0) return msg::LeaseProblem{msg::LeaseCause::partner_without_leases};
+  if (other_mailbox(basis_.digest(), theirs)) return msg::LeaseProblem{msg::LeaseCause::different_arbiter};
+  if (!partner_leases_.same_arbiter()) return msg::LeaseProblem{msg::LeaseCause::not_compared};
+  return std::nullopt;
+}
+
+std::optional<Instant> MailboxSource::expiry_at(PoolIndex pool) const {
+  const Slot& slot = slots_[pool];
+  if (!pools_[pool].in(PoolState::fencing) || !slot.claim || !partner_leases_.expiry_possible(pool))
+    return std::nullopt;
+  return slot.claim_committed_at + expiry_wait(store_.durable(pool).lease_over);
+}
+
+std::optional<TakeoverPermit> MailboxSource::expiry_permit(Instant now, PoolIndex pool) const {
+  if (const auto at = expiry_at(pool); !at || now < *at) return std::nullopt;
+  const Slot& slot = slots_[pool];
+  return TakeoverPermit::from_expiry(store_.durable(pool), config_.partner, *slot.claim, slot.claim_committed_at, now);
+}
+
+}  // namespace hapair::agent

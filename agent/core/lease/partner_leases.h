@@ -1,0 +1,45 @@
+// The partner's leases. A record that is *armed* lets this node take the pool when the lease has expired
+// (agent/core/arbiter/lease.h).
+#pragma once
+
+#include "agent/core/arbiter/lease.h"
+#include "agent/core/lease/lease_basis.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/model.h"
+#include "agent/core/node/poison_state.h"
+#include "agent/core/ownership/ownership_store.h"
+#include "agent/core/partner/partner_tracker.h"
+#include "agent/core/pool/pool_machine.h"
+
+namespace hapair::agent {
+
+class PartnerLeases {
+ public:
+  PartnerLeases(const EngineConfig& config, OwnershipStore& store, const PoisonState& poison,
+                const PartnerTracker& partner, const Pools& pools, const LeaseBasis& basis);
+
+  // The record stays armed only while the owner reports the same lease.
+  void disarm_if_stale(PoolIndex pool);
+  // Only if may_arm() and the arbiter confirms the owner.
+  void arm(PoolIndex pool);
+
+  // By the partner's last status, both nodes use the same mailbox disks or Corosync cluster.
+  [[nodiscard]] bool same_arbiter() const {
+    return partner_.view() && same_mailbox(basis_.digest(), partner_.view()->mailbox);
+  }
+  [[nodiscard]] bool can_agree() const { return partner_.healthy() && same_arbiter(); }
+  // Only the arbiter's confirmation is missing.
+  [[nodiscard]] bool may_arm(PoolIndex pool) const;
+  // This holds without a status from the partner too: it may have died before this hapaird started.
+  [[nodiscard]] bool expiry_possible(PoolIndex pool) const;
+
+ private:
+  const EngineConfig& config_;
+  OwnershipStore& store_;
+  const PoisonState& poison_;
+  const PartnerTracker& partner_;
+  const Pools& pools_;
+  const LeaseBasis& basis_;
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,221 @@
+#include "agent/core/lease/quorum_source.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "agent/core/arbiter/lease.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+namespace {
+
+// A check is three messages over the ring. They come often enough for a lease to outlast the forming of a new ring.
+constexpr int kChecksPerLease = 4;
+constexpr Duration kLongestBusyInterval = std::chrono::seconds(1);
+// While nothing depends on the quorum, its loss is still reported before it is needed.
+constexpr Duration kIdleInterval = std::chrono::seconds(5);
+
+}  // namespace
+
+QuorumSource::QuorumSource(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
+                           const OwnershipStore& store, const PartnerTracker& partner, const Pools& pools,
+                           const LeaseBasis& basis, const PartnerLeases& partner_leases)
+    : config_(config),
+      out_(out),
+      lifecycle_(lifecycle),
+      store_(store),
+      partner_(partner),
+      pools_(pools),
+      basis_(basis),
+      partner_leases_(partner_leases) {}
+
+std::vector<LeaseSource::Check> QuorumSource::on_quorum_seen(Instant now, const QuorumSeen& event) {
+  const QuorumLook& check = event.look;
+  if (newest_ && check.began <= newest_->began) return {};
+  newest_ = check;
+  unanswered_ = 0;
+  log_standby(now);
+  std::vector<Check> checks;
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (can_wait(i)) continue_wait(now, i, check);
+    Entry& entry = entries_[i];
+    if (!check.quorate || !tracks(i) || check.began <= entry.checked_at) continue;
+    entry.checked_at = check.began;
+    const bool recovered = checked_within(now, basis_.duration() / 2) && std::exchange(entry.loss_logged, false);
+    if (recovered) out_.log(now, i, 0, msg::QuorumBack{check.ring});
+    checks.push_back({i, check.began, recovered});
+  }
+  return checks;
+}
+
+void QuorumSource::continue_wait(Instant now, PoolIndex pool, const QuorumLook& check) {
+  std::optional<QuorumVigil>& wait = entries_[pool].wait;
+  const bool alone = check.quorate && !check.partner_member;
+  if (wait && alone && check.standing == wait->standing && check.slack <= wait->slack) {
+    wait->newest = check.began;
+    return;
+  }
+  if (std::exchange(wait, std::nullopt)) out_.log(now, pool, pools_[pool].decision(), msg::QuorumWaitBroken{check});
+  if (!alone) return;
+  wait = QuorumVigil{
+      .since = now, .standing = check.standing, .slack = check.slack, .ring = check.ring, .newest = check.began};
+  entries_[pool].loss_logged = false;
+  out_.log(now, pool, pools_[pool].decision(),
+           msg::QuorumWaitStarted{check.ring, vigil_wait(check.slack, store_.durable(pool).lease_over)});
+}
+
+void QuorumSource::on_transition(Instant /*now*/, PoolIndex pool, const Transition& row) {
+  if (row.to != row.from) entries_[pool].wait.reset();
+  if (row.to == PoolState::fencing) entries_[pool].loss_logged = false;
+}
+
+void QuorumSource::update(Instant now, PoolIndex pool) {
+  Entry& entry = entries_[pool];
+  if (!tracks(pool)) {
+    entry.checked_at = Instant();
+    return;
+  }
+  if (entry.checked_at == Instant()) {
+    entry.checked_at = now;
+    entry.loss_logged = false;
+  }
+  if (now - entry.checked_at >= basis_.duration() / 2 && now >= partner_.silence().recovered_at()) log_loss(now, pool);
+}
+
+bool QuorumSource::poll_node(Instant now) {
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (const auto at = wait_overdue_at(i); at && now >= *at) log_blocked_wait(now, i);
+  }
+  if (const Duration wanted = interval(now); std::exchange(interval_, wanted) != wanted)
+    check_at_ = std::min(check_at_, now);
+  if (now < check_at_) return false;
+  check_at_ = now + interval_;
+  // A wait ends with one more check.
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (const auto at = expiry_at(i); at && *at > now) check_at_ = std::min(check_at_, *at);
+  }
+  ++unanswered_;
+  out_.send(LookAtQuorum{});
+  return true;
+}
+
+void QuorumSource::add_wakeups(Wakeup& wakeup, PoolIndex pool, bool /*claim_holds*/) const {
+  wakeup.if_ahead(check_at_);
+  wakeup.if_ahead(wait_overdue_at(pool));
+  wakeup.if_ahead(expiry_at(pool));
+}
+
+Duration QuorumSource::busy_interval() const {
+  return std::min(basis_.duration() / kChecksPerLease, kLongestBusyInterval);
+}
+
+Duration QuorumSource::interval(Instant now) const {
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (tracks(i) || partner_leases_.may_arm(i) || needs_quorum(now, i)) return busy_interval();
+  }
+  return kIdleInterval;
+}
+
+void QuorumSource::log_loss(Instant now, PoolIndex pool) {
+  if (std::exchange(entries_[pool].loss_logged, true)) return;
+  const bool claiming = pools_[pool].in(PoolState::fencing);
+  const msg::LeaseProblem cause = problem(now);
+  const msg::QuorumEffect effect = withholds_fence(now, pool)                  ? msg::QuorumEffect::no_fence
+                                   : claiming                                  ? msg::QuorumEffect::no_wait
+                                   : cause.cause == msg::LeaseCause::no_quorum ? msg::QuorumEffect::outvoted
+                                                                               : msg::QuorumEffect::no_leases;
+  out_.log(now, pool, claiming ? pools_[pool].decision() : 0, msg::QuorumLost{cause, effect});
+}
+
+void QuorumSource::log_blocked_wait(Instant now, PoolIndex pool) {
+  if (!checked_within(now, basis_.duration()) || !newest_->partner_member) return log_loss(now, pool);
+  entries_[pool].loss_logged = true;
+  out_.log(now, pool, pools_[pool].decision(),
+           msg::PartnerInRing{partner_.verdict(), newest_->ring, withholds_fence(now, pool)});
+}
+
+// For a node that runs no pool. Otherwise the loss is logged for each pool.
+void QuorumSource::log_standby(Instant now) {
+  bool could_take_over = false;
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (tracks(i)) {
+      standby_loss_logged_ = false;
+      return;
+    }
+    could_take_over |=
+        pools_[i].in(PoolState::elsewhere) && (config_.policy.fences || partner_leases_.expiry_possible(i));
+  }
+  if (newest_->quorate) {
+    if (std::exchange(standby_loss_logged_, false)) out_.log(now, 0, msg::QuorumBack{newest_->ring});
+  } else if (could_take_over && !std::exchange(standby_loss_logged_, true)) {
+    out_.log(now, 0, msg::StandbyQuorumLost{problem(now)});
+  }
+}
+
+msg::LeaseProblem QuorumSource::problem(Instant now) const {
+  if (!basis_.problem().empty()) return {msg::LeaseCause::unusable_quorum, basis_.problem()};
+  if (!checked_within(now, basis_.duration() / 2)) return {msg::LeaseCause::corosync_silent};
+  if (!newest_->quorate) return {msg::LeaseCause::no_quorum, newest_->ring};
+  return {msg::LeaseCause::not_renewed};
+}
+
+std::optional<msg::LeaseProblem> QuorumSource::agreement_problem() const {
+  const std::uint64_t theirs = partner_.view()->mailbox;
+  if (!basis_.problem().empty()) return msg::LeaseProblem{msg::LeaseCause::unusable_quorum, basis_.problem()};
+  if (basis_.digest() == 0) return msg::LeaseProblem{msg::LeaseCause::configuration_unread};
+  if (theirs == 0) return msg::LeaseProblem{msg::LeaseCause::partner_without_leases};
+  if (other_mailbox(basis_.digest(), theirs)) return msg::LeaseProblem{msg::LeaseCause::different_arbiter};
+  return std::nullopt;
+}
+
+Duration QuorumSource::takeover_wait() const {
+  return vigil_wait(newest_ ? newest_->slack : Duration{}, basis_.lease_over());
+}
+
+bool QuorumSource::can_wait(PoolIndex pool) const {
+  return pools_[pool].in(PoolState::fencing) && store_.durable(pool).claim.value() != 0 &&
+         partner_leases_.expiry_possible(pool);
+}
+
+std::optional<Instant> QuorumSource::wait_overdue_at(PoolIndex pool) const {
+  if (entries_[pool].wait || entries_[pool].loss_logged || !needs_quorum(lifecycle_.last_step(), pool))
+    return std::nullopt;
+  return pools_[pool].claim().written_at + basis_.duration();
+}
+
+std::optional<Instant> QuorumSource::expiry_at(PoolIndex pool) const {
+  const auto& wait = entries_[pool].wait;
+  if (!wait || !can_wait(pool)) return std::nullopt;
+  return wait->since + vigil_wait(wait->slack, store_.durable(pool).lease_over);
+}
+
+std::optional<TakeoverPermit> QuorumSource::expiry_permit(Instant now, PoolIndex pool) const {
+  if (const auto at = expiry_at(pool); !at || now < *at || entries_[pool].wait->newest < *at) return std::nullopt;
+  return TakeoverPermit::from_quorum(store_.durable(pool), config_.partner, *entries_[pool].wait);
+}
+
+bool QuorumSource::partner_is_member() const {
+  return checked_within(lifecycle_.last_step(), basis_.duration()) && newest_->quorate && newest_->partner_member;
+}
+
+// Forming a new ring takes less than a lease. This counts unanswered checks, not time, because a stalled hapaird has
+// not asked.
+bool QuorumSource::breaks_ties() const {
+  return basis_.problem().empty() && (unanswered_ - 1) * busy_interval() <= basis_.duration();
+}
+
+// A silent partner is not fenced automatically while Corosync lists it, because only hapair's links may be cut, nor
+// without quorum, because this node may be the isolated one. If Corosync does not answer or grants no leases, there is
+// no arbiter to wait for. A hapaird that has no answer yet does wait.
+bool QuorumSource::withholds_fence(Instant now, PoolIndex pool) const {
+  const ClaimCause cause = pools_[pool].claim().cause;
+  const bool automatic = cause == ClaimCause::verdict || cause == ClaimCause::request;
+  if (!pools_[pool].in(PoolState::fencing) || !automatic || !config_.policy.fences ||
+      partner_.verdict() != heartbeat::Verdict::unreachable || !breaks_ties()) {
+    return false;
+  }
+  return !checked_within(now, basis_.duration()) || !newest_->quorate || newest_->partner_member;
+}
+
+}  // namespace hapair::agent

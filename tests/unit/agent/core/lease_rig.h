@@ -1,0 +1,78 @@
+// Adds the pool and its leases, with the arbiter `Source`.
+#pragma once
+
+#include "agent/core/lease/lease_manager.h"
+#include "agent/core/lease/mailbox_source.h"
+#include "agent/core/lease/quorum_source.h"
+#include "tests/unit/agent/core/partner_rig.h"
+
+namespace hapair::agent {
+
+template <class Source>
+class LeaseRig : public PartnerRig {
+ protected:
+  static constexpr bool kQuorum = std::is_same_v<Source, QuorumSource>;
+
+  LeaseRig() {
+    theirs_.mailbox = kQuorum ? quorum_digest("cluster") : 1;
+    leases_.on_ground(now_, {true, seconds(2), now_ + seconds(60), theirs_.mailbox});
+    verdict(Verdict::alive);
+  }
+
+  void fire(PoolEvent event) {
+    const Transition* row = pool().fire(now_, {event, 1}, {.epoch_to_claim = Epoch(5)});
+    ASSERT_NE(row, nullptr);
+    source_.on_transition(now_, 0, *row);
+  }
+  void probe(ActionOutcome outcome) {
+    pool().probe(now_);
+    fire(pool().on_action_done(now_, {{0, 0}, ResourceAction::monitor, {outcome, 0, "", {}}}).value());
+    out_.take();
+  }
+  void serve_here() {
+    store_.acquire(0, Epoch(3));
+    write();
+    theirs_.pools[0].owner = PoolOwner::reader;
+    theirs_.pools[0].state = PoolState::elsewhere;
+    publish();
+    probe(ActionOutcome::succeeded);
+  }
+  void serve_there() {
+    theirs_.pools[0].leased = true;
+    theirs_.lease_over = seconds(10);
+    publish();
+    ownership_.follow(0, PoolState::elsewhere);
+    write();
+    probe(ActionOutcome::not_running);
+  }
+  void claim() {
+    verdict(Verdict::unreachable);
+    fire(PoolEvent::partner_down);
+    pool().on_written(now_, write());
+    fire(PoolEvent::durable);
+    out_.take();
+  }
+  PoolMachine& pool() { return pools_[0]; }
+
+  Source make_source() {
+    if constexpr (kQuorum) {
+      return {config_, out_, lifecycle_, store_, partner_, pools_, basis_, partner_leases_};
+    } else {
+      return {config_, out_, store_, partner_, pools_, basis_, partner_leases_};
+    }
+  }
+
+  InhibitionSet inhibitions_{config_, out_, lifecycle_, store_};
+  PoisonState poison_;
+  DiskContact contact_{out_, partner_};
+  PartnerOwnership ownership_{config_, store_, partner_};
+  Publisher publisher_{config_, out_, lifecycle_, store_, partner_, contact_};
+  Pools pools_ = make_pools(config_, out_, store_);
+  LeaseBasis basis_{config_, out_, store_, true};
+  PartnerLeases partner_leases_{config_, store_, poison_, partner_, pools_, basis_};
+  Source source_ = make_source();
+  LeaseManager leases_{config_,    out_,       lifecycle_, store_, inhibitions_,    partner_, contact_,
+                       ownership_, publisher_, pools_,     basis_, partner_leases_, source_};
+};
+
+}  // namespace hapair::agent
