@@ -2,6 +2,9 @@
 
 #include "agent/core/lease/mailbox_source.h"
 #include "agent/core/lease/quorum_source.h"
+#include "agent/core/placement/cluster_notifier.h"
+#include "agent/core/placement/pacemaker_placement.h"
+#include "agent/core/placement/pair_placement.h"
 
 namespace hapair::agent {
 
@@ -23,6 +26,18 @@ std::unique_ptr<LeaseSource> make_lease_source(const EngineConfig& config, Outbo
       break;
   }
   return std::make_unique<LeaseSource>();
+}
+
+std::unique_ptr<Placement> make_placement(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
+                                          const heartbeat::Strain& strain, const OwnershipStore& store,
+                                          const InhibitionSet& inhibitions, const PoisonState& poison,
+                                          const PartnerTracker& partner, const PartnerOwnership& ownership,
+                                          const Pools& pools, const LeaseSource& source, const PowerPoll& power) {
+  if (!config.policy.cluster_decides)
+    return std::make_unique<PairPlacement>(config, inhibitions, partner, ownership, pools, source);
+  return std::make_unique<PacemakerPlacement>(
+      out, lifecycle, store, poison, partner, ownership, pools,
+      ClusterNotifier(config, out, lifecycle, strain, store, partner, ownership, power));
 }
 
 }  // namespace hapair::agent

@@ -27,7 +27,9 @@ Engine::Engine(EngineConfig config)
       leases_(config_, out_, lifecycle_, store_, inhibitions_, partner_, contact_, ownership_, publisher_, pools_,
               basis_, partner_leases_, *source_),
       limit_(config_, lifecycle_, store_),
-      history_(config_, out_, inhibitions_, partner_) {
+      history_(config_, out_, inhibitions_, partner_),
+      placement_(make_placement(config_, out_, lifecycle_, strain_, store_, inhibitions_, poison_, partner_, ownership_,
+                                pools_, *source_, power_)) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
 
   rows_taken_.resize(transitions().size());
@@ -195,7 +197,7 @@ void Engine::on(Instant now, const ShutdownAsked& /*event*/) {
                            config_.partner.view())
              : fmt::format("hapaird on {} is stopping and leaves its pools running, {}", config_.self.view(),
                            inhibitions_.in_maintenance() ? "because the node is in maintenance"
-                           : config_.policy.cluster_decides
+                           : !placement_->decides_takeovers()
                                ? "and they cannot be stopped until it is back. Unless the cluster is in "
                                  "maintenance mode, it fences this node when the monitor fails"
                                : "as configured (shutdown.hand_over false)"));
@@ -219,11 +221,10 @@ std::optional<Instant> Engine::next_wakeup() const {
   if (!lifecycle_.started() || lifecycle_.offline()) return due;
   consider(store_.next_wakeup());
 
-  if (const auto tell = tell_cluster_at(); tell && told_cluster_ != partner_.assessment().since) consider(tell);
-
   Wakeup wakeup(lifecycle_.last_step());
   inhibitions_.add_wakeups(wakeup);
   contact_.add_wakeups(wakeup);
+  placement_->add_wakeups(wakeup);
   consider(fence_.deadline());
   consider(power_.next_wakeup());
   if (partner_.silence().recovered_at() > lifecycle_.last_step()) consider(partner_.silence().recovered_at());
@@ -231,8 +232,9 @@ std::optional<Instant> Engine::next_wakeup() const {
   const std::optional<Instant> down = partner_.down_at();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].add_wakeups(wakeup);
-    consider(extras_[i].order_until);
-    leases_.add_wakeups(wakeup, i, pools_[i].in(PoolState::fencing) && claim_carried(lifecycle_.last_step(), i));
+
+    leases_.add_wakeups(wakeup, i,
+                        pools_[i].in(PoolState::fencing) && placement_->claim_holds(lifecycle_.last_step(), i));
     if (pools_[i].state() == PoolState::fencing && fence_at(i) > lifecycle_.last_step()) consider(fence_at(i));
     const Instant again = pools_[i].since() + kStopAgain;
     if (pools_[i].state() == PoolState::failed && ownership_.partner_runs_above(i) && again > lifecycle_.last_step())

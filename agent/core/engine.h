@@ -30,6 +30,7 @@
 #include "agent/core/lease/lease_manager.h"
 #include "agent/core/lease/lease_source.h"
 #include "agent/core/lease/partner_leases.h"
+#include "agent/core/messages/cluster_messages.h"
 #include "agent/core/messages/node_messages.h"
 #include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
@@ -46,6 +47,9 @@
 #include "agent/core/partner/partner_tracker.h"
 #include "agent/core/partner/publisher.h"
 #include "agent/core/partner/silence.h"
+#include "agent/core/placement/pacemaker_placement.h"
+#include "agent/core/placement/pair_placement.h"
+#include "agent/core/placement/placement.h"
 #include "agent/core/pool/pool_machine.h"
 #include "agent/core/pool/pool_sequence.h"
 #include "ccm/base/ids.h"
@@ -122,11 +126,7 @@ class Engine {
     std::optional<PlannedMove> move;
     std::string veto;  // what was said last against a giveback by itself
     std::optional<Instant> veto_until;
-    bool vetoes_request = false;  // of the partner's; until it is withdrawn
-    bool ordered = false;         // the cluster wants it here, and it was not lost since
-    bool unwanted = false;        // the cluster has said that it does not, in this life of the agent
-    // Of an order that nothing has come of: nobody waits for it then any more, and the cluster may have decided anew.
-    std::optional<Instant> order_until;
+    bool vetoes_request = false;    // of the partner's; until it is withdrawn
     bool stopped_again = false;     // after a stop that failed, for the poison that stands
     bool giveback_refused = false;  // the home node did not take it: not again before something changes
   };
@@ -218,15 +218,9 @@ class Engine {
   void command_promote(Instant now, const OperatorCommand& command);
   void command_demote(Instant now, const OperatorCommand& command);
   bool follow_cluster(Instant now, PoolIndex index);
-  [[nodiscard]] bool cluster_vouches(PoolIndex index) const;
-  [[nodiscard]] bool partner_had_nothing(PoolIndex index) const;
   [[nodiscard]] bool refuse_for_cluster(Instant now, const OperatorCommand& command);
   [[nodiscard]] NodeReason cluster_reason() const;
   void on(Instant now, const ClusterTold& event);
-  void tell_cluster(Instant now);
-  [[nodiscard]] std::string cluster_words(ClusterWord word) const;
-  [[nodiscard]] bool cluster_needs_news() const;
-  [[nodiscard]] std::optional<Instant> tell_cluster_at() const;
 
   // engine_commands.cc: what an operator may ask, and why not
   void command_takeover(Instant now, const OperatorCommand& command);
@@ -244,7 +238,6 @@ class Engine {
   void settle(Instant now);
   bool settle_pool(Instant now, PoolIndex index);
   bool look_at_partner(Instant now, PoolIndex index);
-  [[nodiscard]] bool claim_carried(Instant now, PoolIndex index) const;
   [[nodiscard]] std::optional<Instant> giveback_at(PoolIndex index) const;
   [[nodiscard]] bool giveback_limit_reached(Instant now, PoolIndex index);
   std::optional<TakeoverPermit> make_permit(Instant now, PoolIndex index, PoolEvent event);
@@ -265,6 +258,7 @@ class Engine {
   EngineConfig config_;
   Outbox out_;
   Lifecycle lifecycle_;
+  heartbeat::Strain strain_;
   OwnershipStore store_;
   InhibitionSet inhibitions_;
   PoisonState poison_;
@@ -281,16 +275,14 @@ class Engine {
   PowerPoll power_;
   FenceLimit limit_;
   FenceHistory history_;
+  std::unique_ptr<Placement> placement_;
   std::vector<PoolExtra> extras_ = std::vector<PoolExtra>(pools_.size());
 
   bool dirty_ = false;
 
   WallTime wall_{};
   Instant wall_at_;
-  int strain_ = 1;  // by how much this node's own state widens its limits
-  std::string strain_fact_;
 
-  Instant told_cluster_;       // since when the verdict stands that the cluster was told of last
   bool told_to_wait_ = false;  // the operator was told what this node waits for
 
   std::uint64_t poison_decision_ = 0;

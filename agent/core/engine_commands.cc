@@ -300,9 +300,9 @@ std::optional<std::string> Engine::confirm_down_refusal(Instant now, const Opera
     return fmt::format("{} is {}, not unreachable, so it may still have power; power it off first", partner,
                        heartbeat::text_of(verdict));
   }
-  if (strain_ > 1) {
+  if (strain_.factor > 1) {
     return fmt::format(
-        "{} on this node may be hiding heartbeats from {}; wait until hapair status no longer reports it", strain_fact_,
+        "{} on this node may be hiding heartbeats from {}; wait until hapair status no longer reports it", strain_.fact,
         partner);
   }
   const Duration silent = now - partner_.assessment().since;

@@ -20,8 +20,8 @@ constexpr Duration kHeardAll = std::chrono::milliseconds(10);     // what was wa
 // Not while a status block with a new boot ID is about to prove the claim.
 bool Engine::needs_fence(Instant now, PoolIndex index) const {
   const PoolMachine& pool = pools_[index];
-  if (pool.state() != PoolState::fencing || config_.policy.cluster_decides || partner_.confirmed_down()) return false;
-  if (!claim_carried(now, index) || ownership_.reboot_awaited(index)) return false;
+  if (pool.state() != PoolState::fencing || !placement_->decides_takeovers() || partner_.confirmed_down()) return false;
+  if (!placement_->claim_holds(now, index) || ownership_.reboot_awaited(index)) return false;
   if (lifecycle_.shutting_down() && pool.claim().cause != ClaimCause::force) return false;
   if (source_->withholds_fence(now, index)) return false;
   return !partner_leases_.expiry_possible(index) || (config_.policy.fences && !pool.claim().fence_failed);
@@ -110,9 +110,8 @@ void Engine::fence_if_wanted(Instant now) {
 bool Engine::wants_power_state() const {
   const EnginePolicy& policy = config_.policy;
   if (!policy.queries_power || partner_.verdict() != Verdict::unreachable) return false;
-  if (policy.cluster_decides) {
-    return cluster_needs_news() && (policy.has_cluster_look || policy.asks_for_fences) &&
-           told_cluster_ != partner_.assessment().since;
+  if (!placement_->decides_takeovers()) {
+    return placement_->wants_power_state();
   }
   return fence_.phase() == FenceCoordinator::Phase::backing_off ||
          std::ranges::any_of(pools_, [this](const PoolMachine& pool) {
@@ -122,7 +121,7 @@ bool Engine::wants_power_state() const {
 
 void Engine::on(Instant now, const PowerQueried& event) {
   const bool off = event.off && !partner_.runs(now);
-  if (!power_.on_answer(now, off) || !off || config_.policy.cluster_decides) return;
+  if (!power_.on_answer(now, off) || !off || !placement_->decides_takeovers()) return;
   fence_.hurry(now);  // pools that were given up are claimed again
   std::vector<PoolIndex> proven;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {

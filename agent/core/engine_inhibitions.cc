@@ -51,7 +51,7 @@ std::string Engine::inhibition_text() const {
 // In the same boot CLOCK_BOOTTIME tells what is left. In another one only the wall clock can, which may be wrong after
 // a power failure: what it makes of the end is never more than was left in the record, and no fence lies in the future.
 void Engine::recall_inhibitions(Instant now, const DurableState& kept) {
-  if (config_.policy.cluster_decides) inhibitions_.clear(now);
+  if (!placement_->decides_takeovers()) inhibitions_.clear(now);
 
   if (kept.boot_id == store_.boot_id()) return apply_maintenance(now);
   inhibitions_.rebase(now);

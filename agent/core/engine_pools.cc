@@ -27,9 +27,7 @@ bool Engine::fire(Instant now, PoolIndex index, PoolEvent event, std::uint64_t d
   if (row == nullptr) return false;
   ++rows_taken_[static_cast<std::size_t>(row - transitions().data())];
   PoolExtra& extra = extras_[index];
-  if (resumes(*row) && config_.policy.cluster_decides) extra.ordered = !extra.unwanted;
-  if (row->to == PoolState::stopping) extra.ordered = false;
-  if (pool.in(PoolState::acquiring, PoolState::serving, PoolState::stopping)) extra.order_until.reset();
+  placement_->on_transition(index, *row);
   extra.vetoes_request = false;
   extra.veto.clear();
   extra.veto_until.reset();
@@ -49,9 +47,7 @@ void Engine::follow(Instant now, PoolIndex index, std::optional<PoolEvent> event
 }
 
 PoolFacts Engine::facts(Instant now, PoolIndex pool) const {
-  return {.order = !config_.policy.cluster_decides ? ClusterOrder::none
-                   : extras_[pool].ordered         ? ClusterOrder::promoted
-                                                   : ClusterOrder::demoted,
+  return {.order = placement_->order(pool),
           .shutting_down = lifecycle_.shutting_down(),
           .hands_over = inhibitions_.hands_over(),
           .in_maintenance = inhibitions_.in_maintenance(),
@@ -66,7 +62,7 @@ PoolFacts Engine::facts(Instant now, PoolIndex pool) const {
           .lost_to_claim = leases_.lost_to_claim(pool),
           .epoch_to_claim = ownership_.epoch_to_claim(pool, basis_.enabled()),
           .next_serial = publisher_.next_serial(),
-          .offer_timeout = config_.policy.cluster_decides ? std::nullopt : std::optional(config_.policy.giveback_bound),
+          .offer_timeout = placement_->offer_timeout(),
           .channel = partner_.status().channel()};
 }
 
@@ -96,7 +92,7 @@ std::optional<TakeoverPermit> Engine::make_permit(Instant now, PoolIndex index, 
     case PoolState::fencing:
       if (event == PoolEvent::fence_confirmed && history_.last())
         permit = ownership_.fence_permit(index, *history_.last());
-      if (event == PoolEvent::cluster_vouches && cluster_vouches(index))
+      if (event == PoolEvent::cluster_vouches && placement_->order_is_proof(index))
         permit = TakeoverPermit::from_order(store_.durable(index), heartbeat::text_of(partner_.verdict()));
       if (event == PoolEvent::reboot_proved && partner_.sighting())
         permit = TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *partner_.sighting(),
@@ -136,10 +132,10 @@ void Engine::settle(Instant now) {
   heed_operator(now);
   settle_fence(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    leases_.poll_pool(now, i, pools_[i].in(PoolState::fencing) && claim_carried(now, i));
+    leases_.poll_pool(now, i, pools_[i].in(PoolState::fencing) && placement_->claim_holds(now, i));
   }
   leases_.poll_node(now);
-  tell_cluster(now);
+  placement_->notify_cluster(now);
   leases_.log_left_under_lease(now);
   tell_what_is_waited_for(now);
 }
@@ -170,7 +166,7 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
     return true;
   }
   const bool claims = pool.state() == PoolState::claiming || pool.state() == PoolState::fencing;
-  if (claims && !fence_.in_flight() && !claim_carried(now, index) &&
+  if (claims && !fence_.in_flight() && !placement_->claim_holds(now, index) &&
       fire(now, index, PoolEvent::partner_back, pool.decision())) {
     return true;
   }
@@ -217,34 +213,6 @@ bool Engine::giveback_limit_reached(Instant now, PoolIndex index) {
   return true;
 }
 
-// Whether what a claim was made for still holds.
-bool Engine::claim_carried(Instant now, PoolIndex index) const {
-  const Verdict verdict = partner_.verdict();
-  if (config_.policy.cluster_decides) return extras_[index].ordered && !partner_.responds();
-  if (ownership_.reboot_awaited(index)) return true;
-  switch (pools_[index].claim().cause) {
-    case ClaimCause::force:
-      // Without a fence there is only the end of its lease, and that never comes while it renews it in the same ring.
-      return (config_.policy.fences && !pools_[index].claim().fence_failed) || !partner_.responds() ||
-             !source_->partner_is_member();
-    case ClaimCause::operator_: {
-      const bool heard_again = pools_[index].claim().made_in_silence &&
-                               (verdict == Verdict::interconnect_lost || verdict == Verdict::leaving);
-      return !partner_.responds() && verdict != Verdict::rebooted && !heard_again;
-    }
-    case ClaimCause::request:
-      if (partner_.responds()) return false;
-      break;
-    case ClaimCause::verdict:
-      if (inhibitions_.blocks_takeover() && !source_->claim_committed(index) && !partner_.confirmed_down())
-        return false;
-      break;
-  }
-  const bool down = is_silent(verdict);
-  const std::optional<Instant> due = partner_.down_at();
-  return down || (due && now >= *due && !source_->partner_keeps_lease());
-}
-
 bool Engine::look_at_partner(Instant now, PoolIndex index) {
   const PartnerPool* partner = partner_.pool(index);
   if (partner == nullptr) return false;
@@ -281,14 +249,14 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   };
   const bool alive = partner_.responds();
   // Where a cluster's word moves pools too, what the partner said last may be untrue by now.
-  const bool counts = alive || !config_.policy.cluster_decides;
+  const bool counts = alive || placement_->decides_takeovers();
   const bool offered =
       counts && TakeoverPermit::from_release(store_.wanted(index), *partner, ownership_.known_epoch(index)).has_value();
   if (try_event(offered, PoolEvent::partner_released)) return true;
   if (try_event(counts && !offered && ownership_.partner_holds(index, pools_[index].state()), PoolEvent::partner_holds))
     return true;
   // Both were ordered: the home node's question goes first, as between two that ask.
-  const bool asks_first = config_.policy.cluster_decides && partner->state == PoolState::asking && !at_home(index);
+  const bool asks_first = !placement_->decides_takeovers() && partner->state == PoolState::asking && !at_home(index);
   const bool vacant = alive && !offered && !ownership_.partner_holds(index, pools_[index].state()) &&
                       partner->claim.value() == 0 && !inhibitions_.in_maintenance() && !poison_.pending() &&
                       !asks_first;
@@ -303,7 +271,8 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
     return true;
   }
   // The cluster has told this node so, or is about to: of two orders the older one stands.
-  const bool wanted = alive && wants_pool(*partner) && !(config_.policy.cluster_decides && extra(pool).ordered);
+  const bool wanted = alive && wants_pool(*partner) &&
+                      !(!placement_->decides_takeovers() && (placement_->order(index) == ClusterOrder::promoted));
   const bool now_at_once = partner->request == PoolRequest::hand_over_now;
   if (!wanted || now_at_once) extra(pool).vetoes_request = false;
   if (pool.state() != PoolState::serving) return try_event(wanted, PoolEvent::partner_wants);

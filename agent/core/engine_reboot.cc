@@ -36,8 +36,8 @@ bool Engine::look_for_reboot(Instant now, PoolIndex index) {
     return true;
   }
   // Not by a reboot, or not seen any more before its next page: then it takes a fence.
-  return pool.state() == PoolState::claiming && !ownership_.reboot_awaited(index) && claim_carried(now, index) &&
-         fire(now, index, PoolEvent::durable, pool.decision());
+  return pool.state() == PoolState::claiming && !ownership_.reboot_awaited(index) &&
+         placement_->claim_holds(now, index) && fire(now, index, PoolEvent::durable, pool.decision());
 }
 
 }  // namespace hapair::agent

@@ -9,28 +9,6 @@ namespace hapair::agent {
 
 using heartbeat::Verdict;
 
-namespace {
-
-std::string_view advice_for(heartbeat::StrainCause cause) {
-  switch (cause) {
-    case heartbeat::StrainCause::none:
-      return "no action is needed";
-    case heartbeat::StrainCause::suspended:
-      return "Prevent it from being suspended (check its hypervisor, or run systemctl mask suspend.target)";
-    case heartbeat::StrainCause::late:
-      return "Check the CPU load, and whether ccmd has real-time priority";
-    case heartbeat::StrainCause::stolen:
-      return "The hypervisor is overcommitted; reserve CPU time for this node";
-    case heartbeat::StrainCause::memory:
-      return "Check its memory use";
-    case heartbeat::StrainCause::io:
-      return "Check the disk load, and whether the disks respond";
-  }
-  return "";
-}
-
-}  // namespace
-
 void Engine::record(Instant now, Severity severity, std::string kind, std::optional<PoolIndex> pool,
                     std::uint64_t decision, std::string text, std::vector<std::pair<std::string, std::string>> fields) {
   struct Rendered {
@@ -42,24 +20,14 @@ void Engine::record(Instant now, Severity severity, std::string kind, std::optio
 }
 
 void Engine::on(Instant now, const LocalStrained& event) {
-  const heartbeat::Strain& strain = event.strain;
-  strain_ = strain.factor;
-  strain_fact_ = strain.fact;
-  if (strain.cause == heartbeat::StrainCause::none) {
-    return record(now, Severity::notice, "local-health", std::nullopt, 0,
-                  "this node is healthy again; normal heartbeat timeouts apply", {{"cause", "none"}, {"factor", "1"}});
-  }
-  record(
-      now, Severity::warning, "local-health", std::nullopt, 0,
-      fmt::format("{0} on this node; heartbeat timeouts for {1} are multiplied by {2}, up to heartbeat.ceiling_ms. {3}",
-                  strain.fact, config_.partner.view(), strain.factor, advice_for(strain.cause)),
-      {{"cause", std::string(text_of(strain.cause))}, {"factor", std::to_string(strain.factor)}});
+  strain_ = event.strain;
+  out_.log(now, 0, msg::LocalHealth{strain_});
 }
 
 // What the verdict means for this node's next act, in one sentence.
 std::string Engine::implication() const {
   const EnginePolicy& policy = config_.policy;
-  if (policy.cluster_decides) return "Pacemaker decides on any action";
+  if (!placement_->decides_takeovers()) return "Pacemaker decides on any action";
   // A claim under way is of a pool that is served there too; this verdict may withdraw it.
   const bool settled = std::ranges::any_of(pools_, [](const PoolMachine& p) {
     return p.state() == PoolState::elsewhere || p.state() == PoolState::claiming || p.state() == PoolState::fencing;
@@ -214,8 +182,10 @@ NodeState Engine::node_state() const {
   }
   const bool blind = partner_.verdict() == Verdict::unreachable || partner_.verdict() == Verdict::unknown ||
                      partner_.verdict() == Verdict::unproven || partner_.verdict() == Verdict::interconnect_lost;
-  const bool by_cluster = config_.policy.cluster_decides;
-  if (any([&](PoolIndex i, PoolState s) { return s == PoolState::unsettled && (!by_cluster || extras_[i].ordered); })) {
+  const bool by_cluster = !placement_->decides_takeovers();
+  if (any([&](PoolIndex i, PoolState s) {
+        return s == PoolState::unsettled && (!by_cluster || (placement_->order(i) == ClusterOrder::promoted));
+      })) {
     return blind && partner_.verdict() != Verdict::unknown ? NodeState::isolated : NodeState::joining;
   }
   if (any([this](PoolIndex i, PoolState s) {
@@ -247,7 +217,7 @@ NodeState Engine::node_state() const {
 
 // A node that serves nothing because it cannot prove that its partner does not tells that once, not only in its status.
 void Engine::tell_what_is_waited_for(Instant now) {
-  if (config_.policy.cluster_decides) return;
+  if (!placement_->decides_takeovers()) return;
   const bool unsettled =
       std::ranges::any_of(pools_, [](const PoolMachine& p) { return p.state() == PoolState::unsettled; });
   const bool waits = unsettled && node_state() == NodeState::isolated;
@@ -287,12 +257,12 @@ NodeReason Engine::node_reason() const {
     const std::string failure = pool.sequence().failure();
     return {fmt::format("{} failed here{} and is now in state {}: {}", plan(i).name.view(),
                         failure.empty() ? "" : " (" + failure + ")", text_of(pool.state()), pool_report(i).reason),
-            config_.policy.cluster_decides
+            !placement_->decides_takeovers()
                 ? std::string("repair the cause, then clear the failure so that the cluster can use this node again "
                               "(crm or pcs resource cleanup)")
                 : fmt::format("repair the cause, then run here: hapair takeover {}", plan(i).name.view())};
   }
-  if (const NodeReason waits = cluster_reason(); config_.policy.cluster_decides) return waits;
+  if (const NodeReason waits = cluster_reason(); !placement_->decides_takeovers()) return waits;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const bool claims = pools_[i].state() == PoolState::claiming || pools_[i].state() == PoolState::fencing;
     const bool retried = fence_.failing() &&
@@ -361,7 +331,7 @@ PoolReport Engine::pool_report(PoolIndex index) const {
           .lease_over = leases_.end_of(index),
           .armed = partner_leases_.expiry_possible(index),
           .expiry = source_->expiry_at(index),
-          .ordered = extra(pool).ordered,
+          .ordered = (placement_->order(index) == ClusterOrder::promoted),
           .may_be_held =
               store_.doubtful() || store_.in_any_version(index, [](const PoolDurable& each) { return each.held; }),
           .highest = ownership_.known_epoch(index)};

@@ -1,0 +1,150 @@
+#include "agent/core/placement/pacemaker_placement.h"
+
+#include "agent/core/messages/cluster_messages.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/core/ownership/permit.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+
+using heartbeat::Verdict;
+
+PacemakerPlacement::PacemakerPlacement(Outbox& out, const Lifecycle& lifecycle, const OwnershipStore& store,
+                                       const PoisonState& poison, const PartnerTracker& partner,
+                                       const PartnerOwnership& ownership, const Pools& pools, ClusterNotifier notifier)
+    : out_(out),
+      lifecycle_(lifecycle),
+      store_(store),
+      poison_(poison),
+      partner_(partner),
+      ownership_(ownership),
+      pools_(pools),
+      notifier_(notifier) {}
+
+bool PacemakerPlacement::supports(OperatorCommand::Kind command) const {
+  switch (command) {
+    case OperatorCommand::Kind::takeover:
+    case OperatorCommand::Kind::giveback:
+    case OperatorCommand::Kind::confirm_down:
+    case OperatorCommand::Kind::inhibit:
+      return false;
+    case OperatorCommand::Kind::allow:
+    case OperatorCommand::Kind::reset_record:
+    case OperatorCommand::Kind::promote:
+    case OperatorCommand::Kind::demote:
+      return true;
+  }
+  return false;
+}
+
+bool PacemakerPlacement::heeds(PoolIndex pool, PoolEvent event) const {
+  // The cluster moves pools too, so an old status may no longer be true.
+  if (event == PoolEvent::partner_released || event == PoolEvent::partner_holds) return partner_.responds();
+  // If both nodes were promoted, the home node's question goes first.
+  if (event == PoolEvent::partner_vacant)
+    return partner_.pool(pool)->state != PoolState::asking || pools_[pool].at_home();
+  // Of two promotions the older one stands, until the cluster demotes it.
+  return event != PoolEvent::partner_wants || !orders_[pool].promoted;
+}
+
+// Evidence that the partner's kernel still runs and may have the pool outweighs the promotion. This node then waits
+// until it sees the cluster's fence, or the partner's hapaird responds.
+bool PacemakerPlacement::order_is_proof(PoolIndex pool) const {
+  if (partner_.responds()) return false;
+  switch (partner_.verdict()) {
+    case Verdict::unreachable:
+    case Verdict::interconnect_lost:  // the cluster has links of its own
+    case Verdict::unproven:
+    case Verdict::panicked:
+    case Verdict::rebooted:
+      return true;
+    case Verdict::unknown:  // this node's own CCM is not there: it sees nothing
+    case Verdict::alive:    // it is about to speak
+    case Verdict::storage_stalled:
+      return false;
+    case Verdict::agent_hung:
+    case Verdict::hung:
+    case Verdict::ccm_gone:
+    case Verdict::ccm_restarted:
+    case Verdict::leaving:
+      return partner_was_idle(pool);
+  }
+  return false;
+}
+
+// A node publishes `acquiring` before it starts anything, so one whose last status was idle has started nothing since.
+bool PacemakerPlacement::partner_was_idle(PoolIndex pool) const {
+  const PartnerPool* partner = partner_.pool(pool);
+  if (partner == nullptr || partner_.view()->node_state == NodeState::offline) return false;
+  switch (partner->state) {
+    case PoolState::unsettled:
+    case PoolState::elsewhere:
+    case PoolState::asking:
+    case PoolState::requesting:
+    case PoolState::released:
+      return true;
+    case PoolState::probing:
+    case PoolState::claiming:
+    case PoolState::fencing:
+    case PoolState::acquiring:
+    case PoolState::starting:
+    case PoolState::serving:
+    case PoolState::stopping:
+    case PoolState::releasing:
+    case PoolState::failed:
+      return false;
+  }
+  return false;
+}
+
+std::optional<Trigger> PacemakerPlacement::follow_order(Instant now, PoolIndex pool) {
+  const PoolMachine& machine = pools_[pool];
+  Order& order = orders_[pool];
+  if (order.timeout_at && now >= *order.timeout_at) {
+    order.timeout_at.reset();
+    order.promoted = false;
+    out_.log(now, pool, machine.decision(), msg::PromotionTimedOut{machine.state(), machine.reason()});
+  }
+  if (!order.promoted) {
+    if (!machine.in(PoolState::asking, PoolState::requesting, PoolState::starting, PoolState::serving))
+      return std::nullopt;
+    return Trigger{PoolEvent::cluster_demote, machine.decision()};
+  }
+  if (machine.in(PoolState::fencing) && order_is_proof(pool)) {
+    return Trigger{PoolEvent::cluster_vouches, machine.decision(),
+                   TakeoverPermit::from_order(store_.durable(pool), heartbeat::text_of(partner_.verdict()))};
+  }
+  if (!should_request(pool)) return std::nullopt;
+  return Trigger{PoolEvent::cluster_order, machine.decision()};
+}
+
+bool PacemakerPlacement::should_request(PoolIndex pool) const {
+  const PoolMachine& machine = pools_[pool];
+  if (!machine.in(PoolState::unsettled, PoolState::elsewhere, PoolState::released)) return false;
+  if (lifecycle_.shutting_down() || machine.failed_here() || machine.takeover_refused() || poison_.pending())
+    return false;
+  if (!partner_.responds()) return order_is_proof(pool);
+  // An offer or a vacancy shows in its status. It is asked only for a pool that it owns by the record alone.
+  const PartnerPool* theirs = partner_.pool(pool);
+  if (theirs == nullptr || machine.in(PoolState::unsettled)) return false;
+  const bool holds = ownership_.partner_holds(pool, machine.state());
+  const bool by_record = theirs->owner == PoolOwner::publisher && !theirs->released &&
+                         (theirs->state == PoolState::unsettled || theirs->state == PoolState::elsewhere);
+  return machine.in(PoolState::elsewhere) ? holds && by_record : !holds;
+}
+
+void PacemakerPlacement::on_transition(PoolIndex pool, const Transition& row) {
+  Order& order = orders_[pool];
+  // What ran under the previous hapaird was promoted then, and stays so until the cluster says otherwise.
+  if (resumes(row)) order.promoted = !order.demoted;
+  if (row.to == PoolState::stopping) order.promoted = false;
+  if (row.to == PoolState::acquiring || row.to == PoolState::serving || row.to == PoolState::stopping)
+    order.timeout_at.reset();
+}
+
+void PacemakerPlacement::add_wakeups(Wakeup& wakeup) const {
+  wakeup.at(notifier_.report_at());
+  for (const Order& order : orders_) wakeup.at(order.timeout_at);
+}
+
+}  // namespace hapair::agent
