@@ -6,13 +6,14 @@ hapair_library(hapair_agent_core OPTIMISED
           fencing/fence_history.cc fencing/fence_limit.cc fencing/power_poll.cc fencing/tie_break.cc
           lease/lease_basis.cc lease/lease_manager.cc lease/mailbox_source.cc lease/partner_leases.cc
           lease/quorum_source.cc messages/cluster_messages.cc messages/fence_messages.cc
-          messages/inhibition_messages.cc messages/lease_messages.cc messages/message.cc messages/node_messages.cc
-          messages/outbox.cc messages/partner_messages.cc messages/pool_messages.cc model/model.cc
-          model/partner_view.cc model/transitions.cc node/inhibition_set.cc ownership/ownership_store.cc
-          ownership/permit.cc partner/disk_contact.cc partner/partner_blocks.cc partner/partner_ownership.cc
-          partner/partner_status.cc partner/partner_tracker.cc partner/publisher.cc partner/running_evidence.cc
-          partner/silence.cc placement/cluster_notifier.cc placement/pacemaker_placement.cc
-          placement/pair_placement.cc pool/pool_machine.cc pool/pool_sequence.cc
+          messages/inhibition_messages.cc messages/lease_messages.cc messages/message.cc messages/move_messages.cc
+          messages/node_messages.cc messages/outbox.cc messages/partner_messages.cc messages/pool_messages.cc
+          model/model.cc model/partner_view.cc model/transitions.cc node/inhibition_set.cc
+          ownership/ownership_store.cc ownership/permit.cc partner/disk_contact.cc partner/partner_blocks.cc
+          partner/partner_ownership.cc partner/partner_status.cc partner/partner_tracker.cc partner/publisher.cc
+          partner/running_evidence.cc partner/silence.cc placement/cluster_notifier.cc
+          placement/pacemaker_placement.cc placement/pair_placement.cc placement/planned_moves.cc pool/pool_machine.cc
+          pool/pool_sequence.cc
   LINKS fmt::fmt
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire hapair_heartbeat)
 hapair_batch_by_folder(hapair_agent_core)

@@ -29,7 +29,8 @@ Engine::Engine(EngineConfig config)
       limit_(config_, lifecycle_, store_),
       history_(config_, out_, inhibitions_, partner_),
       placement_(make_placement(config_, out_, lifecycle_, strain_, store_, inhibitions_, poison_, partner_, ownership_,
-                                pools_, *source_, power_)) {
+                                pools_, *source_, power_)),
+      moves_(config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
 
   rows_taken_.resize(transitions().size());
@@ -103,7 +104,7 @@ void Engine::on(Instant now, const PartnerAssessed& event) {
   partner_.open_decision(now, before->verdict);
   for (PoolIndex i = 0; before->verdict != event.assessment.verdict && i < pools_.size(); ++i) {
     pools_[i].allow_takeover();
-    extras_[i].giveback_refused = false;
+    moves_.allow_giveback(i);
   }
   out_.log(now, partner_.decision(), msg::Implication{implication()});
   partner_.log_stall(now, before->stalled);
@@ -239,7 +240,7 @@ std::optional<Instant> Engine::next_wakeup() const {
     const Instant again = pools_[i].since() + kStopAgain;
     if (pools_[i].state() == PoolState::failed && ownership_.partner_runs_above(i) && again > lifecycle_.last_step())
       consider(again);
-    if (!extras_[i].move) consider(giveback_at(i));
+    if (!moves_.pending(i)) consider(moves_.giveback_at(i));
     const bool waits_for_down = pools_[i].state() == PoolState::elsewhere ||
                                 pools_[i].state() == PoolState::requesting || pools_[i].state() == PoolState::asking ||
                                 pools_[i].state() == PoolState::released;

@@ -50,6 +50,7 @@
 #include "agent/core/placement/pacemaker_placement.h"
 #include "agent/core/placement/pair_placement.h"
 #include "agent/core/placement/placement.h"
+#include "agent/core/placement/planned_moves.h"
 #include "agent/core/pool/pool_machine.h"
 #include "agent/core/pool/pool_sequence.h"
 #include "ccm/base/ids.h"
@@ -114,21 +115,8 @@ class Engine {
   [[nodiscard]] const std::vector<std::uint64_t>& rows_taken() const { return rows_taken_; }
 
  private:
-  // Of a pool that is served, decided and not begun: the vetoes are asked first.
-  struct PlannedMove {
-    PoolEvent event = PoolEvent::giveback_due;
-    std::uint64_t decision = 0;
-    bool ignore_vetoes = false;
-  };
-
   struct PoolExtra {
-    std::vector<Instant> givebacks;  // by itself, in this life of the agent
-    std::optional<PlannedMove> move;
-    std::string veto;  // what was said last against a giveback by itself
-    std::optional<Instant> veto_until;
-    bool vetoes_request = false;    // of the partner's; until it is withdrawn
-    bool stopped_again = false;     // after a stop that failed, for the poison that stands
-    bool giveback_refused = false;  // the home node did not take it: not again before something changes
+    bool stopped_again = false;  // after a stop that failed, for the poison that stands
   };
 
   // engine.cc: events
@@ -203,10 +191,6 @@ class Engine {
   // engine_notices.cc: a partner that is heard over mailbox disks alone
   void on(Instant now, const PartnerHeard& event);
 
-  // engine_vetoes.cc: planned moves
-  bool vetted(PoolIndex index, PlannedMove move);
-  void take_veto(Instant now, PoolIndex index, const PlannedMove& move, const std::string& said);
-
   // engine_inhibitions.cc: what an operator has forbidden
   void command_inhibit(Instant now, const OperatorCommand& command);
   void command_allow(Instant now, const OperatorCommand& command);
@@ -230,7 +214,6 @@ class Engine {
   [[nodiscard]] std::optional<std::string> confirm_down_refusal(Instant now, const OperatorCommand& command) const;
   [[nodiscard]] std::optional<std::string> takeover_refusal(PoolIndex index, bool force) const;
   [[nodiscard]] std::string deaf_text() const;
-  [[nodiscard]] std::optional<std::string> giveback_refusal(PoolIndex index) const;
   void refuse(Instant now, const OperatorCommand& command, const std::string& why);
 
   // engine_pools.cc: the transition table at work
@@ -238,8 +221,6 @@ class Engine {
   void settle(Instant now);
   bool settle_pool(Instant now, PoolIndex index);
   bool look_at_partner(Instant now, PoolIndex index);
-  [[nodiscard]] std::optional<Instant> giveback_at(PoolIndex index) const;
-  [[nodiscard]] bool giveback_limit_reached(Instant now, PoolIndex index);
   std::optional<TakeoverPermit> make_permit(Instant now, PoolIndex index, PoolEvent event);
 
   // engine_reboot.cc: a partner that reboots
@@ -276,6 +257,7 @@ class Engine {
   FenceLimit limit_;
   FenceHistory history_;
   std::unique_ptr<Placement> placement_;
+  PlannedMoves moves_;
   std::vector<PoolExtra> extras_ = std::vector<PoolExtra>(pools_.size());
 
   bool dirty_ = false;

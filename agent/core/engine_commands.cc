@@ -212,41 +212,6 @@ std::string Engine::deaf_text() const {
   return partner_.hearing() == Hearing::one_way ? fmt::format(" ({})", text_of(partner_.one_way())) : std::string();
 }
 
-std::optional<std::string> Engine::giveback_refusal(PoolIndex index) const {
-  const PoolMachine& pool = pools_[index];
-  const std::string_view name = plan(index).name.view();
-  const bool here =
-      pool.state() == PoolState::serving || pool.state() == PoolState::starting || pool.state() == PoolState::failed;
-  if (!here && pool.state() == PoolState::elsewhere) {
-    return fmt::format("{} is not served here; {} owns it", name, config_.partner.view());
-  }
-  if (extra(pool).move && extra(pool).move->event == PoolEvent::operator_giveback) {
-    return fmt::format("{}: its veto checks are already running", name);
-  }
-  if (!here)
-    return fmt::format("{} is not served here; its state is {} ({})", name, text_of(pool.state()), pool.reason());
-  if (fence_.in_flight()) {
-    return fmt::format("{}: a power-off may still reach {}. Try again when the fence device has answered", name,
-                       config_.partner.view());
-  }
-  if (!partner_.can_take()) {
-    return fmt::format("{}: {} cannot take the pool because it is {}{}{}", name, config_.partner.view(),
-                       heartbeat::text_of(partner_.verdict()), deaf_text(),
-                       partner_.view() && partner_.view()->leaving ? ", and is shutting down"
-                       : partner_.view() && partner_.view()->node_state == NodeState::maintenance
-                           ? ", and is in maintenance"
-                       : partner_.view() && partner_.view()->node_state == NodeState::offline ? ", and is offline"
-                                                                                              : "");
-  }
-  const PartnerPool* partner = partner_.pool(index);
-  if (partner != nullptr && partner->failed_there) {
-    return fmt::format(
-        "{}: the pool previously failed on {}. Repair the cause, then run on that node: hapair takeover {}", name,
-        config_.partner.view(), name);
-  }
-  return std::nullopt;
-}
-
 void Engine::command_giveback(Instant now, const OperatorCommand& command) {
   if (lifecycle_.offline()) return refuse(now, command, "this node is offline: " + node_reason().text());
   std::vector<PoolIndex> chosen = command.pools;
@@ -258,7 +223,7 @@ void Engine::command_giveback(Instant now, const OperatorCommand& command) {
   }
   for (const PoolIndex i : chosen) {
     if (i >= pools_.size()) return refuse(now, command, "no such pool");
-    if (const auto why = giveback_refusal(i)) return refuse(now, command, *why);
+    if (const auto why = moves_.giveback_refusal(i)) return refuse(now, command, *why);
   }
   const std::uint64_t decision = out_.new_decision();
   std::string names;
@@ -268,7 +233,7 @@ void Engine::command_giveback(Instant now, const OperatorCommand& command) {
   bool asks = false;
   for (const PoolIndex i : chosen) {
     const bool served = pools_[i].state() == PoolState::serving;
-    if (served && !vetted(i, {PoolEvent::operator_giveback, decision, command.ignore_vetoes})) {
+    if (served && !moves_.vet(i, {PoolEvent::operator_giveback, decision, command.ignore_vetoes})) {
       asks = true;
       record(now, Severity::info, "vetoes-asked", i, decision,
              fmt::format("{}: running veto checks", plan(i).name.view()));

@@ -29,7 +29,7 @@ std::string Engine::under_way() const {
       case PoolState::failed:
         break;
     }
-    if (extra(pool).move) return fmt::format("{} is about to be moved", plan(i).name.view());
+    if (moves_.pending(i)) return fmt::format("{} is about to be moved", plan(i).name.view());
   }
   return "";
 }
@@ -44,7 +44,7 @@ void Engine::take_policy(Instant now, const EngineConfig& next, bool anew) {
     pools_[i].take_times(now);
     if (!anew || pools_[i].disk_refused()) continue;
     pools_[i].allow_takeover();
-    extras_[i].giveback_refused = false;
+    moves_.allow_giveback(i);
   }
 }
 

@@ -26,11 +26,9 @@ bool Engine::fire(Instant now, PoolIndex index, PoolEvent event, std::uint64_t d
   const Transition* row = pool.fire(now, {event, decision, make_permit(now, index, event)}, facts(now, index));
   if (row == nullptr) return false;
   ++rows_taken_[static_cast<std::size_t>(row - transitions().data())];
-  PoolExtra& extra = extras_[index];
+
   placement_->on_transition(index, *row);
-  extra.vetoes_request = false;
-  extra.veto.clear();
-  extra.veto_until.reset();
+  moves_.on_transition(index);
   source_->on_transition(now, index, *row);
   if (row->to == PoolState::fencing) {
     pool.claim().first_round = fence_.round() + 1;
@@ -178,7 +176,7 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
     return true;
   }
   if (pool.take_timeout(now)) {
-    if (pool.state() == PoolState::released) extra(pool).giveback_refused = true;
+    if (pool.state() == PoolState::released) moves_.refuse_giveback(index);
     if (fire(now, index, PoolEvent::bound_passed, pool.decision())) return true;
     if (pool.state() == PoolState::released) {
       record(now, Severity::error, "needs-operator", index, pool.decision(),
@@ -187,30 +185,8 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
                          plan(index).name.view(), config_.partner.view(), plan(index).name.view()));
     }
   }
-  const std::optional<Instant> giveback = giveback_at(index);
-  if (!giveback || now < *giveback) return false;
-  if (extra(pool).move || giveback_limit_reached(now, index)) return false;
-  const std::uint64_t decision = out_.new_decision();
-  if (!vetted(index, {PoolEvent::giveback_due, decision, false})) return false;
-  extra(pool).givebacks.push_back(now);
-  return fire(now, index, PoolEvent::giveback_due, decision);
-}
-
-// A pool that comes back each time it is given back is better off where it stays.
-bool Engine::giveback_limit_reached(Instant now, PoolIndex index) {
-  PoolMachine& pool = pools_[index];
-  const EnginePolicy& policy = config_.policy;
-  std::erase_if(extra(pool).givebacks, [&](Instant when) { return now - when >= policy.giveback_window; });
-  const auto given = static_cast<int>(extra(pool).givebacks.size());
-  if (policy.giveback_limit == 0 || given < policy.giveback_limit) return false;
-  extra(pool).giveback_refused = true;
-  record(
-      now, Severity::warning, "giveback-limit", index, 0,
-      fmt::format("{} stays here: it was automatically given back to {} {} within {:.0f} min and returned each time. "
-                  "Find out why it fails on {}, then run: hapair giveback {}",
-                  plan(index).name.view(), config_.partner.view(), given == 1 ? "once" : fmt::format("{} times", given),
-                  ms_of(policy.giveback_window) / 60'000, config_.partner.view(), plan(index).name.view()));
-  return true;
+  const auto giveback = moves_.due_giveback(now, index);
+  return giveback && fire(now, index, giveback->event, giveback->decision);
 }
 
 bool Engine::look_at_partner(Instant now, PoolIndex index) {
@@ -273,29 +249,7 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   // The cluster has told this node so, or is about to: of two orders the older one stands.
   const bool wanted = alive && wants_pool(*partner) &&
                       !(!placement_->decides_takeovers() && (placement_->order(index) == ClusterOrder::promoted));
-  const bool now_at_once = partner->request == PoolRequest::hand_over_now;
-  if (!wanted || now_at_once) extra(pool).vetoes_request = false;
-  if (pool.state() != PoolState::serving) return try_event(wanted, PoolEvent::partner_wants);
-  const bool asked_already = extra(pool).move && (extra(pool).move->ignore_vetoes || !now_at_once);
-  if (!wanted || asked_already || extra(pool).vetoes_request || fence_.in_flight()) return false;
-  if (!vetted(index, {PoolEvent::partner_wants, decision, now_at_once})) {
-    out_.use_decision(decision);
-    return false;
-  }
-  return try_event(wanted, PoolEvent::partner_wants);
-}
-
-std::optional<Instant> Engine::giveback_at(PoolIndex index) const {
-  const PoolMachine& pool = pools_[index];
-  const PartnerPool* partner = partner_.pool(index);
-  if (pool.state() != PoolState::serving || at_home(index) || !config_.policy.automatic_giveback ||
-      inhibitions_.blocks_giveback() || lifecycle_.shutting_down() || fence_.in_flight() ||
-      extra(pool).giveback_refused || !(partner_.verdict() == Verdict::alive && partner_.ready()) ||
-      partner == nullptr || partner->failed_there || partner->state != PoolState::elsewhere) {
-    return std::nullopt;
-  }
-  const Instant due = std::max(partner_.assessment().since, pool.since()) + config_.policy.giveback_stable;
-  return extra(pool).veto_until ? std::max(due, *extra(pool).veto_until) : due;
+  return try_event(moves_.grant_request(index, wanted, decision), PoolEvent::partner_wants);
 }
 
 }  // namespace hapair::agent

@@ -141,7 +141,7 @@ PublishedView Engine::published(Instant now) const {
                     : pool.state() == PoolState::asking ? PoolRequest::answer
                                                         : PoolRequest::none;
     entry.failed_here = pool.failed_here();
-    entry.vetoes = extra(pool).vetoes_request;
+    entry.vetoes = moves_.request_vetoed(i);
     entry.leased = leases_.offered(i) && record.leased && store_.wanted(i).leased;
     entry.unleased = leases_.cancelling(i);
     // Until a record that is not is on disk.
@@ -326,7 +326,7 @@ PoolReport Engine::pool_report(PoolIndex index) const {
           .reason = std::move(reason),
           .partner_state = theirs != nullptr ? std::optional(theirs->state) : std::nullopt,
           .failed_here = pool.failed_here(),
-          .giveback_due = extra(pool).veto.empty() ? giveback_at(index) : std::nullopt,
+          .giveback_due = !moves_.vetoed(index) ? moves_.giveback_at(index) : std::nullopt,
           .leased = store_.leased(index),
           .lease_over = leases_.end_of(index),
           .armed = partner_leases_.expiry_possible(index),

@@ -1,0 +1,156 @@
+#include "agent/core/placement/planned_moves.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "agent/core/messages/move_messages.h"
+#include "agent/core/model/partner_view.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+namespace {
+
+// The shortest pause before a vetoed automatic giveback is tried again.
+constexpr Duration kVetoRetry = std::chrono::seconds(10);
+
+}  // namespace
+
+PlannedMoves::PlannedMoves(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
+                           const InhibitionSet& inhibitions, const PartnerTracker& partner, Pools& pools,
+                           const FenceCoordinator& fence)
+    : config_(config),
+      out_(out),
+      lifecycle_(lifecycle),
+      inhibitions_(inhibitions),
+      partner_(partner),
+      pools_(pools),
+      fence_(fence) {}
+
+bool PlannedMoves::vet(PoolIndex pool, const Move& move) {
+  if (config_.pools[pool].vetoes.empty()) return true;
+  std::optional<Move>& pending = entries_[pool].pending;
+  if (!pending) out_.send(AskVetoes{pool});
+  // An operator's move replaces an automatic one.
+  if (!pending || move.event == PoolEvent::operator_giveback || move.ignore_vetoes) pending = move;
+  return false;
+}
+
+std::optional<Trigger> PlannedMoves::on_vetoes(Instant now, const VetoDone& done) {
+  if (done.pool >= entries_.size()) return std::nullopt;
+  Entry& entry = entries_[done.pool];
+  const PoolMachine& machine = pools_[done.pool];
+  const std::optional<Move> move = std::exchange(entry.pending, std::nullopt);
+  if (!move) return std::nullopt;
+  if (!machine.in(PoolState::serving)) {
+    if (move->event == PoolEvent::operator_giveback) {
+      out_.log(now, done.pool, move->decision, msg::GivebackOvertaken{machine.state(), machine.reason()});
+    }
+    return std::nullopt;
+  }
+  if (!done.said.empty() && !move->ignore_vetoes) {
+    take_veto(now, done, *move);
+    return std::nullopt;
+  }
+  if (!done.said.empty()) out_.log(now, done.pool, move->decision, msg::VetoOverridden{done.said});
+  entry.vetoes.clear();
+  entry.retry_at.reset();
+  if (!still_wanted(now, done.pool, *move)) return std::nullopt;
+  if (move->event == PoolEvent::giveback_due) entry.givebacks.push_back(now);
+  return Trigger{move->event, move->decision};
+}
+
+void PlannedMoves::take_veto(Instant now, const VetoDone& done, const Move& move) {
+  Entry& entry = entries_[done.pool];
+  const bool automatic = move.event == PoolEvent::giveback_due;
+  const bool repeated = std::exchange(entry.vetoes, done.said) == done.said && automatic;
+  const Duration retry = std::max(config_.policy.giveback_stable, kVetoRetry);
+  if (automatic) entry.retry_at = now + retry;
+  if (move.event == PoolEvent::partner_wants) entry.request_vetoed = true;
+  pools_[done.pool].explain(out_.render(msg::MoveVetoed{done.said}));
+  if (!repeated) out_.log(now, done.pool, move.decision, msg::Vetoed{{done.said}, move.event, retry});
+}
+
+// Things may have changed while the veto checks ran.
+bool PlannedMoves::still_wanted(Instant now, PoolIndex pool, const Move& move) {
+  if (move.event == PoolEvent::operator_giveback) {
+    const auto refusal = giveback_refusal(pool);
+    if (refusal) out_.log(now, pool, move.decision, msg::GivebackCancelled{*refusal});
+    return !refusal;
+  }
+  if (move.event == PoolEvent::giveback_due) {
+    const auto due = giveback_at(pool);
+    return due && now >= *due;
+  }
+  const PartnerPool* theirs = partner_.pool(pool);
+  return theirs != nullptr && wants_pool(*theirs) && partner_.responds() && !fence_.in_flight();
+}
+
+std::optional<Trigger> PlannedMoves::due_giveback(Instant now, PoolIndex pool) {
+  if (const auto due = giveback_at(pool); !due || now < *due || pending(pool)) return std::nullopt;
+  Entry& entry = entries_[pool];
+  const EnginePolicy& policy = config_.policy;
+  std::erase_if(entry.givebacks, [&](Instant when) { return now - when >= policy.giveback_window; });
+  // A pool that returns after every giveback is better off where it is.
+  if (const auto given = static_cast<int>(entry.givebacks.size());
+      policy.giveback_limit != 0 && given >= policy.giveback_limit) {
+    entry.giveback_refused = true;
+    out_.log(now, pool, 0, msg::GivebackLimitReached{given, policy.giveback_window});
+    return std::nullopt;
+  }
+  const std::uint64_t decision = out_.new_decision();
+  if (!vet(pool, {PoolEvent::giveback_due, decision})) return std::nullopt;
+  entry.givebacks.push_back(now);
+  return Trigger{PoolEvent::giveback_due, decision};
+}
+
+bool PlannedMoves::grant_request(PoolIndex pool, bool wanted, std::uint64_t decision) {
+  Entry& entry = entries_[pool];
+  const bool ignore_vetoes = partner_.pool(pool)->request == PoolRequest::hand_over_now;
+  if (!wanted || ignore_vetoes) entry.request_vetoed = false;
+  if (!wanted || !pools_[pool].in(PoolState::serving)) return wanted;
+  const bool being_vetted = entry.pending && (entry.pending->ignore_vetoes || !ignore_vetoes);
+  if (being_vetted || entry.request_vetoed || fence_.in_flight()) return false;
+  if (vet(pool, {PoolEvent::partner_wants, decision, ignore_vetoes})) return true;
+  out_.use_decision(decision);
+  return false;
+}
+
+void PlannedMoves::on_transition(PoolIndex pool) {
+  Entry& entry = entries_[pool];
+  entry.vetoes.clear();
+  entry.retry_at.reset();
+  entry.request_vetoed = false;
+}
+
+std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
+  const PoolMachine& machine = pools_[pool];
+  const Entry& entry = entries_[pool];
+  if (!machine.in(PoolState::serving) || machine.at_home() || !config_.policy.automatic_giveback ||
+      inhibitions_.blocks_giveback() || lifecycle_.shutting_down() || fence_.in_flight() || entry.giveback_refused ||
+      partner_.verdict() != heartbeat::Verdict::alive || !partner_.ready()) {
+    return std::nullopt;
+  }
+  if (const PartnerPool& theirs = *partner_.pool(pool); theirs.failed_there || theirs.state != PoolState::elsewhere)
+    return std::nullopt;
+  const Instant due = std::max(partner_.assessment().since, machine.since()) + config_.policy.giveback_stable;
+  return std::max(due, entry.retry_at.value_or(due));
+}
+
+std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool) const {
+  const PoolMachine& machine = pools_[pool];
+  const std::optional<Move>& pending = entries_[pool].pending;
+  if (pending && pending->event == PoolEvent::operator_giveback && !machine.in(PoolState::elsewhere)) {
+    return out_.render(pool, msg::VetoesRunning{});
+  }
+  if (!machine.in(PoolState::serving, PoolState::starting, PoolState::failed)) {
+    return out_.render(pool, msg::NotServedHere{machine.state(), machine.reason()});
+  }
+  if (fence_.in_flight()) return out_.render(pool, msg::FenceInFlight{});
+  if (!partner_.can_take())
+    return out_.render(pool, msg::PartnerCannotTake{partner_.verdict(), partner_.one_way(), partner_.view()});
+  if (partner_.pool(pool)->failed_there) return out_.render(pool, msg::FailedOnPartner{});
+  return std::nullopt;
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,75 @@
+// Planned moves of the pools that are served here: automatic givebacks with their limit, and the veto checks that run
+// before any planned move. A failure moves a pool without them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/core/fencing/fence_coordinator.h"
+#include "agent/core/messages/outbox.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/model.h"
+#include "agent/core/model/transitions.h"
+#include "agent/core/node/inhibition_set.h"
+#include "agent/core/node/lifecycle.h"
+#include "agent/core/partner/partner_tracker.h"
+#include "agent/core/pool/pool_machine.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+class PlannedMoves {
+ public:
+  struct Move {
+    PoolEvent event = PoolEvent::giveback_due;
+    std::uint64_t decision = 0;
+    bool ignore_vetoes = false;
+  };
+
+  PlannedMoves(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const InhibitionSet& inhibitions,
+               const PartnerTracker& partner, Pools& pools, const FenceCoordinator& fence);
+
+  // Returns true if the pool has no vetoes. Otherwise on_vetoes() decides.
+  bool vet(PoolIndex pool, const Move& move);
+  std::optional<Trigger> on_vetoes(Instant now, const VetoDone& done);
+  std::optional<Trigger> due_giveback(Instant now, PoolIndex pool);
+  // Returns true if the partner's request, if it is `wanted`, takes effect now.
+  bool grant_request(PoolIndex pool, bool wanted, std::uint64_t decision);
+  void on_transition(PoolIndex pool);
+  // No automatic giveback until something changes.
+  void refuse_giveback(PoolIndex pool) { entries_[pool].giveback_refused = true; }
+  void allow_giveback(PoolIndex pool) { entries_[pool].giveback_refused = false; }
+
+  [[nodiscard]] std::optional<Instant> giveback_at(PoolIndex pool) const;
+  // Why an operator cannot give the pool back.
+  [[nodiscard]] std::optional<std::string> giveback_refusal(PoolIndex pool) const;
+  [[nodiscard]] bool pending(PoolIndex pool) const { return entries_[pool].pending.has_value(); }
+  [[nodiscard]] bool vetoed(PoolIndex pool) const { return !entries_[pool].vetoes.empty(); }
+  [[nodiscard]] bool request_vetoed(PoolIndex pool) const { return entries_[pool].request_vetoed; }
+
+ private:
+  struct Entry {
+    std::optional<Move> pending;
+    std::vector<std::string> vetoes;  // the last answer
+    std::optional<Instant> retry_at;
+    bool request_vetoed = false;  // until the partner withdraws it
+    bool giveback_refused = false;
+    std::vector<Instant> givebacks;  // automatic ones
+  };
+
+  void take_veto(Instant now, const VetoDone& done, const Move& move);
+  bool still_wanted(Instant now, PoolIndex pool, const Move& move);
+
+  const EngineConfig& config_;
+  Outbox& out_;
+  const Lifecycle& lifecycle_;
+  const InhibitionSet& inhibitions_;
+  const PartnerTracker& partner_;
+  Pools& pools_;
+  const FenceCoordinator& fence_;
+  std::vector<Entry> entries_ = std::vector<Entry>(pools_.size());
+};
+
+}  // namespace hapair::agent
