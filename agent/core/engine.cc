@@ -30,10 +30,11 @@ Engine::Engine(EngineConfig config)
       history_(config_, out_, inhibitions_, partner_),
       placement_(make_placement(config_, out_, lifecycle_, strain_, store_, inhibitions_, poison_, partner_, ownership_,
                                 pools_, *source_, power_)),
-      moves_(config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_) {
+      moves_(config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_),
+      driver_(lifecycle_, inhibitions_, poison_, partner_, ownership_, publisher_, pools_, basis_, *source_, leases_,
+              fence_, power_, history_, *placement_, moves_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
 
-  rows_taken_.resize(transitions().size());
   publisher_.reset(published(Instant()));
 }
 
@@ -83,7 +84,7 @@ void Engine::on(Instant now, const Started& event) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].open_decision(now, decision);
     pools_[i].explain("probing which resources run here");
-    follow(now, i, pools_[i].probe(now));
+    driver_.fire(now, i, pools_[i].probe(now));
   }
 }
 
@@ -133,7 +134,7 @@ void Engine::on(Instant now, const Durable& event) {
     }
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    follow(now, i, pools_[i].on_written(now, event.generation));
+    driver_.fire(now, i, pools_[i].on_written(now, event.generation));
   }
 }
 
@@ -148,14 +149,14 @@ void Engine::on(Instant now, const NotDurable& event) {
                        event.why, ms_of(OwnershipStore::kRetry)));
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    follow(now, i, pools_[i].on_write_failed(event.generation));
+    driver_.fire(now, i, pools_[i].on_write_failed(event.generation));
   }
 }
 
 void Engine::on(Instant now, const ActionDone& event) {
   if (event.resource.pool >= pools_.size()) return;
   PoolMachine& pool = pools_[event.resource.pool];
-  follow(now, event.resource.pool, pool.on_action_done(now, event));
+  driver_.fire(now, event.resource.pool, pool.on_action_done(now, event));
 }
 
 void Engine::on(Instant now, const OperatorCommand& command) {
@@ -211,7 +212,7 @@ void Engine::on(Instant now, const ShutdownAsked& /*event*/) {
 void Engine::on(Instant now, const Tick& /*event*/) {
   if (lifecycle_.offline()) return;
   if (fence_.phase() == FenceCoordinator::Phase::verifying && now >= *fence_.deadline()) end_doubt(now);
-  for (PoolIndex i = 0; i < pools_.size(); ++i) follow(now, i, pools_[i].tick(now));
+  for (PoolIndex i = 0; i < pools_.size(); ++i) driver_.fire(now, i, pools_[i].tick(now));
 }
 
 std::optional<Instant> Engine::next_wakeup() const {

@@ -26,6 +26,7 @@
 #include "agent/core/fencing/fence_limit.h"
 #include "agent/core/fencing/power_poll.h"
 #include "agent/core/fencing/tie_break.h"
+#include "agent/core/flow/pool_driver.h"
 #include "agent/core/lease/lease_basis.h"
 #include "agent/core/lease/lease_manager.h"
 #include "agent/core/lease/lease_source.h"
@@ -112,7 +113,7 @@ class Engine {
   void take_policy(Instant now, const EngineConfig& next, bool anew);
 
   // How often each row of transitions() was taken.
-  [[nodiscard]] const std::vector<std::uint64_t>& rows_taken() const { return rows_taken_; }
+  [[nodiscard]] const std::vector<std::uint64_t>& rows_taken() const { return driver_.rows_taken(); }
 
  private:
   struct PoolExtra {
@@ -136,8 +137,6 @@ class Engine {
   void on(Instant now, const Tick& event);
   void refuse_dropped(Instant now, const std::string& pool, std::uint64_t decision);
   void finish(Instant now);
-  void follow(Instant now, PoolIndex index, std::optional<PoolEvent> event);
-  [[nodiscard]] PoolFacts facts(Instant now, PoolIndex pool) const;
   PoolExtra& extra(const PoolMachine& pool) { return extras_[static_cast<std::size_t>(&pool - pools_.data())]; }
   [[nodiscard]] const PoolExtra& extra(const PoolMachine& pool) const {
     return extras_[static_cast<std::size_t>(&pool - pools_.data())];
@@ -196,7 +195,6 @@ class Engine {
   void command_allow(Instant now, const OperatorCommand& command);
   [[nodiscard]] std::string inhibition_text() const;
   void recall_inhibitions(Instant now, const DurableState& kept);
-  void apply_maintenance(Instant now);
 
   // engine_cluster.cc: a cluster decides which node serves a pool
   void command_promote(Instant now, const OperatorCommand& command);
@@ -217,11 +215,9 @@ class Engine {
   void refuse(Instant now, const OperatorCommand& command, const std::string& why);
 
   // engine_pools.cc: the transition table at work
-  bool fire(Instant now, PoolIndex index, PoolEvent event, std::uint64_t decision);
   void settle(Instant now);
   bool settle_pool(Instant now, PoolIndex index);
   bool look_at_partner(Instant now, PoolIndex index);
-  std::optional<TakeoverPermit> make_permit(Instant now, PoolIndex index, PoolEvent event);
 
   // engine_reboot.cc: a partner that reboots
   bool look_for_reboot(Instant now, PoolIndex index);
@@ -258,6 +254,7 @@ class Engine {
   FenceHistory history_;
   std::unique_ptr<Placement> placement_;
   PlannedMoves moves_;
+  PoolDriver driver_;
   std::vector<PoolExtra> extras_ = std::vector<PoolExtra>(pools_.size());
 
   bool dirty_ = false;
@@ -269,8 +266,6 @@ class Engine {
 
   std::uint64_t poison_decision_ = 0;
   bool poison_failed_ = false;  // and the CCM was told that it cannot be
-
-  std::vector<std::uint64_t> rows_taken_;
 };
 
 }  // namespace hapair::agent

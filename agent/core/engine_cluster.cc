@@ -69,7 +69,7 @@ void Engine::command_demote(Instant now, const OperatorCommand& command) {
            fmt::format("{}: demotion requested by {}", name, command.by));
   }
   placement_->demote(index);
-  if (pool.state() == PoolState::failed) fire(now, index, PoolEvent::cluster_demote, pool.decision());
+  if (pool.state() == PoolState::failed) driver_.fire(now, index, Trigger{PoolEvent::cluster_demote, pool.decision()});
   out_.reply(CommandReply{true, fmt::format("demotion of {} accepted", name), pool.decision()});
 }
 
@@ -102,7 +102,7 @@ bool Engine::refuse_for_cluster(Instant now, const OperatorCommand& command) {
 
 bool Engine::follow_cluster(Instant now, PoolIndex index) {
   const auto trigger = placement_->follow_order(now, index);
-  return trigger && fire(now, index, trigger->event, trigger->decision);
+  return driver_.fire(now, index, trigger);
 }
 
 void Engine::on(Instant now, const ClusterTold& event) {

@@ -202,7 +202,8 @@ void Engine::command_takeover(Instant now, const OperatorCommand& command) {
       continue;
     }
     const bool retry = pools_[i].state() == PoolState::failed;
-    fire(now, i, command.force && !retry ? PoolEvent::operator_force : PoolEvent::operator_takeover, decision);
+    driver_.fire(now, i,
+                 Trigger{command.force && !retry ? PoolEvent::operator_force : PoolEvent::operator_takeover, decision});
     pools_[i].set_start_wanted(retry);
   }
   out_.reply(CommandReply{true, fmt::format("takeover of {} started", names), decision});
@@ -238,7 +239,7 @@ void Engine::command_giveback(Instant now, const OperatorCommand& command) {
       record(now, Severity::info, "vetoes-asked", i, decision,
              fmt::format("{}: running veto checks", plan(i).name.view()));
     } else {
-      fire(now, i, PoolEvent::operator_giveback, decision);
+      driver_.fire(now, i, Trigger{PoolEvent::operator_giveback, decision});
     }
   }
   out_.reply(CommandReply{true,
@@ -300,7 +301,7 @@ void Engine::command_confirm_down(Instant now, const OperatorCommand& command) {
     if (state == PoolState::claiming || state == PoolState::fencing) pools_[i].join_decision(decision);
     const bool waits = state == PoolState::unsettled || state == PoolState::elsewhere || state == PoolState::released;
     if (waits || pools_[i].awaits_lease()) {
-      fire(now, i, PoolEvent::operator_takeover, decision);
+      driver_.fire(now, i, Trigger{PoolEvent::operator_takeover, decision});
     }
   }
   out_.reply(
@@ -323,7 +324,7 @@ void Engine::command_reset(Instant now, const OperatorCommand& command) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].open_decision(now, decision);
 
-    follow(now, i, pools_[i].probe(now));
+    driver_.fire(now, i, pools_[i].probe(now));
   }
   out_.reply(CommandReply{true, "ownership record discarded; probing the pools and asking the partner", decision});
 }

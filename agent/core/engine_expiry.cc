@@ -56,7 +56,9 @@ void Engine::refuse_unprovable(Instant now, PoolIndex index) {
 }
 
 bool Engine::take_expiry(Instant now, PoolIndex index) {
-  return source_->expiry_permit(now, index) && fire(now, index, PoolEvent::lease_expired, pools_[index].decision());
+  return source_->expiry_permit(now, index) &&
+         driver_.fire(now, index,
+                      Trigger{PoolEvent::lease_expired, pools_[index].decision(), source_->expiry_permit(now, index)});
 }
 
 }  // namespace hapair::agent

@@ -102,7 +102,7 @@ void Engine::fence_if_wanted(Instant now) {
       pools_[i].claim().fence_failed = true;
       continue;
     }
-    fire(now, i, PoolEvent::fence_given_up, pools_[i].decision());
+    driver_.fire(now, i, Trigger{PoolEvent::fence_given_up, pools_[i].decision()});
     refuse_fence(now, i);
   }
 }
@@ -234,7 +234,7 @@ void Engine::take_fence_report(Instant now, const FenceReport& report) {
   conclude_fence(now, report, concerned);
   if (outcome == Outcome::give_up) return give_up_fence(now, concerned);
   if (outcome != Outcome::retry) return;
-  for (const PoolIndex i : concerned) fire(now, i, PoolEvent::fence_failed, pools_[i].decision());
+  for (const PoolIndex i : concerned) driver_.fire(now, i, Trigger{PoolEvent::fence_failed, pools_[i].decision()});
 }
 
 // Until the backoff ends.
@@ -248,7 +248,7 @@ void Engine::give_up_fence(Instant now, const std::vector<PoolIndex>& concerned)
       continue;
     }
     pools_[i].refuse_takeover();
-    fire(now, i, PoolEvent::fence_given_up, pools_[i].decision());
+    driver_.fire(now, i, Trigger{PoolEvent::fence_given_up, pools_[i].decision()});
   }
 }
 
@@ -286,7 +286,9 @@ void Engine::conclude_fence(Instant now, const FenceReport& report, const std::v
   if (confirmed) {
     if (!report.by_partner) partner_.prove_down();
     for (const PoolIndex i : concerned) {
-      if (fire(now, i, PoolEvent::fence_confirmed, pools_[i].decision()) && !report.by_partner)
+      if (driver_.fire(now, i,
+                       Trigger{PoolEvent::fence_confirmed, pools_[i].decision(), ownership_.fence_permit(i, report)}) &&
+          !report.by_partner)
         history_.note_takeover(i);
     }
   }

@@ -53,21 +53,10 @@ std::string Engine::inhibition_text() const {
 void Engine::recall_inhibitions(Instant now, const DurableState& kept) {
   if (!placement_->decides_takeovers()) inhibitions_.clear(now);
 
-  if (kept.boot_id == store_.boot_id()) return apply_maintenance(now);
+  if (kept.boot_id == store_.boot_id()) return driver_.apply_maintenance(now);
   inhibitions_.rebase(now);
   limit_.rebase(now);
-  apply_maintenance(now);
-}
-
-void Engine::apply_maintenance(Instant now) {
-  const bool on = inhibitions_.in_maintenance();
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    pools_[i].set_monitored(!on);
-    if (on) continue;
-    const bool held_back = pools_[i].held_back();
-    const bool waits = held_back && pools_[i].state() == PoolState::probing;
-    follow(now, i, waits ? pools_[i].probe(now) : pools_[i].tick(now));
-  }
+  driver_.apply_maintenance(now);
 }
 
 void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
@@ -92,7 +81,7 @@ void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
   }
   const Inhibition& inhibition =
       inhibitions_.set(now, command.what, command.by, command.reason, command.length.value_or(std::chrono::seconds(0)));
-  if (command.what == Inhibited::maintenance) apply_maintenance(now);
+  if (command.what == Inhibited::maintenance) driver_.apply_maintenance(now);
   const msg::InhibitionEffect effect{command.what, inhibition,
                                      partner_.responds() ? std::nullopt : std::optional(partner_.verdict()),
                                      store_.failing()};
@@ -113,7 +102,7 @@ void Engine::command_allow(Instant now, const OperatorCommand& command) {
   }
   const msg::InhibitionEnded end{command.what, msg::InhibitionEnd::requested, command.by};
   inhibitions_.end(now, end);
-  if (command.what == Inhibited::maintenance) apply_maintenance(now);
+  if (command.what == Inhibited::maintenance) driver_.apply_maintenance(now);
   out_.reply({true, out_.render(end).text, 0});
 }
 

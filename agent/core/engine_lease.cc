@@ -30,12 +30,12 @@ void Engine::on(Instant now, const BallotDone& event) { source_->on_ballot_done(
 bool Engine::settle_lease(Instant now, PoolIndex index) {
   leases_.update(now, index);
   if (pools_[index].awaits_lease() && !leases_.expired(now, index)) {
-    follow(now, index, pools_[index].probe(now));
+    driver_.fire(now, index, pools_[index].probe(now));
     return true;
   }
   const std::optional<msg::LeaseLost> loss = leases_.take_loss(now, index);
   const std::uint64_t decision = out_.next_decision();
-  if (!loss || !fire(now, index, PoolEvent::lease_lost, decision)) return false;
+  if (!loss || !driver_.fire(now, index, Trigger{PoolEvent::lease_lost, decision})) return false;
   out_.use_decision(decision);
   out_.log(now, index, decision, *loss);
   return true;

@@ -48,10 +48,10 @@ void Engine::obey_poison(Instant now) {
     pool.stop_for_poison();
     // It is left as it was found, or waits for a lease: it is looked at anew, and what runs of it is stopped.
     if (pool.state() == PoolState::probing && (pool.held_back() || pool.awaits_lease())) {
-      follow(now, i, pool.probe(now));
+      driver_.fire(now, i, pool.probe(now));
     }
     if (pool.state() == PoolState::failed && std::exchange(extra(pool).stopped_again, true)) continue;
-    fire(now, i, PoolEvent::poisoned, poison_decision_);
+    driver_.fire(now, i, Trigger{PoolEvent::poisoned, poison_decision_});
   }
   const bool claims =
       std::ranges::any_of(pools_, [](const PoolMachine& pool) { return pool.state() == PoolState::fencing; });

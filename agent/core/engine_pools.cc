@@ -20,104 +20,9 @@ bool begins_a_decision(PoolState from) {
 
 }  // namespace
 
-bool Engine::fire(Instant now, PoolIndex index, PoolEvent event, std::uint64_t decision) {
-  PoolMachine& pool = pools_[index];
-  if (!pool.handles(event)) return false;
-  const Transition* row = pool.fire(now, {event, decision, make_permit(now, index, event)}, facts(now, index));
-  if (row == nullptr) return false;
-  ++rows_taken_[static_cast<std::size_t>(row - transitions().data())];
-
-  placement_->on_transition(index, *row);
-  moves_.on_transition(index);
-  source_->on_transition(now, index, *row);
-  if (row->to == PoolState::fencing) {
-    pool.claim().first_round = fence_.round() + 1;
-    pool.claim().first_query = power_.request(now);
-  }
-  if (row->to == PoolState::elsewhere || (row->to == PoolState::stopping && supersedes(*row)))
-    ownership_.follow(index, row->to);
-  follow(now, index, pool.run_entry_actions(now));
-  return true;
-}
-
-void Engine::follow(Instant now, PoolIndex index, std::optional<PoolEvent> event) {
-  if (event) fire(now, index, *event, pools_[index].decision());
-}
-
-PoolFacts Engine::facts(Instant now, PoolIndex pool) const {
-  return {.order = placement_->order(pool),
-          .shutting_down = lifecycle_.shutting_down(),
-          .hands_over = inhibitions_.hands_over(),
-          .in_maintenance = inhibitions_.in_maintenance(),
-          .takeover_inhibited = inhibitions_.blocks_takeover(),
-          .poisoned = poison_.pending(),
-          .partner_responds = partner_.responds(),
-          .partner_silent = is_silent(partner_.verdict()),
-          .partner_runs_above = ownership_.partner_runs_above(pool),
-          .partner_obeyed_poison = history_.last() && history_.last()->by_partner,
-          .lease_expired = leases_.expired(now, pool),
-          .lease_claimed = leases_.claimed(pool),
-          .lost_to_claim = leases_.lost_to_claim(pool),
-          .epoch_to_claim = ownership_.epoch_to_claim(pool, basis_.enabled()),
-          .next_serial = publisher_.next_serial(),
-          .offer_timeout = placement_->offer_timeout(),
-          .channel = partner_.status().channel()};
-}
-
-// The proof for the states that need one; true where none is needed or it was made.
-std::optional<TakeoverPermit> Engine::make_permit(Instant now, PoolIndex index, PoolEvent event) {
-  PoolMachine& pool = pools_[index];
-  const PartnerPool* partner = partner_.pool(index);
-  std::optional<TakeoverPermit> permit;
-  switch (pool.state()) {
-    case PoolState::unsettled:
-    case PoolState::elsewhere:
-    case PoolState::requesting:
-    case PoolState::released:
-      if (event == PoolEvent::partner_released && partner)
-        permit = TakeoverPermit::from_release(store_.wanted(index), *partner, ownership_.known_epoch(index),
-                                              partner_.status().channel());
-      break;
-    case PoolState::asking:
-      if (!partner) break;
-      permit = event == PoolEvent::partner_released
-                   ? TakeoverPermit::from_release(store_.wanted(index), *partner, ownership_.known_epoch(index),
-                                                  partner_.status().channel())
-                   : TakeoverPermit::from_disclaimer(store_.wanted(index), *partner, ownership_.known_epoch(index),
-                                                     *partner_.view(), config_.life, pool.asked_serial(),
-                                                     partner_.status().channel());
-      break;
-    case PoolState::fencing:
-      if (event == PoolEvent::fence_confirmed && history_.last())
-        permit = ownership_.fence_permit(index, *history_.last());
-      if (event == PoolEvent::cluster_vouches && placement_->order_is_proof(index))
-        permit = TakeoverPermit::from_order(store_.durable(index), heartbeat::text_of(partner_.verdict()));
-      if (event == PoolEvent::reboot_proved && partner_.sighting())
-        permit = TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *partner_.sighting(),
-                                             pool.claim().written_at);
-      if (event == PoolEvent::lease_expired) permit = source_->expiry_permit(now, index);
-      break;
-    case PoolState::claiming:
-      if (event != PoolEvent::reboot_proved) break;
-      if (partner_.sighting())
-        permit = TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *partner_.sighting(),
-                                             pool.claim().written_at);
-      break;
-    case PoolState::probing:
-    case PoolState::acquiring:
-    case PoolState::starting:
-    case PoolState::serving:
-    case PoolState::stopping:
-    case PoolState::releasing:
-    case PoolState::failed:
-      break;
-  }
-  return permit;
-}
-
 // Events that are states of the world, looked at after every step until nothing more follows from them.
 void Engine::settle(Instant now) {
-  if (inhibitions_.end_expired(now)) apply_maintenance(now);
+  if (inhibitions_.end_expired(now)) driver_.apply_maintenance(now);
   contact_.update(now);
   resume_fencing(now);
   obey_poison(now);
@@ -145,39 +50,40 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
   // No pool goes to a partner that a power-off may still reach.
   const bool runs = pool.state() == PoolState::serving || pool.state() == PoolState::starting;
   const bool keeps = runs && fence_.in_flight() && partner_.responds();
-  if (lifecycle_.shutting_down() && !keeps && fire(now, index, PoolEvent::shutdown, pool.decision())) return true;
+  if (lifecycle_.shutting_down() && !keeps && driver_.fire(now, index, Trigger{PoolEvent::shutdown, pool.decision()}))
+    return true;
   const std::optional<Instant> down = partner_.down_at();
   // One that answers although it counts as down has its bound to answer in.
   const bool asked = pool.state() == PoolState::asking || pool.state() == PoolState::requesting;
   const bool waits = asked && partner_.responds();
   const bool by_itself = takes_by_itself(pool.state());
   if (down && now >= *down && !waits && !(by_itself && pool.takeover_refused())) {
-    if (by_itself && pool.holds(Guard::automatic_may_take, facts(now, index)) && !provable(index)) {
+    if (by_itself && driver_.may_take_automatically(index) && !provable(index)) {
       refuse_unprovable(now, index);
-    } else if (fire(now, index, PoolEvent::partner_down, partner_.decision())) {
+    } else if (driver_.fire(now, index, Trigger{PoolEvent::partner_down, partner_.decision()})) {
       return true;
     }
   }
   // Cut off, and not heard over a disk: the question is not answered by that, and an operator is to know.
   if (pool.state() == PoolState::asking && partner_.verdict() == Verdict::interconnect_lost && !waits &&
-      fire(now, index, PoolEvent::partner_down, partner_.decision())) {
+      driver_.fire(now, index, Trigger{PoolEvent::partner_down, partner_.decision()})) {
     return true;
   }
   const bool claims = pool.state() == PoolState::claiming || pool.state() == PoolState::fencing;
   if (claims && !fence_.in_flight() && !placement_->claim_holds(now, index) &&
-      fire(now, index, PoolEvent::partner_back, pool.decision())) {
+      driver_.fire(now, index, Trigger{PoolEvent::partner_back, pool.decision()})) {
     return true;
   }
   if (take_expiry(now, index)) return true;
   // A node that shuts down waits neither for a disk nor for its turn to fence.
   if (lifecycle_.shutting_down() && pool.state() == PoolState::fencing && !fence_.in_flight() &&
       !needs_fence(now, index) && !source_->claim_committed(index) &&
-      fire(now, index, PoolEvent::fence_given_up, pool.decision())) {
+      driver_.fire(now, index, Trigger{PoolEvent::fence_given_up, pool.decision()})) {
     return true;
   }
   if (pool.take_timeout(now)) {
     if (pool.state() == PoolState::released) moves_.refuse_giveback(index);
-    if (fire(now, index, PoolEvent::bound_passed, pool.decision())) return true;
+    if (driver_.fire(now, index, Trigger{PoolEvent::bound_passed, pool.decision()})) return true;
     if (pool.state() == PoolState::released) {
       record(now, Severity::error, "needs-operator", index, pool.decision(),
              fmt::format("{}: released, but {} did not take it, so no node serves it. Repair the cause, then run: "
@@ -186,7 +92,7 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
     }
   }
   const auto giveback = moves_.due_giveback(now, index);
-  return giveback && fire(now, index, giveback->event, giveback->decision);
+  return giveback && driver_.fire(now, index, Trigger{giveback->event, giveback->decision});
 }
 
 bool Engine::look_at_partner(Instant now, PoolIndex index) {
@@ -195,13 +101,13 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   PoolMachine& pool = pools_[index];
   // What runs of it must stop, maintenance or not: the table says so for what a new look finds.
   if (pool.held_back() && ownership_.partner_runs_above(index)) {
-    follow(now, index, pool.probe(now));
+    driver_.fire(now, index, pool.probe(now));
     return true;
   }
   const bool must_stop = pool.state() == PoolState::starting || pool.state() == PoolState::serving ||
                          (pool.state() == PoolState::failed && now >= pool.since() + kStopAgain);
   if (must_stop && ownership_.partner_runs_above(index) &&
-      fire(now, index, PoolEvent::superseded, out_.new_decision())) {
+      driver_.fire(now, index, Trigger{PoolEvent::superseded, out_.new_decision()})) {
     return true;
   }
   if (pool.state() == PoolState::elsewhere || pool.state() == PoolState::unsettled)
@@ -219,7 +125,10 @@ bool Engine::look_at_partner(Instant now, PoolIndex index) {
   }
   const std::uint64_t decision = begins_a_decision(pool.state()) ? out_.next_decision() : pool.decision();
   const auto try_event = [&](bool condition, PoolEvent event) {
-    if (!condition || !fire(now, index, event, decision)) return false;
+    if (!condition) return false;
+    auto permit = event == PoolEvent::partner_answered ? ownership_.consent_permit(index, pool.asked_serial())
+                                                       : ownership_.release_permit(index);
+    if (!driver_.fire(now, index, Trigger{event, decision, std::move(permit)})) return false;
     out_.use_decision(decision);
     return true;
   };

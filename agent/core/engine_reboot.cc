@@ -23,7 +23,7 @@ bool Engine::look_for_reboot(Instant now, PoolIndex index) {
   PoolMachine& pool = pools_[index];
   const bool boots = partner_.verdict() == Verdict::rebooted || partner_.verdict() == Verdict::panicked;
   if (boots && !pool.takeover_refused() && ownership_.partner_rebooted(index) &&
-      fire(now, index, PoolEvent::partner_rebooted, partner_.decision())) {
+      driver_.fire(now, index, Trigger{PoolEvent::partner_rebooted, partner_.decision()})) {
     return true;
   }
   const bool claimed =
@@ -32,12 +32,14 @@ bool Engine::look_for_reboot(Instant now, PoolIndex index) {
   if (partner_.sighting() &&
       TakeoverPermit::from_reboot(store_.durable(index), config_.partner, *partner_.sighting(),
                                   pool.claim().written_at) &&
-      fire(now, index, PoolEvent::reboot_proved, pool.decision())) {
+      driver_.fire(now, index,
+                   Trigger{PoolEvent::reboot_proved, pool.decision(),
+                           ownership_.reboot_permit(index, pool.claim().written_at)})) {
     return true;
   }
   // Not by a reboot, or not seen any more before its next page: then it takes a fence.
   return pool.state() == PoolState::claiming && !ownership_.reboot_awaited(index) &&
-         placement_->claim_holds(now, index) && fire(now, index, PoolEvent::durable, pool.decision());
+         placement_->claim_holds(now, index) && driver_.fire(now, index, Trigger{PoolEvent::durable, pool.decision()});
 }
 
 }  // namespace hapair::agent

@@ -265,9 +265,7 @@ NodeReason Engine::node_reason() const {
   if (const NodeReason waits = cluster_reason(); !placement_->decides_takeovers()) return waits;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const bool claims = pools_[i].state() == PoolState::claiming || pools_[i].state() == PoolState::fencing;
-    const bool retried = fence_.failing() &&
-                         pools_[i].holds(Guard::automatic_may_take, facts(lifecycle_.last_step(), i)) &&
-                         !partner_leases_.expiry_possible(i);
+    const bool retried = fence_.failing() && driver_.may_take_automatically(i) && !partner_leases_.expiry_possible(i);
     if (retried && (claims || pools_[i].takeover_refused()) && !pools_[i].disk_refused()) {
       return {fmt::format("{} is not taken over: fencing was not confirmed", plan(i).name.view()),
               "repair the fence device (hapair fence test); fencing is retried automatically" + way_without_a_fence()};

@@ -9,7 +9,8 @@
 namespace hapair::agent {
 
 void Engine::on(Instant now, const VetoDone& event) {
-  if (const auto move = moves_.on_vetoes(now, event)) fire(now, event.pool, move->event, move->decision);
+  if (const auto move = moves_.on_vetoes(now, event))
+    driver_.fire(now, event.pool, Trigger{move->event, move->decision});
 }
 
 }  // namespace hapair::agent

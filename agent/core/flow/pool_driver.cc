@@ -1,0 +1,86 @@
+#include "agent/core/flow/pool_driver.h"
+
+#include <utility>
+
+#include "agent/core/partner/silence.h"
+
+namespace hapair::agent {
+
+PoolDriver::PoolDriver(const Lifecycle& lifecycle, const InhibitionSet& inhibitions, const PoisonState& poison,
+                       const PartnerTracker& partner, PartnerOwnership& ownership, const Publisher& publisher,
+                       Pools& pools, const LeaseBasis& basis, LeaseSource& source, const LeaseManager& leases,
+                       const FenceCoordinator& fence, PowerPoll& power, const FenceHistory& history,
+                       Placement& placement, PlannedMoves& moves)
+    : lifecycle_(lifecycle),
+      inhibitions_(inhibitions),
+      poison_(poison),
+      partner_(partner),
+      ownership_(ownership),
+      publisher_(publisher),
+      pools_(pools),
+      basis_(basis),
+      source_(source),
+      leases_(leases),
+      fence_(fence),
+      power_(power),
+      history_(history),
+      placement_(placement),
+      moves_(moves) {}
+
+bool PoolDriver::fire(Instant now, PoolIndex pool, std::optional<Trigger> trigger) {
+  PoolMachine& machine = pools_[pool];
+  if (!trigger || !machine.handles(trigger->event)) return false;
+  const Transition* row = machine.fire(now, std::move(*trigger), facts(now, pool));
+  if (row == nullptr) return false;
+  ++rows_taken_[static_cast<std::size_t>(row - transitions().data())];
+  placement_.on_transition(pool, *row);
+  moves_.on_transition(pool);
+  source_.on_transition(now, pool, *row);
+  if (row->to == PoolState::fencing) {
+    machine.claim().first_round = fence_.round() + 1;
+    machine.claim().first_query = power_.request(now);
+  }
+  // A superseded pool is recorded as the partner's before it stops, so that a restarted hapaird does not start it.
+  if (row->to == PoolState::elsewhere || (row->to == PoolState::stopping && supersedes(*row)))
+    ownership_.follow(pool, row->to);
+  fire(now, pool, machine.run_entry_actions(now));
+  return true;
+}
+
+bool PoolDriver::fire(Instant now, PoolIndex pool, std::optional<PoolEvent> event) {
+  return event && fire(now, pool, Trigger{*event, pools_[pool].decision()});
+}
+
+void PoolDriver::apply_maintenance(Instant now) {
+  const bool in_maintenance = inhibitions_.in_maintenance();
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    pools_[i].set_monitored(!in_maintenance);
+    if (!in_maintenance) fire(now, i, pools_[i].held_back() ? pools_[i].probe(now) : pools_[i].tick(now));
+  }
+}
+
+bool PoolDriver::may_take_automatically(PoolIndex pool) const {
+  return pools_[pool].holds(Guard::automatic_may_take, facts(lifecycle_.last_step(), pool));
+}
+
+PoolFacts PoolDriver::facts(Instant now, PoolIndex pool) const {
+  return {.order = placement_.order(pool),
+          .shutting_down = lifecycle_.shutting_down(),
+          .hands_over = inhibitions_.hands_over(),
+          .in_maintenance = inhibitions_.in_maintenance(),
+          .takeover_inhibited = inhibitions_.blocks_takeover(),
+          .poisoned = poison_.pending(),
+          .partner_responds = partner_.responds(),
+          .partner_silent = is_silent(partner_.verdict()),
+          .partner_runs_above = ownership_.partner_runs_above(pool),
+          .partner_obeyed_poison = history_.last() && history_.last()->by_partner,
+          .lease_expired = leases_.expired(now, pool),
+          .lease_claimed = leases_.claimed(pool),
+          .lost_to_claim = leases_.lost_to_claim(pool),
+          .epoch_to_claim = ownership_.epoch_to_claim(pool, basis_.enabled()),
+          .next_serial = publisher_.next_serial(),
+          .offer_timeout = placement_.offer_timeout(),
+          .channel = partner_.status().channel()};
+}
+
+}  // namespace hapair::agent
