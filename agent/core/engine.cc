@@ -32,7 +32,10 @@ Engine::Engine(EngineConfig config)
                                 pools_, *source_, power_)),
       moves_(config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_),
       driver_(lifecycle_, inhibitions_, poison_, partner_, ownership_, publisher_, pools_, basis_, *source_, leases_,
-              fence_, power_, history_, *placement_, moves_) {
+              fence_, power_, history_, *placement_, moves_),
+      rules_(config_, lifecycle_, partner_, ownership_, pools_, partner_leases_, *source_, *placement_),
+      fencing_(config_, out_, partner_, contact_, ownership_, pools_, partner_leases_, fence_, power_, limit_, history_,
+               *placement_, driver_, rules_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
 
   publisher_.reset(published(Instant()));
@@ -109,10 +112,7 @@ void Engine::on(Instant now, const PartnerAssessed& event) {
   }
   out_.log(now, partner_.decision(), msg::Implication{implication()});
   partner_.log_stall(now, before->stalled);
-  if (fence_.phase() != FenceCoordinator::Phase::verifying) return;
-  if (const auto blind = partner_.running().blind_since())
-    fence_.verify_until(std::max(*fence_.deadline(), *blind + config_.policy.beats_end));
-  if (!partner_.runs(now)) end_of_partner_seen(now);
+  fencing_.on_verdict(now);
 }
 
 void Engine::on(Instant now, const PartnerBlock& event) {
@@ -211,7 +211,7 @@ void Engine::on(Instant now, const ShutdownAsked& /*event*/) {
 
 void Engine::on(Instant now, const Tick& /*event*/) {
   if (lifecycle_.offline()) return;
-  if (fence_.phase() == FenceCoordinator::Phase::verifying && now >= *fence_.deadline()) end_doubt(now);
+  fencing_.on_tick(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) driver_.fire(now, i, pools_[i].tick(now));
 }
 
@@ -227,9 +227,7 @@ std::optional<Instant> Engine::next_wakeup() const {
   inhibitions_.add_wakeups(wakeup);
   contact_.add_wakeups(wakeup);
   placement_->add_wakeups(wakeup);
-  consider(fence_.deadline());
-  consider(power_.next_wakeup());
-  if (partner_.silence().recovered_at() > lifecycle_.last_step()) consider(partner_.silence().recovered_at());
+  fencing_.add_wakeups(wakeup);
 
   const std::optional<Instant> down = partner_.down_at();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
@@ -237,7 +235,7 @@ std::optional<Instant> Engine::next_wakeup() const {
 
     leases_.add_wakeups(wakeup, i,
                         pools_[i].in(PoolState::fencing) && placement_->claim_holds(lifecycle_.last_step(), i));
-    if (pools_[i].state() == PoolState::fencing && fence_at(i) > lifecycle_.last_step()) consider(fence_at(i));
+
     const Instant again = pools_[i].since() + kStopAgain;
     if (pools_[i].state() == PoolState::failed && ownership_.partner_runs_above(i) && again > lifecycle_.last_step())
       consider(again);

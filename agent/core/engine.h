@@ -26,6 +26,8 @@
 #include "agent/core/fencing/fence_limit.h"
 #include "agent/core/fencing/power_poll.h"
 #include "agent/core/fencing/tie_break.h"
+#include "agent/core/flow/fence_driver.h"
+#include "agent/core/flow/fence_rules.h"
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/lease/lease_basis.h"
 #include "agent/core/lease/lease_manager.h"
@@ -90,7 +92,7 @@ class Engine {
   [[nodiscard]] std::optional<std::uint32_t> fences_left(Instant now) const { return limit_.left(now); }
   [[nodiscard]] Duration longest_silence() const { return partner_.silence().longest(); }
   // How much longer than the silence timeout this node would wait before fencing in a split.
-  [[nodiscard]] Duration tie_break_delay() const;
+  [[nodiscard]] Duration tie_break_delay() const { return split_delay(rules_.tie_break()); }
   [[nodiscard]] bool configuration_differs() const {
     return partner_.configuration_differs();
   }  // as the partner's last page says
@@ -145,22 +147,6 @@ class Engine {
   // engine_fencing.cc: when the partner is fenced, and whether the answer is believed
   void on(Instant now, const PowerQueried& event);
   void on(Instant now, const FenceDeviceBack& event);
-  [[nodiscard]] TieBreak tie_break() const;
-  void resume_fencing(Instant now);
-  void settle_fence(Instant now);
-  [[nodiscard]] bool needs_fence(Instant now, PoolIndex index) const;
-  [[nodiscard]] Instant automatic_fence_at() const;
-  [[nodiscard]] Instant fence_at(PoolIndex index) const;
-  [[nodiscard]] bool wants_power_state() const;
-  void fence_if_wanted(Instant now);
-  void give_up_fence(Instant now, const std::vector<PoolIndex>& concerned);
-  void start_fence_round(Instant now);
-  void take_fence_report(Instant now, const FenceReport& report);
-  void conclude_fence(Instant now, const FenceReport& report, const std::vector<PoolIndex>& concerned);
-  void end_of_partner_seen(Instant now);
-  void end_doubt(Instant now);
-  void heed_operator(Instant now);
-  void refuse_fence(Instant now, PoolIndex index);
 
   // engine_lease.cc: this node's leases
   void on(Instant now, const LeaseGround& event);
@@ -172,8 +158,6 @@ class Engine {
   void on(Instant now, const QuorumSeen& event);
 
   // engine_expiry.cc: the partner's leases
-  [[nodiscard]] bool provable(PoolIndex index) const;
-  [[nodiscard]] bool takes_a_witness(PoolIndex index) const;
   [[nodiscard]] std::string way_to_take(PoolIndex index) const;
   [[nodiscard]] std::string way_without_a_fence() const;
   void refuse_unprovable(Instant now, PoolIndex index);
@@ -255,6 +239,8 @@ class Engine {
   std::unique_ptr<Placement> placement_;
   PlannedMoves moves_;
   PoolDriver driver_;
+  FenceRules rules_;
+  FenceDriver fencing_;
   std::vector<PoolExtra> extras_ = std::vector<PoolExtra>(pools_.size());
 
   bool dirty_ = false;

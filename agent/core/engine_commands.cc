@@ -103,7 +103,7 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
   const bool would_claim = pool.state() == PoolState::unsettled || pool.state() == PoolState::elsewhere ||
                            pool.state() == PoolState::released || pool.state() == PoolState::asking ||
                            pool.state() == PoolState::requesting || waits_here;
-  if (would_claim && (force || !partner_.responds()) && !provable(index) && !ownership_.reboot_awaited(index)) {
+  if (would_claim && (force || !partner_.responds()) && !rules_.provable(index) && !ownership_.reboot_awaited(index)) {
     return fmt::format("{}: without a fence device there is no proof that {} has stopped the pool; {}", name,
                        config_.partner.view(), way_to_take(index));
   }
@@ -136,7 +136,8 @@ std::optional<std::string> Engine::takeover_refusal(PoolIndex index, bool force)
     case PoolState::starting:
     case PoolState::stopping:
     case PoolState::releasing:
-      if (pool.state() == PoolState::fencing && !fence_.in_flight() && needs_fence(lifecycle_.last_step(), index))
+      if (pool.state() == PoolState::fencing && !fence_.in_flight() &&
+          rules_.needs_fence(lifecycle_.last_step(), index))
         return std::nullopt;
       if (source_->withholds_fence(lifecycle_.last_step(), index))
         return std::nullopt;  // the operator decides what this node does not

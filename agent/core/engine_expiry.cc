@@ -9,19 +9,11 @@
 
 namespace hapair::agent {
 
-// A claim of it may come to a proof without an operator, or is for a life of the partner that is proved to be over.
-bool Engine::provable(PoolIndex index) const {
-  return config_.policy.fences || (partner_leases_.expiry_possible(index) && !source_->partner_keeps_lease()) ||
-         partner_.proven_down() || partner_.confirmed_down();
-}
-
-// Where its owner cannot be asked, and nothing here could prove that it has stopped, a command is not enough.
-bool Engine::takes_a_witness(PoolIndex index) const { return !partner_.responds() && !provable(index); }
-
 std::string Engine::way_to_take(PoolIndex index) const {
-  return !takes_a_witness(index) ? fmt::format("run here: hapair takeover {}", plan(index).name.view())
-                                 : fmt::format("verify that {0} is powered off, then run here: hapair confirm-down {0}",
-                                               config_.partner.view());
+  return !rules_.needs_confirmation(index)
+             ? fmt::format("run here: hapair takeover {}", plan(index).name.view())
+             : fmt::format("verify that {0} is powered off, then run here: hapair confirm-down {0}",
+                           config_.partner.view());
 }
 
 // Where no fence device has confirmed anything: each may have died with the partner.

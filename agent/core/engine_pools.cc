@@ -24,7 +24,7 @@ bool begins_a_decision(PoolState from) {
 void Engine::settle(Instant now) {
   if (inhibitions_.end_expired(now)) driver_.apply_maintenance(now);
   contact_.update(now);
-  resume_fencing(now);
+  fencing_.resume(now);
   obey_poison(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     int rounds = 0;
@@ -32,8 +32,7 @@ void Engine::settle(Instant now) {
     ownership_.note_asking_boot(i, pools_[i].state());
   }
   obey_poison(now);
-  heed_operator(now);
-  settle_fence(now);
+  fencing_.settle(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     leases_.poll_pool(now, i, pools_[i].in(PoolState::fencing) && placement_->claim_holds(now, i));
   }
@@ -58,7 +57,7 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
   const bool waits = asked && partner_.responds();
   const bool by_itself = takes_by_itself(pool.state());
   if (down && now >= *down && !waits && !(by_itself && pool.takeover_refused())) {
-    if (by_itself && driver_.may_take_automatically(index) && !provable(index)) {
+    if (by_itself && driver_.may_take_automatically(index) && !rules_.provable(index)) {
       refuse_unprovable(now, index);
     } else if (driver_.fire(now, index, Trigger{PoolEvent::partner_down, partner_.decision()})) {
       return true;
@@ -77,7 +76,7 @@ bool Engine::settle_pool(Instant now, PoolIndex index) {
   if (take_expiry(now, index)) return true;
   // A node that shuts down waits neither for a disk nor for its turn to fence.
   if (lifecycle_.shutting_down() && pool.state() == PoolState::fencing && !fence_.in_flight() &&
-      !needs_fence(now, index) && !source_->claim_committed(index) &&
+      !rules_.needs_fence(now, index) && !source_->claim_committed(index) &&
       driver_.fire(now, index, Trigger{PoolEvent::fence_given_up, pool.decision()})) {
     return true;
   }

@@ -96,7 +96,7 @@ std::string Engine::implication() const {
       }
       if (automatic.empty() && policy.silence > policy.takeover_hold) {
         return fmt::format("takeover starts as soon as it is proven down; without proof it is fenced {}",
-                           after(std::max(automatic_fence_at() - partner_.assessment().since, Duration{})));
+                           after(std::max(rules_.automatic_fence_at() - partner_.assessment().since, Duration{})));
       }
       return automatic.empty() ? fmt::format("its pools are claimed {} and start once fencing is confirmed",
                                              after(policy.takeover_hold))
@@ -272,8 +272,9 @@ NodeReason Engine::node_reason() const {
     }
     if (!pools_[i].takeover_refused()) continue;
     return {fmt::format("{} is not taken over: {}", plan(i).name.view(), pools_[i].reason()),
-            takes_a_witness(i) ? "repair the cause (see hapair why), or " + way_to_take(i)
-                               : "repair the cause (see hapair why), then " + way_to_take(i) + way_without_a_fence()};
+            rules_.needs_confirmation(i)
+                ? "repair the cause (see hapair why), or " + way_to_take(i)
+                : "repair the cause (see hapair why), then " + way_to_take(i) + way_without_a_fence()};
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (!source_->withholds_fence(lifecycle_.last_step(), i)) continue;

@@ -1,0 +1,232 @@
+#include "agent/core/flow/fence_driver.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+
+#include "agent/core/fencing/tie_break.h"
+#include "agent/core/messages/fence_messages.h"
+#include "agent/core/model/transitions.h"
+#include "agent/core/partner/running_evidence.h"
+#include "agent/core/partner/silence.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+
+using heartbeat::Verdict;
+
+namespace {
+
+constexpr Duration kLateVerdict = std::chrono::milliseconds(50);  // an uneventful heartbeat is queued for up to 20 ms
+constexpr Duration kQueueDrained = std::chrono::milliseconds(10);
+
+template <class Condition>
+std::vector<PoolIndex> claims_awaiting_proof(const Pools& pools, Condition condition) {
+  std::vector<PoolIndex> claims;
+  for (PoolIndex i = 0; i < pools.size(); ++i) {
+    if (pools[i].in(PoolState::fencing) && condition(pools[i].claim())) claims.push_back(i);
+  }
+  return claims;
+}
+
+}  // namespace
+
+FenceDriver::FenceDriver(const EngineConfig& config, Outbox& out, PartnerTracker& partner, const DiskContact& contact,
+                         const PartnerOwnership& ownership, Pools& pools, const PartnerLeases& partner_leases,
+                         FenceCoordinator& fence, PowerPoll& power, FenceLimit& limit, FenceHistory& history,
+                         const Placement& placement, PoolDriver& driver, const FenceRules& rules)
+    : config_(config),
+      out_(out),
+      partner_(partner),
+      contact_(contact),
+      ownership_(ownership),
+      pools_(pools),
+      partner_leases_(partner_leases),
+      fence_(fence),
+      power_(power),
+      limit_(limit),
+      history_(history),
+      placement_(placement),
+      driver_(driver),
+      rules_(rules) {}
+
+void FenceDriver::resume(Instant now) {
+  if (!fence_.tick(now)) return;
+  for (PoolMachine& pool : pools_) {
+    pool.allow_takeover_unless_disk_failed();
+    pool.claim().fence_failed = false;
+  }
+}
+
+void FenceDriver::settle(Instant now) {
+  if (partner_.confirmed_down() && any_in(pools_, PoolState::fencing)) {
+    conclude(now,
+             {.result = FenceResult::confirmed, .device = partner_.confirmed_by(), .reason = "", .by_operator = true},
+             claims_awaiting_proof(pools_, [](const Claim&) { return true; }));
+  }
+  start_if_due(now);
+  FenceCoordinator::Claims claims{.any = any_in(pools_, PoolState::fencing),
+                                  .partner_down = partner_.down_at().has_value()};
+  for (PoolIndex i = 0; claims.any && i < pools_.size(); ++i) claims.need_fence |= rules_.needs_fence(now, i);
+  const FenceCoordinator::Actions actions = fence_.set_claims(claims);
+  if (actions.cancel) out_.send(*actions.cancel);
+  if (actions.refund) limit_.refund();
+  if (power_.update(now, wants_power_state())) out_.send(QueryPower{});
+}
+
+void FenceDriver::start_if_due(Instant now) {
+  if (!fence_.may_start()) return;
+  if (power_.reads_off() && wants_power_state()) return;  // the next query is about to prove the claims
+  if (contact_.pending()) return;                         // the partner may soon be asked instead
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (!rules_.needs_fence(now, i) || now < rules_.fence_at(i)) continue;
+    const bool counts = pools_[i].claim().cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
+    if (!counts || !limit_.reached(now)) return start_round(now);
+    fence_.back_off_until(std::max(limit_.lifts_at(), now + std::chrono::seconds(1)));
+    refuse_at_limit(now, i);
+  }
+}
+
+void FenceDriver::start_round(Instant now) {
+  std::uint64_t decision = partner_.decision();
+  bool automatic = false;
+  for (const PoolMachine& pool : pools_) {
+    if (!pool.in(PoolState::fencing)) continue;
+    decision = pool.decision();
+    automatic |= pool.claim().cause == ClaimCause::verdict;
+  }
+  if (fence_.start(automatic && !partner_.proven_down())) limit_.count(now);
+  out_.log(now, decision, msg::FenceStarted{fence_.attempt(), config_.policy.fence_attempts});
+  const bool first = fence_.attempt() == 1 && !fence_.failing();
+  out_.send(StartFence{.in_turn = first && partner_.verdict() == Verdict::unreachable});
+}
+
+void FenceDriver::refuse_at_limit(Instant now, PoolIndex pool) {
+  if (partner_leases_.expiry_possible(pool)) {
+    pools_[pool].claim().fence_failed = true;
+    return;
+  }
+  driver_.fire(now, pool, PoolEvent::fence_given_up);
+  const msg::FencingSuspended cause{config_.policy.fence_limit, config_.policy.fence_window,
+                                    !is_silent(partner_.verdict())};
+  pools_[pool].refuse_takeover();
+  pools_[pool].explain(out_.render(pool, cause));
+  out_.log(now, pool, partner_.decision(), msg::FenceLimitReached{cause, partner_.verdict()});
+}
+
+bool FenceDriver::wants_power_state() const {
+  if (!config_.policy.queries_power || partner_.verdict() != Verdict::unreachable) return false;
+  if (!placement_.decides_takeovers()) return placement_.wants_power_state();
+  return fence_.phase() == FenceCoordinator::Phase::backing_off || any_in(pools_, PoolState::fencing) ||
+         (power_.reads_off() && any_in(pools_, PoolState::claiming));
+}
+
+void FenceDriver::on_power_state(Instant now, const PowerQueried& answer) {
+  const bool off = answer.off && !partner_.runs(now);
+  if (!power_.on_answer(now, off) || !off || !placement_.decides_takeovers()) return;
+  fence_.hurry(now);  // pools that were given up are claimed again
+  const auto proven =
+      claims_awaiting_proof(pools_, [this](const Claim& claim) { return claim.first_query <= power_.number(); });
+  if (proven.empty()) return;
+  conclude(
+      now,
+      {.result = FenceResult::confirmed, .device = answer.device, .reason = "", .took = answer.took, .by_query = true},
+      proven);
+  out_.send(RestorePower{});
+}
+
+// The outage that hid the device may have hidden the partner too. Its heartbeats get time to return, and in a lasting
+// split both nodes take turns again. A turn that is still to come stays where the partner expects it.
+void FenceDriver::on_device_back(Instant now) {
+  if (now < rules_.automatic_fence_at() + config_.policy.fence_delay) return;
+  const bool mutual = partner_.verdict() == Verdict::unreachable;
+  if (!partner_.silence().restart(now, mutual ? split_cycle(rules_.tie_break()) : Duration{})) return;
+  fence_.hurry(now);
+  if (fence_.cancel()) out_.send(CancelFence{});
+}
+
+void FenceDriver::on_result(Instant now, const FenceReport& report) {
+  if (fence_.phase() != FenceCoordinator::Phase::running) return;
+  const bool confirmed = report.result == FenceResult::confirmed;
+  // A partner that obeys a poison order keeps running, and stops only the pools that it knows.
+  if (confirmed && report.by_partner && (!partner_.view() || partner_.configuration_differs())) {
+    FenceReport doubted = report;
+    doubted.result = FenceResult::unknown;
+    doubted.reason = out_.render(msg::StoppedOtherPools{});
+    return end_round(now, doubted);
+  }
+  if (!confirmed || report.by_partner || !partner_.runs(now)) return end_round(now, report);
+  // A device that switched the wrong outlet confirms too, so the heartbeats must stop as well.
+  const RunningEvidence& running = partner_.running();
+  fence_.verify(report, std::max(now, running.blind_since().value_or(now)) + config_.policy.beats_end);
+  out_.log(now, partner_.decision(), msg::FenceDoubted{report.device, running.last_seen(), *fence_.deadline() - now});
+}
+
+void FenceDriver::on_verdict(Instant now) {
+  if (fence_.phase() != FenceCoordinator::Phase::verifying) return;
+  if (const auto blind = partner_.running().blind_since()) {
+    fence_.verify_until(std::max(*fence_.deadline(), *blind + config_.policy.beats_end));
+  }
+  if (partner_.runs(now)) return;
+  // A hapaird that was stalled gets verdicts late, and the next heartbeat may still be in the queue.
+  if (now - partner_.assessment().since > kLateVerdict) return fence_.verify_until(now + kQueueDrained);
+  end_round(now, FenceReport(fence_.unverified()));
+}
+
+void FenceDriver::on_tick(Instant now) {
+  if (fence_.phase() != FenceCoordinator::Phase::verifying || now < *fence_.deadline()) return;
+  FenceReport report = fence_.unverified();
+  if (partner_.runs(now)) {
+    report.result = FenceResult::unknown;
+    report.reason = out_.render(msg::StillRunning{partner_.verdict(), partner_.running().last_seen()});
+  }
+  end_round(now, report);
+}
+
+void FenceDriver::end_round(Instant now, const FenceReport& report) {
+  using Outcome = FenceCoordinator::Outcome;
+  const auto claims =
+      claims_awaiting_proof(pools_, [this](const Claim& claim) { return claim.first_round <= fence_.round(); });
+  const Outcome outcome = fence_.on_result(now, report.result, config_.policy);
+  if (outcome == Outcome::cancelled && report.result == FenceResult::failed) {
+    return out_.log(now, partner_.decision(), msg::FenceCancelled{});
+  }
+  conclude(now, report, claims);
+  for (const PoolIndex pool : claims) {
+    if (outcome == Outcome::give_up) give_up(now, pool);
+    if (outcome == Outcome::retry) driver_.fire(now, pool, PoolEvent::fence_failed);
+  }
+}
+
+// Until the backoff ends.
+void FenceDriver::give_up(Instant now, PoolIndex pool) {
+  if (partner_leases_.expiry_possible(pool)) {
+    pools_[pool].claim().fence_failed = true;
+    return out_.log(now, pool, pools_[pool].decision(), msg::LeaseAwaited{});
+  }
+  pools_[pool].refuse_takeover();
+  driver_.fire(now, pool, PoolEvent::fence_given_up);
+}
+
+void FenceDriver::conclude(Instant now, const FenceReport& report, const std::vector<PoolIndex>& claims) {
+  history_.record(now, report);
+  out_.log(now, claims.empty() ? partner_.decision() : pools_[claims.front()].decision(), msg::FenceEnded{report});
+  if (report.result != FenceResult::confirmed) return;
+  if (!report.by_partner) partner_.prove_down();
+  for (const PoolIndex pool : claims) {
+    const bool taken = driver_.fire(
+        now, pool, Trigger{PoolEvent::fence_confirmed, pools_[pool].decision(), ownership_.fence_permit(pool, report)});
+    if (taken && !report.by_partner) history_.note_takeover(pool);
+  }
+}
+
+void FenceDriver::add_wakeups(Wakeup& wakeup) const {
+  wakeup.at(fence_.deadline());
+  wakeup.at(power_.next_wakeup());
+  wakeup.if_ahead(partner_.silence().recovered_at());
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (pools_[i].in(PoolState::fencing)) wakeup.if_ahead(rules_.fence_at(i));
+  }
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,80 @@
+#include "agent/core/flow/fence_rules.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "agent/core/model/partner_view.h"
+#include "agent/core/model/transitions.h"
+#include "agent/core/partner/silence.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+
+using heartbeat::Verdict;
+
+FenceRules::FenceRules(const EngineConfig& config, const Lifecycle& lifecycle, const PartnerTracker& partner,
+                       const PartnerOwnership& ownership, const Pools& pools, const PartnerLeases& partner_leases,
+                       const LeaseSource& source, const Placement& placement)
+    : config_(config),
+      lifecycle_(lifecycle),
+      partner_(partner),
+      ownership_(ownership),
+      pools_(pools),
+      partner_leases_(partner_leases),
+      source_(source),
+      placement_(placement) {}
+
+bool FenceRules::needs_fence(Instant now, PoolIndex pool) const {
+  const PoolMachine& machine = pools_[pool];
+  if (!machine.in(PoolState::fencing) || !placement_.decides_takeovers() || partner_.confirmed_down()) return false;
+  if (!placement_.claim_holds(now, pool) || ownership_.reboot_awaited(pool)) return false;
+  if (lifecycle_.shutting_down() && machine.claim().cause != ClaimCause::force) return false;
+  if (source_.withholds_fence(now, pool)) return false;
+  return !partner_leases_.expiry_possible(pool) || (config_.policy.fences && !machine.claim().fence_failed);
+}
+
+Instant FenceRules::fence_at(PoolIndex pool) const {
+  switch (pools_[pool].claim().cause) {
+    case ClaimCause::force:
+      return {};
+    case ClaimCause::operator_:
+      return is_silent(partner_.verdict()) ? automatic_fence_at() : partner_.silence_over_at();
+    case ClaimCause::request:
+    case ClaimCause::verdict:
+      break;
+  }
+  return automatic_fence_at();
+}
+
+// The tie-break applies wherever the partner's daemon may be running and may see this node in the same state.
+Instant FenceRules::automatic_fence_at() const {
+  const Verdict verdict = partner_.verdict();
+  Instant due = partner_.silence().turns_since() + partner_.silence_timeout();
+  if (!is_silent(verdict)) due = std::max(due, partner_.down_at().value_or(due));
+  const bool mutual =
+      verdict == Verdict::unreachable || verdict == Verdict::ccm_gone || verdict == Verdict::storage_stalled;
+  if (mutual && !partner_.proven_down()) due += split_delay(tie_break());
+  return std::max(due, partner_.silence().recovered_at());
+}
+
+TieBreak FenceRules::tie_break() const {
+  // Only the side with quorum fences an unreachable partner.
+  const bool reachable = partner_.verdict() == Verdict::ccm_gone || partner_.verdict() == Verdict::storage_stalled;
+  if (!reachable && source_.breaks_ties()) return {};
+  const EnginePolicy& policy = config_.policy;
+  EnginePolicy assumed = policy;  // of a partner that has published no timing
+  assumed.fence_delay = {};
+  const std::optional<PartnerView>& theirs = partner_.view();
+  return {.own = fence_timing(policy),
+          .partner = theirs && theirs->fence_timing ? *theirs->fence_timing : fence_timing(assumed),
+          .name_sorts_first = config_.own_side() == ccm::PairSide::lower,
+          .delay_configured = policy.fence_delay > Duration{},
+          .own_link_down = partner_.silence().own_link_was_down()};
+}
+
+bool FenceRules::provable(PoolIndex pool) const {
+  return config_.policy.fences || (partner_leases_.expiry_possible(pool) && !source_.partner_keeps_lease()) ||
+         partner_.proven_down() || partner_.confirmed_down();
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,44 @@
+// Whether a claim needs a fence, and when this node's turn comes.
+#pragma once
+
+#include "agent/core/fencing/tie_break.h"
+#include "agent/core/lease/lease_source.h"
+#include "agent/core/lease/partner_leases.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/model.h"
+#include "agent/core/node/lifecycle.h"
+#include "agent/core/partner/partner_ownership.h"
+#include "agent/core/partner/partner_tracker.h"
+#include "agent/core/placement/placement.h"
+#include "agent/core/pool/pool_machine.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+class FenceRules {
+ public:
+  FenceRules(const EngineConfig& config, const Lifecycle& lifecycle, const PartnerTracker& partner,
+             const PartnerOwnership& ownership, const Pools& pools, const PartnerLeases& partner_leases,
+             const LeaseSource& source, const Placement& placement);
+
+  [[nodiscard]] bool needs_fence(Instant now, PoolIndex pool) const;
+  [[nodiscard]] Instant fence_at(PoolIndex pool) const;
+  [[nodiscard]] Instant automatic_fence_at() const;
+  [[nodiscard]] TieBreak tie_break() const;
+  // A claim can be proven without an operator, or the partner is already known to be down.
+  [[nodiscard]] bool provable(PoolIndex pool) const;
+  // The owner cannot be asked, and only `hapair confirm-down` could prove that it has stopped.
+  [[nodiscard]] bool needs_confirmation(PoolIndex pool) const { return !partner_.responds() && !provable(pool); }
+
+ private:
+  const EngineConfig& config_;
+  const Lifecycle& lifecycle_;
+  const PartnerTracker& partner_;
+  const PartnerOwnership& ownership_;
+  const Pools& pools_;
+  const PartnerLeases& partner_leases_;
+  const LeaseSource& source_;
+  const Placement& placement_;
+};
+
+}  // namespace hapair::agent
