@@ -35,7 +35,13 @@ Engine::Engine(EngineConfig config)
               fence_, power_, history_, *placement_, moves_),
       rules_(config_, lifecycle_, partner_, ownership_, pools_, partner_leases_, *source_, *placement_),
       fencing_(config_, out_, partner_, contact_, ownership_, pools_, partner_leases_, fence_, power_, limit_, history_,
-               *placement_, driver_, rules_) {
+               *placement_, driver_, rules_),
+      claims_(config_, out_, lifecycle_, store_, partner_, ownership_, pools_, basis_, *source_, fence_, *placement_,
+              driver_, rules_),
+      follower_(out_, store_, inhibitions_, poison_, partner_, ownership_, pools_, leases_, *placement_, moves_,
+                driver_),
+      reconciler_(out_, lifecycle_, partner_, ownership_, pools_, leases_, fence_, *placement_, moves_, driver_,
+                  claims_, follower_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
 
   publisher_.reset(published(Instant()));
@@ -216,39 +222,15 @@ void Engine::on(Instant now, const Tick& /*event*/) {
 }
 
 std::optional<Instant> Engine::next_wakeup() const {
-  std::optional<Instant> due;
-  const auto consider = [&due](std::optional<Instant> at) {
-    if (at && (!due || *at < *due)) due = at;
-  };
-  if (!lifecycle_.started() || lifecycle_.offline()) return due;
-  consider(store_.next_wakeup());
-
+  if (!lifecycle_.active()) return std::nullopt;
   Wakeup wakeup(lifecycle_.last_step());
+  wakeup.at(store_.next_wakeup());
   inhibitions_.add_wakeups(wakeup);
   contact_.add_wakeups(wakeup);
   placement_->add_wakeups(wakeup);
   fencing_.add_wakeups(wakeup);
-
-  const std::optional<Instant> down = partner_.down_at();
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    pools_[i].add_wakeups(wakeup);
-
-    leases_.add_wakeups(wakeup, i,
-                        pools_[i].in(PoolState::fencing) && placement_->claim_holds(lifecycle_.last_step(), i));
-
-    const Instant again = pools_[i].since() + kStopAgain;
-    if (pools_[i].state() == PoolState::failed && ownership_.partner_runs_above(i) && again > lifecycle_.last_step())
-      consider(again);
-    if (!moves_.pending(i)) consider(moves_.giveback_at(i));
-    const bool waits_for_down = pools_[i].state() == PoolState::elsewhere ||
-                                pools_[i].state() == PoolState::requesting || pools_[i].state() == PoolState::asking ||
-                                pools_[i].state() == PoolState::released;
-    // One that has passed was acted on, or is not to be.
-    const bool refused = pools_[i].takeover_refused() && takes_by_itself(pools_[i].state());
-    if (waits_for_down && !refused && down && *down > lifecycle_.last_step()) consider(down);
-  }
-  consider(wakeup.earliest());
-  return due;
+  reconciler_.add_wakeups(wakeup);
+  return wakeup.earliest();
 }
 
 bool Engine::may_exit() const {

@@ -26,9 +26,12 @@
 #include "agent/core/fencing/fence_limit.h"
 #include "agent/core/fencing/power_poll.h"
 #include "agent/core/fencing/tie_break.h"
+#include "agent/core/flow/claim_driver.h"
 #include "agent/core/flow/fence_driver.h"
 #include "agent/core/flow/fence_rules.h"
+#include "agent/core/flow/partner_follower.h"
 #include "agent/core/flow/pool_driver.h"
+#include "agent/core/flow/reconciler.h"
 #include "agent/core/lease/lease_basis.h"
 #include "agent/core/lease/lease_manager.h"
 #include "agent/core/lease/lease_source.h"
@@ -65,9 +68,6 @@
 #include "heartbeat/verdict.h"
 
 namespace hapair::agent {
-
-// How long after a stop that failed it is tried again, where the partner runs the pool and it must stop here.
-inline constexpr Duration kStopAgain = std::chrono::seconds(5);
 
 class Engine {
  public:
@@ -152,7 +152,6 @@ class Engine {
   void on(Instant now, const LeaseGround& event);
   void on(Instant now, const OwnershipSeen& event);
   void on(Instant now, const BallotDone& event);
-  bool settle_lease(Instant now, PoolIndex index);
 
   // engine_quorum.cc: leases on Corosync's quorum
   void on(Instant now, const QuorumSeen& event);
@@ -160,8 +159,6 @@ class Engine {
   // engine_expiry.cc: the partner's leases
   [[nodiscard]] std::string way_to_take(PoolIndex index) const;
   [[nodiscard]] std::string way_without_a_fence() const;
-  void refuse_unprovable(Instant now, PoolIndex index);
-  bool take_expiry(Instant now, PoolIndex index);
 
   // engine_poison.cc: the partner has this node stop everything
   void on(Instant now, const Poisoned& event);
@@ -183,7 +180,6 @@ class Engine {
   // engine_cluster.cc: a cluster decides which node serves a pool
   void command_promote(Instant now, const OperatorCommand& command);
   void command_demote(Instant now, const OperatorCommand& command);
-  bool follow_cluster(Instant now, PoolIndex index);
   [[nodiscard]] bool refuse_for_cluster(Instant now, const OperatorCommand& command);
   [[nodiscard]] NodeReason cluster_reason() const;
   void on(Instant now, const ClusterTold& event);
@@ -200,11 +196,6 @@ class Engine {
 
   // engine_pools.cc: the transition table at work
   void settle(Instant now);
-  bool settle_pool(Instant now, PoolIndex index);
-  bool look_at_partner(Instant now, PoolIndex index);
-
-  // engine_reboot.cc: a partner that reboots
-  bool look_for_reboot(Instant now, PoolIndex index);
 
   // engine_report.cc: what others see
   void record(Instant now, Severity severity, std::string kind, std::optional<PoolIndex> pool, std::uint64_t decision,
@@ -241,6 +232,9 @@ class Engine {
   PoolDriver driver_;
   FenceRules rules_;
   FenceDriver fencing_;
+  ClaimDriver claims_;
+  PartnerFollower follower_;
+  Reconciler reconciler_;
   std::vector<PoolExtra> extras_ = std::vector<PoolExtra>(pools_.size());
 
   bool dirty_ = false;

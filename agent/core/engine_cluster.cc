@@ -100,11 +100,6 @@ bool Engine::refuse_for_cluster(Instant now, const OperatorCommand& command) {
   return true;
 }
 
-bool Engine::follow_cluster(Instant now, PoolIndex index) {
-  const auto trigger = placement_->follow_order(now, index);
-  return driver_.fire(now, index, trigger);
-}
-
 void Engine::on(Instant now, const ClusterTold& event) {
   out_.log(now, partner_.decision(), msg::ClusterAnswered{event});
 }

@@ -25,20 +25,4 @@ void Engine::on(Instant now, const OwnershipSeen& event) { leases_.on_checks(now
 
 void Engine::on(Instant now, const BallotDone& event) { source_->on_ballot_done(now, event); }
 
-// ---- the owner ---------------------------------------------------------------------------------------------------
-
-bool Engine::settle_lease(Instant now, PoolIndex index) {
-  leases_.update(now, index);
-  if (pools_[index].awaits_lease() && !leases_.expired(now, index)) {
-    driver_.fire(now, index, pools_[index].probe(now));
-    return true;
-  }
-  const std::optional<msg::LeaseLost> loss = leases_.take_loss(now, index);
-  const std::uint64_t decision = out_.next_decision();
-  if (!loss || !driver_.fire(now, index, Trigger{PoolEvent::lease_lost, decision})) return false;
-  out_.use_decision(decision);
-  out_.log(now, index, decision, *loss);
-  return true;
-}
-
 }  // namespace hapair::agent
