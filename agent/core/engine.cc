@@ -41,7 +41,8 @@ Engine::Engine(EngineConfig config)
       follower_(out_, store_, inhibitions_, poison_, partner_, ownership_, pools_, leases_, *placement_, moves_,
                 driver_),
       reconciler_(out_, lifecycle_, partner_, ownership_, pools_, leases_, fence_, *placement_, moves_, driver_,
-                  claims_, follower_) {
+                  claims_, follower_),
+      poisoning_(out_, lifecycle_, store_, poison_, partner_, pools_, fence_, driver_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
 
   publisher_.reset(published(Instant()));
@@ -238,7 +239,7 @@ bool Engine::may_exit() const {
   // What was forbidden, or seen last, is to be on disk, where the disk works.
   if (!lifecycle_.offline() && lifecycle_.started() && !store_.failing() && !store_.flushed()) return false;
   if (lifecycle_.offline() || !lifecycle_.started()) return true;
-  if (poison_.pending() && !poison_failed_) return false;
+  if (poisoning_.busy()) return false;
   if (leases_.delays_exit(lifecycle_.last_step())) return false;
   if (!inhibitions_.hands_over()) return true;
   return std::ranges::all_of(pools_, [this](const PoolMachine& pool) {

@@ -30,6 +30,7 @@
 #include "agent/core/flow/fence_driver.h"
 #include "agent/core/flow/fence_rules.h"
 #include "agent/core/flow/partner_follower.h"
+#include "agent/core/flow/poison_handler.h"
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/flow/reconciler.h"
 #include "agent/core/lease/lease_basis.h"
@@ -118,10 +119,6 @@ class Engine {
   [[nodiscard]] const std::vector<std::uint64_t>& rows_taken() const { return driver_.rows_taken(); }
 
  private:
-  struct PoolExtra {
-    bool stopped_again = false;  // after a stop that failed, for the poison that stands
-  };
-
   // engine.cc: events
   void on(Instant now, const Started& event);
   void on(Instant now, const PartnerAssessed& event);
@@ -139,10 +136,6 @@ class Engine {
   void on(Instant now, const Tick& event);
   void refuse_dropped(Instant now, const std::string& pool, std::uint64_t decision);
   void finish(Instant now);
-  PoolExtra& extra(const PoolMachine& pool) { return extras_[static_cast<std::size_t>(&pool - pools_.data())]; }
-  [[nodiscard]] const PoolExtra& extra(const PoolMachine& pool) const {
-    return extras_[static_cast<std::size_t>(&pool - pools_.data())];
-  }
 
   // engine_fencing.cc: when the partner is fenced, and whether the answer is believed
   void on(Instant now, const PowerQueried& event);
@@ -163,10 +156,6 @@ class Engine {
   // engine_poison.cc: the partner has this node stop everything
   void on(Instant now, const Poisoned& event);
   void on(Instant now, const PoisonOver& event);
-  void obey_poison(Instant now);
-  void answer_poison(Instant now);
-  [[nodiscard]] std::string poison_fails() const;
-  [[nodiscard]] bool holds_nothing_here(PoolIndex index) const;
 
   // engine_notices.cc: a partner that is heard over mailbox disks alone
   void on(Instant now, const PartnerHeard& event);
@@ -235,7 +224,7 @@ class Engine {
   ClaimDriver claims_;
   PartnerFollower follower_;
   Reconciler reconciler_;
-  std::vector<PoolExtra> extras_ = std::vector<PoolExtra>(pools_.size());
+  PoisonHandler poisoning_;
 
   bool dirty_ = false;
 
@@ -243,9 +232,6 @@ class Engine {
   Instant wall_at_;
 
   bool told_to_wait_ = false;  // the operator was told what this node waits for
-
-  std::uint64_t poison_decision_ = 0;
-  bool poison_failed_ = false;  // and the CCM was told that it cannot be
 };
 
 }  // namespace hapair::agent

@@ -18,9 +18,9 @@ void Engine::settle(Instant now) {
   if (inhibitions_.end_expired(now)) driver_.apply_maintenance(now);
   contact_.update(now);
   fencing_.resume(now);
-  obey_poison(now);
+  poisoning_.obey(now);
   reconciler_.reconcile(now);
-  obey_poison(now);
+  poisoning_.obey(now);
   fencing_.settle(now);
   reconciler_.poll_leases(now);
   placement_->notify_cluster(now);

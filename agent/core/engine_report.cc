@@ -241,7 +241,7 @@ NodeReason Engine::node_reason() const {
     return {lifecycle_.offline_reason(), "find out which node serves the pools, then run: hapair reset-state --yes"};
   }
   if (poison_.pending()) {
-    const std::string why = poison_fails();
+    const std::string why = poisoning_.obstacle();
     return {
         fmt::format("{} ordered this node to stop all pools (poison){}", partner, why.empty() ? "" : ", and " + why),
         why.empty() ? fmt::format("run hapair why on {}", partner)
