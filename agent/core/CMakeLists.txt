@@ -5,11 +5,12 @@ hapair_library(hapair_agent_core OPTIMISED
           arbiter/ownership_ballot.cc arbiter/ownership_look.cc arbiter/quorum_lease.cc fencing/fence_coordinator.cc
           fencing/fence_history.cc fencing/fence_limit.cc fencing/power_poll.cc fencing/tie_break.cc
           flow/claim_driver.cc flow/fence_driver.cc flow/fence_rules.cc flow/partner_follower.cc
-          flow/poison_handler.cc flow/pool_driver.cc flow/reconciler.cc lease/lease_basis.cc lease/lease_manager.cc
-          lease/mailbox_source.cc lease/partner_leases.cc lease/quorum_source.cc messages/cluster_messages.cc
-          messages/fence_messages.cc messages/inhibition_messages.cc messages/lease_messages.cc messages/message.cc
-          messages/move_messages.cc messages/node_messages.cc messages/outbox.cc messages/partner_messages.cc
-          messages/pool_messages.cc model/model.cc model/partner_view.cc model/transitions.cc node/inhibition_set.cc
+          flow/poison_handler.cc flow/pool_driver.cc flow/reconciler.cc flow/record_driver.cc flow/shutdown.cc
+          lease/lease_basis.cc lease/lease_manager.cc lease/mailbox_source.cc lease/partner_leases.cc
+          lease/quorum_source.cc messages/cluster_messages.cc messages/fence_messages.cc
+          messages/inhibition_messages.cc messages/lease_messages.cc messages/message.cc messages/move_messages.cc
+          messages/node_messages.cc messages/outbox.cc messages/partner_messages.cc messages/pool_messages.cc
+          model/model.cc model/partner_view.cc model/transitions.cc node/inhibition_set.cc
           ownership/ownership_store.cc ownership/permit.cc partner/disk_contact.cc partner/partner_blocks.cc
           partner/partner_ownership.cc partner/partner_status.cc partner/partner_tracker.cc partner/publisher.cc
           partner/running_evidence.cc partner/silence.cc placement/cluster_notifier.cc

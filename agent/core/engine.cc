@@ -42,7 +42,9 @@ Engine::Engine(EngineConfig config)
                 driver_),
       reconciler_(out_, lifecycle_, partner_, ownership_, pools_, leases_, fence_, *placement_, moves_, driver_,
                   claims_, follower_),
-      poisoning_(out_, lifecycle_, store_, poison_, partner_, pools_, fence_, driver_) {
+      poisoning_(out_, lifecycle_, store_, poison_, partner_, pools_, fence_, driver_),
+      record_(out_, lifecycle_, store_, inhibitions_, pools_, leases_, limit_, *placement_, driver_),
+      shutdown_(out_, lifecycle_, store_, inhibitions_, partner_, pools_, leases_, poisoning_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
 
   publisher_.reset(published(Instant()));
@@ -62,51 +64,12 @@ EngineOutput Engine::step(Instant now, const Event& event) {
 
 // What every step ends with: one write for all that changed, the phase, the page.
 void Engine::finish(Instant now) {
-  const bool awaited = std::ranges::any_of(pools_, &PoolMachine::awaits_write);
-  if (lifecycle_.active()) {
-    if (auto write = store_.next_write(now, awaited)) out_.persist(std::move(*write));
-  }
+  if (lifecycle_.active()) record_.flush(now);
   if (lifecycle_.active()) set_phase();
   publisher_.update(now, published(now));
 }
 
-void Engine::on(Instant now, const Started& event) {
-  lifecycle_.start(now);
-  const auto loaded = store_.load(event.record_problem ? std::nullopt : event.durable, event.boot_id);
-  for (PoolMachine& pool : pools_) pool.begin(now);
-  const std::uint64_t decision = out_.new_decision();
-  if (event.record_problem) {
-    lifecycle_.set_offline(Lifecycle::Offline::record_unusable, *event.record_problem);
-    for (PoolMachine& pool : pools_) pool.explain("no action is taken until the ownership record is repaired or reset");
-    record(now, Severity::error, "offline", std::nullopt, decision,
-           fmt::format("this node's ownership record is unusable: {}. This node will not start, stop or claim any "
-                       "pool. Find out which node serves the pools, then run: hapair reset-state --yes",
-                       lifecycle_.offline_reason()));
-    return;
-  }
-  if (!loaded) return refuse_dropped(now, loaded.error().text(), decision);
-  if (!event.durable) leases_.assume_unknown_past();
-  if (event.durable) recall_inhibitions(now, *event.durable);
-  record(now, Severity::info, "agent-started", std::nullopt, decision,
-         event.durable
-             ? fmt::format("hapaird started on {} and read its ownership record", config_.self.view())
-             : fmt::format("hapaird started on {} without an ownership record (first start)", config_.self.view()));
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    pools_[i].open_decision(now, decision);
-    pools_[i].explain("probing which resources run here");
-    driver_.fire(now, i, pools_[i].probe(now));
-  }
-}
-
-// Whoever knows nothing of a pool that runs here under a lease cannot stop it when that is over.
-void Engine::refuse_dropped(Instant now, const std::string& pool, std::uint64_t decision) {
-  lifecycle_.set_offline(Lifecycle::Offline::pool_dropped, out_.render(msg::LeasedPoolMissing{pool}));
-  for (PoolMachine& each : pools_) each.explain("no action is taken until the configuration is corrected");
-  record(now, Severity::error, "offline", std::nullopt, decision,
-         fmt::format("{}. This node takes no action, and its watchdog resets it when the lease expires. Add {} to the "
-                     "file again and restart hapaird. Stop or move a pool before you remove it",
-                     lifecycle_.offline_reason(), pool));
-}
+void Engine::on(Instant now, const Started& event) { record_.start(now, event); }
 
 void Engine::on(Instant now, const PartnerAssessed& event) {
   const std::optional<heartbeat::Assessment> before = partner_.assess(now, event.assessment);
@@ -131,34 +94,9 @@ void Engine::on(Instant now, const PartnerBlock& event) {
   partner_.compare_configuration(now, restarted);
 }
 
-void Engine::on(Instant now, const Durable& event) {
-  const auto write = store_.on_written(event.generation);
-  if (write == OwnershipStore::Write::stale) return;
-  if (write == OwnershipStore::Write::health_changed) {
-    record(now, Severity::notice, "record-written", std::nullopt, 0, "the ownership record is writable again");
-    for (PoolMachine& pool : pools_) {
-      pool.on_disk_recovered();
-    }
-  }
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    driver_.fire(now, i, pools_[i].on_written(now, event.generation));
-  }
-}
+void Engine::on(Instant now, const Durable& event) { record_.on_written(now, event.generation); }
 
-void Engine::on(Instant now, const NotDurable& event) {
-  // What was not written was never true: what is wanted goes back to what is on disk, in the pools that waited for it.
-  const auto write = store_.on_failed(now, event.generation);
-  if (write == OwnershipStore::Write::stale) return;
-  if (write == OwnershipStore::Write::health_changed) {
-    record(now, Severity::error, "record-not-written", std::nullopt, 0,
-           fmt::format("cannot write the ownership record: {}. Actions that depend on it are blocked. Free or repair "
-                       "the disk that holds state_dir; the write is retried every {:.0f} ms",
-                       event.why, ms_of(OwnershipStore::kRetry)));
-  }
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    driver_.fire(now, i, pools_[i].on_write_failed(event.generation));
-  }
-}
+void Engine::on(Instant now, const NotDurable& event) { record_.on_failed(now, event); }
 
 void Engine::on(Instant now, const ActionDone& event) {
   if (event.resource.pool >= pools_.size()) return;
@@ -196,25 +134,7 @@ void Engine::on(Instant now, const OperatorCommand& command) {
   }
 }
 
-void Engine::on(Instant now, const ShutdownAsked& /*event*/) {
-  if (lifecycle_.shutting_down()) return;
-  lifecycle_.shut_down(now);
-  const std::uint64_t decision = out_.new_decision();
-  record(now, Severity::notice, "shutdown", std::nullopt, decision,
-         inhibitions_.hands_over()
-             ? fmt::format("hapaird on {} is stopping and hands its pools over to {}", config_.self.view(),
-                           config_.partner.view())
-             : fmt::format("hapaird on {} is stopping and leaves its pools running, {}", config_.self.view(),
-                           inhibitions_.in_maintenance() ? "because the node is in maintenance"
-                           : !placement_->decides_takeovers()
-                               ? "and they cannot be stopped until it is back. Unless the cluster is in "
-                                 "maintenance mode, it fences this node when the monitor fails"
-                               : "as configured (shutdown.hand_over false)"));
-  for (PoolMachine& pool : pools_) {
-    if (pool.state() != PoolState::serving && pool.state() != PoolState::starting) continue;
-    pool.open_decision(now, decision);
-  }
-}
+void Engine::on(Instant now, const ShutdownAsked& /*event*/) { shutdown_.begin(now); }
 
 void Engine::on(Instant now, const Tick& /*event*/) {
   if (lifecycle_.offline()) return;
@@ -232,39 +152,6 @@ std::optional<Instant> Engine::next_wakeup() const {
   fencing_.add_wakeups(wakeup);
   reconciler_.add_wakeups(wakeup);
   return wakeup.earliest();
-}
-
-bool Engine::may_exit() const {
-  if (!lifecycle_.shutting_down()) return false;
-  // What was forbidden, or seen last, is to be on disk, where the disk works.
-  if (!lifecycle_.offline() && lifecycle_.started() && !store_.failing() && !store_.flushed()) return false;
-  if (lifecycle_.offline() || !lifecycle_.started()) return true;
-  if (poisoning_.busy()) return false;
-  if (leases_.delays_exit(lifecycle_.last_step())) return false;
-  if (!inhibitions_.hands_over()) return true;
-  return std::ranges::all_of(pools_, [this](const PoolMachine& pool) {
-    switch (pool.state()) {
-      case PoolState::unsettled:
-      case PoolState::elsewhere:
-      case PoolState::failed:
-        return true;
-      // The partner is given the time to take it, so that its page says so before this node's goes dark.
-      case PoolState::released:
-        return !partner_.can_take() || !pool.has_timeout();
-      case PoolState::probing:
-      case PoolState::asking:
-      case PoolState::requesting:
-      case PoolState::claiming:
-      case PoolState::fencing:
-      case PoolState::acquiring:
-      case PoolState::starting:
-      case PoolState::serving:
-      case PoolState::stopping:
-      case PoolState::releasing:
-        return false;
-    }
-    return true;
-  });
 }
 
 }  // namespace hapair::agent

@@ -33,6 +33,8 @@
 #include "agent/core/flow/poison_handler.h"
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/flow/reconciler.h"
+#include "agent/core/flow/record_driver.h"
+#include "agent/core/flow/shutdown.h"
 #include "agent/core/lease/lease_basis.h"
 #include "agent/core/lease/lease_manager.h"
 #include "agent/core/lease/lease_source.h"
@@ -108,7 +110,7 @@ class Engine {
   // The partner's agent answers, over the rails or a mailbox disk: it can be asked for a pool, and given one.
   [[nodiscard]] bool hears_partner() const { return partner_.responds(); }
   // After ShutdownAsked: nothing is left to wait for.
-  [[nodiscard]] bool may_exit() const;
+  [[nodiscard]] bool may_exit() const { return shutdown_.may_exit(); }
   // Of what is being moved, decided by the policy in force: a sentence; empty: nothing is.
   [[nodiscard]] std::string under_way() const;
   // Policy, vetoes and the times of resources, from a configuration that is the same in all else. Only while nothing is
@@ -134,7 +136,6 @@ class Engine {
   void on(Instant now, const VetoDone& event);
   void on(Instant now, const ShutdownAsked& event);
   void on(Instant now, const Tick& event);
-  void refuse_dropped(Instant now, const std::string& pool, std::uint64_t decision);
   void finish(Instant now);
 
   // engine_fencing.cc: when the partner is fenced, and whether the answer is believed
@@ -164,7 +165,6 @@ class Engine {
   void command_inhibit(Instant now, const OperatorCommand& command);
   void command_allow(Instant now, const OperatorCommand& command);
   [[nodiscard]] std::string inhibition_text() const;
-  void recall_inhibitions(Instant now, const DurableState& kept);
 
   // engine_cluster.cc: a cluster decides which node serves a pool
   void command_promote(Instant now, const OperatorCommand& command);
@@ -225,6 +225,8 @@ class Engine {
   PartnerFollower follower_;
   Reconciler reconciler_;
   PoisonHandler poisoning_;
+  RecordDriver record_;
+  Shutdown shutdown_;
 
   bool dirty_ = false;
 

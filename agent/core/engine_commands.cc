@@ -314,19 +314,7 @@ void Engine::command_reset(Instant now, const OperatorCommand& command) {
     return refuse(now, command, "this node's ownership record is valid; there is nothing to reset");
   if (lifecycle_.pool_dropped())
     return refuse(now, command, "the ownership record is valid, but the configuration is not: " + node_reason().text());
-  const std::uint64_t decision = out_.new_decision();
-  record(now, Severity::warning, "command", std::nullopt, decision,
-         fmt::format(
-             "{} discarded the unreadable ownership record ({}); this node will learn the pool owners from its partner",
-             command.by, lifecycle_.offline_reason()));
-  lifecycle_.set_offline(Lifecycle::Offline::no, {});
-  out_.send(DiscardRecord{});
-  leases_.assume_unknown_past();
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    pools_[i].open_decision(now, decision);
-
-    driver_.fire(now, i, pools_[i].probe(now));
-  }
+  const std::uint64_t decision = record_.discard(now, command.by);
   out_.reply(CommandReply{true, "ownership record discarded; probing the pools and asking the partner", decision});
 }
 

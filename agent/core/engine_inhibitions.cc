@@ -48,17 +48,6 @@ std::string Engine::inhibition_text() const {
   return {};
 }
 
-// In the same boot CLOCK_BOOTTIME tells what is left. In another one only the wall clock can, which may be wrong after
-// a power failure: what it makes of the end is never more than was left in the record, and no fence lies in the future.
-void Engine::recall_inhibitions(Instant now, const DurableState& kept) {
-  if (!placement_->decides_takeovers()) inhibitions_.clear(now);
-
-  if (kept.boot_id == store_.boot_id()) return driver_.apply_maintenance(now);
-  inhibitions_.rebase(now);
-  limit_.rebase(now);
-  driver_.apply_maintenance(now);
-}
-
 void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
   if (lifecycle_.offline()) return refuse(now, command, "this node is offline: " + node_reason().text());
   if (command.reason.empty()) return refuse(now, command, "a reason is required; it is shown in hapair status");

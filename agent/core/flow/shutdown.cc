@@ -1,0 +1,45 @@
+#include "agent/core/flow/shutdown.h"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "agent/core/messages/node_messages.h"
+#include "agent/core/model/transitions.h"
+
+namespace hapair::agent {
+
+Shutdown::Shutdown(Outbox& out, Lifecycle& lifecycle, const OwnershipStore& store, const InhibitionSet& inhibitions,
+                   const PartnerTracker& partner, Pools& pools, const LeaseManager& leases,
+                   const PoisonHandler& poisoning)
+    : out_(out),
+      lifecycle_(lifecycle),
+      store_(store),
+      inhibitions_(inhibitions),
+      partner_(partner),
+      pools_(pools),
+      leases_(leases),
+      poisoning_(poisoning) {}
+
+void Shutdown::begin(Instant now) {
+  if (lifecycle_.shutting_down()) return;
+  lifecycle_.shut_down(now);
+  const std::uint64_t decision = out_.new_decision();
+  out_.log(now, decision, msg::ShuttingDown{inhibitions_.hands_over(), inhibitions_.in_maintenance()});
+  for (PoolMachine& pool : pools_) {
+    if (pool.in(PoolState::serving, PoolState::starting)) pool.open_decision(now, decision);
+  }
+}
+
+bool Shutdown::may_exit() const {
+  if (!lifecycle_.shutting_down()) return false;
+  if (!lifecycle_.active()) return true;
+  if (!store_.flushed() && !store_.failing()) return false;
+  if (poisoning_.busy() || leases_.delays_exit(lifecycle_.last_step())) return false;
+  return !inhibitions_.hands_over() || std::ranges::all_of(pools_, [this](const PoolMachine& pool) {
+    // The partner gets time to take the pool, so that its status says so before this node goes silent.
+    if (pool.in(PoolState::released)) return !partner_.can_take() || !pool.has_timeout();
+    return pool.in(PoolState::unsettled, PoolState::elsewhere, PoolState::failed);
+  });
+}
+
+}  // namespace hapair::agent
