@@ -15,7 +15,7 @@ hapair_library(hapair_agent_core OPTIMISED
           partner/partner_ownership.cc partner/partner_status.cc partner/partner_tracker.cc partner/publisher.cc
           partner/running_evidence.cc partner/silence.cc placement/cluster_notifier.cc
           placement/pacemaker_placement.cc placement/pair_placement.cc placement/planned_moves.cc pool/pool_machine.cc
-          pool/pool_sequence.cc
+          pool/pool_sequence.cc status/advisor.cc status/node_status.cc status/verdict_explainer.cc
   LINKS fmt::fmt
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire hapair_heartbeat)
 hapair_batch_by_folder(hapair_agent_core)

@@ -44,10 +44,15 @@ Engine::Engine(EngineConfig config)
                   claims_, follower_),
       poisoning_(out_, lifecycle_, store_, poison_, partner_, pools_, fence_, driver_),
       record_(out_, lifecycle_, store_, inhibitions_, pools_, leases_, limit_, *placement_, driver_),
-      shutdown_(out_, lifecycle_, store_, inhibitions_, partner_, pools_, leases_, poisoning_) {
+      shutdown_(out_, lifecycle_, store_, inhibitions_, partner_, pools_, leases_, poisoning_),
+      status_(config_, lifecycle_, store_, inhibitions_, partner_, ownership_, pools_, basis_, partner_leases_,
+              *source_, leases_, fence_, *placement_, moves_),
+      explainer_(config_, inhibitions_, partner_, ownership_, pools_, *source_, *placement_, rules_),
+      advisor_(config_, out_, lifecycle_, inhibitions_, poison_, partner_, pools_, partner_leases_, *source_, fence_,
+               history_, *placement_, driver_, rules_, poisoning_, status_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
 
-  publisher_.reset(published(Instant()));
+  publisher_.reset(status_.published(Instant()));
 }
 
 EngineOutput Engine::step(Instant now, const Event& event) {
@@ -65,8 +70,8 @@ EngineOutput Engine::step(Instant now, const Event& event) {
 // What every step ends with: one write for all that changed, the phase, the page.
 void Engine::finish(Instant now) {
   if (lifecycle_.active()) record_.flush(now);
-  if (lifecycle_.active()) set_phase();
-  publisher_.update(now, published(now));
+  if (lifecycle_.active()) publisher_.set_phase(status_.phase());
+  publisher_.update(now, status_.published(now));
 }
 
 void Engine::on(Instant now, const Started& event) { record_.start(now, event); }

@@ -62,6 +62,9 @@
 #include "agent/core/placement/planned_moves.h"
 #include "agent/core/pool/pool_machine.h"
 #include "agent/core/pool/pool_sequence.h"
+#include "agent/core/status/advisor.h"
+#include "agent/core/status/node_status.h"
+#include "agent/core/status/verdict_explainer.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
 #include "ccm/wire/names.h"
@@ -82,10 +85,10 @@ class Engine {
   [[nodiscard]] std::optional<Instant> next_wakeup() const;
 
   [[nodiscard]] ccm::AgentBlockLayout block() const { return publisher_.block(); }
-  [[nodiscard]] NodeState node_state() const;
-  [[nodiscard]] NodeReason node_reason() const;
+  [[nodiscard]] NodeState node_state() const { return status_.state(); }
+  [[nodiscard]] NodeReason node_reason() const { return advisor_.node_reason(); }
   [[nodiscard]] const EngineConfig& config() const { return config_; }
-  [[nodiscard]] PoolReport pool_report(PoolIndex pool) const;
+  [[nodiscard]] PoolReport pool_report(PoolIndex pool) const { return status_.pool_report(pool); }
   [[nodiscard]] const PoolSequence& sequence(PoolIndex pool) const { return pools_[pool].sequence(); }
   [[nodiscard]] std::vector<InhibitionReport> inhibitions(Instant now) const { return inhibitions_.report(now); }
   [[nodiscard]] const heartbeat::Assessment& assessment() const { return partner_.assessment(); }
@@ -100,7 +103,7 @@ class Engine {
     return partner_.configuration_differs();
   }  // as the partner's last page says
   // What the verdict means for this node's next act, in one sentence.
-  [[nodiscard]] std::string implication() const;
+  [[nodiscard]] std::string implication() const { return explainer_.implication(); }
   // What a look at the mailbox disks is held against; nothing: none is due.
   [[nodiscard]] const std::optional<ccm::OwnershipDecision>& lease_decision(PoolIndex pool) const {
     return source_->own_decision(pool);
@@ -112,7 +115,7 @@ class Engine {
   // After ShutdownAsked: nothing is left to wait for.
   [[nodiscard]] bool may_exit() const { return shutdown_.may_exit(); }
   // Of what is being moved, decided by the policy in force: a sentence; empty: nothing is.
-  [[nodiscard]] std::string under_way() const;
+  [[nodiscard]] std::string under_way() const { return status_.under_way(); }
   // Policy, vetoes and the times of resources, from a configuration that is the same in all else. Only while nothing is
   // under way. `anew`: what was given up under the old one is tried again.
   void take_policy(Instant now, const EngineConfig& next, bool anew);
@@ -152,7 +155,6 @@ class Engine {
 
   // engine_expiry.cc: the partner's leases
   [[nodiscard]] std::string way_to_take(PoolIndex index) const;
-  [[nodiscard]] std::string way_without_a_fence() const;
 
   // engine_poison.cc: the partner has this node stop everything
   void on(Instant now, const Poisoned& event);
@@ -164,13 +166,11 @@ class Engine {
   // engine_inhibitions.cc: what an operator has forbidden
   void command_inhibit(Instant now, const OperatorCommand& command);
   void command_allow(Instant now, const OperatorCommand& command);
-  [[nodiscard]] std::string inhibition_text() const;
 
   // engine_cluster.cc: a cluster decides which node serves a pool
   void command_promote(Instant now, const OperatorCommand& command);
   void command_demote(Instant now, const OperatorCommand& command);
   [[nodiscard]] bool refuse_for_cluster(Instant now, const OperatorCommand& command);
-  [[nodiscard]] NodeReason cluster_reason() const;
   void on(Instant now, const ClusterTold& event);
 
   // engine_commands.cc: what an operator may ask, and why not
@@ -189,9 +189,6 @@ class Engine {
   // engine_report.cc: what others see
   void record(Instant now, Severity severity, std::string kind, std::optional<PoolIndex> pool, std::uint64_t decision,
               std::string text, std::vector<std::pair<std::string, std::string>> fields = {});
-  void tell_what_is_waited_for(Instant now);
-  [[nodiscard]] PublishedView published(Instant now) const;
-  void set_phase();
 
   [[nodiscard]] const PoolPlan& plan(PoolIndex index) const { return config_.pools[index]; }
   [[nodiscard]] bool at_home(PoolIndex index) const { return plan(index).home == config_.self; }
@@ -227,13 +224,14 @@ class Engine {
   PoisonHandler poisoning_;
   RecordDriver record_;
   Shutdown shutdown_;
+  NodeStatus status_;
+  VerdictExplainer explainer_;
+  Advisor advisor_;
 
   bool dirty_ = false;
 
   WallTime wall_{};
   Instant wall_at_;
-
-  bool told_to_wait_ = false;  // the operator was told what this node waits for
 };
 
 }  // namespace hapair::agent

@@ -104,35 +104,4 @@ void Engine::on(Instant now, const ClusterTold& event) {
   out_.log(now, partner_.decision(), msg::ClusterAnswered{event});
 }
 
-// What an order still waits for; empty where none does.
-NodeReason Engine::cluster_reason() const {
-  const std::string_view partner = config_.partner.view();
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const PoolMachine& pool = pools_[i];
-    if (!(placement_->order(i) == ClusterOrder::promoted) || pool.state() == PoolState::serving) continue;
-    const std::string_view name = plan(i).name.view();
-    if (pool.takeover_refused()) {
-      return {fmt::format("{} cannot be promoted here: its claim could not be written to disk", name),
-              "free or repair the disk that holds state_dir"};
-    }
-    const PartnerPool* theirs = partner_.pool(i);
-    if (partner_.responds() && theirs != nullptr && may_run(*theirs)) {
-      return {
-          fmt::format("{} cannot be promoted here yet: {} still holds it ({})", name, partner, text_of(theirs->state)),
-          fmt::format("check crm_mon; the clone must be demoted on {} first", partner)};
-    }
-    const bool idle = pool.state() == PoolState::unsettled || pool.state() == PoolState::elsewhere ||
-                      pool.state() == PoolState::released || pool.state() == PoolState::fencing;
-    if (idle && !partner_.responds() && !placement_->order_is_proof(i)) {
-      return {fmt::format("{} cannot be promoted here yet: {} is {}, does not answer, and may still be running it",
-                          name, partner, heartbeat::text_of(partner_.verdict())),
-              partner_.verdict() == Verdict::unknown ? std::string("start ccmd on this node")
-                                                     : fmt::format("fence {} through the cluster", partner)};
-    }
-    return {fmt::format("{} is being promoted here and is in state {}: {}", name, text_of(pool.state()), pool.reason()),
-            "see hapair why"};
-  }
-  return {};
-}
-
 }  // namespace hapair::agent

@@ -34,20 +34,6 @@ bool at_rest(PoolState state) {
 
 }  // namespace
 
-// Why this node takes nothing over by itself; empty where it may.
-std::string Engine::inhibition_text() const {
-  for (const Inhibited what : {Inhibited::maintenance, Inhibited::takeover}) {
-    if (!inhibitions_.get(what).on) continue;
-    const Inhibition& by = store_.wanted().inhibitions[static_cast<std::size_t>(what)];
-    return fmt::format(
-        "{} ({}: {})",
-        what == Inhibited::maintenance ? "this node is in maintenance" : "automatic takeover is disabled", by.by,
-        by.reason);
-  }
-  if (inhibitions_.get(Inhibited::partner_maintenance).on) return config_.partner.text() + " is in maintenance";
-  return {};
-}
-
 void Engine::command_inhibit(Instant now, const OperatorCommand& command) {
   if (lifecycle_.offline()) return refuse(now, command, "this node is offline: " + node_reason().text());
   if (command.reason.empty()) return refuse(now, command, "a reason is required; it is shown in hapair status");

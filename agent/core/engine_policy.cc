@@ -6,34 +6,6 @@
 
 namespace hapair::agent {
 
-std::string Engine::under_way() const {
-  if (fence_.in_flight()) return fmt::format("{} is being fenced", config_.partner.view());
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const PoolMachine& pool = pools_[i];
-    if (pool.state() == PoolState::fencing && pool.claim().fence_failed) continue;  // the devices may need a correction
-    switch (pool.state()) {
-      case PoolState::requesting:
-      case PoolState::claiming:
-      case PoolState::fencing:
-      case PoolState::acquiring:
-      case PoolState::starting:
-      case PoolState::stopping:
-      case PoolState::releasing:
-        return fmt::format("{} is {}", plan(i).name.view(), text_of(pool.state()));
-      case PoolState::probing:
-      case PoolState::unsettled:
-      case PoolState::asking:
-      case PoolState::elsewhere:
-      case PoolState::serving:
-      case PoolState::released:
-      case PoolState::failed:
-        break;
-    }
-    if (moves_.pending(i)) return fmt::format("{} is about to be moved", plan(i).name.view());
-  }
-  return "";
-}
-
 void Engine::take_policy(Instant now, const EngineConfig& next, bool anew) {
   HAPAIR_CHECK(under_way().empty(), "what is under way is ended by the policy that began it");
   HAPAIR_CHECK(next.pools.size() == pools_.size() && next.shared_config_hash == config_.shared_config_hash,

@@ -25,7 +25,7 @@ void Engine::settle(Instant now) {
   reconciler_.poll_leases(now);
   placement_->notify_cluster(now);
   leases_.log_left_under_lease(now);
-  tell_what_is_waited_for(now);
+  advisor_.log_isolation(now);
 }
 
 }  // namespace hapair::agent

@@ -1,0 +1,177 @@
+#include "agent/core/status/advisor.h"
+
+#include <fmt/core.h>
+
+#include <vector>
+
+#include "agent/core/messages/fence_messages.h"
+#include "agent/core/messages/message.h"
+#include "agent/core/messages/partner_messages.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/core/model/transitions.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+
+using heartbeat::Verdict;
+
+Advisor::Advisor(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const InhibitionSet& inhibitions,
+                 const PoisonState& poison, const PartnerTracker& partner, const Pools& pools,
+                 const PartnerLeases& partner_leases, const LeaseSource& source, const FenceCoordinator& fence,
+                 const FenceHistory& history, const Placement& placement, const PoolDriver& driver,
+                 const FenceRules& rules, const PoisonHandler& poisoning, const NodeStatus& status)
+    : config_(config),
+      out_(out),
+      lifecycle_(lifecycle),
+      inhibitions_(inhibitions),
+      poison_(poison),
+      partner_(partner),
+      pools_(pools),
+      partner_leases_(partner_leases),
+      source_(source),
+      fence_(fence),
+      history_(history),
+      placement_(placement),
+      driver_(driver),
+      rules_(rules),
+      poisoning_(poisoning),
+      status_(status) {}
+
+NodeReason Advisor::node_reason() const {
+  const std::string_view partner = config_.partner.view();
+  if (lifecycle_.pool_dropped())
+    return {lifecycle_.offline_reason(), "add the pool to the configuration again and restart hapaird"};
+  if (lifecycle_.offline()) {
+    return {lifecycle_.offline_reason(), "find out which node serves the pools, then run: hapair reset-state --yes"};
+  }
+  if (poison_.pending()) {
+    const std::string why = poisoning_.obstacle();
+    return {
+        fmt::format("{} ordered this node to stop all pools (poison){}", partner, why.empty() ? "" : ", and " + why),
+        why.empty() ? fmt::format("run hapair why on {}", partner)
+                    : fmt::format("stop the remaining resources manually, or run hapair why on {}", partner)};
+  }
+  if (inhibitions_.in_maintenance()) {
+    return {"in maintenance: automatic failover and resource monitoring are off",
+            "when the work is done, run: hapair maintenance off"};
+  }
+  if (NodeReason reason = failure_reason(); !reason.empty()) return reason;
+  if (!placement_.decides_takeovers()) return promotion_reason();
+  if (NodeReason reason = takeover_reason(); !reason.empty()) return reason;
+  return contact_reason();
+}
+
+NodeReason Advisor::failure_reason() const {
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    const PoolMachine& pool = pools_[i];
+    if (!pool.in(PoolState::failed) && !pool.failed_here()) continue;
+    const std::string failure = pool.sequence().failure();
+    return {
+        fmt::format("{} failed here{} and is now in state {}: {}", name_of(i),
+                    failure.empty() ? "" : " (" + failure + ")", text_of(pool.state()), status_.pool_report(i).reason),
+        placement_.decides_takeovers()
+            ? fmt::format("repair the cause, then run here: hapair takeover {}", name_of(i))
+            : std::string("repair the cause, then clear the failure so that the cluster can use this node again "
+                          "(crm or pcs resource cleanup)")};
+  }
+  return {};
+}
+
+NodeReason Advisor::promotion_reason() const {
+  const std::string_view partner = config_.partner.view();
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    const PoolMachine& pool = pools_[i];
+    if (placement_.order(i) != ClusterOrder::promoted || pool.state() == PoolState::serving) continue;
+    const std::string_view name = name_of(i);
+    if (pool.takeover_refused()) {
+      return {fmt::format("{} cannot be promoted here: its claim could not be written to disk", name),
+              "free or repair the disk that holds state_dir"};
+    }
+    const PartnerPool* theirs = partner_.pool(i);
+    if (partner_.responds() && theirs != nullptr && may_run(*theirs)) {
+      return {
+          fmt::format("{} cannot be promoted here yet: {} still holds it ({})", name, partner, text_of(theirs->state)),
+          fmt::format("check crm_mon; the clone must be demoted on {} first", partner)};
+    }
+    const bool idle = pool.state() == PoolState::unsettled || pool.state() == PoolState::elsewhere ||
+                      pool.state() == PoolState::released || pool.state() == PoolState::fencing;
+    if (idle && !partner_.responds() && !placement_.order_is_proof(i)) {
+      return {fmt::format("{} cannot be promoted here yet: {} is {}, does not answer, and may still be running it",
+                          name, partner, heartbeat::text_of(partner_.verdict())),
+              partner_.verdict() == Verdict::unknown ? std::string("start ccmd on this node")
+                                                     : fmt::format("fence {} through the cluster", partner)};
+    }
+    return {fmt::format("{} is being promoted here and is in state {}: {}", name, text_of(pool.state()), pool.reason()),
+            "see hapair why"};
+  }
+  return {};
+}
+
+NodeReason Advisor::takeover_reason() const {
+  const std::string_view partner = config_.partner.view();
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    const PoolMachine& pool = pools_[i];
+    const bool retried = fence_.failing() && driver_.may_take_automatically(i) && !partner_leases_.expiry_possible(i);
+    if (retried && (pool.claims() || pool.takeover_refused()) && !pool.disk_refused()) {
+      return {fmt::format("{} is not taken over: fencing was not confirmed", name_of(i)),
+              "repair the fence device (hapair fence test); fencing is retried automatically" + way_without_a_fence()};
+    }
+    if (!pool.takeover_refused()) continue;
+    const bool needs_confirmation = rules_.needs_confirmation(i);
+    const std::string way = out_.render(i, msg::HowToTakeOver{needs_confirmation});
+    return {fmt::format("{} is not taken over: {}", name_of(i), pool.reason()),
+            needs_confirmation ? "repair the cause (see hapair why), or " + way
+                               : "repair the cause (see hapair why), then " + way + way_without_a_fence()};
+  }
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (!source_.withholds_fence(lifecycle_.last_step(), i)) continue;
+    return {fmt::format("{} is not taken over: {} is silent, but Corosync {}", name_of(i), partner,
+                        source_.partner_is_member() ? "still lists it as a member" : "reports no quorum for this node"),
+            fmt::format("repair the links; if you know that {} is down, run here: hapair takeover {} (this fences it)",
+                        partner, name_of(i))};
+  }
+  return {};
+}
+
+// Every fence device may have died with the partner.
+std::string Advisor::way_without_a_fence() const {
+  const bool failed = history_.last() && history_.last()->result != FenceResult::confirmed;
+  if (!failed || partner_.verdict() != Verdict::unreachable) return {};
+  return fmt::format(
+      "; if no fence device can answer, verify that {0} is powered off, then run here: hapair confirm-down {0}",
+      config_.partner.view());
+}
+
+NodeReason Advisor::contact_reason() const {
+  const std::string_view partner = config_.partner.view();
+  const NodeState state = status_.state();
+  if (state == NodeState::isolated && partner_.verdict() == Verdict::unproven) {
+    return {fmt::format("authentication of {} failed, so the pool owners cannot be determined", partner),
+            "compare key_file, pair, node names and versions on both nodes; \"rejected\" in hapair status shows what "
+            "differs"};
+  }
+  if ((state == NodeState::isolated || state == NodeState::joining) && !partner_.responds()) {
+    return {fmt::format("waiting for {} (currently {}) to report which pools it serves", partner,
+                        heartbeat::text_of(partner_.verdict())),
+            config_.policy.fences
+                ? fmt::format("if {} will stay down, run: hapair takeover", partner)
+                : fmt::format("if {0} is powered off and will stay down, run: hapair confirm-down {0}", partner)};
+  }
+  return {};
+}
+
+void Advisor::log_isolation(Instant now) {
+  if (!any_in(pools_, PoolState::unsettled)) {
+    isolation_logged_ = false;
+    return;
+  }
+  if (isolation_logged_ || !placement_.decides_takeovers() || status_.state() != NodeState::isolated) return;
+  isolation_logged_ = true;
+  std::vector<PoolIndex> unsettled;
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (pools_[i].in(PoolState::unsettled)) unsettled.push_back(i);
+  }
+  out_.log(now, partner_.decision(), msg::WaitsForPartner{msg::list_of(config_, unsettled), node_reason()});
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,129 @@
+#include "agent/core/status/verdict_explainer.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "agent/core/model/inhibition.h"
+#include "agent/core/model/transitions.h"
+#include "ccm/base/time.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+
+using heartbeat::Verdict;
+
+VerdictExplainer::VerdictExplainer(const EngineConfig& config, const InhibitionSet& inhibitions,
+                                   const PartnerTracker& partner, const PartnerOwnership& ownership, const Pools& pools,
+                                   const LeaseSource& source, const Placement& placement, const FenceRules& rules)
+    : config_(config),
+      inhibitions_(inhibitions),
+      partner_(partner),
+      ownership_(ownership),
+      pools_(pools),
+      source_(source),
+      placement_(placement),
+      rules_(rules) {}
+
+std::string VerdictExplainer::inhibition_text() const {
+  for (const Inhibited what : {Inhibited::maintenance, Inhibited::takeover}) {
+    const Inhibition& inhibition = inhibitions_.get(what);
+    if (!inhibition.on) continue;
+    return fmt::format(
+        "{} ({}: {})",
+        what == Inhibited::maintenance ? "this node is in maintenance" : "automatic takeover is disabled",
+        inhibition.by, inhibition.reason);
+  }
+  return config_.partner.text() + " is in maintenance";
+}
+
+std::string VerdictExplainer::implication() const {
+  const EnginePolicy& policy = config_.policy;
+  if (!placement_.decides_takeovers()) return "Pacemaker decides on any action";
+  // A claim under way is of a pool that is served there too; this verdict may withdraw it.
+  const bool settled = std::ranges::any_of(pools_, [](const PoolMachine& p) {
+    return p.state() == PoolState::elsewhere || p.state() == PoolState::claiming || p.state() == PoolState::fencing;
+  });
+  const bool eligible =
+      std::ranges::any_of(pools_, [](const PoolMachine& p) { return takes_by_itself(p.state()) && !p.failed_here(); });
+  const bool barred =
+      !eligible && std::ranges::any_of(pools_, [](const PoolMachine& p) { return takes_by_itself(p.state()); });
+  const auto after = [](Duration bound) {
+    return bound.count() == 0 ? std::string("immediately") : fmt::format("if this lasts {:.0f} ms", ms_of(bound));
+  };
+  const std::string automatic =
+      inhibitions_.blocks_takeover() ? inhibition_text() + "; its pools can only be taken over manually"
+      : !policy.automatic_takeover   ? "takeover must be started manually (takeover.automatic is false)"
+      : barred   ? "no automatic takeover, because its pools have failed on this node; run hapair takeover to retry"
+      : !settled ? "the partner serves no known pool, so there is nothing to take over"
+                 : std::string();
+  switch (partner_.verdict()) {
+    case Verdict::unknown:
+      return "no takeover, because the local ccmd cannot observe the partner";
+    case Verdict::unproven:
+      return "partner authentication failed; no pool is taken over or released";
+    case Verdict::alive:
+      return "no action needed";
+    case Verdict::storage_stalled:
+      if (!policy.storage_stalled) {
+        return "only its storage is stalled; to fence it and take over, run hapair takeover --force or set "
+               "takeover.storage_stalled_ms";
+      }
+      if (automatic.empty() && source_.partner_keeps_lease()) {
+        return "only its storage is stalled, so it still renews its Corosync lease; without a fence device, takeover "
+               "needs an operator";
+      }
+      return automatic.empty() ? fmt::format("only its storage is stalled; it is fenced and taken over {}",
+                                             after(*policy.storage_stalled))
+                               : automatic;
+    case Verdict::agent_hung:
+      if (partner_.assessment().agent_left)
+        return "its hapaird was stopped deliberately and its pools keep running; no takeover";
+      return fmt::format("its pools keep running while its hapaird restarts; they are taken over {}",
+                         automatic.empty() ? after(policy.agent_silent) : "only manually");
+    case Verdict::ccm_gone:
+      return fmt::format("its pools may keep running while its ccmd restarts; they are taken over {}",
+                         automatic.empty() ? after(policy.ccm_silent) : "only manually");
+    case Verdict::panicked:
+    case Verdict::rebooted:
+      if (std::ranges::any_of(pools_, [](const PoolMachine& p) { return p.state() == PoolState::elsewhere; }) &&
+          automatic.empty() && ownership_.any_rebooted()) {
+        return "it rebooted or panicked; takeover starts after its next status update, without fencing";
+      }
+      if (partner_.verdict() == Verdict::rebooted)
+        return "it is booting, so it is not fenced; it will ask this node before it starts a pool";
+      return automatic.empty() ? fmt::format("its pools are claimed {} and start once fencing is confirmed",
+                                             after(policy.takeover_hold))
+                               : automatic;
+    case Verdict::unreachable:
+    case Verdict::hung:
+      if (automatic.empty() && !policy.fences) {
+        return fmt::format("its pools are claimed {}; those under a lease start when the lease expires",
+                           after(policy.takeover_hold));
+      }
+      if (partner_.went_down_with_pools() && automatic.empty()) {
+        return fmt::format(
+            "it shut down cleanly and kept its pools; they are taken over when it boots, or by fencing {}",
+            after(policy.reboot_silent));
+      }
+      if (automatic.empty() && policy.silence > policy.takeover_hold) {
+        return fmt::format("takeover starts as soon as it is proven down; without proof it is fenced {}",
+                           after(std::max(rules_.automatic_fence_at() - partner_.assessment().since, Duration{})));
+      }
+      return automatic.empty() ? fmt::format("its pools are claimed {} and start once fencing is confirmed",
+                                             after(policy.takeover_hold))
+                               : automatic;
+    case Verdict::ccm_restarted:
+      return fmt::format("its pools may keep running while its hapaird reconnects; they are taken over {}",
+                         automatic.empty() ? after(policy.agent_silent) : "only manually");
+    case Verdict::leaving:
+      return "it is shutting down and may serve its pools until it releases them";
+    case Verdict::interconnect_lost:
+      return partner_.hearing() == Hearing::both
+                 ? "it is alive on another link, so there is no automatic takeover; manual moves use the mailbox disk"
+                 : "it is alive on another link, so there is no takeover";
+  }
+  return {};
+}
+
+}  // namespace hapair::agent
