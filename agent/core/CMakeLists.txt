@@ -1,13 +1,14 @@
 hapair_library(hapair_agent_core OPTIMISED
-  SOURCES arbitration.cc engine.cc engine_cluster.cc engine_commands.cc engine_expiry.cc engine_fencing.cc
-          engine_inhibitions.cc engine_lease.cc engine_notices.cc engine_poison.cc engine_policy.cc engine_pools.cc
-          engine_quorum.cc engine_reboot.cc engine_report.cc engine_vetoes.cc arbiter/lease.cc
-          arbiter/ownership_ballot.cc arbiter/ownership_look.cc arbiter/quorum_lease.cc fencing/fence_coordinator.cc
-          fencing/fence_history.cc fencing/fence_limit.cc fencing/power_poll.cc fencing/tie_break.cc
-          flow/claim_driver.cc flow/fence_driver.cc flow/fence_rules.cc flow/partner_follower.cc
-          flow/poison_handler.cc flow/pool_driver.cc flow/reconciler.cc flow/record_driver.cc flow/shutdown.cc
-          lease/lease_basis.cc lease/lease_manager.cc lease/mailbox_source.cc lease/partner_leases.cc
-          lease/quorum_source.cc messages/cluster_messages.cc messages/fence_messages.cc
+  SOURCES arbitration.cc engine.cc engine_cluster.cc engine_fencing.cc engine_lease.cc engine_notices.cc
+          engine_poison.cc engine_policy.cc engine_pools.cc engine_quorum.cc engine_reboot.cc engine_report.cc
+          engine_vetoes.cc arbiter/lease.cc arbiter/ownership_ballot.cc arbiter/ownership_look.cc
+          arbiter/quorum_lease.cc commands/cluster_commands.cc commands/command_router.cc
+          commands/confirm_down_command.cc commands/giveback_command.cc commands/inhibition_commands.cc
+          commands/takeover_command.cc fencing/fence_coordinator.cc fencing/fence_history.cc fencing/fence_limit.cc
+          fencing/power_poll.cc fencing/tie_break.cc flow/claim_driver.cc flow/fence_driver.cc flow/fence_rules.cc
+          flow/partner_follower.cc flow/poison_handler.cc flow/pool_driver.cc flow/reconciler.cc flow/record_driver.cc
+          flow/shutdown.cc lease/lease_basis.cc lease/lease_manager.cc lease/mailbox_source.cc lease/partner_leases.cc
+          lease/quorum_source.cc messages/cluster_messages.cc messages/command_messages.cc messages/fence_messages.cc
           messages/inhibition_messages.cc messages/lease_messages.cc messages/message.cc messages/move_messages.cc
           messages/node_messages.cc messages/outbox.cc messages/partner_messages.cc messages/pool_messages.cc
           model/model.cc model/partner_view.cc model/transitions.cc node/inhibition_set.cc

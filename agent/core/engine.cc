@@ -49,7 +49,15 @@ Engine::Engine(EngineConfig config)
               *source_, leases_, fence_, *placement_, moves_),
       explainer_(config_, inhibitions_, partner_, ownership_, pools_, *source_, *placement_, rules_),
       advisor_(config_, out_, lifecycle_, inhibitions_, poison_, partner_, pools_, partner_leases_, *source_, fence_,
-               history_, *placement_, driver_, rules_, poisoning_, status_) {
+               history_, *placement_, driver_, rules_, poisoning_, status_),
+      takeover_(config_, out_, lifecycle_, inhibitions_, poison_, partner_, ownership_, pools_, *source_, fence_,
+                limit_, driver_, rules_),
+      giveback_(config_, out_, pools_, moves_, driver_),
+      confirm_down_(config_, out_, strain_, partner_, pools_, driver_),
+      inhibition_commands_(out_, store_, inhibitions_, partner_, pools_, driver_),
+      cluster_commands_(out_, poison_, ownership_, pools_, *placement_, driver_),
+      commands_(config_, out_, lifecycle_, pools_, *placement_, record_, advisor_, takeover_, giveback_, confirm_down_,
+                inhibition_commands_, cluster_commands_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
 
   publisher_.reset(status_.published(Instant()));
@@ -59,9 +67,7 @@ EngineOutput Engine::step(Instant now, const Event& event) {
   if (config_.policy.silence > Duration{}) partner_.silence().on_step(now, next_wakeup());
   lifecycle_.begin_step(now);
   std::visit([this, now](const auto& e) { on(now, e); }, event);
-  if (const auto* command = std::get_if<OperatorCommand>(&event)) {
-    out_.tag_events("by", command->by);
-  }
+
   if (lifecycle_.active()) settle(now);
   finish(now);
   return out_.take();
@@ -109,35 +115,7 @@ void Engine::on(Instant now, const ActionDone& event) {
   driver_.fire(now, event.resource.pool, pool.on_action_done(now, event));
 }
 
-void Engine::on(Instant now, const OperatorCommand& command) {
-  if (refuse_for_cluster(now, command)) return;
-  switch (command.kind) {
-    case OperatorCommand::Kind::takeover:
-      command_takeover(now, command);
-      return;
-    case OperatorCommand::Kind::giveback:
-      command_giveback(now, command);
-      return;
-    case OperatorCommand::Kind::reset_record:
-      command_reset(now, command);
-      return;
-    case OperatorCommand::Kind::inhibit:
-      command_inhibit(now, command);
-      return;
-    case OperatorCommand::Kind::allow:
-      command_allow(now, command);
-      return;
-    case OperatorCommand::Kind::confirm_down:
-      command_confirm_down(now, command);
-      return;
-    case OperatorCommand::Kind::promote:
-      command_promote(now, command);
-      return;
-    case OperatorCommand::Kind::demote:
-      command_demote(now, command);
-      return;
-  }
-}
+void Engine::on(Instant now, const OperatorCommand& command) { commands_.run(now, command); }
 
 void Engine::on(Instant now, const ShutdownAsked& /*event*/) { shutdown_.begin(now); }
 

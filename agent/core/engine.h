@@ -21,6 +21,12 @@
 #include "agent/core/arbiter/ownership_ballot.h"
 #include "agent/core/arbiter/ownership_look.h"
 #include "agent/core/arbitration.h"
+#include "agent/core/commands/cluster_commands.h"
+#include "agent/core/commands/command_router.h"
+#include "agent/core/commands/confirm_down_command.h"
+#include "agent/core/commands/giveback_command.h"
+#include "agent/core/commands/inhibition_commands.h"
+#include "agent/core/commands/takeover_command.h"
 #include "agent/core/fencing/fence_coordinator.h"
 #include "agent/core/fencing/fence_history.h"
 #include "agent/core/fencing/fence_limit.h"
@@ -153,9 +159,6 @@ class Engine {
   // engine_quorum.cc: leases on Corosync's quorum
   void on(Instant now, const QuorumSeen& event);
 
-  // engine_expiry.cc: the partner's leases
-  [[nodiscard]] std::string way_to_take(PoolIndex index) const;
-
   // engine_poison.cc: the partner has this node stop everything
   void on(Instant now, const Poisoned& event);
   void on(Instant now, const PoisonOver& event);
@@ -163,25 +166,8 @@ class Engine {
   // engine_notices.cc: a partner that is heard over mailbox disks alone
   void on(Instant now, const PartnerHeard& event);
 
-  // engine_inhibitions.cc: what an operator has forbidden
-  void command_inhibit(Instant now, const OperatorCommand& command);
-  void command_allow(Instant now, const OperatorCommand& command);
-
   // engine_cluster.cc: a cluster decides which node serves a pool
-  void command_promote(Instant now, const OperatorCommand& command);
-  void command_demote(Instant now, const OperatorCommand& command);
-  [[nodiscard]] bool refuse_for_cluster(Instant now, const OperatorCommand& command);
   void on(Instant now, const ClusterTold& event);
-
-  // engine_commands.cc: what an operator may ask, and why not
-  void command_takeover(Instant now, const OperatorCommand& command);
-  void command_giveback(Instant now, const OperatorCommand& command);
-  void command_reset(Instant now, const OperatorCommand& command);
-  void command_confirm_down(Instant now, const OperatorCommand& command);
-  [[nodiscard]] std::optional<std::string> confirm_down_refusal(Instant now, const OperatorCommand& command) const;
-  [[nodiscard]] std::optional<std::string> takeover_refusal(PoolIndex index, bool force) const;
-  [[nodiscard]] std::string deaf_text() const;
-  void refuse(Instant now, const OperatorCommand& command, const std::string& why);
 
   // engine_pools.cc: the transition table at work
   void settle(Instant now);
@@ -227,6 +213,12 @@ class Engine {
   NodeStatus status_;
   VerdictExplainer explainer_;
   Advisor advisor_;
+  TakeoverCommand takeover_;
+  GivebackCommand giveback_;
+  ConfirmDownCommand confirm_down_;
+  InhibitionCommands inhibition_commands_;
+  ClusterCommands cluster_commands_;
+  CommandRouter commands_;
 
   bool dirty_ = false;
 

@@ -1,0 +1,119 @@
+#include "agent/core/commands/takeover_command.h"
+
+#include <algorithm>
+#include <expected>
+#include <utility>
+#include <vector>
+
+#include "agent/core/messages/command_messages.h"
+#include "agent/core/messages/message.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/core/model/transitions.h"
+#include "agent/core/partner/silence.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+
+using heartbeat::Verdict;
+
+TakeoverCommand::TakeoverCommand(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
+                                 const InhibitionSet& inhibitions, const PoisonState& poison,
+                                 const PartnerTracker& partner, const PartnerOwnership& ownership, Pools& pools,
+                                 const LeaseSource& source, FenceCoordinator& fence, const FenceLimit& limit,
+                                 PoolDriver& driver, const FenceRules& rules)
+    : config_(config),
+      out_(out),
+      lifecycle_(lifecycle),
+      inhibitions_(inhibitions),
+      poison_(poison),
+      partner_(partner),
+      ownership_(ownership),
+      pools_(pools),
+      source_(source),
+      fence_(fence),
+      limit_(limit),
+      driver_(driver),
+      rules_(rules) {}
+
+CommandResult TakeoverCommand::run(Instant now, const OperatorCommand& command) {
+  std::vector<PoolIndex> chosen = command.pools;
+  for (PoolIndex i = 0; command.pools.empty() && i < pools_.size(); ++i) {
+    if (!pools_[i].in(PoolState::serving)) chosen.push_back(i);
+  }
+  if (chosen.empty()) return std::unexpected(out_.render(msg::Refusal{msg::Cause::serves_everything}));
+  for (const PoolIndex pool : chosen) {
+    if (pool >= pools_.size()) return std::unexpected(out_.render(msg::Refusal{msg::Cause::no_such_pool}));
+    if (auto why = refusal(now, pool, command.force)) return std::unexpected(std::move(*why));
+  }
+  const std::uint64_t decision = out_.new_decision();
+  const std::string names = msg::list_of(config_, chosen);
+  msg::TakeoverRequested requested{names, command.by};
+  // A pool that failed here is only tried again.
+  if (command.force &&
+      std::ranges::any_of(chosen, [this](PoolIndex pool) { return !pools_[pool].in(PoolState::failed); })) {
+    requested.forced = msg::ForcedFence{partner_.verdict(), inhibitions_.report(now), limit_.reached(now)};
+  }
+  out_.log(now, decision, requested);
+  for (const PoolIndex pool : chosen) take(now, pool, command, decision);
+  return CommandReply{true, out_.render(msg::TakeoverAccepted{names}), decision};
+}
+
+void TakeoverCommand::take(Instant now, PoolIndex pool, const OperatorCommand& command, std::uint64_t decision) {
+  PoolMachine& machine = pools_[pool];
+  machine.clear_failure();
+  machine.set_overrides_vetoes(command.ignore_vetoes);
+  if (machine.in(PoolState::fencing)) {
+    machine.claim().cause = command.force ? ClaimCause::force : ClaimCause::operator_;
+    machine.join_decision(decision);
+    return fence_.hurry(now);
+  }
+  const bool retry = machine.in(PoolState::failed);
+  driver_.fire(now, pool,
+               Trigger{command.force && !retry ? PoolEvent::operator_force : PoolEvent::operator_takeover, decision});
+  machine.set_start_wanted(retry);
+}
+
+std::optional<std::string> TakeoverCommand::refusal(Instant now, PoolIndex pool, bool force) const {
+  const PoolMachine& machine = pools_[pool];
+  const auto refuse = [&](const auto& message) { return out_.render(pool, message); };
+  if (machine.in(PoolState::failed)) return std::nullopt;
+  if (poison_.pending()) return refuse(msg::Refusal{msg::Cause::poison_first});
+  if (machine.in(PoolState::serving)) return refuse(msg::Refusal{msg::Cause::already_served});
+  if (force && source_.partner_keeps_lease() && source_.partner_is_member())
+    return refuse(msg::Refusal{msg::Cause::partner_renews_lease});
+  const bool only_waits = machine.awaits_lease() && !machine.anything_runs();
+  const bool idle = only_waits || machine.in(PoolState::unsettled, PoolState::elsewhere, PoolState::released,
+                                             PoolState::asking, PoolState::requesting);
+  if (!idle) {
+    // An operator may hurry a fence, or order one that this node would not start itself.
+    if ((!fence_.in_flight() && rules_.needs_fence(now, pool)) || source_.withholds_fence(now, pool))
+      return std::nullopt;
+    return refuse(msg::PoolBusy{machine.state(), machine.reason()});
+  }
+  if ((force || !partner_.responds()) && !rules_.provable(pool) && !ownership_.reboot_awaited(pool)) {
+    return refuse(msg::CannotProve{{rules_.needs_confirmation(pool)}});
+  }
+  if (force) return std::nullopt;
+  if (machine.in(PoolState::asking, PoolState::requesting))
+    return refuse(msg::PoolBusy{machine.state(), machine.reason()});
+  if (!machine.in(PoolState::unsettled)) return release_refusal(pool);
+  const Verdict verdict = partner_.verdict();
+  if (verdict == Verdict::rebooted || verdict == Verdict::leaving)
+    return refuse(msg::OwnerUnknown{verdict == Verdict::rebooted});
+  if (partner_.responds()) return refuse(msg::Refusal{msg::Cause::owner_being_agreed});
+  return std::nullopt;
+}
+
+// Without --force, a partner that is not down must be able to release the pool.
+std::optional<std::string> TakeoverCommand::release_refusal(PoolIndex pool) const {
+  if (is_silent(partner_.verdict()) || ownership_.reboot_awaited(pool)) return std::nullopt;
+  if (!partner_.responds()) return out_.render(pool, msg::CannotAsk{partner_.verdict(), partner_.one_way()});
+  if (!partner_.view()) return std::nullopt;
+  if (partner_.view()->node_state == NodeState::offline)
+    return out_.render(pool, msg::Refusal{msg::Cause::partner_offline});
+  if (partner_.pool(pool)->state == PoolState::failed)
+    return out_.render(pool, msg::Refusal{msg::Cause::failed_on_partner});
+  return std::nullopt;
+}
+
+}  // namespace hapair::agent
