@@ -1,7 +1,5 @@
 hapair_library(hapair_agent_core OPTIMISED
-  SOURCES arbitration.cc engine.cc engine_cluster.cc engine_fencing.cc engine_lease.cc engine_notices.cc
-          engine_poison.cc engine_policy.cc engine_pools.cc engine_quorum.cc engine_reboot.cc engine_report.cc
-          engine_vetoes.cc arbiter/lease.cc arbiter/ownership_ballot.cc arbiter/ownership_look.cc
+  SOURCES arbitration.cc engine.cc arbiter/lease.cc arbiter/ownership_ballot.cc arbiter/ownership_look.cc
           arbiter/quorum_lease.cc commands/cluster_commands.cc commands/command_router.cc
           commands/confirm_down_command.cc commands/giveback_command.cc commands/inhibition_commands.cc
           commands/takeover_command.cc fencing/fence_coordinator.cc fencing/fence_history.cc fencing/fence_limit.cc

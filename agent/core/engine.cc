@@ -1,15 +1,20 @@
 #include "agent/core/engine.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 #include <utility>
+#include <variant>
 
+#include "agent/core/arbitration.h"
+#include "agent/core/messages/cluster_messages.h"
+#include "agent/core/messages/fence_messages.h"
+#include "agent/core/messages/node_messages.h"
+#include "agent/core/messages/partner_messages.h"
+#include "agent/core/model/wakeup.h"
+#include "agent/core/partner/partner_status.h"
 #include "ccm/base/check.h"
+#include "ccm/base/overloaded.h"
 
 namespace hapair::agent {
-
-using heartbeat::Verdict;
 
 Engine::Engine(EngineConfig config)
     : config_(std::move(config)),
@@ -59,45 +64,72 @@ Engine::Engine(EngineConfig config)
       commands_(config_, out_, lifecycle_, pools_, *placement_, record_, advisor_, takeover_, giveback_, confirm_down_,
                 inhibition_commands_, cluster_commands_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
-
   publisher_.reset(status_.published(Instant()));
 }
 
 EngineOutput Engine::step(Instant now, const Event& event) {
   if (config_.policy.silence > Duration{}) partner_.silence().on_step(now, next_wakeup());
   lifecycle_.begin_step(now);
-  std::visit([this, now](const auto& e) { on(now, e); }, event);
-
+  route(now, event);
   if (lifecycle_.active()) settle(now);
-  finish(now);
+  publisher_.update(now, status_.published(now));
   return out_.take();
 }
 
-// What every step ends with: one write for all that changed, the phase, the page.
-void Engine::finish(Instant now) {
-  if (lifecycle_.active()) record_.flush(now);
-  if (lifecycle_.active()) publisher_.set_phase(status_.phase());
-  publisher_.update(now, status_.published(now));
+void Engine::route(Instant now, const Event& event) {
+  std::visit(Overloaded{
+                 [&](const Started& e) { record_.start(now, e); },
+                 [&](const Durable& e) { record_.on_written(now, e.generation); },
+                 [&](const NotDurable& e) { record_.on_failed(now, e); },
+                 [&](const PartnerAssessed& e) { on_verdict(now, e.assessment); },
+                 [&](const PartnerSeen& e) { partner_.on_sighting(e.sighting); },
+                 [&](const PartnerBlock& e) { on_block(now, e); },
+                 [&](const PartnerHeard& e) { partner_.on_heard(e.heard, e.channel); },
+                 [&](const LocalStrained& e) {
+                   strain_ = e.strain;
+                   out_.log(now, 0, msg::LocalHealth{strain_});
+                 },
+                 [&](const FenceProgress& e) { out_.log(now, partner_.decision(), msg::FenceDeviceStep{e.text}); },
+                 [&](const FenceDone& e) { fencing_.on_result(now, e.report); },
+                 [&](const PowerQueried& e) { fencing_.on_power_state(now, e); },
+                 [&](const FenceDeviceBack&) { fencing_.on_device_back(now); },
+                 [&](const ActionDone& e) {
+                   const PoolIndex pool = e.resource.pool;
+                   if (pool < pools_.size()) driver_.fire(now, pool, pools_[pool].on_action_done(now, e));
+                 },
+                 [&](const VetoDone& e) {
+                   if (auto move = moves_.on_vetoes(now, e)) driver_.fire(now, e.pool, std::move(move));
+                 },
+                 [&](const LeaseGround& e) { on_ground(now, e); },
+                 [&](const OwnershipSeen& e) { leases_.on_checks(now, source_->on_disks_read(now, e)); },
+                 [&](const QuorumSeen& e) { leases_.on_checks(now, source_->on_quorum_seen(now, e)); },
+                 [&](const BallotDone& e) { source_->on_ballot_done(now, e); },
+                 [&](const Poisoned& e) { poisoning_.on_order(now, e.order); },
+                 [&](const PoisonOver& e) { poisoning_.on_withdrawn(now, e.order); },
+                 [&](const ClusterTold& e) { out_.log(now, partner_.decision(), msg::ClusterAnswered{e}); },
+                 [&](const OperatorCommand& e) { commands_.run(now, e); },
+                 [&](const ShutdownAsked&) { shutdown_.begin(now); },
+                 [&](const Tick&) { on_tick(now); },
+             },
+             event);
 }
 
-void Engine::on(Instant now, const Started& event) { record_.start(now, event); }
-
-void Engine::on(Instant now, const PartnerAssessed& event) {
-  const std::optional<heartbeat::Assessment> before = partner_.assess(now, event.assessment);
+void Engine::on_verdict(Instant now, const heartbeat::Assessment& assessment) {
+  const std::optional<heartbeat::Assessment> before = partner_.assess(now, assessment);
   if (!before) return;
   history_.check_proof(now);
   partner_.open_decision(now, before->verdict);
-  for (PoolIndex i = 0; before->verdict != event.assessment.verdict && i < pools_.size(); ++i) {
+  for (PoolIndex i = 0; before->verdict != assessment.verdict && i < pools_.size(); ++i) {
     pools_[i].allow_takeover();
     moves_.allow_giveback(i);
   }
-  out_.log(now, partner_.decision(), msg::Implication{implication()});
+  out_.log(now, partner_.decision(), msg::Implication{explainer_.implication()});
   partner_.log_stall(now, before->stalled);
   fencing_.on_verdict(now);
 }
 
-void Engine::on(Instant now, const PartnerBlock& event) {
-  const PartnerStatus::News news = partner_.on_block(event);
+void Engine::on_block(Instant now, const PartnerBlock& block) {
+  const PartnerStatus::News news = partner_.on_block(block);
   if (news == PartnerStatus::News::ignored) return;
   const bool restarted = news == PartnerStatus::News::restarted;
   if (restarted) source_->on_partner_restart();
@@ -105,24 +137,35 @@ void Engine::on(Instant now, const PartnerBlock& event) {
   partner_.compare_configuration(now, restarted);
 }
 
-void Engine::on(Instant now, const Durable& event) { record_.on_written(now, event.generation); }
-
-void Engine::on(Instant now, const NotDurable& event) { record_.on_failed(now, event); }
-
-void Engine::on(Instant now, const ActionDone& event) {
-  if (event.resource.pool >= pools_.size()) return;
-  PoolMachine& pool = pools_[event.resource.pool];
-  driver_.fire(now, event.resource.pool, pool.on_action_done(now, event));
+void Engine::on_ground(Instant now, const LeaseGround& ground) {
+  const std::uint64_t digest = basis_.digest();
+  leases_.on_ground(now, ground);
+  // A takeover may have been refused only because the arbiter was not known yet.
+  if (basis_.digest() == digest || config_.policy.fences) return;
+  for (PoolMachine& pool : pools_) pool.allow_takeover_unless_disk_failed();
 }
 
-void Engine::on(Instant now, const OperatorCommand& command) { commands_.run(now, command); }
-
-void Engine::on(Instant now, const ShutdownAsked& /*event*/) { shutdown_.begin(now); }
-
-void Engine::on(Instant now, const Tick& /*event*/) {
+void Engine::on_tick(Instant now) {
   if (lifecycle_.offline()) return;
   fencing_.on_tick(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) driver_.fire(now, i, pools_[i].tick(now));
+}
+
+// What follows from the state after any event.
+void Engine::settle(Instant now) {
+  if (inhibitions_.end_expired(now)) driver_.apply_maintenance(now);
+  contact_.update(now);
+  fencing_.resume(now);
+  poisoning_.obey(now);
+  reconciler_.reconcile(now);
+  poisoning_.obey(now);
+  fencing_.settle(now);
+  reconciler_.poll_leases(now);
+  placement_->notify_cluster(now);
+  leases_.log_left_under_lease(now);
+  advisor_.log_isolation(now);
+  record_.flush(now);
+  publisher_.set_phase(status_.phase());
 }
 
 std::optional<Instant> Engine::next_wakeup() const {
@@ -135,6 +178,24 @@ std::optional<Instant> Engine::next_wakeup() const {
   fencing_.add_wakeups(wakeup);
   reconciler_.add_wakeups(wakeup);
   return wakeup.earliest();
+}
+
+bool Engine::wants_sighting() const {
+  return partner_.proven_down() || std::ranges::any_of(pools_, &PoolMachine::claims);
+}
+
+void Engine::take_policy(Instant now, const EngineConfig& next, bool anew) {
+  HAPAIR_CHECK(under_way().empty(), "what is under way is ended by the policy that began it");
+  HAPAIR_CHECK(next.pools.size() == pools_.size() && next.shared_config_hash == config_.shared_config_hash,
+               "what a pool is changes by a restart only");
+  config_.policy = next.policy;
+  config_.pools = next.pools;
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    pools_[i].take_times(now);
+    if (!anew || pools_[i].disk_refused()) continue;
+    pools_[i].allow_takeover();
+    moves_.allow_giveback(i);
+  }
 }
 
 }  // namespace hapair::agent
