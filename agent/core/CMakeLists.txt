@@ -9,7 +9,7 @@ hapair_library(hapair_agent_core OPTIMISED
           lease/quorum_source.cc messages/cluster_messages.cc messages/command_messages.cc messages/fence_messages.cc
           messages/inhibition_messages.cc messages/lease_messages.cc messages/message.cc messages/move_messages.cc
           messages/node_messages.cc messages/outbox.cc messages/partner_messages.cc messages/pool_messages.cc
-          model/model.cc model/partner_view.cc model/transitions.cc node/inhibition_set.cc
+          messages/proof_text.cc model/model.cc model/partner_view.cc model/transitions.cc node/inhibition_set.cc
           ownership/ownership_store.cc ownership/permit.cc partner/disk_contact.cc partner/partner_blocks.cc
           partner/partner_ownership.cc partner/partner_status.cc partner/partner_tracker.cc partner/publisher.cc
           partner/running_evidence.cc partner/silence.cc placement/cluster_notifier.cc

@@ -8,6 +8,11 @@
 
 namespace hapair::agent::msg {
 
+std::string resource_failure(std::string_view resource, ResourceAction action, const ActionResult& result) {
+  return fmt::format("{}: {} {} after {:.0f} ms{}{}", resource, text_of(action), text_of(result.outcome),
+                     ms_of(result.took), result.reason.empty() ? "" : ": ", result.reason);
+}
+
 std::string PoolWaits::render(const Names& names) const {
   switch (cause) {
     case Waiting::probe:

@@ -14,6 +14,8 @@ namespace hapair::agent::msg {
 
 enum class Waiting : std::uint8_t { probe, record_repair, configuration_repair, maintenance, lease };
 
+std::string resource_failure(std::string_view resource, ResourceAction action, const ActionResult& result);
+
 struct PoolWaits {
   Waiting cause{};
   [[nodiscard]] std::string render(const Names& names) const;

@@ -1,10 +1,9 @@
 #include "agent/core/ownership/permit.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 
 #include "agent/core/arbiter/lease.h"
+#include "agent/core/messages/proof_text.h"
 
 namespace hapair::agent {
 namespace {
@@ -12,10 +11,6 @@ namespace {
 // Above everything that anyone has seen for the pool.
 Epoch next_epoch(const PoolDurable& mine, const PartnerPool& partner, Epoch known) {
   return std::max({mine.epoch, mine.claim, partner.epoch, partner.claim, known}).next();
-}
-
-std::string told_over(std::string_view channel) {
-  return channel.empty() ? std::string() : fmt::format(", as reported through {}", channel);
 }
 
 }  // namespace
@@ -46,8 +41,7 @@ std::optional<TakeoverPermit> TakeoverPermit::from_release(const PoolDurable& mi
   const bool current = mine.owner.empty() || partner.epoch >= mine.epoch;
   if (!offered || !current) return std::nullopt;
   return TakeoverPermit(PermitKind::released, mine.pool, next_epoch(mine, partner, known),
-                        fmt::format("the partner stopped and released the pool at epoch {}{}", partner.epoch.value(),
-                                    told_over(channel)));
+                        msg::release_proof(partner.epoch, channel));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_disclaimer(const PoolDurable& mine, const PartnerPool& partner,
@@ -57,32 +51,14 @@ std::optional<TakeoverPermit> TakeoverPermit::from_disclaimer(const PoolDurable&
   const bool answered = view.saw_life == own_life && asked_serial != 0 && view.saw_serial >= asked_serial;
   // One that still counts on an earlier lease of this node's could let it run out, and be right.
   if (!answered || !holds_nothing(partner) || partner.armed) return std::nullopt;
-  return TakeoverPermit(PermitKind::released, mine.pool, next_epoch(mine, partner, known),
-                        "the partner confirmed that it neither holds nor claims the pool" + told_over(channel));
+  return TakeoverPermit(PermitKind::released, mine.pool, next_epoch(mine, partner, known), msg::consent_proof(channel));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_fence(const PoolDurable& durable, const FenceReport& report,
                                                          Epoch known) {
   if (report.result != FenceResult::confirmed || durable.claim.value() == 0) return std::nullopt;
   const Epoch epoch = known < durable.claim ? durable.claim : known.next();
-  if (report.by_operator) {
-    return TakeoverPermit(
-        PermitKind::fenced, durable.pool, epoch,
-        fmt::format("{} confirmed manually that the partner is down, and the partner is silent", report.device));
-  }
-  if (report.by_partner) {
-    return TakeoverPermit(
-        PermitKind::fenced, durable.pool, epoch,
-        fmt::format("the partner obeyed the poison order from {} and stopped all pools after {:.0f} ms", report.device,
-                    ms_of(report.took)));
-  }
-  if (report.by_query) {
-    return TakeoverPermit(PermitKind::fenced, durable.pool, epoch,
-                          fmt::format("fence device {} reports that the partner's power is off", report.device));
-  }
-  return TakeoverPermit(PermitKind::fenced, durable.pool, epoch,
-                        fmt::format("fence device {} confirmed that the partner is down, after {:.0f} ms",
-                                    report.device, ms_of(report.took)));
+  return TakeoverPermit(PermitKind::fenced, durable.pool, epoch, msg::fence_proof(report));
 }
 
 bool rebooted_since(const PoolDurable& durable, const NodeName& partner, const heartbeat::Sighting& seen) {
@@ -95,11 +71,8 @@ std::optional<TakeoverPermit> TakeoverPermit::from_reboot(const PoolDurable& dur
                                                           const heartbeat::Sighting& seen, Instant claimed_at) {
   const bool claimed = durable.claim.value() != 0 && seen.when > claimed_at;
   if (!claimed || !rebooted_since(durable, partner, seen)) return std::nullopt;
-  return TakeoverPermit(
-      PermitKind::rebooted, durable.pool, durable.claim,
-      fmt::format(
-          "the partner held the pool under boot ID {} and reported boot ID {} in phase {} after the claim was written",
-          durable.partner_boot.text(), seen.boot_id.text(), text_of(seen.phase)));
+  return TakeoverPermit(PermitKind::rebooted, durable.pool, durable.claim,
+                        msg::reboot_proof(durable.partner_boot, seen));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_expiry(const PoolDurable& durable, const NodeName& partner,
@@ -109,11 +82,8 @@ std::optional<TakeoverPermit> TakeoverPermit::from_expiry(const PoolDurable& dur
   const bool armed = durable.owner == partner && durable.armed.value() != 0 && durable.armed == durable.epoch;
   const Duration wait = expiry_wait(durable.lease_over);
   if (!claimed || !armed || of_quorum(durable.mailbox) || now - decided_at < wait) return std::nullopt;
-  return TakeoverPermit(
-      PermitKind::expired, durable.pool, decided.value.epoch,
-      fmt::format("the claim was committed to the mailbox disks {:.0f} ms ago, and the partner's lease expired within "
-                  "{:.0f} ms of that, so it has stopped the pool or was reset by its watchdog",
-                  ms_of(now - decided_at), ms_of(wait)));
+  return TakeoverPermit(PermitKind::expired, durable.pool, decided.value.epoch,
+                        msg::expiry_proof(now - decided_at, wait));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_quorum(const PoolDurable& durable, const NodeName& partner,
@@ -123,20 +93,12 @@ std::optional<TakeoverPermit> TakeoverPermit::from_quorum(const PoolDurable& dur
   if (durable.claim.value() == 0 || !armed || !of_quorum(durable.mailbox) || vigil.newest - vigil.since < wait) {
     return std::nullopt;
   }
-  return TakeoverPermit(
-      PermitKind::expired, durable.pool, durable.claim,
-      fmt::format("this node has had quorum without the partner for {:.0f} ms (Corosync ring {}), and the partner's "
-                  "lease expired within {:.0f} ms of that, so it has stopped the pool or was reset by its watchdog",
-                  ms_of(vigil.newest - vigil.since), vigil.ring, ms_of(wait)));
+  return TakeoverPermit(PermitKind::expired, durable.pool, durable.claim, msg::quorum_proof(vigil, wait));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_order(const PoolDurable& durable, std::string_view not_heard) {
   if (durable.claim.value() == 0) return std::nullopt;
-  return TakeoverPermit(
-      PermitKind::ordered, durable.pool, durable.claim,
-      fmt::format(
-          "the cluster promoted the pool here, so it has stopped the pool on the partner (now {}) or fenced that node",
-          not_heard));
+  return TakeoverPermit(PermitKind::ordered, durable.pool, durable.claim, msg::order_proof(not_heard));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_possession(const DurableState& durable, const PoolName& pool,
@@ -144,9 +106,7 @@ std::optional<TakeoverPermit> TakeoverPermit::from_possession(const DurableState
   if (!boot_id.known() || durable.boot_id != boot_id) return std::nullopt;
   const auto it = std::ranges::find(durable.pools, pool, &PoolDurable::pool);
   if (it == durable.pools.end() || it->owner != self || !it->held || it->released) return std::nullopt;
-  return TakeoverPermit(
-      PermitKind::held, pool, it->epoch,
-      fmt::format("this node has held the pool at epoch {} without a reboot or a release", it->epoch.value()));
+  return TakeoverPermit(PermitKind::held, pool, it->epoch, msg::possession_proof(it->epoch));
 }
 
 }  // namespace hapair::agent

@@ -1,10 +1,9 @@
 #include "agent/core/pool/pool_sequence.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 #include <utility>
 
+#include "agent/core/messages/pool_messages.h"
 #include "ccm/base/check.h"
 
 namespace hapair::agent {
@@ -206,8 +205,7 @@ void PoolSequence::mark_dependents_for_stop(std::size_t resource) {
 
 void PoolSequence::fail(Output& out, std::size_t resource, ResourceAction action, const ActionResult& result,
                         SequenceOutcome outcome) {
-  failure_ = fmt::format("{}: {} {} after {:.0f} ms{}{}", plan_[resource].name, text_of(action),
-                         text_of(result.outcome), ms_of(result.took), result.reason.empty() ? "" : ": ", result.reason);
+  failure_ = msg::resource_failure(plan_[resource].name, action, result);
   failed_ = true;
   out.notes.push_back({ResourceNote::Kind::failed, resource, action, result});
   if (!out.outcome) out.outcome = outcome;

@@ -1,0 +1,69 @@
+#include "agent/core/messages/proof_text.h"
+
+#include <fmt/core.h>
+
+#include "ccm/wire/names.h"
+
+namespace hapair::agent::msg {
+namespace {
+
+std::string told_over(std::string_view channel) {
+  return channel.empty() ? std::string() : fmt::format(", as reported through {}", channel);
+}
+
+}  // namespace
+
+std::string release_proof(Epoch epoch, std::string_view channel) {
+  return fmt::format("the partner stopped and released the pool at epoch {}{}", epoch.value(), told_over(channel));
+}
+
+std::string consent_proof(std::string_view channel) {
+  return "the partner confirmed that it neither holds nor claims the pool" + told_over(channel);
+}
+
+std::string fence_proof(const FenceReport& report) {
+  if (report.by_operator) {
+    return fmt::format("{} confirmed manually that the partner is down, and the partner is silent", report.device);
+  }
+  if (report.by_partner) {
+    return fmt::format("the partner obeyed the poison order from {} and stopped all pools after {:.0f} ms",
+                       report.device, ms_of(report.took));
+  }
+  if (report.by_query) {
+    return fmt::format("fence device {} reports that the partner's power is off", report.device);
+  }
+  return fmt::format("fence device {} confirmed that the partner is down, after {:.0f} ms", report.device,
+                     ms_of(report.took));
+}
+
+std::string reboot_proof(const BootId& before, const heartbeat::Sighting& seen) {
+  return fmt::format(
+      "the partner held the pool under boot ID {} and reported boot ID {} in phase {} after the claim was written",
+      before.text(), seen.boot_id.text(), text_of(seen.phase));
+}
+
+std::string expiry_proof(Duration waited, Duration wait) {
+  return fmt::format(
+      "the claim was committed to the mailbox disks {:.0f} ms ago, and the partner's lease expired within "
+      "{:.0f} ms of that, so it has stopped the pool or was reset by its watchdog",
+      ms_of(waited), ms_of(wait));
+}
+
+std::string quorum_proof(const QuorumVigil& vigil, Duration wait) {
+  return fmt::format(
+      "this node has had quorum without the partner for {:.0f} ms (Corosync ring {}), and the partner's "
+      "lease expired within {:.0f} ms of that, so it has stopped the pool or was reset by its watchdog",
+      ms_of(vigil.newest - vigil.since), vigil.ring, ms_of(wait));
+}
+
+std::string order_proof(std::string_view verdict) {
+  return fmt::format(
+      "the cluster promoted the pool here, so it has stopped the pool on the partner (now {}) or fenced that node",
+      verdict);
+}
+
+std::string possession_proof(Epoch epoch) {
+  return fmt::format("this node has held the pool at epoch {} without a reboot or a release", epoch.value());
+}
+
+}  // namespace hapair::agent::msg
