@@ -102,7 +102,7 @@ struct HeartbeatConfig {
 enum class ArbiterKind : std::uint8_t {
   none,     // only confirmed fencing, a release or a reboot permits
   mailbox,  // and the end of a lease that the mailbox disks give (agent/core/arbiter/lease.h)
-  // Pacemaker says which node serves a pool, through ocf:hapair:storage-pair (agent/core/engine_cluster.cc)
+  // Pacemaker says which node serves a pool, through ocf:hapair:storage-pair (agent/core/placement)
   pacemaker,
   corosync,  // as mailbox, of a lease that Corosync's quorum gives (agent/core/arbiter/quorum_lease.h)
 };

@@ -243,7 +243,7 @@ heartbeat::Observation World::look(NodeIndex index) {
   return seen;
 }
 
-// The agent's side of its ring, as agent/shell has it: each observation is judged; a block that changed is handed on.
+// The agent's side of its ring, as agent/daemon has it: each observation is judged; a block that changed is handed on.
 void World::drain(NodeIndex index) {
   Node& node = nodes_[index];
   while (node.agent && !node.agent->inbox.empty()) {

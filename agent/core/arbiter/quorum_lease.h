@@ -1,6 +1,6 @@
 // Leases on Corosync's quorum (arbiter corosync), in place of the mailbox disks: what a look at Corosync is, and how
 // its looks prove that the partner's lease is over. The owner's and the claimant's other rules are those of
-// agent/core/arbiter/lease.h; engine_quorum.cc keeps what is different.
+// agent/core/arbiter/lease.h; QuorumSource keeps what is different.
 //
 // What is relied on, of Corosync 3 with votequorum (votequorum(5), cpg_overview(3), corosync-qdevice(8)):
 //   1 A ring has a number that is never used again. Its token is passed from member to member, and a member that has

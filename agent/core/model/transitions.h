@@ -44,7 +44,7 @@ enum class PoolEvent : std::uint8_t {
   partner_down,      // the verdict has stood as long as the configuration asks, and allows a takeover
   partner_rebooted,  // it is seen in a later life of its kernel than the one in which it held the pool
   reboot_proved,     // and still, by a page that was read after the claim was durable
-  poisoned,          // the partner has told this node to stop every pool (engine_poison.cc)
+  poisoned,          // the partner has told this node to stop every pool (PoisonHandler)
   partner_back,      // the verdict no longer carries the claim: the partner is back, or nobody can tell
   durable,           // what this pool waited for is on disk
   not_durable,       // and cannot be written
@@ -63,7 +63,7 @@ enum class PoolEvent : std::uint8_t {
   operator_takeover,
   operator_force,
   operator_giveback,
-  cluster_order,    // of arbiter pacemaker: the cluster promoted it here (engine_cluster.cc)
+  cluster_order,    // of arbiter pacemaker: the cluster promoted it here (PacemakerPlacement)
   cluster_vouches,  // and its word is the proof that the partner, which is not heard, has stopped it
   cluster_demote,   // it runs here, or is asked for, and the cluster does not, or no longer, want it here
   shutdown,
@@ -74,7 +74,7 @@ std::string_view text_of(PoolEvent event);
 // A partner that is down is taken over from here without anybody asking for it.
 inline bool takes_by_itself(PoolState state) { return state == PoolState::elsewhere || state == PoolState::released; }
 
-// What must hold besides. Evaluated by the engine; the first row whose guard holds is taken.
+// What must hold besides. Evaluated by PoolMachine; the first row whose guard holds is taken.
 enum class Guard : std::uint8_t {
   always,
   held_here,           // the record: this node's, not released, written in this life of the kernel

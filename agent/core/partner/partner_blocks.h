@@ -23,7 +23,7 @@
 //    of another life and its read posted before the notice came. The rails win in everything else: where their pages
 //    are read no notice counts.
 //  - Only notices of the life of the partner's kernel that a page has shown count. What a reboot proves, and what this
-//    node must know of a partner that asks after one (Engine::may_answer), rests on pages alone.
+//    node must know of a partner that asks after one (Publisher), rests on pages alone.
 //  - Poison: nothing counts that may have been current only before this node's CCM took the partner's order, a notice
 //    by `from` as a page is.
 // Besides, the engine refuses a lower serial of the same life of the agent, whatever the way.
