@@ -115,7 +115,7 @@ void LeaseManager::review_offer(Instant now, PoolIndex pool) {
   }
   // After a pause of this node the lease is old, but its renewal has had no chance yet.
   const bool renewing =
-      basis_.guarded_since() && now < std::min(partner_.silence().recovered_at(), leases_[pool].until);
+      basis_.guarded_since() && now < std::min(partner_.silence().caught_up_at(), leases_[pool].until);
   if (!fresh(now, pool) && !renewing) give_up(now, pool, problem(now, pool));
 }
 
@@ -267,13 +267,15 @@ void LeaseManager::log_left_under_lease(Instant now) {
 
 void LeaseManager::add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds) const {
   const Lease& lease = leases_[pool];
+  const auto judged_at = [this](Instant overdue) { return std::max(overdue, partner_.silence().caught_up_at()); };
   source_.add_wakeups(wakeup, pool, claim_holds);
   if (source_.tracks(pool)) {
-    if (pools_[pool].may_run() && !source_.loss_logged(pool))
-      wakeup.if_ahead(source_.checked_at(pool) + basis_.duration() / 2);
+    if (pools_[pool].may_run() && !source_.loss_logged(pool)) {
+      wakeup.if_ahead(judged_at(source_.checked_at(pool) + basis_.duration() / 2));
+    }
     if (!lease.offered) wakeup.if_ahead(lease.offer_from);
   }
-  if (lease.offered) wakeup.if_ahead(lease.until - basis_.duration() / 2);
+  if (lease.offered) wakeup.if_ahead(judged_at(lease.until - basis_.duration() / 2));
   wakeup.if_ahead(absence_at(pool));
   wakeup.if_ahead(end_of(pool));
   if (delays_exit(lifecycle_.last_step())) wakeup.at(lifecycle_.shutdown_at() + kCancelTimeout);

@@ -124,7 +124,7 @@ void MailboxSource::update(Instant now, PoolIndex pool) {
     slot.checked_at = Instant();
     slot.shows = ClaimSight::none;
   }
-  if (slot.own && now - slot.checked_at >= basis_.duration() / 2 && now >= partner_.silence().recovered_at()) {
+  if (slot.own && now - slot.checked_at >= basis_.duration() / 2 && now >= partner_.silence().caught_up_at()) {
     log_loss(now, pool, std::nullopt);
   }
 }

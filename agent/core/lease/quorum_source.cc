@@ -80,7 +80,7 @@ void QuorumSource::update(Instant now, PoolIndex pool) {
     entry.checked_at = now;
     entry.loss_logged = false;
   }
-  if (now - entry.checked_at >= basis_.duration() / 2 && now >= partner_.silence().recovered_at()) log_loss(now, pool);
+  if (now - entry.checked_at >= basis_.duration() / 2 && now >= partner_.silence().caught_up_at()) log_loss(now, pool);
 }
 
 bool QuorumSource::poll_node(Instant now) {

@@ -8,6 +8,7 @@ namespace {
 
 constexpr Duration kStall = std::chrono::milliseconds(200);
 constexpr Duration kRecovery = std::chrono::milliseconds(300);
+constexpr Duration kQueueDrain = std::chrono::milliseconds(10);
 
 }  // namespace
 
@@ -36,6 +37,7 @@ void Silence::on_verdict(const heartbeat::Assessment& assessment, const BootId& 
 void Silence::on_step(Instant now, std::optional<Instant> due) {
   // A stall during a recovery does not extend it, so an overloaded node still acts.
   if (due && now - *due > kStall && *due > recovered_at_) recovered_at_ = now + kRecovery;
+  if (due && now > *due && *due > queue_drained_at_) queue_drained_at_ = now + kQueueDrain;
 }
 
 bool Silence::restart(Instant now, Duration cycle) {

@@ -1,6 +1,7 @@
 // Measures how long the partner has been silent, and notices when this node was stalled itself.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 
 #include "ccm/base/ids.h"
@@ -31,6 +32,9 @@ class Silence {
   [[nodiscard]] bool own_link_was_down() const { return own_link_was_down_; }
   // After a local stall, heartbeats and lease renewals have until then to arrive.
   [[nodiscard]] Instant recovered_at() const { return recovered_at_; }
+  // As recovered_at(), but also after a late wakeup that is too short to count as a stall. Answers may be queued
+  // behind it, so an overdue lease renewal is judged only then.
+  [[nodiscard]] Instant caught_up_at() const { return std::max(recovered_at_, queue_drained_at_); }
   // The longest silence that the partner came back from without a reboot.
   [[nodiscard]] Duration longest() const { return longest_; }
 
@@ -45,6 +49,7 @@ class Silence {
   Duration ended_{};  // counts once the partner shows the same boot ID
   Duration longest_{};
   Instant recovered_at_;
+  Instant queue_drained_at_;
 };
 
 }  // namespace hapair::agent

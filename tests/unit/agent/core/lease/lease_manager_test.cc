@@ -46,6 +46,30 @@ TEST_F(MailboxLeases, ThePoolStopsAtTheEndUnlessThePartnerCancelsTheLease) {
   EXPECT_FALSE(leases_.take_loss(now_ + seconds(2), 0));
 }
 
+TEST_F(MailboxLeases, AReadThatWasQueuedDuringAShortPauseKeepsTheLease) {
+  get_lease();
+  const Instant due = now_ + seconds(2);
+  advance(milliseconds(2050));
+  partner_.silence().on_step(now_, due);
+  leases_.update(now_, 0);
+  read(ClaimSight::none);
+  EXPECT_TRUE(leases_.offered(0));
+  EXPECT_THAT(kinds(), IsEmpty());
+}
+
+TEST_F(MailboxLeases, LateWakeupsPutOffGivingUpOnlyOnce) {
+  get_lease();
+  for (const bool offered : {true, false}) {
+    Wakeup wakeup(now_);
+    source_.check_soon(now_, 0);
+    leases_.add_wakeups(wakeup, 0, false);
+    advance(wakeup.earliest().value() - now_ + milliseconds(1));
+    partner_.silence().on_step(now_, wakeup.earliest());
+    leases_.update(now_, 0);
+    EXPECT_EQ(leases_.offered(0), offered);
+  }
+}
+
 TEST_F(MailboxLeases, ACommittedClaimEndsTheLeaseAtOnce) {
   get_lease();
   read(ClaimSight::decided);
