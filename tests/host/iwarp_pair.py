@@ -13,15 +13,15 @@ import unittest
 
 import command_line
 
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), ".."))
+from harness.config import dummy_pool, local_config, shm_rail, write_config  # noqa: E402
+from harness.network import NewNamespace, dying_with_us  # noqa: E402
+
 PATIENCE_S = 30
 HERE = os.path.dirname(os.path.abspath(__file__))
 NODES = ("alpha", "beta")
 RAILS = ("one", "two")
 AGENTS_RUN = "/run/resource-agents"
-
-
-def dying_with_us(*command):
-    return ["setpriv", "--pdeathsig", "KILL", *command]
 
 
 SKIPPED = 77  # what ctest is told by SKIP_RETURN_CODE
@@ -58,10 +58,7 @@ class Rail:
         ports = []
         for i, node in enumerate(NODES):
             port = f"{name}-{node[0]}"
-            pair.ip("hub", "link", "add", port, "type", "veth", "peer", "name", name, "netns", str(pair.holders[node].pid))
-            pair.ip("hub", "link", "set", port, "up", "promisc", "on")
-            pair.ip(node, "addr", "add", f"10.88.{number}.{i + 1}/24", "dev", name)
-            pair.ip(node, "link", "set", name, "up")
+            pair.holders["hub"].connect(port, pair.holders[node], name, f"10.88.{number}.{i + 1}/24", "promisc", "on")
             ports.append(port)
         self.wire = subprocess.Popen(
             dying_with_us(*pair.within("hub"), "/usr/bin/python3", "-B", os.path.join(HERE, "wire.py"), *ports),
@@ -87,15 +84,8 @@ class Pair:
         self.build = os.path.abspath(build)
         self.near = near
         self.folder = tempfile.mkdtemp(prefix="hapair-iwarp-", dir=memory_folder())
-        self.holders = {}
+        self.holders = {place: NewNamespace(mounts=True) for place in (*NODES, "hub")}
         self.running = {}
-        for place in (*NODES, "hub"):
-            self.holders[place] = subprocess.Popen(
-                dying_with_us("unshare", "--net", "--mount", "--propagation", "private", "sleep", "infinity"))
-        own = os.readlink("/proc/self/ns/net")
-        for place, holder in self.holders.items():
-            self.wait_until(lambda h=holder: os.readlink(f"/proc/{h.pid}/ns/net") != own, f"the namespace of {place}")
-            self.ip(place, "link", "set", "lo", "up")
         # Where resource agents keep what they run: each node's is its own.
         os.makedirs(AGENTS_RUN, exist_ok=True)
         for node in NODES:
@@ -103,13 +93,10 @@ class Pair:
         cables = [Rail(number, name, self) for number, name in enumerate((*rails, *networks))]
         self.rails = {cable.name: cable for cable in cables[:len(rails)]}
         self.networks = {cable.name: cable for cable in cables[len(rails):]}
-        key = os.path.join(self.folder, "key")
-        with open(os.open(key, os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
-            file.write(os.urandom(32))
         for node in NODES:
-            self.configure(node, key)
+            self.configure(node)
 
-    def configure(self, node, key):
+    def configure(self, node):
         own, other = (1, 2) if node == "alpha" else (2, 1)
         with open("/proc/sys/kernel/random/uuid", encoding="ascii") as drawn, \
                 open(self.path(f"{node}.boot-id"), "w", encoding="ascii") as file:
@@ -119,24 +106,16 @@ class Pair:
         ccm = {"operation_deadline_ms": self.patience_ms} if self.patience_ms else {}
         # Wide: what a busy machine does to a process is not what is tested.
         heartbeat = {"floor_ms": 100, "agent_floor_ms": 200, "ceiling_ms": 2 * (self.patience_ms or 500)}
-        with open(self.path(f"{node}.json"), "w", encoding="utf-8") as file:
-            json.dump({
-                "pair": "iwarp", "node": node, "partner": "beta" if node == "alpha" else "alpha", "key_file": key,
-                "run_dir": self.path(f"run-{node}"), "state_dir": self.path(f"state-{node}"),
-                "boot_id_file": self.path(f"{node}.boot-id"),
-                "ccm": {"rails": [{"name": rail.name, "fabric": "iwarp", "address": f"10.88.{rail.number}.{own}",
-                                   "partner_address": f"10.88.{rail.number}.{other}", **patient}
-                                  for rail in self.rails.values()] +
-                        [{"name": "near", "fabric": "shm", "dir": self.path("shm")}] * self.near,
-                        "networks": [{"name": network.name, "address": f"10.88.{network.number}.{own}",
-                                      "partner_address": f"10.88.{network.number}.{other}"} for network in self.networks.values()],
-                        "mailbox_disks": [{"name": name, "device": self.disk(name)} for name in self.disks],
-                        **ccm},
-                "takeover": {"automatic": False}, "heartbeat": heartbeat,
-                "pools": [{"name": "pool-a", "home": "alpha",
-                           "resources": [{"name": "dummy", "type": "ocf:heartbeat:Dummy"}]}],
-                **self.more,
-            }, file)
+
+        def addresses(cable):
+            return {"address": f"10.88.{cable.number}.{own}", "partner_address": f"10.88.{cable.number}.{other}"}
+        ccm |= {"rails": [{"name": rail.name, "fabric": "iwarp", **addresses(rail), **patient} for rail in self.rails.values()] +
+                [shm_rail("near", self.path("shm"))] * self.near,
+                "networks": [{"name": network.name, **addresses(network)} for network in self.networks.values()],
+                "mailbox_disks": [{"name": name, "device": self.disk(name)} for name in self.disks]}
+        write_config(self.path(f"{node}.json"), local_config(
+            "iwarp", node, self.folder, state_dir=self.path(f"state-{node}"), boot_id_file=self.path(f"{node}.boot-id"), ccm=ccm,
+            takeover={"automatic": False}, heartbeat=heartbeat, pools=[dummy_pool("pool-a", "alpha")]) | self.more)
 
     def disk(self, name):
         return self.path(f"{name}.disk")
@@ -145,10 +124,10 @@ class Pair:
         return os.path.join(self.folder, name)
 
     def within(self, place):
-        return ["nsenter", "--target", str(self.holders[place].pid), "--net", "--mount"]
+        return self.holders[place].within
 
     def ip(self, place, *words):
-        subprocess.run([*self.within(place), "ip", *words], check=True)
+        self.holders[place].ip(*words)
 
     @staticmethod
     def wait_until(condition, what, patience_s=PATIENCE_S):
@@ -233,10 +212,12 @@ class Pair:
 
     def end(self):
         cables = [*self.rails.values(), *self.networks.values()]
-        processes = [*self.running.values(), *(cable.wire for cable in cables), *self.holders.values()]
+        processes = [*self.running.values(), *(cable.wire for cable in cables)]
         for process in processes:
             process.kill()
             process.wait()
+        for holder in self.holders.values():
+            holder.end()
         for cable in cables:
             cable.wire.stdin.close()
             cable.wire.stdout.close()

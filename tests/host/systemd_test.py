@@ -13,6 +13,9 @@ import unittest
 import command_line
 import private_systemd
 
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), ".."))
+from harness.config import node_config, shm_rail  # noqa: E402
+
 SKIPPED = 77  # what ctest is told by SKIP_RETURN_CODE
 PATIENCE_S = 30
 BUILD_FOLDER = ""
@@ -73,14 +76,12 @@ class UnderSystemd(unittest.TestCase):
         return path
 
     def configure(self, *resources):
-        self.write("hapair.json", json.dumps({
-            "pair": "test", "node": "alpha", "partner": "beta",
-            "key_file": f"{self.folder}/key", "state_dir": f"{self.folder}/state",
-            "ccm": {"rails": [{"name": "shm", "fabric": "shm", "dir": f"{self.folder}/shm"}]},
-            "fencing": {"devices": [{"name": "power", "agent": f"{self.folder}/fence_test", "timeout_ms": 20000}]},
-            "pools": [{"name": "pool-a", "home": "alpha", "resources": [
-                {"name": "thing", "monitor_interval_ms": 200, **resource} for resource in resources]}],
-        }), 0o644)
+        self.write("hapair.json", json.dumps(node_config(
+            "test", "alpha", f"{self.folder}/key", state_dir=f"{self.folder}/state",
+            ccm={"rails": [shm_rail("shm", f"{self.folder}/shm")]},
+            fencing={"devices": [{"name": "power", "agent": f"{self.folder}/fence_test", "timeout_ms": 20000}]},
+            pools=[{"name": "pool-a", "home": "alpha", "resources": [
+                {"name": "thing", "monitor_interval_ms": 200, **resource} for resource in resources]}])), 0o644)
 
     def install(self, service):
         """The shipped unit; only where the program and its configuration are is this test's own."""

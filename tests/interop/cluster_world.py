@@ -8,6 +8,7 @@ import os
 import shutil
 import signal
 import subprocess
+import sys
 import threading
 import time
 import xml.etree.ElementTree
@@ -16,6 +17,9 @@ from demonstration import Demonstration
 from world.layout import ADDRESSES, NODES, POOLS, WorldError, now_ns
 from world.shape import Shape
 from world.world import World
+
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), ".."))
+from harness.corosync import PAIR, SLOW_LINK_TIMERS, write_corosync_conf  # noqa: E402
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
@@ -34,27 +38,6 @@ mount -t overlay fences -o lowerdir=/run/more/sbin:/usr/sbin /usr/sbin
 corosync
 export PCMK_logfacility=none PCMK_logfile=/var/log/pacemaker/pacemaker.log
 setsid -f pacemakerd </dev/null >/dev/null 2>&1
-"""
-COROSYNC = """totem {{
-  version: 2
-  cluster_name: hapair
-  transport: knet
-  crypto_cipher: aes256
-  crypto_hash: sha256
-{token}}}
-nodelist {{
-{nodes}}}
-quorum {{
-  provider: corosync_votequorum
-  two_node: 1
-}}
-logging {{
-  to_stderr: no
-  to_syslog: no
-  to_logfile: yes
-  logfile: /var/log/corosync/corosync.log
-  timestamp: hires
-}}
 """
 # Without a first one with a short dc-deadtime an election waits twenty seconds for nodes that may come.
 FIRST_CIB = """<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">
@@ -90,12 +73,6 @@ def configure(_node, configuration):
 
 # A token as short as this one and shorter has Corosync drop its link every few seconds by itself, unless that has timers of its own.
 SHORT_TOKEN_MS = 300
-LINK_OF_A_SHORT_TOKEN = """  interface {
-    linknumber: 0
-    knet_ping_interval: 250
-    knet_ping_timeout: 1000
-  }
-"""
 
 
 class ClusterWorld(Demonstration):
@@ -147,13 +124,9 @@ class ClusterWorld(Demonstration):
             return self.world.layout.node(node, *parts)
         for folder in ("etc/corosync", "etc/pacemaker", "var/lib/corosync", "var/log/corosync", "var/log/pacemaker"):
             os.makedirs(place(folder), exist_ok=True)
-        members = "".join(f"  node {{\n    ring0_addr: {ADDRESSES[each]}\n    name: {each}\n    nodeid: {number + 1}\n  }}\n"
-                          for number, each in enumerate(NODES))
-        with open(place("etc/corosync/corosync.conf"), "w", encoding="utf-8") as file:
-            token = f"  token: {self.token_ms}\n" if self.token_ms else ""
-            if token and self.token_ms <= SHORT_TOKEN_MS:
-                token += LINK_OF_A_SHORT_TOKEN
-            file.write(COROSYNC.format(token=token, nodes=members))
+        short = self.token_ms and self.token_ms <= SHORT_TOKEN_MS
+        write_corosync_conf(place("etc/corosync/corosync.conf"), "hapair", PAIR, quorum={"two_node": 1}, totem={
+            "crypto_cipher": "aes256", "crypto_hash": "sha256", "token": self.token_ms or None, "interface": SLOW_LINK_TIMERS if short else None})
         with open(place("etc/hosts"), "w", encoding="utf-8") as file:
             file.write("127.0.0.1 localhost\n" + "".join(f"{ADDRESSES[each]} {each}\n" for each in NODES))
         secrets = self.world.layout.node("secrets")

@@ -12,6 +12,11 @@ import sys
 import tempfile
 import time
 
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), ".."))
+from harness.config import dummy_pool, node_config, shm_rail, write_config, write_key  # noqa: E402
+from harness.corosync import write_corosync_conf  # noqa: E402
+from harness.network import Namespace, NewNamespace, dying_with_us  # noqa: E402
+
 HERE = os.path.dirname(os.path.abspath(__file__))
 PAIRS = 4
 NODES = [(f"pair-{pair}", f"{side}{pair}") for pair in range(1, PAIRS + 1) for side in ("a", "b")]
@@ -30,37 +35,10 @@ ip link set lo up
 : > "$FOLDER/$NODE.up"
 exec sleep infinity
 """.format(scratch=SCRATCH, memory=MEMORY)
-COROSYNC = """totem {{
-  version: 2
-  cluster_name: fleet
-  transport: knet
-  crypto_cipher: none
-  crypto_hash: none
-  token: 5000
-}}
-nodelist {{
-{nodes}}}
-quorum {{
-  provider: corosync_votequorum
-}}
-system {{
-  move_to_root_cgroup: no
-  state_dir: {state}
-}}
-logging {{
-  to_stderr: yes
-  to_syslog: no
-  timestamp: hires
-}}
-"""
 
 
 class Missing(Exception):
     """A feature of the kernel that this machine lacks."""
-
-
-def dying_with_us(*command):
-    return ["setpriv", "--pdeathsig", "KILL", *command]
 
 
 def sweep():
@@ -92,24 +70,16 @@ class Node:
         for folder in ("state", "corosync"):
             os.makedirs(self.path(folder))
         home = f"a{self.name[1:]}"
-        with open(self.config, "w", encoding="utf-8") as file:
-            json.dump({
-                "pair": self.pair, "node": self.name, "partner": self.partner, "key_file": os.path.join(self.world.folder, "key"),
-                "run_dir": "/run/hapair", "state_dir": self.path("state"), "boot_id_file": self.path("boot-id"),
-                # Wide: what a busy machine does to a process is not what is tested.
-                "ccm": {"pace_ms": 50, "operation_deadline_ms": 2000,
-                        "rails": [{"name": "near", "fabric": "shm", "dir": os.path.join(self.world.folder, f"rail-{self.pair}")}]},
-                "heartbeat": {"floor_ms": 1000, "agent_floor_ms": 2000, "ceiling_ms": 8000},
-                "takeover": {"automatic": False}, "giveback": {"automatic": False},
-                "corosync": {"fleet": True},
-                "pools": [{"name": "tank", "home": home, "resources": [
-                    {"name": "dummy", "type": "ocf:heartbeat:Dummy", "start_timeout_ms": 120000, "stop_timeout_ms": 120000,
-                     "monitor_timeout_ms": 60000, "monitor_interval_ms": 60000}]}],
-            }, file, indent=2)
-        members = "".join(f"  node {{\n    ring0_addr: {self.world.address(number)}\n    name: {name}\n    nodeid: {number}\n  }}\n"
-                          for number, (_, name) in enumerate(NODES, 1))
-        with open(self.path("corosync.conf"), "w", encoding="utf-8") as file:
-            file.write(COROSYNC.format(nodes=members, state=self.path("corosync")))
+        write_config(self.config, node_config(
+            self.pair, self.name, os.path.join(self.world.folder, "key"), self.partner,
+            run_dir="/run/hapair", state_dir=self.path("state"), boot_id_file=self.path("boot-id"),
+            # Wide: what a busy machine does to a process is not what is tested.
+            ccm={"pace_ms": 50, "operation_deadline_ms": 2000, "rails": [shm_rail("near", os.path.join(self.world.folder, f"rail-{self.pair}"))]},
+            heartbeat={"floor_ms": 1000, "agent_floor_ms": 2000, "ceiling_ms": 8000},
+            takeover={"automatic": False}, giveback={"automatic": False}, corosync={"fleet": True},
+            pools=[dummy_pool("tank", home, start_timeout_ms=120000, stop_timeout_ms=120000, monitor_timeout_ms=60000, monitor_interval_ms=60000)]))
+        write_corosync_conf(self.path("corosync.conf"), "fleet", {name: self.world.address(number) for number, (_, name) in enumerate(NODES, 1)},
+                            totem={"token": 5000}, system={"move_to_root_cgroup": "no", "state_dir": self.path("corosync")}, log_file=None)
 
     # --- power ---
 
@@ -233,14 +203,9 @@ class FleetWorld:
     def build_up(self):
         sweep()
         self.folder = tempfile.mkdtemp(prefix=f"{PREFIX}{os.getpid()}-", dir=MEMORY)
-        with open(os.open(os.path.join(self.folder, "key"), os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
-            file.write(os.urandom(32))
-        self._check_kernel()
-        self.hub = subprocess.Popen(dying_with_us("unshare", "--net", "sleep", "infinity"))
-        own = os.readlink("/proc/self/ns/net")
-        self.wait("there is a place for the bridge", lambda: os.readlink(f"/proc/{self.hub.pid}/ns/net") != own)
-        self.in_hub("ip", "link", "add", "bridge", "type", "bridge")
-        self.in_hub("ip", "link", "set", "bridge", "up")
+        write_key(os.path.join(self.folder, "key"))
+        self.hub = NewNamespace()
+        self.hub.add_bridge("bridge")
         for number, (pair, name) in enumerate(NODES, 1):
             node = Node(self, number, pair, name)
             self.nodes[name] = node
@@ -257,28 +222,16 @@ class FleetWorld:
             if done.returncode != 0:
                 raise Missing(f"this kernel has no {feature}: {done.stderr.strip()}")
 
-    def in_hub(self, *command):
-        subprocess.run(["nsenter", "--target", str(self.hub.pid), "--net", *command], check=True)
-
     def plug_in(self, node):
         """A port whose other end is in a node goes with it."""
-        port = f"port-{node.name}"
-        subprocess.run(["nsenter", "--target", str(self.hub.pid), "--net", "ip", "link", "del", port], stderr=subprocess.DEVNULL,
-                       check=False)
-        self.in_hub("ip", "link", "add", port, "type", "veth", "peer", "name", "net", "netns", str(node.first_process()))
-        self.in_hub("ip", "link", "set", port, "master", "bridge", "up")
-        for words in (("addr", "add", f"{self.address(node.number)}/24", "dev", "net"), ("link", "set", "net", "up")):
-            done = node.run("ip", *words)
-            if done.returncode != 0:
-                raise RuntimeError(f"{node.name}: ip {' '.join(words)}: {done.stderr}")
+        self.hub.connect(f"port-{node.name}", Namespace(node.first_process()), "net", f"{self.address(node.number)}/24", "master", "bridge")
 
     def end(self, keep_logs):
         for node in self.nodes.values():
             if node.holder is not None:
                 node.end()
         if self.hub is not None:
-            self.hub.kill()
-            self.hub.wait()
+            self.hub.end()
         if self.folder is None:
             return
         if keep_logs:

@@ -7,56 +7,24 @@ import dataclasses
 import os
 import signal
 import subprocess
+import sys
 import threading
 import time
 
 from split_world import BOOT_ID, WATCHDOG, SplitWorld, Times
-from world.command import ENVIRONMENT, run, succeeds
-from world.layout import ADDRESSES, NODES, RAIL_ADDRESSES, WorldError, partner_of
+from world.command import ENVIRONMENT
+from world.layout import RAIL_ADDRESSES, WorldError, partner_of
 from world.shape import Shape
 
-WITNESS = "witness"            # the place of corosync-qnetd
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), ".."))
+from harness.corosync import PAIR, write_corosync_conf  # noqa: E402
+from harness.network import Namespace, NewNamespace, dying_with_us  # noqa: E402
+
 WITNESS_ADDRESS = "10.88.0.1"  # whichever link goes there
 LINKS = {"alpha": ("10.88.1.1", "10.88.1.2"), "beta": ("10.88.2.1", "10.88.2.2")}  # of the witness's end, and the node's
 QNETD_PORT = 5403
 CLUSTER = "hapair-quorum"
 LOOK_EVERY_S = 0.05
-COROSYNC = """totem {{
-  version: 2
-  cluster_name: {cluster}
-  transport: knet
-  crypto_cipher: none
-  crypto_hash: none
-  token: {token}
-}}
-nodelist {{
-{nodes}}}
-quorum {{
-  provider: corosync_votequorum
-  device {{
-    model: net
-    votes: 1
-    timeout: {device}
-    sync_timeout: {sync}
-    net {{
-      host: {witness}
-      port: {port}
-      tls: off
-      algorithm: ffsplit
-    }}
-  }}
-}}
-system {{
-  move_to_root_cgroup: no
-}}
-logging {{
-  to_stderr: no
-  to_syslog: no
-  to_logfile: yes
-  logfile: /var/log/corosync/corosync.log
-  timestamp: hires
-}}
-"""
 # corosync-qdevice ends where Corosync takes no clients yet; it is started again then.
 START = {"corosync": "mkdir -p /run/lock /run/corosync-qdevice && exec corosync", "corosync-qdevice": "exec corosync-qdevice"}
 START_AGAIN_S = 1
@@ -98,6 +66,7 @@ def shape_for(times):
 class QuorumWorld(SplitWorld):
     def __init__(self, options, build_folder, times):
         super().__init__(options, build_folder, times, "quorum", shape_for(times))
+        self.witness = None
         self.qnetd = None
         self.started = {}  # node: the PID 1 in which Corosync was started
         self.held = set()  # nodes on which nobody starts it
@@ -108,19 +77,17 @@ class QuorumWorld(SplitWorld):
     # --- up ---
 
     def build_witness(self):
-        netns = self.world.layout.netns(WITNESS)
-        if not succeeds("ip", "netns", "exec", netns, "true"):
-            run("ip", "netns", "add", netns)
-        run("ip", "-n", netns, "-batch", "-", stdin=f"link set lo up\naddr replace {WITNESS_ADDRESS}/32 dev lo\n")
+        self.witness = NewNamespace()
+        self.witness.ip("addr", "add", f"{WITNESS_ADDRESS}/32", "dev", "lo")
         self.start_qnetd()
 
     def start_qnetd(self):
         """In a mount namespace of its own, where it has a /run for itself."""
         with open(self.world.layout.node("qnetd.log"), "ab") as log:
             self.qnetd = subprocess.Popen(
-                ["setpriv", "--pdeathsig", "KILL", "nsenter", f"--net={self.world.layout.netns_path(WITNESS)}", "unshare", "--mount",
-                 "sh", "-c", "mount -t tmpfs run /run && mkdir -p /run/corosync-qnetd && exec corosync-qnetd -f -s off -4 "
-                             f"-p {QNETD_PORT} -d"], stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=ENVIRONMENT)
+                dying_with_us(*self.witness.within, "unshare", "--mount", "sh", "-c",
+                              f"mount -t tmpfs run /run && mkdir -p /run/corosync-qnetd && exec corosync-qnetd -f -s off -4 -p {QNETD_PORT} -d"),
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=ENVIRONMENT)
 
     def kill_qnetd(self):
         self.qnetd.kill()
@@ -131,23 +98,17 @@ class QuorumWorld(SplitWorld):
             return self.world.layout.node(node, *parts)
         for folder in ("etc/corosync", "var/lib/corosync", "var/log/corosync"):
             os.makedirs(place(folder), exist_ok=True)
-        members = "".join(f"  node {{\n    ring0_addr: {ADDRESSES[each]}\n    name: {each}\n    nodeid: {number}\n  }}\n"
-                          for number, each in enumerate(NODES, 1))
-        with open(place("etc/corosync/corosync.conf"), "w", encoding="utf-8") as file:
-            file.write(COROSYNC.format(cluster=CLUSTER, token=self.times.token, nodes=members, device=self.times.device,
-                                       sync=self.times.sync, witness=WITNESS_ADDRESS, port=QNETD_PORT))
+        device = {"model": "net", "votes": 1, "timeout": self.times.device, "sync_timeout": self.times.sync,
+                  "net": {"host": WITNESS_ADDRESS, "port": QNETD_PORT, "tls": "off", "algorithm": "ffsplit"}}
+        write_corosync_conf(place("etc/corosync/corosync.conf"), CLUSTER, PAIR, totem={"token": self.times.token},
+                            quorum={"device": device}, system={"move_to_root_cgroup": "no"})
 
     def _plug_into_witness(self, node, pid):
         """The link goes with the node's network namespace."""
-        netns, (near, far) = self.world.layout.netns(WITNESS), LINKS[node]
-        with contextlib.suppress(WorldError):
-            run("ip", "-n", netns, "link", "del", f"to-{node}")
-        run("ip", "-n", netns, "link", "add", f"to-{node}", "type", "veth", "peer", "name", "witness0", "netns", str(pid))
-        run("ip", "-n", netns, "-batch", "-", stdin=f"addr add {near}/30 dev to-{node}\nlink set to-{node} up\n")
-        done = self.machines[node].execute("sh", "-ec", f"ip addr add {far}/30 dev witness0; ip link set witness0 up; "
-                                                        f"ip route replace {WITNESS_ADDRESS}/32 via {near}")
-        if done.returncode != 0:
-            raise WorldError(f"{node} has no way to the witness: {done.stderr.strip()}")
+        near, far = LINKS[node]
+        self.witness.connect(f"to-{node}", Namespace(pid), "witness0", f"{far}/30")
+        self.witness.ip("addr", "add", f"{near}/30", "dev", f"to-{node}")
+        Namespace(pid).ip("route", "replace", f"{WITNESS_ADDRESS}/32", "via", near)
 
     def _start_corosyncs(self):
         """At each boot, and where they died: what systemd does on a real node."""
@@ -180,15 +141,14 @@ class QuorumWorld(SplitWorld):
             self.starter.join()
         if self.qnetd is not None:
             self.kill_qnetd()
-        kept = super().end()
-        if os.path.exists(self.world.layout.netns_path(WITNESS)):
-            run("ip", "netns", "del", self.world.layout.netns(WITNESS))
-        return kept
+        if self.witness is not None:
+            self.witness.end()
+        return super().end()
 
     # --- faults ---
 
     def set_witness(self, node, reachable):
-        run("ip", "-n", self.world.layout.netns(WITNESS), "link", "set", f"to-{node}", "up" if reachable else "down")
+        self.witness.ip("link", "set", f"to-{node}", "up" if reachable else "down")
 
     def kill_corosync(self, node, and_hold=True):
         if and_hold:

@@ -4,10 +4,14 @@ what the one who holds the switches says. One rail; no other channel."""
 import json
 import os
 import re
+import sys
 import time
 from dataclasses import dataclass
 
 from machine import NODES, MachineError
+
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), ".."))
+from harness.config import node_config  # noqa: E402
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 PATIENCE_S = 60
@@ -59,8 +63,7 @@ class Pair:
             # siw computes the CRC of what is read from it, and then sends what the memory holds by then: of a page that changes
             # all the time it is wrong now and then. The page has a checksum and a MAC of its own.
             rail["crc"] = False
-        return {
-            "pair": "verbs", "node": node, "partner": other(node), "key_file": "/root/pair.key",
+        return node_config("verbs", node, "/root/pair.key") | {
             "ccm": {"pace_ms": PACE_MS, "operation_deadline_ms": DEADLINE_MS,
                     "rails": [rail]},
             "heartbeat": {"floor_ms": FLOOR_MS, "agent_floor_ms": 2 * FLOOR_MS, "ceiling_ms": 2000},

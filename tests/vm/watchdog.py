@@ -5,10 +5,14 @@ import concurrent.futures
 import json
 import os
 import socket
+import sys
 import threading
 import time
 
 from machine import NODES, Machine, MachineError
+
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), ".."))
+from harness.config import node_config, shm_rail  # noqa: E402
 
 TIMEOUT_S = 3
 BOUND_S = 2 * TIMEOUT_S + 1  # ccm/wire/watchdog_layout.h
@@ -71,10 +75,8 @@ class Node:
         print(f"{self.machine.node}: {text}", flush=True)
 
     def configure(self):
-        other = NODES[1 - NODES.index(self.machine.node)]
-        configuration = {"pair": "watched", "node": self.machine.node, "partner": other, "key_file": "/root/pair.key",
-                         "ccm": {"pace_ms": PACE_MS, "rails": [{"name": "shm", "fabric": "shm", "dir": "/dev/shm/hapair"}],
-                                 "watchdog": {"device": "/dev/watchdog0", "timeout_ms": TIMEOUT_S * 1000}}}
+        configuration = node_config("watched", self.machine.node, "/root/pair.key", ccm={
+            "pace_ms": PACE_MS, "rails": [shm_rail("shm", "/dev/shm/hapair")], "watchdog": {"device": "/dev/watchdog0", "timeout_ms": TIMEOUT_S * 1000}})
         self.machine.put("/root/hapair.json", json.dumps(configuration).encode())
         self.machine.put("/root/pair.key", os.urandom(32))
         self.machine.must("modprobe i6300esb; mkdir -p /run /etc/hapair; ln -sf /root/hapair.json /etc/hapair/hapair.json")

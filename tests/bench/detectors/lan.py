@@ -7,8 +7,11 @@ import random
 import socket
 import struct
 import subprocess
+import sys
 import threading
-import time
+
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
+from harness.network import NewNamespace, dying_with_us  # noqa: E402
 
 WIRE = os.path.join(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))), "host", "wire.py")
 NODES = ("alpha", "beta")
@@ -17,10 +20,6 @@ PORT = "lan"
 PATIENCE_S = 10
 REAL_TIME = ["chrt", "--fifo", "60"]
 MUTE, DEAF = 1, 2  # groups of ports from which or to which the switch carries nothing
-
-
-def dying_with_us(*command):
-    return ["setpriv", "--pdeathsig", "KILL", *command]
 
 
 class Port:
@@ -100,31 +99,19 @@ class Cable:
 
 class Lan:
     def __init__(self):
-        self.holders = {place: subprocess.Popen(dying_with_us("unshare", "--net", "sleep", "infinity")) for place in (*NODES, "switch")}
+        self.holders = {place: NewNamespace() for place in (*NODES, "switch")}
         self.cable = None
-        own = os.readlink("/proc/self/ns/net")
-        until = time.monotonic() + PATIENCE_S
-        for place, holder in self.holders.items():
-            while os.readlink(f"/proc/{holder.pid}/ns/net") == own:
-                if time.monotonic() > until:
-                    raise RuntimeError(f"no network namespace for {place}")
-                time.sleep(0.01)
-            self.run(place, "ip", "link", "set", "lo", "up")
-        self.run("switch", "ip", "link", "add", "bridge", "type", "bridge", "stp_state", "0")
+        self.holders["switch"].add_bridge("bridge")
         # Where the module br_netfilter is loaded, each frame would pass the firewall of a machine too.
         for table in ("iptables", "ip6tables", "arptables"):
             self.run("switch", "sysctl", "--quiet", "--ignore", "--write", f"net.bridge.bridge-nf-call-{table}=0")
-        self.run("switch", "ip", "link", "set", "bridge", "up")
         for node in NODES:
-            self.run("switch", "ip", "link", "add", node, "type", "veth", "peer", "name", PORT, "netns", str(self.holders[node].pid))
-            self.run("switch", "ip", "link", "set", node, "up", "promisc", "on", "master", "bridge")
-            self.run(node, "ip", "addr", "add", f"{ADDRESSES[node]}/24", "dev", PORT)
-            self.run(node, "ip", "link", "set", PORT, "up")
+            self.holders["switch"].connect(node, self.holders[node], PORT, f"{ADDRESSES[node]}/24", "promisc", "on", "master", "bridge")
         self.port = Port(f"/proc/{self.holders['switch'].pid}/ns/net", "beta")
         self.lose(0)
 
     def within(self, place):
-        return ["nsenter", "--target", str(self.holders[place].pid), "--net"]
+        return self.holders[place].within
 
     def run(self, place, *words):
         subprocess.run([*self.within(place), *words], check=True)
@@ -175,5 +162,4 @@ class Lan:
         if self.cable:
             self.cable.end()
         for holder in self.holders.values():
-            holder.kill()
-            holder.wait()
+            holder.end()

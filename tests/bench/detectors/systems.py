@@ -6,11 +6,17 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 import threading
 import time
 
 import loads
-from lan import ADDRESSES, NODES, PORT, dying_with_us
+from lan import ADDRESSES, NODES, PORT
+
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
+from harness.config import dummy_pool, local_config, shm_rail, write_config  # noqa: E402
+from harness.corosync import SLOW_LINK_TIMERS, write_corosync_conf  # noqa: E402
+from harness.network import dying_with_us  # noqa: E402
 
 
 def now_s():
@@ -141,21 +147,16 @@ class Hapair(System):
         super().__init__(name, lan, folder)
         self.build = build
         self.near = near
-        key = self.path("key")
-        with open(os.open(key, os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
-            file.write(os.urandom(32))
         for node, partner in zip(NODES, reversed(NODES)):
             shutil.copy("/proc/sys/kernel/random/uuid", self.path(f"{node}.boot-id"))
             addresses = {"address": ADDRESSES[node], "partner_address": ADDRESSES[partner]}
-            rail = {"name": "near", "fabric": "shm", "dir": self.path("shm")} if near else \
+            rail = shm_rail("near", self.path("shm")) if near else \
                 {"name": "one", "fabric": "iwarp", "service_port": 7480 + 10 * number, **addresses}
             networks = [] if near else [{"name": "lan", "port": 7490 + 10 * number, **addresses}]
-            with open(self.path(f"{node}.json"), "w", encoding="utf-8") as file:
-                json.dump({"pair": "bench", "node": node, "partner": partner, "key_file": key, "run_dir": self.path(f"run-{node}"),
-                           "state_dir": self.path(f"state-{node}"), "boot_id_file": self.path(f"{node}.boot-id"),
-                           "ccm": {"rails": [rail], "networks": networks, "pace_ms": pace_ms},
-                           "heartbeat": {"floor_ms": floor_ms}, "dashboard": {"port": loads.Pages.PORT}, "takeover": {"automatic": False},
-                           "pools": [{"name": "pool", "home": "alpha", "resources": [{"name": "dummy", "type": "ocf:heartbeat:Dummy"}]}]}, file)
+            write_config(self.path(f"{node}.json"), local_config(
+                "bench", node, self.path(""), state_dir=self.path(f"state-{node}"), boot_id_file=self.path(f"{node}.boot-id"),
+                ccm={"rails": [rail], "networks": networks, "pace_ms": pace_ms}, heartbeat={"floor_ms": floor_ms},
+                dashboard={"port": loads.Pages.PORT}, takeover={"automatic": False}, pools=[dummy_pool("pool", "alpha")]))
 
     def may_take(self, verdict):
         return verdict in self.TAKING
@@ -196,18 +197,11 @@ class Corosync(System):
     def __init__(self, name, lan, folder, token_ms, number):
         super().__init__(name, lan, folder)
         self.token_ms = token_ms or self.DEFAULT_TOKEN_MS
-        totem = f"version: 2\n cluster_name: bench{number}\n transport: knet\n crypto_cipher: none\n crypto_hash: none\n"
-        link = f"linknumber: 0\n  mcastport: {5405 + 10 * number}\n"
-        if token_ms:
-            totem += f" token: {token_ms}\n"
-            # With its own timers of the link, short tokens drop the link every few seconds by themselves.
-            link += "  knet_ping_interval: 250\n  knet_ping_timeout: 1000\n"
-        nodes = "".join(f" node {{\n  ring0_addr: {ADDRESSES[node]}\n  name: {node}\n  nodeid: {i + 1}\n }}\n" for i, node in enumerate(NODES))
+        link = {"linknumber": 0, "mcastport": 5405 + 10 * number, **(SLOW_LINK_TIMERS if token_ms else {})}
         for node in NODES:
-            with open(self.path(f"{node}.conf"), "w", encoding="ascii") as file:
-                file.write(f"totem {{\n {totem} interface {{\n  {link} }}\n}}\nnodelist {{\n{nodes}}}\nquorum {{\n provider: corosync_votequorum\n"
-                           f" two_node: 1\n}}\nlogging {{\n to_logfile: yes\n logfile: {self.path(node)}.corosync\n to_syslog: no\n"
-                           f" to_stderr: no\n timestamp: hires\n}}\n")
+            write_corosync_conf(self.path(f"{node}.conf"), f"bench{number}", {each: ADDRESSES[each] for each in NODES},
+                                totem={"token": token_ms or None, "interface": link}, quorum={"two_node": 1},
+                                log_file=f"{self.path(node)}.corosync")
             os.makedirs(self.path(f"lib-{node}"))
         # Sockets in the file system instead of one name space a network: so that several can run on one node.
         shutil.copytree("/etc", self.path("etc"), symlinks=True)
