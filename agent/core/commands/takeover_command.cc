@@ -16,14 +16,13 @@ namespace hapair::agent {
 
 using heartbeat::Verdict;
 
-TakeoverCommand::TakeoverCommand(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
-                                 const InhibitionSet& inhibitions, const PoisonState& poison,
-                                 const PartnerTracker& partner, const PartnerOwnership& ownership, Pools& pools,
-                                 const LeaseSource& source, FenceCoordinator& fence, const FenceLimit& limit,
-                                 PoolDriver& driver, const FenceRules& rules)
+TakeoverCommand::TakeoverCommand(const EngineConfig& config, Outbox& out, const InhibitionSet& inhibitions,
+                                 const PoisonState& poison, const PartnerTracker& partner,
+                                 const PartnerOwnership& ownership, Pools& pools, const LeaseSource& source,
+                                 FenceCoordinator& fence, const FenceLimit& limit, PoolDriver& driver,
+                                 const FenceRules& rules)
     : config_(config),
       out_(out),
-      lifecycle_(lifecycle),
       inhibitions_(inhibitions),
       poison_(poison),
       partner_(partner),

@@ -15,7 +15,6 @@
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
 #include "agent/core/node/inhibition_set.h"
-#include "agent/core/node/lifecycle.h"
 #include "agent/core/node/poison_state.h"
 #include "agent/core/partner/partner_ownership.h"
 #include "agent/core/partner/partner_tracker.h"
@@ -26,10 +25,10 @@ namespace hapair::agent {
 
 class TakeoverCommand {
  public:
-  TakeoverCommand(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const InhibitionSet& inhibitions,
-                  const PoisonState& poison, const PartnerTracker& partner, const PartnerOwnership& ownership,
-                  Pools& pools, const LeaseSource& source, FenceCoordinator& fence, const FenceLimit& limit,
-                  PoolDriver& driver, const FenceRules& rules);
+  TakeoverCommand(const EngineConfig& config, Outbox& out, const InhibitionSet& inhibitions, const PoisonState& poison,
+                  const PartnerTracker& partner, const PartnerOwnership& ownership, Pools& pools,
+                  const LeaseSource& source, FenceCoordinator& fence, const FenceLimit& limit, PoolDriver& driver,
+                  const FenceRules& rules);
 
   CommandResult run(Instant now, const OperatorCommand& command);
 
@@ -40,7 +39,6 @@ class TakeoverCommand {
 
   const EngineConfig& config_;
   Outbox& out_;
-  const Lifecycle& lifecycle_;
   const InhibitionSet& inhibitions_;
   const PoisonState& poison_;
   const PartnerTracker& partner_;

@@ -11,13 +11,11 @@ namespace hapair::agent {
 
 using heartbeat::Verdict;
 
-ClaimDriver::ClaimDriver(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
-                         const OwnershipStore& store, const PartnerTracker& partner, const PartnerOwnership& ownership,
-                         Pools& pools, const LeaseBasis& basis, const LeaseSource& source,
-                         const FenceCoordinator& fence, const Placement& placement, PoolDriver& driver,
-                         const FenceRules& rules)
-    : config_(config),
-      out_(out),
+ClaimDriver::ClaimDriver(Outbox& out, const Lifecycle& lifecycle, const OwnershipStore& store,
+                         const PartnerTracker& partner, const PartnerOwnership& ownership, Pools& pools,
+                         const LeaseBasis& basis, const LeaseSource& source, const FenceCoordinator& fence,
+                         const Placement& placement, PoolDriver& driver, const FenceRules& rules)
+    : out_(out),
       lifecycle_(lifecycle),
       store_(store),
       partner_(partner),

@@ -23,10 +23,9 @@ namespace hapair::agent {
 
 class ClaimDriver {
  public:
-  ClaimDriver(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const OwnershipStore& store,
-              const PartnerTracker& partner, const PartnerOwnership& ownership, Pools& pools, const LeaseBasis& basis,
-              const LeaseSource& source, const FenceCoordinator& fence, const Placement& placement, PoolDriver& driver,
-              const FenceRules& rules);
+  ClaimDriver(Outbox& out, const Lifecycle& lifecycle, const OwnershipStore& store, const PartnerTracker& partner,
+              const PartnerOwnership& ownership, Pools& pools, const LeaseBasis& basis, const LeaseSource& source,
+              const FenceCoordinator& fence, const Placement& placement, PoolDriver& driver, const FenceRules& rules);
 
   // Each returns true if the pool's state changed.
   bool follow_reboot(Instant now, PoolIndex pool);
@@ -37,7 +36,6 @@ class ClaimDriver {
  private:
   void refuse_unprovable(Instant now, PoolIndex pool);
 
-  const EngineConfig& config_;
   Outbox& out_;
   const Lifecycle& lifecycle_;
   const OwnershipStore& store_;
