@@ -6,8 +6,10 @@ Reads lines from standard input, answers each with "ok":
   there|back|both  cut | heal | delay MILLISECONDS | loss PERCENT | refuse PORT
 refuse drops what goes to that TCP port, as a firewall does: only the other end can still connect."""
 
+import contextlib
 import errno
 import heapq
+import os
 import random
 import selectors
 import socket
@@ -99,6 +101,9 @@ def obey(words, directions):
 
 
 def main():
+    # A real cable does not wait for a processor. One that does looks like a link outage to both nodes.
+    with contextlib.suppress(PermissionError):
+        os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(1))
     one, other = packet_socket(sys.argv[1]), packet_socket(sys.argv[2])
     directions = [Direction(one, other), Direction(other, one)]
     ready = selectors.DefaultSelector()
