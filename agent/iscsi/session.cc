@@ -18,6 +18,13 @@ bool is_connecting(int fd) {
   return ::getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size) == 0 && info.tcpi_state == TCP_SYN_SENT;
 }
 
+// libiscsi has no name for some keys, and returns a null pointer for them.
+std::string sense_text(scsi_sense_key key) {
+  if (key == SCSI_SENSE_MEDIUM_ERROR) return "MEDIUM ERROR";
+  const char* name = scsi_sense_key_str(key);
+  return name != nullptr ? name : "sense key " + std::to_string(key);
+}
+
 std::string within(Duration deadline) { return " within " + std::to_string(static_cast<int>(ms_of(deadline))) + " ms"; }
 
 }  // namespace
@@ -100,7 +107,7 @@ struct Session::Impl {
     }
     if (!impl->closing && !ok) {
       impl->fail("an operation failed with SCSI status " + std::to_string(status) + " " +
-                 (status == SCSI_STATUS_CHECK_CONDITION ? scsi_sense_key_str(task->sense.key) : ""));
+                 (status == SCSI_STATUS_CHECK_CONDITION && task != nullptr ? sense_text(task->sense.key) : ""));
     }
     scsi_free_scsi_task(task);
     if (impl->closing) return;
