@@ -74,6 +74,14 @@ std::optional<ClusterAlert> PairAlerts::take(const Record& record) {
   if (record.kind == "fence-confirmed" || record.kind == "fence-failed") return take_fence(record);
   if (record.kind == "pool-serving" || record.kind == "pool-state") return take_pool(record);
   if (record.kind == "resource-failed" || record.kind == "resource-restarting") return take_resource(record);
+  if (record.kind == "resource-unusable") return take_resource(record);
+  if (record.kind == "resource-stray") {
+    // As Pacemaker reports a probe that finds a resource running where it should be stopped.
+    ClusterAlert alert = resource_alert(record.pool.text() + "/" + field_of(record, "resource"), "monitor", kOk);
+    alert.target_rc = kNotRunning;
+    alert.desc = record.text;
+    return alert;
+  }
   return std::nullopt;
 }
 

@@ -19,6 +19,7 @@ struct AgentPlaces {
   std::vector<std::string> fence_path{"/usr/sbin", "/sbin"};  // for fence agents given by a bare name
   std::string reserve_program;                                // hapair-reserve; empty: it was not found
   std::string agent_program;                                  // hapaird, likewise
+  std::string ping_program = "/bin/ping";
 
   // Honours $OCF_ROOT. hapair's own programs are looked for beside the running one first.
   static AgentPlaces from_environment();

@@ -1,6 +1,7 @@
 // What the configuration says about pools, fencing and policy, as plain values.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <string>
@@ -8,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "agent/core/model/engine_events.h"
 #include "agent/core/pool/pool_sequence.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
@@ -30,13 +32,22 @@ struct ResourceConfig {
   ParameterList parameters;
   std::vector<std::string> devices{};  // of a reservation: the disks, each as a whole
   Duration command_timeout{};          // of a reservation: of each SCSI command
+  int max_missing_disks = 0;           // of a reservation
   std::vector<std::size_t> after;      // places in the pool's list; started after these and stopped before them
   Duration start_timeout{};
   Duration stop_timeout{};
   Duration monitor_timeout{};
   Duration monitor_interval{};  // from the start of one monitor to the next; zero: never
   OnFailure on_failure = OnFailure::restart;
-  int restarts = 0;  // of OnFailure::restart
+  int restarts = 0;                     // of OnFailure::restart
+  std::array<bool, 3> timeout_given{};  // by ResourceAction; the agent's metadata may raise the others
+  bool builtin_check = true;            // of a file system's I/O, or of an address's link
+
+  // Empty if it is not set.
+  [[nodiscard]] std::string parameter(std::string_view key) const {
+    const auto it = std::ranges::find(parameters, key, &ParameterList::value_type::first);
+    return it == parameters.end() ? std::string() : it->second;
+  }
 };
 
 // A program that is asked before a planned move of the pool.
@@ -51,6 +62,9 @@ struct PoolConfig {
   NodeName home;
   std::vector<ResourceConfig> resources;  // at least one; `after` has no circle
   std::vector<VetoConfig> vetoes{};       // asked in this order
+  SequenceLimits limits{};
+  OnStopFailure on_stop_failure = OnStopFailure::fence;
+  std::vector<std::string> ping_targets{};  // IP addresses on the client network
 };
 
 enum class FenceAction : std::uint8_t {

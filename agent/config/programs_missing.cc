@@ -49,6 +49,11 @@ std::vector<std::string> programs_missing(const AgentConfig& config) {
                      "until it can be run, this alert agent receives no alerts");
   }
   for (std::size_t i = 0; i < config.pools.size(); ++i) look_for_vetoes(config.pools[i], i, missing);
+  for (std::size_t i = 0; i < config.pools.size(); ++i) {
+    if (config.pools[i].ping_targets.empty()) continue;
+    missing.look_for(fmt::format("pools[{}].ping_targets", i), config.places.ping_program,
+                     "until it can be run, these targets are not checked (Debian package iputils-ping)");
+  }
   if (config.arbiter == ArbiterKind::pacemaker) look_for_clusters(config.pacemaker, missing);
   return missing.take();
 }

@@ -12,13 +12,18 @@ namespace {
 using nlohmann::json;
 
 // "[]" is any element. What is below one of these is meant too.
-constexpr std::array<std::string_view, 13> kAtOnce{"$schema",
+constexpr std::array<std::string_view, 18> kAtOnce{"$schema",
                                                    "alerts",
                                                    "fencing",
                                                    "takeover",
                                                    "giveback",
                                                    "shutdown",
                                                    "pools[].vetoes",
+                                                   "pools[].on_stop_failure",
+                                                   "pools[].failure_timeout_ms",
+                                                   "pools[].parallel_actions",
+                                                   "pools[].ping_targets",
+                                                   "pools[].resources[].builtin_check",
                                                    "pools[].resources[].start_timeout_ms",
                                                    "pools[].resources[].stop_timeout_ms",
                                                    "pools[].resources[].monitor_timeout_ms",

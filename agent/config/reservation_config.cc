@@ -38,6 +38,8 @@ void read_reservation(ConfigObject& object, const AgentPlaces& places, ResourceC
         object.path("devices"), std::to_string(into.devices.size()) + " disks",
         "1 to " + std::to_string(kMaxDisks) + " disks that both nodes can reach under the same names");
   }
+  const auto disks = static_cast<std::int64_t>(std::max<std::size_t>(into.devices.size(), 1));
+  into.max_missing_disks = static_cast<int>(object.integer("max_missing_disks", 0, 0, disks - 1));
   for (auto it = into.devices.begin(); it != into.devices.end(); ++it) {
     if (!it->starts_with("/dev/") || it->contains('\n') || it->contains('\0')) {
       object.problems().add(object.path("devices"), "\"" + *it + "\"",
@@ -69,20 +71,23 @@ void read_reservation(ConfigObject& object, const AgentPlaces& places, ResourceC
 
 void check_reservation_order(ConfigObject& pool, const std::vector<ResourceConfig>& resources) {
   if (std::ranges::none_of(resources, is_reservation)) return;
-  const auto comes_after = [&resources](std::size_t resource, std::size_t reservation) {
-    std::vector<std::size_t> ways{resource};
-    for (std::size_t at = 0; at < ways.size(); ++at) {
-      for (const std::size_t before : resources[ways[at]].after) {
-        if (before == reservation) return true;
-        if (std::ranges::find(ways, before) == ways.end()) ways.push_back(before);
-      }
-    }
-    return false;
-  };
+  std::vector<std::vector<std::size_t>> dependents(resources.size());
+  for (std::size_t i = 0; i < resources.size(); ++i) {
+    for (const std::size_t before : resources[i].after) dependents[before].push_back(i);
+  }
   for (std::size_t reservation = 0; reservation < resources.size(); ++reservation) {
     if (!is_reservation(resources[reservation])) continue;
+    std::vector<bool> comes_after(resources.size());
+    for (std::vector<std::size_t> open{reservation}; !open.empty();) {
+      const std::size_t at = open.back();
+      open.pop_back();
+      for (const std::size_t dependent : dependents[at]) {
+        if (!comes_after[dependent]) open.push_back(dependent);
+        comes_after[dependent] = true;
+      }
+    }
     for (std::size_t other = 0; other < resources.size(); ++other) {
-      if (is_reservation(resources[other]) || comes_after(other, reservation)) continue;
+      if (is_reservation(resources[other]) || comes_after[other]) continue;
       pool.problems().add_sentence(pool.path("resources"),
                                    resources[other].name + " does not start after " + resources[reservation].name +
                                        ", so it could write before the disks are reserved; put " +
@@ -107,8 +112,12 @@ void complete_scsi_fencing(ConfigObject& root, AgentConfig& config) {
                                      pool.name.text() + " a resource of type \"scsi:reservation\"");
   }
   Duration longest{};
+  int missing = static_cast<int>(kMaxDisks);
   for (const PoolConfig& pool : config.pools) {
-    for (const ResourceConfig& resource : pool.resources) longest = std::max(longest, resource.command_timeout);
+    for (const ResourceConfig& resource : pool.resources) {
+      longest = std::max(longest, resource.command_timeout);
+      if (is_reservation(resource)) missing = std::min(missing, resource.max_missing_disks);
+    }
   }
   for (FenceDeviceConfig& device : config.fencing.devices) {
     if (!is_scsi(device)) continue;
@@ -118,6 +127,7 @@ void complete_scsi_fencing(ConfigObject& root, AgentConfig& config) {
     device.program = config.places.reserve_program;
     add({"fence"});
     add(reserve_identity(config.pair));
+    if (missing > 0) add({"--max-missing", std::to_string(missing)});
     add({"--command-timeout-ms", whole_ms(longest), "--"});
     add(reserved_disks(config));
   }

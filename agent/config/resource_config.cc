@@ -1,5 +1,6 @@
 #include "agent/config/resource_config.h"
 
+#include <arpa/inet.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -7,6 +8,7 @@
 #include <array>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "agent/config/config_words.h"
 #include "agent/config/reservation_config.h"
@@ -18,7 +20,8 @@ namespace {
 using ccm::ConfigObject;
 
 constexpr double kHourMs = 3'600'000;
-constexpr std::size_t kMaxResources = 64;  // of one pool
+constexpr std::size_t kMaxResources = 1000;  // of one pool
+constexpr std::size_t kMaxPingTargets = 8;
 
 std::string whole_ms(Duration d) { return std::to_string(d / std::chrono::milliseconds(1)); }
 
@@ -85,23 +88,12 @@ void read_times(ConfigObject& object, ResourceConfig& into) {
   into.start_timeout = object.milliseconds("start_timeout_ms", 60'000, 100, kHourMs);
   into.stop_timeout = object.milliseconds("stop_timeout_ms", 60'000, 100, kHourMs);
   into.monitor_interval = object.milliseconds("monitor_interval_ms", 10'000, 0, kHourMs);
-  const bool given = object.has("monitor_timeout_ms");
   into.monitor_timeout = object.milliseconds("monitor_timeout_ms", 20'000, 100, kHourMs);
-  if (into.monitor_interval == Duration::zero()) return;
-  if (into.monitor_interval < std::chrono::milliseconds(100)) {
+  into.timeout_given = {object.has("start_timeout_ms"), object.has("stop_timeout_ms"),
+                        object.has("monitor_timeout_ms")};
+  if (into.monitor_interval != Duration::zero() && into.monitor_interval < std::chrono::milliseconds(100)) {
     object.problems().add(object.path("monitor_interval_ms"), whole_ms(into.monitor_interval),
                           "0 (never), or from 100");
-    return;
-  }
-  // The default gives way to the interval; what the operator wrote does not.
-  if (!given) {
-    into.monitor_timeout = std::min(into.monitor_timeout, into.monitor_interval);
-  } else if (into.monitor_timeout > into.monitor_interval) {
-    object.problems().add_sentence(object.path("monitor_timeout_ms"),
-                                   "monitor_timeout_ms (" + whole_ms(into.monitor_timeout) +
-                                       ") is longer than monitor_interval_ms (" + whole_ms(into.monitor_interval) +
-                                       "): the next monitor would be due while one still runs; shorten the timeout or "
-                                       "lengthen the interval");
   }
 }
 
@@ -113,6 +105,7 @@ ResourceConfig read_resource(ConfigObject& object, const AgentPlaces& places) {
   if (!reserves) {
     resource.parameters = object.text_map("parameters");
     check_parameters(object, resource);
+    resource.builtin_check = object.boolean("builtin_check", true);
   }
   read_times(object, resource);
   static constexpr std::array<std::string_view, 3> kOnFailure{"restart", "give-away", "ignore"};
@@ -129,8 +122,10 @@ ResourceConfig read_resource(ConfigObject& object, const AgentPlaces& places) {
 
 std::string names_of(const std::vector<ResourceConfig>& resources) {
   std::string out;
-  for (const auto& resource : resources) out += (out.empty() ? "" : ", ") + in_quotes(resource.name);
-  return out;
+  constexpr std::size_t kNamed = 20;
+  for (std::size_t i = 0; i < std::min(resources.size(), kNamed); ++i)
+    out += (i == 0 ? "" : ", ") + in_quotes(resources[i].name);
+  return resources.size() > kNamed ? out + " and " + std::to_string(resources.size() - kNamed) + " more" : out;
 }
 
 // `after` needs all names of the pool, so it is read when they are known.
@@ -159,17 +154,18 @@ void read_after(std::vector<ConfigObject>& objects, std::vector<ResourceConfig>&
 std::vector<ResourceConfig> read_resources(ConfigObject& pool, const AgentPlaces& places) {
   std::vector<ConfigObject> objects = pool.objects("resources", true);
   std::vector<ResourceConfig> resources;
-  for (ConfigObject& object : objects) {
-    resources.push_back(read_resource(object, places));
-    const std::string& name = resources.back().name;
-    const auto same = [&](const ResourceConfig& other) { return other.name == name; };
-    if (!name.empty() && std::ranges::count_if(resources, same) > 1) {
-      object.problems().add(object.path("name"), in_quotes(name) + " twice", "names that are unique within the pool");
-    }
-  }
   if (pool.has("resources") && (objects.empty() || objects.size() > kMaxResources)) {
     pool.problems().add(pool.path("resources"), std::to_string(objects.size()) + " resources",
                         "1 to " + std::to_string(kMaxResources) + " resources");
+    return resources;
+  }
+  std::set<std::string> names;
+  for (ConfigObject& object : objects) {
+    resources.push_back(read_resource(object, places));
+    const std::string& name = resources.back().name;
+    if (!name.empty() && !names.insert(name).second) {
+      object.problems().add(object.path("name"), in_quotes(name) + " twice", "names that are unique within the pool");
+    }
   }
   read_after(objects, resources);
   for (ConfigObject& object : objects) object.finish();
@@ -191,16 +187,10 @@ std::vector<std::string> exclusive_of(const ResourceConfig& resource) {
     for (std::string& disk : disks) disk.insert(0, "disk ");
     return disks;
   }
-  const auto parameter = [&resource](std::string_view name) {
-    for (const auto& [key, value] : resource.parameters) {
-      if (key == name) return value;
-    }
-    return std::string();
-  };
-  const std::string address = parameter("ip");
+  const std::string address = resource.parameter("ip");
   if (resource.type == "ocf:heartbeat:IPaddr2" && !address.empty()) return {"address " + address};
   // A network's file system may well be mounted by two.
-  const std::string device = parameter("device");
+  const std::string device = resource.parameter("device");
   if (resource.type != "ocf:heartbeat:Filesystem" || !device.starts_with("/dev/")) return {};
   return {"disk " + device};
 }
@@ -224,6 +214,27 @@ void refuse_shared(ConfigObject& root, const std::vector<PoolConfig>& pools) {
         root.problems().add_sentence("pools[" + std::to_string(p) + "].resources[" + std::to_string(r) + "]", sentence);
       }
     }
+  }
+}
+
+void read_recovery(ConfigObject& object, PoolConfig& into) {
+  static constexpr std::array<std::string_view, 2> kOnStopFailure{"fence", "block"};
+  into.on_stop_failure = static_cast<OnStopFailure>(object.choice("on_stop_failure", 0, kOnStopFailure));
+  into.limits.failure_timeout = object.milliseconds("failure_timeout_ms", 600'000, 1000, 720 * kHourMs);
+  into.limits.parallel_actions = static_cast<int>(object.integer("parallel_actions", 8, 1, 256));
+  object.leave("ping_targets");
+  if (object.has("ping_targets")) into.ping_targets = object.texts("ping_targets");
+  if (into.ping_targets.size() > kMaxPingTargets) {
+    object.problems().add(object.path("ping_targets"), std::to_string(into.ping_targets.size()) + " addresses",
+                          "at most " + std::to_string(kMaxPingTargets));
+    return;
+  }
+  for (const std::string& target : into.ping_targets) {
+    in6_addr bytes{};
+    const bool valid =
+        ::inet_pton(AF_INET, target.c_str(), &bytes) == 1 || ::inet_pton(AF_INET6, target.c_str(), &bytes) == 1;
+    if (!valid || target.contains('\0'))
+      object.problems().add(object.path("ping_targets"), in_quotes(target), "an IPv4 or IPv6 address");
   }
 }
 
@@ -306,6 +317,7 @@ std::vector<PoolConfig> read_pools(ConfigObject& root, const ccm::PairConfig& pa
     }
     pool.resources = read_resources(object, places);
     pool.vetoes = read_vetoes(object);
+    read_recovery(object, pool);
     object.finish();
     if (!pool.name.empty() && std::ranges::find(pools, pool.name, &PoolConfig::name) != pools.end()) {
       object.problems().add(object.path("name"), in_quotes(pool.name.view()) + " twice", "unique names");

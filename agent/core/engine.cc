@@ -26,6 +26,7 @@ Engine::Engine(EngineConfig config)
       ownership_(config_, store_, partner_),
       publisher_(config_, out_, lifecycle_, store_, partner_, contact_),
       pools_(make_pools(config_, out_, store_)),
+      standby_(config_, inhibitions_, pools_),
       basis_(config_, out_, store_, arbitration_of(config_.policy).uses_leases),
       partner_leases_(config_, store_, poison_, partner_, pools_, basis_),
       source_(make_lease_source(config_, out_, lifecycle_, store_, partner_, pools_, basis_, partner_leases_)),
@@ -35,9 +36,10 @@ Engine::Engine(EngineConfig config)
       history_(config_, out_, inhibitions_, partner_),
       placement_(make_placement(config_, out_, lifecycle_, strain_, store_, inhibitions_, poison_, partner_, ownership_,
                                 pools_, *source_, power_)),
-      moves_(config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_),
-      driver_(lifecycle_, inhibitions_, poison_, partner_, ownership_, publisher_, pools_, basis_, *source_, leases_,
-              fence_, power_, history_, *placement_, moves_),
+      network_(config_, out_, partner_),
+      moves_(config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_, network_),
+      driver_(lifecycle_, inhibitions_, poison_, evacuation_, partner_, ownership_, publisher_, pools_, basis_,
+              *source_, leases_, fence_, power_, history_, *placement_, moves_),
       rules_(config_, lifecycle_, partner_, ownership_, pools_, partner_leases_, *source_, *placement_),
       fencing_(config_, out_, partner_, contact_, ownership_, pools_, partner_leases_, fence_, power_, limit_, history_,
                *placement_, driver_, rules_),
@@ -45,16 +47,19 @@ Engine::Engine(EngineConfig config)
               rules_),
       follower_(out_, store_, inhibitions_, poison_, partner_, ownership_, pools_, leases_, *placement_, moves_,
                 driver_),
-      reconciler_(out_, lifecycle_, partner_, ownership_, pools_, leases_, fence_, *placement_, moves_, driver_,
-                  claims_, follower_),
+      stops_(config_, out_, lifecycle_, inhibitions_, poison_, evacuation_, partner_, pools_, basis_, *placement_,
+             driver_),
+      reconciler_(out_, lifecycle_, inhibitions_, partner_, ownership_, pools_, leases_, fence_, *placement_, moves_,
+                  driver_, claims_, follower_, stops_),
       poisoning_(out_, lifecycle_, store_, poison_, partner_, pools_, fence_, driver_),
       record_(out_, lifecycle_, store_, inhibitions_, pools_, leases_, limit_, *placement_, driver_),
-      shutdown_(out_, lifecycle_, store_, inhibitions_, partner_, pools_, leases_, poisoning_),
+      shutdown_(out_, lifecycle_, store_, inhibitions_, partner_, pools_, leases_, poisoning_, stops_),
       status_(config_, lifecycle_, store_, inhibitions_, partner_, ownership_, pools_, basis_, partner_leases_,
-              *source_, leases_, fence_, *placement_, moves_),
+              *source_, leases_, fence_, *placement_, moves_, evacuation_, network_),
       explainer_(config_, inhibitions_, partner_, ownership_, pools_, *source_, *placement_, rules_),
+      troubles_(config_, store_, evacuation_, partner_, pools_, *placement_, status_),
       advisor_(config_, out_, lifecycle_, inhibitions_, poison_, partner_, pools_, partner_leases_, *source_, fence_,
-               history_, *placement_, driver_, rules_, poisoning_, status_),
+               history_, *placement_, driver_, rules_, poisoning_, status_, troubles_),
       takeover_(config_, out_, inhibitions_, poison_, partner_, ownership_, pools_, *source_, fence_, limit_, driver_,
                 rules_),
       giveback_(config_, out_, pools_, moves_, driver_),
@@ -107,6 +112,11 @@ void Engine::route(Instant now, const Event& event) {
                  [&](const Poisoned& e) { poisoning_.on_order(now, e.order); },
                  [&](const PoisonOver& e) { poisoning_.on_withdrawn(now, e.order); },
                  [&](const ClusterTold& e) { out_.log(now, partner_.decision(), msg::ClusterAnswered{e}); },
+                 [&](const StateDiskSuspect&) {
+                   if (lifecycle_.active()) store_.rewrite();
+                 },
+                 [&](const OwnPhase& e) { publisher_.on_own_phase(e.phase); },
+                 [&](const ClientNetworkSeen& e) { network_.on_seen(now, e); },
                  [&](const OperatorCommand& e) { commands_.run(now, e); },
                  [&](const ShutdownAsked&) { shutdown_.begin(now); },
                  [&](const Tick&) { on_tick(now); },
@@ -155,12 +165,14 @@ void Engine::on_tick(Instant now) {
 void Engine::settle(Instant now) {
   if (inhibitions_.end_expired(now)) driver_.apply_maintenance(now);
   contact_.update(now);
+  network_.compare(now);
   fencing_.resume(now);
   poisoning_.obey(now);
   reconciler_.reconcile(now);
   poisoning_.obey(now);
   fencing_.settle(now);
   reconciler_.poll_leases(now);
+  if (!lifecycle_.shutting_down()) standby_.run(now);
   placement_->notify_cluster(now);
   leases_.log_left_under_lease(now);
   advisor_.log_isolation(now);
@@ -177,6 +189,7 @@ std::optional<Instant> Engine::next_wakeup() const {
   placement_->add_wakeups(wakeup);
   fencing_.add_wakeups(wakeup);
   reconciler_.add_wakeups(wakeup);
+  if (!lifecycle_.shutting_down()) standby_.add_wakeups(wakeup);
   return wakeup.earliest();
 }
 
@@ -195,6 +208,13 @@ void Engine::take_policy(Instant now, const EngineConfig& next, bool anew) {
     if (!anew || pools_[i].disk_refused()) continue;
     pools_[i].allow_takeover();
     moves_.allow_giveback(i);
+  }
+}
+
+void Engine::take_timeouts(Instant now, const EngineConfig& next) {
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    config_.pools[i].resources = next.pools[i].resources;
+    pools_[i].take_times(now);
   }
 }
 

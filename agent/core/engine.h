@@ -30,10 +30,12 @@
 #include "agent/core/flow/reconciler.h"
 #include "agent/core/flow/record_driver.h"
 #include "agent/core/flow/shutdown.h"
+#include "agent/core/flow/stop_recovery.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/inhibition.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
+#include "agent/core/pool/standby_probe.h"
 #include "agent/core/status/advisor.h"
 #include "agent/core/status/node_status.h"
 #include "agent/core/status/verdict_explainer.h"
@@ -52,6 +54,8 @@ class Engine {
   // Takes the policy, vetoes and resource timeouts of an otherwise equal configuration, while under_way() is empty.
   // With `anew`, what was given up under the old policy is tried again.
   void take_policy(Instant now, const EngineConfig& next, bool anew);
+  // Takes only the resource timeouts, at any time.
+  void take_timeouts(Instant now, const EngineConfig& next);
 
   [[nodiscard]] std::optional<Instant> next_wakeup() const;
   [[nodiscard]] bool may_exit() const { return shutdown_.may_exit(); }
@@ -74,6 +78,7 @@ class Engine {
   [[nodiscard]] const heartbeat::Assessment& assessment() const { return partner_.assessment(); }
   [[nodiscard]] const std::optional<PartnerView>& partner() const { return partner_.view(); }
   [[nodiscard]] bool hears_partner() const { return partner_.responds(); }
+  [[nodiscard]] bool record_unwritable() const { return store_.failing(); }
   [[nodiscard]] bool configuration_differs() const { return partner_.configuration_differs(); }
   [[nodiscard]] Duration longest_silence() const { return partner_.silence().longest(); }
   [[nodiscard]] const std::optional<FenceReport>& last_fence() const { return history_.last(); }
@@ -98,11 +103,13 @@ class Engine {
   OwnershipStore store_;
   InhibitionSet inhibitions_;
   PoisonState poison_;
+  Evacuation evacuation_;
   PartnerTracker partner_;
   DiskContact contact_;
   PartnerOwnership ownership_;
   Publisher publisher_;
   Pools pools_;
+  StandbyProbe standby_;
 
   // Leases, fencing and placement.
   LeaseBasis basis_;
@@ -114,6 +121,7 @@ class Engine {
   FenceLimit limit_;
   FenceHistory history_;
   std::unique_ptr<Placement> placement_;
+  ClientNetwork network_;
   PlannedMoves moves_;
 
   // These fire events at the pools.
@@ -122,6 +130,7 @@ class Engine {
   FenceDriver fencing_;
   ClaimDriver claims_;
   PartnerFollower follower_;
+  StopRecovery stops_;
   Reconciler reconciler_;
   PoisonHandler poisoning_;
   RecordDriver record_;
@@ -130,6 +139,7 @@ class Engine {
   // Reports and commands.
   NodeStatus status_;
   VerdictExplainer explainer_;
+  TroubleAdvisor troubles_;
   Advisor advisor_;
   TakeoverCommand takeover_;
   GivebackCommand giveback_;

@@ -4,6 +4,7 @@
 #include <systemd/sd-daemon.h>
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 #include <variant>
 
@@ -11,7 +12,6 @@
 #include "agent/config/limits.h"
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/programs_missing.h"
-#include "agent/config/reservation_config.h"
 #include "agent/os/local_state.h"
 #include "agent/reservation/held_record.h"
 #include "ccm/base/overloaded.h"
@@ -41,6 +41,9 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t life, std::u
   out.partner = config.pair.partner;
   for (const PoolConfig& pool : config.pools) {
     PoolPlan plan{pool.name, pool.home, {}, {}, {}};
+    plan.limits = pool.limits;
+    plan.on_stop_failure = pool.on_stop_failure;
+    plan.reserves_disks = std::ranges::count(pool.resources, ResourceKind::reservation, &ResourceConfig::kind) > 0;
     for (const VetoConfig& veto : pool.vetoes) {
       plan.vetoes.push_back(veto.name);
       plan.vetoes_time += veto.timeout + kKillAfter + kGiveUpAfter;
@@ -135,13 +138,10 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
       engine_(engine_config(config_, parts.life, log_->last_decision() + 1)),
       leftovers_(std::move(parts.leftovers)),
       runner_(loop, clock, ledger_folder(config_)),
-      resources_(runner_, config_.pools,
-                 ResourcePlaces{.ocf_root = config_.places.ocf_root,
-                                .reserve_program = config_.places.reserve_program,
-                                .reserve_identity = reserve_identity(config_.pair)},
-                 [this](ResourceId id, ResourceAction action, const ActionResult& result) {
-                   step(ActionDone{id, action, result});
-                 }),
+      pools_(loop, clock, runner_, config_,
+             {.step = [this](const Event& event) { step(event); },
+              .timeouts_changed = [this] { engine_.take_timeouts(clock_->now(), engine_config(config_, 0, 0)); },
+              .tell = std::bind_front(&Agent::tell, this)}),
       vetoes_(loop, runner_, config_.pools, config_.pair.node, config_.pair.partner,
               [this](PoolIndex pool, std::vector<std::string> said) { step(VetoDone{pool, std::move(said)}); }),
       link_(loop, clock, config_.pair.ccm_socket(), watch_limits(config_), *this),
@@ -199,16 +199,17 @@ void Agent::tell_quorum(const std::string& sentence) {
 }
 
 std::expected<void, std::string> Agent::start(const std::expected<std::optional<DurableState>, StateProblem>& state) {
-  writer_ = std::make_unique<StateWriter>(loop_, state_file_in(config_.state_dir),
-                                          StateIdentity{config_.pair.pair, config_.pair.node},
-                                          [this](const StateWriter::Answer& answer) {
-                                            link_.look();  // a claim that is durable now may be fenced for at once
-                                            if (answer.error.empty()) {
-                                              step(Durable{answer.generation});
-                                            } else {
-                                              step(NotDurable{answer.generation, answer.error});
-                                            }
-                                          });
+  writer_ = std::make_unique<StateWriter>(
+      loop_, state_file_in(config_.state_dir), StateIdentity{config_.pair.pair, config_.pair.node},
+      [this](const StateWriter::Answer& answer) {
+        link_.look();  // a claim that is durable now may be fenced for at once
+        if (answer.error.empty()) {
+          step(Durable{answer.generation});
+        } else {
+          step(NotDurable{answer.generation, answer.error, answer.untouched});
+        }
+      },
+      [this](DiskHealth health) { on_disk_health(health); });
   ControlOptions options{.socket_path = config_.control_socket(),
                          .group = "hapair",
                          .alert_socket_path = config_.alert_socket(),
@@ -236,6 +237,7 @@ std::expected<void, std::string> Agent::start(const std::expected<std::optional<
     if (!state.error().kept_at.empty()) *started.record_problem += "; a copy is kept at " + state.error().kept_at;
   }
   step(started);
+  pools_.start();
   fencing_->test({});
   return {};
 }
@@ -259,7 +261,7 @@ void Agent::take_leftovers() {
     for (PoolIndex pool = 0; pool < config_.pools.size(); ++pool) {
       for (std::size_t i = 0; i < config_.pools[pool].resources.size(); ++i) {
         const std::string title = title_of(config_.pools[pool], config_.pools[pool].resources[i]);
-        if (leftover.what.starts_with(title + " ")) resources_.left_behind({pool, i}, leftover.group);
+        if (leftover.what.starts_with(title + " ")) pools_.resources().left_behind({pool, i}, leftover.group);
       }
     }
   }
@@ -292,6 +294,7 @@ void Agent::apply(EngineOutput output) {
 void Agent::run(const Command& command) {
   std::visit(Overloaded{
                  [this](const RunResource& c) { run_resource(c); },
+                 [this](const HurryMonitor& c) { pools_.resources().hurry(c.resource); },
                  [this](const StartFence& c) { fencing_->start_round(c); },
                  [this](const AbandonFence&) { fencing_->abandon_round(); },
                  [this](const CancelFence& c) { fencing_->cancel_round(c); },
@@ -316,6 +319,16 @@ void Agent::run(const Command& command) {
              command);
 }
 
+void Agent::on_disk_health(DiskHealth health) {
+  if (health == DiskHealth::unwritable && !engine_.record_unwritable()) step(StateDiskSuspect{});
+  const bool full = health == DiskHealth::full;
+  if (std::exchange(state_disk_full_, full) || !full) return;
+  tell(Severity::warning, "state-disk-full",
+       fmt::format(
+           "the disk that holds {} is full. Takeovers use reserved space, but events may be lost; free some space",
+           config_.state_dir));
+}
+
 void Agent::discard_record() {
   if (const auto done = agent::reset_state(config_.state_dir); !done) {
     tell(Severity::error, "record-not-removed", "cannot remove the unreadable ownership record: " + done.error());
@@ -326,7 +339,8 @@ void Agent::run_resource(const RunResource& command) {
   const ResourceConfig& resource = config_.pools[command.resource.pool].resources[command.resource.resource];
   const bool recurring = command.action == ResourceAction::monitor &&
                          engine_.pool_report(command.resource.pool).state == PoolState::serving;
-  resources_.run(command.resource, command.action, recurring ? resource.monitor_interval : Duration::zero());
+  pools_.resources().run(command.resource, command.action, recurring ? resource.monitor_interval : Duration::zero(),
+                         command.resumed);
 }
 
 void Agent::set_phase(ccm::BootPhase phase) {
@@ -391,10 +405,9 @@ void Agent::came_late() { look_at_self(); }
 void Agent::watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) {
   if (mailbox_) return mailbox_->watchdog_changed(standing, fed_until);
   if (quorum_) return quorum_->watchdog_changed(standing, fed_until);
-  // What an earlier life of this agent, with another arbiter, had the watchdog fed to is to be ended too.
-  if (fed_until)
-    step(LeaseGround{
-        .watchdog = standing.armed, .bound = standing.bound, .fed_until = fed_until, .mailbox = 0, .problem = {}});
+  // The engine ends a deadline that an earlier hapaird set, and can use the watchdog to reset this node.
+  step(LeaseGround{
+      .watchdog = standing.armed, .bound = standing.bound, .fed_until = fed_until, .mailbox = 0, .problem = {}});
 }
 
 // Before anything is judged with limits that this node's own state no longer allows.
@@ -427,6 +440,7 @@ void Agent::own_ccm_changed(bool there, const std::string& why) {
   ccm_problem_ = there ? "" : why;
   if (there) {
     tell(Severity::info, "own-ccm", "connected to the local ccmd");
+    if (const auto self = link_.own_ccm()) step(OwnPhase{static_cast<ccm::BootPhase>(self->phase)});
   } else {
     tell(Severity::warning, "own-ccm",
          fmt::format("the local ccmd is unavailable ({}); the partner's state is unknown until it is back", why));

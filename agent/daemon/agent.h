@@ -20,6 +20,7 @@
 #include "agent/corosync/quorum_arbiter.h"
 #include "agent/daemon/fence_service.h"
 #include "agent/daemon/partner_link.h"
+#include "agent/daemon/pool_services.h"
 #include "agent/events/record_log.h"
 #include "agent/events/record_tally.h"
 #include "agent/fencing/partner_fence.h"
@@ -28,7 +29,6 @@
 #include "agent/os/event_source.h"
 #include "agent/os/process.h"
 #include "agent/pacemaker/cluster_teller.h"
-#include "agent/resources/resources.h"
 #include "agent/resources/vetoes.h"
 #include "agent/state/state_store.h"
 #include "ccm/base/fd.h"
@@ -97,6 +97,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void apply(EngineOutput output);
   void run(const Command& command);
   void discard_record();
+  void on_disk_health(DiskHealth health);
   void run_resource(const RunResource& command);
   void set_phase(ccm::BootPhase phase);
   void forget_reservations() const;
@@ -105,7 +106,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void alert_agents_of(const LoggedRecord& record);
   void open_alert_agents();
   [[nodiscard]] std::string why_not_now() const;
-  void take_configuration(AgentConfig next, bool anew);
+  void take_configuration(AgentConfig next, bool anew, bool network_changed);
   CommandReply refuse_reload(const std::string& by, const std::string& why);
   void describe_configuration(control::v1::StatusReply& reply) const;
   void arm_wakeup();
@@ -135,7 +136,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   Engine engine_;
   std::vector<Leftover> leftovers_;
   SystemProcessRunner runner_;
-  Resources resources_;
+  PoolServices pools_;
   Vetoes vetoes_;
   PartnerLink link_;
   std::optional<FenceService> fencing_;  // made last, because it may log
@@ -147,6 +148,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   std::optional<QuorumArbiter> quorum_;    // of arbiter corosync
   std::unique_ptr<Fleet> fleet_;           // where it is configured
   std::unique_ptr<StateWriter> writer_;
+  bool state_disk_full_ = false;
   std::unique_ptr<ControlServer> server_;
   PairAlerts pair_alerts_;  // which records are told to alert agents
   // The last one is in force; one before it, of a configuration that was changed, ends what it was told.

@@ -73,7 +73,11 @@ CommandReply Agent::reload(const std::string& by) {
   }
   const std::string changed = some_of(change.at_once);
   const bool alerts = concerns(change.at_once, "alerts");
-  take_configuration(std::move(*next), concerns(change.at_once, "fencing") || concerns(change.at_once, "takeover"));
+  const bool network = std::ranges::any_of(change.at_once, [](const std::string& key) {
+    return key.contains(".ping_targets") || key.ends_with(".builtin_check");
+  });
+  take_configuration(std::move(*next), concerns(change.at_once, "fencing") || concerns(change.at_once, "takeover"),
+                     network);
   if (alerts) open_alert_agents();
   if (concerns(change.at_once, "fencing")) fencing_->reconfigure();
   fencing_->test({});
@@ -90,7 +94,7 @@ CommandReply Agent::reload(const std::string& by) {
 }
 
 // In place, for what others hold on to; all else is the same in both.
-void Agent::take_configuration(AgentConfig next, bool anew) {
+void Agent::take_configuration(AgentConfig next, bool anew, bool network_changed) {
   config_.alerts = std::move(next.alerts);
   config_.fencing = std::move(next.fencing);
   config_.takeover = next.takeover;
@@ -99,6 +103,7 @@ void Agent::take_configuration(AgentConfig next, bool anew) {
   config_.pools = std::move(next.pools);
   config_.source = std::move(next.source);
   config_.document = std::move(next.document);
+  pools_.reconfigure(network_changed);
   pair_alerts_.know(config_.fencing.devices);
   const EngineConfig& before = engine_.config();
   engine_.take_policy(clock_->now(), engine_config(config_, before.life, before.first_decision), anew);

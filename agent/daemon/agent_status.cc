@@ -135,6 +135,7 @@ control::v1::StatusReply Agent::status() {
   reply.set_state(std::string(text_of(engine_.node_state())));
   reply.set_reason(reason.why);
   reply.set_to_do(reason.to_do);
+  reply.set_state_disk(engine_.record_unwritable() ? "unwritable" : state_disk_full_ ? "full" : "ok");
   describe_ccm(reply);
   describe_partner(reply);
   describe_pools(reply);
@@ -305,6 +306,8 @@ void Agent::describe_pools(control::v1::StatusReply& reply) const {
     if (report.partner_state) pool.set_partner_state(std::string(text_of(*report.partner_state)));
     pool.set_since_ns(ns_of(report.since));
     pool.set_failed_here(report.failed_here);
+    if (report.retry_due) pool.set_retry_due_ns(ns_of(*report.retry_due));
+    pool.set_network_problem(report.network_problem);
     if (report.giveback_due) pool.set_giveback_due_ns(ns_of(*report.giveback_due));
     pool.set_leased(report.leased);
     if (report.lease_over) pool.set_lease_over_ns(ns_of(*report.lease_over));
@@ -326,6 +329,9 @@ void Agent::describe_pools(control::v1::StatusReply& reply) const {
         resource.set_last_reason(status.last.reason);
       }
       resource.set_restarts(static_cast<std::uint32_t>(status.restarts_used));
+      resource.set_unusable(status.unusable);
+      resource.set_stray(status.stray);
+      resource.set_last_output(status.last.output);
     }
   }
 }

@@ -1,4 +1,5 @@
 // hapaird: the agent of one node. This file starts and ends it; agent/daemon/agent.h is what it does.
+#include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-event.h>
@@ -16,6 +17,7 @@
 #include "agent/config/programs_missing.h"
 #include "agent/corosync/quorum_watch.h"
 #include "agent/daemon/agent.h"
+#include "agent/resources/io_check.h"
 #include "ccm/arguments/arguments.h"
 #include "ccm/config/pair_config.h"
 #include "ccm/wire/mac.h"
@@ -25,6 +27,7 @@ namespace {
 
 // A killed process ends within milliseconds, or it hangs in the kernel.
 constexpr Duration kLeftoverPatience = std::chrono::seconds(1);
+constexpr int kNice = -10;
 constexpr int kExitRunning = 3;
 constexpr int kExitConfig = 78;  // EX_CONFIG of sysexits.h
 
@@ -84,6 +87,8 @@ int run(AgentConfig config) {
     complain(lock.error());
     return kExitRunning;
   }
+  // The partner and systemd judge this process by its heartbeats, however many agents it runs. It needs root.
+  ::setpriority(PRIO_PROCESS, 0, kNice);
   // Before the first thread: one that does not block SIGTERM would be ended by it, and the process with it.
   sigset_t signals;
   ::sigemptyset(&signals);
@@ -145,7 +150,8 @@ void ask_corosync(const QuorumSides& sides) {
 int main(int argc, char** argv) {
   hapair::arguments::Parser parser{
       "hapaird: the failover daemon for one node of a storage pair\n"
-      "exit status: 0 stopped on request, 1 failed, 2 usage error, 3 already running, 78 configuration error"};
+      "exit status: 0 stopped on request, 1 failed, 2 usage error, 3 already running, 4 I/O check failed, 78 "
+      "configuration error"};
   hapair::arguments::Command app = parser.root();
   std::string file = "/etc/hapair/hapair.json";
   bool check = false;
@@ -155,8 +161,16 @@ int main(int argc, char** argv) {
   const auto asks = app.add_option("--ask-corosync", corosync,
                                    "print Corosync's lease support as JSON, then exit (used by hapair check)")
                         .type_name("NODE PARTNER LEASE_MS");
+  std::string mount_point;
+  app.add_option("--check-io", mount_point, "check that a mounted file system works, then exit (used by the monitors)")
+      .type_name("DIRECTORY");
   parser.version("hapaird " HAPAIR_VERSION);
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
+  if (!mount_point.empty()) {
+    const auto works = hapair::agent::check_io(mount_point);
+    if (!works) std::fprintf(stderr, "%s\n", works.error().c_str());
+    return works ? 0 : hapair::agent::kIoCheckFailed;
+  }
   if (asks.given()) {
     const auto& [node, partner, lease_ms] = corosync;
     hapair::agent::ask_corosync({.self = node, .partner = partner, .lease = std::chrono::milliseconds(lease_ms)});

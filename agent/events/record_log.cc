@@ -112,6 +112,7 @@ std::expected<void, std::string> RecordLog::load() {
     }
   }
   file_ = Fd(::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
+  if (!file_.valid() && (errno == EROFS || errno == ENOSPC || errno == EDQUOT)) return {};  // opened when it can be
   struct stat st{};
   if (!file_.valid() || ::fstat(file_.get(), &st) != 0) return std::unexpected(errno_text(path_ + " cannot be opened"));
   file_used_ = static_cast<std::uint64_t>(st.st_size);
@@ -224,6 +225,11 @@ void RecordLog::write_lines() {
 
 // Why it could not be written; empty: it is there, whole.
 std::string RecordLog::write_to_file(const std::string& line) {
+  if (!file_.valid()) {
+    file_ = Fd(::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
+    if (!file_.valid()) return errno_text(path_ + " cannot be opened");
+    file_used_ = static_cast<std::uint64_t>(std::max<off_t>(::lseek(file_.get(), 0, SEEK_END), 0));
+  }
   if (file_used_ > 0 && file_used_ + line.size() > file_bytes_) {
     Fd next;
     // It is not there where the last try came no further than this.

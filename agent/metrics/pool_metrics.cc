@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "agent/core/model/transitions.h"
 #include "agent/core/ownership/permit.h"
 #include "agent/core/pool/pool_sequence.h"
@@ -25,7 +27,10 @@ constexpr Metric kFailover{
     "hapair_pool_last_failover_timestamp_seconds",
     "When this node last took the pool over from a failed partner; absent if never. Kept across restarts."};
 constexpr Metric kResource{"hapair_resource_state", "The state of each resource on this node."};
-constexpr Metric kRestarts{"hapair_resource_restarts", "Restarts of the resource since the pool was started here."};
+constexpr Metric kRestarts{"hapair_resource_restarts", "Recent restarts of the resource; the count expires."};
+constexpr Metric kStray{"hapair_pool_stray_resources", "Resources that run on this node although the pool does not."};
+constexpr Metric kClientNetwork{"hapair_pool_client_network_down",
+                                "Whether a link or ping target of the pool is down on this node."};
 
 void show_leases(const StatusReply& status, const PoolStatus& pool, const Labels& of_pool, Exposition& page) {
   if (status.arbiter() != "mailbox" && status.arbiter() != "corosync") return;
@@ -64,6 +69,9 @@ void show_pools(const StatusReply& status, Exposition& page) {
     page.add(kAway, of_pool, serving && pool.home() != status.node() ? 1 : 0);
     page.add(kEpoch, of_pool, static_cast<double>(pool.epoch()));
     page.add(kFailed, of_pool, pool.failed_here() ? 1 : 0);
+    page.add(kStray, of_pool,
+             static_cast<double>(std::ranges::count_if(pool.resources(), &control::v1::ResourceStatus::stray)));
+    page.add(kClientNetwork, of_pool, pool.network_problem().empty() ? 0 : 1);
     show_leases(status, pool, of_pool, page);
     show_tally(status, of_pool, pool.name(), page);
     show_resources(pool, page);

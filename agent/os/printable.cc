@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include <algorithm>
+#include <utility>
 
 namespace hapair::agent {
 namespace {
@@ -70,6 +71,21 @@ std::string_view last_line(std::string_view text) {
   text = trimmed(text);
   const std::size_t line_end = text.rfind('\n');
   return trimmed(line_end == std::string_view::npos ? text : text.substr(line_end + 1));
+}
+
+std::string last_lines(std::string_view text) {
+  constexpr int kMaxLines = 20;
+  constexpr std::size_t kMaxBytes = 2000;
+  std::string joined;
+  for (int lines = 0; lines < kMaxLines && !text.empty() && joined.size() < kMaxBytes;) {
+    const std::size_t end = text.rfind('\n');
+    std::string line = printable_line(text.substr(end + 1));
+    text = text.substr(0, end == std::string_view::npos ? 0 : end);
+    if (line.empty()) continue;
+    if (lines++ > 0) line.append(" | ").append(joined);
+    joined = std::move(line);
+  }
+  return joined;
 }
 
 }  // namespace hapair::agent

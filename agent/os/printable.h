@@ -11,6 +11,9 @@ namespace hapair::agent {
 // ends goes, and what is longer than `max_bytes` is cut with "...".
 std::string printable_line(std::string_view text, std::size_t max_bytes = 400);
 
+// The last lines that are not blank, printable and joined by " | ". At most 20 lines and about 2000 bytes.
+std::string last_lines(std::string_view text);
+
 // "SIGSEGV"; of one without a name "signal 34".
 std::string signal_name(int signal);
 

@@ -146,6 +146,13 @@ class SystemProcess final : public RunningProcess {
     runner_->linger(pid_, std::move(pidfd_));
   }
 
+  void end_within(Duration time) override {
+    const Duration timeout = runner_->clock_->now() + time - result_.started_at;
+    if (pid_ == 0 || stage_ != Stage::running || timeout >= spec_.timeout) return;
+    spec_.timeout = timeout;
+    call_again_at(timer_, result_.started_at + timeout);
+  }
+
  private:
   enum class Stage : std::uint8_t { running, terminated, killed, leaderless };
 

@@ -70,6 +70,8 @@ class RunningProcess {
   virtual ~RunningProcess() = default;
   RunningProcess(const RunningProcess&) = delete;
   RunningProcess& operator=(const RunningProcess&) = delete;
+  // Brings its timeout forward.
+  virtual void end_within(Duration time) = 0;
 
  protected:
   RunningProcess() = default;

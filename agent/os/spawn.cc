@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <spawn.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -64,6 +65,8 @@ std::expected<pid_t, int> spawn(const SpawnSpec& spec) {
   posix_spawn_file_actions_destroy(&files);
   posix_spawnattr_destroy(&attributes);
   if (error != 0) return std::unexpected(error);
+  // It keeps a raised priority until its exec, because the caller is blocked until then.
+  if (spec.isolated && ::getpriority(PRIO_PROCESS, 0) < 0) ::setpriority(PRIO_PGRP, static_cast<id_t>(pid), 0);
   return pid;
 }
 

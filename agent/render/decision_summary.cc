@@ -21,6 +21,7 @@ struct PoolOperation {
 constexpr auto kPoolOperations = std::to_array<PoolOperation>({
     {"partner-down", "takeover", "serving"},
     {"partner-rebooted", "takeover", "serving"},
+    {"partner-stuck", "takeover", "serving"},
     {"operator-takeover", "takeover", "serving"},
     {"operator-force", "forced takeover", "serving"},
     {"cluster-order", "promotion", "serving"},
@@ -31,6 +32,8 @@ constexpr auto kPoolOperations = std::to_array<PoolOperation>({
     {"partner-wants", "handover to the partner", "elsewhere"},
     {"shutdown", "handover to the partner", "elsewhere"},
     {"resource-lost", "failover to the partner", "elsewhere"},
+    {"network-lost", "failover to the partner", "elsewhere"},
+    {"evacuate", "handover to the partner", "elsewhere"},
     {"cluster-demote", "demotion", "elsewhere"},
 });
 

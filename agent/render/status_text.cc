@@ -252,6 +252,11 @@ std::string configuration(const StatusReply& status, const Style& style) {
   return line("configuration", toned(text, Tone::bad, style), style);
 }
 
+std::string state_disk(const StatusReply& status, const Style& style) {
+  if (status.state_disk().empty() || status.state_disk() == "ok") return "";
+  return line("state disk", toned(status.state_disk(), Tone::bad, style), style);
+}
+
 std::string fencing(const StatusReply& status, const Style& style) {
   std::string devices;
   for (const std::string& device : status.fence_devices()) devices += (devices.empty() ? "" : ", ") + device;
@@ -296,6 +301,22 @@ std::string silence(const StatusReply& status, const Style& style) {
   return line("silence", text, style);
 }
 
+constexpr int kListedResources = 20;
+
+bool is_notable(const control::v1::ResourceStatus& resource) {
+  return resource.restarts() > 0 || resource.stray() || resource.unusable() || resource.state() == "failed";
+}
+
+// "running: 998, starting: 2", for a pool that is too large to list.
+std::string resource_counts(const PoolStatus& pool) {
+  std::map<std::string, int> counts;
+  for (const auto& resource : pool.resources()) ++counts[resource.state()];
+  std::vector<std::string> parts;
+  parts.reserve(counts.size());
+  for (const auto& [state, count] : counts) parts.push_back(fmt::format("{} {}", count, state));
+  return "    resources on this node: " + joined(parts) + "\n";
+}
+
 // One line where all resources are alike, else one each.
 std::string resources(const PoolStatus& pool, const std::string& partner, const Style& style) {
   constexpr std::size_t kIndent = 4;
@@ -307,20 +328,23 @@ std::string resources(const PoolStatus& pool, const std::string& partner, const 
     states.insert(resource.state());
     names += (names.empty() ? "" : ", ") + resource.name();
     name_columns = std::max(name_columns, resource.name().size());
-    quiet = quiet && resource.busy().empty() && resource.restarts() == 0;
+    quiet = quiet && resource.busy().empty() && !is_notable(resource);
   }
   if (states.empty()) return "";
-  if (states.size() == 1 && quiet && *states.begin() != "failed") {
+  const bool large = pool.resources_size() > kListedResources;
+  if (states.size() == 1 && quiet && !large) {
     std::string state = *states.begin();
     if (state == "stopped" && pool.state() == "elsewhere") {
       state = runs_on_partner(pool) ? "running on " + partner : "stopped on this node";
     }
     return std::string(kIndent, ' ') + wrapped(fmt::format("{}: {}", state, names), kIndent, style.width) + "\n";
   }
-  std::string out;
+  std::string out = large ? resource_counts(pool) : "";
   for (const auto& resource : pool.resources()) {
-    const Tone tone = resource.state() == "failed" ? Tone::bad : Tone::plain;
-    std::string text = toned(padded(resource.state(), 9), tone, style) + resource.type();
+    if (large && !is_notable(resource)) continue;
+    const std::string state = resource.stray() ? "stray" : resource.unusable() ? "unusable" : resource.state();
+    const Tone tone = state == "failed" || state != resource.state() ? Tone::bad : Tone::plain;
+    std::string text = toned(padded(state, 9), tone, style) + resource.type();
     if (!resource.busy().empty()) text += ", " + resource.busy() + " in progress";
     if (resource.restarts() == 1) text += ", restarted once";
     if (resource.restarts() > 1) text += fmt::format(", restarted {} times", resource.restarts());
@@ -379,6 +403,8 @@ std::string pools(const StatusReply& status, const Style& style) {
     if (pool.has_giveback_due_ns()) {
       since += ", giveback in " + duration_text(pool.giveback_due_ns() - status.now_ns());
     }
+    if (pool.retry_due_ns() > status.now_ns())
+      since += ", retry in " + duration_text(pool.retry_due_ns() - status.now_ns());
     since += lease_text(pool, status.now_ns());
     out += row(pool.name(), pool.home(), pool.owner().empty() ? "?" : pool.owner(), std::to_string(pool.epoch()),
                toned(padded(pool.state(), state), tone_of_pool(pool), style), since);
@@ -393,8 +419,8 @@ std::string pools(const StatusReply& status, const Style& style) {
 
 std::string status_text(const StatusReply& status, const Style& style) {
   return head(status, style) + early_channel(status, style) + watchdog(status, style) + partner(status, style) +
-         configuration(status, style) + inhibitions(status, style) + arbiter(status, style) + fencing(status, style) +
-         silence(status, style) + pools(status, style);
+         configuration(status, style) + state_disk(status, style) + inhibitions(status, style) +
+         arbiter(status, style) + fencing(status, style) + silence(status, style) + pools(status, style);
 }
 
 }  // namespace hapair::cli

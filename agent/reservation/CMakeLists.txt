@@ -1,6 +1,7 @@
 # SCSI-3 persistent reservations, in a program of their own: a disk that hangs keeps that waiting, and nobody else.
 hapair_library(hapair_agent_reservation
-  SOURCES held_record.cc key.cc orders.cc persistent_reserve.cc scsi_disk.cc taking.cc
+  SOURCES held_record.cc key.cc multipath_pause.cc orders.cc persistent_reserve.cc returning_paths.cc scsi_disk.cc
+          taking.cc
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire Threads::Threads)
 
 hapair_program(hapair-reserve SOURCES main.cc LINKS hapair_agent_reservation hapair_ccm_config hapair_arguments)

@@ -30,7 +30,15 @@ struct Arguments {
   std::string run_dir = "/run/hapair";
   std::string title;
   int command_timeout_ms = 3000;
+  int max_missing = 0;
+  bool no_preempt = false;
+  bool register_paths = false;
   std::vector<std::string> devices;
+
+  // At least one disk must be held.
+  [[nodiscard]] ReserveRules rules() const {
+    return {std::min(static_cast<std::size_t>(max_missing), devices.size() - 1), !no_preempt, register_paths};
+  }
 };
 
 using Order = std::function<ReserveAnswer(const Arguments&, const Keyring&)>;
@@ -54,7 +62,8 @@ Disks disks_of(const Arguments& given, const std::function<bool(const std::strin
   Disks disks;
   for (const std::string& device : given.devices) {
     if (wanted(device)) {
-      disks.push_back(std::make_unique<ScsiDisk>(device, std::chrono::milliseconds(given.command_timeout_ms)));
+      disks.push_back(
+          std::make_unique<ScsiDisk>(device, std::chrono::milliseconds(given.command_timeout_ms), given.run_dir));
     }
   }
   return disks;
@@ -70,26 +79,26 @@ ReserveAnswer start(const Arguments& given, const Keyring& keys) {
     return {kReserveFailed, written.error()};
   }
   Disks disks = all_disks_of(given);
-  return start_reservation(disks, keys);
+  return start_reservation(disks, keys, given.rules());
 }
 
 ReserveAnswer stop(const Arguments& given, const Keyring& keys) {
   Disks disks = all_disks_of(given);
-  StopAnswer stopped = stop_reservation(disks, keys);
+  StopAnswer stopped = stop_reservation(disks, keys, given.rules());
   if (stopped.all_were_held) HeldRecord(given.run_dir).remove(given.title);
   return stopped.answer;
 }
 
 ReserveAnswer monitor(const Arguments& given, const Keyring& keys) {
   Disks disks = all_disks_of(given);
-  return monitor_reservation(disks, keys);
+  return monitor_reservation(disks, keys, given.rules());
 }
 
 ReserveAnswer check(const Arguments& given, const Keyring& keys) {
   Disks disks;
   std::string read_only;
   for (const std::string& device : given.devices) {
-    auto disk = std::make_unique<ScsiDisk>(device, std::chrono::milliseconds(given.command_timeout_ms));
+    auto disk = std::make_unique<ScsiDisk>(device, std::chrono::milliseconds(given.command_timeout_ms), given.run_dir);
     if (disk->read_only()) {
       if (!read_only.empty()) read_only += "; ";
       read_only.append(device).append(": is read-only on this node (blockdev --setrw ").append(device);
@@ -97,7 +106,7 @@ ReserveAnswer check(const Arguments& given, const Keyring& keys) {
     }
     disks.push_back(std::move(disk));
   }
-  ReserveAnswer answer = check_reservation(disks, keys);
+  ReserveAnswer answer = check_reservation(disks, keys, given.rules());
   if (read_only.empty()) return answer;
   return {kReserveFailed, answer.words.empty() ? read_only : answer.words + "; " + read_only};
 }
@@ -116,8 +125,8 @@ ReserveAnswer fence(const Arguments& given, const Keyring& keys) {
   };
   Disks held = disks_of(given, is_held);
   Disks others = disks_of(given, [&](const std::string& device) { return !is_held(device); });
-  if (action == "off") return fence_by_reservation(held, others, keys);
-  if (action == "status") return status_of_fence(held, others, keys);
+  if (action == "off") return fence_by_reservation(held, others, keys, given.rules());
+  if (action == "status") return status_of_fence(held, others, keys, given.rules());
   return {kReserveUsage, "action \"" + action + "\" is unknown; use off or status"};
 }
 
@@ -149,6 +158,9 @@ void add_options(arguments::Command app, Arguments& given) {
   app.add_option("--command-timeout-ms", given.command_timeout_ms, "the timeout for each SCSI command")
       .show_default()
       .range(100, 3'600'000);
+  app.add_option("--max-missing", given.max_missing, "how many of this node's disks may be unavailable").range(0, 63);
+  app.add_flag("--no-preempt", given.no_preempt, "start: leave disks alone on which the partner is registered");
+  app.add_flag("--register-paths", given.register_paths, "monitor: register multipath paths that have returned");
   app.add_option("devices", given.devices, "the whole disks").required();
 }
 

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <future>
+#include <map>
+#include <set>
 
+#include "agent/reservation/returning_paths.h"
 #include "agent/reservation/taking.h"
 
 namespace hapair::agent {
@@ -27,92 +30,126 @@ void append(std::string& text, const std::string& sentence) {
   text += (text.empty() ? "" : "; ") + sentence;
 }
 
-// Why one of the disks must not be touched, or cannot be asked; empty where all may.
-std::string refusals(Disks& disks, const Keyring& keys) {
-  std::string why;
-  for (const std::string& one : on_each(disks, [&keys](ReservableDisk& disk) {
-         const auto said = disk.read();
-         return said ? refusal(disk.name(), *said, keys) : said.error().text;
-       })) {
-    append(why, one);
+struct Survey {
+  std::string why;  // what is wrong with any of the disks
+  bool refused = false;
+  std::set<const ReservableDisk*> missing;
+};
+
+Survey survey(Disks& disks, const Keyring& keys, const ReserveRules& rules) {
+  Survey found;
+  const auto answers = on_each(disks, [](ReservableDisk& disk) { return disk.read(); });
+  for (std::size_t i = 0; i < disks.size(); ++i) {
+    const auto& said = answers[i];
+    std::string why = said ? refusal(disks[i]->name(), *said, keys) : said.error().text;
+    found.refused |= said ? !why.empty() : said.error().kind == DiskProblem::Kind::wrong;
+    if (said && why.empty() && !rules.preempt) why = used_by_partner(disks[i]->name(), *said, keys);
+    if (!why.empty()) found.missing.insert(disks[i].get());
+    append(found.why, why);
   }
-  return why;
+  found.refused |= found.missing.size() > rules.max_missing;
+  return found;
 }
 
-ReserveAnswer take_all(Disks& disks, const Keyring& keys) {
-  std::string notes;
+ReserveAnswer take_all(Disks& disks, const Keyring& keys, const ReserveRules& rules, const Survey& found) {
+  std::string notes = found.why;
   std::string why;
-  for (const auto& taken : on_each(disks, [&keys](ReservableDisk& disk) { return take(disk, keys); })) {
+  std::size_t missing = found.missing.size();
+  const auto take_one = [&](ReservableDisk& disk) -> std::expected<std::string, std::string> {
+    return found.missing.contains(&disk) ? std::string() : take(disk, keys, rules.preempt);
+  };
+  for (const auto& taken : on_each(disks, take_one)) {
     append(taken ? notes : why, taken ? *taken : taken.error());
+    if (!taken) ++missing;
   }
-  if (why.empty()) return {kReserveDone, notes};
-  return {kReserveFailed, why};
+  if (missing > rules.max_missing) return {kReserveFailed, why};
+  append(notes, why);
+  return {kReserveDone, notes};
 }
 
-// Empty where all that this node has taken is still its own.
-std::string lost_of(Disks& held, const Keyring& keys) {
+// Empty where what this node has taken is still its own.
+std::string lost_of(Disks& held, const Keyring& keys, const ReserveRules& rules) {
   std::string lost;
+  std::size_t missing = 0;
   for (const Standing& standing : on_each(held, [&keys](ReservableDisk& disk) { return look(disk, keys); })) {
-    if (standing.state != Standing::State::held) append(lost, standing.words);
+    if (standing.state == Standing::State::held) continue;
+    append(lost, standing.words);
+    ++missing;
   }
-  return lost;
+  return missing > rules.max_missing ? lost : "";
 }
 
 }  // namespace
 
-ReserveAnswer start_reservation(Disks& disks, const Keyring& keys) {
-  if (const std::string why = refusals(disks, keys); !why.empty()) return {kReserveFailed, why};
-  return take_all(disks, keys);
+ReserveAnswer start_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules) {
+  const Survey found = survey(disks, keys, rules);
+  if (found.refused) return {kReserveFailed, found.why};
+  ReserveAnswer answer = take_all(disks, keys, rules, found);
+  for (const auto& disk : disks) append(answer.words, end_pause(*disk, keys));
+  return answer;
 }
 
-StopAnswer stop_reservation(Disks& disks, const Keyring& keys) {
+StopAnswer stop_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules) {
   StopAnswer stopped{{kReserveDone, ""}, true};
+  std::size_t missing = 0;
   for (const GivenUp& given : on_each(disks, [&keys](ReservableDisk& disk) { return give_up(disk, keys); })) {
-    stopped.all_were_held = stopped.all_were_held && given.was_held;
+    if (!given.was_held) ++missing;
     append(stopped.answer.words, given.words);
   }
+  for (const auto& disk : disks) append(stopped.answer.words, end_pause(*disk, keys));
+  stopped.all_were_held = missing <= rules.max_missing;
   return stopped;
 }
 
-ReserveAnswer monitor_reservation(Disks& disks, const Keyring& keys) {
+ReserveAnswer monitor_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules) {
+  const auto monitor_one = [&](ReservableDisk& disk) {
+    std::string trouble = end_pause(disk, keys);
+    if (rules.register_paths) append(trouble, register_returned_paths(disk, keys));
+    Standing standing = look(disk, keys);
+    append(standing.words, trouble);
+    return standing;
+  };
   std::string words;
   std::string lost;
-  std::size_t held = 0;
-  std::size_t not_held = 0;
-  for (const Standing& standing : on_each(disks, [&keys](ReservableDisk& disk) { return look(disk, keys); })) {
+  std::map<Standing::State, std::size_t> counts;
+  for (const Standing& standing : on_each(disks, monitor_one)) {
     append(standing.state == Standing::State::held ? words : lost, standing.words);
-    if (standing.state == Standing::State::held) ++held;
-    if (standing.state == Standing::State::not_held) ++not_held;
+    ++counts[standing.state];
   }
-  if (held == disks.size()) return {words.empty() ? kReserveDone : kReserveDegraded, words};
-  return {not_held == disks.size() ? kReserveNotHeld : kReserveFailed, lost};
+  if (counts[Standing::State::held] + rules.max_missing >= disks.size()) {
+    append(words, lost);
+    return {words.empty() ? kReserveDone : kReserveDegraded, words};
+  }
+  const std::size_t unclear = std::min(counts[Standing::State::unclear], rules.max_missing);
+  return {counts[Standing::State::not_held] + unclear == disks.size() ? kReserveNotHeld : kReserveFailed, lost};
 }
 
-ReserveAnswer check_reservation(Disks& disks, const Keyring& keys) {
-  const std::string why = refusals(disks, keys);
-  return {why.empty() ? kReserveDone : kReserveFailed, why};
+ReserveAnswer check_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules) {
+  const Survey found = survey(disks, keys, rules);
+  return {found.refused ? kReserveFailed : kReserveDone, found.why};
 }
 
-ReserveAnswer fence_by_reservation(Disks& held, Disks& others, const Keyring& keys) {
+ReserveAnswer fence_by_reservation(Disks& held, Disks& others, const Keyring& keys, const ReserveRules& rules) {
   const std::string partner = keys.names().partner.text();
-  if (const std::string lost = lost_of(held, keys); !lost.empty()) {
+  if (const std::string lost = lost_of(held, keys, rules); !lost.empty()) {
     return {kReserveFailed, "this node was itself preempted, and must not preempt " + partner + ": " + lost};
   }
   if (others.empty()) {
     return {kReserveFailed, "this node already holds every disk, which proves nothing about " + partner};
   }
-  if (const std::string why = refusals(others, keys); !why.empty()) return {kReserveFailed, why};
-  ReserveAnswer taken = take_all(others, keys);
+  const Survey found = survey(others, keys, {});
+  if (found.refused) return {kReserveFailed, found.why};
+  ReserveAnswer taken = take_all(others, keys, {}, found);
   if (taken.code != kReserveDone) return {kReserveUnclear, taken.words};
-  if (const std::string lost = lost_of(held, keys); !lost.empty()) {
+  if (const std::string lost = lost_of(held, keys, rules); !lost.empty()) {
     return {kReserveUnclear, partner + " preempted this node at the same moment: " + lost +
                                  ". Widen the gap between the two nodes' delay_ms, or remove both"};
   }
   return taken;
 }
 
-ReserveAnswer status_of_fence(Disks& held, Disks& others, const Keyring& keys) {
-  if (const std::string lost = lost_of(held, keys); !lost.empty() || others.empty()) return {kReserveDone, lost};
+ReserveAnswer status_of_fence(Disks& held, Disks& others, const Keyring& keys, const ReserveRules& rules) {
+  if (const std::string lost = lost_of(held, keys, rules); !lost.empty() || others.empty()) return {kReserveDone, lost};
   std::string words;
   const auto looks = on_each(others, [&keys](ReservableDisk& disk) -> std::string {
     const auto said = disk.read();

@@ -28,22 +28,29 @@ struct ReserveAnswer {
   std::string words;  // one line; may be empty on success
 };
 
-// Changes nothing on any disk where one of them is refused.
-ReserveAnswer start_reservation(Disks& disks, const Keyring& keys);
+struct ReserveRules {
+  std::size_t max_missing = 0;  // disks that this node may be without
+  bool preempt = true;          // of a start: false if the node has no new proof that the partner has stopped
+  bool register_paths = false;  // of a monitor
+};
+
+// Changes nothing on any disk where one of them is refused. A disk that was missing is not taken before the next start.
+ReserveAnswer start_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules = {});
 struct StopAnswer {
   ReserveAnswer answer;
   bool all_were_held = false;
 };
-StopAnswer stop_reservation(Disks& disks, const Keyring& keys);
-ReserveAnswer monitor_reservation(Disks& disks, const Keyring& keys);
-ReserveAnswer check_reservation(Disks& disks, const Keyring& keys);
+StopAnswer stop_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules = {});
+ReserveAnswer monitor_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules = {});
+ReserveAnswer check_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules = {});
 
 // A fence of the partner: `others` become this node's own, so that the partner's writes to them are refused. `held` are
 // those that this node has taken for the pools that it serves: it looks before and afterwards whether they are still
 // its own, and confirms nothing where one is not. Of two nodes that do so to each other at once, at most one is
 // confirmed: its last look came before the other's preemption, so the other's last look shows that preemption's
-// counterpart.
-ReserveAnswer fence_by_reservation(Disks& held, Disks& others, const Keyring& keys);
-ReserveAnswer status_of_fence(Disks& held, Disks& others, const Keyring& keys);
+// counterpart. `max_missing` applies only to `held`, and is less than any pool's number of disks. All of `others` must
+// be taken, because the partner may reach a disk that this node cannot.
+ReserveAnswer fence_by_reservation(Disks& held, Disks& others, const Keyring& keys, const ReserveRules& rules = {});
+ReserveAnswer status_of_fence(Disks& held, Disks& others, const Keyring& keys, const ReserveRules& rules = {});
 
 }  // namespace hapair::agent

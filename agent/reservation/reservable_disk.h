@@ -34,6 +34,10 @@ class ReservableDisk {
   // Through the first path that answers.
   virtual std::expected<DiskReservations, DiskProblem> read() = 0;
   virtual std::expected<void, DiskProblem> send(std::size_t path, const ReserveOut& command) = 0;
+  // Holds back this node's reads and writes, but not the commands above. It outlasts this process.
+  virtual std::expected<void, DiskProblem> set_paused(bool paused) = 0;
+  // By set_paused(), possibly in an earlier process.
+  [[nodiscard]] virtual bool paused() const = 0;
 
  protected:
   ReservableDisk() = default;

@@ -41,6 +41,11 @@ bool exists(const std::string& file) {
   return fs::exists(file, ignored);
 }
 
+// Not ready, a medium or hardware error, or "logical unit not supported".
+bool means_dead(const Sense& sense) {
+  return sense.key == kSenseNotReady || sense.key == 3 || sense.key == 4 || (sense.key == 5 && sense.code == 0x25);
+}
+
 std::string host_words(const sg_io_hdr& header) {
   std::array<char, 64> text{};
   std::snprintf(text.data(), text.size(), "%s (host status 0x%02x)",
@@ -50,15 +55,16 @@ std::string host_words(const sg_io_hdr& header) {
 
 }  // namespace
 
-ScsiDisk::ScsiDisk(std::string device, Duration timeout) : device_(std::move(device)), timeout_(timeout) {
-  auto problem = find_paths();
+ScsiDisk::ScsiDisk(std::string device, Duration timeout, const std::string& run_dir)
+    : device_(std::move(device)), timeout_(timeout) {
+  auto problem = find_paths(run_dir);
   if (problem) {
     paths_.clear();
     paths_.push_back({device_, Fd(), std::move(problem)});
   }
 }
 
-std::optional<DiskProblem> ScsiDisk::find_paths() {
+std::optional<DiskProblem> ScsiDisk::find_paths(const std::string& run_dir) {
   struct stat st{};
   if (::stat(device_.c_str(), &st) != 0) {
     const bool absent = errno == ENOENT;
@@ -80,6 +86,7 @@ std::optional<DiskProblem> ScsiDisk::find_paths() {
     return DiskProblem{Kind::wrong,
                        device_ + ": is a device mapper volume (LVM, encryption); name its underlying disks"};
   }
+  pause_.emplace(st.st_rdev, run_dir);
   std::error_code error;
   for (const auto& slave : fs::directory_iterator(folder + "/slaves", error)) {
     const std::string name = slave.path().filename().string();
@@ -142,7 +149,7 @@ std::expected<std::size_t, DiskProblem> ScsiDisk::transfer(const Path& path, con
         ::usleep(kBusyUs);
         continue;
       }
-      return problem(sense->key == kSenseNotReady ? Kind::silent : Kind::wrong, last);
+      return problem(means_dead(*sense) ? Kind::silent : Kind::wrong, last);
     }
     if (header.status != kStatusGood)
       return problem(Kind::wrong, "returned SCSI status " + std::to_string(header.status));
@@ -212,6 +219,13 @@ std::expected<void, DiskProblem> ScsiDisk::send(std::size_t path, const ReserveO
   ReserveOutParameters parameters = parameters_of(command, *keeps);
   const auto sent = transfer(over, {command_block(command), parameters, SG_DXFER_TO_DEV});
   if (!sent) return std::unexpected(sent.error());
+  return {};
+}
+
+std::expected<void, DiskProblem> ScsiDisk::set_paused(bool paused) {
+  if (!pause_) return std::unexpected(DiskProblem{Kind::wrong, device_ + ": is not a multipath device"});
+  const auto done = paused ? pause_->begin() : pause_->end();
+  if (!done) return std::unexpected(DiskProblem{Kind::wrong, device_ + ": " + done.error()});
   return {};
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/reservation/multipath_pause.h"
 #include "agent/reservation/reservable_disk.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/time.h"
@@ -17,12 +18,14 @@ class ScsiDisk final : public ReservableDisk {
  public:
   // Never fails: of a disk that is not there, or is none, each question tells so. `timeout`: of each command; after it
   // the kernel begins to recover the path, which may take as long again.
-  ScsiDisk(std::string device, Duration timeout);
+  ScsiDisk(std::string device, Duration timeout, const std::string& run_dir = "/run/hapair");
 
   [[nodiscard]] const std::string& name() const override { return device_; }
   [[nodiscard]] std::size_t paths() const override { return paths_.size(); }
   std::expected<DiskReservations, DiskProblem> read() override;
   std::expected<void, DiskProblem> send(std::size_t path, const ReserveOut& command) override;
+  std::expected<void, DiskProblem> set_paused(bool paused) override;
+  [[nodiscard]] bool paused() const override { return pause_ && pause_->active(); }
 
   // Refuses writes on this node, whoever holds it.
   [[nodiscard]] bool read_only() const { return read_only_; }
@@ -39,7 +42,7 @@ class ScsiDisk final : public ReservableDisk {
     int direction = 0;
   };
 
-  [[nodiscard]] std::optional<DiskProblem> find_paths();
+  [[nodiscard]] std::optional<DiskProblem> find_paths(const std::string& run_dir);
   void add_path(const std::string& title, const std::string& node, const std::string& folder);
   // How many bytes came.
   std::expected<std::size_t, DiskProblem> transfer(const Path& path, const Transfer& what) const;
@@ -51,6 +54,7 @@ class ScsiDisk final : public ReservableDisk {
   std::vector<Path> paths_;
   bool read_only_ = false;
   std::optional<bool> through_power_loss_;
+  std::optional<MultipathPause> pause_;
 };
 
 }  // namespace hapair::agent

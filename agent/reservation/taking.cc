@@ -74,10 +74,19 @@ TakingStep next_step(const std::string& disk, const DiskReservations& said, cons
   return {Kind::done, {}, {}};
 }
 
-std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring& keys) {
+std::string used_by_partner(const std::string& disk, const DiskReservations& said, const Keyring& keys) {
+  const auto key = std::ranges::find_if(
+      said.keys, [&keys](ReservationKey each) { return keys.owner_of(each) == KeyOwner::partner; });
+  if (key == said.keys.end()) return "";
+  return disk + ": is registered under " + keys.title_of(*key) + ", so this node may have been preempted";
+}
+
+std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring& keys, bool preempt) {
   const auto before = disk.read();
   if (!before) return std::unexpected(before.error().text);
   if (std::string why = refusal(disk.name(), *before, keys); !why.empty()) return std::unexpected(std::move(why));
+  if (std::string why = used_by_partner(disk.name(), *before, keys); !preempt && !why.empty())
+    return std::unexpected(std::move(why));
   const Registered registered = register_paths(disk, keys);
   if (!registered.path)
     return std::unexpected(disk.name() + ": registration failed on every path: " + registered.missing);
@@ -85,6 +94,10 @@ std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring
   for (int round = 0; round < kRounds; ++round) {
     const auto said = disk.read();
     if (!said) return std::unexpected(said.error().text);
+    if (std::string why = used_by_partner(disk.name(), *said, keys); !preempt && !why.empty()) {
+      give_up(disk, keys);
+      return std::unexpected(std::move(why));
+    }
     const TakingStep step = next_step(disk.name(), *said, keys);
     ReserveOut command{ReserveOutAction::reserve, keys.own(), {}};
     switch (step.kind) {
@@ -92,7 +105,7 @@ std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring
         return registered.missing.empty()
                    ? std::string()
                    : disk.name() + ": reserved, but not registered on every path: " + registered.missing +
-                         "; writes on that path are rejected, even after it returns";
+                         "; it is registered by the first monitor after it returns";
       case TakingStep::Kind::refused:
         return std::unexpected(step.why);
       case TakingStep::Kind::reserve:
@@ -121,7 +134,7 @@ Standing look(ReservableDisk& disk, const Keyring& keys) {
     return {State::not_held, disk.name() + ": this node is not registered; the disk is " + holder_words(*said, keys)};
   }
   if (!held_by(*said, keys.own())) {
-    return {State::unclear, disk.name() + ": this node is registered, but the disk is " + holder_words(*said, keys)};
+    return {State::shared, disk.name() + ": this node is registered, but the disk is " + holder_words(*said, keys)};
   }
   Standing standing{State::held, ""};
   const auto other = std::ranges::find_if(said->keys, [&keys](ReservationKey key) { return key != keys.own(); });
@@ -130,8 +143,7 @@ Standing look(ReservableDisk& disk, const Keyring& keys) {
   }
   if (registered < disk.paths()) {
     append(standing.words, disk.name() + ": registered on " + std::to_string(registered) + " of " +
-                               std::to_string(disk.paths()) +
-                               " paths; writes on the others are rejected. Move the pool away and back");
+                               std::to_string(disk.paths()) + " paths; the others are registered when they return");
   }
   return standing;
 }

@@ -31,13 +31,16 @@ TakingStep next_step(const std::string& disk, const DiskReservations& said, cons
 std::string refusal(const std::string& disk, const DiskReservations& said, const Keyring& keys);
 
 // What is worth telling although it succeeded (a path that does not answer); empty: nothing. The error is a sentence.
-std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring& keys);
+std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring& keys, bool preempt = true);
+// Why the disk cannot be taken without preempting the partner; empty if it can.
+std::string used_by_partner(const std::string& disk, const DiskReservations& said, const Keyring& keys);
 
 struct Standing {
   enum class State : std::uint8_t {
     held,      // own; `words` where something is amiss all the same
     not_held,  // not registered
-    unclear,   // registered, and not the holder; or the disk cannot be asked
+    shared,    // registered, and not the holder
+    unclear,   // the disk cannot be asked
   };
   State state = State::unclear;
   std::string words;

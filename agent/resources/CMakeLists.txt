@@ -1,4 +1,4 @@
-hapair_library(hapair_agent_resources
-  SOURCES resource_call.cc resources.cc vetoes.cc
-  LINKS hapair_ccm_base
-  PUBLIC_LINKS PkgConfig::SYSTEMD hapair_agent_config hapair_agent_core hapair_agent_os)
+hapair_library(hapair_agent_resources UNITY
+  SOURCES agent_advice.cc io_check.cc resource_call.cc resources.cc systemd_unit.cc unit_order.cc vetoes.cc
+  LINKS PkgConfig::PUGIXML
+  PUBLIC_LINKS PkgConfig::SYSTEMD hapair_agent_config hapair_agent_core hapair_agent_os hapair_ccm_base)

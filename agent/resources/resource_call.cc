@@ -1,14 +1,16 @@
 #include "agent/resources/resource_call.h"
 
 #include <array>
+#include <cerrno>
 #include <cstring>
-#include <sstream>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "agent/os/printable.h"
+#include "agent/resources/io_check.h"
+#include "agent/resources/systemd_unit.h"
 
 namespace hapair::agent {
 namespace {
@@ -35,6 +37,8 @@ constexpr std::array<OcfCode, 12> kOcfCodes{{
     {190, "OCF_DEGRADED", "running, but the agent expects a failure"},
     {191, "OCF_DEGRADED_PROMOTED", "hapair does not support promoted resources"},
 }};
+constexpr int kOcfErrArgs = 2;
+constexpr int kOcfErrConfigured = 6;
 constexpr int kOcfNotRunning = 7;
 constexpr int kOcfDegraded = 190;
 
@@ -82,22 +86,6 @@ ProcessSpec ocf_call(const PoolConfig& pool, const ResourceConfig& resource, Res
   return spec;
 }
 
-ProcessSpec systemd_call(const ResourceConfig& resource, ResourceAction action, const ResourcePlaces& places) {
-  std::vector<std::string> argv{places.systemctl, "--no-ask-password", "--no-pager"};
-  if (action == ResourceAction::monitor) {
-    // Not is-active: that answers "inactive" of a unit which does not exist.
-    argv.insert(argv.end(), {"show", "--property=LoadState", "--property=ActiveState", "--property=ControlGroup",
-                             "--property=KillMode"});
-  } else {
-    argv.emplace_back(text_of(action));
-  }
-  argv.insert(argv.end(), {"--", resource.unit});
-  return {.argv = std::move(argv),
-          .environment = {std::string(kPath), "LC_ALL=C", "SYSTEMD_COLORS=0"},
-          .input = "",
-          .timeout = timeout_of(resource, action)};
-}
-
 ProcessSpec reserve_call(const PoolConfig& pool, const ResourceConfig& resource, ResourceAction action,
                          const ResourcePlaces& places) {
   ProcessSpec spec{.argv = {places.reserve_program, std::string(text_of(action))},
@@ -105,6 +93,8 @@ ProcessSpec reserve_call(const PoolConfig& pool, const ResourceConfig& resource,
                    .input = "",
                    .timeout = timeout_of(resource, action)};
   spec.argv.insert(spec.argv.end(), places.reserve_identity.begin(), places.reserve_identity.end());
+  if (resource.max_missing_disks > 0)
+    spec.argv.insert(spec.argv.end(), {"--max-missing", std::to_string(resource.max_missing_disks)});
   spec.argv.insert(spec.argv.end(), {"--title", title_of(pool, resource), "--command-timeout-ms",
                                      ms_text(resource.command_timeout), "--"});
   spec.argv.insert(spec.argv.end(), resource.devices.begin(), resource.devices.end());
@@ -148,6 +138,7 @@ ActionResult ocf_meaning(const ResourceConfig& resource, ResourceAction action, 
     out.reason.clear();
   } else if (action != ResourceAction::monitor || result.code != kOcfDegraded) {
     out.outcome = ActionOutcome::failed;
+    out.unusable = result.code >= kOcfErrArgs && result.code <= kOcfErrConfigured;
   }
   return out;
 }
@@ -167,93 +158,13 @@ ActionResult reserve_meaning(ResourceAction action, const ProcessResult& result)
   return out;
 }
 
-constexpr int kUnitNotLoaded = 5;  // what stop answers; systemctl(1), "Exit status"
-
-// The value of `name` in the lines "NAME=VALUE" of systemctl show.
-std::string property_in(const std::string& output, std::string_view name) {
-  std::istringstream lines(output);
-  for (std::string line; std::getline(lines, line);) {
-    if (line.size() > name.size() && line.starts_with(name) && line[name.size()] == '=') {
-      return printable_line(line.substr(name.size() + 1));
-    }
-  }
-  return "";
-}
-
-// Of a unit that has ended: where systemd gave up on processes, it keeps their control group until they have ended too.
-// Empty where there are none, or where the unit wants them to be left alone.
-std::string lasting_group(const std::string& output) {
-  const std::string mode = property_in(output, "KillMode");
-  return mode == "process" || mode == "none" ? "" : property_in(output, "ControlGroup");
-}
-
-ActionResult systemd_meaning(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result) {
-  ActionResult out{.outcome = ActionOutcome::failed, .code = result.code, .reason = "", .took = result.took};
-  if (action != ResourceAction::monitor) {
-    // What systemd has not loaded does not run: there is nothing to stop.
-    const bool nothing_to_stop = action == ResourceAction::stop && result.code == kUnitNotLoaded;
-    if (result.code == 0 || nothing_to_stop) {
-      out.outcome = ActionOutcome::succeeded;
-    } else {
-      out.reason = with_words("systemctl " + std::string(text_of(action)) + " " + resource.unit + " exited with code " +
-                                  std::to_string(result.code) + " (see: journalctl -u " + resource.unit + ")",
-                              result);
-    }
-    return out;
-  }
-  const std::string state = property_in(result.out, "ActiveState");
-  if (state == "active" || state == "reloading") {
-    out.outcome = ActionOutcome::succeeded;
-  } else if (state == "inactive" && property_in(result.out, "LoadState") == "not-found") {
-    out.outcome = ActionOutcome::not_running;
-    out.reason = "systemd has no unit " + resource.unit + " on this node; install it or correct the type";
-  } else if (state == "inactive") {
-    out.outcome = ActionOutcome::not_running;
-  } else if (const std::string group = lasting_group(result.out); state == "failed" && !group.empty()) {
-    out.reason = "systemd could not kill all processes of " + resource.unit + " (control group " + group +
-                 "); they are usually blocked on an unresponsive disk. Repair it or reset this node";
-  } else if (state == "failed") {
-    out.outcome = ActionOutcome::not_running;
-    out.reason = "systemd reports " + resource.unit + " as failed (see: journalctl -u " + resource.unit + ")";
-  } else if (state == "activating" || state == "deactivating") {
-    out.reason = "systemd is still " + state + " " + resource.unit + ": it is neither running nor stopped";
-  } else {
-    out.reason = with_words("systemctl show " + resource.unit + " exited with code " + std::to_string(result.code) +
-                                " and reported no known state",
-                            result);
-  }
-  return out;
-}
-
-}  // namespace
-
-std::string title_of(const PoolConfig& pool, const ResourceConfig& resource) {
-  return pool.name.text() + "/" + resource.name;
-}
-
-ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, ResourceAction action, Duration interval,
-                    const ResourcePlaces& places) {
-  ProcessSpec spec;
-  switch (resource.kind) {
-    case ResourceKind::ocf:
-      spec = ocf_call(pool, resource, action, interval, places);
-      break;
-    case ResourceKind::systemd:
-      spec = systemd_call(resource, action, places);
-      break;
-    case ResourceKind::reservation:
-      spec = reserve_call(pool, resource, action, places);
-      break;
-  }
-  spec.what = title_of(pool, resource) + " " + std::string(text_of(action));
-  return spec;
-}
-
-ActionResult meaning_of(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result) {
+ActionResult meaning_without_output(const ResourceConfig& resource, ResourceAction action,
+                                    const ProcessResult& result) {
   ActionResult out{.outcome = ActionOutcome::failed, .code = result.code, .reason = "", .took = result.took};
   switch (result.end) {
     case ProcessResult::End::could_not_start:
       out.reason = result.reason;
+      out.unusable = result.code == ENOENT || result.code == EACCES || result.code == ENOEXEC;
       return out;
     case ProcessResult::End::timed_out:
       out.outcome = ActionOutcome::timed_out;
@@ -270,24 +181,74 @@ ActionResult meaning_of(const ResourceConfig& resource, ResourceAction action, c
     case ResourceKind::ocf:
       return ocf_meaning(resource, action, result);
     case ResourceKind::systemd:
-      return systemd_meaning(resource, action, result);
+      return unit_meaning(resource, action, result);
     case ResourceKind::reservation:
       return reserve_meaning(action, result);
   }
   return out;
 }
 
-ActionResult after_stop(const ResourceConfig& unit, ActionResult stopped, const ProcessResult& monitor) {
-  const ActionResult sight = meaning_of(unit, ResourceAction::monitor, monitor);
-  stopped.took += sight.took;
-  if (sight.outcome == ActionOutcome::not_running) return stopped;
-  stopped.outcome = ActionOutcome::failed;
-  stopped.reason = sight.outcome == ActionOutcome::succeeded
-                       ? "systemctl stop " + unit.unit +
-                             " succeeded, but the unit is active again; disable the timer, socket or unit that starts "
-                             "it, because only hapair may do so"
-                       : sight.reason;
-  return stopped;
+}  // namespace
+
+std::string title_of(const PoolConfig& pool, const ResourceConfig& resource) {
+  return pool.name.text() + "/" + resource.name;
+}
+
+ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, ResourceAction action, Duration interval,
+                    const ResourcePlaces& places, bool resumed) {
+  ProcessSpec spec;
+  switch (resource.kind) {
+    case ResourceKind::ocf:
+      spec = ocf_call(pool, resource, action, interval, places);
+      break;
+    case ResourceKind::systemd:
+      spec = unit_call(resource, action, timeout_of(resource, action), places);
+      break;
+    case ResourceKind::reservation:
+      spec = reserve_call(pool, resource, action, places);
+      if (resumed && action == ResourceAction::start) spec.argv.insert(spec.argv.begin() + 2, "--no-preempt");
+      if (interval > Duration::zero()) spec.argv.insert(spec.argv.begin() + 2, "--register-paths");
+      break;
+  }
+  spec.what = title_of(pool, resource) + " " + std::string(text_of(action));
+  return spec;
+}
+
+ProcessSpec metadata_call(const ResourceConfig& resource, const ResourcePlaces& places) {
+  return {.argv = {places.ocf_root + "/resource.d/" + resource.provider + "/" + resource.agent, "meta-data"},
+          .environment = {std::string(kPath), "LC_ALL=C", "OCF_ROOT=" + places.ocf_root, "OCF_RA_VERSION_MAJOR=1",
+                          "OCF_RA_VERSION_MINOR=1", "OCF_RESOURCE_TYPE=" + resource.agent},
+          .input = "",
+          .timeout = std::chrono::seconds(20),
+          .what = resource.type + " meta-data"};
+}
+
+ProcessSpec io_check_call(const std::string& directory, Duration timeout, const ResourcePlaces& places) {
+  return {.argv = {places.io_check_program, "--check-io=" + directory},
+          .environment = {"LC_ALL=C"},
+          .input = "",
+          .timeout = timeout};
+}
+
+ActionResult meaning_of(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result) {
+  ActionResult out = meaning_without_output(resource, action, result);
+  if (out.outcome != ActionOutcome::failed && out.outcome != ActionOutcome::timed_out) return out;
+  out.output = last_lines(result.err);
+  // A single line is in the reason already.
+  if (out.output == printable_line(last_line(result.err))) out.output.clear();
+  return out;
+}
+
+ActionResult after_io_check(ActionResult monitored, const ProcessResult& check) {
+  monitored.took += check.took;
+  if (check.end == ProcessResult::End::timed_out) {
+    monitored.outcome = ActionOutcome::timed_out;
+    monitored.reason = "the file system did not answer a read in time";
+  } else if (check.end == ProcessResult::End::exited && check.code == kIoCheckFailed) {
+    monitored.outcome = ActionOutcome::failed;
+    monitored.reason = words_of(check);
+  }
+  return monitored;
 }
 
 }  // namespace hapair::agent

@@ -16,6 +16,8 @@ struct ResourcePlaces {
   std::string ocf_root = "/usr/lib/ocf";
   std::string scratch_dir = "/run/resource-agents";  // HA_RSCTMP: the agents' own runtime state
   std::string systemctl = "/usr/bin/systemctl";
+  std::string own_unit{};          // hapaird's systemd unit; empty if it has none
+  std::string io_check_program{};  // hapaird; empty: file systems are not checked
   std::string reserve_program;
   std::vector<std::string> reserve_identity;  // what it is told in every call: --pair, --node and so on
 };
@@ -25,10 +27,13 @@ std::string title_of(const PoolConfig& pool, const ResourceConfig& resource);
 
 // `interval` is zero for a probe (is it running at all?), else that of the recurring monitor.
 ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, ResourceAction action, Duration interval,
-                    const ResourcePlaces& places);
+                    const ResourcePlaces& places, bool resumed = false);
+// What an OCF agent is asked for its metadata with.
+ProcessSpec metadata_call(const ResourceConfig& resource, const ResourcePlaces& places);
+ProcessSpec io_check_call(const std::string& directory, Duration timeout, const ResourcePlaces& places);
 
 ActionResult meaning_of(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result);
-// Of a stop of a systemd unit that succeeded, and of the monitor that was run after it.
-ActionResult after_stop(const ResourceConfig& unit, ActionResult stopped, const ProcessResult& monitor);
+// `monitored` has succeeded, and `check` came after it.
+ActionResult after_io_check(ActionResult monitored, const ProcessResult& check);
 
 }  // namespace hapair::agent

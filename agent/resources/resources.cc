@@ -5,50 +5,136 @@
 #include <utility>
 
 #include "agent/os/process_table.h"
+#include "agent/resources/systemd_unit.h"
 #include "ccm/base/check.h"
 
 namespace hapair::agent {
 
-Resources::Resources(ProcessRunner& runner, const std::vector<PoolConfig>& pools, ResourcePlaces places, Done done)
-    : runner_(&runner), pools_(&pools), places_(std::move(places)), done_(std::move(done)) {}
+namespace {
 
-void Resources::run(ResourceId id, ResourceAction action, Duration interval) {
+constexpr Duration kHurriedMonitor = std::chrono::seconds(1);
+
+}  // namespace
+
+Resources::Resources(sd_event* loop, ProcessRunner& runner, const std::vector<PoolConfig>& pools, ResourcePlaces places,
+                     Done done)
+    : loop_(loop), runner_(&runner), pools_(&pools), places_(std::move(places)), done_(std::move(done)) {}
+
+void Resources::run(ResourceId id, ResourceAction action, Duration interval, bool resumed) {
   HAPAIR_CHECK(id.pool < pools_->size() && id.resource < (*pools_)[id.pool].resources.size(), "a configured resource");
   HAPAIR_CHECK(idle(id), "one action a resource at a time");
   // systemd-tmpfiles makes it where there is one; an agent that finds it missing says something else. Its absence shows
   // in the agent's own answer.
   ::mkdir(places_.scratch_dir.c_str(), 0755);
-  const PoolConfig& pool = (*pools_)[id.pool];
-  running_[id] = runner_->run(call_of(pool, pool.resources[id.resource], action, interval, places_),
-                              [this, id, action](const ProcessResult& result) { finished(id, action, result); });
+  running_[id] = {.action = action, .recurring = interval > Duration::zero()};
+  const ResourceConfig& resource = config_of(id);
+  if (resource.kind == ResourceKind::systemd && action == ResourceAction::stop && !places_.own_unit.empty())
+    return stop_unit(id);
+  enqueue(id, call_of((*pools_)[id.pool], resource, action, interval, places_, resumed),
+          [this, id](const ProcessResult& result) { on_result(id, result); });
 }
 
-void Resources::finished(ResourceId id, ResourceAction action, const ProcessResult& result) {
+void Resources::hurry(ResourceId id) {
   const auto it = running_.find(id);
-  HAPAIR_CHECK(it != running_.end(), "an abandoned action has no result");
-  running_.erase(it);
-  if (result.left_behind != 0) left_behind(id, result.left_behind);
-  const ResourceConfig& resource = (*pools_)[id.pool].resources[id.resource];
-  ActionResult meaning = meaning_of(resource, action, result);
-  const bool stopped = action == ResourceAction::stop && meaning.outcome == ActionOutcome::succeeded;
-  if (stopped && resource.kind == ResourceKind::systemd) return look_at_stopped_unit(id, meaning);
-  doubt(id, action, meaning);
-  done_(id, action, meaning);
+  if (it == running_.end() || it->second.action != ResourceAction::monitor) return;
+  it->second.hurried = true;
+  if (it->second.process) it->second.process->end_within(kHurriedMonitor);
 }
 
-// systemctl stop succeeds as well where systemd has given up on processes that do not end, and where something starts
-// the unit again at once.
-void Resources::look_at_stopped_unit(ResourceId id, const ActionResult& stopped) {
-  const PoolConfig& pool = (*pools_)[id.pool];
-  const ResourceConfig& resource = pool.resources[id.resource];
-  ProcessSpec look = call_of(pool, resource, ResourceAction::monitor, Duration::zero(), places_);
-  look.timeout = resource.stop_timeout;  // a look that is given up makes a failure of the stop
-  running_[id] = runner_->run(std::move(look), [this, id, stopped](const ProcessResult& result) {
-    running_.erase(id);
-    ActionResult meaning = after_stop((*pools_)[id.pool].resources[id.resource], stopped, result);
-    doubt(id, ResourceAction::stop, meaning);
-    done_(id, ResourceAction::stop, meaning);
+void Resources::abandon(ResourceId id) {
+  running_.erase(id);
+  std::erase(queue_, id);
+}
+
+// Starting a program blocks until its exec, so only one is started in each turn of the loop.
+void Resources::enqueue(ResourceId id, ProcessSpec spec, Next next) {
+  Action& action = running_.at(id);
+  spec.what = title_of((*pools_)[id.pool], config_of(id)) + " " + std::string(text_of(action.action));
+  action.spec = std::move(spec);
+  action.next = std::move(next);
+  queue_.push_back(id);
+  if (!turn_) turn_ = call_soon(loop_, on_turn, this);
+}
+
+int Resources::on_turn(sd_event_source* /*source*/, void* context) {
+  auto* self = static_cast<Resources*>(context);
+  self->turn_.reset();
+  if (self->queue_.empty()) return 0;
+  const ResourceId id = self->queue_.front();
+  self->queue_.pop_front();
+  if (!self->queue_.empty()) self->turn_ = call_soon(self->loop_, on_turn, self);
+  self->launch(id);
+  return 0;
+}
+
+void Resources::launch(ResourceId id) {
+  Action& action = running_.at(id);
+  action.process = runner_->run(std::move(action.spec), [this, id](const ProcessResult& result) {
+    const Next next = std::move(running_.at(id).next);
+    running_.at(id).process.reset();
+    if (result.left_behind != 0) left_behind(id, result.left_behind);
+    next(result);
   });
+  if (action.hurried) action.process->end_within(kHurriedMonitor);
+}
+
+// While hapaird's own stop job is queued, systemd makes the stop of a unit that is ordered before it wait for hapaird's
+// end. The stop is then queued as usual, so that it propagates, and freed of its ordering.
+void Resources::stop_unit(ResourceId id) {
+  const auto systemctl = [this, id](const std::vector<std::string>& words, Next next) {
+    enqueue(id, systemctl_call(words, config_of(id).stop_timeout, places_), std::move(next));
+  };
+  systemctl({"show", "--property=Job", "--", places_.own_unit}, [this, id, systemctl](const ProcessResult& own) {
+    const Next stopped = [this, id](const ProcessResult& result) { on_result(id, result); };
+    const std::string unit = config_of(id).unit;
+    if (property_in(own.out, "Job").empty()) return systemctl({"stop", "--", unit}, stopped);
+    systemctl({"stop", "--no-block", "--", unit}, [systemctl, unit, stopped](const ProcessResult&) {
+      systemctl({"stop", "--job-mode=ignore-dependencies", "--", unit}, stopped);
+    });
+  });
+}
+
+void Resources::on_result(ResourceId id, const ProcessResult& result) {
+  const ResourceConfig& resource = config_of(id);
+  const Action& action = running_.at(id);
+  ActionResult meaning = meaning_of(resource, action.action, result);
+  const bool succeeded = meaning.outcome == ActionOutcome::succeeded;
+  if (resource.kind == ResourceKind::systemd) {
+    if (action.action == ResourceAction::monitor) check_stop_commands(resource, result, places_, meaning);
+    if (action.action != ResourceAction::monitor && succeeded) return look_at_unit(id, meaning);
+  }
+  const std::string directory = succeeded && action.recurring && !action.hurried ? checked_directory(id, result) : "";
+  if (directory.empty()) return finish(id, meaning);
+  enqueue(id, io_check_call(directory, resource.monitor_timeout, places_),
+          [this, id, meaning](const ProcessResult& check) { finish(id, after_io_check(meaning, check)); });
+}
+
+void Resources::look_at_unit(ResourceId id, const ActionResult& changed) {
+  const bool starts = running_.at(id).action == ResourceAction::start;
+  const ResourceConfig& resource = config_of(id);
+  // A look that times out makes a failure of the action.
+  const Duration timeout = starts ? resource.start_timeout : resource.stop_timeout;
+  enqueue(id, unit_call(resource, ResourceAction::monitor, timeout, places_),
+          [this, id, starts, changed](const ProcessResult& look) {
+            ActionResult meaning = (starts ? after_start : after_stop)(config_of(id), changed, look);
+            check_stop_commands(config_of(id), look, places_, meaning);
+            finish(id, meaning);
+          });
+}
+
+// Where the resource has mounted a file system; empty if it is not checked.
+std::string Resources::checked_directory(ResourceId id, const ProcessResult& monitor) const {
+  const ResourceConfig& resource = config_of(id);
+  if (!resource.builtin_check || places_.io_check_program.empty()) return {};
+  if (resource.unit.ends_with(".mount")) return property_in(monitor.out, "Where");
+  return resource.type == "ocf:heartbeat:Filesystem" ? resource.parameter("directory") : "";
+}
+
+void Resources::finish(ResourceId id, ActionResult result) {
+  const ResourceAction action = running_.at(id).action;
+  running_.erase(id);
+  doubt(id, action, result);
+  done_(id, action, std::move(result));
 }
 
 void Resources::doubt(ResourceId id, ResourceAction action, ActionResult& result) {
@@ -60,8 +146,9 @@ void Resources::doubt(ResourceId id, ResourceAction action, ActionResult& result
     return;
   }
   const bool stopped = (action == ResourceAction::stop && result.outcome == ActionOutcome::succeeded) ||
-                       result.outcome == ActionOutcome::not_running;
+                       result.outcome == ActionOutcome::not_running || result.unusable;
   if (!stopped) return;
+  result.unusable = false;
   result.outcome = ActionOutcome::failed;
   result.reason =
       "the agent reports it as stopped, but a process from an earlier action (group " +

@@ -1,14 +1,19 @@
-// Runs start, stop and monitor of the configured resources: one action a resource at a time, resources beside each
-// other. Which and when is the core's decision.
+// Runs start, stop and monitor of the configured resources: one action for each resource at a time. An action may be
+// several programs in a row. Which and when is the core's decision.
 #pragma once
 
+#include <systemd/sd-event.h>
+
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "agent/config/pool_config.h"
 #include "agent/core/model/model.h"
+#include "agent/os/event_source.h"
 #include "agent/os/process.h"
 #include "agent/resources/resource_call.h"
 
@@ -18,29 +23,55 @@ class Resources {
  public:
   using Done = std::function<void(ResourceId, ResourceAction, ActionResult)>;
 
-  // `runner` and `pools` outlive this. `done` is called from the loop, never from inside run(), and may call run().
-  Resources(ProcessRunner& runner, const std::vector<PoolConfig>& pools, ResourcePlaces places, Done done);
+  // `loop`, `runner` and `pools` outlive this. `done` is called from the loop, never from inside run(), and may call
+  // run().
+  Resources(sd_event* loop, ProcessRunner& runner, const std::vector<PoolConfig>& pools, ResourcePlaces places,
+            Done done);
 
-  // Only while the resource is idle. `interval`: see call_of().
-  void run(ResourceId id, ResourceAction action, Duration interval = Duration::zero());
+  // Only while the resource is idle. `interval`: see call_of(). `resumed`: see RunResource.
+  void run(ResourceId id, ResourceAction action, Duration interval = Duration::zero(), bool resumed = false);
+  // Gives the resource's monitor one more second.
+  void hurry(ResourceId id);
   [[nodiscard]] bool idle(ResourceId id) const { return !running_.contains(id); }
   [[nodiscard]] std::size_t running() const { return running_.size(); }
   // Kills what runs for the resource; its result will not come. What it left behind is not known.
-  void abandon(ResourceId id) { running_.erase(id); }
+  void abandon(ResourceId id);
   // A process group of an earlier action of the resource that does not end. While it is there the resource is never
   // told to be stopped, whatever its agent says: a mount that hangs today succeeds when the disk answers again.
   void left_behind(ResourceId id, int group) { left_behind_[id].push_back(group); }
 
  private:
-  void finished(ResourceId id, ResourceAction action, const ProcessResult& result);
-  void look_at_stopped_unit(ResourceId id, const ActionResult& stopped);
+  using Next = std::function<void(const ProcessResult&)>;
+  struct Action {
+    ResourceAction action = ResourceAction::monitor;
+    bool recurring = false;
+    bool hurried = false;
+    ProcessSpec spec{};  // of the program that waits for its turn
+    Next next{};
+    std::unique_ptr<RunningProcess> process{};
+  };
+
+  [[nodiscard]] const ResourceConfig& config_of(ResourceId id) const {
+    return (*pools_)[id.pool].resources[id.resource];
+  }
+  void enqueue(ResourceId id, ProcessSpec spec, Next next);
+  static int on_turn(sd_event_source* source, void* context);
+  void launch(ResourceId id);
+  void stop_unit(ResourceId id);
+  void on_result(ResourceId id, const ProcessResult& result);
+  void look_at_unit(ResourceId id, const ActionResult& changed);
+  [[nodiscard]] std::string checked_directory(ResourceId id, const ProcessResult& monitor) const;
+  void finish(ResourceId id, ActionResult result);
   void doubt(ResourceId id, ResourceAction action, ActionResult& result);
 
+  sd_event* loop_;
   ProcessRunner* runner_;
   const std::vector<PoolConfig>* pools_;
   ResourcePlaces places_;
   Done done_;
-  std::map<ResourceId, std::unique_ptr<RunningProcess>> running_;
+  std::map<ResourceId, Action> running_;
+  std::deque<ResourceId> queue_;
+  EventSource turn_;
   std::map<ResourceId, std::vector<int>> left_behind_;
 };
 

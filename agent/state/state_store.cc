@@ -9,6 +9,7 @@
 
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <cstdio>
 #include <utility>
 
@@ -20,6 +21,7 @@ namespace {
 
 constexpr std::size_t kMaxKeptBytes = 1U << 20;  // a damaged file may be of any size
 constexpr int kMaxKeptCopies = 1000;
+constexpr auto kInspectEvery = std::chrono::seconds(5);
 
 std::string state_path(const std::string& state_dir) { return state_dir + "/state"; }
 
@@ -32,45 +34,6 @@ std::expected<void, std::string> make_folders(const std::string& path) {
   }
   return {};
 }
-
-std::expected<void, std::string> write_all(const Fd& fd, std::span<const std::byte> bytes, const std::string& path) {
-  while (!bytes.empty()) {
-    const ssize_t n = ::write(fd.get(), bytes.data(), bytes.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return std::unexpected(errno_text(path + " cannot be written"));
-    bytes = bytes.subspan(static_cast<std::size_t>(n));
-  }
-  return {};
-}
-
-// Makes names in the folder durable: a file that was renamed or removed stays so after a power failure.
-std::expected<void, std::string> sync_folder(const std::string& folder) {
-  const Fd fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!fd.valid() || ::fsync(fd.get()) != 0) return std::unexpected(errno_text(folder + " cannot be synced"));
-  return {};
-}
-
-class DiskStateFile final : public StateFile {
- public:
-  DiskStateFile(std::string state_dir, const std::string& name)
-      : dir_(std::move(state_dir)), path_(dir_ + "/" + name) {}
-
-  std::expected<void, std::string> replace(std::span<const std::byte> bytes) override {
-    const std::string next = path_ + ".new";
-    const Fd fd(::open(next.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
-    if (!fd.valid()) return std::unexpected(errno_text(next + " cannot be opened"));
-    if (auto written = write_all(fd, bytes, next); !written) return written;
-    if (::fsync(fd.get()) != 0) return std::unexpected(errno_text(next + " cannot be synced"));
-    if (::rename(next.c_str(), path_.c_str()) != 0) {
-      return std::unexpected(errno_text(next + " cannot be renamed to " + path_));
-    }
-    return sync_folder(dir_);
-  }
-
- private:
-  std::string dir_;
-  std::string path_;
-};
 
 // A copy of the file beside it. The same bytes are kept once, however often the node starts with them.
 std::string keep_aside(const std::string& state_dir, const std::string& content) {
@@ -109,6 +72,8 @@ std::expected<Fd, std::string> lock_state_dir(const std::string& state_dir, cons
   if (auto made = make_folders(state_dir); !made) return std::unexpected(made.error());
   const std::string path = state_dir + "/lock";
   Fd fd(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  // On a read-only or full disk, hapaird must still watch its pools and answer the partner.
+  if (!fd.valid() && errno == EROFS) fd = Fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!fd.valid()) return std::unexpected(errno_text(path + " cannot be opened"));
   if (::flock(fd.get(), LOCK_EX | LOCK_NB) != 0) {
     if (errno != EWOULDBLOCK) return std::unexpected(errno_text(path + " cannot be locked"));
@@ -118,9 +83,8 @@ std::expected<Fd, std::string> lock_state_dir(const std::string& state_dir, cons
                            (pid.empty() ? "" : " as pid " + pid) + " and holds " + path + "; it was left running");
   }
   const std::string pid = std::to_string(::getpid()) + "\n";
-  if (::ftruncate(fd.get(), 0) != 0) return std::unexpected(errno_text(path + " cannot be written"));
-  if (auto written = write_all(fd, std::as_bytes(std::span(pid)), path); !written) {
-    return std::unexpected(written.error());
+  if (write_all(fd, std::as_bytes(std::span(pid)), path)) {
+    [[maybe_unused]] const int cut = ::ftruncate(fd.get(), static_cast<off_t>(pid.size()));
   }
   return fd;
 }
@@ -152,14 +116,12 @@ std::expected<void, std::string> reset_state(const std::string& state_dir) {
   return sync_folder(state_dir);
 }
 
-std::unique_ptr<StateFile> state_file_in(const std::string& state_dir, const std::string& name) {
-  return std::make_unique<DiskStateFile>(state_dir, name);
-}
-
-StateWriter::StateWriter(sd_event* loop, std::unique_ptr<StateFile> file, StateIdentity identity, OnAnswer on_answer)
+StateWriter::StateWriter(sd_event* loop, std::unique_ptr<StateFile> file, StateIdentity identity, OnAnswer on_answer,
+                         OnHealth on_health)
     : file_(std::move(file)),
       identity_(identity),
       on_answer_(std::move(on_answer)),
+      on_health_(std::move(on_health)),
       answered_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
   HAPAIR_CHECK(answered_.valid(), "an eventfd at the start of the agent");
   source_ = watch_fd(loop, answered_.get(), EPOLLIN, on_answers, this);
@@ -190,31 +152,47 @@ void StateWriter::write_bytes(std::uint64_t generation, std::vector<std::byte> b
 }
 
 void StateWriter::work() {
+  DiskHealth told = DiskHealth::fine;
   std::unique_lock lock(mutex_);
-  while (true) {
-    changed_.wait(lock, [this] { return stopping_ || waiting_; });
+  const auto has_work = [this] { return stopping_ || waiting_; };
+  for (auto inspect_at = std::chrono::steady_clock::now();;) {
+    if (!on_health_) changed_.wait(lock, has_work);
+    if (!changed_.wait_until(lock, inspect_at, has_work)) {
+      lock.unlock();
+      const DiskHealth health = file_->inspect();
+      lock.lock();
+      inspect_at = std::chrono::steady_clock::now() + kInspectEvery;
+      if (std::exchange(told, health) == health && health != DiskHealth::unwritable) continue;
+      health_ = health;
+      wake_loop();
+      continue;
+    }
     if (!waiting_) return;
     const auto [generation, bytes] = *std::exchange(waiting_, std::nullopt);
     lock.unlock();
     const auto written = file_->replace(bytes);
     lock.lock();
-    answers_.push_back({generation, written ? "" : written.error()});
-    const std::uint64_t one = 1;
-    // Only a counter at its end could refuse, and then the loop has been told already.
-    [[maybe_unused]] const ssize_t n = ::write(answered_.get(), &one, sizeof one);
+    answers_.push_back({generation, written ? "" : written.error(), !written && file_->untouched()});
+    wake_loop();
   }
 }
+
+// Only a counter at its end could refuse, and then the loop has been told already.
+void StateWriter::wake_loop() const { ::eventfd_write(answered_.get(), 1); }
 
 int StateWriter::on_answers(sd_event_source*, int fd, std::uint32_t, void* context) {
   auto* self = static_cast<StateWriter*>(context);
   std::uint64_t count = 0;
   [[maybe_unused]] const ssize_t n = ::read(fd, &count, sizeof count);
   std::deque<Answer> answers;
+  std::optional<DiskHealth> health;
   {
     const std::lock_guard lock(self->mutex_);
     answers.swap(self->answers_);
+    health.swap(self->health_);
   }
   for (const Answer& answer : answers) self->on_answer_(answer);
+  if (health) self->on_health_(*health);
   return 0;
 }
 

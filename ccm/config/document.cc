@@ -11,7 +11,7 @@
 namespace hapair::ccm {
 namespace {
 
-constexpr std::size_t kMaxConfigBytes = 1U << 20;
+constexpr std::size_t kMaxConfigBytes = 8U << 20;
 const nlohmann::json kEmptyObject = nlohmann::json::object();
 
 // What was found, short enough for one line.

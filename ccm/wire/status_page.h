@@ -74,7 +74,9 @@ struct PoolEntryLayout {
   std::array<char, kNameBytes> name;
   std::uint64_t epoch;
   std::uint64_t claim_epoch;  // 0: this node claims nothing
-  std::uint32_t request_serial;
+  // What keeps clients from reaching the pool on the publisher. Valid if `flags` says so.
+  std::uint16_t links_down;
+  std::uint16_t targets_lost;
   std::uint8_t owner;  // 0 not known, 1 the node that publishes this, 2 its partner
   std::uint8_t state;
   std::uint8_t request;
@@ -86,7 +88,7 @@ struct PoolEntryLayout {
 static_assert(sizeof(PoolEntryLayout) == 64);
 static_assert(offsetof(PoolEntryLayout, epoch) == 32);
 static_assert(offsetof(PoolEntryLayout, claim_epoch) == 40);
-static_assert(offsetof(PoolEntryLayout, request_serial) == 48);
+static_assert(offsetof(PoolEntryLayout, links_down) == 48);
 static_assert(offsetof(PoolEntryLayout, owner) == 52);
 
 struct AgentBlockLayout {

@@ -160,8 +160,8 @@ tests:
               summary: >-
                 pool-a failed on alpha
               description: >-
-                A resource of pool-a failed to start, stop or stay up on alpha, and is not retried automatically. Run there: hapair status;
-                hapair why. After the repair, run: hapair takeover pool-a
+                A resource of pool-a failed to start, stop or stay up on alpha. It is retried automatically. Run there: hapair status;
+                hapair why. To retry at once, run: hapair takeover pool-a
 
   - name: 'A pool was taken over from a partner that was down: told for a quarter of an hour, also after a restart of hapaird.'
     interval: 1m
@@ -453,7 +453,7 @@ tests:
               summary: >-
                 alpha needs an operator
               description: >-
-                It cannot recover automatically. For the cause and the next step, run there: hapair status
+                Something needs repair. For the cause and the next step, run there: hapair status
 
   - name: 'A fence device fails its status queries.'
     interval: 1m

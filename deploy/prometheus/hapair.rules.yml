@@ -47,8 +47,8 @@ groups:
         annotations:
           summary: '{{ $labels.pool }} failed on {{ $labels.node }}'
           description: >-
-            A resource of {{ $labels.pool }} failed to start, stop or stay up on {{ $labels.node }}, and is not retried automatically. Run
-            there: hapair status; hapair why. After the repair, run: hapair takeover {{ $labels.pool }}
+            A resource of {{ $labels.pool }} failed to start, stop or stay up on {{ $labels.node }}. It is retried automatically. Run
+            there: hapair status; hapair why. To retry at once, run: hapair takeover {{ $labels.pool }}
 
       - alert: HapairFailover
         expr: time() - hapair_pool_last_failover_timestamp_seconds < 900
@@ -209,4 +209,4 @@ groups:
         annotations:
           summary: '{{ $labels.node }} needs an operator'
           description: >-
-            It cannot recover automatically. For the cause and the next step, run there: hapair status
+            Something needs repair. For the cause and the next step, run there: hapair status

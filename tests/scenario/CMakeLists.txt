@@ -1,9 +1,10 @@
 # The thinking of both nodes in a world that is simulated: scenarios (one ctest entry a file), a takeover that is
 # interrupted at every step, and random schedules.
 hapair_library(hapair_test_world OPTIMISED
-  SOURCES world.cc world_disk_beats.cc world_fence.cc world_leap.cc world_mailbox.cc world_node.cc world_poison.cc world_quorum.cc world_rails.cc world_truth.cc
+  SOURCES world.cc world_disk_beats.cc world_fence.cc world_leap.cc world_mailbox.cc world_node.cc world_poison.cc world_quorum.cc world_rails.cc world_troubles.cc
+          world_truth.cc
           pacemaker_model.cc schedule.cc schedule_bad_writes.cc schedule_cluster.cc schedule_draw.cc schedule_notices.cc schedule_quorum.cc schedule_rails.cc
-          schedule_rare.cc schedule_tolerance.cc
+          schedule_rare.cc schedule_tolerance.cc schedule_troubles.cc
           checker_block_order.cc checker_one_owner.cc checker_epochs.cc checker_faults.cc checker_fences.cc checker_ports.cc
           checker_resource_order.cc checker_sessions.cc checker_tolerance.cc
   LINKS fmt::fmt

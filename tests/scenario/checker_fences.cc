@@ -53,7 +53,7 @@ class Fences final : public Checker {
                                   world.plan(pool).name.view()));
     }
     // An operator who forces it, or decides without seeing the partner, answers for that.
-    if (world.forced(asker) || world.taken_blindly()) return;
+    if (world.forced(asker) || world.taken_blindly() || fence_was_requested(world, asker)) return;
     if (engine->assessment().verdict == Verdict::alive) {
       world.violation(fmt::format("{} fences its partner while it sees it alive", world.name(asker)));
     }
@@ -66,6 +66,17 @@ class Fences final : public Checker {
       world.violation(fmt::format("{} fences its partner, which is well and in touch for {:.0f} ms\n{}",
                                   world.name(asker), ms_of(world.now() - *in_touch_since_), world.describe()));
     }
+  }
+
+  // A node asks to be fenced only for a pool that it failed to stop, and only when it serves no other.
+  void on_published(World& world, NodeIndex node, const ccm::AgentBlockLayout& block) override {
+    const auto view = agent::read_block(block, {world.plan(0).name, world.plan(1).name});
+    if (!view || std::ranges::none_of(view->pools, &agent::PartnerPool::wants_fence)) return;
+    for (const agent::PartnerPool& pool : view->pools) {
+      if (pool.state == agent::PoolState::serving && !world.forced(node) && !asked_[node])
+        world.violation(fmt::format("{} asks to be fenced while it serves a pool", world.name(node)));
+    }
+    asked_[node] = true;
   }
 
   void on_power_query(World& world, NodeIndex asker) override {
@@ -135,10 +146,16 @@ class Fences final : public Checker {
   std::array<std::array<Epoch, 2>, World::kNodes> queried_for_{};  // likewise of the last power query
   std::optional<Instant> in_touch_since_;
   std::array<std::optional<Instant>, World::kNodes> withheld_since_{};
+  std::array<bool, World::kNodes> asked_{};
   std::size_t read_ = 0;
 };
 
 }  // namespace
+
+bool fence_was_requested(const World& world, NodeIndex asker) {
+  const auto& view = world.engine(asker)->partner();
+  return view && std::ranges::any_of(view->pools, &agent::PartnerPool::wants_fence);
+}
 
 std::unique_ptr<Checker> fence_checker() { return std::make_unique<Fences>(); }
 

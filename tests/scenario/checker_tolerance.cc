@@ -15,7 +15,7 @@ constexpr Duration kReconnect = seconds(1);
 class Tolerance final : public Checker {
  public:
   void on_fence(World& world, NodeIndex asker) override {
-    if (world.forced(asker)) return;
+    if (world.forced(asker) || fence_was_requested(world, asker)) return;
     const agent::Engine& engine = *world.engine(asker);
     const Verdict verdict = engine.assessment().verdict;
     const bool back = verdict == Verdict::interconnect_lost || verdict == Verdict::leaving || verdict == Verdict::alive;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 
 namespace hapair::world {
 namespace {
@@ -14,6 +15,8 @@ using agent::OperatorCommand;
 constexpr Duration kUntilSteady = seconds(15);
 // Where what is steady at first is not any more, and every beat of hours would be simulated.
 constexpr Duration kPieceOfQuiet = seconds(300);
+// Covers the slowest monitor, its restarts, and the pauses of retries and fencing.
+constexpr Duration kServiceBound = seconds(300);
 // Nothing was told for so long: what waits then waits for an operator.
 constexpr int kStillRounds = 6;
 
@@ -73,8 +76,35 @@ void Schedule::end_orders(NodeIndex node) {
   }
 }
 
+// The liveness check. Nothing is repaired, and no explanation counts.
+void Schedule::demand_service() {
+  const auto neglected = [this]() -> std::optional<std::string> {
+    for (agent::PoolIndex pool = 0; pool < world_.pools(); ++pool) {
+      for (NodeIndex n = 0; n < World::kNodes && !world_.in_service(pool); ++n) {
+        if (world_.could_serve(n, pool))
+          return fmt::format("{} could safely serve {}", world_.name(n), world_.plan(pool).name.view());
+      }
+    }
+    return std::nullopt;
+  };
+  say("the faults stay");
+  // Recovery takes several steps, so only a whole second counts.
+  int good_looks = 0;
+  std::string last;
+  for (const Instant end = world_.now() + kServiceBound; world_.now() < end; advance(milliseconds(250))) {
+    const std::optional<std::string> found = neglected();
+    good_looks = found ? 0 : good_looks + 1;
+    if (good_looks > 4 || !world_.violations().empty()) return;
+    if (found) last = *found;
+  }
+  world_.violation(
+      fmt::format("no service after {:.0f} s although {}\n{}", ms_of(kServiceBound) / 1000, last, world_.describe()));
+}
+
 // Everything works again, nobody was switched off: what is not served then, an operator must have been told of.
 void Schedule::heal_gently() {
+  demand_service();
+  if (!world_.violations().empty()) return;
   say("repair everything, start what does not run");
   world_.repair_everything();
   const auto told_why = [this] {
@@ -97,9 +127,9 @@ void Schedule::heal_gently() {
     const bool both_run = world_.engine(0) != nullptr && world_.engine(1) != nullptr;
     still = both_run && world_.told().size() == told ? still + 1 : 0;
     told = world_.told().size();
-    if (still >= kStillRounds && told_why()) return;
+    if (still >= kStillRounds && told_why()) return demand_service();
   }
-  if (told_why()) return;
+  if (told_why()) return demand_service();
   world_.violation("220 s after all is well not every pool is served once, and no operator is told why\n" +
                    world_.describe());
 }

@@ -1,6 +1,7 @@
 // Random schedules of everything that can happen to two nodes: one seed gives the world's options and a plan, a list of
 // acts that rests on nothing but the seed, so that a shorter list of the same acts can be tried too. The plan is
-// carried out under all checkers; at the end everything is repaired, both nodes are switched off and on, and each pool
+// carried out under all checkers. With its faults still in place, each pool must then be served if a node could safely
+// serve it. At the end everything is repaired, both nodes are switched off and on, and each pool
 // must be served, once, within a bound. Between its acts a plan may let all be well again and hours pass.
 #pragma once
 
@@ -39,6 +40,8 @@ void add_cluster(Plan& plan, std::uint64_t seed);
 void add_bad_writes(Plan& plan, std::uint64_t seed);
 // Likewise: a silence timeout, a tie-break and power queries.
 void add_tolerance(Plan& plan, std::uint64_t seed);
+// Likewise: everyday faults of nodes that stay up, and short pauses between retries.
+void add_troubles(Plan& plan, std::uint64_t seed);
 // The same, and where hours would pass it goes on as soon as all is well: many times as fast.
 Plan without_quiet(Plan plan);
 // What the seed drew besides the acts, in one line.
@@ -62,6 +65,7 @@ class Schedule {
   void say(const std::string& what);
   // To the end of that time, or to the first violation.
   void advance(Duration time);
+  void demand_service();
   void heal_gently();
   void stay_quiet(Duration time);
   void wait_for_ports();

@@ -548,6 +548,7 @@ Plan draw_plan(std::uint64_t seed) {
   add_cluster(plan, seed);
   add_bad_writes(plan, seed);
   add_tolerance(plan, seed);
+  add_troubles(plan, seed);
   return plan;
 }
 

@@ -158,6 +158,18 @@ Done change_resource(World& world, NodeIndex node, const Words& words) {
     world.kill_resource(node, *resource);
     return {};
   }
+  if (words[0] == "break-resource") {
+    world.break_resource(node, *resource);
+    return {};
+  }
+  if (words[0] == "install-resource" || words[0] == "uninstall-resource") {
+    world.set_installed(node, *resource, words[0] == "install-resource");
+    return {};
+  }
+  if (words[0] == "start-stray-resource" || words[0] == "stop-stray-resource") {
+    world.set_stray(node, *resource, words[0] == "start-stray-resource");
+    return {};
+  }
   const auto action = action_of(words.size() > 3 ? words[3] : "");
   if (!action) return std::unexpected(action.error());
   if (words[0] == "hang-resource") {
@@ -198,6 +210,10 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"corrupt-record", [](World& w, NodeIndex n) { w.corrupt_record(n); }},
       {"disk-fails", [](World& w, NodeIndex n) { w.set_disk_fails(n, true); }},
       {"disk-works", [](World& w, NodeIndex n) { w.set_disk_fails(n, false); }},
+      {"disk-read-only", [](World& w, NodeIndex n) { w.set_disk_read_only(n); }},
+      {"wipe-record", [](World& w, NodeIndex n) { w.wipe_record(n); }},
+      {"carrier-lost", [](World& w, NodeIndex n) { w.set_carrier(n, false); }},
+      {"carrier-back", [](World& w, NodeIndex n) { w.set_carrier(n, true); }},
       {"wrong-key", [](World& w, NodeIndex n) { w.set_wrong_key(n, true); }},
       {"corosync-stop", [](World& w, NodeIndex n) { w.set_corosync(n, false); }},
       {"corosync-start", [](World& w, NodeIndex n) { w.set_corosync(n, true); }},
@@ -279,6 +295,9 @@ void Script::begin_anew() {
   options.network = network_;
   options.rails = rails_;
   options.vetoes = vetoes_;
+  options.watchdog = watchdog_;
+  options.limits = limits_;
+  options.on_stop_failure = on_stop_failure_;
   options.bmc = bmc_;
   options.fence_delays = fence_delays_;
   options.mailbox_disks = mailbox_disks_;
@@ -331,6 +350,12 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
       policy_.hand_over_at_shutdown = words[2] == "on";
     } else if (words[1] == "fence-devices") {
       policy_.fences = words[2] != "none";
+    } else if (words[1] == "watchdog") {
+      watchdog_ = words[2] == "on";
+    } else if (words[1] == "on-stop-failure") {
+      on_stop_failure_ = words[2] == "block" ? agent::OnStopFailure::block : agent::OnStopFailure::fence;
+    } else if (words[1] == "parallel-actions") {
+      limits_.parallel_actions = std::stoi(words[2]);
     } else if (words[1] == "fence-limit") {
       policy_.fence_limit = std::stoi(words[2]);
     } else if (words[1] == "giveback-limit") {
@@ -339,11 +364,13 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
       poison_reset_ = words[2] == "sysrq"  ? ccm::PoisonReset::sysrq
                       : words[2] == "none" ? ccm::PoisonReset::none
                                            : ccm::PoisonReset::watchdog;
-    } else if (words[1] == "takeover-hold" || words[1] == "storage-stalled") {
+    } else if (words[1] == "takeover-hold" || words[1] == "agent-silent" || words[1] == "storage-stalled") {
       const auto bound = duration_of(words[2]);
       if (!bound) return std::unexpected(bound.error());
       if (words[1] == "takeover-hold") {
         policy_.takeover_hold = *bound;
+      } else if (words[1] == "agent-silent") {
+        policy_.agent_silent = *bound;
       } else {
         policy_.storage_stalled = *bound;
       }

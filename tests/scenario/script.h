@@ -41,6 +41,9 @@ class Script {
   bool mailbox_beats_ = false;
   ccm::PoisonReset poison_reset_ = ccm::PoisonReset::watchdog;
   bool vetoes_ = false;
+  bool watchdog_ = false;
+  agent::SequenceLimits limits_;
+  agent::OnStopFailure on_stop_failure_ = agent::OnStopFailure::fence;
   bool bmc_ = false;
   std::array<Duration, 2> fence_delays_{};
   std::vector<std::string> hidden_;

@@ -54,6 +54,8 @@ World::World(const WorldOptions& options)
   HAPAIR_CHECK(ccm::start_crypto(), "without it libsodium takes its slowest code");
   plans_ = {pool("pool-a", "a"), pool("pool-b", "b")};
   for (agent::PoolPlan& plan : plans_) {
+    plan.limits = options_.limits;
+    plan.on_stop_failure = options_.on_stop_failure;
     if (options_.vetoes) plan.vetoes = {"mirror"};
     for (agent::ResourcePlan& each : plan.resources) each.monitor_interval = options_.monitor_interval;
   }
@@ -227,6 +229,7 @@ void World::power_off(NodeIndex index) {
   for (auto& resources : node.pools) {
     for (Resource& each : resources) {
       each.state = RealState::stopped;
+      each.stray = false;
       each.busy.reset();
     }
   }
@@ -362,6 +365,7 @@ void World::start_agent(NodeIndex index) {
     started.durable = node.relied_on = node.disk;
   }
   schedule(Duration{}, Scope::agent, index, [this, index, started] { step(index, started); });
+  tell_carrier(index);
   schedule(milliseconds(1), Scope::agent, index, [this, index] { register_agent(index); });
 }
 
@@ -487,6 +491,7 @@ void World::corrupt_record(NodeIndex node) {
 
 void World::set_disk_fails(NodeIndex node, bool fails) {
   nodes_[node].disk_fails = fails;
+  nodes_[node].disk_read_only = false;
   if (fails) fault();
 }
 
@@ -516,14 +521,18 @@ void World::repair_everything() {
     Node& node = nodes_[i];
     resume(i);
     wake_agent(i);
-    node.disk_fails = node.wrong_key = false;
+    node.disk_fails = node.disk_read_only = node.wrong_key = false;
+    if (!node.carrier) set_carrier(i, true);
     node.mailbox_lost = {};
     go_on_booting(i);
     start_client(i);
     if (node.ccm && node.ccm->storage) set_storage(i, false);
     node.fence = {FenceBehaviour::confirmed};
     for (auto& resources : node.pools) {
-      for (Resource& each : resources) each.fails = each.hangs = {};
+      for (Resource& each : resources) {
+        each.fails = each.hangs = {};
+        each.missing = each.stray = false;
+      }
     }
   }
 }

@@ -67,6 +67,9 @@ struct WorldOptions {
   bool vetoes = false;                     // each pool has a veto program on each node
   bool leap = false;                       // over quiet, in which nothing but beats would happen (world_leap.cc)
   Duration monitor_interval = seconds(1);  // of each resource
+  agent::SequenceLimits limits{};          // of each pool
+  agent::OnStopFailure on_stop_failure = agent::OnStopFailure::fence;
+  bool watchdog = false;  // each node has one, also without leases
   // So many rails, over which the shipped handshake and session run (world_rails.h); 0: looks at the partner are a
   // stand-in that knows the whole world.
   std::size_t rails = 0;
@@ -151,6 +154,15 @@ class World {
   // What that program says against a planned move from now on; empty: nothing.
   void set_veto(NodeIndex node, agent::PoolIndex pool, std::string said);
   void kill_resource(NodeIndex node, agent::ResourceId resource);
+  // Every action of a resource that does not run there answers "not installed".
+  void set_installed(NodeIndex node, agent::ResourceId resource, bool installed);
+  // Someone starts or stops it outside hapair. The checkers do not count it as an owner.
+  void set_stray(NodeIndex node, agent::ResourceId resource, bool runs);
+  // It still seems to run, but its storage answers with errors until it is restarted.
+  void break_resource(NodeIndex node, agent::ResourceId resource);
+  void set_carrier(NodeIndex node, bool up);  // of the client network
+  void set_disk_read_only(NodeIndex node);    // the state disk, until set_disk_fails(node, false)
+  void wipe_record(NodeIndex node);
   void corrupt_record(NodeIndex node);
   void set_disk_fails(NodeIndex node, bool fails);
   void set_wrong_key(NodeIndex node, bool wrong);
@@ -231,6 +243,10 @@ class World {
   [[nodiscard]] bool sound(NodeIndex node) const;
   // Both are sound, and the beats of the one reach the other, over the rail or a network.
   [[nodiscard]] bool in_touch() const;
+  // With every fault left as it is, that node could safely serve the pool, and no operator forbids it.
+  [[nodiscard]] bool could_serve(NodeIndex node, agent::PoolIndex pool) const;
+  // All of it runs on a node that is not paused, and no node with a better client network could take it.
+  [[nodiscard]] bool in_service(agent::PoolIndex pool) const;
   // Nothing is wrong with any rail, or with the one of them that is left.
   [[nodiscard]] bool rail_works() const;
   // That node's CCM runs, and so does its client that wants ports; each of these is ready, as it was told.
@@ -333,6 +349,7 @@ class World {
     std::optional<ccm::AgentBlockLayout> block;
     std::optional<ccm::BootPhase> phase;
     bool leaves = false;
+    bool saw_partner = false;  // since it started or was poisoned
     bool fence_waits = false;  // a round has started and has sent nothing yet
     bool query_failed = false;
     Instant disk_free_at;
@@ -384,6 +401,8 @@ class World {
     std::optional<agent::ResourceAction> busy;
     std::array<bool, 3> fails{};
     std::array<bool, 3> hangs{};
+    bool missing = false;
+    bool stray = false;
   };
   struct Node {
     bool powered = false;
@@ -411,6 +430,8 @@ class World {
     bool record_corrupt = false;
     bool record_reset = false;
     bool disk_fails = false;
+    bool disk_read_only = false;
+    bool carrier = true;
     std::deque<FenceBehaviour> fence{FenceBehaviour::confirmed};
     std::vector<std::vector<Resource>> pools;
     std::map<agent::PoolIndex, std::string> vetoes;
@@ -475,6 +496,16 @@ class World {
   void finish_action(NodeIndex node, const agent::RunResource& action, bool hung, Duration time);
   void ask_vetoes(NodeIndex node, agent::PoolIndex pool);
   [[nodiscard]] agent::WallTime wall(NodeIndex node) const;
+
+  // world_troubles.cc
+  void tell_carrier(NodeIndex node);
+
+  // world_truth.cc
+  [[nodiscard]] bool fit(NodeIndex node, agent::PoolIndex pool) const;
+  [[nodiscard]] bool cooperates(NodeIndex node) const;
+  [[nodiscard]] bool can_fence(NodeIndex node) const;
+  [[nodiscard]] bool can_stop(NodeIndex node, agent::PoolIndex pool) const;
+  [[nodiscard]] bool holds(NodeIndex node, agent::PoolIndex pool) const;
 
   // world_fence.cc
   void fence(NodeIndex asker);

@@ -287,6 +287,7 @@ void World::register_agent(NodeIndex index) {
   node.ccm->slot = slot;
   node.ccm->block = node.agent->block;
   if (node.agent->phase) set_phase(index, *node.agent->phase);
+  step(index, agent::OwnPhase{node.phase});
 }
 
 void World::step(NodeIndex index, const agent::Event& event) {
@@ -295,6 +296,8 @@ void World::step(NodeIndex index, const agent::Event& event) {
   const bool tick = std::holds_alternative<agent::Tick>(event);
   node.agent->engine.tell_wall(now_, wall(index));
   carry_out(index, node.agent->engine.step(now_, event));
+  if (std::holds_alternative<agent::Poisoned>(event)) node.agent->saw_partner = false;
+  node.agent->saw_partner |= node.agent->engine.partner().has_value();
   const auto due = node.agent->engine.next_wakeup();
   if (tick && due && *due <= now_) {
     violation(fmt::format("{}: the engine asks to be woken at a time that has passed: a busy loop", name(index)));
@@ -333,6 +336,8 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
   for (const agent::Command& command : output.commands) {
     if (const auto* action = std::get_if<agent::RunResource>(&command)) {
       act(index, *action);
+    } else if (std::holds_alternative<agent::HurryMonitor>(command)) {
+      continue;  // the simulated monitors time out as soon as a hurried one would
     } else if (std::holds_alternative<agent::StartFence>(command)) {
       fence(index);
     } else if (std::holds_alternative<agent::AbandonFence>(command)) {
@@ -391,11 +396,13 @@ void World::write(NodeIndex index, const agent::PersistRequest& request) {
     const bool orphaned = nodes_[index].agent_life != life;
     const bool failed = nodes_[index].disk_fails;
     if (orphaned && !options_.write_survives) return;
-    if (!failed || options_.failed_write_lands) put_on_disk(index, request.state, !failed);
+    const bool untouched = nodes_[index].disk_read_only;
+    if (!failed || (options_.failed_write_lands && !untouched)) put_on_disk(index, request.state, !failed);
     if (orphaned) return;
-    schedule(Duration{}, Scope::agent, index, [this, index, request, failed] {
+    schedule(Duration{}, Scope::agent, index, [this, index, request, failed, untouched] {
       if (failed) {
-        step(index, agent::NotDurable{request.generation, "no space left on device"});
+        step(index, agent::NotDurable{request.generation,
+                                      untouched ? "read-only file system" : "no space left on device", untouched});
       } else {
         step(index, agent::Durable{request.generation});
       }
@@ -410,7 +417,7 @@ void World::act(NodeIndex index, const agent::RunResource& action) {
   Resource& resource = node.pools[action.resource.pool][action.resource.resource];
   const agent::ResourcePlan& plan = plans_[action.resource.pool].resources[action.resource.resource];
   resource.busy = action.action;
-  if (action.action == ResourceAction::start && resource.state == RealState::stopped) {
+  if (action.action == ResourceAction::start && resource.state == RealState::stopped && !resource.missing) {
     resource.state = RealState::broken;
   }
   const bool hangs = resource.hangs[static_cast<std::size_t>(action.action)];
@@ -425,7 +432,7 @@ void World::act(NodeIndex index, const agent::RunResource& action) {
 bool World::stands(NodeIndex index, agent::ResourceId id) const {
   const std::vector<Resource>& resources = nodes_[index].pools[id.pool];
   return std::ranges::all_of(plans_[id.pool].resources[id.resource].after, [&resources](std::size_t before) {
-    return resources[before].state == RealState::running;
+    return resources[before].state == RealState::running || resources[before].stray;
   });
 }
 
@@ -440,6 +447,10 @@ void World::finish_action(NodeIndex index, const agent::RunResource& action, boo
     result.reason = "ended at its timeout";
     const bool nothing = resource.state == RealState::stopped;  // a stop makes no part of what was not there
     if (action.action != ResourceAction::monitor && !nothing) resource.state = RealState::broken;
+  } else if (resource.missing && resource.state == RealState::stopped) {
+    result.code = 5;
+    result.reason = "the agent says: not installed";
+    result.unusable = true;
   } else if (resource.fails[static_cast<std::size_t>(action.action)]) {
     result.outcome = ActionOutcome::failed;
     result.code = 1;
@@ -448,6 +459,8 @@ void World::finish_action(NodeIndex index, const agent::RunResource& action, boo
     result.outcome = ActionOutcome::failed;
     result.code = 1;
     result.reason = "the agent says: what it stands on is not there";
+  } else if (action.action == ResourceAction::monitor && resource.stray) {
+    result.outcome = ActionOutcome::succeeded;
   } else if (action.action == ResourceAction::monitor) {
     result.outcome = resource.state == RealState::running   ? ActionOutcome::succeeded
                      : resource.state == RealState::stopped ? ActionOutcome::not_running
@@ -457,6 +470,7 @@ void World::finish_action(NodeIndex index, const agent::RunResource& action, boo
   } else {
     result.outcome = ActionOutcome::succeeded;
     resource.state = action.action == ResourceAction::start ? RealState::running : RealState::stopped;
+    resource.stray = false;
   }
   schedule(Duration{}, Scope::agent, index,
            [this, index, action, result] { step(index, agent::ActionDone{action.resource, action.action, result}); });

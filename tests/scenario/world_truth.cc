@@ -1,4 +1,6 @@
 // What really is so in the world, whatever its nodes see of it: what checkers hold the nodes' deeds against.
+#include <algorithm>
+
 #include "tests/scenario/world.h"
 
 namespace hapair::world {
@@ -17,5 +19,79 @@ bool World::poison_obeyed(NodeIndex index) const {
 }
 
 bool World::in_touch() const { return sound(0) && sound(1) && (rail_works() || (options_.network && network_up_)); }
+
+// Nothing on the node itself stands against serving the pool.
+bool World::fit(NodeIndex index, agent::PoolIndex pool) const {
+  const Node& node = nodes_[index];
+  const bool works = std::ranges::none_of(node.pools[pool], [](const Resource& resource) {
+    return resource.missing || resource.fails != std::array<bool, 3>{} || resource.hangs != std::array<bool, 3>{};
+  });
+  return works && cooperates(index);
+}
+
+// Its hapaird runs, can write its record, and is not told to leave things alone.
+bool World::cooperates(NodeIndex index) const {
+  const Node& node = nodes_[index];
+  // The phase is left out, because a hapaird that fails to clear it is at fault.
+  const bool runs = node.powered && !node.paused && !node.agent_hung && !node.goes_down && !node.wrong_key &&
+                    node.agent && !node.agent->leaves && node.ccm && !node.ccm->storage_stands && !node.starved;
+  if (!runs || node.disk_fails || node.agent->engine.node_state() == agent::NodeState::offline) return false;
+  return std::ranges::all_of(node.agent->engine.inhibitions(now_),
+                             [](const auto& each) { return each.what == agent::Inhibited::giveback; });
+}
+
+bool World::can_fence(NodeIndex index) const {
+  const Node& node = nodes_[index];
+  const bool works = std::ranges::all_of(node.fence, [](auto answer) { return answer == FenceBehaviour::confirmed; });
+  // With Corosync, quorum decides who may fence.
+  return works && options_.policy.fences && options_.policy.automatic_takeover && !options_.corosync &&
+         node.agent->engine.fences_left(now_) != 0U;
+}
+
+bool World::can_stop(NodeIndex index, agent::PoolIndex pool) const {
+  constexpr auto kStop = static_cast<std::size_t>(agent::ResourceAction::stop);
+  return std::ranges::none_of(nodes_[index].pools[pool],
+                              [](const Resource& resource) { return resource.fails[kStop] || resource.hangs[kStop]; });
+}
+
+// By its record, without a lease.
+bool World::holds(NodeIndex index, agent::PoolIndex pool) const {
+  const auto& record = nodes_[index].relied_on;
+  return record && record->boot_id == nodes_[index].boot_id && record->pools[pool].held && !record->pools[pool].leased;
+}
+
+// These are sufficient conditions, not necessary ones.
+bool World::could_serve(NodeIndex index, agent::PoolIndex pool) const {
+  const NodeIndex other = 1 - index;
+  const Node& partner = nodes_[other];
+  // After a lying fence there may be two owners, and takeover is disabled.
+  if (options_.pacemaker || fence_lied_ || !fit(index, pool)) return false;
+  const bool blocks = options_.on_stop_failure == agent::OnStopFailure::block;
+  if (blocks && std::ranges::any_of(nodes_, [pool](const Node& node) {
+        return node.agent && node.agent->engine.pool_report(pool).state == agent::PoolState::failed;
+      })) {
+    return false;
+  }
+  if (holds(index, pool) && !has_any(other, pool)) return true;
+  if (cooperates(other) && rail_works()) {
+    return can_stop(other, pool) || (!blocks && can_fence(index) && fit(index, 1 - pool));
+  }
+  // A node that has lost its lease may be the one that is cut off, and does not fence for that.
+  const agent::PoolReport report = nodes_[index].agent->engine.pool_report(pool);
+  if (report.leased && report.state == agent::PoolState::probing) return false;
+  // A node that has never seen its partner waits for it, and a partner that boots or was stopped is not fenced.
+  const bool agent_hangs = partner.agent_hung && partner.phase < ccm::BootPhase::shutting_down && rail_works() &&
+                           partner.phase > ccm::BootPhase::awaiting_giveback && partner.ccm && !partner.wrong_key;
+  return (!partner.powered || agent_hangs) && nodes_[index].agent->saw_partner && can_fence(index);
+}
+
+bool World::in_service(agent::PoolIndex pool) const {
+  for (NodeIndex n = 0; n < kNodes; ++n) {
+    if (!has_all(n, pool) || nodes_[n].paused) continue;
+    const bool movable = options_.policy.automatic_takeover && cooperates(n) && rail_works() && can_stop(n, pool);
+    if (nodes_[n].carrier || !nodes_[1 - n].carrier || !movable || !fit(1 - n, pool)) return true;
+  }
+  return false;
+}
 
 }  // namespace hapair::world

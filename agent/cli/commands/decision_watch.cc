@@ -20,6 +20,9 @@ void DecisionWatch::add(const control::v1::RecordEntry& record) {
   if (record.kind() == "vetoed") pools_[record.pool()] = "serving";
   if (record.kind() == "held-back") pools_[record.pool()] = "held back";
   if (record.kind() == "pool-state") pools_[record.pool()] = field_of(record, "to");
+  const bool kept =
+      record.kind() == "pool-state" && field_of(record, "from") == "stopping" && field_of(record, "to") == "probing";
+  if (kept && goal_ == Goal::served_here) pools_[record.pool()] = "stopped";
   if (record.severity() == "error" || record.severity() == "warning") trouble_ = record.text();
 }
 
@@ -28,8 +31,8 @@ std::optional<DecisionWatch::Outcome> DecisionWatch::outcome() const {
   const std::string wanted = goal_ == Goal::served_here ? "serving" : "elsewhere";
   Outcome out{.succeeded = true, .text = ""};
   for (const auto& [pool, state] : pools_) {
-    // A pool that failed to start is released, and stays so if the partner cannot take it either.
-    const bool given_up = goal_ == Goal::served_here && state == "released";
+    // A pool that failed to start is released, or kept if the partner cannot take it. Retries are not waited for.
+    const bool given_up = goal_ == Goal::served_here && (state == "released" || state == "stopped");
     if (!at_rest(state) && !given_up) return std::nullopt;
     out.succeeded = out.succeeded && state == wanted;
     out.text +=

@@ -35,7 +35,8 @@ std::optional<std::string> InhibitionCommands::refusal(const OperatorCommand& co
     const PoolMachine& pool = pools_[i];
     if (pool.in(PoolState::serving) && !pool.sequence().steady())
       return out_.render(i, msg::Refusal{msg::Cause::resource_restarting});
-    if (!pool.at_rest() && !pool.in(PoolState::probing))
+    const bool waits = pool.in(PoolState::released) && (pool.failed_here() || !pool.has_timeout());
+    if (!pool.at_rest() && !pool.in(PoolState::probing) && !waits)
       return out_.render(i, msg::PoolMoving{pool.state(), pool.reason()});
   }
   return std::nullopt;

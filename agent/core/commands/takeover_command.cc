@@ -48,8 +48,9 @@ CommandResult TakeoverCommand::run(Instant now, const OperatorCommand& command) 
   const std::string names = msg::list_of(config_, chosen);
   msg::TakeoverRequested requested{names, command.by};
   // A pool that failed here is only tried again.
-  if (command.force &&
-      std::ranges::any_of(chosen, [this](PoolIndex pool) { return !pools_[pool].in(PoolState::failed); })) {
+  if (command.force && std::ranges::any_of(chosen, [this](PoolIndex pool) {
+        return !pools_[pool].in(PoolState::failed) && !pools_[pool].awaits_retry();
+      })) {
     requested.forced = msg::ForcedFence{partner_.verdict(), inhibitions_.report(now), limit_.reached(now)};
   }
   out_.log(now, decision, requested);
@@ -66,7 +67,7 @@ void TakeoverCommand::take(Instant now, PoolIndex pool, const OperatorCommand& c
     machine.join_decision(decision);
     return fence_.hurry(now);
   }
-  const bool retry = machine.in(PoolState::failed);
+  const bool retry = machine.in(PoolState::failed) || machine.awaits_retry();
   driver_.fire(now, pool,
                Trigger{command.force && !retry ? PoolEvent::operator_force : PoolEvent::operator_takeover, decision});
   machine.set_start_wanted(retry);
@@ -75,7 +76,7 @@ void TakeoverCommand::take(Instant now, PoolIndex pool, const OperatorCommand& c
 std::optional<std::string> TakeoverCommand::refusal(Instant now, PoolIndex pool, bool force) const {
   const PoolMachine& machine = pools_[pool];
   const auto refuse = [&](const auto& message) { return out_.render(pool, message); };
-  if (machine.in(PoolState::failed)) return std::nullopt;
+  if (machine.in(PoolState::failed) || machine.awaits_retry()) return std::nullopt;
   if (poison_.pending()) return refuse(msg::Refusal{msg::Cause::poison_first});
   if (machine.in(PoolState::serving)) return refuse(msg::Refusal{msg::Cause::already_served});
   if (force && source_.partner_keeps_lease() && source_.partner_is_member())

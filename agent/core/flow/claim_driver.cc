@@ -52,7 +52,7 @@ bool ClaimDriver::claim_if_down(Instant now, PoolIndex pool) {
   // With the links cut, a question gets no answer, and an operator must know.
   const bool cut_off = machine.in(PoolState::asking) && partner_.verdict() == Verdict::interconnect_lost;
   if (!cut_off && (!down_at || now < *down_at)) return false;
-  if (takes_by_itself(machine.state())) {
+  if (takes_over(pool)) {
     if (machine.takeover_refused()) return false;
     if (!rules_.provable(pool) && driver_.may_take_automatically(pool)) {
       refuse_unprovable(now, pool);
@@ -60,6 +60,20 @@ bool ClaimDriver::claim_if_down(Instant now, PoolIndex pool) {
     }
   }
   return driver_.fire(now, pool, Trigger{PoolEvent::partner_down, partner_.decision()});
+}
+
+bool ClaimDriver::claim_if_stuck(Instant now, PoolIndex pool) {
+  const PoolMachine& machine = pools_[pool];
+  if (!partner_.wants_fence(pool) || machine.takeover_refused() || !rules_.has_devices()) return false;
+  const std::uint64_t decision = out_.next_decision();
+  if (!driver_.fire(now, pool, Trigger{PoolEvent::partner_stuck, decision})) return false;
+  out_.use_decision(decision);
+  return true;
+}
+
+bool ClaimDriver::takes_over(PoolIndex pool) const {
+  return pools_[pool].in(PoolState::elsewhere, PoolState::released) ||
+         (pools_[pool].in(PoolState::unsettled) && partner_.status().heard());
 }
 
 void ClaimDriver::refuse_unprovable(Instant now, PoolIndex pool) {
@@ -87,7 +101,7 @@ bool ClaimDriver::review_claim(Instant now, PoolIndex pool) {
 
 void ClaimDriver::add_wakeups(Wakeup& wakeup, PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
-  const bool automatic = takes_by_itself(machine.state()) && !machine.takeover_refused();
+  const bool automatic = takes_over(pool) && !machine.takeover_refused();
   if (automatic || machine.in(PoolState::asking, PoolState::requesting)) wakeup.if_ahead(partner_.down_at());
 }
 

@@ -30,11 +30,14 @@ class ClaimDriver {
   // Each returns true if the pool's state changed.
   bool follow_reboot(Instant now, PoolIndex pool);
   bool claim_if_down(Instant now, PoolIndex pool);
+  bool claim_if_stuck(Instant now, PoolIndex pool);
   bool review_claim(Instant now, PoolIndex pool);
   void add_wakeups(Wakeup& wakeup, PoolIndex pool) const;
 
  private:
   void refuse_unprovable(Instant now, PoolIndex pool);
+  // A partner that is down is taken over from this state without an operator.
+  [[nodiscard]] bool takes_over(PoolIndex pool) const;
 
   Outbox& out_;
   const Lifecycle& lifecycle_;

@@ -66,7 +66,7 @@ void FenceDriver::settle(Instant now) {
   }
   start_if_due(now);
   FenceCoordinator::Claims claims{.any = any_in(pools_, PoolState::fencing),
-                                  .partner_down = partner_.down_at().has_value()};
+                                  .partner_down = partner_.down_at().has_value() || partner_.wants_fence()};
   for (PoolIndex i = 0; claims.any && i < pools_.size(); ++i) claims.need_fence |= rules_.needs_fence(now, i);
   const FenceCoordinator::Actions actions = fence_.set_claims(claims);
   if (actions.cancel) out_.send(*actions.cancel);

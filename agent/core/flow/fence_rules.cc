@@ -34,6 +34,7 @@ bool FenceRules::needs_fence(Instant now, PoolIndex pool) const {
 }
 
 Instant FenceRules::fence_at(PoolIndex pool) const {
+  if (partner_.wants_fence(pool)) return {};
   switch (pools_[pool].claim().cause) {
     case ClaimCause::force:
       return {};

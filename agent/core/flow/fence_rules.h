@@ -25,6 +25,7 @@ class FenceRules {
   [[nodiscard]] Instant fence_at(PoolIndex pool) const;
   [[nodiscard]] Instant automatic_fence_at() const;
   [[nodiscard]] TieBreak tie_break() const;
+  [[nodiscard]] bool has_devices() const { return config_.policy.fences; }
   // A claim can be proven without an operator, or the partner is already known to be down.
   [[nodiscard]] bool provable(PoolIndex pool) const;
   // The owner cannot be asked, and only `hapair confirm-down` could prove that it has stopped.

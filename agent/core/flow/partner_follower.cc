@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/core/messages/lease_messages.h"
+#include "agent/core/messages/recovery_messages.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/ownership/permit.h"
@@ -37,6 +38,7 @@ PartnerFollower::PartnerFollower(Outbox& out, OwnershipStore& store, const Inhib
 bool PartnerFollower::follow(Instant now, PoolIndex pool) {
   if (!partner_.view()) return false;
   const PoolMachine& machine = pools_[pool];
+  log_failed_stop(now, pool);
   if (ownership_.partner_runs_above(pool)) {
     if (yield_to_newer_owner(now, pool)) return true;
   } else if (machine.in(PoolState::serving)) {
@@ -46,10 +48,19 @@ bool PartnerFollower::follow(Instant now, PoolIndex pool) {
   return negotiate(now, pool);
 }
 
+// Once, however often the partner retries.
+void PartnerFollower::log_failed_stop(Instant now, PoolIndex pool) {
+  const PoolState state = partner_.pool(pool)->state;
+  if (state == PoolState::stopping || state == PoolState::releasing) return;
+  const bool failed = state == PoolState::failed;
+  if (failed && !failure_logged_[pool]) out_.log(now, pool, pools_[pool].decision(), msg::PartnerStopFailed{});
+  failure_logged_[pool] = failed;
+}
+
 bool PartnerFollower::yield_to_newer_owner(Instant now, PoolIndex pool) {
   const PoolMachine& machine = pools_[pool];
   // Even during maintenance, whatever a new probe finds must stop.
-  if (machine.held_back()) {
+  if (machine.held_back() || machine.awaits_retry()) {
     driver_.probe(now, pool);
     return true;
   }

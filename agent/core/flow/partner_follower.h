@@ -1,6 +1,8 @@
 // Turns the partner's published status into pool events: offers, requests, answers, and a newer ownership.
 #pragma once
 
+#include <vector>
+
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/lease/lease_manager.h"
 #include "agent/core/messages/outbox.h"
@@ -29,6 +31,7 @@ class PartnerFollower {
   void add_wakeups(Wakeup& wakeup, PoolIndex pool) const;
 
  private:
+  void log_failed_stop(Instant now, PoolIndex pool);
   bool yield_to_newer_owner(Instant now, PoolIndex pool);
   void raise_epoch(Instant now, PoolIndex pool);
   bool negotiate(Instant now, PoolIndex pool);
@@ -44,6 +47,7 @@ class PartnerFollower {
   const Placement& placement_;
   PlannedMoves& moves_;
   PoolDriver& driver_;
+  std::vector<bool> failure_logged_ = std::vector<bool>(pools_.size());
 };
 
 }  // namespace hapair::agent

@@ -42,7 +42,7 @@ void PoisonHandler::obey(Instant now) {
     // A partner that takes the pool on this answer runs it without a lease.
     store_.disarm(i);
     pool.stop_for_poison();
-    if (pool.held_back() || pool.awaits_lease()) driver_.probe(now, i);
+    if (pool.held_back() || pool.awaits_lease() || pool.awaits_retry()) driver_.probe(now, i);
     if (pool.in(PoolState::failed)) {
       if (stop_retried_[i]) continue;
       stop_retried_[i] = true;

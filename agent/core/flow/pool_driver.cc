@@ -7,13 +7,14 @@
 namespace hapair::agent {
 
 PoolDriver::PoolDriver(const Lifecycle& lifecycle, const InhibitionSet& inhibitions, const PoisonState& poison,
-                       const PartnerTracker& partner, PartnerOwnership& ownership, const Publisher& publisher,
-                       Pools& pools, const LeaseBasis& basis, LeaseSource& source, const LeaseManager& leases,
-                       const FenceCoordinator& fence, PowerPoll& power, const FenceHistory& history,
-                       Placement& placement, PlannedMoves& moves)
+                       const Evacuation& evacuation, const PartnerTracker& partner, PartnerOwnership& ownership,
+                       const Publisher& publisher, Pools& pools, const LeaseBasis& basis, LeaseSource& source,
+                       const LeaseManager& leases, const FenceCoordinator& fence, PowerPoll& power,
+                       const FenceHistory& history, Placement& placement, PlannedMoves& moves)
     : lifecycle_(lifecycle),
       inhibitions_(inhibitions),
       poison_(poison),
+      evacuation_(evacuation),
       partner_(partner),
       ownership_(ownership),
       publisher_(publisher),
@@ -34,7 +35,7 @@ bool PoolDriver::fire(Instant now, PoolIndex pool, std::optional<Trigger> trigge
   if (row == nullptr) return false;
   ++rows_taken_[static_cast<std::size_t>(row - transitions().data())];
   placement_.on_transition(pool, *row);
-  moves_.on_transition(pool);
+  moves_.on_transition(now, pool, *row);
   source_.on_transition(now, pool, *row);
   if (row->to == PoolState::fencing) {
     machine.claim().first_round = fence_.round() + 1;
@@ -59,18 +60,24 @@ void PoolDriver::apply_maintenance(Instant now) {
   }
 }
 
-bool PoolDriver::may_take_automatically(PoolIndex pool) const {
-  return pools_[pool].holds(Guard::automatic_may_take, facts(lifecycle_.last_step(), pool));
+bool PoolDriver::holds(PoolIndex pool, Guard guard) const {
+  return pools_[pool].holds(guard, facts(lifecycle_.last_step(), pool));
 }
 
 PoolFacts PoolDriver::facts(Instant now, PoolIndex pool) const {
-  return {.order = placement_.order(pool),
+  const PartnerPool* theirs = partner_.pool(pool);
+  return {.now = now,
+          .order = placement_.order(pool),
           .shutting_down = lifecycle_.shutting_down(),
           .hands_over = inhibitions_.hands_over(),
           .in_maintenance = inhibitions_.in_maintenance(),
           .takeover_inhibited = inhibitions_.blocks_takeover(),
           .poisoned = poison_.pending(),
           .partner_responds = partner_.responds(),
+          .evacuating = evacuation_.active(),
+          .partner_can_take = partner_.can_take(pool),
+          .partner_heard = partner_.status().heard(),
+          .partner_failed = theirs != nullptr && theirs->failed_there && holds_nothing(*theirs),
           .partner_silent = is_silent(partner_.verdict()),
           .partner_runs_above = ownership_.partner_runs_above(pool),
           .partner_obeyed_poison = history_.last() && history_.last()->by_partner,

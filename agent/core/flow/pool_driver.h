@@ -14,6 +14,7 @@
 #include "agent/core/lease/lease_source.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/transitions.h"
+#include "agent/core/node/evacuation.h"
 #include "agent/core/node/inhibition_set.h"
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/node/poison_state.h"
@@ -30,9 +31,10 @@ namespace hapair::agent {
 class PoolDriver {
  public:
   PoolDriver(const Lifecycle& lifecycle, const InhibitionSet& inhibitions, const PoisonState& poison,
-             const PartnerTracker& partner, PartnerOwnership& ownership, const Publisher& publisher, Pools& pools,
-             const LeaseBasis& basis, LeaseSource& source, const LeaseManager& leases, const FenceCoordinator& fence,
-             PowerPoll& power, const FenceHistory& history, Placement& placement, PlannedMoves& moves);
+             const Evacuation& evacuation, const PartnerTracker& partner, PartnerOwnership& ownership,
+             const Publisher& publisher, Pools& pools, const LeaseBasis& basis, LeaseSource& source,
+             const LeaseManager& leases, const FenceCoordinator& fence, PowerPoll& power, const FenceHistory& history,
+             Placement& placement, PlannedMoves& moves);
 
   // Returns true if a row of the table was taken.
   bool fire(Instant now, PoolIndex pool, std::optional<Trigger> trigger);
@@ -42,7 +44,8 @@ class PoolDriver {
   // After maintenance has begun or ended.
   void apply_maintenance(Instant now);
 
-  [[nodiscard]] bool may_take_automatically(PoolIndex pool) const;
+  [[nodiscard]] bool holds(PoolIndex pool, Guard guard) const;
+  [[nodiscard]] bool may_take_automatically(PoolIndex pool) const { return holds(pool, Guard::automatic_may_take); }
   // How often each row of transitions() was taken.
   [[nodiscard]] const std::vector<std::uint64_t>& rows_taken() const { return rows_taken_; }
 
@@ -52,6 +55,7 @@ class PoolDriver {
   const Lifecycle& lifecycle_;
   const InhibitionSet& inhibitions_;
   const PoisonState& poison_;
+  const Evacuation& evacuation_;
   const PartnerTracker& partner_;
   PartnerOwnership& ownership_;
   const Publisher& publisher_;

@@ -10,12 +10,13 @@
 
 namespace hapair::agent {
 
-Reconciler::Reconciler(Outbox& out, const Lifecycle& lifecycle, const PartnerTracker& partner,
-                       PartnerOwnership& ownership, Pools& pools, LeaseManager& leases, const FenceCoordinator& fence,
-                       Placement& placement, PlannedMoves& moves, PoolDriver& driver, ClaimDriver& claims,
-                       PartnerFollower& follower)
+Reconciler::Reconciler(Outbox& out, const Lifecycle& lifecycle, const InhibitionSet& inhibitions,
+                       const PartnerTracker& partner, PartnerOwnership& ownership, Pools& pools, LeaseManager& leases,
+                       const FenceCoordinator& fence, Placement& placement, PlannedMoves& moves, PoolDriver& driver,
+                       ClaimDriver& claims, PartnerFollower& follower, StopRecovery& stops)
     : out_(out),
       lifecycle_(lifecycle),
+      inhibitions_(inhibitions),
       partner_(partner),
       ownership_(ownership),
       pools_(pools),
@@ -25,14 +26,18 @@ Reconciler::Reconciler(Outbox& out, const Lifecycle& lifecycle, const PartnerTra
       moves_(moves),
       driver_(driver),
       claims_(claims),
-      follower_(follower) {}
+      follower_(follower),
+      stops_(stops) {}
 
 void Reconciler::reconcile(Instant now) {
+  stops_.escalate(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    pools_[i].expire_failures(now);
     int rounds = 0;
     while (advance(now, i)) HAPAIR_CHECK(++rounds < 16, "the transition table runs in a circle");
     ownership_.note_asking_boot(i, pools_[i].state());
   }
+  stops_.escalate(now);
 }
 
 // In order of precedence.
@@ -43,8 +48,12 @@ bool Reconciler::advance(Instant now, PoolIndex pool) {
   if (driver_.fire(now, pool, placement_.follow_order(now, pool))) return true;
   if (follow_shutdown(now, pool)) return true;
   if (claims_.claim_if_down(now, pool)) return true;
+  if (claims_.claim_if_stuck(now, pool)) return true;
   if (claims_.review_claim(now, pool)) return true;
   if (follow_timeout(now, pool)) return true;
+  if (stops_.follow(now, pool)) return true;
+  if (follow_retry(now, pool)) return true;
+  if (placement_.decides_takeovers() && driver_.fire(now, pool, moves_.due_network_move(now, pool))) return true;
   return driver_.fire(now, pool, moves_.due_giveback(now, pool));
 }
 
@@ -67,17 +76,30 @@ bool Reconciler::follow_shutdown(Instant now, PoolIndex pool) {
   // No pool goes to a partner that a power-off may still reach.
   const bool keeps =
       pools_[pool].in(PoolState::serving, PoolState::starting) && fence_.in_flight() && partner_.responds();
+  if (pools_[pool].awaits_retry() && !inhibitions_.hands_over()) return false;
   return !keeps && driver_.fire(now, pool, PoolEvent::shutdown);
 }
 
 bool Reconciler::follow_timeout(Instant now, PoolIndex pool) {
   PoolMachine& machine = pools_[pool];
-  if (!machine.take_timeout(now)) return false;
   const bool released = machine.in(PoolState::released);
+  if (!machine.take_timeout(now)) {
+    // An offer that has timed out is taken back as soon as this node may try again.
+    const bool lapsed = released && !machine.has_timeout() && placement_.offer_timeout();
+    return lapsed && !inhibitions_.in_maintenance() && driver_.fire(now, pool, PoolEvent::bound_passed);
+  }
   if (released) moves_.refuse_giveback(pool);
   if (driver_.fire(now, pool, PoolEvent::bound_passed)) return true;
   if (released) out_.log(now, pool, machine.decision(), msg::ReleaseNotTaken{});
   return false;
+}
+
+bool Reconciler::follow_retry(Instant now, PoolIndex pool) {
+  if (!pools_[pool].awaits_retry() || inhibitions_.in_maintenance() || lifecycle_.shutting_down()) return false;
+  if (partner_.can_take(pool)) return driver_.fire(now, pool, PoolEvent::partner_able);
+  if (pools_[pool].backs_off(now)) return false;
+  driver_.probe(now, pool);
+  return true;
 }
 
 bool Reconciler::claim_holds(PoolIndex pool) const {
@@ -96,7 +118,9 @@ void Reconciler::add_wakeups(Wakeup& wakeup) const {
     follower_.add_wakeups(wakeup, i);
     claims_.add_wakeups(wakeup, i);
     if (!moves_.pending(i)) wakeup.at(moves_.giveback_at(i));
+    wakeup.if_ahead(moves_.network_move_at(i));
   }
+  stops_.add_wakeups(wakeup);
 }
 
 }  // namespace hapair::agent

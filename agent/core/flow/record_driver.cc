@@ -87,7 +87,7 @@ void RecordDriver::on_written(Instant now, std::uint64_t generation) {
 }
 
 void RecordDriver::on_failed(Instant now, const NotDurable& event) {
-  const OwnershipStore::Write write = store_.on_failed(now, event.generation);
+  const OwnershipStore::Write write = store_.on_failed(now, event.generation, event.untouched);
   if (write == OwnershipStore::Write::stale) return;
   if (write == OwnershipStore::Write::health_changed)
     out_.log(now, 0, msg::RecordNotWritten{event.why, OwnershipStore::kRetry});

@@ -10,7 +10,7 @@ namespace hapair::agent {
 
 Shutdown::Shutdown(Outbox& out, Lifecycle& lifecycle, const OwnershipStore& store, const InhibitionSet& inhibitions,
                    const PartnerTracker& partner, Pools& pools, const LeaseManager& leases,
-                   const PoisonHandler& poisoning)
+                   const PoisonHandler& poisoning, const StopRecovery& stops)
     : out_(out),
       lifecycle_(lifecycle),
       store_(store),
@@ -18,7 +18,8 @@ Shutdown::Shutdown(Outbox& out, Lifecycle& lifecycle, const OwnershipStore& stor
       partner_(partner),
       pools_(pools),
       leases_(leases),
-      poisoning_(poisoning) {}
+      poisoning_(poisoning),
+      stops_(stops) {}
 
 void Shutdown::begin(Instant now) {
   if (lifecycle_.shutting_down()) return;
@@ -35,7 +36,8 @@ bool Shutdown::may_exit() const {
   if (!lifecycle_.active()) return true;
   if (!store_.flushed() && !store_.failing()) return false;
   if (poisoning_.busy() || leases_.delays_exit(lifecycle_.last_step())) return false;
-  return !inhibitions_.hands_over() || std::ranges::all_of(pools_, [this](const PoolMachine& pool) {
+  if (!inhibitions_.hands_over()) return true;
+  return !stops_.delays_exit() && std::ranges::all_of(pools_, [this](const PoolMachine& pool) {
     // The partner gets time to take the pool, so that its status says so before this node goes silent.
     if (pool.in(PoolState::released)) return !partner_.can_take() || !pool.has_timeout();
     return pool.in(PoolState::unsettled, PoolState::elsewhere, PoolState::failed);

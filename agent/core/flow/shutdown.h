@@ -2,6 +2,7 @@
 #pragma once
 
 #include "agent/core/flow/poison_handler.h"
+#include "agent/core/flow/stop_recovery.h"
 #include "agent/core/lease/lease_manager.h"
 #include "agent/core/messages/outbox.h"
 #include "agent/core/node/inhibition_set.h"
@@ -16,7 +17,8 @@ namespace hapair::agent {
 class Shutdown {
  public:
   Shutdown(Outbox& out, Lifecycle& lifecycle, const OwnershipStore& store, const InhibitionSet& inhibitions,
-           const PartnerTracker& partner, Pools& pools, const LeaseManager& leases, const PoisonHandler& poisoning);
+           const PartnerTracker& partner, Pools& pools, const LeaseManager& leases, const PoisonHandler& poisoning,
+           const StopRecovery& stops);
 
   void begin(Instant now);
   [[nodiscard]] bool may_exit() const;
@@ -30,6 +32,7 @@ class Shutdown {
   Pools& pools_;
   const LeaseManager& leases_;
   const PoisonHandler& poisoning_;
+  const StopRecovery& stops_;
 };
 
 }  // namespace hapair::agent

@@ -1,5 +1,6 @@
 #include "agent/core/lease/lease_basis.h"
 
+#include <algorithm>
 #include "agent/core/arbiter/lease.h"
 
 namespace hapair::agent {
@@ -24,6 +25,7 @@ bool LeaseBasis::update(Instant now, const LeaseGround& ground) {
 }
 
 void LeaseBasis::feed_until(std::optional<Instant> until) {
+  if (reset_at_) until = std::min(until.value_or(*reset_at_), *reset_at_);
   if (requested_ ? requested_->until == until : !until && !ground_.fed_until) return;
   requested_ = FeedUntil{until};
   out_.send(*requested_);

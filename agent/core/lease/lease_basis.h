@@ -22,6 +22,8 @@ class LeaseBasis {
   bool update(Instant now, const LeaseGround& ground);
   // Nothing means without a limit.
   void feed_until(std::optional<Instant> until);
+  // The watchdog is not fed after `at`, whatever the leases allow. Nothing cancels that.
+  void reset_at(std::optional<Instant> at) { reset_at_ = at; }
 
   // The arbiter grants leases.
   [[nodiscard]] bool enabled() const { return enabled_; }
@@ -50,6 +52,7 @@ class LeaseBasis {
   std::optional<Instant> guarded_since_;
   std::optional<FeedUntil> requested_;
   std::optional<Instant> inherited_;
+  std::optional<Instant> reset_at_;
 };
 
 }  // namespace hapair::agent

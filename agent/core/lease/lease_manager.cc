@@ -196,8 +196,8 @@ bool LeaseManager::claimed(PoolIndex pool) const {
 
 std::optional<Instant> LeaseManager::end_of(PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
-  const bool runs =
-      machine.in(PoolState::serving, PoolState::starting) || (machine.awaits_lease() && machine.anything_runs());
+  const bool runs = machine.in(PoolState::serving, PoolState::starting) || machine.awaits_retry() ||
+                    (machine.awaits_lease() && machine.anything_runs());
   if (!runs || !store_.leased(pool)) return std::nullopt;
   if (leases_[pool].until != Instant()) return leases_[pool].until;
   const Instant since_start = lifecycle_.started_at() + basis_.duration();
@@ -212,7 +212,7 @@ std::optional<msg::LeaseLost> LeaseManager::take_loss(Instant now, PoolIndex poo
   // A shutdown does not wait for a lease.
   const bool leaves = machine.awaits_lease() && lifecycle_.shutting_down() && inhibitions_.hands_over();
   if (!taken && !leaves && (!end || now < *end)) return std::nullopt;
-  if (machine.in(PoolState::probing) && !machine.awaits_lease()) return std::nullopt;
+  if (machine.in(PoolState::probing) && !machine.awaits_lease() && !machine.awaits_retry()) return std::nullopt;
   leases_[pool].lost_to_claim = taken;
   return msg::LeaseLost{problem(now, pool), taken, ownership_.partner_took(pool), config_.policy.lease_stop};
 }

@@ -73,14 +73,21 @@ std::string PartnerCannotTake::render(const Names& names) const {
   return fmt::format("{}: {} cannot take the pool because it is {}{}{}", names.pool, names.partner,
                      heartbeat::text_of(verdict), one_way == OneWay::no ? "" : fmt::format(" ({})", text_of(one_way)),
                      view && view->leaving                                ? ", and is shutting down"
+                     : view && view->evacuating                           ? ", and is about to be reset"
                      : view && view->node_state == NodeState::maintenance ? ", and is in maintenance"
                      : view && view->node_state == NodeState::offline     ? ", and is offline"
                                                                           : "");
 }
 
+std::string PartnerNetworkDown::render(const Names& names) const {
+  return fmt::format("{0}: clients cannot reach {1} as well as this node. See hapair status on {1}", names.pool,
+                     names.partner);
+}
+
 std::string FailedOnPartner::render(const Names& names) const {
   return fmt::format(
-      "{0}: the pool previously failed on {1}. Repair the cause, then run on that node: hapair takeover {0}",
+      "{0}: the pool recently failed on {1}, or cannot run there. Repair the cause, then run on that node: hapair "
+      "takeover {0}",
       names.pool, names.partner);
 }
 

@@ -74,6 +74,10 @@ struct PartnerCannotTake {
   [[nodiscard]] std::string render(const Names& names) const;
 };
 
+struct PartnerNetworkDown {
+  [[nodiscard]] std::string render(const Names& names) const;
+};
+
 struct FailedOnPartner {
   [[nodiscard]] std::string render(const Names& names) const;
 };

@@ -23,6 +23,8 @@ std::string PoolWaits::render(const Names& names) const {
       return "no action is taken until the configuration is corrected";
     case Waiting::maintenance:
       return "owned by this node but not fully running; left unchanged during maintenance";
+    case Waiting::retry:
+      return "it failed here and the partner cannot take it; waiting to try again";
     case Waiting::lease:
       return names.wording.corosync
                  ? "owned by this node but not fully running; it starts when its lease is confirmed or the partner "
@@ -119,18 +121,49 @@ Message ResourceChanged::render(const Names& names) const {
                  fmt::format("{} is not running ({}); ignored because on_failure is ignore", what,
                              text_of(note.result.outcome))};
       break;
+    case ResourceNote::Kind::slow:
+      message = {
+          Severity::warning, "resource-slow",
+          fmt::format("{}: the monitor timed out after {:.0f} ms; checking again before any action", what, took_ms)};
+      break;
+    case ResourceNote::Kind::unusable:
+      message = {Severity::error, "resource-unusable",
+                 fmt::format("{} cannot run on this node ({}), so {} is preferred for the pool", what,
+                             note.result.reason, names.partner)};
+      break;
+    case ResourceNote::Kind::usable:
+      message = {Severity::notice, "resource-usable", fmt::format("{} can run on this node again", what)};
+      break;
+    case ResourceNote::Kind::stray:
+      message = {Severity::error, "resource-stray",
+                 fmt::format("{} is running here although {} owns the pool, and hapair did not start it. Stop it now: "
+                             "using it on both nodes can corrupt data",
+                             what, names.partner)};
+      break;
+    case ResourceNote::Kind::stray_gone:
+      message = {Severity::notice, "resource-stray-gone", fmt::format("{} is no longer running here", what)};
+      break;
   }
   message.fields = {{"resource", resource.name},
                     {"action", std::string(text_of(note.action))},
                     {"took_ms", fmt::format("{:.3f}", took_ms)},
                     {"outcome", std::string(text_of(note.result.outcome))}};
+  if (!note.result.output.empty()) {
+    message.text += "; output: " + note.result.output;
+    message.fields.emplace_back("output", note.result.output);
+  }
   return message;
+}
+
+Message FailureExpired::render(const Names& names) const {
+  return {Severity::notice, "failure-expired",
+          fmt::format("{}: its failure on this node has expired, so it may be moved here again", names.pool)};
 }
 
 Message ReleaseNotTaken::render(const Names& names) const {
   return {Severity::error, "needs-operator",
-          fmt::format("{0}: released, but {1} did not take it, so no node serves it. Repair the cause, then run: "
-                      "hapair takeover {0}",
+          fmt::format("{0}: released, but {1} did not take it, so no node serves it. Repair the cause; the start is "
+                      "retried automatically, or at once with: hapair takeover {0}",
                       names.pool, names.partner)};
 }
 

@@ -12,7 +12,7 @@
 
 namespace hapair::agent::msg {
 
-enum class Waiting : std::uint8_t { probe, record_repair, configuration_repair, maintenance, lease };
+enum class Waiting : std::uint8_t { probe, record_repair, configuration_repair, maintenance, lease, retry };
 
 std::string resource_failure(std::string_view resource, ResourceAction action, const ActionResult& result);
 
@@ -67,6 +67,10 @@ struct ResourceChanged {
   const ResourcePlan& resource;
   const ResourceNote& note;
   int restarts_used = 0;
+  [[nodiscard]] Message render(const Names& names) const;
+};
+
+struct FailureExpired {
   [[nodiscard]] Message render(const Names& names) const;
 };
 

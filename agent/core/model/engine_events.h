@@ -26,12 +26,17 @@
 
 namespace hapair::agent {
 
+enum class OnStopFailure : std::uint8_t { fence, block };
+
 struct PoolPlan {
   PoolName name;
   NodeName home;
   std::vector<ResourcePlan> resources;
   std::vector<std::string> vetoes{};  // who is asked before a planned move; shown, not interpreted
   Duration vetoes_time{};             // the longest that all of them may take
+  SequenceLimits limits{};
+  OnStopFailure on_stop_failure = OnStopFailure::fence;
+  bool reserves_disks = false;  // a failure may then mean that the partner has preempted this node
 };
 
 // What ends a lease, and shows its claimant that it must have ended (lease.h).
@@ -63,7 +68,13 @@ struct EnginePolicy {
   int giveback_limit = 3;
   Duration giveback_window = std::chrono::hours(1);
   bool hand_over_at_shutdown = true;
-  bool fences = true;  // a fence device is there
+  // A pool that failed here is tried again after a pause, which doubles with each failure.
+  Duration first_retry = std::chrono::seconds(5);
+  Duration longest_retry = std::chrono::seconds(60);
+  Duration network_debounce = std::chrono::seconds(5);  // how long the partner's client network must be better
+  Duration standby_probe = std::chrono::seconds(60);    // between two probes of a pool that is served elsewhere
+  Duration fence_wait = std::chrono::seconds(30);       // after a failed stop, before this node resets itself instead
+  bool fences = true;                                   // a fence device is there
   // The cluster says which node serves a pool (arbiter pacemaker): nothing of the above but giveback_bound is in force.
   bool cluster_decides = false;
   // Of cluster_decides, of a partner that is silent: Corosync is to look for it at once; the cluster is to fence it.
@@ -134,6 +145,16 @@ struct Durable {
 struct NotDurable {
   std::uint64_t generation = 0;
   std::string why;
+  bool untouched = false;  // the previous record is certainly still in place
+};
+struct StateDiskSuspect {};  // a write would probably fail
+struct OwnPhase {            // what this node's ccmd publishes when hapaird connects to it
+  ccm::BootPhase phase = ccm::BootPhase::unknown;
+};
+struct ClientNetworkSeen {  // told when it changes
+  PoolIndex pool = 0;
+  NetworkFaults faults;
+  std::string detail{};  // "eth0 has no link"
 };
 struct FenceProgress {  // what a device did on the way; recorded, nothing else
   std::string text;
@@ -215,13 +236,17 @@ struct Tick {};
 using Event = std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable,
                            NotDurable, FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, ActionDone,
                            OperatorCommand, VetoDone, LeaseGround, OwnershipSeen, QuorumSeen, BallotDone, Poisoned,
-                           PoisonOver, ClusterTold, ShutdownAsked, Tick>;
+                           PoisonOver, ClusterTold, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ShutdownAsked, Tick>;
 
 // Commands.
 struct RunResource {
   ResourceId resource;
   ResourceAction action = ResourceAction::monitor;
   Duration timeout{};
+  bool resumed = false;  // the pool is started under the permit `held`, so it must not preempt the partner
+};
+struct HurryMonitor {  // a start or stop waits for it, so it may end before its timeout; it is still answered
+  ResourceId resource;
 };
 // Of the partner; one round through the configured devices.
 struct StartFence {
@@ -262,8 +287,8 @@ struct AnswerPoison {
   bool obeyed = false;
 };
 using Command =
-    std::variant<RunResource, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower, AskVetoes, SetPhase,
-                 DiscardRecord, RunBallot, LookAtDisks, LookAtQuorum, FeedUntil, AnswerPoison, TellCluster>;
+    std::variant<RunResource, HurryMonitor, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower, AskVetoes,
+                 SetPhase, DiscardRecord, RunBallot, LookAtDisks, LookAtQuorum, FeedUntil, AnswerPoison, TellCluster>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;
@@ -306,6 +331,8 @@ struct PoolReport {
   std::string reason;                      // the sentence of the last transition, or why it needs an operator
   std::optional<PoolState> partner_state;  // as the partner reports it; nothing while it does not answer
   bool failed_here = false;
+  std::optional<Instant> retry_due;  // when this node may try a pool again that failed here
+  std::string network_problem;
   std::optional<Instant> giveback_due;
   bool leased = false;                // it runs here under a lease
   std::optional<Instant> lease_over;  // when that is over, if it is not renewed

@@ -38,6 +38,15 @@ struct ActionResult {
   int code = 0;        // the agent's exit code, where there is one
   std::string reason;  // for the operator; empty on success
   Duration took{};
+  bool unusable = false;  // it failed because the resource is not installed or is misconfigured on this node
+  std::string output{};   // of a failure: the end of the program's error output
+};
+
+// What keeps clients from reaching a pool on one node. Less is better, and links count first.
+struct NetworkFaults {
+  std::uint16_t links_down = 0;
+  std::uint16_t targets_lost = 0;
+  auto operator<=>(const NetworkFaults&) const = default;
 };
 
 // A fence method's answer. Unknown is not confirmed.

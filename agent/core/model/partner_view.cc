@@ -12,9 +12,14 @@ constexpr std::uint8_t kFlagVetoes = 4;
 constexpr std::uint8_t kFlagLeased = 8;
 constexpr std::uint8_t kFlagArmed = 16;
 constexpr std::uint8_t kFlagUnleased = 32;
+constexpr std::uint8_t kFlagWantsFence = 64;
+constexpr std::uint8_t kFlagNetwork = 128;
 constexpr std::uint8_t kFlagLeaving = 1;
 constexpr std::uint8_t kFlagKeepsPools = 2;
 constexpr std::uint8_t kFlagFenceTiming = 4;
+constexpr std::uint8_t kFlagEvacuating = 8;
+constexpr std::uint8_t kFlagNoTakeover = 16;
+constexpr std::uint8_t kFlagFencesOnRequest = 32;
 
 std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry) {
   if (entry.owner > static_cast<std::uint8_t>(PoolOwner::reader) || entry.state >= kPoolStates ||
@@ -33,6 +38,8 @@ std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry) {
   pool.leased = (entry.flags & kFlagLeased) != 0;
   pool.armed = (entry.flags & kFlagArmed) != 0;
   pool.unleased = (entry.flags & kFlagUnleased) != 0;
+  pool.wants_fence = (entry.flags & kFlagWantsFence) != 0;
+  if ((entry.flags & kFlagNetwork) != 0) pool.network = NetworkFaults{entry.links_down, entry.targets_lost};
   return pool;
 }
 
@@ -114,6 +121,9 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   view.node_state = static_cast<NodeState>(block.node_state);
   view.leaving = (block.flags & kFlagLeaving) != 0;
   view.keeps_pools = (block.flags & kFlagKeepsPools) != 0;
+  view.evacuating = (block.flags & kFlagEvacuating) != 0;
+  view.no_takeover = (block.flags & kFlagNoTakeover) != 0;
+  view.fences_on_request = (block.flags & kFlagFencesOnRequest) != 0;
   view.maintenance_left_s = block.maintenance_left_s;
   view.lease_over = std::chrono::milliseconds(block.lease_over_ms);
   view.mailbox = block.mailbox;
@@ -144,6 +154,9 @@ ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t seria
   block.pool_count = static_cast<std::uint16_t>(view.pools.size());
   block.node_state = static_cast<std::uint8_t>(view.node_state);
   block.flags = static_cast<std::uint8_t>((view.leaving ? kFlagLeaving : 0) | (view.keeps_pools ? kFlagKeepsPools : 0));
+  if (view.evacuating) block.flags |= kFlagEvacuating;
+  if (view.no_takeover) block.flags |= kFlagNoTakeover;
+  if (view.fences_on_request) block.flags |= kFlagFencesOnRequest;
   block.maintenance_left_s = view.maintenance_left_s;
   block.lease_over_ms = static_cast<std::uint64_t>(view.lease_over.count());
   block.mailbox = view.mailbox;
@@ -164,6 +177,12 @@ ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t seria
     entry.flags = static_cast<std::uint8_t>((pool.released ? kFlagReleased : 0) | (pool.failed_here ? kFlagFailed : 0) |
                                             (pool.vetoes ? kFlagVetoes : 0) | (pool.leased ? kFlagLeased : 0) |
                                             (pool.armed ? kFlagArmed : 0) | (pool.unleased ? kFlagUnleased : 0));
+    if (pool.wants_fence) entry.flags |= kFlagWantsFence;
+    if (pool.network) {
+      entry.flags |= kFlagNetwork;
+      entry.links_down = pool.network->links_down;
+      entry.targets_lost = pool.network->targets_lost;
+    }
   }
   return block;
 }

@@ -53,6 +53,8 @@ struct PartnerPool {
   bool leased = false;        // it serves under a lease, and this node may take the pool when that runs out
   bool unleased = false;      // it asks this node to give its arms up: it has no lease any more
   bool armed = false;         // it takes the pool when this node's lease runs out
+  bool wants_fence = false;   // it cannot stop the pool, and asks to be fenced
+  std::optional<NetworkFaults> network{};  // older nodes publish none
 };
 
 // True where the partner asks this node to hand it over.
@@ -71,6 +73,9 @@ struct PartnerView {
   NodeState node_state = NodeState::joining;
   bool leaving = false;      // it shuts down: it takes nothing any more
   bool keeps_pools = false;  // and keeps its pools while it does (shutdown.hand_over false)
+  bool evacuating = false;   // it cannot stop a pool, and hands the others over before it is reset
+  bool no_takeover = false;  // automatic takeover is off there
+  bool fences_on_request = false;
   std::uint32_t maintenance_left_s =
       0;  // of a node in maintenance: from the publication on, rounded up to minutes; 0: no end
   std::chrono::milliseconds lease_over{};   // from a decided claim until a lease of its is over; 0: it has no leases
@@ -95,6 +100,8 @@ struct PublishedPool {
   bool leased = false;
   bool unleased = false;
   bool armed = false;
+  bool wants_fence = false;
+  std::optional<NetworkFaults> network{};
   bool operator==(const PublishedPool&) const = default;
 };
 
@@ -102,6 +109,9 @@ struct PublishedView {
   NodeState node_state = NodeState::joining;
   bool leaving = false;
   bool keeps_pools = false;
+  bool evacuating = false;
+  bool no_takeover = false;
+  bool fences_on_request = false;
   std::uint32_t maintenance_left_s = 0;
   std::chrono::milliseconds lease_over{};
   std::uint64_t mailbox = 0;

@@ -18,12 +18,30 @@ struct ResourcePlan {
   Duration monitor_timeout{};
   Duration monitor_interval{};  // zero: not monitored
   OnFailure on_failure = OnFailure::restart;
-  int restarts = 3;  // of this resource, since the pool was last started
+  int restarts = 3;  // allowed until the count expires or the pool is started again
+};
+
+struct SequenceLimits {
+  int parallel_actions = 8;                             // of starts and stops, and separately of monitors
+  Duration failure_timeout = std::chrono::minutes(10);  // failure counts expire this long after the last failure
 };
 
 // What is worth telling about one resource.
 struct ResourceNote {
-  enum class Kind : std::uint8_t { started, stopped, probed, failed, restarting, recovered, ignored };
+  enum class Kind : std::uint8_t {
+    started,
+    stopped,
+    probed,
+    failed,
+    restarting,
+    recovered,
+    ignored,
+    slow,      // a monitor timed out once, and is repeated
+    unusable,  // it is not installed or is misconfigured here
+    usable,
+    stray,  // it runs on the standby
+    stray_gone,
+  };
   Kind kind = Kind::started;
   std::size_t resource = 0;
   ResourceAction action = ResourceAction::monitor;

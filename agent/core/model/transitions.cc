@@ -1,5 +1,6 @@
 #include "agent/core/model/transitions.h"
 
+#include <algorithm>
 #include <array>
 #include <initializer_list>
 #include <vector>
@@ -38,6 +39,12 @@ constexpr auto kTransitions = std::to_array<Transition>({
 
     {S::probing, E::lease_lost, G::always, S::stopping, "partly running here without a valid lease; stopping"},
 
+    {S::probing, E::partner_able, G::retry_awaited, S::stopping, "it failed here, and the partner can now try it"},
+    {S::probing, E::partner_wants, G::retry_awaited, S::stopping, "the partner requested it"},
+    {S::probing, E::shutdown, G::retry_awaited, S::stopping, "this node is shutting down and hands it over"},
+    {S::probing, E::operator_takeover, G::retry_awaited, S::probing,
+     "retry requested by an operator; probing its resources"},
+
     {S::probing, E::operator_takeover, G::lease_awaited, S::claiming,
      "an operator chose not to wait for a lease; claiming it"},
     {S::probing, E::operator_force, G::lease_awaited, S::claiming, "forced takeover requested by an operator"},
@@ -47,8 +54,9 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::unsettled, E::partner_vacant, G::home_or_owner_here, S::asking,
      "the partner does not hold it; asking for confirmation before starting it"},
     {S::unsettled, E::partner_vacant, G::cluster_decides, S::elsewhere, "no node holds it; the cluster will place it"},
-    {S::unsettled, E::partner_vacant, G::always, S::elsewhere,
-     "its home is the partner, which is expected to start it"},
+    {S::unsettled, E::partner_vacant, G::always, S::elsewhere, "no node holds it; the partner is expected to start it"},
+    {S::unsettled, E::partner_down, G::heard_may_take, S::claiming,
+     "the partner went down before the owner was agreed; claiming it"},
     {S::unsettled, E::operator_takeover, G::always, S::claiming,
      "takeover requested by an operator, without contact with the partner"},
     {S::unsettled, E::operator_force, G::always, S::claiming, "forced takeover requested by an operator"},
@@ -71,6 +79,8 @@ constexpr auto kTransitions = std::to_array<Transition>({
 
     {S::elsewhere, E::partner_released, G::may_take, S::acquiring, "the partner stopped and released it"},
     {S::elsewhere, E::partner_down, G::automatic_may_take, S::claiming, "the partner appears to be down; claiming it"},
+    {S::elsewhere, E::partner_stuck, G::automatic_may_take, S::claiming,
+     "the partner cannot stop it and asks to be fenced; claiming it"},
     {S::elsewhere, E::partner_rebooted, G::automatic_may_take, S::claiming,
      "the partner rebooted; claiming it without fencing"},
     {S::elsewhere, E::partner_vacant, G::home_or_owner_here, S::asking,
@@ -94,7 +104,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::requesting, E::bound_passed, G::always, S::elsewhere,
      "the partner did not release it in time; request withdrawn"},
     {S::requesting, E::partner_vetoes, G::always, S::elsewhere,
-     "the partner vetoed the move (see hapair events there); request withdrawn"},
+     "the partner vetoed or cancelled the move (see hapair events there); request withdrawn"},
     {S::requesting, E::operator_force, G::always, S::claiming, "forced takeover requested by an operator"},
     {S::requesting, E::cluster_demote, G::always, S::elsewhere,
      "the cluster cancelled the promotion; request withdrawn"},
@@ -140,17 +150,23 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::starting, E::operator_giveback, G::always, S::stopping, "giveback requested by an operator"},
     {S::starting, E::cluster_demote, G::always, S::stopping, "the cluster demotes it"},
     {S::starting, E::poisoned, G::always, S::stopping, "the partner sent a poison order; stopping all pools"},
+    {S::starting, E::evacuate, G::always, S::stopping,
+     "another pool cannot be stopped; handing this one over before the node is reset"},
     {S::starting, E::shutdown, G::hands_over, S::stopping, "this node is shutting down and hands it over"},
 
     {S::serving, E::partner_wants, G::always, S::stopping, "the partner requested it; stopping"},
     {S::serving, E::operator_giveback, G::always, S::stopping, "giveback requested by an operator"},
     {S::serving, E::cluster_demote, G::always, S::stopping, "the cluster demotes it"},
     {S::serving, E::giveback_due, G::always, S::stopping, "its home node has been stable long enough; giving it back"},
+    {S::serving, E::network_lost, G::always, S::stopping,
+     "clients can reach the partner better than this node; moving it"},
     {S::serving, E::resource_lost, G::always, S::stopping,
      "a resource failed and cannot be restarted here; failing over"},
     {S::serving, E::superseded, G::always, S::stopping, "the partner runs it at a higher epoch; stopping"},
     {S::serving, E::lease_lost, G::always, S::stopping, "its lease expired and the partner may take it over; stopping"},
     {S::serving, E::poisoned, G::always, S::stopping, "the partner sent a poison order; stopping all pools"},
+    {S::serving, E::evacuate, G::always, S::stopping,
+     "another pool cannot be stopped; handing this one over before the node is reset"},
     {S::serving, E::shutdown, G::hands_over, S::stopping, "this node is shutting down and hands it over"},
 
     {S::stopping, E::all_stopped, G::was_superseded, S::elsewhere, "stopped; the partner owns it"},
@@ -162,9 +178,10 @@ constexpr auto kTransitions = std::to_array<Transition>({
      "stopped for the partner, which is now unreachable; restarting it here"},
     {S::stopping, E::all_stopped, G::was_stray, S::unsettled,
      "stopped; the owner is unknown until the partner reports"},
+    {S::stopping, E::all_stopped, G::retries_here, S::probing,
+     "stopped; the partner cannot take it, so this node keeps it and tries again"},
     {S::stopping, E::all_stopped, G::always, S::releasing, "all resources stopped"},
-    {S::stopping, E::stop_failed, G::always, S::failed,
-     "a resource failed to stop, so the pool cannot be released; the partner can take it only by fencing this node"},
+    {S::stopping, E::stop_failed, G::always, S::failed, "a resource failed to stop, so the pool cannot be released"},
 
     {S::releasing, E::durable, G::always, S::released, "the release is on disk; the partner may take it"},
     {S::releasing, E::not_durable, G::always, S::failed, "the release could not be written to disk"},
@@ -184,6 +201,8 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::released, E::cluster_order, G::always, S::claiming,
      "the cluster promotes it here and the partner does not answer; claiming it"},
 
+    {S::failed, E::retry_stop, G::always, S::stopping, "retrying the stop"},
+    {S::failed, E::roll_back, G::held_here, S::probing, "it still cannot be released; serving it here again"},
     {S::failed, E::superseded, G::always, S::stopping, "the partner runs it at a higher epoch; stopping"},
     {S::failed, E::poisoned, G::always, S::stopping, "the partner sent a poison order; retrying the stop"},
     {S::failed, E::operator_takeover, G::always, S::probing, "retry requested by an operator; probing its resources"},
@@ -207,6 +226,7 @@ constexpr const char* kLevel = "the partner's status is evaluated again in the n
 constexpr const char* kNothingHere = "the pool is not running here";
 constexpr const char* kRefused = "the command is refused, with a reason, before it reaches the table";
 constexpr const char* kFinishesOrder = "the current action finishes before the cluster's request is handled";
+constexpr const char* kStopFirst = "the pool must be stopped or served again first";
 constexpr const char* kFinishes = "the current action finishes before the shutdown is handled";
 
 const IgnoredGroup kIgnored[] = {
@@ -286,7 +306,7 @@ const IgnoredGroup kIgnored[] = {
     {S::stopping, {E::partner_rebooted}, "the current action finishes first"},
     {S::releasing, {E::partner_rebooted}, "the current action finishes first"},
     {S::released, {E::partner_rebooted}, "the partner may have taken the pool; it is asked once its hapaird is up"},
-    {S::failed, {E::partner_rebooted}, "an operator is needed"},
+    {S::failed, {E::partner_rebooted}, kStopFirst},
     {S::unsettled, {E::reboot_proved}, kNotUnderWay},
     {S::asking, {E::reboot_proved}, kNotUnderWay},
     {S::elsewhere, {E::reboot_proved}, kNotUnderWay},
@@ -300,8 +320,7 @@ const IgnoredGroup kIgnored[] = {
     {S::failed, {E::reboot_proved}, kNotUnderWay},
 
     {S::probing,
-     {E::partner_holds, E::partner_vacant, E::partner_released, E::partner_wants, E::partner_answered, E::partner_down,
-      E::partner_back},
+     {E::partner_holds, E::partner_vacant, E::partner_released, E::partner_answered, E::partner_down, E::partner_back},
      kLevel},
     {S::probing,
      {E::durable, E::not_durable, E::fence_confirmed, E::fence_failed, E::fence_given_up, E::all_started,
@@ -309,12 +328,9 @@ const IgnoredGroup kIgnored[] = {
      kNotUnderWay},
     {S::probing, {E::superseded}, "the probe decides whether anything must stop"},
     {S::probing, {E::operator_giveback}, kRefused},
-    {S::probing, {E::shutdown}, kFinishes},
 
     {S::unsettled, {E::superseded, E::partner_answered, E::shutdown}, kNothingHere},
-    {S::unsettled,
-     {E::partner_down, E::partner_back},
-     "a node that has not seen its partner waits for it or for an operator"},
+    {S::unsettled, {E::partner_back}, kNoClaim},
     {S::unsettled,
      {E::all_running, E::some_running, E::none_running, E::durable, E::not_durable, E::fence_confirmed, E::fence_failed,
       E::fence_given_up, E::all_started, E::start_failed, E::all_stopped, E::stop_failed, E::resource_lost,
@@ -437,13 +453,22 @@ const IgnoredGroup kIgnored[] = {
     {S::failed,
      {E::partner_holds, E::partner_vacant, E::partner_released, E::partner_wants, E::partner_answered, E::partner_down,
       E::partner_back, E::giveback_due, E::shutdown, E::bound_passed},
-     "an operator is needed"},
+     kStopFirst},
     {S::failed,
      {E::all_running, E::some_running, E::none_running, E::durable, E::not_durable, E::fence_confirmed, E::fence_failed,
       E::fence_given_up, E::all_started, E::start_failed, E::all_stopped, E::stop_failed, E::resource_lost,
       E::operator_force},
      kNotUnderWay},
 };
+
+// Events that follow from a lasting condition and have rows in few states. Every other state ignores them.
+constexpr std::array kRecoveryEvents{E::retry_stop,    E::roll_back,    E::evacuate,
+                                     E::partner_stuck, E::partner_able, E::network_lost};
+
+bool has_row(S state, E event) {
+  return std::ranges::any_of(kTransitions,
+                             [=](const Transition& row) { return row.from == state && row.event == event; });
+}
 
 }  // namespace
 
@@ -454,6 +479,12 @@ std::span<const Ignored> ignored_events() {
     std::vector<Ignored> flat;
     for (const IgnoredGroup& group : kIgnored) {
       for (const E event : group.events) flat.push_back({group.state, event, group.why});
+    }
+    for (std::uint8_t state = 0; state < kPoolStates; ++state) {
+      for (const E event : kRecoveryEvents) {
+        if (!has_row(S{state}, event))
+          flat.push_back({S{state}, event, "the condition is evaluated again in the next state"});
+      }
     }
     return flat;
   }();
@@ -568,6 +599,18 @@ std::string_view text_of(PoolEvent event) {
       return "cluster-demote";
     case E::shutdown:
       return "shutdown";
+    case E::retry_stop:
+      return "retry-stop";
+    case E::roll_back:
+      return "roll-back";
+    case E::evacuate:
+      return "evacuate";
+    case E::partner_stuck:
+      return "partner-stuck";
+    case E::partner_able:
+      return "partner-able";
+    case E::network_lost:
+      return "network-lost";
   }
   return "unknown";
 }
@@ -618,6 +661,12 @@ std::string_view text_of(Guard guard) {
       return "the cluster decides";
     case G::clusters_to_give:
       return "the cluster wants it there";
+    case G::heard_may_take:
+      return "partner was heard, and may take";
+    case G::retries_here:
+      return "retries here";
+    case G::retry_awaited:
+      return "retry awaited";
   }
   return "unknown";
 }

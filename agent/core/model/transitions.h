@@ -25,7 +25,7 @@ enum class PoolState : std::uint8_t {
   stopping = 10,
   releasing = 11,  // everything is stopped; the release is being made durable
   released = 12,   // offered to the partner; left when it has it, or at the bound
-  failed = 13,     // an operator is needed; still this node's if the record says so
+  failed = 13,     // it could not be stopped or released; still this node's if the record says so
 };
 inline constexpr std::uint8_t kPoolStates = 14;
 std::string_view text_of(PoolState state);
@@ -67,12 +67,15 @@ enum class PoolEvent : std::uint8_t {
   cluster_vouches,  // and its word is the proof that the partner, which is not heard, has stopped it
   cluster_demote,   // it runs here, or is asked for, and the cluster does not, or no longer, want it here
   shutdown,
+  retry_stop,     // the pause after a failed stop is over
+  roll_back,      // the stop keeps failing, and the pool is better served here again
+  evacuate,       // another pool cannot be stopped, so this node will be reset
+  partner_stuck,  // the partner cannot stop it, and asks to be fenced
+  partner_able,   // it failed here, and the partner can now try it
+  network_lost,   // the partner's client network has been better for long enough
 };
-inline constexpr std::uint8_t kPoolEvents = 36;
+inline constexpr std::uint8_t kPoolEvents = 42;
 std::string_view text_of(PoolEvent event);
-
-// A partner that is down is taken over from here without anybody asking for it.
-inline bool takes_by_itself(PoolState state) { return state == PoolState::elsewhere || state == PoolState::released; }
 
 // What must hold besides. Evaluated by PoolMachine; the first row whose guard holds is taken.
 enum class Guard : std::uint8_t {
@@ -98,6 +101,9 @@ enum class Guard : std::uint8_t {
   clusters_held,     // likewise as held here, and a cluster says which node serves it
   cluster_decides,   // a cluster says which node serves it
   clusters_to_give,  // the cluster decides, wants it elsewhere, and it is this node's by the record only
+  heard_may_take,  // as automatic_may_take, and the partner's status was seen: this node did not just boot into a split
+  retries_here,    // it failed here, and the partner cannot take it
+  retry_awaited,   // nothing of it runs here, and it is started again after a pause
 };
 std::string_view text_of(Guard guard);
 

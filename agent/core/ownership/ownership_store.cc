@@ -79,9 +79,9 @@ OwnershipStore::Write OwnershipStore::on_written(std::uint64_t generation) {
   return std::exchange(retry_at_, std::nullopt) ? Write::health_changed : Write::same_health;
 }
 
-OwnershipStore::Write OwnershipStore::on_failed(Instant now, std::uint64_t generation) {
+OwnershipStore::Write OwnershipStore::on_failed(Instant now, std::uint64_t generation, bool untouched) {
   if (!in_flight_ || in_flight_->generation > generation) return Write::stale;
-  for (PoolIndex i = 0; i < durable_.pools.size(); ++i) {
+  for (PoolIndex i = 0; !untouched && i < durable_.pools.size(); ++i) {
     const PoolDurable& failed = in_flight_->state.pools[i];
     doubtful_ |= failed.held && !durable(i).held;
     doubtful_ |= failed.armed.value() != 0 && durable(i).armed.value() == 0;

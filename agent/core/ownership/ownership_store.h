@@ -37,7 +37,9 @@ class OwnershipStore {
   // One write at a time, so that a failed write takes no later one with it. `urgent` skips the pause after a failure.
   std::optional<PersistRequest> next_write(Instant now, bool urgent);
   Write on_written(std::uint64_t generation);
-  Write on_failed(Instant now, std::uint64_t generation);
+  Write on_failed(Instant now, std::uint64_t generation, bool untouched = false);
+  // Writes the record again, to learn whether the disk still takes it.
+  void rewrite() { dirty_ = true; }
 
   [[nodiscard]] const PoolDurable& wanted(PoolIndex pool) const { return wanted_.pools[pool]; }
   [[nodiscard]] const PoolDurable& durable(PoolIndex pool) const { return durable_.pools[pool]; }

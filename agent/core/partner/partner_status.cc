@@ -26,6 +26,7 @@ PartnerStatus::News PartnerStatus::take(const PartnerBlock& block) {
     replaced_serial_ = view_->serial;
   }
   view_ = std::move(view);
+  heard_ = true;
   boot_id_ = block.boot_id;
   channel_ = block.channel;
   return restarted ? News::restarted : News::updated;
@@ -57,6 +58,7 @@ void PartnerStatus::on_signs_of_life(bool answers) {
 }
 
 void PartnerStatus::forget() {
+  heard_ = false;
   view_.reset();
   set_aside_.reset();
 }

@@ -32,6 +32,8 @@ class PartnerStatus {
   // How the status arrived; empty for a rail.
   [[nodiscard]] const std::string& channel() const { return channel_; }
   [[nodiscard]] bool proven_down() const { return proven_down_; }
+  // A status was seen since hapaird started, or since forget().
+  [[nodiscard]] bool heard() const { return heard_; }
   // The highest epoch or claim in a status that no longer counts.
   [[nodiscard]] Epoch earlier_epoch(PoolIndex pool) const { return earlier_epochs_[pool]; }
 
@@ -48,6 +50,7 @@ class PartnerStatus {
   std::uint64_t replaced_serial_ = 0;
   std::vector<Epoch> earlier_epochs_;
   bool proven_down_ = false;
+  bool heard_ = false;
 };
 
 }  // namespace hapair::agent

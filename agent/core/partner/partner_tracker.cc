@@ -123,7 +123,7 @@ msg::OneWay PartnerTracker::one_way() const {
 }
 
 bool PartnerTracker::ready() const {
-  return view() && !view()->leaving && view()->node_state != NodeState::offline &&
+  return view() && !view()->leaving && !view()->evacuating && view()->node_state != NodeState::offline &&
          view()->node_state != NodeState::maintenance;
 }
 

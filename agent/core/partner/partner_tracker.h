@@ -68,9 +68,14 @@ class PartnerTracker {
   [[nodiscard]] bool responds() const { return heartbeat::answers(verdict()) || hearing() == Hearing::both; }
   // It responds, and its storage is not known to be stalled.
   [[nodiscard]] bool healthy() const { return verdict() == heartbeat::Verdict::alive || hearing() == Hearing::both; }
-  // It is not shutting down, offline or in maintenance.
+  // It is not shutting down, evacuating, offline or in maintenance.
   [[nodiscard]] bool ready() const;
   [[nodiscard]] bool can_take() const { return healthy() && ready(); }
+  [[nodiscard]] bool can_take(PoolIndex index) const { return can_take() && pool(index)->state != PoolState::probing; }
+  [[nodiscard]] bool wants_fence(PoolIndex index) const { return responds() && view() && pool(index)->wants_fence; }
+  [[nodiscard]] bool wants_fence() const {
+    return responds() && view() && std::ranges::any_of(view()->pools, &PartnerPool::wants_fence);
+  }
   // Nothing that it publishes reaches this node.
   [[nodiscard]] bool unheard() const;
   // It has read this node's publication `serial`.

@@ -38,6 +38,11 @@ void Publisher::set_phase(ccm::BootPhase phase) {
   if (phase != ccm::BootPhase::unknown && std::exchange(phase_, phase) != phase) out_.send_first(SetPhase{phase});
 }
 
+void Publisher::on_own_phase(ccm::BootPhase phase) {
+  if (phase == ccm::BootPhase::storage_stopping && phase_ == ccm::BootPhase::unknown)
+    set_phase(ccm::BootPhase::storage_starting);
+}
+
 ccm::AgentBlockLayout Publisher::block() const {
   return write_block(shown_, serial_, config_.life, config_.shared_config_hash, acknowledged_serial_,
                      acknowledged_life_);

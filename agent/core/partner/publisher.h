@@ -25,6 +25,8 @@ class Publisher {
   void update(Instant now, PublishedView view);
   // `unknown` keeps the current phase.
   void set_phase(ccm::BootPhase phase);
+  // An earlier hapaird may have left the phase at storage-stopping, which makes the partner wait.
+  void on_own_phase(ccm::BootPhase phase);
 
   // The serial of the publication at the end of this step.
   [[nodiscard]] std::uint64_t next_serial() const { return serial_ + 1; }

@@ -121,7 +121,7 @@ std::optional<Trigger> PacemakerPlacement::follow_order(Instant now, PoolIndex p
 bool PacemakerPlacement::should_request(PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
   if (!machine.in(PoolState::unsettled, PoolState::elsewhere, PoolState::released)) return false;
-  if (lifecycle_.shutting_down() || machine.failed_here() || machine.takeover_refused() || poison_.pending())
+  if (lifecycle_.shutting_down() || machine.failures().marked() || machine.takeover_refused() || poison_.pending())
     return false;
   if (!partner_.responds()) return order_is_proof(pool);
   // An offer or a vacancy shows in its status. It is asked only for a pool that it owns by the record alone.

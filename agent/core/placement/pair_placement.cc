@@ -35,6 +35,7 @@ bool PairPlacement::claim_holds(Instant now, PoolIndex pool) const {
       break;
     case ClaimCause::verdict:
       if (inhibitions_.blocks_takeover() && !source_.claim_committed(pool) && !partner_.confirmed_down()) return false;
+      if (partner_.wants_fence(pool)) return true;
       break;
   }
   const std::optional<Instant> due = partner_.down_at();

@@ -18,14 +18,15 @@ constexpr Duration kVetoRetry = std::chrono::seconds(10);
 
 PlannedMoves::PlannedMoves(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
                            const InhibitionSet& inhibitions, const PartnerTracker& partner, Pools& pools,
-                           const FenceCoordinator& fence)
+                           const FenceCoordinator& fence, const ClientNetwork& network)
     : config_(config),
       out_(out),
       lifecycle_(lifecycle),
       inhibitions_(inhibitions),
       partner_(partner),
       pools_(pools),
-      fence_(fence) {}
+      fence_(fence),
+      network_(network) {}
 
 bool PlannedMoves::vet(PoolIndex pool, const Move& move) {
   if (config_.pools[pool].vetoes.empty()) return true;
@@ -108,16 +109,40 @@ bool PlannedMoves::grant_request(PoolIndex pool, bool wanted, std::uint64_t deci
   Entry& entry = entries_[pool];
   const bool ignore_vetoes = partner_.pool(pool)->request == PoolRequest::hand_over_now;
   if (!wanted || ignore_vetoes) entry.request_vetoed = false;
+  entry.rolled_back &= wants_pool(*partner_.pool(pool));
   if (!wanted || !pools_[pool].in(PoolState::serving)) return wanted;
   const bool being_vetted = entry.pending && (entry.pending->ignore_vetoes || !ignore_vetoes);
-  if (being_vetted || entry.request_vetoed || fence_.in_flight()) return false;
+  if (being_vetted || request_vetoed(pool) || fence_.in_flight()) return false;
   if (vet(pool, {PoolEvent::partner_wants, decision, ignore_vetoes})) return true;
   out_.use_decision(decision);
   return false;
 }
 
-void PlannedMoves::on_transition(PoolIndex pool) {
+std::optional<Trigger> PlannedMoves::due_network_move(Instant now, PoolIndex pool) {
+  if (const auto due = network_move_at(pool); !due || now < *due) return std::nullopt;
+  return Trigger{PoolEvent::network_lost, out_.new_decision()};
+}
+
+std::optional<Instant> PlannedMoves::network_move_at(PoolIndex pool) const {
+  const auto since = network_.partner_better_since(pool);
+  if (!since || !pools_[pool].in(PoolState::serving) || !config_.policy.automatic_takeover ||
+      inhibitions_.in_maintenance() || lifecycle_.shutting_down() || fence_.in_flight() || !partner_.can_take() ||
+      partner_.view()->no_takeover) {
+    return std::nullopt;
+  }
+  if (const PartnerPool& theirs = *partner_.pool(pool); theirs.failed_there || theirs.state != PoolState::elsewhere)
+    return std::nullopt;
+  return std::max(*since + config_.policy.network_debounce, entries_[pool].network_move_from);
+}
+
+void PlannedMoves::on_transition(Instant now, PoolIndex pool, const Transition& row) {
   Entry& entry = entries_[pool];
+  if (row.event == PoolEvent::roll_back || row.event == PoolEvent::bound_passed)
+    entry.network_move_from = now + config_.policy.longest_retry;
+  if (row.event == PoolEvent::roll_back) {
+    entry.rolled_back = true;
+    entry.giveback_from = now + config_.pools[pool].limits.failure_timeout;
+  }
   entry.vetoes.clear();
   entry.retry_at.reset();
   entry.request_vetoed = false;
@@ -133,8 +158,11 @@ std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
   }
   if (const PartnerPool& theirs = *partner_.pool(pool); theirs.failed_there || theirs.state != PoolState::elsewhere)
     return std::nullopt;
-  const Instant due = std::max(partner_.assessment().since, machine.since()) + config_.policy.giveback_stable;
-  return std::max(due, entry.retry_at.value_or(due));
+  const auto reachable_since = network_.partner_no_worse_since(pool);
+  if (!reachable_since) return std::nullopt;
+  const Instant due =
+      std::max({partner_.assessment().since, machine.since(), *reachable_since}) + config_.policy.giveback_stable;
+  return std::max({due, entry.retry_at.value_or(due), entry.giveback_from});
 }
 
 std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool) const {
@@ -150,6 +178,7 @@ std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool) const 
   if (!partner_.can_take())
     return out_.render(pool, msg::PartnerCannotTake{partner_.verdict(), partner_.one_way(), partner_.view()});
   if (partner_.pool(pool)->failed_there) return out_.render(pool, msg::FailedOnPartner{});
+  if (!network_.partner_no_worse_since(pool)) return out_.render(pool, msg::PartnerNetworkDown{});
   return std::nullopt;
 }
 

@@ -1,5 +1,5 @@
-// Planned moves of the pools that are served here: automatic givebacks with their limit, and the veto checks that run
-// before any planned move. A failure moves a pool without them.
+// Planned moves of the pools that are served here: automatic givebacks with their limit, moves to a better client
+// network, and the veto checks. A failure, including that of the network, moves a pool without those.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +15,7 @@
 #include "agent/core/node/inhibition_set.h"
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/partner/partner_tracker.h"
+#include "agent/core/placement/client_network.h"
 #include "agent/core/pool/pool_machine.h"
 #include "ccm/base/time.h"
 
@@ -29,7 +30,8 @@ class PlannedMoves {
   };
 
   PlannedMoves(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const InhibitionSet& inhibitions,
-               const PartnerTracker& partner, Pools& pools, const FenceCoordinator& fence);
+               const PartnerTracker& partner, Pools& pools, const FenceCoordinator& fence,
+               const ClientNetwork& network);
 
   // Returns true if the pool has no vetoes. Otherwise on_vetoes() decides.
   bool vet(PoolIndex pool, const Move& move);
@@ -37,17 +39,21 @@ class PlannedMoves {
   std::optional<Trigger> due_giveback(Instant now, PoolIndex pool);
   // Returns true if the partner's request, if it is `wanted`, takes effect now.
   bool grant_request(PoolIndex pool, bool wanted, std::uint64_t decision);
-  void on_transition(PoolIndex pool);
+  std::optional<Trigger> due_network_move(Instant now, PoolIndex pool);
+  void on_transition(Instant now, PoolIndex pool, const Transition& row);
   // No automatic giveback until something changes.
   void refuse_giveback(PoolIndex pool) { entries_[pool].giveback_refused = true; }
   void allow_giveback(PoolIndex pool) { entries_[pool].giveback_refused = false; }
 
   [[nodiscard]] std::optional<Instant> giveback_at(PoolIndex pool) const;
+  [[nodiscard]] std::optional<Instant> network_move_at(PoolIndex pool) const;
   // Why an operator cannot give the pool back.
   [[nodiscard]] std::optional<std::string> giveback_refusal(PoolIndex pool) const;
   [[nodiscard]] bool pending(PoolIndex pool) const { return entries_[pool].pending.has_value(); }
   [[nodiscard]] bool vetoed(PoolIndex pool) const { return !entries_[pool].vetoes.empty(); }
-  [[nodiscard]] bool request_vetoed(PoolIndex pool) const { return entries_[pool].request_vetoed; }
+  [[nodiscard]] bool request_vetoed(PoolIndex pool) const {
+    return entries_[pool].request_vetoed || entries_[pool].rolled_back;
+  }
 
  private:
   struct Entry {
@@ -55,6 +61,9 @@ class PlannedMoves {
     std::vector<std::string> vetoes;  // the last answer
     std::optional<Instant> retry_at;
     bool request_vetoed = false;  // until the partner withdraws it
+    bool rolled_back = false;     // likewise, after the pool failed to stop for it
+    Instant giveback_from;        // pauses after a move that failed
+    Instant network_move_from;
     bool giveback_refused = false;
     std::vector<Instant> givebacks;  // automatic ones
   };
@@ -69,6 +78,7 @@ class PlannedMoves {
   const PartnerTracker& partner_;
   Pools& pools_;
   const FenceCoordinator& fence_;
+  const ClientNetwork& network_;
   std::vector<Entry> entries_ = std::vector<Entry>(pools_.size());
 };
 

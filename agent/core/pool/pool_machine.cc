@@ -100,9 +100,10 @@ bool PoolMachine::postpone_start(Instant now, std::uint64_t decision, const Pool
     out_.log(now, index_, decision, msg::HeldBack{});
     return true;
   }
-  if (!facts.lease_expired) return false;
-  awaits_lease_ = true;
-  reason_ = out_.render(msg::PoolWaits{msg::Waiting::lease});
+  awaits_lease_ = facts.lease_expired;
+  awaits_retry_ = !awaits_lease_ && backs_off(now) && !start_wanted_ && !anything_runs();
+  if (!awaits_lease_ && !awaits_retry_) return false;
+  reason_ = out_.render(msg::PoolWaits{awaits_lease_ ? msg::Waiting::lease : msg::Waiting::retry});
   return true;
 }
 
@@ -111,8 +112,10 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
   const bool owner_here = record.owner == config_.self && record.epoch.value() != 0;
   const bool held_here = owner_here && record.held && !record.released;
   const bool by_cluster = facts.order != ClusterOrder::none;
+  const bool paused = backs_off(facts.now) || (failed_here() && facts.in_maintenance);
   const bool may_take =
-      !facts.shutting_down && !failed_here_ && !facts.poisoned && facts.order != ClusterOrder::demoted;
+      !facts.shutting_down && !paused && !facts.poisoned && !facts.evacuating && facts.order != ClusterOrder::demoted;
+  const bool automatic = config_.policy.automatic_takeover && may_take && !facts.takeover_inhibited;
   switch (guard) {
     case Guard::always:
       return true;
@@ -125,14 +128,21 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
     case Guard::runs_above:
       return facts.partner_runs_above;
     case Guard::home_or_owner_here:
-      return (at_home_ || owner_here || by_cluster) && may_take;
+      return (at_home_ || owner_here || by_cluster || facts.partner_failed) && may_take;
     case Guard::owner_here:
       return owner_here;
     case Guard::may_take:
     case Guard::give_back_home:
       return may_take;
     case Guard::automatic_may_take:
-      return config_.policy.automatic_takeover && may_take && !facts.takeover_inhibited;
+      return automatic;
+    case Guard::heard_may_take:
+      return automatic && facts.partner_heard;
+    case Guard::retries_here:
+      return stop_cause_ == StopCause::failure && held_here && !facts.partner_can_take && !by_cluster &&
+             !facts.shutting_down && !facts.lease_claimed && !config_.pools[index_].reserves_disks;
+    case Guard::retry_awaited:
+      return awaits_retry_;
     case Guard::partner_alive:
       return facts.partner_responds;
     case Guard::hands_over:
@@ -151,8 +161,7 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
       return awaits_lease_ && !anything_runs();
     case Guard::taker_is_deaf:
       // Readiness does not count: a partner that asks without being ready would have the pool stopped again and again.
-      return (stop_cause_ == StopCause::giveback || stop_cause_ == StopCause::request) && may_take &&
-             !facts.partner_responds && !facts.lease_claimed;
+      return is_planned(stop_cause_) && may_take && !facts.partner_responds && !facts.lease_claimed;
     case Guard::clusters_held:
       return by_cluster && held_here;
     case Guard::cluster_decides:
@@ -163,10 +172,13 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
   return false;
 }
 
-PoolMachine::StopCause PoolMachine::stop_cause_of(const Transition& row) {
+StopCause PoolMachine::stop_cause_of(const Transition& row) {
   if (row.event == PoolEvent::poisoned) return StopCause::poison;
   if (row.event == PoolEvent::partner_wants) return StopCause::request;
   if (row.event == PoolEvent::giveback_due || row.event == PoolEvent::operator_giveback) return StopCause::giveback;
+  if (row.event == PoolEvent::network_lost) return StopCause::network;
+  if (row.event == PoolEvent::evacuate) return StopCause::evacuation;
+  if (row.event == PoolEvent::partner_able) return StopCause::failure;
   if (row.event == PoolEvent::shutdown) return StopCause::shutdown;
   if (row.event == PoolEvent::cluster_demote || row.guard == Guard::clusters_held) return StopCause::cluster;
   if (row.event == PoolEvent::lease_lost) return StopCause::lease;
@@ -177,9 +189,11 @@ PoolMachine::StopCause PoolMachine::stop_cause_of(const Transition& row) {
 void PoolMachine::change_state(Instant now, const Transition& row, const PoolFacts& facts) {
   timeout_at_.reset();
   awaited_generation_ = asked_serial_ = 0;
-  held_back_ = awaits_lease_ = false;
+  held_back_ = awaits_lease_ = awaits_retry_ = false;
   // It was served a moment ago, so maintenance does not hold it back.
-  start_wanted_ = row.guard == Guard::taker_is_deaf;
+  start_wanted_ = row.guard == Guard::taker_is_deaf || row.event == PoolEvent::roll_back;
+  if (row.to == PoolState::failed) ++failed_stops_;
+  if (row.to != PoolState::failed && row.to != PoolState::stopping && row.to != PoolState::releasing) failed_stops_ = 0;
   if (row.to != row.from) claim_.fence_failed = false;
   state_ = row.to;
   since_ = now;
@@ -193,13 +207,13 @@ void PoolMachine::change_state(Instant now, const Transition& row, const PoolFac
 void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& facts) {
   switch (state_) {
     case PoolState::probing:
-      failed_here_ = false;
+      write_failed_ = false;
       return;
     case PoolState::unsettled:
       permit_.reset();
       return;
     case PoolState::asking:
-      failed_here_ = false;
+      write_failed_ = false;
       asked_serial_ = facts.next_serial;
       return;
     case PoolState::elsewhere:
@@ -221,14 +235,19 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
       awaited_generation_ = store_.next_generation();
       out_.log(now, index_, decision_, msg::PermitIssued{text_of(permit_->kind()), permit_->epoch(), permit_->proof()});
       return;
+    case PoolState::starting:
+      failures_.unmark();
+      return;
     case PoolState::serving:
+      failures_.unmark();
       out_.log(now, index_, decision_,
                msg::PoolServing{text_of(permit_->kind()), store_.wanted(index_).epoch, now - decided_at_,
                                 permit_->kind() == PermitKind::held});
       return;
     case PoolState::stopping:
-      stop_cause_ = stop_cause_of(row);
-      failed_here_ |= stop_cause_ == StopCause::failure;
+      if (row.event != PoolEvent::retry_stop) stop_cause_ = stop_cause_of(row);
+      if (row.event == PoolEvent::start_failed || row.event == PoolEvent::resource_lost)
+        failures_.record(now, config_.policy, config_.pools[index_].limits.failure_timeout);
       return;
     case PoolState::releasing:
       permit_.reset();
@@ -239,7 +258,6 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
       if (facts.offer_timeout) timeout_at_ = now + *facts.offer_timeout;
       return;
     case PoolState::fencing:
-    case PoolState::starting:
     case PoolState::failed:
       return;
   }
@@ -256,8 +274,8 @@ std::optional<PoolEvent> PoolMachine::run_entry_actions(Instant now) {
 }
 
 std::optional<PoolEvent> PoolMachine::probe(Instant now) {
-  held_back_ = awaits_lease_ = false;
-  return apply(now, sequence_.probe(now));
+  held_back_ = awaits_lease_ = awaits_retry_ = false;
+  return apply(now, sequence_.probe(now, !store_.wanted(index_).held && !permit_));
 }
 
 std::optional<PoolEvent> PoolMachine::on_action_done(Instant now, const ActionDone& done) {
@@ -265,8 +283,12 @@ std::optional<PoolEvent> PoolMachine::on_action_done(Instant now, const ActionDo
 }
 
 std::optional<PoolEvent> PoolMachine::apply(Instant now, const PoolSequence::Output& output) {
-  for (const RunAction& run : output.runs) out_.send(RunResource{{index_, run.resource}, run.action, run.timeout});
+  const bool resumed = permit_ && permit_->kind() == PermitKind::held;
+  for (const std::size_t resource : output.hurried) out_.send(HurryMonitor{{index_, resource}});
+  for (const RunAction& run : output.runs)
+    out_.send(RunResource{{index_, run.resource}, run.action, run.timeout, resumed});
   for (const ResourceNote& note : output.notes) {
+    if (note.kind == ResourceNote::Kind::unusable && !failures_.marked()) failures_.defer(now, config_.policy);
     out_.log(now, index_, decision_,
              msg::ResourceChanged{config_.pools[index_].resources[note.resource], note,
                                   sequence_.status(note.resource).restarts_used});
@@ -299,13 +321,23 @@ std::optional<PoolEvent> PoolMachine::on_write_failed(std::uint64_t generation) 
   // Otherwise it would accept the next offer and fail again, as fast as the disk does.
   if (in(PoolState::claiming, PoolState::acquiring)) {
     disk_refused_ = takeover_refused_ = true;
-    failed_here_ |= state_ == PoolState::acquiring;
+    write_failed_ |= state_ == PoolState::acquiring;
   }
   return PoolEvent::not_durable;
 }
 
 void PoolMachine::on_disk_recovered() {
-  if (std::exchange(disk_refused_, false)) clear_failure();
+  if (std::exchange(disk_refused_, false)) write_failed_ = takeover_refused_ = false;
+}
+
+void PoolMachine::clear_failure() {
+  failures_.clear();
+  write_failed_ = takeover_refused_ = false;
+}
+
+void PoolMachine::expire_failures(Instant now) {
+  if (in(PoolState::stopping, PoolState::failed)) return;
+  if (failures_.expire(now)) out_.log(now, index_, 0, msg::FailureExpired{});
 }
 
 void PoolMachine::open_decision(Instant now, std::uint64_t decision) {
@@ -333,6 +365,7 @@ bool PoolMachine::anything_runs() const {
 void PoolMachine::add_wakeups(Wakeup& wakeup) const {
   wakeup.at(sequence_.next_due());
   wakeup.at(timeout_at_);
+  failures_.add_wakeups(wakeup);
 }
 
 }  // namespace hapair::agent

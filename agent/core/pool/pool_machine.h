@@ -17,6 +17,7 @@
 #include "agent/core/model/wakeup.h"
 #include "agent/core/ownership/ownership_store.h"
 #include "agent/core/ownership/permit.h"
+#include "agent/core/pool/pool_failures.h"
 #include "agent/core/pool/pool_sequence.h"
 #include "ccm/base/time.h"
 
@@ -44,6 +45,7 @@ enum class ClusterOrder : std::uint8_t { none, promoted, demoted };
 
 // What the guards and entry actions need to know from outside the pool.
 struct PoolFacts {
+  Instant now{};
   ClusterOrder order = ClusterOrder::none;
   bool shutting_down = false;
   bool hands_over = false;
@@ -51,6 +53,10 @@ struct PoolFacts {
   bool takeover_inhibited = false;
   bool poisoned = false;
   bool partner_responds = false;
+  bool evacuating = false;
+  bool partner_can_take = false;
+  bool partner_heard = false;   // its status was seen since hapaird started or was poisoned
+  bool partner_failed = false;  // it reports that the pool failed there
   bool partner_silent = false;
   bool partner_runs_above = false;
   bool partner_obeyed_poison = false;  // the last fence was confirmed that way
@@ -62,6 +68,26 @@ struct PoolFacts {
   std::optional<Duration> offer_timeout{};
   std::string_view channel{};  // of the partner's status; empty for a rail
 };
+
+enum class StopCause : std::uint8_t {
+  none,
+  request,
+  giveback,
+  network,
+  evacuation,
+  shutdown,
+  failure,
+  superseded,
+  stray,
+  lease,
+  poison,
+  cluster
+};
+
+// The pool was healthy when the stop began, and may be served here again.
+inline bool is_planned(StopCause cause) {
+  return cause == StopCause::request || cause == StopCause::giveback || cause == StopCause::network;
+}
 
 struct Trigger {
   PoolEvent event = PoolEvent::durable;
@@ -83,6 +109,7 @@ class PoolMachine {
   std::optional<PoolEvent> probe(Instant now);
   std::optional<PoolEvent> tick(Instant now) { return apply(now, sequence_.tick(now)); }
   std::optional<PoolEvent> on_action_done(Instant now, const ActionDone& done);
+  void inspect(Instant now, std::size_t resource) { apply(now, sequence_.inspect(now, resource)); }
   // These return the event to fire if the pool waited for that write.
   std::optional<PoolEvent> on_written(Instant now, std::uint64_t generation);
   std::optional<PoolEvent> on_write_failed(std::uint64_t generation);
@@ -94,7 +121,9 @@ class PoolMachine {
   // Continues under another decision without restarting its clock.
   void join_decision(std::uint64_t decision) { decision_ = decision; }
   void set_monitored(bool monitored) { sequence_.set_watched(monitored); }
-  void take_times(Instant now) { sequence_.take_times(now, config_.pools[index_].resources); }
+  void take_times(Instant now) {
+    sequence_.take_times(now, config_.pools[index_].resources, config_.pools[index_].limits);
+  }
   // Returns true once, when the state has lasted as long as it may.
   bool take_timeout(Instant now);
   // A stop under way ends as a poison order requires.
@@ -104,7 +133,8 @@ class PoolMachine {
   void refuse_takeover() { takeover_refused_ = true; }
   void allow_takeover() { takeover_refused_ = false; }
   void allow_takeover_unless_disk_failed() { takeover_refused_ = takeover_refused_ && disk_refused_; }
-  void clear_failure() { failed_here_ = takeover_refused_ = false; }
+  void clear_failure();
+  void expire_failures(Instant now);
   // An operator's retry starts the pool even during maintenance.
   void set_start_wanted(bool wanted) { start_wanted_ = wanted; }
   void set_overrides_vetoes(bool overrides) { overrides_vetoes_ = overrides; }
@@ -139,7 +169,19 @@ class PoolMachine {
   [[nodiscard]] bool held_back() const { return held_back_; }
   // Probed, and not started before there is a lease.
   [[nodiscard]] bool awaits_lease() const { return awaits_lease_; }
-  [[nodiscard]] bool failed_here() const { return failed_here_; }
+  // Probed, and not started before the pause after its failure is over.
+  [[nodiscard]] bool awaits_retry() const { return awaits_retry_; }
+  [[nodiscard]] bool failed_here() const { return failures_.marked() || write_failed_ || sequence_.any_unusable(); }
+  // A failure keeps this node from starting the pool now.
+  [[nodiscard]] bool backs_off(Instant now) const {
+    return write_failed_ || (failed_here() && now < failures_.retry_at());
+  }
+  [[nodiscard]] const PoolFailures& failures() const { return failures_; }
+  [[nodiscard]] StopCause stop_cause() const { return stop_cause_; }
+  // How often the current stop has ended in the state `failed`.
+  [[nodiscard]] int failed_stops() const { return failed_stops_; }
+  // This hapaird started or adopted what runs.
+  [[nodiscard]] bool has_permit() const { return permit_.has_value(); }
   [[nodiscard]] bool takeover_refused() const { return takeover_refused_; }
   // failed_here() or takeover_refused() is the state disk's fault, and ends when a write succeeds.
   [[nodiscard]] bool disk_refused() const { return disk_refused_; }
@@ -147,19 +189,6 @@ class PoolMachine {
   void add_wakeups(Wakeup& wakeup) const;
 
  private:
-  enum class StopCause : std::uint8_t {
-    none,
-    request,
-    giveback,
-    shutdown,
-    failure,
-    superseded,
-    stray,
-    lease,
-    poison,
-    cluster
-  };
-
   static StopCause stop_cause_of(const Transition& row);
   bool postpone_start(Instant now, std::uint64_t decision, const PoolFacts& facts);
   void change_state(Instant now, const Transition& row, const PoolFacts& facts);
@@ -171,7 +200,7 @@ class PoolMachine {
   Outbox& out_;
   OwnershipStore& store_;
   PoolIndex index_;
-  PoolSequence sequence_{config_.pools[index_].resources};
+  PoolSequence sequence_{config_.pools[index_].resources, config_.pools[index_].limits};
   bool at_home_ = config_.at_home(index_);
   PoolState state_ = PoolState::probing;
   Instant since_;
@@ -188,7 +217,10 @@ class PoolMachine {
   bool awaits_lease_ = false;
   bool start_wanted_ = false;
   bool overrides_vetoes_ = false;
-  bool failed_here_ = false;
+  bool awaits_retry_ = false;
+  PoolFailures failures_;
+  int failed_stops_ = 0;
+  bool write_failed_ = false;
   bool takeover_refused_ = false;
   bool disk_refused_ = false;
 };

@@ -26,7 +26,8 @@ std::string_view text_of(ResourceState state) {
   return "unknown";
 }
 
-PoolSequence::PoolSequence(std::vector<ResourcePlan> plan) : plan_(std::move(plan)), entries_(plan_.size()) {
+PoolSequence::PoolSequence(std::vector<ResourcePlan> plan, SequenceLimits limits)
+    : plan_(std::move(plan)), limits_(limits), entries_(plan_.size()) {
   for (std::size_t i = 0; i < plan_.size(); ++i) {
     for (const std::size_t before : plan_[i].after) {
       HAPAIR_CHECK(before < plan_.size() && before != i, "the configuration was checked");
@@ -35,17 +36,26 @@ PoolSequence::PoolSequence(std::vector<ResourcePlan> plan) : plan_(std::move(pla
   }
 }
 
-PoolSequence::Output PoolSequence::probe(Instant now) {
+PoolSequence::Output PoolSequence::probe(Instant now, bool never_started) {
   Output out;
   goal_ = Goal::probed;
   failed_ = false;
   for (Entry& entry : entries_) {
     entry.probed = false;
-    entry.asked_again = false;
+    entry.timed_out = false;
+    entry.untouched = never_started || entry.status.unusable;
     entry.doubt = Doubt::none;
     entry.must_stop = false;
   }
   advance(out, now);
+  return out;
+}
+
+PoolSequence::Output PoolSequence::inspect(Instant now, std::size_t resource) {
+  HAPAIR_CHECK(goal_ == Goal::none && idle(), "only a pool at rest is inspected");
+  Output out;
+  entries_[resource].inspected = true;
+  run(out, now, resource, ResourceAction::monitor);
   return out;
 }
 
@@ -57,14 +67,17 @@ PoolSequence::Output PoolSequence::start(Instant now, const TakeoverPermit& /*pe
   for (Entry& entry : entries_) {
     entry.must_stop = false;
     entry.doubt = Doubt::none;
+    entry.timed_out = false;
     entry.status.restarts_used = 0;
   }
-  // What is there in part, or runs although what it needs does not, is stopped before it is started.
+  // What is there in part, was started by someone else, or runs without what it needs, is stopped before it is started.
+  // What has just refused to stop is not asked again.
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     const ResourceState state = entries_[i].status.state;
-    if (state == ResourceState::failed) mark_for_stop(i);
+    if ((state == ResourceState::failed && !entries_[i].stop_failed) || entries_[i].status.stray) mark_for_stop(i);
     if (state == ResourceState::stopped) mark_dependents_for_stop(i);
   }
+  hurry_monitors(out);
   advance(out, now);
   return out;
 }
@@ -80,8 +93,16 @@ PoolSequence::Output PoolSequence::stop(Instant now) {
   Output out;
   goal_ = Goal::down;
   failed_ = false;
+  for (Entry& entry : entries_) entry.must_stop = false;
+  hurry_monitors(out);
   advance(out, now);
   return out;
+}
+
+void PoolSequence::hurry_monitors(Output& out) const {
+  for (std::size_t i = 0; monitors_ > 0 && i < entries_.size(); ++i) {
+    if (entries_[i].status.busy == ResourceAction::monitor) out.hurried.push_back(i);
+  }
 }
 
 PoolSequence::Output PoolSequence::done(Instant now, std::size_t resource, ResourceAction action,
@@ -90,6 +111,7 @@ PoolSequence::Output PoolSequence::done(Instant now, std::size_t resource, Resou
   Entry& entry = entries_.at(resource);
   if (entry.status.busy != action) return out;  // an answer to a question of an earlier life of this agent
   entry.status.busy.reset();
+  --(action == ResourceAction::monitor ? monitors_ : changes_);
   entry.status.last = result;
   switch (action) {
     case ResourceAction::start:
@@ -103,11 +125,15 @@ PoolSequence::Output PoolSequence::done(Instant now, std::size_t resource, Resou
       break;
   }
   advance(out, now);
+  if (action == ResourceAction::monitor) run_due_monitors(out, now);
   return out;
 }
 
 void PoolSequence::started(Output& out, Instant now, std::size_t resource, const ActionResult& result) {
+  entries_[resource].untouched &= result.unusable;
+  entries_[resource].stop_failed = false;
   if (result.outcome == ActionOutcome::succeeded) {
+    set_unusable(out, resource, ResourceAction::start, result);
     set_state(resource, ResourceState::running, now);
     entries_[resource].monitor_due = now + plan_[resource].monitor_interval;
     out.notes.push_back({ResourceNote::Kind::started, resource, ResourceAction::start, result});
@@ -116,16 +142,22 @@ void PoolSequence::started(Output& out, Instant now, std::size_t resource, const
   set_state(resource, ResourceState::failed, now);
   if (goal_ != Goal::up || failed_) return;
   if (announced_up_) {
-    restart_or_lose(out, resource, ResourceAction::start, result);
+    restart_or_lose(out, now, resource, ResourceAction::start, result);
   } else {
     fail(out, resource, ResourceAction::start, result, SequenceOutcome::start_failed);
   }
 }
 
 void PoolSequence::stopped(Output& out, Instant now, std::size_t resource, const ActionResult& result) {
-  if (result.outcome == ActionOutcome::succeeded || result.outcome == ActionOutcome::not_running) {
+  Entry& entry = entries_[resource];
+  const bool never_ran = entry.untouched && result.unusable;
+  entry.stop_failed =
+      result.outcome != ActionOutcome::succeeded && result.outcome != ActionOutcome::not_running && !never_ran;
+  if (!entry.stop_failed) {
     set_state(resource, ResourceState::stopped, now);
-    entries_[resource].must_stop = false;
+    if (never_ran) set_unusable(out, resource, ResourceAction::stop, result);
+    entry.must_stop = entry.status.stray = false;
+    entry.untouched = true;
     out.notes.push_back({ResourceNote::Kind::stopped, resource, ResourceAction::stop, result});
     return;
   }
@@ -139,35 +171,62 @@ void PoolSequence::stopped(Output& out, Instant now, std::size_t resource, const
 void PoolSequence::monitored(Output& out, Instant now, std::size_t resource, const ActionResult& result) {
   Entry& entry = entries_[resource];
   entry.monitor_due = now + plan_[resource].monitor_interval;
-  if (entry.doubt == Doubt::asked) entry.doubt = Doubt::none;
-  if (goal_ == Goal::probed) {
-    entry.probed = result.outcome != ActionOutcome::timed_out || entry.asked_again;
-    entry.asked_again = true;
-    if (result.outcome == ActionOutcome::succeeded) {
-      set_state(resource, ResourceState::running, now);
-    } else if (result.outcome == ActionOutcome::not_running) {
-      set_state(resource, ResourceState::stopped, now);
-    } else {
-      set_state(resource, ResourceState::failed, now);
-    }
-    out.notes.push_back({ResourceNote::Kind::probed, resource, ResourceAction::monitor, result});
-    return;
-  }
+  if (std::exchange(entry.inspected, false)) return inspected(out, resource, result);
+  entry.timed_out = result.outcome == ActionOutcome::timed_out && !entry.timed_out;
+  if (entry.doubt == Doubt::asked) entry.doubt = entry.timed_out ? Doubt::open : Doubt::none;
+  if (goal_ == Goal::probed) return probed(out, now, resource, result);
+  if (now - entry.restarted_at >= limits_.failure_timeout) entry.status.restarts_used = 0;
   if (goal_ != Goal::up || failed_ || !watched_ || result.outcome == ActionOutcome::succeeded) return;
   if (entry.must_stop) return;  // it is stopped already for what it needs: no failure of its own
+  if (entry.timed_out) {
+    entry.monitor_due = now;
+    out.notes.push_back({ResourceNote::Kind::slow, resource, ResourceAction::monitor, result});
+    return;
+  }
   if (plan_[resource].on_failure == OnFailure::ignore) {
     out.notes.push_back({ResourceNote::Kind::ignored, resource, ResourceAction::monitor, result});
     return;
   }
   set_state(resource, ResourceState::failed, now);
-  restart_or_lose(out, resource, ResourceAction::monitor, result);
+  restart_or_lose(out, now, resource, ResourceAction::monitor, result);
 }
 
-void PoolSequence::restart_or_lose(Output& out, std::size_t resource, ResourceAction action,
+void PoolSequence::probed(Output& out, Instant now, std::size_t resource, const ActionResult& result) {
+  Entry& entry = entries_[resource];
+  entry.probed = !entry.timed_out;
+  entry.status.stray = false;
+  out.notes.push_back({ResourceNote::Kind::probed, resource, ResourceAction::monitor, result});
+  if (entry.untouched && !entry.timed_out) set_unusable(out, resource, ResourceAction::monitor, result);
+  entry.untouched =
+      result.outcome == ActionOutcome::not_running || (entry.untouched && (result.unusable || entry.timed_out));
+  if (entry.untouched) return set_state(resource, ResourceState::stopped, now);
+  set_state(resource, result.outcome == ActionOutcome::succeeded ? ResourceState::running : ResourceState::failed, now);
+}
+
+void PoolSequence::inspected(Output& out, std::size_t resource, const ActionResult& result) {
+  if (goal_ != Goal::none || result.outcome == ActionOutcome::timed_out) return;
+  set_unusable(out, resource, ResourceAction::monitor, result);
+  if (result.outcome == ActionOutcome::failed) return;
+  const bool runs = result.outcome == ActionOutcome::succeeded;
+  if (std::exchange(entries_[resource].status.stray, runs) == runs) return;
+  entries_[resource].untouched = !runs;
+  out.notes.push_back(
+      {runs ? ResourceNote::Kind::stray : ResourceNote::Kind::stray_gone, resource, ResourceAction::monitor, result});
+}
+
+void PoolSequence::set_unusable(Output& out, std::size_t resource, ResourceAction action, const ActionResult& result) {
+  if (std::exchange(entries_[resource].status.unusable, result.unusable) == result.unusable) return;
+  unusable_ += result.unusable ? 1 : -1;
+  out.notes.push_back(
+      {result.unusable ? ResourceNote::Kind::unusable : ResourceNote::Kind::usable, resource, action, result});
+}
+
+void PoolSequence::restart_or_lose(Output& out, Instant now, std::size_t resource, ResourceAction action,
                                    const ActionResult& result) {
   ResourceStatus& status = entries_[resource].status;
   if (plan_[resource].on_failure == OnFailure::restart && status.restarts_used < plan_[resource].restarts) {
     ++status.restarts_used;
+    entries_[resource].restarted_at = now;
     mark_for_stop(resource);
     doubt_what_it_stands_on(resource);
     out.notes.push_back({ResourceNote::Kind::restarting, resource, action, result});
@@ -278,42 +337,51 @@ void PoolSequence::advance_down(Output& out, Instant now) {
   out.outcome = SequenceOutcome::all_stopped;
 }
 
-void PoolSequence::take_times(Instant now, const std::vector<ResourcePlan>& plan) {
+void PoolSequence::take_times(Instant now, const std::vector<ResourcePlan>& plan, SequenceLimits limits) {
   HAPAIR_CHECK(plan.size() == plan_.size(), "the same resources");
   for (std::size_t i = 0; i < plan.size(); ++i) {
     if (plan[i].monitor_interval != plan_[i].monitor_interval) entries_[i].monitor_due = now + plan[i].monitor_interval;
   }
   plan_ = plan;
+  limits_ = limits;
 }
 
 PoolSequence::Output PoolSequence::tick(Instant now) {
   Output out;
-  if (goal_ != Goal::up || !announced_up_ || failed_ || !watched_) return out;
-  for (std::size_t i = 0; i < entries_.size(); ++i) {
-    const Entry& entry = entries_[i];
-    const bool watched = plan_[i].monitor_interval.count() > 0 && entry.status.state == ResourceState::running;
-    if (watched && !entry.status.busy && !entry.must_stop && now >= entry.monitor_due) {
-      run(out, now, i, ResourceAction::monitor);
-    }
-  }
+  run_due_monitors(out, now);
   return out;
 }
 
-std::optional<Instant> PoolSequence::next_due() const {
-  std::optional<Instant> due;
-  if (goal_ != Goal::up || !announced_up_ || failed_ || !watched_) return due;
+void PoolSequence::run_due_monitors(Output& out, Instant now) {
+  for (auto next = next_monitor(); next && now >= entries_[*next].monitor_due; next = next_monitor()) {
+    run(out, now, *next, ResourceAction::monitor);
+  }
+}
+
+// The earliest, so that none starves when more are due than may run.
+std::optional<std::size_t> PoolSequence::next_monitor() const {
+  std::optional<std::size_t> next;
+  if (goal_ != Goal::up || !announced_up_ || failed_ || !watched_ || monitors_ >= limits_.parallel_actions) return next;
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     const Entry& entry = entries_[i];
     const bool watched = plan_[i].monitor_interval.count() > 0 && entry.status.state == ResourceState::running;
     if (!watched || entry.status.busy || entry.must_stop) continue;
-    if (!due || entry.monitor_due < *due) due = entry.monitor_due;
+    if (!next || entry.monitor_due < entries_[*next].monitor_due) next = i;
   }
-  return due;
+  return next;
+}
+
+std::optional<Instant> PoolSequence::next_due() const {
+  const auto next = next_monitor();
+  return next ? std::optional(entries_[*next].monitor_due) : std::nullopt;
 }
 
 void PoolSequence::run(Output& out, Instant now, std::size_t resource, ResourceAction action) {
   ResourceStatus& status = entries_[resource].status;
   HAPAIR_CHECK(!status.busy, "one action of a resource at a time");
+  int& under_way = action == ResourceAction::monitor ? monitors_ : changes_;
+  if (under_way >= limits_.parallel_actions) return;
+  ++under_way;
   status.busy = action;
   const ResourcePlan& plan = plan_[resource];
   switch (action) {
@@ -359,7 +427,7 @@ bool PoolSequence::prerequisites_run(std::size_t resource) const {
 
 bool PoolSequence::dependents_stopped(std::size_t resource) const {
   return std::ranges::all_of(entries_[resource].dependents, [this](std::size_t dependent) {
-    return entries_[dependent].status.state == ResourceState::stopped;
+    return entries_[dependent].status.state == ResourceState::stopped && !entries_[dependent].must_stop;
   });
 }
 

@@ -4,11 +4,10 @@
 // come after it are stopped. At most one action of a resource is under way at any time, as OCF agents may expect.
 // Starting needs a permit; stopping never does.
 //
-// A monitor that ended at its timeout tells nothing of the resource: on a full machine a healthy one has no answer in
-// time. A probe therefore asks once more before the resource counts as there in part, for which a pool would be stopped
-// and started.
-// And what died may have died of what it stands on (a LUN whose iSCSI target is gone), of which the next monitor in
-// turn would tell only when all restarts were spent: so that is looked at before the dead one is started again.
+// A monitor that times out says nothing about its resource, because a healthy one is slow on an overloaded machine.
+// Only a second timeout in a row counts as a failure. And what died may have died of what it stands on (a LUN whose
+// iSCSI target is gone), of which the next monitor in turn would tell only when all restarts were spent: so that is
+// looked at before the dead one is started again.
 #pragma once
 
 #include <optional>
@@ -31,6 +30,8 @@ struct ResourceStatus {
   std::optional<ResourceAction> busy;
   ActionResult last;
   int restarts_used = 0;
+  bool unusable = false;  // not installed or misconfigured on this node
+  bool stray = false;     // found running while the pool is served elsewhere
 };
 
 struct RunAction {
@@ -54,13 +55,17 @@ class PoolSequence {
  public:
   struct Output {
     std::vector<RunAction> runs;
+    std::vector<std::size_t> hurried;  // monitors that a start or stop waits for
     std::vector<ResourceNote> notes;
     std::optional<SequenceOutcome> outcome;
   };
 
-  explicit PoolSequence(std::vector<ResourcePlan> plan);
+  explicit PoolSequence(std::vector<ResourcePlan> plan, SequenceLimits limits = {});
 
-  Output probe(Instant now);
+  // `never_started`: this node has not started the pool, so a resource that is unusable here does not run.
+  Output probe(Instant now, bool never_started = false);
+  // Probes one resource of a stopped pool. It changes only `stray` and `unusable`.
+  Output inspect(Instant now, std::size_t resource);
   Output start(Instant now, const TakeoverPermit& permit);
   // The resources were found running under a permit that this node never gave up: watch them from now on.
   Output adopt(Instant now, const TakeoverPermit& permit);
@@ -72,11 +77,13 @@ class PoolSequence {
   void set_watched(bool watched) { watched_ = watched; }
   Output tick(Instant now);  // starts the monitors that are due
   // The same resources with other times and limits. What runs keeps the time-out that it began with.
-  void take_times(Instant now, const std::vector<ResourcePlan>& plan);
+  void take_times(Instant now, const std::vector<ResourcePlan>& plan, SequenceLimits limits = {});
   [[nodiscard]] std::optional<Instant> next_due() const;
 
   [[nodiscard]] const std::vector<ResourcePlan>& plan() const { return plan_; }
   [[nodiscard]] const ResourceStatus& status(std::size_t resource) const { return entries_[resource].status; }
+  [[nodiscard]] bool idle() const { return monitors_ == 0 && changes_ == 0; }
+  [[nodiscard]] bool any_unusable() const { return unusable_ > 0; }
   // The resource whose failure led to the last start_failed, stop_failed or resource_lost, and what it said.
   [[nodiscard]] std::string failure() const { return failure_; }
 
@@ -89,11 +96,16 @@ class PoolSequence {
     std::vector<std::size_t> dependents;  // those that come after it, directly
     bool must_stop = false;               // on the way to a restart
     bool probed = false;
-    bool asked_again = false;  // in this probe
+    bool timed_out = false;    // its last monitor did
+    bool inspected = false;    // the monitor under way came from inspect()
+    bool stop_failed = false;  // its last stop did
+    bool untouched = false;    // no start has had an effect on it, so it is stopped if it is unusable
+    Instant restarted_at;
     Doubt doubt = Doubt::none;
     Instant monitor_due;
   };
 
+  // Does nothing if as many actions are under way as the limits allow.
   void run(Output& out, Instant now, std::size_t resource, ResourceAction action);
   void advance(Output& out, Instant now);
   void advance_up(Output& out, Instant now);
@@ -102,7 +114,14 @@ class PoolSequence {
   void started(Output& out, Instant now, std::size_t resource, const ActionResult& result);
   void stopped(Output& out, Instant now, std::size_t resource, const ActionResult& result);
   void monitored(Output& out, Instant now, std::size_t resource, const ActionResult& result);
-  void restart_or_lose(Output& out, std::size_t resource, ResourceAction action, const ActionResult& result);
+  void probed(Output& out, Instant now, std::size_t resource, const ActionResult& result);
+  void inspected(Output& out, std::size_t resource, const ActionResult& result);
+  void set_unusable(Output& out, std::size_t resource, ResourceAction action, const ActionResult& result);
+  void hurry_monitors(Output& out) const;
+  void run_due_monitors(Output& out, Instant now);
+  [[nodiscard]] std::optional<std::size_t> next_monitor() const;
+  void restart_or_lose(Output& out, Instant now, std::size_t resource, ResourceAction action,
+                       const ActionResult& result);
   void doubt_what_it_stands_on(std::size_t resource);
   void mark_for_stop(std::size_t resource);
   void mark_dependents_for_stop(std::size_t resource);
@@ -114,7 +133,11 @@ class PoolSequence {
   [[nodiscard]] bool dependents_stopped(std::size_t resource) const;
 
   std::vector<ResourcePlan> plan_;
+  SequenceLimits limits_;
   std::vector<Entry> entries_;
+  int monitors_ = 0;  // under way
+  int changes_ = 0;   // starts and stops under way
+  int unusable_ = 0;
   Goal goal_ = Goal::none;
   bool announced_up_ = false;
   bool failed_ = false;

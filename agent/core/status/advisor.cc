@@ -19,7 +19,8 @@ Advisor::Advisor(const EngineConfig& config, Outbox& out, const Lifecycle& lifec
                  const PoisonState& poison, const PartnerTracker& partner, const Pools& pools,
                  const PartnerLeases& partner_leases, const LeaseSource& source, const FenceCoordinator& fence,
                  const FenceHistory& history, const Placement& placement, const PoolDriver& driver,
-                 const FenceRules& rules, const PoisonHandler& poisoning, const NodeStatus& status)
+                 const FenceRules& rules, const PoisonHandler& poisoning, const NodeStatus& status,
+                 const TroubleAdvisor& troubles)
     : config_(config),
       out_(out),
       lifecycle_(lifecycle),
@@ -35,7 +36,8 @@ Advisor::Advisor(const EngineConfig& config, Outbox& out, const Lifecycle& lifec
       driver_(driver),
       rules_(rules),
       poisoning_(poisoning),
-      status_(status) {}
+      status_(status),
+      troubles_(troubles) {}
 
 NodeReason Advisor::node_reason() const {
   const std::string_view partner = config_.partner.view();
@@ -55,26 +57,10 @@ NodeReason Advisor::node_reason() const {
     return {"in maintenance: automatic failover and resource monitoring are off",
             "when the work is done, run: hapair maintenance off"};
   }
-  if (NodeReason reason = failure_reason(); !reason.empty()) return reason;
-  if (!placement_.decides_takeovers()) return promotion_reason();
-  if (NodeReason reason = takeover_reason(); !reason.empty()) return reason;
-  return contact_reason();
-}
-
-NodeReason Advisor::failure_reason() const {
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const PoolMachine& pool = pools_[i];
-    if (!pool.in(PoolState::failed) && !pool.failed_here()) continue;
-    const std::string failure = pool.sequence().failure();
-    return {
-        fmt::format("{} failed here{} and is now in state {}: {}", name_of(i),
-                    failure.empty() ? "" : " (" + failure + ")", text_of(pool.state()), status_.pool_report(i).reason),
-        placement_.decides_takeovers()
-            ? fmt::format("repair the cause, then run here: hapair takeover {}", name_of(i))
-            : std::string("repair the cause, then clear the failure so that the cluster can use this node again "
-                          "(crm or pcs resource cleanup)")};
-  }
-  return {};
+  NodeReason reason = troubles_.failure();
+  if (reason.empty()) reason = placement_.decides_takeovers() ? takeover_reason() : promotion_reason();
+  if (reason.empty() && placement_.decides_takeovers()) reason = contact_reason();
+  return reason.empty() ? troubles_.warning() : reason;
 }
 
 NodeReason Advisor::promotion_reason() const {

@@ -21,6 +21,7 @@
 #include "agent/core/placement/placement.h"
 #include "agent/core/pool/pool_machine.h"
 #include "agent/core/status/node_status.h"
+#include "agent/core/status/trouble_advisor.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
@@ -31,14 +32,13 @@ class Advisor {
           const PoisonState& poison, const PartnerTracker& partner, const Pools& pools,
           const PartnerLeases& partner_leases, const LeaseSource& source, const FenceCoordinator& fence,
           const FenceHistory& history, const Placement& placement, const PoolDriver& driver, const FenceRules& rules,
-          const PoisonHandler& poisoning, const NodeStatus& status);
+          const PoisonHandler& poisoning, const NodeStatus& status, const TroubleAdvisor& troubles);
 
   [[nodiscard]] NodeReason node_reason() const;
   // Logs once that the node serves nothing because it cannot reach its partner.
   void log_isolation(Instant now);
 
  private:
-  [[nodiscard]] NodeReason failure_reason() const;
   [[nodiscard]] NodeReason promotion_reason() const;
   [[nodiscard]] NodeReason takeover_reason() const;
   [[nodiscard]] NodeReason contact_reason() const;
@@ -61,6 +61,7 @@ class Advisor {
   const FenceRules& rules_;
   const PoisonHandler& poisoning_;
   const NodeStatus& status_;
+  const TroubleAdvisor& troubles_;
   bool isolation_logged_ = false;
 };
 

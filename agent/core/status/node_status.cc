@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <functional>
 #include <optional>
 #include <string_view>
@@ -17,7 +18,8 @@ NodeStatus::NodeStatus(const EngineConfig& config, const Lifecycle& lifecycle, c
                        const InhibitionSet& inhibitions, const PartnerTracker& partner,
                        const PartnerOwnership& ownership, const Pools& pools, const LeaseBasis& basis,
                        const PartnerLeases& partner_leases, const LeaseSource& source, const LeaseManager& leases,
-                       const FenceCoordinator& fence, const Placement& placement, const PlannedMoves& moves)
+                       const FenceCoordinator& fence, const Placement& placement, const PlannedMoves& moves,
+                       const Evacuation& evacuation, const ClientNetwork& network)
     : config_(config),
       lifecycle_(lifecycle),
       store_(store),
@@ -31,7 +33,9 @@ NodeStatus::NodeStatus(const EngineConfig& config, const Lifecycle& lifecycle, c
       leases_(leases),
       fence_(fence),
       placement_(placement),
-      moves_(moves) {}
+      moves_(moves),
+      evacuation_(evacuation),
+      network_(network) {}
 
 NodeState NodeStatus::state() const {
   if (lifecycle_.offline()) return NodeState::offline;
@@ -83,6 +87,9 @@ PublishedView NodeStatus::published(Instant now) const {
   view.node_state = state();
   view.leaving = lifecycle_.shutting_down();
   view.keeps_pools = view.leaving && !inhibitions_.hands_over();
+  view.evacuating = evacuation_.active();
+  view.no_takeover = !config_.policy.automatic_takeover || inhibitions_.get(Inhibited::takeover).on;
+  view.fences_on_request = config_.policy.fences;
   view.maintenance_left_s = view.node_state == NodeState::maintenance ? inhibitions_.maintenance_left_s(now) : 0;
   view.lease_over = basis_.lease_over();
   view.fence_timing = fence_timing(config_.policy);
@@ -104,8 +111,11 @@ PublishedView NodeStatus::published(Instant now) const {
     if (pool.in(PoolState::asking)) entry.request = PoolRequest::answer;
     if (pool.in(PoolState::requesting))
       entry.request = pool.overrides_vetoes() ? PoolRequest::hand_over_now : PoolRequest::hand_over;
-    entry.failed_here = pool.failed_here();
-    entry.vetoes = moves_.request_vetoed(i);
+    // A node that cannot write its record cannot take a pool either.
+    entry.failed_here = pool.failed_here() || store_.failing();
+    entry.wants_fence = evacuation_.complete && std::ranges::count(evacuation_.stuck, i) > 0;
+    entry.vetoes = moves_.request_vetoed(i) || entry.wants_fence;
+    entry.network = network_.faults(i);
     entry.leased = leases_.offered(i) && record.leased && store_.wanted(i).leased;
     entry.unleased = leases_.cancelling(i);
     entry.armed = store_.in_any_version(i, [](const PoolDurable& version) { return version.armed.value() != 0; });
@@ -125,6 +135,10 @@ PoolReport NodeStatus::pool_report(PoolIndex index) const {
           .reason = reason_of(index),
           .partner_state = theirs != nullptr ? std::optional(theirs->state) : std::nullopt,
           .failed_here = pool.failed_here(),
+          .retry_due = pool.failed_here() && !pool.disk_refused() && placement_.decides_takeovers()
+                           ? std::optional(pool.failures().retry_at())
+                           : std::nullopt,
+          .network_problem = network_.problem(index),
           .giveback_due = moves_.vetoed(index) ? std::nullopt : moves_.giveback_at(index),
           .leased = store_.leased(index),
           .lease_over = leases_.end_of(index),

@@ -11,11 +11,13 @@
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
+#include "agent/core/node/evacuation.h"
 #include "agent/core/node/inhibition_set.h"
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/ownership/ownership_store.h"
 #include "agent/core/partner/partner_ownership.h"
 #include "agent/core/partner/partner_tracker.h"
+#include "agent/core/placement/client_network.h"
 #include "agent/core/placement/placement.h"
 #include "agent/core/placement/planned_moves.h"
 #include "agent/core/pool/pool_machine.h"
@@ -29,7 +31,8 @@ class NodeStatus {
              const InhibitionSet& inhibitions, const PartnerTracker& partner, const PartnerOwnership& ownership,
              const Pools& pools, const LeaseBasis& basis, const PartnerLeases& partner_leases,
              const LeaseSource& source, const LeaseManager& leases, const FenceCoordinator& fence,
-             const Placement& placement, const PlannedMoves& moves);
+             const Placement& placement, const PlannedMoves& moves, const Evacuation& evacuation,
+             const ClientNetwork& network);
 
   [[nodiscard]] NodeState state() const;
   // `unknown` if the pools' states do not call for a phase.
@@ -56,6 +59,8 @@ class NodeStatus {
   const FenceCoordinator& fence_;
   const Placement& placement_;
   const PlannedMoves& moves_;
+  const Evacuation& evacuation_;
+  const ClientNetwork& network_;
 };
 
 }  // namespace hapair::agent

@@ -44,19 +44,21 @@ std::string VerdictExplainer::implication() const {
   const bool settled = std::ranges::any_of(pools_, [](const PoolMachine& p) {
     return p.state() == PoolState::elsewhere || p.state() == PoolState::claiming || p.state() == PoolState::fencing;
   });
-  const bool eligible =
-      std::ranges::any_of(pools_, [](const PoolMachine& p) { return takes_by_itself(p.state()) && !p.failed_here(); });
-  const bool barred =
-      !eligible && std::ranges::any_of(pools_, [](const PoolMachine& p) { return takes_by_itself(p.state()); });
+  const bool eligible = std::ranges::any_of(pools_, [this](const PoolMachine& p) {
+    return p.in(PoolState::elsewhere, PoolState::released) && !p.backs_off(partner_.assessment().since);
+  });
+  const bool barred = !eligible && std::ranges::any_of(pools_, [](const PoolMachine& p) {
+    return p.in(PoolState::elsewhere, PoolState::released);
+  });
   const auto after = [](Duration bound) {
     return bound.count() == 0 ? std::string("immediately") : fmt::format("if this lasts {:.0f} ms", ms_of(bound));
   };
   const std::string automatic =
       inhibitions_.blocks_takeover() ? inhibition_text() + "; its pools can only be taken over manually"
       : !policy.automatic_takeover   ? "takeover must be started manually (takeover.automatic is false)"
-      : barred   ? "no automatic takeover, because its pools have failed on this node; run hapair takeover to retry"
-      : !settled ? "the partner serves no known pool, so there is nothing to take over"
-                 : std::string();
+      : barred                       ? "its pools have just failed on this node, so they are taken over after a pause"
+      : !settled                     ? "the partner serves no known pool, so there is nothing to take over"
+                                     : std::string();
   switch (partner_.verdict()) {
     case Verdict::unknown:
       return "no takeover, because the local ccmd cannot observe the partner";

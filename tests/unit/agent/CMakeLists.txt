@@ -1,5 +1,5 @@
 if(NOT threads_only)
-  foreach(folder core config corosync metrics reservation render cli dashboard drills)
+  foreach(folder core config corosync metrics reachability reservation render cli dashboard drills)
     add_subdirectory(${folder})
   endforeach()
 endif()

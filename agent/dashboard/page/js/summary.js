@@ -38,7 +38,7 @@ function headline() {
   const [word, verdictTone] = verdictOf(status.partner_status.verdict);
   const moving = status.pools.filter((pool) => movesOnPartner(pool) || (!SETTLED.includes(pool.state) && pool.state !== "failed"));
   const unserved = status.pools.filter((pool) => pool.state === "elsewhere" && !partnerServes(pool));
-  const failed = status.pools.filter((pool) => pool.state === "failed" || (pool.failed_here && pool.state === "released"));
+  const failed = status.pools.filter((pool) => pool.state === "failed" || (pool.failed_here && ["released", "probing"].includes(pool.state)));
   const served = [status.node, status.partner].sort().map((node) => {
     const names = status.pools.filter((pool) => nodeOf(pool) === node && poolTone(pool) === "good").map((pool) => pool.name);
     return names.length ? `${node} serves ${listed(names)}` : "";

@@ -97,11 +97,22 @@ TEST_F(AgentConfigFile, AResourceWaitsForTheOneBeforeItUnlessAfterSaysOtherwise)
   EXPECT_THAT(config->pools[0].resources[2].after, IsEmpty());
 }
 
-TEST_F(AgentConfigFile, AMonitorTimeoutThatWasNotGivenFitsTheInterval) {
+TEST_F(AgentConfigFile, AMonitorTimeoutMayExceedTheInterval) {
   const auto config = load(least());
   ASSERT_TRUE(config);
   EXPECT_EQ(config->pools[0].resources[0].monitor_interval, milliseconds(10'000));
-  EXPECT_EQ(config->pools[0].resources[0].monitor_timeout, milliseconds(10'000));
+  EXPECT_EQ(config->pools[0].resources[0].monitor_timeout, milliseconds(20'000));
+}
+
+TEST_F(AgentConfigFile, RecoverySettingsAreChecked) {
+  json given = least();
+  given["pools"][0].update({{"on_stop_failure", "block"}, {"ping_targets", {"192.0.2.1", "2001:db8::1"}}});
+  EXPECT_EQ(load(given).value().pools[0].on_stop_failure, OnStopFailure::block);
+  given["pools"][0]["ping_targets"] = {"-f"};
+  EXPECT_THAT(only_problem(given), HasSubstr("allowed: an IPv4 or IPv6 address"));
+  given = least();
+  given["pools"][0]["resources"] = std::vector<json>(1001, resource(given, 0));
+  EXPECT_THAT(only_problem(given), HasSubstr("found 1001 resources"));
 }
 
 TEST_F(AgentConfigFile, EveryMistakeIsNamedAtOnce) {
@@ -118,7 +129,7 @@ TEST_F(AgentConfigFile, EveryMistakeIsNamedAtOnce) {
 TEST_F(AgentConfigFile, PoolsWithoutResourcesAreRefused) {
   json given = least();
   given["pools"][0]["resources"] = json::array();
-  EXPECT_EQ(only_problem(given), "pools[0].resources: found 0 resources; allowed: 1 to 64 resources");
+  EXPECT_EQ(only_problem(given), "pools[0].resources: found 0 resources; allowed: 1 to 1000 resources");
   given = least();
   given["pools"] = json::array();
   EXPECT_EQ(only_problem(given), "pools: found 0 pools; allowed: 1 to 16 pools");
@@ -293,8 +304,6 @@ TEST_F(AgentConfigFile, TimesOfAResourceThatContradictEachOtherAreRefused) {
   json given = least();
   resource(given, 0)["monitor_timeout_ms"] = 3000;
   resource(given, 0)["monitor_interval_ms"] = 2000;
-  EXPECT_THAT(only_problem(given), HasSubstr("monitor_timeout_ms (3000) is longer than monitor_interval_ms (2000)"));
-  resource(given, 0)["monitor_interval_ms"] = 0;
   EXPECT_THAT(problems(given), IsEmpty());
   resource(given, 0)["restarts"] = 0;
   EXPECT_THAT(only_problem(given), HasSubstr("on_failure is \"restart\", but restarts is 0"));

@@ -72,9 +72,10 @@ TEST_F(AReservation, IsLookedAtAndGivenUpInTime) {
   disks()["monitor_interval_ms"] = 0;
   EXPECT_THAT(only_problem(given_), HasSubstr("would not notice a lost reservation"));
   disks()["monitor_interval_ms"] = 5000;
+  disks()["monitor_timeout_ms"] = 5000;
   EXPECT_THAT(only_problem(given_),
               HasSubstr("monitor_timeout_ms (5000) is shorter than 2 x command_timeout_ms (2 x 3000)"));
-  disks()["monitor_interval_ms"] = 10'000;
+  disks()["monitor_timeout_ms"] = 10'000;
   disks()["stop_timeout_ms"] = 9000;
   EXPECT_THAT(only_problem(given_), HasSubstr("stop_timeout_ms (9000) is shorter than 4 x command_timeout_ms"));
 }

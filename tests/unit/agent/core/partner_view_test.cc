@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <bit>
+
 #include <random>
 
 namespace hapair::agent {
@@ -125,6 +127,26 @@ TEST(PartnerView, with_a_lease_that_never_ends_is_refused) {
   PublishedView shown = sample();
   shown.lease_over = std::chrono::hours(2);
   EXPECT_FALSE(read_block(write_block(shown, 5, 11, 13, 17, 19), kPools));
+}
+
+TEST(RecoveryFlags, HaveFixedBytesAndAreAbsentFromAnOlderBlock) {
+  const PoolName name = *PoolName::parse("pool-a");
+  PublishedView view;
+  view.pools.emplace_back().name = name;
+  const PartnerView older = read_block(write_block(view, 1, 1, 0, 0, 0), {name}).value();
+  EXPECT_FALSE(older.evacuating || older.no_takeover || older.fences_on_request || older.pools[0].wants_fence);
+  EXPECT_FALSE(older.pools[0].network);
+
+  view.evacuating = view.no_takeover = view.fences_on_request = view.pools[0].wants_fence = true;
+  view.pools[0].network = NetworkFaults{0x0102, 0x0304};
+  const ccm::AgentBlockLayout block = write_block(view, 1, 1, 0, 0, 0);
+  EXPECT_EQ(block.flags, 0x38);
+  const auto bytes = std::bit_cast<std::array<std::uint8_t, 64>>(block.pools[0]);
+  EXPECT_EQ(std::vector(bytes.begin() + 48, bytes.begin() + 56),
+            (std::vector<std::uint8_t>{2, 1, 4, 3, 0, 0, 0, 0xc0}));
+  const PartnerView read = read_block(block, {name}).value();
+  EXPECT_TRUE(read.evacuating && read.no_takeover && read.fences_on_request && read.pools[0].wants_fence);
+  EXPECT_EQ(read.pools[0].network, view.pools[0].network);
 }
 
 }  // namespace

@@ -350,6 +350,7 @@ TEST_F(Sequence, gives_away_at_the_first_death_where_it_is_configured_so) {
   bring_up();
   now_ += seconds(20);
   sequence_.tick(now_);
+  EXPECT_EQ(text(done(kFs, ResourceAction::monitor, kTimedOut)), "monitor fs") << "a timeout is confirmed first";
   EXPECT_EQ(done(kFs, ResourceAction::monitor, kTimedOut).outcome, SequenceOutcome::resource_lost);
 }
 
@@ -412,6 +413,46 @@ TEST_F(Sequence, looks_at_a_busy_resource_once_its_action_has_ended) {
   for (const std::size_t i : {kDisk, kFs, kTarget}) done(i, ResourceAction::monitor);
   EXPECT_EQ(text(done(kAddress, ResourceAction::stop, kFailed)), "monitor address");
   EXPECT_EQ(done(kAddress, ResourceAction::monitor).outcome, SequenceOutcome::all_running);
+}
+
+TEST_F(Sequence, hurries_the_monitors_that_a_stop_waits_for) {
+  bring_up();
+  now_ += seconds(20);
+  sequence_.tick(now_);
+  for (const std::size_t i : {kDisk, kFs, kTarget}) done(i, ResourceAction::monitor);
+  const auto stop = sequence_.stop(now_);
+  EXPECT_EQ(stop.hurried, std::vector{kAddress});
+  EXPECT_EQ(text(stop), "stop target");
+  EXPECT_EQ(text(done(kAddress, ResourceAction::monitor, kTimedOut)), "stop address");
+}
+
+TEST_F(Sequence, runs_overdue_monitors_in_turn_and_keeps_room_for_stops) {
+  sequence_ = PoolSequence(plan(), {.parallel_actions = 1});
+  bring_up();
+  now_ += seconds(100);
+  EXPECT_EQ(text(sequence_.tick(now_)), "monitor disk");
+  EXPECT_FALSE(sequence_.next_due());
+  now_ += seconds(100);
+  EXPECT_EQ(text(done(kDisk, ResourceAction::monitor)), "monitor fs");
+  now_ += seconds(100);
+  EXPECT_EQ(text(done(kFs, ResourceAction::monitor)), "monitor target");
+  EXPECT_EQ(text(sequence_.stop(now_)), "stop address");
+}
+
+TEST_F(Sequence, counts_an_unusable_resource_as_stopped_only_if_it_was_never_started) {
+  ActionResult missing = kFailed;
+  missing.unusable = true;
+  for (const bool never_started : {false, true}) {
+    sequence_ = PoolSequence(plan());
+    sequence_.probe(now_, never_started);
+    for (std::size_t i = 0; i < 3; ++i) done(i, ResourceAction::monitor, kNotRunning);
+    EXPECT_EQ(done(3, ResourceAction::monitor, missing).outcome,
+              never_started ? SequenceOutcome::none_running : SequenceOutcome::some_running);
+    EXPECT_EQ(sequence_.any_unusable(), never_started);
+  }
+  bring_up();
+  sequence_.stop(now_);
+  EXPECT_EQ(done(kAddress, ResourceAction::stop, missing).outcome, SequenceOutcome::stop_failed);
 }
 
 TEST_F(Sequence, ignores_an_answer_to_what_it_did_not_ask) {

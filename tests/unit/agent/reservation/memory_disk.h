@@ -127,6 +127,13 @@ class DiskOfNode final : public ReservableDisk {
     return std::unexpected(DiskProblem{DiskProblem::Kind::conflict, name_ + ": returned RESERVATION CONFLICT"});
   }
 
+  std::expected<void, DiskProblem> set_paused(bool paused) override {
+    paused_ = paused;
+    disk_->log.push_back(node_ + (paused ? " paused" : " resumed"));
+    return {};
+  }
+  [[nodiscard]] bool paused() const override { return paused_; }
+
  private:
   [[nodiscard]] DiskProblem silence(std::size_t path) const {
     return {DiskProblem::Kind::silent, name_ + " over path " + std::to_string(path) + ": does not answer"};
@@ -136,6 +143,7 @@ class DiskOfNode final : public ReservableDisk {
   std::string node_;
   std::string name_ = "/dev/shared";
   std::size_t paths_;
+  bool paused_ = false;
 };
 
 inline ccm::Key pair_key() {

@@ -131,7 +131,7 @@ TEST_F(ASharedDisk, IsTakenOverThePathsThatAnswer) {
 TEST_F(ASharedDisk, IsNotHeldByWhoIsRegisteredAndNotTheHolder) {
   disk_.carry_out({"alpha", 0}, {ReserveOutAction::register_key, {}, alphas_.own()});
   const Standing half = look(alpha_, alphas_);
-  EXPECT_EQ(half.state, Standing::State::unclear);
+  EXPECT_EQ(half.state, Standing::State::shared);
   EXPECT_THAT(half.words, HasSubstr("this node is registered, but the disk is not reserved"));
 }
 

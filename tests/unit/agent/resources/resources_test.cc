@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <optional>
 
+#include "agent/resources/agent_advice.h"
 #include "tests/unit/agent/os/event_loop.h"
 #include "tests/unit/agent/os/held_process.h"
 #include "tests/unit/agent/temp_folder.h"
@@ -57,11 +58,12 @@ class AResource : public testing::Test {
   ActionResult run(const ResourceConfig& resource, ResourceAction action, Duration interval = Duration::zero()) {
     pools_ = {PoolConfig{*PoolName::parse("pool-a"), *NodeName::parse("alpha"), {resource}}};
     std::optional<ActionResult> got;
-    Resources resources(runner_, pools_, places_, [&](ResourceId id, ResourceAction of, const ActionResult& result) {
-      EXPECT_EQ(id, (ResourceId{0, 0}));
-      EXPECT_EQ(of, action);
-      got = result;
-    });
+    Resources resources(loop_.get(), runner_, pools_, places_,
+                        [&](ResourceId id, ResourceAction of, const ActionResult& result) {
+                          EXPECT_EQ(id, (ResourceId{0, 0}));
+                          EXPECT_EQ(of, action);
+                          got = result;
+                        });
     resources.run({0, 0}, action, interval);
     EXPECT_FALSE(resources.idle({0, 0}));
     EXPECT_TRUE(loop_.run_until([&] { return got.has_value(); }));
@@ -181,7 +183,8 @@ TEST_F(AResource, IsNotToldStoppedWhileAProcessOfAnEarlierStartHangs) {
   resource.start_timeout = milliseconds(300);
   pools_ = {PoolConfig{*PoolName::parse("pool-a"), *NodeName::parse("alpha"), {resource}}};
   std::optional<ActionResult> got;
-  Resources resources(runner_, pools_, places_, [&](ResourceId, ResourceAction, const ActionResult& r) { got = r; });
+  Resources resources(loop_.get(), runner_, pools_, places_,
+                      [&](ResourceId, ResourceAction, const ActionResult& r) { got = r; });
   const auto result_of = [&](ResourceAction action) {
     got.reset();
     resources.run({0, 0}, action);
@@ -217,15 +220,11 @@ TEST_F(AResource, WhoseAgentIsGoneFails) {
 
 TEST_F(AResource, ThatIsAUnitIsStartedAndStoppedThroughSystemctl) {
   const ResourceConfig resource =
-      systemctl_that("echo \"$@\" >>" + (folder_ / "calls") + "; [ $3 != show ] || echo ActiveState=inactive");
+      systemctl_that("echo $3 >>" + (folder_ / "calls") + "; case $3 in start) echo active >$0.state;; " +
+                     "stop) echo inactive >$0.state;; show) echo ActiveState=$(cat $0.state);; esac");
   EXPECT_EQ(run(resource, ResourceAction::start).outcome, ActionOutcome::succeeded);
   EXPECT_EQ(run(resource, ResourceAction::stop).outcome, ActionOutcome::succeeded);
-  EXPECT_EQ(test::content_of(folder_ / "calls"),
-            "--no-ask-password --no-pager start -- thing.service\n"
-            "--no-ask-password --no-pager stop -- thing.service\n"
-            "--no-ask-password --no-pager show --property=LoadState --property=ActiveState --property=ControlGroup "
-            "--property=KillMode -- "
-            "thing.service\n");
+  EXPECT_EQ(test::content_of(folder_ / "calls"), "start\nshow\nstop\nshow\n");
   const auto result = run(systemctl_that("echo 'Job for thing.service failed.' >&2; exit 1"), ResourceAction::start);
   EXPECT_EQ(run(systemctl_that("[ $3 = stop ] && exit 5; echo LoadState=not-found; echo ActiveState=inactive"),
                 ResourceAction::stop)
@@ -269,6 +268,59 @@ TEST_F(AResource, ThatIsAUnitHasStoppedOnlyWhereSystemdShowsItAfterwards) {
   EXPECT_THAT(again.reason, HasSubstr("active again"));
 }
 
+TEST_F(AResource, ThatFailsKeepsTheEndOfItsErrorOutput) {
+  const auto result =
+      run(scripted("seq 1000 >&2; printf 'mount: bad \\033[2J superblock\\n\\nocf-exit-reason:no\\n' >&2; exit 1"),
+          ResourceAction::start);
+  EXPECT_THAT(result.output, testing::StartsWith("983 | 984"));
+  EXPECT_THAT(result.output, testing::EndsWith("1000 | mount: bad  [2J superblock | ocf-exit-reason:no"));
+}
+
+TEST_F(AResource, IsUnusableOnlyByTheCodesThatSaySo) {
+  for (int code = 1; code <= 9; ++code) {
+    EXPECT_EQ(run(scripted("exit " + std::to_string(code)), ResourceAction::monitor).unusable, code >= 2 && code <= 6)
+        << code;
+  }
+}
+
+TEST_F(AResource, WhoseMonitorIsHurriedEndsBeforeItsTimeout) {
+  ResourceConfig resource = scripted("exec sleep 10000");
+  resource.monitor_timeout = std::chrono::hours(1);
+  pools_ = {PoolConfig{*PoolName::parse("pool-a"), *NodeName::parse("alpha"), {resource}}};
+  std::optional<ActionResult> got;
+  Resources resources(loop_.get(), runner_, pools_, places_,
+                      [&](ResourceId, ResourceAction, const ActionResult& result) { got = result; });
+  resources.run({0, 0}, ResourceAction::monitor);
+  resources.hurry({0, 0});
+  ASSERT_TRUE(loop_.run_until([&] { return got.has_value(); }));
+  EXPECT_EQ(got->outcome, ActionOutcome::timed_out);
+}
+
+TEST_F(AResource, OfReservedDisksDoesNotPreemptWhenItIsResumed) {
+  ResourceConfig disks = ocf("", "");
+  disks.kind = ResourceKind::reservation;
+  const PoolConfig pool{*PoolName::parse("pool-a"), *NodeName::parse("alpha"), {disks}};
+  EXPECT_THAT(call_of(pool, disks, ResourceAction::start, {}, places_, true).argv, testing::Contains("--no-preempt"));
+  EXPECT_THAT(call_of(pool, disks, ResourceAction::start, {}, places_).argv,
+              testing::Not(testing::Contains("--no-preempt")));
+}
+
+TEST_F(AResource, TakesLongerDefaultTimeoutsFromItsAgentsMetadata) {
+  ResourceConfig resource = scripted(R"(echo '<resource-agent><actions><action name="start" timeout="2m"/>
+    <action name="stop" timeout="90"/><action name="monitor" timeout="10s"/>
+    <action name="monitor" depth="20" timeout="1h"/></actions></resource-agent>')");
+  resource.timeout_given = {false, true, false};
+  pools_ = {PoolConfig{*PoolName::parse("pool-a"), *NodeName::parse("alpha"), {resource}}};
+  bool answered = false;
+  const AgentAdvice advice(runner_, pools_, places_, [&] { answered = true; });
+  ASSERT_TRUE(loop_.run_until([&] { return answered; }));
+  advice.apply(pools_);
+  EXPECT_EQ(pools_[0].resources[0].start_timeout, std::chrono::minutes(2));
+  EXPECT_EQ(pools_[0].resources[0].stop_timeout, resource.stop_timeout) << "it is configured";
+  EXPECT_EQ(pools_[0].resources[0].monitor_timeout, resource.monitor_timeout) << "the advice is a minimum";
+  EXPECT_EQ(parse_advice("<resource-agent><actions><action name='start' timeout='-1 days'/>"), AdvisedTimeouts{});
+}
+
 TEST_F(AResource, ThatIsAUnitFailsWhereSystemdDoesNotRun) {
   const auto result = run(systemctl_that("echo 'System has not been booted with systemd as init system' >&2; exit 1"),
                           ResourceAction::monitor);
@@ -282,7 +334,7 @@ TEST_F(AResource, RunsBesideOthersAndMayBeAbandoned) {
   pools_[0].resources[1] = pools_[0].resources[0];
   pools_[0].resources[0].name = "slow";
   std::vector<ResourceId> finished;
-  Resources resources(runner_, pools_, places_,
+  Resources resources(loop_.get(), runner_, pools_, places_,
                       [&](ResourceId id, ResourceAction, const ActionResult&) { finished.push_back(id); });
   resources.run({0, 0}, ResourceAction::start);
   resources.run({0, 1}, ResourceAction::start);

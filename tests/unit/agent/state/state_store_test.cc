@@ -408,7 +408,8 @@ TEST_F(AState, WrittenToARealFolderThatIsGoneFailsWithASentence) {
                      [&](const StateWriter::Answer& answer) { got = answer; });
   writer.write(1, some_state());
   ASSERT_TRUE(loop.run_until([&] { return got.has_value(); }));
-  EXPECT_EQ(got->error, (folder_ / "missing/state.new") + " cannot be opened: No such file or directory");
+  EXPECT_EQ(got->error, (folder_ / "missing") + " cannot be synced: No such file or directory");
+  EXPECT_TRUE(got->untouched);
 }
 
 }  // namespace

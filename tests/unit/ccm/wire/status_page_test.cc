@@ -66,7 +66,7 @@ void fill_golden(StatusPageLayout& page) {
   put_name(pool.name, "pool-a");
   pool.epoch = 11;
   pool.claim_epoch = 12;
-  pool.request_serial = 13;
+  pool.links_down = 13;
   pool.owner = 1;
   pool.state = 2;
   pool.request = 3;

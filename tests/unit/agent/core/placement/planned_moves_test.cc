@@ -8,7 +8,8 @@ class Moving : public LeaseRig<MailboxSource> {
  protected:
   Moving() { serve_here(); }
   FenceCoordinator fence_;
-  PlannedMoves moves_{config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_};
+  ClientNetwork network_{config_, out_, partner_};
+  PlannedMoves moves_{config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_, network_};
 };
 
 TEST_F(Moving, AutomaticGivebacksStopAtTheLimit) {

@@ -1,0 +1,139 @@
+#include "agent/core/flow/stop_recovery.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "agent/core/messages/message.h"
+#include "agent/core/messages/recovery_messages.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/core/model/transitions.h"
+
+namespace hapair::agent {
+namespace {
+
+constexpr int kStopAttempts = 2;  // before a rollback or an escalation
+constexpr Duration kFirstStopRetry = std::chrono::seconds(2);
+
+}  // namespace
+
+StopRecovery::StopRecovery(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
+                           const InhibitionSet& inhibitions, const PoisonState& poison, Evacuation& evacuation,
+                           const PartnerTracker& partner, const Pools& pools, LeaseBasis& basis,
+                           const Placement& placement, PoolDriver& driver)
+    : config_(config),
+      out_(out),
+      lifecycle_(lifecycle),
+      inhibitions_(inhibitions),
+      poison_(poison),
+      evacuation_(evacuation),
+      partner_(partner),
+      pools_(pools),
+      basis_(basis),
+      placement_(placement),
+      driver_(driver) {}
+
+// Pacemaker escalates a failed demotion itself.
+bool StopRecovery::enabled() const { return placement_.decides_takeovers() && !inhibitions_.in_maintenance(); }
+
+bool StopRecovery::exhausted(PoolIndex pool) const { return pools_[pool].failed_stops() >= kStopAttempts; }
+
+std::optional<StopRecovery::Step> StopRecovery::next_step(PoolIndex pool) const {
+  const PoolMachine& machine = pools_[pool];
+  if (!machine.in(PoolState::failed) || !enabled()) return std::nullopt;
+  if (!exhausted(pool)) return Step{PoolEvent::retry_stop, machine.since() + kFirstStopRetry};
+  if (lifecycle_.shutting_down()) return std::nullopt;
+  const bool may_serve = !evacuation_.active() && driver_.holds(pool, Guard::held_here);
+  if (may_serve && is_planned(machine.stop_cause())) return Step{PoolEvent::roll_back, machine.since()};
+  if (config_.pools[pool].on_stop_failure == OnStopFailure::block) return std::nullopt;
+  const Duration pause =
+      std::min(config_.policy.first_retry * (machine.failed_stops() - 1), config_.policy.longest_retry);
+  // Nobody else can serve it, and what failed may work by now.
+  const bool own_failure = machine.stop_cause() == StopCause::failure || machine.stop_cause() == StopCause::evacuation;
+  if (may_serve && own_failure && !config_.pools[pool].reserves_disks)
+    return Step{PoolEvent::roll_back, std::max(machine.since() + pause, machine.failures().retry_at())};
+  return Step{PoolEvent::retry_stop, machine.since() + pause};
+}
+
+bool StopRecovery::follow(Instant now, PoolIndex pool) {
+  if (evacuation_.active() && driver_.fire(now, pool, Trigger{PoolEvent::evacuate, decision_})) return true;
+  const std::optional<Step> step = next_step(pool);
+  return step && now >= step->at && driver_.fire(now, pool, step->event);
+}
+
+bool StopRecovery::partner_fences(PoolIndex pool) const {
+  return partner_.view()->fences_on_request && !may_run(*partner_.pool(pool));
+}
+
+bool StopRecovery::needs_reset(PoolIndex pool) const {
+  const PoolMachine& machine = pools_[pool];
+  if (!exhausted(pool) || config_.pools[pool].on_stop_failure == OnStopFailure::block) return false;
+  if (is_planned(machine.stop_cause()) && !evacuation_.active() && driver_.holds(pool, Guard::held_here)) return false;
+  // A reset would not remove what hapair did not start, and the pool is served.
+  if (!machine.has_permit() && may_run(*partner_.pool(pool))) return false;
+  return partner_fences(pool) || basis_.has_watchdog();
+}
+
+// Otherwise a reset would take pools down instead of bringing one back.
+bool StopRecovery::partner_takes_everything() const {
+  if (!partner_.healthy() || !partner_.view() || partner_.view()->no_takeover) return false;
+  // If both nodes are stuck, the one whose name sorts first goes on.
+  const bool goes_first =
+      partner_.view()->evacuating && evacuation_.active() && config_.own_side() == ccm::PairSide::lower;
+  return (partner_.ready() || goes_first) &&
+         std::ranges::none_of(partner_.view()->pools, [](const PartnerPool& theirs) {
+           return theirs.failed_there && theirs.state != PoolState::failed && theirs.state != PoolState::stopping;
+         });
+}
+
+bool StopRecovery::handed_over(PoolIndex pool) const {
+  const PoolMachine& machine = pools_[pool];
+  if (exhausted(pool) || machine.awaits_lease()) return true;
+  if (machine.in(PoolState::released)) return !machine.has_timeout();
+  return machine.in(PoolState::elsewhere, PoolState::unsettled, PoolState::requesting);
+}
+
+void StopRecovery::escalate(Instant now) {
+  std::vector<PoolIndex> stuck;
+  if (enabled() && !poison_.pending() && !lifecycle_.shutting_down() && partner_takes_everything()) {
+    for (PoolIndex i = 0; i < pools_.size(); ++i) {
+      if (needs_reset(i)) stuck.push_back(i);
+    }
+  }
+  if (stuck.empty()) {
+    if (std::exchange(evacuation_, {}).active()) out_.log(now, decision_, msg::EvacuationCancelled{});
+    return basis_.reset_at(std::nullopt);
+  }
+  if (!evacuation_.active()) {
+    decision_ = pools_[stuck.front()].decision();
+    out_.log(now, decision_, msg::EvacuationStarted{msg::list_of(config_, stuck)});
+  }
+  evacuation_.stuck = std::move(stuck);
+  if (!evacuation_.complete) complete(now);
+}
+
+void StopRecovery::complete(Instant now) {
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (!handed_over(i)) return;
+  }
+  evacuation_.complete = true;
+  const bool fenced = std::ranges::any_of(evacuation_.stuck, [this](PoolIndex pool) { return partner_fences(pool); });
+  const Duration wait = fenced ? config_.policy.fence_wait : Duration{};
+  if (basis_.has_watchdog()) basis_.reset_at(now + wait);
+  out_.log(now, decision_, msg::EvacuationComplete{fenced, basis_.has_watchdog(), wait});
+}
+
+bool StopRecovery::delays_exit() const {
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (next_step(i)) return true;
+  }
+  return false;
+}
+
+void StopRecovery::add_wakeups(Wakeup& wakeup) const {
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (const std::optional<Step> step = next_step(i)) wakeup.if_ahead(step->at);
+  }
+}
+
+}  // namespace hapair::agent

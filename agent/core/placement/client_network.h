@@ -1,0 +1,48 @@
+// Compares how well clients can reach each pool on this node and on the partner.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/core/messages/outbox.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/model.h"
+#include "agent/core/partner/partner_tracker.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+class ClientNetwork {
+ public:
+  ClientNetwork(const EngineConfig& config, Outbox& out, const PartnerTracker& partner);
+
+  void on_seen(Instant now, const ClientNetworkSeen& seen);
+  // Called after each event.
+  void compare(Instant now);
+
+  [[nodiscard]] const std::optional<NetworkFaults>& faults(PoolIndex pool) const { return entries_[pool].own; }
+  // Empty if clients can reach this node.
+  [[nodiscard]] const std::string& problem(PoolIndex pool) const { return entries_[pool].detail; }
+  [[nodiscard]] std::optional<Instant> partner_better_since(PoolIndex pool) const {
+    return entries_[pool].better_since;
+  }
+  // Nothing while the partner is worse off.
+  [[nodiscard]] std::optional<Instant> partner_no_worse_since(PoolIndex pool) const {
+    return entries_[pool].no_worse_since;
+  }
+
+ private:
+  struct Entry {
+    std::optional<NetworkFaults> own;
+    std::string detail;
+    std::optional<Instant> better_since;
+    std::optional<Instant> no_worse_since = Instant();
+  };
+
+  Outbox& out_;
+  const PartnerTracker& partner_;
+  std::vector<Entry> entries_;
+};
+
+}  // namespace hapair::agent

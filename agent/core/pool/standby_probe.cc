@@ -1,0 +1,42 @@
+#include "agent/core/pool/standby_probe.h"
+
+#include <algorithm>
+
+#include "agent/core/model/transitions.h"
+
+namespace hapair::agent {
+
+StandbyProbe::StandbyProbe(const EngineConfig& config, const InhibitionSet& inhibitions, Pools& pools)
+    : config_(config), inhibitions_(inhibitions), pools_(pools) {}
+
+std::optional<Instant> StandbyProbe::due_at(PoolIndex pool) const {
+  const PoolMachine& machine = pools_[pool];
+  if (!machine.in(PoolState::elsewhere) || !machine.sequence().idle() || inhibitions_.in_maintenance())
+    return std::nullopt;
+  if (rounds_[pool].next > 0) return machine.since();
+  return std::max(rounds_[pool].ended_at, machine.since()) + config_.policy.standby_probe;
+}
+
+void StandbyProbe::run(Instant now) {
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    Round& round = rounds_[i];
+    if (!pools_[i].in(PoolState::elsewhere)) round.next = 0;
+    if (const auto due = due_at(i); !due || now < *due) continue;
+    const PoolSequence& sequence = pools_[i].sequence();
+    const auto skipped = [&sequence](std::size_t resource) {
+      return sequence.plan()[resource].monitor_interval == Duration{} && !sequence.status(resource).unusable;
+    };
+    while (round.next < sequence.plan().size() && skipped(round.next)) ++round.next;
+    if (round.next < sequence.plan().size()) {
+      pools_[i].inspect(now, round.next++);
+    } else {
+      round = {.ended_at = now};
+    }
+  }
+}
+
+void StandbyProbe::add_wakeups(Wakeup& wakeup) const {
+  for (PoolIndex i = 0; i < pools_.size(); ++i) wakeup.at(due_at(i));
+}
+
+}  // namespace hapair::agent

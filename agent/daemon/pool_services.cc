@@ -1,0 +1,72 @@
+#include "agent/daemon/pool_services.h"
+
+#include <chrono>
+#include <cstdlib>
+#include <utility>
+
+#include "agent/config/reservation_config.h"
+#include "agent/resources/systemd_unit.h"
+#include "agent/resources/unit_order.h"
+
+namespace hapair::agent {
+namespace {
+
+ResourcePlaces resource_places(const AgentConfig& config) {
+  const char* unit = std::getenv("HAPAIR_UNIT");
+  return {.ocf_root = config.places.ocf_root,
+          .own_unit = unit == nullptr ? "" : unit,
+          .io_check_program = "/proc/self/exe",
+          .reserve_program = config.places.reserve_program,
+          .reserve_identity = reserve_identity(config.pair)};
+}
+
+}  // namespace
+
+PoolServices::PoolServices(sd_event* loop, const Clock& clock, ProcessRunner& runner, AgentConfig& config,
+                           Outputs outputs)
+    : loop_(loop),
+      clock_(clock),
+      runner_(runner),
+      config_(config),
+      outputs_(std::move(outputs)),
+      places_(resource_places(config)),
+      resources_(loop, runner, config.pools, places_,
+                 [this](ResourceId id, ResourceAction action, ActionResult result) {
+                   outputs_.step(ActionDone{id, action, std::move(result)});
+                 }) {}
+
+void PoolServices::start() {
+  advice_.emplace(runner_, config_.pools, places_, [this] {
+    advice_->apply(config_.pools);
+    outputs_.timeouts_changed();
+  });
+  watch_network();
+  if (!places_.own_unit.empty()) order_units();
+}
+
+void PoolServices::reconfigure(bool network_changed) {
+  advice_->apply(config_.pools);
+  if (network_changed) watch_network();
+}
+
+void PoolServices::watch_network() {
+  network_.emplace(loop_, clock_, runner_, config_, [this](const ClientNetworkSeen& seen) { outputs_.step(seen); });
+}
+
+void PoolServices::order_units() {
+  const auto warn = [this](const std::string& why) {
+    outputs_.tell(Severity::warning, "units-not-ordered",
+                  "systemd may stop the pools' units before hapaird at a shutdown: " + why);
+  };
+  const auto changed = write_unit_order(config_.pools);
+  if (!changed) return warn(changed.error());
+  if (!*changed) return;
+  ProcessSpec reload = systemctl_call({"daemon-reload"}, std::chrono::seconds(90), places_);
+  reload.what = "systemctl daemon-reload";
+  reloading_units_ = runner_.run(std::move(reload), [warn](const ProcessResult& result) {
+    if (result.end != ProcessResult::End::exited || result.code != 0)
+      warn(objection_of(result, "systemctl daemon-reload"));
+  });
+}
+
+}  // namespace hapair::agent

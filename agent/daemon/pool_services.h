@@ -1,0 +1,56 @@
+// What hapaird runs for its pools: resource actions, the agents' metadata, the client network watch, and systemd's
+// ordering.
+#pragma once
+
+#include <systemd/sd-event.h>
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "agent/config/agent_config.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/model.h"
+#include "agent/os/process.h"
+#include "agent/reachability/network_watch.h"
+#include "agent/resources/agent_advice.h"
+#include "agent/resources/resources.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+class PoolServices {
+ public:
+  // None is called from inside the constructor.
+  struct Outputs {
+    std::function<void(const Event&)> step;
+    std::function<void()> timeouts_changed;  // in the configuration
+    std::function<void(Severity, const std::string& kind, const std::string& text)> tell;
+  };
+
+  // The references outlive this.
+  PoolServices(sd_event* loop, const Clock& clock, ProcessRunner& runner, AgentConfig& config, Outputs outputs);
+
+  void start();
+  // After the pools in the configuration were replaced.
+  void reconfigure(bool network_changed);
+  Resources& resources() { return resources_; }
+
+ private:
+  void watch_network();
+  void order_units();
+
+  sd_event* loop_;
+  const Clock& clock_;
+  ProcessRunner& runner_;
+  AgentConfig& config_;
+  Outputs outputs_;
+  ResourcePlaces places_;
+  Resources resources_;
+  std::optional<AgentAdvice> advice_;
+  std::optional<NetworkWatch> network_;
+  std::unique_ptr<RunningProcess> reloading_units_;
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,3 @@
+hapair_library(hapair_agent_reachability UNITY
+  SOURCES interface_poll.cc network_watch.cc pinger.cc service_links.cc
+  PUBLIC_LINKS PkgConfig::SYSTEMD hapair_agent_config hapair_agent_core hapair_agent_os hapair_ccm_base)

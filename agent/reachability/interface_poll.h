@@ -1,0 +1,49 @@
+// Reads this node's network interfaces every second. That has its own thread, because the kernel answers only when no
+// driver holds its lock, and a failing adapter can hold it for seconds.
+#pragma once
+
+#include <systemd/sd-event.h>
+
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <thread>
+#include <vector>
+
+#include "agent/os/event_source.h"
+#include "agent/reachability/service_links.h"
+#include "ccm/base/fd.h"
+
+namespace hapair::agent {
+
+std::optional<std::vector<Interface>> read_interfaces();
+
+class InterfacePoll {
+ public:
+  // Called from the loop with the first answer, and after each change.
+  using Changed = std::function<void(std::vector<Interface>)>;
+
+  InterfacePoll(sd_event* loop, Changed changed);
+  InterfacePoll(const InterfacePoll&) = delete;
+  InterfacePoll& operator=(const InterfacePoll&) = delete;
+  ~InterfacePoll();
+
+ private:
+  void work();
+  static int on_news(sd_event_source* source, int fd, std::uint32_t events, void* context);
+
+  Changed changed_;
+  Fd news_;  // eventfd, from the thread to the loop
+  EventSource source_;
+
+  std::mutex mutex_;  // guards what follows
+  std::condition_variable stop_asked_;
+  std::vector<Interface> latest_;
+  bool stopping_ = false;
+
+  std::thread thread_;
+};
+
+}  // namespace hapair::agent

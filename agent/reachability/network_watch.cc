@@ -1,0 +1,42 @@
+#include "agent/reachability/network_watch.h"
+
+#include <utility>
+
+#include "agent/os/printable.h"
+
+namespace hapair::agent {
+
+NetworkWatch::NetworkWatch(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config,
+                           Tell tell)
+    : tell_(std::move(tell)), poll_(loop, [this](std::vector<Interface> interfaces) {
+        interfaces_ = std::move(interfaces);
+        report();
+      }) {
+  for (const PoolConfig& pool : config.pools) {
+    pools_.push_back({ServiceLinks(pool), pool.ping_targets});
+    for (const std::string& target : pool.ping_targets)
+      pingers_.try_emplace(target, loop, clock, runner, config.places.ping_program, target, [this] { report(); });
+  }
+}
+
+void NetworkWatch::report() {
+  if (!interfaces_) return;
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    ClientNetworkSeen seen{.pool = i, .faults = {}};
+    const auto add = [&seen](const std::string& problem) {
+      seen.detail += (seen.detail.empty() ? "" : ", ") + problem;
+    };
+    for (const std::string& interface : pools_[i].links.down(*interfaces_)) {
+      ++seen.faults.links_down;
+      add(printable_line(interface) + " has no link");
+    }
+    for (const std::string& target : pools_[i].targets) {
+      if (!pingers_.at(target).lost()) continue;
+      ++seen.faults.targets_lost;
+      add(target + " does not answer ping");
+    }
+    if (std::exchange(pools_[i].told, seen.detail) != seen.detail) tell_(seen);
+  }
+}
+
+}  // namespace hapair::agent

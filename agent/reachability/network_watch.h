@@ -1,0 +1,45 @@
+// Tells the engine what keeps clients from reaching each pool on this node: links that are down, and lost ping targets.
+#pragma once
+
+#include <systemd/sd-event.h>
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/config/agent_config.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/os/process.h"
+#include "agent/reachability/interface_poll.h"
+#include "agent/reachability/pinger.h"
+#include "agent/reachability/service_links.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+class NetworkWatch {
+ public:
+  using Tell = std::function<void(const ClientNetworkSeen&)>;
+
+  // `tell` is called from the loop: once for each pool, and after each change.
+  NetworkWatch(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config, Tell tell);
+
+ private:
+  struct Pool {
+    ServiceLinks links;
+    std::vector<std::string> targets;
+    std::optional<std::string> told{};
+  };
+
+  void report();
+
+  Tell tell_;
+  std::vector<Pool> pools_;
+  std::map<std::string, Pinger> pingers_;  // by target
+  std::optional<std::vector<Interface>> interfaces_;
+  InterfacePoll poll_;
+};
+
+}  // namespace hapair::agent

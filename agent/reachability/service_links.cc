@@ -1,0 +1,66 @@
+#include "agent/reachability/service_links.h"
+
+#include <arpa/inet.h>
+
+#include <algorithm>
+
+namespace hapair::agent {
+namespace {
+
+AddressBytes parse_address(const std::string& text) {
+  AddressBytes bytes(sizeof(in6_addr));
+  if (::inet_pton(AF_INET6, text.c_str(), bytes.data()) == 1) return bytes;
+  bytes.resize(::inet_pton(AF_INET, text.c_str(), bytes.data()) == 1 ? sizeof(in_addr) : 0);
+  return bytes;
+}
+
+bool contains(const Subnet& subnet, const AddressBytes& address) {
+  if (subnet.network.size() != address.size()) return false;
+  for (std::size_t i = 0; i < address.size(); ++i) {
+    if ((address[i] & subnet.mask[i]) != subnet.network[i]) return false;
+  }
+  return true;
+}
+
+// The one with the longest prefix, and of those one that has a link.
+const Interface* interface_of(const AddressBytes& address, const std::vector<Interface>& interfaces) {
+  const Interface* best = nullptr;
+  AddressBytes best_mask;
+  for (const Interface& interface : interfaces) {
+    for (const Subnet& subnet : interface.subnets) {
+      if (!contains(subnet, address) || subnet.mask < best_mask || (subnet.mask == best_mask && !interface.has_link))
+        continue;
+      best = &interface;
+      best_mask = subnet.mask;
+    }
+  }
+  return best;
+}
+
+}  // namespace
+
+ServiceLinks::ServiceLinks(const PoolConfig& pool) {
+  for (const ResourceConfig& resource : pool.resources) {
+    const bool ipv6addr = resource.type == "ocf:heartbeat:IPv6addr";
+    const bool is_address =
+        ipv6addr || resource.type == "ocf:heartbeat:IPaddr2" || resource.type == "ocf:heartbeat:IPaddr";
+    if (!is_address || !resource.builtin_check) continue;
+    const std::string nic = resource.parameter("nic");  // may end in ":label"
+    addresses_.push_back(
+        {parse_address(resource.parameter(ipv6addr ? "ipv6addr" : "ip")), !nic.empty(), nic.substr(0, nic.find(':'))});
+  }
+}
+
+std::set<std::string> ServiceLinks::down(const std::vector<Interface>& interfaces) {
+  std::set<std::string> names;
+  for (Address& address : addresses_) {
+    if (const Interface* found = address.configured ? nullptr : interface_of(address.bytes, interfaces))
+      address.interface = found->name;
+    if (address.interface.empty()) continue;
+    const auto interface = std::ranges::find(interfaces, address.interface, &Interface::name);
+    if (interface == interfaces.end() || !interface->has_link) names.insert(address.interface);
+  }
+  return names;
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,42 @@
+#include "agent/reservation/returning_paths.h"
+
+#include <cstddef>
+#include <vector>
+
+#include "agent/reservation/taking.h"
+
+namespace hapair::agent {
+
+std::string register_returned_paths(ReservableDisk& disk, const Keyring& keys) {
+  if (disk.paths() < 2 || disk.paused()) return {};
+  const auto said = disk.read();
+  if (!said || !said->reservation || said->reservation->holder != keys.own() || said->count(keys.own()) == disk.paths())
+    return {};
+  std::vector<std::size_t> returned;
+  for (std::size_t path = 0; path < disk.paths(); ++path) {
+    // This changes nothing on a registered path, and is refused on any other.
+    const auto sent = disk.send(path, {ReserveOutAction::change_key, keys.own(), keys.own()});
+    if (!sent && sent.error().kind == DiskProblem::Kind::conflict) returned.push_back(path);
+  }
+  if (returned.empty()) return {};
+  if (const auto paused = disk.set_paused(true); !paused) return paused.error().text;
+  // A path that fails here is found by the next monitor.
+  for (const std::size_t path : returned) (void)disk.send(path, {ReserveOutAction::register_key, {}, keys.own()});
+  return end_pause(disk, keys);
+}
+
+std::string end_pause(ReservableDisk& disk, const Keyring& keys) {
+  if (!disk.paused()) return {};
+  const auto is_safe = [&] {
+    const auto said = disk.read();
+    return said && (said->count(keys.own()) == 0 || (said->reservation && said->reservation->holder == keys.own()));
+  };
+  if (!is_safe()) {
+    if (look(disk, keys).state == Standing::State::shared) give_up(disk, keys);
+    if (!is_safe()) return disk.name() + ": its I/O stays paused until this node knows that it was not preempted";
+  }
+  const auto resumed = disk.set_paused(false);
+  return resumed ? std::string() : resumed.error().text;
+}
+
+}  // namespace hapair::agent

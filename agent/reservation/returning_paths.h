@@ -1,0 +1,20 @@
+// Registers paths of a multipath disk that were down when it was taken.
+//
+// A registration always succeeds and lets the path write, so one that came just after a preemption would undo a fence.
+// The disk's I/O is therefore paused from before the registration until this node has seen that it still holds the
+// reservation, or has removed its registrations again.
+#pragma once
+
+#include <string>
+
+#include "agent/reservation/key.h"
+#include "agent/reservation/reservable_disk.h"
+
+namespace hapair::agent {
+
+// Both return what went wrong; empty if nothing did.
+std::string register_returned_paths(ReservableDisk& disk, const Keyring& keys);
+// Ends a pause, also one of a process that was killed, as soon as that is safe.
+std::string end_pause(ReservableDisk& disk, const Keyring& keys);
+
+}  // namespace hapair::agent

@@ -1,0 +1,41 @@
+// The timeouts that OCF agents advise in their metadata. They are minimums, so they only raise hapair's defaults.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "agent/config/pool_config.h"
+#include "agent/os/process.h"
+#include "agent/resources/resource_call.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+using AdvisedTimeouts = std::array<Duration, 3>;  // by ResourceAction; zero: none
+
+AdvisedTimeouts parse_advice(const std::string& metadata);
+
+class AgentAdvice {
+ public:
+  // Asks each kind of agent once, one after the other. `changed` is called from the loop after each useful answer.
+  AgentAdvice(ProcessRunner& runner, const std::vector<PoolConfig>& pools, const ResourcePlaces& places,
+              std::function<void()> changed);
+
+  // Raises the timeouts that the configuration does not set.
+  void apply(std::vector<PoolConfig>& pools) const;
+
+ private:
+  void ask_next();
+
+  ProcessRunner* runner_;
+  std::function<void()> changed_;
+  std::map<std::string, ProcessSpec> unasked_;  // by type
+  std::map<std::string, AdvisedTimeouts> advice_;
+  std::unique_ptr<RunningProcess> asking_;
+};
+
+}  // namespace hapair::agent

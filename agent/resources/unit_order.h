@@ -1,0 +1,17 @@
+// Orders hapair-pools.target, and so hapaird, after the pools' systemd units. At a shutdown systemd then leaves it to
+// hapaird to stop them. The target is in between so that a restart of hapaird does not wait for a unit's job.
+#pragma once
+
+#include <expected>
+#include <string>
+#include <vector>
+
+#include "agent/config/pool_config.h"
+
+namespace hapair::agent {
+
+// Writes or removes the drop-in. Returns true if it changed, so that systemd must reload its units.
+std::expected<bool, std::string> write_unit_order(const std::vector<PoolConfig>& pools,
+                                                  const std::string& unit_folder = "/run/systemd/system");
+
+}  // namespace hapair::agent

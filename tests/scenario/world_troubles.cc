@@ -1,0 +1,50 @@
+// Everyday faults of a node that stays up.
+#include "tests/scenario/world.h"
+
+namespace hapair::world {
+
+void World::set_installed(NodeIndex node, agent::ResourceId id, bool installed) {
+  nodes_[node].pools[id.pool][id.resource].missing = !installed;
+  if (!installed) fault();
+}
+
+void World::set_stray(NodeIndex node, agent::ResourceId id, bool runs) {
+  nodes_[node].pools[id.pool][id.resource].stray = runs && nodes_[node].powered && !has_any(node, id.pool);
+  if (runs) fault();
+}
+
+void World::break_resource(NodeIndex node, agent::ResourceId id) {
+  Resource& resource = nodes_[node].pools[id.pool][id.resource];
+  if (resource.state == RealState::running && !nodes_[node].paused) resource.state = RealState::broken;
+  fault();
+}
+
+void World::set_carrier(NodeIndex node, bool up) {
+  nodes_[node].carrier = up;
+  if (!up) fault();
+  if (nodes_[node].agent) tell_carrier(node);
+}
+
+void World::tell_carrier(NodeIndex node) {
+  schedule(Duration{}, Scope::agent, node, [this, node] {
+    const bool up = nodes_[node].carrier;
+    const agent::NetworkFaults faults{.links_down = static_cast<std::uint16_t>(up ? 0 : 1)};
+    for (agent::PoolIndex pool = 0; pool < pools(); ++pool)
+      step(node, agent::ClientNetworkSeen{pool, faults, up ? "" : "eth0 has no link"});
+  });
+}
+
+void World::set_disk_read_only(NodeIndex node) {
+  set_disk_fails(node, true);
+  nodes_[node].disk_read_only = true;
+  if (nodes_[node].agent)
+    schedule(seconds(1), Scope::agent, node, [this, node] { step(node, agent::StateDiskSuspect{}); });
+}
+
+void World::wipe_record(NodeIndex node) {
+  nodes_[node].record_corrupt = false;
+  nodes_[node].record_reset = true;
+  put_on_disk(node, std::nullopt, true);
+}
+
+}  // namespace hapair::world
