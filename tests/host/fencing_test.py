@@ -271,9 +271,14 @@ class Released(Pair):
         self.assert_safe()
 
 
-if __name__ == "__main__":
+def main():
+    global BUILD_FOLDER
     BUILD_FOLDER, tests = command_line.parse_tests(sys.argv[1:])
     if os.geteuid() != 0:
         print("skipped: namespaces and loop devices need root")
         sys.exit(77)
     unittest.main(argv=[sys.argv[0], *tests], verbosity=2)
+
+
+if __name__ == "__main__":
+    main()

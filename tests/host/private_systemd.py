@@ -20,7 +20,7 @@ mount -t tmpfs -o mode=755 tmpfs /run
 mount -t tmpfs -o mode=755 tmpfs /var/lib
 cp -a /etc /run/etc && mount --bind /run/etc /etc
 umount -R /sys/fs/cgroup && mount -t cgroup2 none /sys/fs/cgroup
-exec env -i container=hapair-test "PATH=$PATH" "SYSTEMD_UNIT_PATH=$1/units" \
+exec env -i container=hapair-test "PATH=$PATH" "SYSTEMD_UNIT_PATH=$1/units:/run/systemd/system" \
   SYSTEMD_PROC_CMDLINE=systemd.unified_cgroup_hierarchy=1 /lib/systemd/systemd --system --unit=test.target \
   --log-target=console --show-status=no
 """

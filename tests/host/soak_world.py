@@ -8,10 +8,11 @@ import signal
 import subprocess
 import typing
 
+import troubles
 from split_world import MAILBOX, MAILBOX_BYTES, SplitWorld
 from world import processes
 from world.command import run, succeeds
-from world.layout import NODES, POOLS, RAIL_ADDRESSES, WorldError, now_ns, partner_of
+from world.layout import NODES, POOLS, RAIL_ADDRESSES, WorldError, now_ns, partner_of, pool_named
 from world.network import RAIL_SWITCH, rail_port
 from world.observers import Follower
 from world.shape import Shape
@@ -29,6 +30,8 @@ def configure(node, configuration):
     configuration["fencing"]["limit"] = 0
     configuration["giveback"]["limit"] = 0
     for pool in configuration["pools"]:
+        pool["failure_timeout_ms"] = 15000
+        pool["resources"][0]["stop_timeout_ms"] = 10000
         for resource in pool["resources"]:
             resource["monitor_interval_ms"] = 2000
     return configuration
@@ -128,6 +131,7 @@ class SoakWorld(SplitWorld):
         self.ways = Ways(self.world.layout)
         self.brakes = {}  # node: of its mailbox disk
         self.busy = []    # processes that take the processors' time
+        self.troubled = set()  # nodes that need troubles.repair()
         self.follower = Follower(self.world.layout.watch_log)
         self.changes = []  # of the watcher, all
         self.held = {}     # (pool, node, what): since when
@@ -208,10 +212,15 @@ class SoakWorld(SplitWorld):
             with machine.lock:
                 if machine.is_on:
                     self.set_mailbox(node, True)
+                    self.world.network.restore(node)
             if not machine.is_on:
                 self.keeper.boot_later(node)
             elif processes.state(machine.pid) in ("T", "t"):
                 self.world.power.handle("off", node)
+            elif node in self.troubled:
+                with contextlib.suppress(WorldError):  # it may be going down, which repairs it too
+                    troubles.repair(machine)
+        self.troubled.clear()
 
 
 # --- the catalogue ---
@@ -290,6 +299,39 @@ def delay(world, _node):
     world.ways.delay(world.rng.randint(1, 20), world.rng.randint(1, 20))
 
 
+def break_file_system(world, node):
+    troubles.shut_down_file_system(world.machines[node], pool_named(home_pool(node)))
+
+
+def hold_mount(then):
+    def inflict(world, node):
+        world.troubled.add(node)
+        troubles.hold_mount(world.machines[node], pool_named(home_pool(node)))
+        then(world, node)
+    return inflict
+
+
+def move_and_roll_back(world, node):
+    since = now_ns()
+    take_over(world, node)
+    world.wait("the move has ended", 90, lambda: world.pause(0.5) or not world.machines[node].is_on or any(
+        record["kind"] == "pool-serving" and record["pool"] == home_pool(node) for each in NODES for record in world.records_since(each, since)))
+
+
+def hide_disk(world, node):
+    for each in NODES:
+        world.troubled.add(each)
+        troubles.hide_disk(world.machines[each], pool_named(home_pool(node)))
+    break_file_system(world, node)
+    world.pause(8)
+
+
+def lose_state_disk(world, node):
+    world.troubled.add(node)
+    troubles.make_state_read_only(world.machines[node])
+    world.pause(6)
+
+
 TAKEN = "taken"  # the partner must take the node's pool over
 STILL = "still"  # nobody is fenced, and nothing of a pool is stopped or started
 ANY = "any"      # either may be right; only what must hold always is asked for
@@ -323,6 +365,12 @@ FAULTS = {
     "parted": Fault("rail, network and mailbox disk are lost at once: one of the two is fenced", cut(rail=True, lan=True, disk=True), ANY),
     "loss": Fault("5 to 25 % of all frames between them are lost", lose_frames, STILL),
     "delay": Fault("the rail takes up to 20 ms each way", delay, STILL),
+    "fs-dead": Fault("the file system of the node's pool answers with I/O errors", break_file_system, ANY),
+    "busy-move": Fault("a busy mount keeps a planned move from stopping the pool", hold_mount(move_and_roll_back), ANY),
+    "busy-dead": Fault("the file system fails and cannot be unmounted", hold_mount(break_file_system), TAKEN),
+    "disk-late": Fault("the pool's disk is away on both nodes for a while", hide_disk, ANY),
+    "carrier": Fault("the node's client network has no link", lambda world, node: world.world.network.cut(node), TAKEN),
+    "state-disk": Fault("the node's state disk is read-only for a while", lose_state_disk, STILL),
     "mailbox-lost": Fault("the node loses its mailbox disk", lose_mailbox, STILL),
     "mailbox-slow": Fault("1 to 8 reads and writes per second of it (where there are cgroups v1 with blkio)", slow_mailbox, STILL),
 }

@@ -27,6 +27,8 @@ Description=a daemon that is a resource
 ExecStart=/bin/sleep 100000
 """
 
+ONESHOT = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n"
+
 # An OCF agent whose resource is a daemon of its own: it lives in the control group of hapaird, which started it.
 DAEMON = """#!/bin/bash
 pid=$(cat "$OCF_RESKEY_file" 2>/dev/null)
@@ -65,6 +67,8 @@ class UnderSystemd(unittest.TestCase):
         self.configure({"type": "systemd:thing.service"})
         for service in ("ccmd", "hapaird"):
             self.install(service)
+        with open(f"{SOURCE}/deploy/systemd/hapair-pools.target", encoding="utf-8") as shipped:
+            self.systemd.unit("hapair-pools.target", shipped.read())
         self.systemd.unit("thing.service", THING)
         self.systemd.start()
 
@@ -231,6 +235,27 @@ class AUnitAsResource(UnderSystemd):
         wait_until(lambda: self.state("thing.service") == "failed", "what runs without a record is to be stopped")
         wait_until(lambda: "could not kill all processes of thing.service" in self.hapair("status").stdout, "the status tells of it")
 
+    def test_whose_stop_command_failed_is_not_released(self):
+        self.systemd.unit("thing.service", ONESHOT + "ExecStop=/bin/false\n")
+        self.systemd.systemctl("daemon-reload")
+        self.serve()
+        self.systemd.systemctl("stop", "hapaird.service")
+        self.assertEqual(self.state("thing.service"), "failed")
+        # systemd now forgets which command failed.
+        self.systemd.systemctl("daemon-reload")
+        self.start("hapaird.service")
+        wait_until(lambda: self.hapair("events").stdout.count("a stop command of thing.service failed") >= 3,
+                   "both stops and the next probe report it")
+        self.assertNotIn("all resources stopped", self.hapair("events").stdout)
+
+    def test_that_a_condition_skips_has_not_started(self):
+        self.systemd.unit("thing.service", "[Unit]\nConditionPathExists=/nowhere\n" + ONESHOT)
+        self.systemd.systemctl("daemon-reload")
+        self.start("ccmd.service", "hapaird.service")
+        wait_until(lambda: self.hapair("takeover").returncode == 0, "a takeover is accepted")
+        wait_until(lambda: "a condition skipped it" in self.hapair("events").stdout, "the start fails")
+        self.assertNotIn("is served here", self.hapair("events").stdout)
+
     def test_that_systemd_does_not_know_fails_with_a_reason(self):
         self.configure({"type": "systemd:nothing.service"})
         self.start("ccmd.service", "hapaird.service")
@@ -238,6 +263,37 @@ class AUnitAsResource(UnderSystemd):
         wait_until(lambda: self.hapair("takeover").returncode == 0, "a takeover is accepted")
         wait_until(lambda: "Unit nothing.service not found" in self.hapair("status").stdout, "the status names the cause")
         self.assertNotIn("failed to stop", self.hapair("status").stdout)
+
+
+class AShutdown(UnderSystemd):
+    def test_stops_the_pool_in_its_order_before_the_storage_below_it(self):
+        order = f"{self.folder}/order"
+
+        def noting(name, look="true"):
+            return ONESHOT + "".join(f"{key}=/bin/sh -c '{look}; echo {word} {name} >>{order}'\n"
+                                     for key, word in (("ExecStart", "start"), ("ExecStop", "stop")))
+        self.systemd.unit("open-iscsi.service", noting("iscsi", "sleep 0.3"))
+        self.systemd.unit("resource-agents-deps.target", "[Unit]\nWants=open-iscsi.service\nDefaultDependencies=no\n")
+        self.systemd.unit("first.service", noting("first"))
+        self.systemd.unit("run-pool.mount", "[Mount]\nWhat=tmpfs\nWhere=/run/pool\nType=tmpfs\n")
+        self.systemd.unit("thing.service", noting("thing", "sleep 0.5; mountpoint -q /run/pool || exit"))
+        self.configure(*({"name": unit.split(".")[0], "type": f"systemd:{unit}"}
+                         for unit in ("first.service", "run-pool.mount", "thing.service")))
+        # Stops what a real shutdown stops, and leaves systemd running.
+        self.systemd.unit("down.target", "[Unit]\nDefaultDependencies=no\nRequires=shutdown.target umount.target\n"
+                          "After=shutdown.target umount.target\nConflicts=local-fs.target\n")
+        self.systemd.unit("umount.target", "[Unit]\nDefaultDependencies=no\n")
+        self.systemd.systemctl("daemon-reload")
+        self.serve()
+        wait_until(lambda: "thing.service" in self.systemd.show("hapair-pools.target", "After"), "the units are ordered")
+        self.assertEqual(self.systemd.systemctl("start", "down.target").returncode, 0)
+        wait_until(lambda: self.state("open-iscsi.service") == "inactive", "everything has stopped")
+        with open(order, encoding="ascii") as file:
+            self.assertEqual(file.read().splitlines(),
+                             ["start iscsi", "start first", "start thing", "stop thing", "stop first", "stop iscsi"])
+        with open(f"{self.folder}/state/records.jsonl", encoding="utf-8") as file:
+            kinds = [json.loads(line)["kind"] for line in file]
+        self.assertEqual((kinds.count("resource-stopped"), kinds.count("resource-failed")), (3, 0))
 
 
 def main():

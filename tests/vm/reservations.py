@@ -284,6 +284,32 @@ class Story:
         self.expect(STRANGER in keys, f"the stranger is still registered: {keys}")
         beta.must(f"sg_persist --out --register --param-rk={STRANGER} --param-sark=0 {disk}")
 
+    def returning_path(self, device, step):
+        """A path that was down at the start is registered by a monitor, unless the partner has taken the disk."""
+        alpha = self.pair.machines["alpha"]
+        state = f"/sys/dev/block/{self.pair.sees_two(alpha)[1]}/device/state"
+        alpha.must(f"echo offline > {state}")
+        self.expect(self.pair.reserve("alpha", "start", device)[0] == 0, "alpha starts with one path")
+        alpha.must(f"echo running > {state}")
+        step("alpha", "monitor", device, 190, 1)
+        step("alpha", "monitor --register-paths", device, 0, 2)
+        self.expect(not any(self.pair.write_directly("alpha", device) for _ in range(4)), "alpha writes over both paths")
+        step("beta", "start", disk_of(SPARE), 0, 1)
+        step("alpha", "monitor --register-paths", device, 7, 1)
+        step("alpha", "start --no-preempt", device, 1, 1)
+        step("beta", "stop", disk_of(SPARE), 0, 0)
+
+    def dead_disk(self):
+        """One of two disks does not answer."""
+        alpha = self.pair.machines["alpha"]
+        dead, alive = (f"/dev/{alpha.must(f'basename $(readlink -f /sys/dev/block/{path})').strip()}" for path in self.pair.sees_two(alpha))
+        alpha.must(f"echo offline > /sys/block/{dead.removeprefix('/dev/')}/device/state")
+        for action, code in (("start", 1), ("start --max-missing 1", 0), ("monitor --max-missing 1", 190), ("monitor", 1),
+                             ("stop --max-missing 1", 0), ("monitor --max-missing 1", 7)):
+            status, said = self.pair.reserve("alpha", action, f"{dead} {alive}")
+            show(f"hapair-reserve {action} on alpha, with {dead} dead: {status} {said}")
+            self.expect(status == code, f"{action} with a dead disk: {status} instead of {code}")
+
     def two_paths(self):
         """A multipath device: each path is registered by itself, and preempted with the other."""
         pair = self.pair
@@ -292,7 +318,7 @@ class Story:
         def step(node, action, disk, code, registrations):
             status, said = pair.reserve(node, action, disk)
             keys, holder = pair.registered("beta", SPARE)
-            written = "" if action == "monitor" else f"; alpha writes: {pair.write_directly('alpha', device) or 'written'}"
+            written = "" if action.startswith("monitor") else f"; alpha writes: {pair.write_directly('alpha', device) or 'written'}"
             show(f"hapair-reserve {action} on {node}, {disk}: {status}{' ' + said if said else ''}; registered {', '.join(keys) or 'nobody'}{written}")
             self.expect(status == code and len(keys) == registrations, f"{action} on {node}: {status} instead of {code}, {keys}, {said}")
             self.expect(not keys or holder in keys, f"the holder is registered: {holder}, {keys}")
@@ -305,6 +331,7 @@ class Story:
         step("alpha", "monitor", device, 7, 1)
         step("alpha", "start", device, 0, 2)
         step("alpha", "stop", device, 0, 0)
+        self.returning_path(device, step)
         pair.machines["alpha"].must("dmsetup remove --noudevsync spare2")
         for disk in ("/dev/null", "/root/pair.key", "/dev/nowhere"):
             status, said = pair.reserve("alpha", "start", disk)
@@ -346,6 +373,7 @@ def scenario(lab, built, preset):
     story.expect(set(pair.acknowledged("pool-b")[0]) == {"beta"}, "pool-b's client was served by beta throughout")
     story.stranger()
     story.two_paths()
+    story.dead_disk()
     show(f"{len(story.problems)} surprises, {time.monotonic() - began:.0f} s")
     if story.problems:
         raise MachineError("the reservations did not do what they should")

@@ -1,0 +1,100 @@
+"""Two nodes as plain processes of this machine, with scripted resource agents. They need no root."""
+
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+from world.layout import NODES
+
+from .config import local_config, shm_rail, write_config
+
+PATIENCE_S = 120
+# Runs the node's hook file first, if there is one.
+AGENT = """#!/bin/sh
+node=${0%/ocf/*}
+state=$node/running/$OCF_RESOURCE_INSTANCE
+[ ! -e "$node/hook" ] || . "$node/hook"
+case $1 in
+  start) : >"$state" ;;
+  stop) [ ! -e "$state" ] || exec rm "$state" ;;
+  monitor) [ -e "$state" ] || exit 7 ;;
+esac
+"""
+
+
+def scripted(name, **options):
+    return {"name": name, "type": "ocf:test:Scripted", **options}
+
+
+class LocalPair:
+    """pool-a is at home on alpha. Nothing is fenced, and nothing is given back automatically."""
+
+    def __init__(self, build_folder, resources, **pool_options):
+        self.build = Path(build_folder)
+        self.folder = Path(tempfile.mkdtemp(prefix="hapair-local-"))
+        self.processes = {}
+        for node in NODES:
+            agent = self.folder / node / "ocf/resource.d/test/Scripted"
+            agent.parent.mkdir(parents=True)
+            agent.write_text(AGENT)
+            agent.chmod(0o755)
+            (self.folder / node / "running").mkdir()
+            write_config(self.config(node), local_config(
+                "local", node, str(self.folder), state_dir=str(self.folder / node / "state"),
+                ccm={"rails": [shm_rail("shm", str(self.folder / "shm"))]},
+                takeover={"automatic": False}, giveback={"automatic": False},
+                pools=[{"name": "pool-a", "home": "alpha", "resources": resources, **pool_options}]))
+
+    def config(self, node):
+        return self.folder / node / "hapair.json"
+
+    def environment(self, node):
+        return os.environ | {"OCF_ROOT": str(self.folder / node / "ocf")}
+
+    def set_hook(self, node, text):
+        (self.folder / node / "hook.new").write_text(text + "\n")
+        (self.folder / node / "hook.new").rename(self.folder / node / "hook")
+
+    def start(self, *programs):
+        for program in programs or ("ccmd", "hapaird"):
+            path = self.build / ("ccm" if program == "ccmd" else "agent") / "daemon" / program
+            for node in NODES:
+                self.processes[node, program] = subprocess.Popen(
+                    ["setpriv", "--pdeathsig", "KILL", path, "--config", self.config(node)],
+                    env=self.environment(node), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+    def hapair(self, node, *words):
+        return subprocess.run([self.build / "agent/cli/hapair", "--config", self.config(node), *words],
+                              env=self.environment(node), capture_output=True, text=True, check=False)
+
+    def status(self, node):
+        return json.loads(self.hapair(node, "status", "--json").stdout or "{}")
+
+    def pool(self, node):
+        return self.status(node).get("pools", [{}])[0]
+
+    def events(self, node, kind):
+        path = self.folder / node / "state/records.jsonl"
+        lines = path.read_text().split("\n")[:-1] if path.exists() else []
+        return [json.loads(line) for line in lines if f'"kind":"{kind}"' in line]
+
+    def wait(self, what, condition):
+        until = time.monotonic() + PATIENCE_S
+        while not condition():
+            if time.monotonic() > until:
+                said = "".join(self.hapair(node, "events", "--last", "30").stdout for node in NODES)
+                raise AssertionError(f"timed out waiting until {what}\n{said}")
+            time.sleep(0.1)
+
+    def wait_served(self, node):
+        self.wait(f"{node} serves the pool", lambda: self.pool(node).get("state") == "serving")
+
+    def end(self):
+        for process in self.processes.values():
+            process.kill()
+            process.wait()
+        shutil.rmtree(self.folder, ignore_errors=True)
