@@ -186,6 +186,11 @@ class Drawer {
   // A lease comes back, and is lost again before the pool has started under it.
   std::vector<Act> lost_while_it_starts() {
     plan_->options.policy.lease_arbiter = agent::LeaseArbiter::mailbox;
+    // Disks that were added only for notices come without lease times.
+    if (plan_->options.policy.lease == Duration{}) {
+      plan_->options.policy.lease = seconds(2);
+      plan_->options.policy.lease_stop = seconds(4);
+    }
     const auto disks = [this](bool work) {
       return [count = plan_->options.mailbox_disks, work](World& world) {
         for (std::size_t disk = 0; disk < count; ++disk) world.set_mailbox(kA, disk, work);
