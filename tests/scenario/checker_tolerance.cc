@@ -2,6 +2,8 @@
 // that both nodes were healthy and connected.
 #include <fmt/core.h>
 
+#include <array>
+
 #include "tests/scenario/checker.h"
 #include "tests/scenario/world.h"
 
@@ -23,7 +25,10 @@ class Tolerance final : public Checker {
     if (back) {
       world.violation(fmt::format("{} fences a partner that is back ({})", world.name(asker), text_of(verdict)));
     }
-    if (verdict != Verdict::storage_stalled && world.now() - healthy_at_ < engine.config().policy.silence) {
+    // A round that began for stalled storage goes on if the partner then falls silent.
+    if (verdict == Verdict::storage_stalled) stalled_at_.at(asker) = world.now();
+    if (stalled_at_.at(asker) <= healthy_at_ && verdict != Verdict::storage_stalled &&
+        world.now() - healthy_at_ < engine.config().policy.silence) {
       world.violation(fmt::format("{} fences its partner after only {:.0f} ms", world.name(asker),
                                   ms_of(world.now() - healthy_at_)));
     }
@@ -37,6 +42,7 @@ class Tolerance final : public Checker {
  private:
   Instant disturbed_at_;
   Instant healthy_at_;
+  std::array<Instant, World::kNodes> stalled_at_{};
 };
 
 }  // namespace
