@@ -26,7 +26,13 @@ class Crew final : public httplib::TaskQueue {
   explicit Crew(const WebLimits& limits) : most_waiting_(limits.waiting) {
     for (std::size_t i = 0; i < limits.threads; ++i) threads_.emplace_back([this] { work(); });
   }
-  void enqueue(std::function<void()> task) override {
+  // Its result is void in cpp-httplib 0.11 and bool in 0.18.
+  using Accepted = decltype(std::declval<httplib::TaskQueue>().enqueue({}));
+  Accepted enqueue(std::function<void()> task) override {
+    take(std::move(task));
+    return static_cast<Accepted>(true);
+  }
+  void take(std::function<void()> task) {
     {
       const std::scoped_lock lock(mutex_);
       if (waiting_.size() < most_waiting_) {
@@ -173,11 +179,25 @@ bool WebServer::process_and_close_socket(socket_t socket) {
   if (!wire.greet(stream.ask_until())) return false;
   conversation = &stream;
   bool closed = false;
-  const bool answered = process_request(stream, true, closed, [](httplib::Request& request) {
+  const auto prepare = [](httplib::Request& request) {
     // Compressing costs this node more than sending, and parts of an answer are of no use to a page.
     request.headers.erase("Accept-Encoding");
     request.ranges.clear();
-  });
+  };
+  // Later versions of cpp-httplib also take the addresses.
+  const bool answered = [&](auto& from) {
+    if constexpr (requires { this->process_request(from, true, closed, prepare); }) {
+      return this->process_request(from, true, closed, prepare);
+    } else {
+      std::string remote;
+      std::string local;
+      int remote_port = 0;
+      int local_port = 0;
+      from.get_remote_ip_and_port(remote, remote_port);
+      from.get_local_ip_and_port(local, local_port);
+      return this->process_request(from, remote, remote_port, local, local_port, true, closed, prepare);
+    }
+  }(stream);
   conversation = nullptr;
   if (stream.given_away()) {
     take_wire_(std::move(wire));
