@@ -1,16 +1,32 @@
 #include "ccm/watchdog/fed_until_record.h"
 
 #include <fcntl.h>
+#include <unistd.h>
 
 #include <atomic>
 #include <cerrno>
 #include <utility>
 
 namespace hapair::ccm {
+namespace {
+
+// Every version starts with the magic, whose last byte is the version, and the boot ID.
+bool of_another_version(const Fd& file, const BootId& boot_id) {
+  FedUntilLayout found{};
+  if (::pread(file.get(), &found, sizeof found, 0) <= 0) return false;
+  return found.magic != kFedUntilMagic && found.magic << 8U == kFedUntilMagic << 8U && found.boot_id == boot_id.bytes;
+}
+
+}  // namespace
 
 std::expected<FedUntilRecord, std::string> FedUntilRecord::open(const std::string& file, const BootId& boot_id) {
   const Fd fd(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!fd.valid()) return std::unexpected(errno_text(file));
+  if (of_another_version(fd, boot_id)) {
+    return std::unexpected(file +
+                           " was written by another version of hapair and is left unchanged; the watchdog is not fed "
+                           "until that version runs again or the node reboots");
+  }
   // Never writes into a hole later: a file system that is full by then would end the process.
   if (const int error = ::posix_fallocate(fd.get(), 0, sizeof(FedUntilLayout)); error != 0) {
     errno = error;

@@ -31,7 +31,7 @@ inline constexpr std::uint64_t kFedUntilMagic = 0x3254444546504148;  // "HAPFEDT
 class FedUntilRecord {
  public:
   // Goes on with what is in `file` where it is of this life of the kernel, whose clock the times are of; else begins
-  // anew. The error is a sentence.
+  // anew. A file of another version is refused, because its deadlines are unknown. The error is a sentence.
   static std::expected<FedUntilRecord, std::string> open(const std::string& file, const BootId& boot_id);
 
   [[nodiscard]] FedUntilTable table() const;

@@ -50,6 +50,18 @@ TEST_F(FedUntilRecordTest, OfAnotherLifeOfTheKernelItIsForgotten) {
   EXPECT_EQ(read(kThisLife), kSaysNothing) << "for good";
 }
 
+TEST_F(FedUntilRecordTest, AnotherVersionIsRefusedAndLeftUnchangedUntilAReboot) {
+  write(kThisLife, 5'000'000'000);
+  std::string content = read_file(file(), 65536).value().substr(0, 100);
+  content[7] = '3';
+  std::ofstream(file()) << content;
+  const auto record = FedUntilRecord::open(file(), kThisLife);
+  ASSERT_FALSE(record);
+  EXPECT_NE(record.error().find("another version"), std::string::npos) << record.error();
+  EXPECT_EQ(read_file(file(), 65536), content);
+  EXPECT_EQ(read(kNextLife), kSaysNothing);
+}
+
 TEST_F(FedUntilRecordTest, AFileThatIsNoneIsBegunAnew) {
   std::ofstream(file()) << std::string(5000, 'x');
   EXPECT_EQ(read(kThisLife), kSaysNothing);
