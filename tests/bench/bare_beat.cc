@@ -44,7 +44,7 @@ int main(int argc, char** argv) {
   while (::poll(awaited.data(), awaited.size(), -1) >= 0) {
     if (awaited[1].revents != 0) (void)::recv(beats, heard.data(), heard.size(), 0);
     if (awaited[0].revents == 0) continue;
-    (void)::read(timer, &due, sizeof due);
+    (void)!::read(timer, &due, sizeof due);
     // The partner may not be there yet.
     (void)::send(beats, beat.data(), beat.size(), 0);
   }
