@@ -31,8 +31,8 @@ function(hapair_precompile name level)
   # The compiler accepts the header only with the macros that it was compiled with.
   target_compile_definitions(${name} PRIVATE $<TARGET_PROPERTY:${provider},COMPILE_DEFINITIONS>)
   target_precompile_headers(${name} REUSE_FROM ${provider})
-  # With a precompiled <string>, gcc 12 reports false overflows in std::to_string(n) + "text".
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
+  # With a precompiled <string>, gcc 12 and 14 report false overflows in std::to_string(n) + "text".
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     target_compile_options(${name} PRIVATE -Wno-array-bounds -Wno-stringop-overflow)
   endif()
 endfunction()

@@ -2,6 +2,7 @@
 
 #include <iscsi/iscsi.h>
 #include <iscsi/scsi-lowlevel.h>
+#undef static_assert  // libiscsi 1.20 defines it as a macro
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>

@@ -99,7 +99,8 @@ std::string fleet_text(const FleetReply& fleet, const Style& style) {
     out += "  " + toned(wrapped(sentence, 2, style.width), Tone::bad, style) + "\n";
   }
   std::string refused;
-  for (const auto& [kind, count] : std::map(fleet.refused().begin(), fleet.refused().end())) {
+  for (const auto& [kind, count] :
+       std::map<std::string, std::uint64_t>(fleet.refused().begin(), fleet.refused().end())) {
     refused += fmt::format("{}{} {}", refused.empty() ? "" : ", ", count, kind);
   }
   if (!refused.empty()) out += fmt::format("\nignored messages: {}\n", refused);
