@@ -23,4 +23,6 @@ add_subdirectory(render ${unless_threads})
 add_subdirectory(drills ${unless_threads})
 add_subdirectory(cli ${unless_threads})
 # It has threads, but those of Debian's libcpp-httplib, whose locks ThreadSanitizer does not see.
-add_subdirectory(dashboard ${unless_threads})
+if(HAPAIR_DASHBOARD)
+  add_subdirectory(dashboard ${unless_threads})
+endif()

@@ -1,4 +1,5 @@
 add_subdirectory(base)
+add_subdirectory(version)
 add_subdirectory(arguments)
 add_subdirectory(wire)
 add_subdirectory(handshake)

@@ -19,6 +19,27 @@ target_compile_options(hapair_options INTERFACE
   # With its default threshold gcc spends a sixth of its time collecting garbage.
   $<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=800000>)
 
+# Debian's hardening=+all, and bounds checks in the standard library.
+option(HAPAIR_HARDEN "Use hardening flags" ON)
+if(HAPAIR_HARDEN)
+  include(CheckCXXCompilerFlag)
+  include(CheckPIESupported)
+  check_pie_supported()
+  add_compile_options(-fstack-protector-strong -fstack-clash-protection -Wformat -Werror=format-security)
+  foreach(flag -fcf-protection -mbranch-protection=standard)
+    string(MAKE_C_IDENTIFIER HAPAIR_HAS${flag} supported)
+    check_cxx_compiler_flag(${flag} ${supported})
+    if(${supported})
+      add_compile_options(${flag})
+    endif()
+  endforeach()
+  add_compile_definitions(_GLIBCXX_ASSERTIONS)
+  if(NOT CMAKE_CXX_FLAGS MATCHES _FORTIFY_SOURCE)
+    add_compile_options(-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
+  endif()
+  add_link_options(LINKER:-z,relro,-z,now)
+endif()
+
 # The dev preset links with mold. Other builds keep the toolchain's linker.
 set(HAPAIR_LINKER "" CACHE STRING "Linker to use if it is installed, as for -fuse-ld")
 if(HAPAIR_LINKER)

@@ -18,6 +18,7 @@ Observation observed(const ccm::ObservationLayout& raw) {
     if (const auto beat = ccm::parse_beat(std::as_bytes(std::span(raw.page)).first(ccm::kBeatBytes))) seen.beat = *beat;
     return seen;
   }
+  seen.other_version = raw.page_error == static_cast<std::uint8_t>(ccm::PageError::no_layout);
   if (seen.kind != ccm::ObservationKind::page) return seen;
   auto page = ccm::parse_status_page(std::as_bytes(std::span(raw.page)));
   if (page) {

@@ -201,6 +201,7 @@ bool PartnerWatch::proven_elsewhere(const Observation& seen) const {
 // What the page tells the detectors. A new life of what beats is not held to the old one's count; a page that another
 // rail overtook counts for nothing.
 void PartnerWatch::take_page(const Observation& seen) {
+  other_version_ = false;
   const ccm::StatusView& page = *seen.page;
   const bool same_ccm = last_ccm_ == page.incarnation;
   if (!same_ccm) ccm_.reset();
@@ -244,9 +245,10 @@ void PartnerWatch::note_phase(const Observation& seen) {
 std::optional<PartnerWatch::Finding> PartnerWatch::judge(const Observation& seen) {
   if (seen.kind == ccm::ObservationKind::page && seen.page) return judge_page(seen);
   if (seen.kind == ccm::ObservationKind::unreadable && rail_.silent() && may_be_partner(rails_.at(seen.rail.value()))) {
-    return Finding{Verdict::unproven,
-                   {{seen.when, rail_name(seen.rail), "something answers, but not with the partner's status"}},
-                   false};
+    other_version_ = seen.other_version;
+    const char* const fact = other_version_ ? "the partner runs an incompatible version of hapair"
+                                            : "something answers, but not with the partner's status";
+    return Finding{Verdict::unproven, {{seen.when, rail_name(seen.rail), fact}}, false};
   }
   return judge_silence(seen);
 }
@@ -374,7 +376,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_page(const Observation&
   if (!sealed && seen.when - rails_.at(seen.rail.value()).unsealed_since < patience_with(seen)) return std::nullopt;
   const ccm::BootPhase phase = sealed ? page.phase : ccm::BootPhase::unknown;  // the proof does not cover it
   if (seen.proof == ccm::PageProof::none) {
-    const std::string_view trouble = ccm::text_of_trouble(page.trouble);
+    const std::string trouble = ccm::text_of_trouble(page.trouble);
     return Finding{Verdict::unproven,
                    {{seen.when, channel,
                      fmt::format("node {} of pair {} answers, but is not authenticated{}{}", page.node.view(),

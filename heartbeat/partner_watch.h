@@ -39,6 +39,7 @@ struct Observation {
   ccm::PageProof proof = ccm::PageProof::none;
   std::optional<ccm::StatusView> page;  // of Kind::page
   std::optional<ccm::BeatView> beat;    // of Kind::beat
+  bool other_version = false;           // of Kind::unreadable: it is hapair, in a format that this release cannot read
 };
 
 struct WatchLimits {
@@ -77,6 +78,8 @@ class PartnerWatch {
   [[nodiscard]] const Assessment& assessment() const { return current_; }
   // The last page that was proved to be the partner's.
   [[nodiscard]] const std::optional<ccm::StatusView>& proven_page() const { return proven_; }
+  // The partner is unproven because it runs an incompatible version.
+  [[nodiscard]] bool other_version() const { return other_version_ && current_.verdict == Verdict::unproven; }
   // Where in which life of its kernel it was last seen, by such a page.
   [[nodiscard]] const std::optional<Sighting>& sighting() const { return sighting_; }
   [[nodiscard]] double suspicion() const;
@@ -163,6 +166,7 @@ class PartnerWatch {
   std::optional<Incarnation> last_ccm_;  // of the last page that was readable, proved or not
   std::uint64_t last_ccm_beat_ = 0;
   std::optional<ccm::StatusView> proven_;
+  bool other_version_ = false;
   std::optional<Sighting> sighting_;
   std::optional<PhaseStall> stalled_;
   BootId settled_boot_;      // of the life of the partner's kernel in which its agent was last seen beating

@@ -2,16 +2,16 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
   SOURCES commands/clients_command.cc commands/commands.cc commands/decision_watch.cc commands/definitions_acting.cc
           commands/definitions_cluster.cc commands/definitions_looking.cc commands/definitions_others.cc
           commands/drill_commands.cc commands/fence_test_command.cc commands/init_command.cc
-          commands/metrics_command.cc commands/reload_command.cc commands/screen.cc commands/top_command.cc
+          commands/metrics_command.cc commands/reload_command.cc commands/restart_command.cc commands/screen.cc
+          commands/top_command.cc keys/key_commands.cc keys/local_keys.cc keys/rotation_step.cc
           mailbox/mailbox_commands.cc mailbox/mailbox_disk.cc mailbox/mailbox_pools.cc mailbox/mailbox_sight.cc
           pacemaker/alert_command.cc pacemaker/cluster_commands.cc pacemaker/fence_commands.cc parser/command_line.cc
           parser/completion.cc parser/manual.cc parser/schema.cc setup/fence_check.cc setup/node_survey.cc
           setup/pair_check.cc setup/pair_plan.cc setup/quorum_look.cc setup/reservation_look.cc
-  LINKS Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
+  LINKS hapair_ccm_version Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
         hapair_agent_os hapair_agent_state hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog
   PUBLIC_LINKS hapair_agent_client hapair_agent_config hapair_agent_render hapair_arguments hapair_ccm_base
                hapair_ccm_wire hapair_proto nlohmann_json::nlohmann_json)
-target_compile_definitions(hapair_agent_cli PRIVATE HAPAIR_VERSION="${PROJECT_VERSION}")
 
 hapair_program(hapair FRONT_END HEADERS protobuf json SOURCES main.cc LINKS hapair_agent_cli)
 # libstdc++ 12 sorts with what it marks as deprecated itself; clang tells it as ours.

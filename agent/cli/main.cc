@@ -15,6 +15,8 @@ int main(int argc, char** argv) {
   add_others(line);
   add_init(line);
   add_reload(line);
+  add_restart(line);
+  add_key(line);
   add_metrics(line);
   hapair::drills::add_commands(line);
   // A command in a file of its own: its one line here.

@@ -12,6 +12,7 @@
 #include "agent/config/limits.h"
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/programs_missing.h"
+#include "agent/daemon/partner_problem.h"
 #include "agent/os/local_state.h"
 #include "agent/reservation/held_record.h"
 #include "ccm/base/overloaded.h"
@@ -284,11 +285,14 @@ void Agent::apply(EngineOutput output) {
   if (output.reply) reply_ = std::move(output.reply);
   for (const Command& command : output.commands) run(command);
   arm_wakeup();
-  if (engine_.may_exit()) {
-    sd_notify(0, "STOPPING=1");
-    link_.leave();
-    sd_event_exit(loop_, 0);
-  }
+  exit_if_due();
+}
+
+void Agent::exit_if_due() {
+  if (!engine_.may_exit() && !(restarting_ && why_not_now().empty())) return;
+  sd_notify(0, "STOPPING=1");
+  link_.leave();
+  sd_event_exit(loop_, 0);
 }
 
 void Agent::run(const Command& command) {
@@ -367,7 +371,23 @@ void Agent::arm_wakeup() {
       this);
 }
 
-void Agent::shut_down() { step(ShutdownAsked{}); }
+void Agent::shut_down() {
+  stopping_ = true;
+  restarting_ = false;
+  step(ShutdownAsked{});
+}
+
+void Agent::restart() {
+  if (stopping_ || std::exchange(restarting_, true)) return;
+  tell(Severity::notice, "restarting", "hapaird exits for a restart once no pool is moving; the pools keep running");
+  exit_if_due();
+}
+
+void Agent::look_at_partner() {
+  const std::string problem = partner_problem(link_.watch());
+  if (std::exchange(partner_problem_, problem) == problem || problem.empty()) return;
+  tell(Severity::warning, "partner-problem", config_.pair.partner.text() + ": " + problem);
+}
 
 void Agent::partner_assessed(const heartbeat::Assessment& assessment) {
   step(PartnerAssessed{assessment});
@@ -426,6 +446,8 @@ void Agent::look_at_self() {
   if (mailbox_) mailbox_->look_for_areas();
   if (quorum_) quorum_->look_at_watch();
   tell_fleet();
+  look_at_partner();
+  if (restarting_) exit_if_due();
   if (next_self_look_) return call_again_at(next_self_look_, now + kEvery);
   next_self_look_ = call_at(
       loop_, now + kEvery,

@@ -66,6 +66,13 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   std::expected<void, std::string> start(const std::expected<std::optional<DurableState>, StateProblem>& state);
   // As asked by the service manager: hands over as configured, then ends the loop.
   void shut_down();
+  // Ends the loop as soon as nothing is under way, and leaves the pools running for the next hapaird.
+  void restart();
+  [[nodiscard]] bool restarting() const { return restarting_; }
+  // This hapaird was started with the configuration that it last accepted, because of these problems in the file.
+  void note_refused_file(const std::vector<std::string>& problems);
+  // Saves the active configuration for a restart.
+  void save_configuration();
 
   // PartnerLinkListener
   void partner_assessed(const heartbeat::Assessment& assessment) override;
@@ -112,6 +119,8 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void arm_wakeup();
   void take_leftovers();
   void look_at_self();
+  void look_at_partner();
+  void exit_if_due();
   void describe_partner(control::v1::StatusReply& reply) const;
   void describe_ccm(control::v1::StatusReply& reply) const;
   void describe_network(const ccm::NetworkSelfLayout& network, const ccm::NetworkConfig& config,
@@ -161,6 +170,9 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   std::string ccm_problem_;  // why this node's CCM is not there; empty: it is
   Instant started_at_;
   std::optional<Instant> fenced_at_;
+  bool stopping_ = false;
+  bool restarting_ = false;
+  std::string partner_problem_;  // as last logged
   std::string key_fingerprint_;
   std::int64_t configured_wall_us_;  // when the configuration in force was read
   std::string reload_refused_;       // why the last reload changed nothing; empty: it did

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "agent/daemon/agent.h"
+#include "ccm/version/version.h"
 
 namespace hapair::agent {
 
@@ -33,7 +34,7 @@ void Agent::open_alert_agents() {
   // Not here, where one of them may have called: those of before that have told all go with the next one.
   std::erase_if(alert_agents_, [](const auto& before) { return before->idle(); });
   alert_agents_.push_back(std::make_unique<AlertAgents>(
-      loop_, runner_, config_.alerts, "hapair-" HAPAIR_VERSION,
+      loop_, runner_, config_.alerts, std::string("hapair-") + version(),
       [this](const std::string& sentence) { tell(Severity::warning, "alert-agent-failed", sentence); }));
 }
 

@@ -7,6 +7,7 @@
 #include "agent/config/programs_missing.h"
 #include "agent/config/reload_rules.h"
 #include "agent/daemon/agent.h"
+#include "ccm/config/accepted_config.h"
 #include "ccm/config/early_boot_note.h"
 
 namespace hapair::agent {
@@ -41,6 +42,18 @@ CommandReply Agent::refuse_reload(const std::string& by, const std::string& why)
   return {.accepted = false, .text = "the previous configuration is still active: " + why};
 }
 
+void Agent::note_refused_file(const std::vector<std::string>& problems) {
+  link_.set_refused_config(true);
+  refuse_reload("a restart of hapaird", some_of(problems, " (hapair check)"));
+}
+
+void Agent::save_configuration() {
+  const auto saved =
+      ccm::AcceptedConfig("hapaird", config_.source.file(), config_.pair.run_dir).save(*config_.document);
+  if (!saved)
+    tell(Severity::warning, "config-not-saved", "cannot save the configuration for a restart: " + saved.error());
+}
+
 // Programs run with what they were begun with, and places in lists are kept for them.
 std::string Agent::why_not_now() const {
   if (std::string moves = engine_.under_way(); !moves.empty()) return moves;
@@ -51,20 +64,20 @@ std::string Agent::why_not_now() const {
 CommandReply Agent::reload(const std::string& by) {
   auto next = load_agent_config(config_.source.file(), config_.places);
   if (!next) return refuse_reload(by, some_of(next.error().lines(), " (hapair check)"));
-  if (const auto key = ccm::load_key(next->pair.key_file); !key) {
+  if (const auto key = ccm::load_keys(next->pair.key_file); !key) {
     return refuse_reload(by, next->source.place("key_file") + ": " + key.error());
-  } else if (ccm::fingerprint_of(*key) != key_fingerprint_) {
+  } else if (ccm::fingerprint_of(key->storage) != key_fingerprint_) {
     return refuse_reload(
         by, next->source.remark(
-                "key_file",
-                next->pair.key_file +
-                    " differs from the key in use; a new key requires a restart of ccmd and hapaird on both nodes"));
+                "key_file", next->pair.key_file +
+                                " differs from the key in use; restore it, and change the key with hapair key rotate"));
   }
   const ConfigChange change = change_between(config_, *next);
   if (!change.by_restart.empty()) return refuse_reload(by, some_of(change.by_restart));
   if (const std::string moves = why_not_now(); !change.at_once.empty() && !moves.empty())
     return refuse_reload(by, moves + "; reload again when that has finished");
   reload_refused_.clear();
+  link_.set_refused_config(false);
   configured_wall_us_ = clock_->wall_us();
   if (change.at_once.empty()) {
     config_.source = next->source;  // comments and lines may be others
@@ -79,6 +92,7 @@ CommandReply Agent::reload(const std::string& by) {
   take_configuration(std::move(*next), concerns(change.at_once, "fencing") || concerns(change.at_once, "takeover"),
                      network);
   if (alerts) open_alert_agents();
+  save_configuration();
   if (concerns(change.at_once, "fencing")) fencing_->reconfigure();
   fencing_->test({});
   log(Record{.when = clock_->now(),

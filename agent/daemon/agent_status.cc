@@ -8,8 +8,10 @@
 
 #include "agent/config/pacemaker_config.h"
 #include "agent/daemon/agent.h"
+#include "agent/daemon/partner_problem.h"
 #include "agent/os/printable.h"
 #include "ccm/config/early_boot_note.h"
+#include "ccm/version/version.h"
 #include "ccm/wire/mailbox_disk.h"
 
 namespace hapair::agent {
@@ -130,7 +132,8 @@ control::v1::StatusReply Agent::status() {
   reply.set_node(config_.pair.node.text());
   reply.set_partner(config_.pair.partner.text());
   reply.set_pair(config_.pair.pair.text());
-  reply.set_version(HAPAIR_VERSION);
+  reply.set_version(version());
+  reply.set_build(build_id());
   const NodeReason reason = engine_.node_reason();
   reply.set_state(std::string(text_of(engine_.node_state())));
   reply.set_reason(reason.why);
@@ -200,6 +203,8 @@ void Agent::describe_ccm(control::v1::StatusReply& reply) const {
     for (const std::string& problem : note->problems) ccm.add_early_boot_problems(printable_line(problem));
   }
   if (!self) return;
+  ccm.set_version(printable_line(link_.ccm_version()));
+  ccm.set_refused_config((self->trouble & ccm::kTroubleCcmConfig) != 0);
   ccm.set_incarnation(self->incarnation);
   ccm.set_boot_id(BootId{self->boot_id}.text());
   ccm.set_phase(std::string(ccm::text_of(static_cast<ccm::BootPhase>(self->phase))));
@@ -258,6 +263,10 @@ void Agent::describe_partner(control::v1::StatusReply& reply) const {
     out.set_channel(evidence.channel);
     out.set_fact(evidence.fact);
   }
+  if (const auto self = link_.own_ccm()) {
+    partner.set_version(printable_line(std::string(ccm::name_in(self->partner_software))));
+  }
+  partner.set_problem(partner_problem(watch));
   partner.set_suspicion(watch.suspicion());
   describe_limit("rails", watch.rail_detector(), *partner.add_limits());
   describe_limit("CCM", watch.ccm_detector(), *partner.add_limits());

@@ -17,9 +17,12 @@
 #include "agent/config/programs_missing.h"
 #include "agent/corosync/quorum_watch.h"
 #include "agent/daemon/agent.h"
+#include "agent/daemon/startup.h"
 #include "agent/resources/io_check.h"
 #include "ccm/arguments/arguments.h"
+#include "ccm/config/accepted_config.h"
 #include "ccm/config/pair_config.h"
+#include "ccm/version/version.h"
 #include "ccm/wire/mac.h"
 
 namespace hapair::agent {
@@ -38,24 +41,6 @@ using Loop = std::unique_ptr<sd_event, LoopRelease>;
 
 void complain(const std::string& line) { std::fprintf(stderr, "<3>hapaird: %s\n", line.c_str()); }
 
-// The configuration, or nothing where it was refused and the reasons were told.
-std::optional<AgentConfig> load(const std::string& file) {
-  auto config = load_agent_config(file);
-  if (!config) {
-    for (const std::string& line : config.error().lines()) complain(line);
-    return std::nullopt;
-  }
-  if (const auto key = ccm::load_key(config->pair.key_file); !key) {
-    complain(config->source.place("key_file") + ": " + key.error());
-    return std::nullopt;
-  }
-  if (const auto boot_id = ccm::load_boot_id(config->pair.boot_id_file); !boot_id) {
-    complain(config->source.place("boot_id_file") + ": " + boot_id.error());
-    return std::nullopt;
-  }
-  return *config;
-}
-
 int on_signal(sd_event_source* /*source*/, const signalfd_siginfo* /*info*/, void* agent) {
   static_cast<Agent*>(agent)->shut_down();
   return 0;
@@ -67,7 +52,13 @@ int on_hangup(sd_event_source* /*source*/, const signalfd_siginfo* info, void* a
   return 0;
 }
 
-int run(AgentConfig config) {
+int on_restart(sd_event_source* /*source*/, const signalfd_siginfo* /*info*/, void* agent) {
+  static_cast<Agent*>(agent)->restart();
+  return 0;
+}
+
+// `problems`: why the file was refused, if `config` is the previous configuration.
+int run(AgentConfig config, const std::vector<std::string>& problems) {
   if (!ccm::start_crypto()) {
     complain("cannot get random data; exiting");
     return 1;
@@ -77,7 +68,7 @@ int run(AgentConfig config) {
     complain(boot_id.error());
     return kExitConfig;
   }
-  const auto pair_key = ccm::load_key(config.pair.key_file);
+  const auto pair_key = ccm::load_keys(config.pair.key_file);
   if (!pair_key) {
     complain(pair_key.error());
     return kExitConfig;
@@ -95,6 +86,7 @@ int run(AgentConfig config) {
   ::sigaddset(&signals, SIGTERM);
   ::sigaddset(&signals, SIGINT);
   ::sigaddset(&signals, SIGHUP);
+  ::sigaddset(&signals, SIGUSR2);
   ::sigprocmask(SIG_BLOCK, &signals, nullptr);
   ::signal(SIGPIPE, SIG_IGN);
   const SystemClock clock;
@@ -117,19 +109,24 @@ int run(AgentConfig config) {
   while (life == 0) random.fill(std::as_writable_bytes(std::span(&life, 1)));
 
   auto leftovers = end_leftovers(ledger_folder(config), kLeftoverPatience);
+  const ccm::AcceptedConfig accepted("hapaird", config.source.file(), config.pair.run_dir);
   Agent agent(loop.get(), clock,
-              {std::move(config), *boot_id, life, std::move(*log), std::move(leftovers), *pair_key,
+              {std::move(config), *boot_id, life, std::move(*log), std::move(leftovers), pair_key->storage,
                std::make_shared<const Fd>(std::move(*lock))});
   sd_event_add_signal(loop.get(), nullptr, SIGTERM, on_signal, &agent);
   sd_event_add_signal(loop.get(), nullptr, SIGINT, on_signal, &agent);
   sd_event_add_signal(loop.get(), nullptr, SIGHUP, on_hangup, &agent);
+  sd_event_add_signal(loop.get(), nullptr, SIGUSR2, on_restart, &agent);
   sd_event_set_watchdog(loop.get(), 1);  // nothing where the service manager asks for none
   if (const auto started = agent.start(state); !started) {
     complain(started.error());
     return 1;
   }
+  agent.save_configuration();
+  if (!problems.empty()) agent.note_refused_file(problems);
   sd_notify(0, "READY=1\nSTATUS=running; see hapair status");
   const int status = sd_event_loop(loop.get());
+  if (status == 0 && !agent.restarting()) accepted.remove();
   return status < 0 ? 1 : status;
 }
 
@@ -153,7 +150,7 @@ int main(int argc, char** argv) {
       "exit status: 0 stopped on request, 1 failed, 2 usage error, 3 already running, 4 I/O check failed, 78 "
       "configuration error"};
   hapair::arguments::Command app = parser.root();
-  std::string file = "/etc/hapair/hapair.json";
+  std::string file = hapair::agent::kDefaultConfigFile;
   bool check = false;
   app.add_option("--config", file, "this node's configuration file").show_default();
   app.add_flag("--check", check, "validate the configuration, then exit");
@@ -164,7 +161,7 @@ int main(int argc, char** argv) {
   std::string mount_point;
   app.add_option("--check-io", mount_point, "check that a mounted file system works, then exit (used by the monitors)")
       .type_name("DIRECTORY");
-  parser.version("hapaird " HAPAIR_VERSION);
+  parser.version(hapair::version_line("hapaird"));
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   if (!mount_point.empty()) {
     const auto works = hapair::agent::check_io(mount_point);
@@ -176,8 +173,16 @@ int main(int argc, char** argv) {
     hapair::agent::ask_corosync({.self = node, .partner = partner, .lease = std::chrono::milliseconds(lease_ms)});
     return 0;
   }
-  auto config = hapair::agent::load(file);
-  if (!config) return hapair::agent::kExitConfig;
+  auto config = hapair::agent::load_usable_config(file);
+  if (!config) {
+    for (const std::string& line : config.error()) hapair::agent::complain(line);
+    if (check) return hapair::agent::kExitConfig;
+    if (auto previous = hapair::agent::load_previous_config(file)) {
+      return hapair::agent::run(std::move(*previous), config.error());
+    }
+    hapair::agent::announce_refusal(file);
+    return hapair::agent::kExitConfig;
+  }
   if (check) {
     for (const std::string& missing : hapair::agent::programs_missing(*config)) {
       std::fprintf(stderr, "hapaird: %s\n", missing.c_str());
@@ -185,5 +190,5 @@ int main(int argc, char** argv) {
     std::printf("%s: ok\n", file.c_str());
     return 0;
   }
-  return hapair::agent::run(std::move(*config));
+  return hapair::agent::run(std::move(*config), {});
 }

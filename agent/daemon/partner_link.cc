@@ -8,6 +8,7 @@
 #include <span>
 #include <utility>
 
+#include "ccm/version/version.h"
 #include "heartbeat/observed.h"
 
 namespace hapair::agent {
@@ -129,6 +130,7 @@ void PartnerLink::try_connect() {
   end_poison();  // a CCM that comes anew knows of no order, and answers none
   listener_->own_ccm_changed(true, "");
   if (published_) client_->publish(*published_);
+  client_->set_refused_config(refused_config_);
   give_feed();
   client_->beat();
   if (phase_) {
@@ -249,6 +251,16 @@ void PartnerLink::look_whether_heard(Instant now) {
 void PartnerLink::publish(const ccm::AgentBlockLayout& block) {
   published_ = block;
   if (client_) client_->publish(block);
+}
+
+void PartnerLink::set_refused_config(bool refused) {
+  refused_config_ = refused;
+  if (client_) client_->set_refused_config(refused);
+}
+
+std::string PartnerLink::ccm_version() const {
+  if (!client_) return {};
+  return client_->ccm_version().empty() ? kFirstRelease : client_->ccm_version();
 }
 
 void PartnerLink::feed(const std::optional<Instant>& until) {

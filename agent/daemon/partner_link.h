@@ -58,6 +58,10 @@ class PartnerLink final : public Poisoner {
 
   void start();
   void publish(const ccm::AgentBlockLayout& block);
+  // Tells the partner, also after a restart of the CCM.
+  void set_refused_config(bool refused);
+  // Empty while there is no CCM.
+  [[nodiscard]] std::string ccm_version() const;
   // Kept and given again to a CCM that restarts. A refusal is told to the caller and not repeated.
   std::expected<void, ccm::ClientError> set_phase(ccm::BootPhase phase);
   // Has the watchdog fed up to `until`, or whatever becomes of this agent. Kept, and given again to a CCM that
@@ -114,6 +118,7 @@ class PartnerLink final : public Poisoner {
   BeatTimes beat_times_;
   std::optional<ccm::Client> client_;
   std::optional<ccm::AgentBlockLayout> published_;
+  bool refused_config_ = false;
   std::optional<ccm::BootPhase> phase_;
   bool feed_given_ = false;                // feed() was called
   std::optional<Instant> feed_;            // and said this

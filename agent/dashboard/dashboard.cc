@@ -13,6 +13,7 @@
 #include "agent/metrics/exporter.h"
 #include "agent/render/json.h"
 #include "agent/render/rails_text.h"
+#include "ccm/version/version.h"
 
 namespace hapair::dashboard {
 namespace {
@@ -40,7 +41,7 @@ LiveOptions completed(LiveOptions live, const std::string& socket, const std::st
   live.greeting = cli::line_of({{"token", token},
                                 {"actions", config.actions},
                                 {"fleet_pages", !config.fleet.pages.empty()},
-                                {"version", HAPAIR_VERSION}});
+                                {"version", hapair::version()}});
   return live;
 }
 

@@ -11,6 +11,7 @@
 
 #include "agent/dashboard/dashboard.h"
 #include "ccm/arguments/arguments.h"
+#include "ccm/version/version.h"
 
 namespace {
 
@@ -76,7 +77,7 @@ int main(int argc, char** argv) {
   app.add_option("--state-dir", state_dir,
                  "the state_dir that holds the drill reports (default: from the configuration)");
   app.add_flag("--hash-password", hash, "ask for a password and print its hash for dashboard.users");
-  parser.version("hapair-dashboard " HAPAIR_VERSION);
+  parser.version(hapair::version_line("hapair-dashboard"));
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   if (hash) return hash_password();
 

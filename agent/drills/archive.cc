@@ -20,9 +20,14 @@ using cli::Json;
 
 constexpr std::size_t kMaxReportBytes = std::size_t{64} << 20;
 
+bool has_newer_format(const Json& json) {
+  const auto format = json.find("format");
+  return format != json.end() && *format > kReportFormat;
+}
+
 // What report() and the page rely on.
 bool is_report(const Json& json) {
-  if (!json.is_object() || !json.contains("drill") || !json.contains("checks")) return false;
+  if (!json.is_object() || has_newer_format(json) || !json.contains("drill") || !json.contains("checks")) return false;
   const auto measured = json.find("measured");
   if (measured == json.end() || !measured->is_object()) return false;
   constexpr std::array<const char*, 4> kParts{"figures", "phases", "marks", "outages"};
@@ -68,6 +73,11 @@ std::optional<Json> Archive::read(const std::string& name) const {
   if (!text) return std::nullopt;
   Json drill = Json::parse(*text, nullptr, false);
   return is_report(drill) ? std::optional(std::move(drill)) : std::nullopt;
+}
+
+bool Archive::is_newer(const std::string& name) const {
+  const auto text = read_file(folder_ + "/" + name + "/report.json", kMaxReportBytes);
+  return text && has_newer_format(Json::parse(*text, nullptr, false));
 }
 
 std::optional<std::string> Archive::page(const std::string& name) const {

@@ -11,6 +11,8 @@
 
 namespace hapair::drills {
 
+inline constexpr int kReportFormat = 1;
+
 class Archive {
  public:
   explicit Archive(const std::string& state_dir) : folder_(state_dir + "/drills") {}
@@ -22,6 +24,8 @@ class Archive {
   // Nothing where there is no such drill, or its report cannot be read.
   [[nodiscard]] std::optional<cli::Json> read(const std::string& name) const;
   [[nodiscard]] std::optional<std::string> page(const std::string& name) const;
+  // Whether a newer release wrote the report, in a format that this one does not read.
+  [[nodiscard]] bool is_newer(const std::string& name) const;
   // Oldest first. What cannot be read is left out.
   [[nodiscard]] std::vector<cli::Json> all() const;
   [[nodiscard]] const std::string& folder() const { return folder_; }

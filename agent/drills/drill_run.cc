@@ -32,6 +32,7 @@
 #include "agent/drills/setting.h"
 #include "agent/os/program_run.h"
 #include "agent/render/answer.h"
+#include "ccm/version/version.h"
 
 namespace hapair::drills {
 namespace {
@@ -470,7 +471,7 @@ class Drill {
                     .tries = std::move(tries_)};
     const char* user = std::getenv("SUDO_USER");
     const double fault_uncertain_ms = static_cast<double>(std::max(done_ns_ - fault_ns_, std::int64_t{0})) / 1e6;
-    Json drill{{"format", 1},
+    Json drill{{"format", kReportFormat},
                {"drill", number_},
                {"pair", config_.pair.pair.text()},
                {"fault", fault_->name},
@@ -481,7 +482,7 @@ class Drill {
                {"began", fmt::format("{:%Y-%m-%dT%H:%M:%S}", utc(began_us_))},
                {"began_wall_us", began_us_},
                {"took_ms", static_cast<double>(clock_.wall_us() - began_us_) / 1000},
-               {"hapair", HAPAIR_VERSION},
+               {"hapair", hapair::version()},
                {"problem", problem_},
                {"fault_uncertain_ms", fault_uncertain_ms},
                {"clock_uncertain_ms", static_cast<double>(partner_clock_.uncertain_ns) / 1e6},

@@ -94,6 +94,12 @@ Exit report(const Common& common, const ReportOptions& options) {
     }
     return Exit::ok;
   }
+  const std::vector<std::string> names = archive.names();
+  const std::string wanted = options.drill.empty() && !names.empty() ? names.back() : options.drill;
+  if (archive.is_newer(wanted)) {
+    return cli::complain(
+        common, {Exit::failed, fmt::format("a newer hapair wrote the report of drill {}; upgrade to read it", wanted)});
+  }
   const auto it = options.drill.empty() ? (all.empty() ? all.end() : std::prev(all.end()))
                                         : std::ranges::find_if(all, [&](const Json& drill) {
                                             return drill.value("drill", std::string()) == options.drill;

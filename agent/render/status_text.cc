@@ -64,6 +64,28 @@ std::string head(const StatusReply& status, const Style& style) {
   return out + "\n";
 }
 
+// Empty if hapaird is of the first release.
+std::string versions(const StatusReply& status, const Style& style) {
+  if (status.build().empty()) return "";
+  const std::string own = status.version() + "+" + status.build();
+  const std::string& ccmd = status.ccm().version();
+  const std::string& theirs = status.partner_status().version();
+  std::string out = line(
+      "versions",
+      fmt::format("{} {}, {} {}", status.node(), own, status.partner(), theirs.empty() ? "unknown" : theirs), style);
+  if (!ccmd.empty() && ccmd != own) {
+    out += line("", toned("the local ccmd is " + ccmd + "; run: hapair restart", Tone::wary, style), style);
+  }
+  if (status.ccm().refused_config()) {
+    out += line(
+        "ccmd",
+        toned("uses its previous configuration, because it refused the file; run hapair check, then hapair restart",
+              Tone::bad, style),
+        style);
+  }
+  return out;
+}
+
 std::string refusals(const control::v1::CcmStatus& ccm) {
   const std::array<std::pair<const char*, std::uint64_t>, 5> counters{{{"wrong key", ccm.refused_key()},
                                                                        {"wrong identity", ccm.refused_identity()},
@@ -108,14 +130,16 @@ bool harmless(std::string_view word) {
 std::string odd_input(const control::v1::NetworkStatus& network) {
   std::vector<std::string> refused;
   std::vector<std::string> usual;
-  for (const auto& [kind, count] : std::map(network.refused().begin(), network.refused().end())) {
+  for (const auto& [kind, count] :
+       std::map<std::string, std::uint64_t>(network.refused().begin(), network.refused().end())) {
     if (kind == ccm::text_of(ccm::BeatRefusal::unanswered)) continue;
     const bool named = kind == "foreign" && !network.foreign().empty();
     const bool known = harmless<ccm::BeatRefusal, ccm::kBeatRefusals>(kind);
     (known ? usual : refused)
         .push_back(fmt::format("{} {}{}", count, kind, named ? " (" + network.foreign() + ")" : ""));
   }
-  for (const auto& [kind, count] : std::map(network.notices_refused().begin(), network.notices_refused().end())) {
+  for (const auto& [kind, count] :
+       std::map<std::string, std::uint64_t>(network.notices_refused().begin(), network.notices_refused().end())) {
     const bool known = harmless<ccm::NoticeRefusal, ccm::kNoticeRefusals>(kind);
     (known ? usual : refused).push_back(fmt::format("{} {} notice", count, kind));
   }
@@ -214,6 +238,7 @@ std::string partner(const StatusReply& status, const Style& style) {
   }
   for (const auto& client : partner.clients()) out += line("", "consumer " + client_text(client, style), style);
   for (const std::string& limits : limits_text(status, style)) out += line("", limits, style);
+  if (!partner.problem().empty()) out += line("", toned(partner.problem(), Tone::bad, style), style);
   if (status.configuration_differs()) {
     out +=
         line("", toned("configuration mismatch: its arbiter or pools differ; compare the two files", Tone::bad, style),
@@ -419,8 +444,9 @@ std::string pools(const StatusReply& status, const Style& style) {
 
 std::string status_text(const StatusReply& status, const Style& style) {
   return head(status, style) + early_channel(status, style) + watchdog(status, style) + partner(status, style) +
-         configuration(status, style) + state_disk(status, style) + inhibitions(status, style) +
-         arbiter(status, style) + fencing(status, style) + silence(status, style) + pools(status, style);
+         versions(status, style) + configuration(status, style) + state_disk(status, style) +
+         inhibitions(status, style) + arbiter(status, style) + fencing(status, style) + silence(status, style) +
+         pools(status, style);
 }
 
 }  // namespace hapair::cli

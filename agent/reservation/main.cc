@@ -15,8 +15,10 @@
 #include "agent/reservation/held_record.h"
 #include "agent/reservation/orders.h"
 #include "agent/reservation/scsi_disk.h"
+#include "agent/reservation/storage_key.h"
 #include "ccm/arguments/arguments.h"
 #include "ccm/config/pair_config.h"
+#include "ccm/version/version.h"
 
 namespace hapair::agent {
 namespace {
@@ -32,6 +34,7 @@ struct Arguments {
   int command_timeout_ms = 3000;
   int max_missing = 0;
   bool no_preempt = false;
+  bool reserving = false;
   bool register_paths = false;
   std::vector<std::string> devices;
 
@@ -51,7 +54,7 @@ std::expected<Keyring, std::string> keyring_of(const Arguments& given) {
     return std::unexpected(
         "--pair, --node and --partner must be the names from the configuration, and the nodes must differ");
   }
-  const auto key = ccm::load_key(given.key_file);
+  const auto key = storage_key(given.key_file, given.run_dir, given.reserving);
   if (!key) return std::unexpected(key.error());
   const auto boot_id = ccm::load_boot_id(given.boot_id_file);
   if (!boot_id) return std::unexpected(boot_id.error());
@@ -175,7 +178,7 @@ int main(int argc, char** argv) {
       "fence: 3 result unknown, 2 (with action=status on standard input) the partner's writes are blocked",
       "hapair-reserve"};
   hapair::arguments::Command app = parser.root();
-  parser.version("hapair-reserve " HAPAIR_VERSION);
+  parser.version(hapair::version_line("hapair-reserve"));
   app.require_subcommand();
   Arguments given;
   Order chosen;
@@ -188,7 +191,10 @@ int main(int argc, char** argv) {
   for (const auto& [name, what, order] : orders) {
     hapair::arguments::Command command = app.add_subcommand(name, what);
     add_options(command, given);
-    command.on_chosen([&chosen, order] { chosen = order; });
+    command.on_chosen([&chosen, &given, order, reserving = std::string_view(name) == "start"] {
+      chosen = order;
+      given.reserving = reserving;
+    });
   }
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : kReserveUsage;
   return answer(given, chosen);

@@ -124,6 +124,7 @@ struct Client::State {
   std::uint64_t life = 0;
   std::uint64_t beat = 0;
   std::uint64_t poison_asked = 0;
+  std::string ccm_version;
 
   ObservationRing& ring() const { return *reinterpret_cast<ObservationRing*>(ring_memory.bytes().data()); }
   ClientBlock& block() const { return *reinterpret_cast<ClientBlock*>(block_memory.bytes().data()); }
@@ -165,6 +166,7 @@ std::expected<Client, ClientError> Client::connect(const std::string& socket_pat
   state->block_memory = std::move(*block);
   state->incarnation = Incarnation(answer->packet.incarnation);
   state->life = answer->packet.life;
+  state->ccm_version = name_in(answer->packet.name);
   if (state->ring().magic != kRingMagic)
     return std::unexpected(broken("ccmd's shared memory has an unexpected format"));
   state->reader.emplace(state->ring());
@@ -269,6 +271,23 @@ std::expected<void, ClientError> Client::set_phase(BootPhase phase, Duration pat
   if (answer->packet.message == static_cast<std::uint32_t>(ClientMessage::phase_set)) return {};
   return std::unexpected(refusal_of(answer->packet));
 }
+
+std::expected<void, ClientError> Client::reload_keys(Duration patience) {
+  ClientPacket packet{};
+  packet.message = static_cast<std::uint32_t>(ClientMessage::reload_keys);
+  packet.protocol = kClientProtocol;
+  if (auto sent = send(state_->socket.get(), packet); !sent) return sent;
+  const auto answer = receive(state_->socket.get(), patience);
+  if (!answer) return std::unexpected(answer.error());
+  if (answer->packet.message == static_cast<std::uint32_t>(ClientMessage::keys_reloaded)) return {};
+  return std::unexpected(refusal_of(answer->packet));
+}
+
+void Client::set_refused_config(bool refused) {
+  std::atomic_ref<std::uint32_t>(state_->block().refused_config).store(refused ? 1 : 0, std::memory_order_release);
+}
+
+const std::string& Client::ccm_version() const { return state_->ccm_version; }
 
 std::expected<Ports, ClientError> Client::request_ports(const PortsRequest& request, Duration patience) {
   ClientPacket packet{};

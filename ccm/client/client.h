@@ -98,6 +98,12 @@ class Client {
 
   // Asks the CCM to publish another boot phase; blocks at most `patience`.
   std::expected<void, ClientError> set_phase(BootPhase phase, Duration patience);
+  // Makes the CCM read key_file again.
+  std::expected<void, ClientError> reload_keys(Duration patience);
+  // For hapaird: tells the partner that the configuration file was refused.
+  void set_refused_config(bool refused);
+  // Empty for a CCM of the first release.
+  [[nodiscard]] const std::string& ccm_version() const;
   // This client's ports, once in its life; blocks at most `patience`. A refusal says what could be had.
   std::expected<Ports, ClientError> request_ports(const PortsRequest& request, Duration patience);
   // Says goodbye: the partner reads "left", not "gone".

@@ -11,7 +11,6 @@
 namespace hapair::ccm {
 namespace {
 
-constexpr std::size_t kMaxConfigBytes = 8U << 20;
 const nlohmann::json kEmptyObject = nlohmann::json::object();
 
 // What was found, short enough for one line.

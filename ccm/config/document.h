@@ -20,6 +20,8 @@
 
 namespace hapair::ccm {
 
+inline constexpr std::size_t kMaxConfigBytes = 8U << 20;
+
 // The known word that `word` was most likely meant to be; empty where none is near.
 std::string nearest_word(std::string_view word, const std::vector<std::string>& known);
 

@@ -9,6 +9,7 @@
 #include <span>
 
 #include "ccm/base/fd.h"
+#include "ccm/config/document.h"
 
 namespace hapair::ccm {
 namespace {
@@ -65,11 +66,15 @@ std::expected<void, std::string> write_early_boot_note(const std::string& run_di
 }
 
 std::string fingerprint_of_file(const std::string& file) {
-  const auto content = read_file(file, std::size_t{1} << 20U);
+  const auto content = read_file(file, kMaxConfigBytes);
   if (!content) return "";
   return hexadecimal(mac_of(Key(), {std::as_bytes(std::span(*content))}));
 }
 
 std::string fingerprint_of(const Key& key) { return hexadecimal(key.derive("fingerprint", {}).bytes()); }
+
+std::string fingerprint_of(const LinkKeys& keys) {
+  return fingerprint_of(keys.current()) + (keys.other() ? fingerprint_of(*keys.other()) : "");
+}
 
 }  // namespace hapair::ccm

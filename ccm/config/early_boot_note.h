@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "ccm/wire/link_keys.h"
 #include "ccm/wire/mac.h"
 
 namespace hapair::ccm {
@@ -28,5 +29,7 @@ std::optional<EarlyBootNote> read_early_boot_note(const std::string& run_dir);
 // Hexadecimal digits that tell nothing of what they are of, but whether it is the same.
 std::string fingerprint_of_file(const std::string& file);
 std::string fingerprint_of(const Key& key);
+// Of everything that a ccmd uses. Outside a rotation, it is the fingerprint of the current key.
+std::string fingerprint_of(const LinkKeys& keys);
 
 }  // namespace hapair::ccm

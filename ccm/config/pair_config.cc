@@ -22,9 +22,6 @@
 namespace hapair::ccm {
 namespace {
 
-constexpr std::size_t kMinKeyFileBytes = 32;
-constexpr std::size_t kMaxKeyFileBytes = 4096;
-
 template <class NameType>
 NameType read_name(ConfigObject& root, std::string_view key) {
   const std::string text = root.text(key, std::nullopt);
@@ -355,7 +352,7 @@ PairConfig read_pair_config(ConfigObject& root) {
   return config;
 }
 
-std::expected<Key, std::string> load_key(const std::string& file) {
+std::expected<PairKeys, std::string> load_keys(const std::string& file) {
   struct stat st{};
   if (::stat(file.c_str(), &st) != 0) {
     return std::unexpected(errno_text("key_file " + file) +
@@ -375,13 +372,11 @@ std::expected<Key, std::string> load_key(const std::string& file) {
                            ", which is neither root nor this program's user; allowed: root (chown root " + file +
                            "; also replace the key, because it may have been exposed)");
   }
-  auto content = read_file(file, kMaxKeyFileBytes);
+  auto content = read_file(file, kKeyFileBytes);
   if (!content) return std::unexpected("key_file " + content.error());
-  if (content->size() < kMinKeyFileBytes) {
-    return std::unexpected("key_file " + file + ": found " + std::to_string(content->size()) +
-                           " bytes; allowed: at least 32 (head -c 32 /dev/urandom > " + file + ")");
-  }
-  return Key::from_secret(std::as_bytes(std::span(*content)));
+  auto keys = parse_key_file(*content);
+  if (!keys) return std::unexpected("key_file " + file + ": " + keys.error());
+  return keys;
 }
 
 std::expected<BootId, std::string> load_boot_id(const std::string& file) {

@@ -11,6 +11,7 @@
 #include "ccm/base/time.h"
 #include "ccm/config/document.h"
 #include "ccm/poison/taker.h"
+#include "ccm/wire/key_file.h"
 #include "ccm/wire/mac.h"
 #include "ccm/wire/observation.h"
 
@@ -105,7 +106,7 @@ PairConfig read_pair_config(ConfigObject& root);
 
 // The key file, checked: a regular file, no rights for group and others, at least 32 bytes. The error is a sentence
 // that names the file, what was found and what is allowed.
-std::expected<Key, std::string> load_key(const std::string& file);
+std::expected<PairKeys, std::string> load_keys(const std::string& file);
 
 // The boot id in `file`; the error is a sentence.
 std::expected<BootId, std::string> load_boot_id(const std::string& file);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "ccm/container/node_init.h"
+#include "ccm/version/version.h"
 
 namespace {
 
@@ -74,7 +75,8 @@ int fail(const std::string& why) {
 int main(int argc, char** argv) {
   const std::vector<std::string> words(argv + 1, argv + argc);
   if (words.size() == 1 && (words[0] == "--help" || words[0] == "-h")) return std::fputs(kHelp, stdout) < 0 ? 1 : 0;
-  if (words.size() == 1 && words[0] == "--version") return std::puts("hapair-node-init " HAPAIR_VERSION) < 0 ? 1 : 0;
+  if (words.size() == 1 && words[0] == "--version")
+    return std::puts(hapair::version_line("hapair-node-init").c_str()) < 0 ? 1 : 0;
   const auto options = parse(words);
   if (!options) {
     std::fputs(kHelp, stderr);

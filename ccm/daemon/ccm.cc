@@ -39,12 +39,13 @@ Ccm::Ccm(const CcmIdentity& identity, std::span<Fabric* const> fabrics, std::vec
       networks_(std::move(networks)),
       grid_(clock.now(), config_.pace, config_.node.view() < config_.partner.view()) {
   ports_.set_clients(clients_);
+  clients_.on_reload_keys([this] { return reload_keys(); });
   HAPAIR_CHECK(fabrics.size() == config_.rails.size(), "every rail has its fabric");
   rails_.reserve(fabrics.size());
   for (std::size_t i = 0; i < fabrics.size(); ++i) {
     Rail& rail = rails_.emplace_back(
         RailId(i), config_.rails[i].name, handshake_identity(identity),
-        HandshakeSettings{config_.pace, config_.operation_deadline, stall_timeout_of(config_.rails[i])}, identity.key,
+        HandshakeSettings{config_.pace, config_.operation_deadline, stall_timeout_of(config_.rails[i])}, identity.keys,
         *fabrics[i], random);
     StatusPageLayout& page = rail.page();
     put_name(page.pair, config_.pair.view());
@@ -79,7 +80,11 @@ Instant Ccm::turn(Instant now) {
     publish(now);
     clients_.take_fed_until();
     watchdog_->turn();
-    for (Network& network : networks_) network.take(now, grid_.late(), clients_.observations());
+    for (Network& network : networks_) {
+      network.take(now, grid_.late(), clients_.observations());
+      if (!network.take_other_version()) continue;
+      for (Rail& rail : rails_) rail.note_other_version(now);
+    }
   }
   // A rail tells something at every beat, be it that nothing was seen: what a network told before is read with that.
   bool told = false;
@@ -119,7 +124,8 @@ Instant Ccm::turn(Instant now) {
 // What all rails tell alike.
 void Ccm::publish(Instant now) {
   const bool unusable = std::ranges::any_of(rails_, [](const Rail& rail) { return rail.unusable(); });
-  const auto trouble = static_cast<std::uint8_t>(trouble_ | (unusable ? kTroubleRail : 0));
+  const auto trouble = static_cast<std::uint8_t>(trouble_ | clients_.agent_trouble() | (unusable ? kTroubleRail : 0));
+  self_.trouble = trouble;
   for (Rail& rail : rails_) {
     StatusPageLayout& page = rail.page();
     page.ccm_beat = beat_;
@@ -195,6 +201,18 @@ ClientRefusal Ccm::set_phase(BootPhase phase) {
     say(4, "the boot phase is published, but could not be saved for a restart of ccmd: " + written.error());
   }
   publish(now);
+  return ClientRefusal::none;
+}
+
+ClientRefusal Ccm::reload_keys() {
+  const auto keys = load_keys(config_.key_file);
+  if (!keys) {
+    say(4, "ccmd keeps its keys: " + keys.error());
+    return ClientRefusal::key_file;
+  }
+  trouble_ &= static_cast<std::uint8_t>(~kTroubleNoKey);
+  for (Rail& rail : rails_) rail.set_keys(clock_->now(), keys->link());
+  for (Network& network : networks_) network.set_keys(keys->link());
   return ClientRefusal::none;
 }
 

@@ -25,10 +25,10 @@ namespace hapair::ccm {
 
 struct CcmIdentity {
   PairConfig config;
-  Key key;
+  LinkKeys keys{Key()};
   Incarnation incarnation;
   BootId boot_id;
-  std::uint8_t trouble = 0;  // what is known at the start: kTroubleNoKey
+  std::uint8_t trouble = 0;  // what is known at the start: kTroubleNoKey, kTroubleCcmConfig
 };
 
 class Ccm final : public PhaseSetter {
@@ -55,6 +55,7 @@ class Ccm final : public PhaseSetter {
   [[nodiscard]] BootPhase phase() const { return phase_.phase(); }
 
  private:
+  ClientRefusal reload_keys();
   void publish(Instant now);
   void publish_self();
   void measure_beat(Instant now);

@@ -29,14 +29,17 @@
 #include "ccm/base/say.h"
 #include "ccm/boot/adoption.h"
 #include "ccm/boot/boot_plan.h"
+#include "ccm/boot/confinement.h"
 #include "ccm/boot/early_boot.h"
 #include "ccm/boot/interconnect.h"
 #include "ccm/config/pair_config.h"
 #include "ccm/daemon/ccm.h"
 #include "ccm/daemon/options.h"
+#include "ccm/daemon/startup.h"
 #include "ccm/daemon/watchdog_keeper.h"
 #include "ccm/link/fabrics.h"
 #include "ccm/ports/port_thread.h"
+#include "ccm/version/version.h"
 #include "ccm/watchdog/configured_watchdog.h"
 #include "ccm/watchdog/fed_until_record.h"
 #include "ccm/watchdog/sysrq.h"
@@ -44,62 +47,8 @@
 namespace hapair::ccm {
 namespace {
 
-// Keys of the same file that are the agent's; hapaird checks them.
-constexpr std::array kAgentKeys{"state_dir", "heartbeat", "arbiter",  "lease",     "pacemaker",
-                                "fencing",   "takeover",  "giveback", "shutdown",  "records",
-                                "pools",     "corosync",  "alerts",   "dashboard", "drills"};
-
 // The one place that names it: what is written there resets the whole machine.
 constexpr const char* kSysrqTrigger = "/proc/sysrq-trigger";
-
-// What this process runs with, and what it has to say about it.
-struct Startup {
-  CcmIdentity identity;
-  EarlyBootNote note;  // its fingerprints, and each problem as a sentence
-  bool usable = false;
-};
-
-void load_config(const Options& options, Startup& startup) {
-  auto document = load_document(options.config);
-  if (document) {
-    ConfigObject root(document->root.get(), "", document->problems);
-    for (const char* key : kAgentKeys) root.leave(key);
-    startup.identity.config = read_pair_config(root);
-    root.finish();
-  }
-  startup.note.problems = (document ? document->problems : document.error()).lines();
-  startup.usable = startup.note.problems.empty();
-}
-
-// `without_key`: it runs all the same, with a key that nobody has, and says so on its page. That the partner can read
-// where this node stands is worth more than silence.
-Startup load(const Options& options, bool without_key, Random& random) {
-  Startup startup;
-  startup.note.version = HAPAIR_VERSION;
-  startup.note.config = fingerprint_of_file(options.config);
-  load_config(options, startup);
-  if (!startup.usable) return startup;
-  CcmIdentity& identity = startup.identity;
-  const auto problem = [&](const std::string& what) { startup.note.problems.push_back(options.config + ": " + what); };
-  if (auto key = load_key(identity.config.key_file)) {
-    identity.key = *key;
-    startup.note.key = fingerprint_of(*key);
-  } else {
-    problem(key.error());
-    startup.usable = without_key;
-    std::array<std::byte, kKeyBytes> nobodys{};
-    random.fill(nobodys);
-    identity.key = Key::from_secret(nobodys);
-    identity.trouble |= kTroubleNoKey;
-  }
-  if (auto boot_id = load_boot_id(identity.config.boot_id_file)) {
-    identity.boot_id = *boot_id;
-  } else {
-    problem(boot_id.error());
-    startup.usable = false;
-  }
-  return startup;
-}
 
 // Held as long as the process lives. The exit status where it cannot be had.
 std::expected<Fd, int> take_lock(const PairConfig& config) {
@@ -212,6 +161,9 @@ class WayToRealRoot {
     const auto adoption = read_adoption(run_dir_);
     if (!adoption) return;
     take_standard_error(adoption->adopter);
+    if (const auto confined = confine_like(adoption->adopter); !confined) {
+      say(4, "ccmd cannot apply the restrictions of its service (" + confined.error() + "); run: hapair restart");
+    }
     notifier = ServiceNotifier::at(adoption->notify_socket, adoption->watchdog_us);
     notifier.watchdog();
     if (ccm.phase() != adoption->phase) (void)ccm.set_phase(adoption->phase);
@@ -292,7 +244,7 @@ std::vector<Network> networks_of(const CcmIdentity& identity) {
                            .boot_id = identity.boot_id,
                            .network = static_cast<std::uint8_t>(i),
                            .pace = config.networks[i].pace};
-    networks.emplace_back(config.networks[i], own, identity.key, config.pace);
+    networks.emplace_back(config.networks[i], own, identity.keys, config.pace);
   }
   return networks;
 }
@@ -358,6 +310,7 @@ int serve(const Options& options, Startup& startup, Random& random, EarlyDaemon*
   const PairConfig& config = identity.config;
   auto lock = take_lock(config);
   if (!lock) return lock.error();
+  save_accepted_config(options, startup);
   std::optional<WayToRealRoot> way;
   if (options.early) {
     way.emplace(config.run_dir, options.config);
@@ -390,8 +343,9 @@ int serve(const Options& options, Startup& startup, Random& random, EarlyDaemon*
   std::string named;
   for (const RailConfig& rail : config.rails) named += " " + rail.name.text();
   for (const NetworkConfig& network : config.networks) named += ", " + network.title();
-  say(5, "ccmd " HAPAIR_VERSION " on node " + config.node.text() + ", pair " + config.pair.text() + ": incarnation " +
-             std::to_string(identity.incarnation.value()) + ", boot ID " + identity.boot_id.text() + ", rails" + named);
+  say(5, "ccmd " + full_version() + " on node " + config.node.text() + ", pair " + config.pair.text() +
+             ": incarnation " + std::to_string(identity.incarnation.value()) + ", boot ID " + identity.boot_id.text() +
+             ", rails" + named);
   notifier.ready("listening on " + config.ccm_socket());
   if (daemon != nullptr) daemon->started();
   run(*loop, *ccm, {rails, &ports, &clock, &way}, notifier);
@@ -439,8 +393,7 @@ int start(const Options& options, char** argv) {
     return 1;
   }
   SystemRandom random;
-  // Without a key there is still something to put into an initramfs; what is wrong is told either way.
-  Startup startup = load(options, options.early || options.boot_plan, random);
+  Startup startup = load_startup(options, random);
   for (const std::string& line : startup.note.problems) say(3, "ccmd: " + line);
   if (!startup.usable) {
     if (options.early) leave_note_without_config(startup.note);
@@ -454,7 +407,10 @@ int start(const Options& options, char** argv) {
     std::fputs(boot_plan(options.config, startup.identity.config).c_str(), stdout);
     return 0;
   }
-  if (options.adopt && adopt(startup.identity.config, startup.note, options.phase) == Adopted::yes) return 0;
+  if (options.adopt && adopt(startup.identity.config, startup.note, options.phase) == Adopted::yes) {
+    save_accepted_config(options, startup);
+    return 0;
+  }
   std::optional<EarlyDaemon> daemon;
   if (options.early) daemon = begin_early(options, startup);
   if (options.early || options.adopt) mark_as_storage_daemon(argv);

@@ -1,4 +1,5 @@
 #include "ccm/daemon/options.h"
+#include "ccm/version/version.h"
 
 #include <array>
 #include <cstdio>
@@ -55,7 +56,7 @@ std::optional<int> parse_arguments(int argc, char** argv, Options& options) {
       return 0;
     }
     if (argument == "--version") {
-      std::puts("ccmd " HAPAIR_VERSION);
+      std::puts(version_line("ccmd").c_str());
       return 0;
     }
     if (take_flag(argument, options)) continue;

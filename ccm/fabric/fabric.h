@@ -84,6 +84,8 @@ class Fabric {
   [[nodiscard]] virtual std::string_view device() const = 0;
   // How often something that came from the network was refused, or ended because it broke a rule.
   [[nodiscard]] virtual std::uint64_t turned_away() const { return 0; }
+  // Connection requests from the partner's address whose connect data has another version.
+  [[nodiscard]] virtual std::uint64_t other_versions() const { return 0; }
   // When the partner last asked for a page that this process has answered since this was called; nothing where the
   // memory is read without it.
   virtual std::optional<Instant> take_look() { return std::nullopt; }

@@ -31,6 +31,7 @@ class TracedFabric final : public Fabric {
   [[nodiscard]] Duration last_round_trip() const override { return real_->last_round_trip(); }
   [[nodiscard]] std::string_view device() const override { return real_->device(); }
   [[nodiscard]] std::uint64_t turned_away() const override { return real_->turned_away(); }
+  [[nodiscard]] std::uint64_t other_versions() const override { return real_->other_versions(); }
   std::optional<Instant> take_look() override { return real_->take_look(); }
   [[nodiscard]] std::string_view kind() const override { return real_->kind(); }
   [[nodiscard]] std::string_view trouble() const override { return real_->trouble(); }

@@ -31,18 +31,20 @@ std::string_view text_of(SessionEnd end) {
       return "the connection was lost";
     case SessionEnd::deadline:
       return "an operation timed out";
+    case SessionEnd::key_changed:
+      return "the key was changed";
   }
   return "unknown";
 }
 
-Handshake::Handshake(const HandshakeIdentity& identity, const HandshakeSettings& settings, const Key& pair_key,
+Handshake::Handshake(const HandshakeIdentity& identity, const HandshakeSettings& settings, const LinkKeys& keys,
                      Random& random)
     : identity_(identity),
       settings_(settings),
-      pair_key_(pair_key),
+      keys_(keys),
       random_(&random),
       own_{identity.node, identity.incarnation, identity.boot_id, {}},
-      inbox_(identity, pair_key) {
+      inbox_(identity, keys) {
   HAPAIR_CHECK(identity.incarnation.value() != 0, "0 means that no incarnation was seen");
   HAPAIR_CHECK(identity.node != identity.partner, "the configuration refuses a node that is its own partner");
   random_->fill(std::as_writable_bytes(std::span(own_.nonce)));
@@ -52,7 +54,8 @@ Handshake::Handshake(const HandshakeIdentity& identity, const HandshakeSettings&
 HandshakeOutput Handshake::tick(Instant now, std::span<const std::byte> mailbox) {
   HandshakeOutput out;
   const auto greeted_before = inbox_.greeted_by();
-  inbox_.poll(mailbox, own_.nonce, past_nonces_, partner_ ? &*partner_ : nullptr, round_key_ ? &*round_key_ : nullptr,
+  const bool key_known = round_key_ && (round_.proof_seen || !keys_.other());
+  inbox_.poll(mailbox, own_.nonce, past_nonces_, partner_ ? &*partner_ : nullptr, key_known ? &*round_key_ : nullptr,
               out.refusals);
   for (const Refusal& refusal : out.refusals.items()) count(refusal);
   if (inbox_.greeted_by() && inbox_.greeted_by() != greeted_before) {
@@ -79,6 +82,21 @@ bool Handshake::take_beat(std::span<const std::byte> mailbox, RefusalList& refus
   const bool taken = inbox_.beat(mailbox, own_.nonce, past_nonces_, refusals);
   for (const Refusal& refusal : refusals.items()) count(refusal);
   return taken;
+}
+
+HandshakeOutput Handshake::set_keys(Instant now, const LinkKeys& keys) {
+  HandshakeOutput out;
+  const bool changed = keys.current() != keys_.current();
+  keys_ = keys;
+  inbox_.set_keys(keys);
+  if (changed) {
+    end_session(SessionEnd::key_changed, out);
+    draw_nonce();
+    forget_partner();
+    begin_round();
+    progress(now);
+  }
+  return finish(out);
 }
 
 void Handshake::beat(Instant now) {
@@ -205,19 +223,20 @@ PageJudgement Handshake::foreign_page(const PageFault& fault, PageError error, H
 
 void Handshake::look_at_proof(Instant now, const StatusHead& head, HandshakeOutput& out) {
   if (round_.proof_seen || head.proof_for != own_.incarnation) return;
-  const auto proof_over = [&](const Nonce& nonce) {
+  const auto key_of_proof_over = [&](const Nonce& nonce) {
     HandshakeEnd own = own_;
     own.nonce = nonce;
-    return proof_of(pair_key_, identity_.pair, *partner_, own);
+    return keys_.find([&](const Key& key) { return same(head.proof, proof_of(key, identity_.pair, *partner_, own)); });
   };
-  if (same(head.proof, proof_over(own_.nonce))) {
+  if (const Key* key = key_of_proof_over(own_.nonce)) {
+    if (partner_->node < own_.node) round_key_ = session_key_of(*key, identity_.pair, own_, *partner_);
     round_.proof_seen = true;
     round_.proof_wrong = false;
     round_.partner_proof = head.proof;
     progress(now);
     return;
   }
-  if (std::ranges::any_of(past_nonces_, [&](const Nonce& nonce) { return same(head.proof, proof_over(nonce)); }))
+  if (std::ranges::any_of(past_nonces_, [&](const Nonce& nonce) { return key_of_proof_over(nonce) != nullptr; }))
     return;
   round_.proof_wrong = true;
   if (head.proof == refused_proof_) return;
@@ -302,7 +321,7 @@ void Handshake::adopt_partner(Instant now, const HandshakeEnd& end, HandshakeOut
   inbox_.partner_changed();
   begin_round();
   round_.seen_at = now;
-  round_key_ = session_key_of(pair_key_, identity_.pair, own_, end);
+  round_key_ = session_key_of(keys_.current(), identity_.pair, own_, end);
   progress(now);
 }
 
@@ -415,7 +434,7 @@ void Handshake::answer_greeting(Instant now) {
   if (round_.greeted || !partner_ || inbox_.greeted_by() != partner_) return;
   round_.greeted = true;
   round_.greeted_at = now;
-  proof_ = proof_of(pair_key_, identity_.pair, own_, *partner_);
+  proof_ = proof_of(keys_.current(), identity_.pair, own_, *partner_);
   proof_for_ = partner_->incarnation;
   progress(now);
 }
@@ -456,12 +475,12 @@ void Handshake::write_if_due(Instant now, HandshakeOutput& out) {
   if (const auto step = step_to_write(now)) {
     (*step == RecordKind::hello ? round_.hello_posted : round_.connected_posted) = true;
     round_.rewrite_at = now + settings_.pace * (refusing() ? kRefusedRewritePaces : kRewritePaces);
-    return write(record_of(*step), *step == RecordKind::hello ? pair_key_ : round_key_.value());
+    return write(record_of(*step), *step == RecordKind::hello ? keys_.current() : round_key_.value());
   }
   if (beat_to_give_) {
     RecordView record = record_of(RecordKind::beat);
     record.serial = *std::exchange(beat_to_give_, std::nullopt);
-    write(record, pair_key_);
+    write(record, keys_.current());
   }
 }
 

@@ -13,6 +13,9 @@
 // incarnation or nonce changes, this node goes back to step 1 with the nonce it has: if both drew, they would chase
 // each other for ever. Since at least one nonce is new, no two sessions share a key.
 //
+// During a key rotation the nodes may sign with different keys. The session key then comes from the key of the node
+// whose name sorts first.
+//
 // The shell feeds every event of the fabric as it comes, then calls `tick` with the bytes of its own mailbox at the end
 // of each round of its loop, at the latest at `next_wake()`. It carries out an output before it feeds the next event.
 #pragma once
@@ -44,6 +47,7 @@ enum class SessionEnd : std::uint8_t {
   not_the_partner,    // the page at the partner's address is no longer the partner's
   connection_lost,    // the fabric says so, or an operation failed
   deadline,           // an operation had no answer within the deadline
+  key_changed,        // this node signs with another key
 };
 std::string_view text_of(SessionEnd end);
 
@@ -85,7 +89,7 @@ struct HandshakeOutput {
 class Handshake {
  public:
   // `random` outlives this object; it gives nonces and jitter.
-  Handshake(const HandshakeIdentity& identity, const HandshakeSettings& settings, const Key& pair_key, Random& random);
+  Handshake(const HandshakeIdentity& identity, const HandshakeSettings& settings, const LinkKeys& keys, Random& random);
 
   // The shell beats at `now`, and ticks in the same round: a read of a session that is due soon comes with the beat,
   // one that the beats do not fetch comes a little late.
@@ -102,6 +106,9 @@ class Handshake {
   // one for itself.
   void read_goes_on(Instant now);
   HandshakeOutput write_done(Instant now, FabricError error);
+
+  // A new current key ends the session, so that no session outlives the key that it was derived from.
+  HandshakeOutput set_keys(Instant now, const LinkKeys& keys);
 
   // Poison, over the session that stands: gives the partner that order, at the next tick(); nothing where
   // there is no session. It is written once a call, and lost with the session.
@@ -210,7 +217,7 @@ class Handshake {
 
   HandshakeIdentity identity_;
   HandshakeSettings settings_;
-  Key pair_key_;
+  LinkKeys keys_;
   Random* random_;
   HandshakeEnd own_;
   HandshakeInbox inbox_;

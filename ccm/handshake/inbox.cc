@@ -47,6 +47,10 @@ void HandshakeInbox::poll(std::span<const std::byte> mailbox, const Nonce& own_n
   }
 }
 
+bool HandshakeInbox::signed_with_pair_key(const Slot& slot) const {
+  return keys_.find([&slot](const Key& key) { return record_is_authentic(slot.bytes, key); }) != nullptr;
+}
+
 bool HandshakeInbox::changed(Slot& slot, std::span<const std::byte> now) {
   if (std::memcmp(slot.bytes.data(), now.data(), kRecordBytes) == 0) return false;
   std::memcpy(slot.bytes.data(), now.data(), kRecordBytes);
@@ -99,7 +103,7 @@ bool HandshakeInbox::is_for_us(Slot& slot, const RecordView& record, const Nonce
 void HandshakeInbox::judge_hello(const Nonces& nonces, RefusalList& refusals) {
   const auto record = read(hello_, RecordKind::hello, refusals);
   if (!record) return;
-  if (!record_is_authentic(hello_.bytes, pair_key_)) {
+  if (!signed_with_pair_key(hello_)) {
     wrong_key_of_ = record->from_incarnation;
     refuse(hello_, RefusalKind::key, *record, refusals);
     return;
@@ -158,7 +162,7 @@ bool HandshakeInbox::beat(std::span<const std::byte> mailbox, const Nonce& own_n
   if (!changed(beat_, mailbox.subspan(record_offset(RecordKind::beat), kRecordBytes)) && beat_.settled) return false;
   const auto record = read(beat_, RecordKind::beat, refusals);
   if (!record || !is_for_us(beat_, *record, {own_nonce, past_nonces}, refusals)) return false;
-  if (!record_is_authentic(beat_.bytes, pair_key_)) {
+  if (!signed_with_pair_key(beat_)) {
     beat_.counted = wrong_key_of_ == record->from_incarnation;  // its greeting was counted, and it beats on
     refuse(beat_, RefusalKind::key, *record, refusals);
     return false;

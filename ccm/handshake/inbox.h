@@ -9,6 +9,7 @@
 #include <span>
 
 #include "ccm/handshake/proof.h"
+#include "ccm/wire/link_keys.h"
 #include "ccm/wire/mailbox_page.h"
 #include "ccm/wire/poison.h"
 #include "ccm/wire/status_page.h"
@@ -58,8 +59,9 @@ struct HandshakeIdentity {
 
 class HandshakeInbox {
  public:
-  HandshakeInbox(const HandshakeIdentity& identity, const Key& pair_key) : identity_(identity), pair_key_(pair_key) {}
+  HandshakeInbox(const HandshakeIdentity& identity, const LinkKeys& keys) : identity_(identity), keys_(keys) {}
 
+  void set_keys(const LinkKeys& keys) { keys_ = keys; }
   // This node drew another nonce: what the slots hold was for the earlier one.
   void own_nonce_changed();
   // Another end took the partner's place: a "connected" counts only from the end that it names.
@@ -98,6 +100,7 @@ class HandshakeInbox {
     bool torn_before = false;
   };
 
+  [[nodiscard]] bool signed_with_pair_key(const Slot& slot) const;
   static bool changed(Slot& slot, std::span<const std::byte> now);
   void refuse(Slot& slot, RefusalKind kind, const RecordView& record, RefusalList& refusals);
   // The record of the slot where it is whole and of the pair's other node.
@@ -113,7 +116,7 @@ class HandshakeInbox {
   bool is_for_us(Slot& slot, const RecordView& record, const Nonces& nonces, RefusalList& refusals);
 
   HandshakeIdentity identity_;
-  Key pair_key_;
+  LinkKeys keys_;
   Slot hello_;
   Slot connected_;
   Slot poison_;

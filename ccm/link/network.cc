@@ -52,15 +52,15 @@ std::uint64_t count_of(Duration duration) {
 
 }  // namespace
 
-Network::Network(const NetworkConfig& config, const BeatIdentity& identity, const Key& pair_key, Duration ccm_pace)
+Network::Network(const NetworkConfig& config, const BeatIdentity& identity, const LinkKeys& keys, Duration ccm_pace)
     : config_(config),
       pair_(identity.pair),
       node_(identity.node),
       partner_(identity.partner),
       number_(identity.network),
       every_(static_cast<std::uint64_t>(std::max<Duration::rep>(config.pace / ccm_pace, 1))),
-      exchange_(identity, pair_key),
-      notice_key_(notice_key(pair_key)) {
+      exchange_(identity, keys),
+      notice_keys_(keys.derived(notice_key)) {
   put_name(self_.name, config.name.view());
   put_name(self_.address, config.device.empty() ? config.address : config.device);
   title_ = config.title();
@@ -68,6 +68,11 @@ Network::Network(const NetworkConfig& config, const BeatIdentity& identity, cons
   // Its thread and its memory are made before there is a loop that must not wait for them.
   if (self_.is_disk != 0) open(Instant());
   self_.pace_us = static_cast<std::uint32_t>(config.pace / std::chrono::microseconds(1));
+}
+
+void Network::set_keys(const LinkKeys& keys) {
+  exchange_.set_keys(keys);
+  notice_keys_ = keys.derived(notice_key);
 }
 
 void Network::take(Instant now, Duration late, ObservationWriter& observations) {
@@ -125,6 +130,7 @@ void Network::receive(Instant now, Duration late, ObservationWriter& observation
       const auto bytes = block ? datagram.bytes.first(kBeatBytes) : datagram.bytes;
       const auto beat = exchange_.take(came, bytes);
       if (!beat) {
+        other_version_ |= beat.error() == BeatRefusal::version && exchange_.authentic(bytes);
         log_refusal(now, beat.error());
         continue;
       }
@@ -150,7 +156,8 @@ void Network::tell_beat(Instant came, Duration late, std::span<const std::byte> 
 // What the beat proved of its life and time holds for what was sealed together with it.
 void Network::tell_notice(Instant now, std::span<const std::byte> block, const BeatView& beat,
                           ObservationWriter& observations) {
-  const auto notice = open_notice(block, beat, notice_key_);
+  auto notice = open_notice(block, beat, notice_keys_.current());
+  if (!notice && notice_keys_.other()) notice = open_notice(block, beat, *notice_keys_.other());
   if (!notice) {
     ++self_.notices_refused[static_cast<std::size_t>(notice.error())];
     return log_refusal(now, notice.error());
@@ -164,7 +171,7 @@ void Network::tell_notice(Instant now, std::span<const std::byte> block, const B
 
 bool Network::send_block(Instant now, const BeatNews& news, const AgentBlockLayout& agent) {
   const auto beat = exchange_.make(now, news);
-  encode_notice(block_, beat, agent, notice_key_);
+  encode_notice(block_, beat, agent, notice_keys_.current());
   return carrier_->send(block_);
 }
 

@@ -9,6 +9,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
@@ -25,13 +26,16 @@ class Network {
  public:
   // The addresses of `config` are numeric. Where the port or the disk cannot be had now, that is told, and tried again
   // at every second.
-  Network(const NetworkConfig& config, const BeatIdentity& identity, const Key& pair_key, Duration ccm_pace);
+  Network(const NetworkConfig& config, const BeatIdentity& identity, const LinkKeys& keys, Duration ccm_pace);
 
   // Both at each of the CCM's beats. Takes what has come since the last one; `late`: by how much the loop missed it.
   void take(Instant now, Duration late, ObservationWriter& observations);
   // Sends a beat where one is due on this network; `at_once`: also where its own pace has none due. On a disk `agent`
   // goes with it: what this node's pages show in this very beat.
   void beat(Instant now, const BeatNews& news, const AgentBlockLayout& agent, bool at_once);
+  void set_keys(const LinkKeys& keys);
+  // Whether an authentic heartbeat of another format version has arrived since the last call.
+  bool take_other_version() { return std::exchange(other_version_, false); }
   [[nodiscard]] const NetworkSelfLayout& self() const { return self_; }
 
  private:
@@ -63,7 +67,8 @@ class Network {
   Instant next_open_;
   std::string refused_open_;
   BeatExchange exchange_;
-  Key notice_key_;
+  LinkKeys notice_keys_;
+  bool other_version_ = false;
   DiskBlock block_{};  // to be written
   Instant looked_;     // last
   int logged_errno_ = 0;

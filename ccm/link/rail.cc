@@ -28,11 +28,13 @@ void take_mean(std::uint64_t& mean, std::uint64_t measured) {
 }
 // Of refusals of one kind without a session between them.
 constexpr Duration kLogAgain = std::chrono::hours(1);
+// Longer than the time between two connection attempts or heartbeats of a live partner.
+constexpr Duration kOtherVersionFor = std::chrono::seconds(3);
 
 }  // namespace
 
 Rail::Rail(RailId id, const RailName& name, const HandshakeIdentity& identity, const HandshakeSettings& settings,
-           const Key& pair_key, Fabric& fabric, Random& random, Journal& journal)
+           const LinkKeys& keys, Fabric& fabric, Random& random, Journal& journal)
     : id_(id),
       name_(name),
       node_(identity.node),
@@ -41,7 +43,7 @@ Rail::Rail(RailId id, const RailName& name, const HandshakeIdentity& identity, c
       fabric_(&fabric),
       journal_(&journal),
       pace_(settings.pace),
-      handshake_(identity, settings, pair_key, random),
+      handshake_(identity, settings, keys, random),
       page_(fabric.status_memory()) {
   put_name(self_.name, name.view());
   put_name(self_.fabric, fabric.kind());
@@ -82,12 +84,21 @@ void Rail::turn(Instant now, bool beats, Duration late) {
   poll_fabric(now);
   if (!beats) return;
   self_.turned_away = fabric_->turned_away();
+  if (std::exchange(other_versions_, fabric_->other_versions()) != fabric_->other_versions()) note_other_version(now);
   put_name(self_.device, fabric_->device());
   log_trouble();
   // Looking without seeing is an observation too: it is what silence is made of.
   if (!observed_since_beat_) observe(now, ObservationKind::pending, FabricError::none, nullptr);
   hear_beat(now);
   observed_since_beat_ = false;
+}
+
+void Rail::note_other_version(Instant now) {
+  if (now >= other_version_until_ && !connected()) {
+    journal_->say(4, partner_.text() + " runs an incompatible version of hapair; rail " + name_.text() +
+                         " cannot connect. Install compatible versions");
+  }
+  other_version_until_ = now + kOtherVersionFor;
 }
 
 void Rail::rest(bool in_step) {
@@ -273,6 +284,11 @@ bool Rail::post_read(Instant now, std::size_t bytes) {
 
 void Rail::observe(Instant now, ObservationKind kind, FabricError error, const PageJudgement* judgement) {
   observed_since_beat_ = true;
+  const bool unreached = kind == ObservationKind::failed || kind == ObservationKind::pending;
+  if (unreached && !connected() && now < other_version_until_) {
+    constexpr PageJudgement kOtherVersion{.error = PageError::no_layout};
+    return observe(now, ObservationKind::unreadable, FabricError::none, &kOtherVersion);
+  }
   // A page of the session that says no more than the one before is no news; the first such page after something else
   // is.
   const bool sealed_page = kind == ObservationKind::page && judgement->proof == PageProof::session;

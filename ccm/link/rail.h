@@ -29,7 +29,7 @@ class Rail {
  public:
   // `fabric` is open; it, `random`, `journal` and whatever `observations` points to later outlive this.
   Rail(RailId id, const RailName& name, const HandshakeIdentity& identity, const HandshakeSettings& settings,
-       const Key& pair_key, Fabric& fabric, Random& random, Journal& journal = daemon_journal());
+       const LinkKeys& keys, Fabric& fabric, Random& random, Journal& journal = daemon_journal());
 
   // Where observations go, once clients are served.
   void set_observations(ObservationWriter& observations) { observations_ = &observations; }
@@ -38,6 +38,11 @@ class Rail {
   StatusPageLayout& page() { return page_.draft(); }
   void publish(Instant now);
   void withdraw(Instant now);
+
+  void set_keys(Instant now, const LinkKeys& keys) { carry_out(now, handshake_.set_keys(now, keys)); }
+  // The partner was heard in a format that this release cannot read. For a while, a failure to reach it is then
+  // reported as an unreadable page, for which it is not fenced.
+  void note_other_version(Instant now);
 
   // One turn. `beats`: a beat is due, and looking without seeing counts; `late`: by how much the loop missed it.
   void turn(Instant now, bool beats, Duration late);
@@ -107,6 +112,8 @@ class Rail {
   bool shows_partner_ = false;
   PageNews page_news_;
   std::optional<PoisonSight> poison_sight_;
+  std::uint64_t other_versions_ = 0;  // the fabric's count at the last heartbeat
+  Instant other_version_until_;
   bool sealed_ = false;
   std::uint64_t next_operation_ = 1;
   std::optional<Instant> read_posted_;

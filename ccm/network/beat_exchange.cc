@@ -29,8 +29,8 @@ BeatRefusal refusal_of(BeatError error) {
 
 }  // namespace
 
-BeatExchange::BeatExchange(const BeatIdentity& identity, const Key& pair_key)
-    : identity_(identity), key_(beat_key(pair_key)) {}
+BeatExchange::BeatExchange(const BeatIdentity& identity, const LinkKeys& keys)
+    : identity_(identity), keys_(keys.derived(beat_key)) {}
 
 const BeatExchange::Life& BeatExchange::addressee(Instant now) const {
   const bool faithful = partner_.known() && now - partner_.when <= kFaithfulBeats * identity_.pace;
@@ -52,7 +52,11 @@ std::array<std::byte, kBeatBytes> BeatExchange::make(Instant now, const BeatNews
   beat.news = news;
   sent_at_[sequence_ % kSentKept] = now;
   ++counters_.sent;
-  return encode_beat(beat, key_);
+  return encode_beat(beat, keys_.current());
+}
+
+bool BeatExchange::authentic(std::span<const std::byte> bytes) const {
+  return keys_.find([bytes](const Key& key) { return beat_is_authentic(bytes, key); }) != nullptr;
 }
 
 std::unexpected<BeatRefusal> BeatExchange::refuse(BeatRefusal refusal) {
@@ -66,7 +70,7 @@ std::optional<BeatRefusal> BeatExchange::stranger(std::span<const std::byte> byt
     foreign_node_ = beat.sender;
     return BeatRefusal::foreign;
   }
-  if (!beat_is_authentic(bytes, key_)) return BeatRefusal::forged;
+  if (!authentic(bytes)) return BeatRefusal::forged;
   if (beat.network != identity_.network) return BeatRefusal::misdirected;
   return std::nullopt;
 }

@@ -23,6 +23,7 @@
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
 #include "ccm/wire/beat_datagram.h"
+#include "ccm/wire/link_keys.h"
 
 namespace hapair::ccm {
 
@@ -55,7 +56,10 @@ class BeatExchange {
  public:
   static constexpr Duration kMaxRoundTrip = std::chrono::seconds(1);
 
-  BeatExchange(const BeatIdentity& identity, const Key& pair_key);
+  BeatExchange(const BeatIdentity& identity, const LinkKeys& keys);
+  void set_keys(const LinkKeys& keys) { keys_ = keys.derived(beat_key); }
+  // Every version of the heartbeat keeps the size and the position of the MAC.
+  [[nodiscard]] bool authentic(std::span<const std::byte> bytes) const;
 
   // The next beat, to be sent at `now`.
   std::array<std::byte, kBeatBytes> make(Instant now, const BeatNews& news);
@@ -105,7 +109,7 @@ class BeatExchange {
   [[nodiscard]] const Life& addressee(Instant now) const;
 
   BeatIdentity identity_;
-  Key key_;
+  LinkKeys keys_;
   std::uint64_t sequence_ = 0;
   std::array<Instant, kSentKept> sent_at_{};
   Life partner_;   // the life whose beats count

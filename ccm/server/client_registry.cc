@@ -16,6 +16,7 @@
 
 #include "ccm/base/say.h"
 #include "ccm/base/shared_memory.h"
+#include "ccm/version/version.h"
 
 namespace hapair::ccm {
 namespace {
@@ -56,6 +57,10 @@ PoisonWords words_of(ClientBlock& block) {
     return std::atomic_ref<std::uint64_t>(shared).load(std::memory_order_acquire);
   };
   return {word(block.poison_asked), word(block.poison_stopped), word(block.poison_cannot)};
+}
+
+bool refused_config(ClientBlock& block) {
+  return std::atomic_ref<std::uint32_t>(block.refused_config).load(std::memory_order_acquire) != 0;
 }
 
 ClientPacket answer(ClientMessage message) {
@@ -135,7 +140,7 @@ void ClientRegistry::read_packet(Connection& connection) {
   ClientPacket packet;
   std::memcpy(&packet, bytes.data(), sizeof packet);
   if (!permitted(connection)) return refuse(connection, ClientRefusal::not_permitted);
-  if (packet.protocol != kClientProtocol) return refuse(connection, ClientRefusal::version);
+  if (packet.protocol != kClientProtocol) return refuse_version(connection, packet);
   const bool registered = connection.slot >= 0;
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::hello) && !registered)
     return hello(connection, packet);
@@ -143,6 +148,8 @@ void ClientRegistry::read_packet(Connection& connection) {
     return set_phase(connection, packet);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::ports) && registered)
     return request_ports(connection, packet);
+  if (packet.message == static_cast<std::uint32_t>(ClientMessage::reload_keys) && registered && reload_keys_)
+    return reload_keys(connection);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::goodbye) && registered) {
     return close(connection, ClientState::left);
   }
@@ -154,6 +161,26 @@ void ClientRegistry::refuse(Connection& connection, ClientRefusal refusal) {
   packet.refusal = static_cast<std::uint32_t>(refusal);
   (void)send_packet(connection.socket.get(), packet, {});
   close(connection, ClientState::gone);
+}
+
+// The partner fences a node whose hapaird is missing, but not one whose hapaird has left.
+void ClientRegistry::refuse_version(Connection& connection, const ClientPacket& packet) {
+  ClientRefusal ignored = ClientRefusal::none;
+  const int place = name_in(packet.name) == kAgentClientName ? slot_for(packet.name, ignored) : -1;
+  if (place >= 0) {
+    Slot& slot = slots_[static_cast<std::size_t>(place)];
+    slot.name = packet.name;
+    slot.state = ClientState::left;
+    agent_trouble_ = kTroubleAgentVersion;
+  }
+  refuse(connection, ClientRefusal::version);
+}
+
+void ClientRegistry::reload_keys(Connection& connection) {
+  const ClientRefusal refusal = reload_keys_();
+  ClientPacket reply = answer(refusal == ClientRefusal::none ? ClientMessage::keys_reloaded : ClientMessage::refuse);
+  reply.refusal = static_cast<std::uint32_t>(refusal);
+  if (!send_packet(connection.socket.get(), reply, {})) close(connection, ClientState::gone);
 }
 
 int ClientRegistry::slot_for(const std::array<char, 24>& name, ClientRefusal& refusal) {
@@ -216,6 +243,7 @@ void ClientRegistry::hello(Connection& connection, const ClientPacket& packet) {
   welcome.slot = static_cast<std::uint32_t>(place);
   welcome.incarnation = incarnation_.value();
   welcome.life = slot.life;
+  put_name(welcome.name, full_version());
   const std::array<int, 3> fds{ring_read_only_.get(), memory->get(), slot.event.get()};
   if (!send_packet(connection.socket.get(), welcome, fds)) close(connection, ClientState::gone);
 }
@@ -293,6 +321,9 @@ void ClientRegistry::close(Connection& connection, ClientState end) {
       const PoisonWords last = words_of(*reinterpret_cast<ClientBlock*>(slot.block.bytes().data()));
       poison_words_ = {.asked = 0, .stopped = last.stopped, .cannot = last.cannot};
     }
+    if (slot.block.valid() && refused_config(*reinterpret_cast<ClientBlock*>(slot.block.bytes().data()))) {
+      agent_trouble_ = kTroubleAgentConfig;
+    }
     slot.block = Mapping();
     slot.event.reset();
     connection.slot = -1;
@@ -344,6 +375,7 @@ void ClientRegistry::copy_to(StatusPageLayout& page) {
       slot.outstanding = std::atomic_ref<std::uint32_t>(block.outstanding).load(std::memory_order_relaxed);
       slot.stall_limit_ms = std::atomic_ref<std::uint32_t>(block.stall_limit_ms).load(std::memory_order_relaxed);
       if (name_in(slot.name) == kAgentClientName) {
+        agent_trouble_ = refused_config(block) ? kTroubleAgentConfig : 0;
         const PoisonWords words = words_of(block);
         // An agent that died in the middle of writing leaves its last whole block standing.
         if (const auto agent = sequence_read(block.agent_sequence, block.agent)) {

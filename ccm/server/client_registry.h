@@ -6,8 +6,10 @@
 #include <array>
 #include <cstdint>
 #include <expected>
+#include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "ccm/base/fd.h"
 #include "ccm/base/ids.h"
@@ -102,6 +104,10 @@ class ClientRegistry final : public PortClients {
   // themselves as data. Not real-time.
   std::expected<void, std::string> open(const std::string& path, int epoll);
 
+  void on_reload_keys(std::function<ClientRefusal()> reload) { reload_keys_ = std::move(reload); }
+  // kTroubleAgentConfig, kTroubleAgentVersion or 0. It outlasts the client that caused it.
+  [[nodiscard]] std::uint8_t agent_trouble() const { return agent_trouble_; }
+
   // True where the event was of one of this registry's descriptors.
   bool handle(int fd, std::uint32_t events);
 
@@ -145,6 +151,8 @@ class ClientRegistry final : public PortClients {
   void read_packet(Connection& connection);
   void hello(Connection& connection, const ClientPacket& packet);
   void set_phase(Connection& connection, const ClientPacket& packet);
+  void reload_keys(Connection& connection);
+  void refuse_version(Connection& connection, const ClientPacket& packet);
   void request_ports(Connection& connection, const ClientPacket& packet);
   Connection* connection_of(std::uint8_t slot, std::uint64_t life);
   void close(Connection& connection, ClientState end);
@@ -168,6 +176,8 @@ class ClientRegistry final : public PortClients {
   std::array<Slot, kMaxClients> slots_;
   AgentBlockLayout agent_{};
   PoisonWords poison_words_;
+  std::function<ClientRefusal()> reload_keys_;
+  std::uint8_t agent_trouble_ = 0;
 };
 
 }  // namespace hapair::ccm

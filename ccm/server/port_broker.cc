@@ -6,6 +6,7 @@
 
 #include "ccm/base/check.h"
 #include "ccm/session/port_token.h"
+#include "ccm/version/version.h"
 
 namespace hapair::ccm {
 namespace {
@@ -27,7 +28,7 @@ PortBroker::PortBroker(const NodeName& node, const NodeName& partner, Incarnatio
       most_bytes_(most_bytes),
       carrier_(&carrier),
       journal_(&journal),
-      session_(HAPAIR_VERSION, own) {}
+      session_(full_version(), own) {}
 
 // ---- clients -----------------------------------------------------------------------------------------------------
 

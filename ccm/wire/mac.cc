@@ -2,6 +2,8 @@
 
 #include <sodium.h>
 
+#include <algorithm>
+
 #include "ccm/base/check.h"
 
 namespace hapair::ccm {
@@ -24,6 +26,12 @@ void hash(std::span<std::uint8_t> out, std::span<const std::uint8_t> key,
 Key Key::from_secret(std::span<const std::byte> secret) {
   Key key;
   hash(key.bytes_, {}, {std::as_bytes(std::span("hapair pair key 1")), secret});
+  return key;
+}
+
+Key Key::from_bytes(std::span<const std::uint8_t, kKeyBytes> bytes) {
+  Key key;
+  std::ranges::copy(bytes, key.bytes_.begin());
   return key;
 }
 

@@ -29,6 +29,8 @@ class Key {
   Key() = default;
   // Any secret of at least 32 bytes; it is hashed, so every byte of it counts.
   static Key from_secret(std::span<const std::byte> secret);
+  // The inverse of bytes().
+  static Key from_bytes(std::span<const std::uint8_t, kKeyBytes> bytes);
   // A key for one purpose: two contexts never give the same key.
   [[nodiscard]] Key derive(std::string_view context, std::initializer_list<std::span<const std::byte>> parts) const;
   Key(const Key&) = default;

@@ -36,10 +36,17 @@ std::optional<BootPhase> parse_boot_phase(std::string_view text) {
   return std::nullopt;
 }
 
-std::string_view text_of_trouble(std::uint8_t trouble) {
-  const bool rail = (trouble & kTroubleRail) != 0;
-  if ((trouble & kTroubleNoKey) == 0) return rail ? "a rail has no usable interface or device" : "";
-  return rail ? "it has no usable key, and a rail has no usable interface or device" : "it has no usable key";
+std::string text_of_trouble(std::uint8_t trouble) {
+  std::string text;
+  const auto add = [&](std::uint8_t bit, std::string_view what) {
+    if ((trouble & bit) != 0) text.append(text.empty() ? "" : ", and ").append(what);
+  };
+  add(kTroubleNoKey, "it has no usable key");
+  add(kTroubleRail, "a rail has no usable interface or device");
+  add(kTroubleCcmConfig, "ccmd refused the configuration file");
+  add(kTroubleAgentConfig, "hapaird refused the configuration file");
+  add(kTroubleAgentVersion, "ccmd and hapaird have incompatible versions");
+  return text;
 }
 
 bool before_storage(BootPhase phase) {
@@ -126,6 +133,8 @@ std::string_view text_of(ClientRefusal refusal) {
       return "unsupported number of ports";
     case ClientRefusal::port_memory:
       return "unsupported port memory size";
+    case ClientRefusal::key_file:
+      return "it cannot use key_file; see its log";
     case ClientRefusal::no_memory:
       return "not enough memory on this machine";
     case ClientRefusal::ports_taken:

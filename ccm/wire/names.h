@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 namespace hapair::ccm {
@@ -29,9 +30,13 @@ bool ccm_alone(BootPhase phase);
 
 // What keeps a CCM from all of its work; bits of the status page's `trouble`. Whoever reads it learns why no handshake
 // succeeds, without a proof that it is so.
-inline constexpr std::uint8_t kTroubleNoKey = 1;         // it has no usable key: it can prove nothing
-inline constexpr std::uint8_t kTroubleRail = 2;          // a rail of it has no usable interface or device
-std::string_view text_of_trouble(std::uint8_t trouble);  // empty for none
+inline constexpr std::uint8_t kTroubleNoKey = 1;          // it has no usable key: it can prove nothing
+inline constexpr std::uint8_t kTroubleRail = 2;           // a rail of it has no usable interface or device
+inline constexpr std::uint8_t kTroubleCcmConfig = 4;      // ccmd refused the file and uses its previous configuration
+inline constexpr std::uint8_t kTroubleAgentConfig = 8;    // hapaird refused the file
+inline constexpr std::uint8_t kTroubleAgentVersion = 16;  // ccmd and hapaird have no protocol in common
+inline constexpr std::uint8_t kDaemonTroubles = kTroubleCcmConfig | kTroubleAgentConfig | kTroubleAgentVersion;
+std::string text_of_trouble(std::uint8_t trouble);  // empty for none
 
 // How far this node's handshake with its partner is (ccm/handshake).
 enum class HandshakeState : std::uint8_t {

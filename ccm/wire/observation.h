@@ -164,7 +164,7 @@ struct CcmSelfLayout {
   std::array<char, kNameBytes> refused_node;
   std::uint16_t refused_layout_min;
   std::uint16_t refused_layout_max;
-  std::uint32_t zero_b;
+  std::uint32_t trouble;  // as on the status page
   std::array<RailSelfLayout, kMaxRails> rails;
   std::uint8_t session;  // SessionState
   std::uint8_t port_count;
@@ -204,8 +204,8 @@ struct ClientBlock {
   std::uint64_t completed;
   std::uint32_t outstanding;
   std::uint32_t stall_limit_ms;
-  std::uint32_t agent_sequence;  // odd while `agent` changes
-  std::uint32_t zero;
+  std::uint32_t agent_sequence;     // odd while `agent` changes
+  std::uint32_t refused_config;     // not 0: hapaird refused its configuration file
   std::int64_t fed_until_ns;        // watchdog_layout.h
   std::int64_t fed_until_taken_ns;  // by the CCM: what is in force, also for the next CCM; kSaysNothing: nothing yet
   // Of the client named kAgentClientName, as `agent`.
@@ -271,9 +271,11 @@ enum class ClientMessage : std::uint32_t {
   phase_set = 5,  // CCM -> client: answer to `phase`
   goodbye = 6,    // client -> CCM: this client leaves on purpose
   ports = 7,      // client -> CCM: it wants `ports` ports; answered by ports_made or refuse, which leaves it registered
-  ports_made = 8,  // CCM -> client, with two descriptors: what to write after submitting, what is written to wake it;
-                   // then one `port` for each
-  port = 9,        // CCM -> client, with two descriptors: the memory of port `port`, its channel (port_channel.h)
+  ports_made = 8,    // CCM -> client, with two descriptors: what to write after submitting, what is written to wake it;
+                     // then one `port` for each
+  port = 9,          // CCM -> client, with two descriptors: the memory of port `port`, its channel (port_channel.h)
+  reload_keys = 10,  // client -> CCM: read key_file again
+  keys_reloaded = 11,  // CCM -> client
 };
 enum class ClientRefusal : std::uint32_t {
   none = 0,
@@ -287,6 +289,7 @@ enum class ClientRefusal : std::uint32_t {
   port_memory = 8,     // `memory_bytes` has the most that one port can have now
   no_memory = 9,       // this machine does not have it; the CCM's log says why
   ports_taken = 10,    // the client has its ports already
+  key_file = 11,
 };
 std::string_view text_of(ClientRefusal refusal);
 
@@ -299,7 +302,7 @@ struct ClientPacket {
   std::uint32_t slot;
   std::uint64_t incarnation;  // of the CCM
   std::uint64_t life;         // of the client, drawn by the CCM
-  std::array<char, 24> name;
+  std::array<char, 24> name;  // of the client; in `welcome`, the version of the CCM
   // Of `ports`: of each port, what the partner may reach, and beside it what only this node uses.
   std::uint64_t memory_bytes;
   std::uint64_t staging_bytes;

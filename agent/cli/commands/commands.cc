@@ -31,6 +31,7 @@
 #include "agent/render/watchdog_text.h"
 #include "ccm/client/client.h"
 #include "ccm/config/pair_config.h"
+#include "ccm/version/version.h"
 #include "ccm/watchdog/configured_watchdog.h"
 
 namespace hapair::cli {
@@ -432,9 +433,9 @@ Exit check(const Common& common, const std::string& file) {
 
 Exit show_version(const Common& common) {
   if (common.json) {
-    print_json({{"version", HAPAIR_VERSION}, {"control_protocol", control::kControlProtocol}});
+    print_json({{"version", version()}, {"build", build_id()}, {"control_protocol", control::kControlProtocol}});
   } else {
-    print("hapair " HAPAIR_VERSION "\n");
+    print(version_line("hapair") + "\n");
   }
   return Exit::ok;
 }

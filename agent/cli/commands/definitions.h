@@ -15,6 +15,8 @@ void add_others(CommandLine& line);   // check, version
 void add_fence(CommandLine& line);
 void add_init(CommandLine& line);
 void add_reload(CommandLine& line);
+void add_restart(CommandLine& line);
+void add_key(CommandLine& line);
 void add_metrics(CommandLine& line);
 void add_hidden(CommandLine& line);  // what the build and the completion ask hapair itself
 

@@ -12,6 +12,7 @@
 #include "agent/cli/parser/schema.h"
 #include "agent/cli/setup/pair_check.h"
 #include "agent/render/answer.h"
+#include "ccm/version/version.h"
 
 namespace hapair::cli {
 
@@ -81,7 +82,7 @@ Exit print_names(const Common& common, const std::string& kind) {
 Exit generate(const CommandLine& line, const std::string& folder, const std::string& proto) {
   std::map<std::string, std::string> files{{"hapair.bash", bash_completion(line.words())},
                                            {"_hapair", zsh_completion(line.words())},
-                                           {"hapair.1", manual_page(line.words(), HAPAIR_VERSION)}};
+                                           {"hapair.1", manual_page(line.words(), version())}};
   for (const auto& [name, message] : {std::pair("status", "StatusReply"), std::pair("fleet", "FleetReply")}) {
     const auto schema = message_schema(proto, message, fmt::format("hapair {} --json", name));
     if (!schema) return complain(line.common(), {Exit::failed, schema.error()});

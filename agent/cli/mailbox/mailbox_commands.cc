@@ -36,8 +36,8 @@ struct Chosen {
     const auto found = std::ranges::find(pair.networks, disk.device, &ccm::NetworkConfig::device);
     return static_cast<std::uint8_t>(found - pair.networks.begin());
   }
-  [[nodiscard]] MailboxSight look(const ccm::NetworkConfig& disk, const ccm::Key& key) const {
-    return look_at_mailbox(disk.device, of(), number_of(disk), key, patience_of(disk));
+  [[nodiscard]] MailboxSight look(const ccm::NetworkConfig& disk, const ccm::PairKeys& keys) const {
+    return look_at_mailbox(disk.device, of(), number_of(disk), keys.link(), patience_of(disk));
   }
   // Nothing where it cannot be read, or decides nothing.
   [[nodiscard]] std::optional<PoolsOnDisk> look_at_ownership(const ccm::NetworkConfig& disk, const MailboxSight& sight,
@@ -203,8 +203,8 @@ std::vector<std::string> problems_of(const ccm::NetworkConfig& disk, const Mailb
   return problems;
 }
 
-std::expected<ccm::Key, Exit> key_of(const Common& common, const ccm::PairConfig& pair) {
-  auto key = ccm::load_key(pair.key_file);
+std::expected<ccm::PairKeys, Exit> key_of(const Common& common, const ccm::PairConfig& pair) {
+  auto key = ccm::load_keys(pair.key_file);
   if (key) return *key;
   return std::unexpected(complain(common, {Exit::configuration, key.error()}));
 }
@@ -245,7 +245,7 @@ Exit show_mailboxes(const Common& common, const std::vector<std::string>& device
       std::fflush(stdout);  // a disk that does not answer keeps this program waiting
     }
     const MailboxSight sight = chosen->look(disk, *key);
-    const auto pools = chosen->look_at_ownership(disk, sight, *key);
+    const auto pools = chosen->look_at_ownership(disk, sight, key->storage);
     if (!sight.whole() || (pools && pools->error != 0)) exit = Exit::failed;
     if (common.json) {
       shown.push_back(json_of(disk, sight, pools));
@@ -268,7 +268,7 @@ Exit check_mailboxes(const Common& common, const std::vector<std::string>& devic
     const ccm::NetworkConfig& disk = chosen->disks[i];
     const MailboxSight sight = chosen->look(disk, *key);
     std::vector<std::string> found = problems_of(disk, sight);
-    if (const auto pools = chosen->look_at_ownership(disk, sight, *key)) {
+    if (const auto pools = chosen->look_at_ownership(disk, sight, key->storage)) {
       const std::vector<std::string> unusable = problems_of(*pools);
       for (const std::string& problem : unusable) found.push_back(disk.device + ": " + problem);
     }

@@ -49,7 +49,7 @@ std::string_view text_of(BlockSight::State state) {
 }
 
 void BlockSight::take(std::span<const std::byte> block, const ccm::DiskPair& of, std::uint8_t network,
-                      const ccm::Key& key) {
+                      const ccm::LinkKeys& keys) {
   const bool moved_before = state == State::beats;
   const auto bytes = block.first(ccm::kBeatBytes);
   const bool empty = std::ranges::all_of(bytes, [](std::byte byte) { return byte == std::byte{}; });
@@ -61,7 +61,8 @@ void BlockSight::take(std::span<const std::byte> block, const ccm::DiskPair& of,
   if (empty) return found(State::blank);
   if (!beat) return found(beat.error() == ccm::BeatError::version ? State::version : State::garbage);
   if (beat->pair != of.pair || beat->sender != node) return found(State::garbage);
-  if (!ccm::beat_is_authentic(bytes, key)) return found(State::forged);
+  if (keys.find([bytes](const ccm::Key& key) { return ccm::beat_is_authentic(bytes, key); }) == nullptr)
+    return found(State::forged);
   if (beat->network != network) return found(State::misdirected);
   const bool same_life = last && last->incarnation == beat->incarnation;
   const bool moved = last && (!same_life || last->sequence != beat->sequence);
@@ -71,7 +72,7 @@ void BlockSight::take(std::span<const std::byte> block, const ccm::DiskPair& of,
 }
 
 MailboxSight look_at_mailbox(const std::string& device, const ccm::DiskPair& of, std::uint8_t network,
-                             const ccm::Key& key, Duration patience) {
+                             const ccm::LinkKeys& keys, Duration patience) {
   MailboxSight sight;
   sight.blocks[0].node = of.node;
   sight.blocks[1].node = of.partner;
@@ -82,7 +83,7 @@ MailboxSight look_at_mailbox(const std::string& device, const ccm::DiskPair& of,
     return sight;
   }
   const DirectBlock block;
-  const ccm::Key beats_key = ccm::beat_key(key);
+  const ccm::LinkKeys beats_key = keys.derived(ccm::beat_key);
   const SystemClock clock;
   std::optional<Instant> begun;
   while (true) {

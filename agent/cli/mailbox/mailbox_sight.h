@@ -9,6 +9,7 @@
 
 #include "ccm/base/time.h"
 #include "ccm/wire/beat_datagram.h"
+#include "ccm/wire/link_keys.h"
 #include "ccm/wire/mac.h"
 #include "ccm/wire/mailbox_disk.h"
 
@@ -30,7 +31,7 @@ struct BlockSight {
   std::optional<ccm::BeatView> last;  // of one that beats or stands
   std::uint64_t moved_by = 0;         // beats, within one incarnation
 
-  void take(std::span<const std::byte> block, const ccm::DiskPair& of, std::uint8_t network, const ccm::Key& key);
+  void take(std::span<const std::byte> block, const ccm::DiskPair& of, std::uint8_t network, const ccm::LinkKeys& keys);
 };
 std::string_view text_of(BlockSight::State state);
 
@@ -47,7 +48,7 @@ struct MailboxSight {
 // Looks until both nodes were seen to beat, or for `patience` after the first look. `network`: the disk's number among
 // the configuration's. Waits for as long as the disk does.
 MailboxSight look_at_mailbox(const std::string& device, const ccm::DiskPair& of, std::uint8_t network,
-                             const ccm::Key& key, Duration patience);
+                             const ccm::LinkKeys& keys, Duration patience);
 
 // What is to be corrected of the device itself, each a sentence; of two devices of one configuration that are one disk
 // as well.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "ccm/config/document.h"
+#include "ccm/version/version.h"
 
 namespace hapair::cli {
 namespace {
@@ -85,7 +86,7 @@ CommandLine::CommandLine() : parser_(kDescription, "hapair") {
       .show_default();
   app.add_option("--socket", common_.socket, "hapaird's control socket (default: from the configuration)")
       .type_name("FILE");
-  parser_.version("hapair " HAPAIR_VERSION, "print the version");
+  parser_.version(version_line("hapair"), "print the version");
   app.require_subcommand();
   parser_.format_errors([app](const arguments::UsageError& error) { return usage_sentence(app, error); });
   app.share_options();

@@ -31,7 +31,7 @@ void compare_keys(const agent::AgentConfig& one, const agent::AgentConfig& other
   const std::string key = key_beside(one);
   const std::string other_key = key_beside(other);
   for (const auto& [config, file] : {std::pair(&one, &key), std::pair(&other, &other_key)}) {
-    if (const auto loaded = ccm::load_key(*file); !loaded)
+    if (const auto loaded = ccm::load_keys(*file); !loaded)
       problems.push_back(config->source.place("key_file") + ": " + loaded.error());
   }
   if (!problems.empty()) return;
@@ -52,16 +52,19 @@ void compare_keys(const agent::AgentConfig& one, const agent::AgentConfig& other
 }  // namespace
 
 std::string key_fingerprint(const std::string& key_file) {
-  const auto key = ccm::load_key(key_file);
-  if (!key) return "";
-  const std::string digits = ccm::fingerprint_of(*key);
+  const auto keys = ccm::load_keys(key_file);
+  return keys ? key_fingerprint(keys->current) : "";
+}
+
+std::string key_fingerprint(const ccm::Key& key) {
+  const std::string digits = ccm::fingerprint_of(key);
   std::string text;
   for (std::size_t i = 0; i < kFingerprintGroups; ++i) text += (i == 0 ? "" : "-") + digits.substr(4 * i, 4);
   return text;
 }
 
 std::vector<std::string> key_problems(const agent::AgentConfig& config) {
-  const auto key = ccm::load_key(config.pair.key_file);
+  const auto key = ccm::load_keys(config.pair.key_file);
   if (key) return {};
   return {config.source.place("key_file") + ": " + key.error()};
 }
@@ -73,7 +76,7 @@ std::vector<std::string> key_problems_of_refused(const std::string& file) {
   const bool given = named != document->root->end();
   // What is no path was told with the rest.
   if (given && (!named->is_string() || !named->get_ref<const std::string&>().starts_with('/'))) return {};
-  const auto key = ccm::load_key(given ? named->get<std::string>() : ccm::kUsualKeyFile);
+  const auto key = ccm::load_keys(given ? named->get<std::string>() : ccm::kUsualKeyFile);
   if (key) return {};
   return {document->problems.source().place("key_file") + ": " + key.error()};
 }

@@ -6,6 +6,7 @@
 
 #include "agent/client/contact.h"
 #include "agent/config/agent_config.h"
+#include "ccm/wire/mac.h"
 
 namespace hapair::cli {
 
@@ -14,6 +15,7 @@ Exit check_pair(const Common& common, const std::string& one, const std::string&
 
 // Tells whether two nodes have the same key, and nothing else of it: "3f2a-90c1-77d0-4e1b".
 std::string key_fingerprint(const std::string& key_file);
+std::string key_fingerprint(const ccm::Key& key);
 // A sentence where the key cannot be used.
 std::vector<std::string> key_problems(const agent::AgentConfig& config);
 // The same of a file that is refused for something else, so that all is told in one run.

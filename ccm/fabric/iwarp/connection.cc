@@ -104,7 +104,7 @@ void Connection::close() {
   moved_ = 0;
   came_ = {};
   wakes_from_ = 1;
-  blocked_ = malformed_ = false;
+  blocked_ = malformed_ = other_version_ = false;
   error_ = FabricError::none;
   in_bytes_ = out_bytes_ = out_sent_ = 0;
   stream_.closed();
@@ -212,6 +212,7 @@ void Connection::take_request(const ParsedMpa& parsed) {
   phase_ = Phase::requested;
   if (!request || frame.markers) {
     malformed_ = true;
+    other_version_ = !request && request.error() == ConnectDataError::version;
     reject();
     return;
   }

@@ -53,6 +53,7 @@ class Connection {
   [[nodiscard]] FabricError error() const { return error_; }
   // The other end's bytes were not of this protocol.
   [[nodiscard]] bool malformed() const { return malformed_; }
+  [[nodiscard]] bool other_version() const { return other_version_; }
   [[nodiscard]] Instant since() const { return since_; }
   [[nodiscard]] const ConnectRequest& request() const { return request_; }
   [[nodiscard]] const ConnectAnswer& answer() const { return answer_; }
@@ -84,6 +85,7 @@ class Connection {
   bool crc_ = true;
   bool blocked_ = false;  // the socket takes no more now
   bool malformed_ = false;
+  bool other_version_ = false;
   FabricError error_ = FabricError::none;
   Instant since_;
   std::uint64_t moved_ = 0;

@@ -218,6 +218,7 @@ void IwarpFabric::work_inbound(Inbound& inbound, Instant now) {
   }
   if (connection.phase() == Connection::Phase::ended) {
     if (connection.malformed()) ++counters_.refused_malformed;
+    if (connection.other_version()) ++counters_.other_versions;
     if (connection.stream().terminate_sent()) ++counters_.terminated;
     close_inbound(inbound);
     return;

@@ -52,6 +52,7 @@ struct IwarpCounters {
   std::uint64_t refused_address = 0;    // not the partner's
   std::uint64_t refused_limit = 0;      // more connections than are served at a time: one gave way
   std::uint64_t refused_malformed = 0;  // no MPA, or not hapair's request
+  std::uint64_t other_versions = 0;     // those of them that are of another hapair version
   std::uint64_t refused_silent = 0;     // connected and asked for nothing
   std::uint64_t terminated = 0;         // a frame that broke the rules: told with a Terminate
 };
@@ -80,6 +81,7 @@ class IwarpFabric final : public Fabric {
   [[nodiscard]] const IwarpCounters& counters() const { return counters_; }
   [[nodiscard]] std::string_view device() const override { return settings_.address; }
   std::optional<Instant> take_look() override { return std::exchange(look_, std::nullopt); }
+  [[nodiscard]] std::uint64_t other_versions() const override { return counters_.other_versions; }
   [[nodiscard]] std::uint64_t turned_away() const override {
     return counters_.refused_address + counters_.refused_limit + counters_.refused_malformed +
            counters_.refused_silent + counters_.terminated;

@@ -350,6 +350,7 @@ void VerbsFabric::take_request(Instant now, const CmEvent& event) {
   if (stranger || !request || request->service != ConnectService::early_channel || !device_ ||
       id->verbs != device_->context()) {
     ++(stranger ? counters_.refused_address : counters_.refused_malformed);
+    if (!stranger && !request && request.error() == ConnectDataError::version) ++counters_.other_versions;
     (void)::rdma_reject(id.get(), nullptr, 0);
     return slow_.release({.id = std::move(id)});
   }

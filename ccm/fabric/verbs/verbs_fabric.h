@@ -59,6 +59,7 @@ struct VerbsSettings {
 struct VerbsCounters {
   std::uint64_t refused_address = 0;    // not the partner's
   std::uint64_t refused_malformed = 0;  // not hapair's request
+  std::uint64_t other_versions = 0;     // those of them that are of another hapair version
   std::uint64_t refused_device = 0;     // the device could not make what the connection needs
   std::uint64_t replaced = 0;           // connections of the partner that gave way to a newer one
   std::uint64_t devices = 0;            // how often a device was taken up
@@ -86,6 +87,7 @@ class VerbsFabric final : public Fabric {
   [[nodiscard]] std::string_view device() const override {
     return device_ ? std::string_view(::ibv_get_device_name(device_->context()->device)) : settings_.address;
   }
+  [[nodiscard]] std::uint64_t other_versions() const override { return counters_.other_versions; }
   [[nodiscard]] std::uint64_t turned_away() const override {
     return counters_.refused_address + counters_.refused_malformed + counters_.refused_device;
   }

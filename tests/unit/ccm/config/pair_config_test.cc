@@ -332,7 +332,7 @@ class KeyFile : public testing::Test {
     return file;
   }
   std::string error_of(const std::string& file) {
-    const auto key = load_key(file);
+    const auto key = load_keys(file);
     return key ? "no error" : key.error();
   }
   TempFolder folder_;
@@ -340,9 +340,9 @@ class KeyFile : public testing::Test {
 };
 
 TEST_F(KeyFile, IsReadWholeWhereItIsInOrder) {
-  const auto first = load_key(write(secret_, 0600));
+  const auto first = load_keys(write(secret_, 0600));
   ASSERT_TRUE(first);
-  const auto longer = load_key(write(secret_ + "x", 0400));
+  const auto longer = load_keys(write(secret_ + "x", 0400));
   ASSERT_TRUE(longer);
   EXPECT_FALSE(*first == *longer) << "every byte counts";
 }

@@ -112,6 +112,23 @@ TEST_F(CcmClient, OnlyTheAgentPublishesABlock) {
   EXPECT_EQ(alpha_.page()->agent.serial, 0U);
 }
 
+TEST_F(CcmClient, AnAgentOfAnotherProtocolCountsAsLeftAndIsReported) {
+  ClientPacket hello{};
+  hello.message = static_cast<std::uint32_t>(ClientMessage::hello);
+  hello.protocol = kClientProtocol + 1;
+  put_name(hello.name, kAgentClientName);
+  const Fd socket = raw();
+  ASSERT_EQ(::send(socket.get(), &hello, sizeof hello, 0), static_cast<ssize_t>(sizeof hello));
+  ASSERT_TRUE(state_becomes(std::string(kAgentClientName), ClientState::left));
+  const auto trouble_becomes = [this](std::uint8_t trouble) {
+    return eventually([&] { return alpha_.page().value_or(StatusView{}).trouble == trouble; });
+  };
+  EXPECT_TRUE(trouble_becomes(kTroubleAgentVersion));
+  const auto agent = connect(std::string(kAgentClientName));
+  ASSERT_TRUE(agent);
+  EXPECT_TRUE(trouble_becomes(0));
+}
+
 TEST_F(CcmClient, ASecondOneOfTheSameNameIsRefused) {
   auto first = connect("mirror");
   ASSERT_TRUE(first);

@@ -76,6 +76,27 @@ TEST_F(EarlyBoot, AnotherConfigurationIsNotAdoptedButReplaced) {
   EXPECT_THAT(ccmd_.log(), HasSubstr("update-initramfs -u"));
 }
 
+TEST_F(EarlyBoot, AnotherBuildOrAStaleKeyIsNotAdoptedButReplaced) {
+  for (const bool stale_key : {false, true}) {
+    ccmd_.options.adopt = false;
+    ccmd_.options.phase = "";
+    ASSERT_EQ(ccmd_.run_to_end("--early"), 0);
+    EarlyBootNote early = note();
+    EXPECT_THAT(early.version, testing::MatchesRegex("[0-9.]+\\+.{12}"));
+    if (stale_key) {
+      ccmd_.options.key = std::string(32, 'n');
+    } else {
+      early.version.back() = 'x';
+      ASSERT_TRUE(write_early_boot_note(ccmd_.run_dir(), early));
+    }
+    ccmd_.options.adopt = true;
+    ccmd_.start();
+    ASSERT_TRUE(eventually([&] { return pid() != early.pid && ccmd_.self(); }));
+    EXPECT_THAT(note().problems, ElementsAre(HasSubstr(stale_key ? "its key differs" : early.version)));
+    ccmd_.kill();
+  }
+}
+
 TEST_F(EarlyBoot, AProcessThatIsNoEarlyCcmdIsLeftAlone) {
   (void)ccmd_.run_to_end("--check");
   ASSERT_TRUE(std::filesystem::create_directories(ccmd_.run_dir()) || std::filesystem::exists(ccmd_.run_dir()));

@@ -1,0 +1,34 @@
+// This node's key file, and the ccmd that uses it.
+#pragma once
+
+#include <expected>
+#include <string>
+
+#include "agent/cli/keys/rotation_step.h"
+#include "agent/client/contact.h"
+#include "agent/render/json.h"
+#include "ccm/config/pair_config.h"
+
+namespace hapair::cli {
+
+class LocalKeys {
+ public:
+  static std::expected<LocalKeys, Failure> open(const Common& common);
+
+  [[nodiscard]] const ccm::PairConfig& pair() const { return pair_; }
+  [[nodiscard]] const ccm::PairKeys& keys() const { return keys_; }
+  // As "hapair key status --json" prints it. It has fingerprints only.
+  [[nodiscard]] Json describe() const;
+  // Writes the file, then makes ccmd read it. Changes nothing unless ccmd runs and supports that.
+  [[nodiscard]] std::expected<void, Failure> take(RotationStep step, const ccm::Key& next);
+
+ private:
+  LocalKeys(Common common, ccm::PairConfig pair, ccm::PairKeys keys);
+  [[nodiscard]] std::expected<void, Failure> reload_ccmd() const;
+
+  Common common_;
+  ccm::PairConfig pair_;
+  ccm::PairKeys keys_;
+};
+
+}  // namespace hapair::cli

@@ -1,0 +1,36 @@
+#include "ccm/base/replace_file.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+
+#include "ccm/base/fd.h"
+
+namespace hapair {
+
+std::expected<void, std::string> replace_private_file(const std::string& path, std::string_view content,
+                                                      Durability durability) {
+  std::error_code error;
+  const std::filesystem::path target = std::filesystem::weakly_canonical(path, error);
+  if (error) return std::unexpected(path + ": " + error.message());
+  std::string temporary = target.string() + ".XXXXXX";
+  const Fd file(::mkostemp(temporary.data(), O_CLOEXEC));
+  if (!file.valid()) return std::unexpected(errno_text("cannot write " + path));
+  const bool durable = durability == Durability::on_disk;
+  errno = ENOSPC;  // a short write sets none
+  if (::write(file.get(), content.data(), content.size()) != static_cast<ssize_t>(content.size()) ||
+      (durable && ::fsync(file.get()) != 0) || ::rename(temporary.c_str(), target.c_str()) != 0) {
+    const std::string why = errno_text("cannot write " + path);
+    ::unlink(temporary.c_str());
+    return std::unexpected(why);
+  }
+  if (!durable) return {};
+  const Fd folder(::open(target.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!folder.valid() || ::fsync(folder.get()) != 0) return std::unexpected(errno_text("cannot flush " + path));
+  return {};
+}
+
+}  // namespace hapair
