@@ -3,12 +3,13 @@
 import json
 import os
 import shutil
+import signal
 import subprocess
 import tempfile
 import time
 from pathlib import Path
 
-from world.layout import NODES
+from world.layout import NODES, partner_of
 
 from .config import local_config, shm_rail, write_config
 
@@ -30,12 +31,20 @@ def scripted(name, **options):
     return {"name": name, "type": "ocf:test:Scripted", **options}
 
 
+def commands_in(build_folder):
+    places = {"ccmd": "ccm/daemon", "hapaird": "agent/daemon", "hapair": "agent/cli"}
+    return {name: [Path(build_folder, place, name).absolute()] for name, place in places.items()}
+
+
 class LocalPair:
     """pool-a is at home on alpha. Nothing is fenced, and nothing is given back automatically."""
 
     def __init__(self, build_folder, resources, **pool_options):
-        self.build = Path(build_folder)
-        self.folder = Path(tempfile.mkdtemp(prefix="hapair-local-"))
+        self.commands = commands_in(build_folder)
+        self.folder = Path(tempfile.mkdtemp(prefix="hapair-local-", dir="/var/tmp"))
+        # Loopback addresses that no other pair uses.
+        subnet = f"127.{1 + os.getpid() % 250}.{os.getpid() // 250 % 250}"
+        self.addresses = {"alpha": f"{subnet}.1", "beta": f"{subnet}.2"}
         self.processes = {}
         for node in NODES:
             agent = self.folder / node / "ocf/resource.d/test/Scripted"
@@ -59,16 +68,35 @@ class LocalPair:
         (self.folder / node / "hook.new").write_text(text + "\n")
         (self.folder / node / "hook.new").rename(self.folder / node / "hook")
 
-    def start(self, *programs):
+    def change_config(self, node, change):
+        config = json.loads(self.config(node).read_text())
+        change(config)
+        write_config(self.config(node), config)
+
+    def use_network(self):
+        """An iWARP rail and UDP heartbeats on loopback, and a mailbox disk."""
+        self.mailbox = self.folder / "mailbox"
+        self.mailbox.write_bytes(bytes(256 << 10))
+        for node in NODES:
+            ends = {"address": self.addresses[node], "partner_address": self.addresses[partner_of(node)]}
+            self.change_config(node, lambda config: config.update(ccm={
+                "rails": [{"name": "rail", "fabric": "iwarp", **ends}], "networks": [{"name": "lan", **ends}],
+                "mailbox_disks": [{"name": "box", "device": str(self.mailbox)}]}))
+        self.hapair("alpha", "mailbox", "init", self.mailbox).check_returncode()
+
+    def stop(self, node, program, number=signal.SIGKILL):
+        self.processes[node, program].send_signal(number)
+        return self.processes[node, program].wait()
+
+    def start(self, *programs, nodes=NODES):
         for program in programs or ("ccmd", "hapaird"):
-            path = self.build / ("ccm" if program == "ccmd" else "agent") / "daemon" / program
-            for node in NODES:
+            for node in nodes:
                 self.processes[node, program] = subprocess.Popen(
-                    ["setpriv", "--pdeathsig", "KILL", path, "--config", self.config(node)],
+                    ["setpriv", "--pdeathsig", "KILL", *self.commands[program], "--config", self.config(node)],
                     env=self.environment(node), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def hapair(self, node, *words):
-        return subprocess.run([self.build / "agent/cli/hapair", "--config", self.config(node), *words],
+        return subprocess.run([*self.commands["hapair"], "--config", self.config(node), *words],
                               env=self.environment(node), capture_output=True, text=True, check=False)
 
     def status(self, node):
@@ -89,6 +117,10 @@ class LocalPair:
                 said = "".join(self.hapair(node, "events", "--last", "30").stdout for node in NODES)
                 raise AssertionError(f"timed out waiting until {what}\n{said}")
             time.sleep(0.1)
+
+    def wait_partner(self, node, **expected):
+        self.wait(f"{node} reports its partner as {expected}",
+                  lambda: expected.items() <= self.status(node).get("partner_status", {}).items())
 
     def wait_served(self, node):
         self.wait(f"{node} serves the pool", lambda: self.pool(node).get("state") == "serving")

@@ -246,10 +246,11 @@ class Slow(Pair):
 
 class Released(Pair):
     """Beta runs the first release, which tests/released-build builds."""
+    old_programs = ["ccmd", "hapaird"]
 
     def install_release(self):
         folder = subprocess.check_output([ROOT / "tests/released-build"], text=True).strip()
-        for name, path in programs_below(folder, ["ccmd", "hapaird"]).items():
+        for name, path in programs_below(folder, self.old_programs).items():
             programs = Path(self.world.layout.programs)
             (programs / name).rename(programs / f"{name}.alpha")
             shutil.copy2(path, programs / f"{name}.beta")
@@ -258,10 +259,10 @@ class Released(Pair):
     def test_each_node_takes_over_from_the_other_and_gives_back(self):
         def patient(node, configuration):
             if node == "beta":
-                configuration["takeover"] = {"hold_ms": 4000}  # as docs/fencing.md advises for an upgrade
+                configuration["takeover"] = {"hold_ms": 4000}  # as docs/installation.md advises for an upgrade
         self.start("fence_ipmilan", patient, self.install_release)
         self.wait_health("ok", "alpha")
-        self.assertEqual(self.status("beta")["fence_health"], [])
+        self.assertEqual(self.status("beta")["fence_health"] == [], "hapaird" in self.old_programs)
         self.assertFalse(self.status("alpha")["configuration_differs"])
         for pool in POOLS:
             self.nodes[pool.home].cut_power()
@@ -269,6 +270,14 @@ class Released(Pair):
             self.nodes[pool.home].power_on()
             self.wait_home()
         self.assert_safe()
+
+
+class ReleasedCcmd(Released):
+    old_programs = ["ccmd"]
+
+
+class ReleasedHapaird(Released):
+    old_programs = ["hapaird"]
 
 
 def main():

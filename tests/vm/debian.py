@@ -19,13 +19,13 @@ MIRROR = "http://deb.debian.org/debian"
 DISK_SIZE = "900M"
 
 
-def packed():
+def packed(packages):
     """The root's archive, made where it is not there for these packages."""
-    mark = hashlib.sha256(" ".join([SUITE, *PACKAGES]).encode()).hexdigest()[:12]
+    mark = hashlib.sha256(" ".join([SUITE, *packages]).encode()).hexdigest()[:12]
     archive = os.path.join(cache(), f"debian-{mark}.tar.zst")
     if not os.path.exists(archive):
         partial = archive.replace(".tar.zst", ".partial.tar.zst")
-        quietly("mmdebstrap", "--mode=root", "--variant=minbase", f"--include={','.join(PACKAGES)}",
+        quietly("mmdebstrap", "--mode=root", "--variant=minbase", f"--include={','.join(packages)}",
                 # No initramfs for a kernel that is not there, and nothing of documentation.
                 "--dpkgopt=path-exclude=/usr/share/doc/*", "--dpkgopt=path-exclude=/usr/share/man/*",
                 "--dpkgopt=path-exclude=/usr/share/locale/*", SUITE, partial, MIRROR)
@@ -36,12 +36,12 @@ def packed():
 class Root:
     """A folder with that root, for one test."""
 
-    def __init__(self, folder, kernel):
+    def __init__(self, folder, kernel, packages=PACKAGES):
         self.folder = folder
         self.kernel = kernel
         shutil.rmtree(folder, ignore_errors=True)
         os.makedirs(folder)
-        quietly("tar", "--extract", "--zstd", "--numeric-owner", "--xattrs", f"--file={packed()}", f"--directory={folder}")
+        quietly("tar", "--extract", "--zstd", "--numeric-owner", "--xattrs", f"--file={packed(packages)}", f"--directory={folder}")
         # mkinitramfs asks how the kernel was configured.
         shutil.copy(os.path.join(kernel.folder, "boot", f"config-{kernel.version}"), self.path("boot"))
 

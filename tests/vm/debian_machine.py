@@ -128,6 +128,13 @@ def make_root(machine, kernel, preset, configuration, key):
     root.run("sh", "-ec", "ccmd --version; hapaird --version; hapair --version")
     root.write("/etc/hapair/hapair.json", json.dumps(configuration), 0o600)
     root.write("/etc/hapair/pair.key", key, 0o600)
+    root.run("systemctl", "enable", *UNITS)
+    add_lab(root, machine)
+    return root
+
+
+def add_lab(root, machine):
+    """The lab's shell, agents and kernel modules."""
     for name, into in (("note", "/usr/lib/ocf/resource.d/heartbeat/note"), ("fence_lab", "/usr/bin/fence_lab")):
         with open(os.path.join(HERE, "guest", name), "rb") as file:
             root.write(into, file.read(), 0o755)
@@ -140,12 +147,11 @@ def make_root(machine, kernel, preset, configuration, key):
     root.write("/etc/initramfs-tools/modules", "\n".join(DISK_MODULES) + "\n")
     root.write("/etc/initramfs-tools/conf.d/lab", "MODULES=list\nCOMPRESS=zstd\n")
     root.install_modules(*DISK_MODULES, *SYSTEM_MODULES)
-    root.run("systemctl", "enable", "lab-shell", *UNITS)
+    root.run("systemctl", "enable", "lab-shell")
     root.run("systemctl", "set-default", "multi-user.target")
     root.run("ldconfig")
     # They would fetch packages, at an hour that they choose.
     root.run("systemctl", "mask", "apt-daily.timer", "apt-daily-upgrade.timer")
-    return root
 
 
 def make_initramfs(root, into, how):

@@ -201,6 +201,11 @@ def check_adoption(pair):
         problems.append(f"the process of the initramfs is in {group}")
     if root[0] != root[1]:
         problems.append("the process of the initramfs has not followed to the real root")
+    restrictions = beta.must(f"cat /proc/{early['pid']}/task/*/status | grep -E '^(NoNewPrivs|Seccomp):' | sort -u").split()
+    if restrictions != ["NoNewPrivs:", "1", "Seccomp:", "2"]:
+        problems.append(f"the adopted process is not restricted like its unit: {restrictions}")
+    if beta.run(f"touch /proc/{early['pid']}/root/etc/written")[0] == 0:
+        problems.append("the adopted process can write to /etc")
     if early["problems"]:
         problems.append(f"it had problems: {early['problems']}")
     return problems

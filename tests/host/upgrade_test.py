@@ -1,0 +1,337 @@
+"""Restarts, key rotations, other versions and installations, on real daemons.
+
+usage: upgrade_test.py BUILD_FOLDER [TEST...]"""
+
+import contextlib
+import hashlib
+import json
+import os
+import re
+import shutil
+import signal
+import socket
+import struct
+import subprocess
+import sys
+import tarfile
+import tempfile
+import threading
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "deploy/demo"), str(ROOT / "tests")]
+import fencing_test  # noqa: E402
+from harness.local_pair import LocalPair, commands_in, scripted  # noqa: E402
+from json_answers import Schemas  # noqa: E402
+from world.layout import NODES, partner_of  # noqa: E402
+
+FIXTURES = ROOT / "tests/host/first-release.tar.gz"
+
+
+def released_build():
+    return Path(subprocess.check_output([ROOT / "tests/released-build"], text=True).strip())
+
+
+class Local(unittest.TestCase):
+    def setUp(self):
+        self.pair = LocalPair(fencing_test.BUILD_FOLDER, [scripted("one")])
+        self.addCleanup(self.pair.end)
+
+    def start(self):
+        self.pair.start()
+        self.wait_healthy()
+
+    def wait_healthy(self):
+        self.pair.wait_served("alpha")
+        for node in NODES:
+            self.pair.wait_partner(node, verdict="alive")
+
+    def assert_never_stopped(self):
+        self.assertEqual(len(self.pair.events("alpha", "resource-started")), 1)
+        self.assertEqual(self.pair.events("alpha", "resource-stopped") + self.pair.events("beta", "permit"), [])
+
+    def move_there_and_back(self):
+        for node in ("beta", "alpha"):
+            self.pair.wait("the takeover is accepted", lambda: self.pair.hapair(node, "takeover").returncode == 0)
+            self.pair.wait_served(node)
+
+
+class Restarts(Local):
+    def test_both_daemons_restart_under_a_running_pool_and_status_shows_both_versions(self):
+        self.start()
+        self.assertEqual(self.pair.stop("alpha", "hapaird", signal.SIGUSR2), 0)
+        self.pair.wait_partner("beta", agent="left")
+        self.pair.stop("alpha", "ccmd", signal.SIGTERM)
+        self.pair.start(nodes=["alpha"])
+        self.wait_healthy()
+        self.assert_never_stopped()
+        version = "{version}+{build}".format(**json.loads(self.pair.hapair("alpha", "version", "--json").stdout))
+        self.pair.wait_partner("beta", version=version)
+        self.assertIn(f"alpha {version}, beta {version}", self.pair.hapair("alpha", "status").stdout)
+
+    def test_a_restart_with_a_refused_file_uses_the_previous_configuration(self):
+        self.start()
+        file = self.pair.config("alpha")
+        good = file.read_text()
+        for program, bad in (("ccmd", good[:-1]), ("hapaird", good.replace("{", '{"from_the_future": 1, ', 1))):
+            self.pair.stop("alpha", program)
+            file.write_text(bad)
+            self.pair.start(program, nodes=["alpha"])
+            self.pair.wait("beta reports it", lambda: any(
+                f"{program} refused" in event["text"] for event in self.pair.events("beta", "partner-problem")))
+        self.wait_healthy()
+        status = self.pair.status("alpha")
+        self.assertTrue(status["ccm"]["refused_config"])
+        self.assertIn("from_the_future", status["configuration"]["refused"])
+        file.write_text(good)
+        self.pair.wait("the reload is accepted", lambda: self.pair.hapair("alpha", "reload").returncode == 0)
+        self.pair.stop("alpha", "ccmd")
+        self.pair.start("ccmd", nodes=["alpha"])
+        self.pair.wait_partner("beta", verdict="alive", problem="")
+        self.assert_never_stopped()
+
+    def test_a_hapaird_that_cannot_start_is_reported_as_stopped_and_not_as_hung(self):
+        self.start()
+        self.pair.stop("alpha", "hapaird")
+        self.pair.wait_partner("beta", agent="gone")
+        (self.pair.folder / "key").chmod(0o644)
+        self.pair.start("hapaird", nodes=["alpha"])
+        self.assertEqual(self.pair.processes["alpha", "hapaird"].wait(), 78)
+        self.pair.wait_partner("beta", agent="left")
+        self.assertIn("hapaird refused", self.pair.status("beta")["partner_status"]["problem"])
+
+
+class OtherVersions(Local):
+    def replace_beta_by(self, speak):
+        self.pair.use_network()
+        self.start()
+        for program in ("ccmd", "hapaird"):
+            self.pair.stop("beta", program)
+        self.pair.wait_partner("alpha", verdict="ccm-gone")
+        done = threading.Event()
+
+        def repeat():
+            while not done.wait(0.05):
+                with contextlib.suppress(OSError):
+                    speak()
+        speaker = threading.Thread(target=repeat)
+        speaker.start()
+        self.addCleanup(speaker.join)
+        self.addCleanup(done.set)
+        self.pair.wait_partner("alpha", verdict="unproven")
+        self.assertIn("incompatible version", self.pair.status("alpha")["partner_status"]["problem"])
+        done.set()
+        self.pair.wait_partner("alpha", verdict="ccm-gone", problem="")
+
+    def test_connect_data(self):
+        def connect():
+            data = b"HAPC" + struct.pack("<H", 2) + bytes(42)
+            with socket.create_connection((self.pair.addresses["alpha"], 7480), 1,
+                                          (self.pair.addresses["beta"], 0)) as connection:
+                connection.sendall(b"MPA ID Req Frame" + struct.pack(">BBH", 0, 1, len(data)) + data)
+                connection.recv(100)
+        self.replace_beta_by(connect)
+
+    def test_heartbeats(self):
+        key = hashlib.blake2b(b"hapair pair key 1\0" + (self.pair.folder / "key").read_bytes(), digest_size=32).digest()
+        context = b"hapair beat datagram 1"
+        key = hashlib.blake2b(struct.pack("<Q", len(context)) + context, key=key, digest_size=32).digest()
+        beat = b"HAPBEAT1" + struct.pack("<H", 2) + bytes(150)
+
+        def send():
+            with socket.socket(type=socket.SOCK_DGRAM) as sender:
+                sender.bind((self.pair.addresses["beta"], 7490))
+                sender.sendto(beat + hashlib.blake2b(beat, key=key, digest_size=16).digest(),
+                              (self.pair.addresses["alpha"], 7490))
+        self.replace_beta_by(send)
+
+
+class KeyRotation(Local):
+    def setUp(self):
+        super().setUp()
+        self.pair.use_network()
+        for node in NODES:
+            shutil.copy(self.pair.folder / "key", self.key_file(node))
+            self.pair.change_config(node, lambda config: config.update(key_file=str(self.key_file(node))))
+
+    def key_file(self, node):
+        return self.pair.folder / node / "pair.key"
+
+    def keys(self, node):
+        return json.loads(self.pair.hapair(node, "key", "status", "--json").stdout)
+
+    def rotate(self, node, fails_at="never"):
+        """The connection to the partner is lost before ("-STEP") or after ("STEP-") that step."""
+        partner = partner_of(node)
+        script = self.pair.folder / "reach"
+        script.write_text(f"""shift; [ "-$3" != {fails_at} ] || exit 255
+            answer=$({self.pair.commands["hapair"][0]} --config {self.pair.config(partner)} "$@")
+            [ "$3-" != {fails_at} ] || exit 255; echo "$answer" """)
+        return self.pair.hapair(node, "key", "rotate", "--json", "--via", f"sh {script}")
+
+    def assert_every_link_works(self):
+        self.wait_healthy()
+        for node in NODES:
+            def heard():
+                return [int(network["heard"]) for network in self.pair.status(node)["ccm"]["networks"]]
+            before = heard()
+            self.pair.wait("heartbeats arrive", lambda: all(now > then + 1 for now, then in zip(heard(), before)))
+
+    def test_it_can_be_interrupted_anywhere_and_resumed_on_either_node(self):
+        self.start()
+        first = self.keys("alpha")
+        used = {first["fingerprint"]}
+        for number, point in enumerate(("-accept", "accept-", "-use", "-use", "use-", "-finish", "finish-")):
+            node = NODES[number % 2]
+            self.assertEqual(self.rotate(node, point).returncode, 1)
+            self.assert_every_link_works()
+            self.pair.stop(node, "ccmd")
+            self.pair.start("ccmd", nodes=[node])
+            self.assert_every_link_works()
+            done = self.rotate(NODES[number // 2 % 2])
+            self.assertEqual(done.returncode, 0, done.stdout)
+            keys = json.loads(done.stdout)
+            self.assertNotIn(keys["fingerprint"], used)
+            used.add(keys["fingerprint"])
+            self.assertEqual(self.key_file("alpha").read_bytes(), self.key_file("beta").read_bytes())
+            self.assertEqual((keys["rotation"], keys["storage_fingerprint"]), ("none", first["storage_fingerprint"]))
+        schemas = Schemas(os.path.join(fencing_test.BUILD_FOLDER, "agent/cli/words/schema"))
+        self.assertEqual(schemas.complaint(["key", "rotate"], keys), "")
+        self.assert_every_link_works()
+        for node in NODES:
+            ccm = self.pair.status(node)["ccm"]
+            self.assertEqual(int(ccm["refused_key"]), 0)
+            self.assertEqual([network["refused"].get("forged") for network in ccm["networks"]], [None, None])
+            self.assertEqual(self.pair.hapair(node, "mailbox", "check").returncode, 0)
+        self.assert_never_stopped()
+        self.move_there_and_back()
+
+    def test_the_old_key_is_rejected_afterwards(self):
+        self.start()
+        self.assertEqual(self.rotate("alpha").returncode, 0)
+        shutil.copy(self.pair.folder / "key", self.key_file("beta"))
+        self.pair.stop("beta", "ccmd")
+        self.pair.start("ccmd", nodes=["beta"])
+        self.pair.wait_partner("alpha", verdict="unproven")
+        before = self.key_file("alpha").read_bytes()
+        self.assertIn("different keys", self.rotate("alpha").stdout)
+        self.assertEqual(self.key_file("alpha").read_bytes(), before)
+
+
+class StoredData(Local):
+    """The fixtures are written by tests/host/save_fixtures.py."""
+
+    def setUp(self):
+        super().setUp()
+        with tarfile.open(FIXTURES) as archive:
+            for member in archive:
+                path = self.pair.folder / member.name
+                path.parent.mkdir(parents=True, exist_ok=True)
+                content = archive.extractfile(member).read()
+                if member.name.endswith("hapair.json"):
+                    content = content.replace(b"@FOLDER@", bytes(self.pair.folder))
+                path.write_bytes(content)
+                path.chmod(0o600)
+
+    def json_of(self, node, *words):
+        done = self.pair.hapair(node, *words, "--json")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return [json.loads(line) for line in done.stdout.splitlines()]
+
+    def test_all_that_the_first_release_stored_is_read(self):
+        stored = [json.loads(line) for line in (self.pair.folder / "beta/state/records.jsonl").read_text().splitlines()]
+        report, = (self.pair.folder / "beta/state/drills").glob("*/report.json")
+        self.assertEqual(self.json_of("beta", "drill", "report"), [json.loads(report.read_text())])
+        self.assertIn(report.parent.name, self.pair.hapair("beta", "drill", "report", "--format", "html").stdout)
+        self.assertTrue(self.json_of("alpha", "mailbox", "check")[0]["ok"])
+        owned, = self.json_of("alpha", "mailbox", "show")
+        self.assertIn('"owner": "beta"', json.dumps(owned))
+        self.pair.start()
+        self.pair.wait_served("beta")
+        self.assertEqual([inhibition["reason"] for inhibition in self.pair.status("beta")["inhibitions"]], ["fixture"])
+        epochs = [int(event["fields"]["epoch"]) for event in stored if event["kind"] == "permit"]
+        self.assertGreaterEqual(int(self.pair.pool("beta")["epoch"]), max(epochs))
+        shown = self.json_of("beta", "events", "--last", "1000")
+        self.assertEqual([event["text"] for event in shown[:len(stored)]], [event["text"] for event in stored])
+
+    def test_data_of_a_newer_release_is_refused_and_left_unchanged(self):
+        def patch(path, at, data):
+            content = path.read_bytes()
+            path.write_bytes(content[:at] + data + content[at + len(data):])
+            return path
+        report, = (self.pair.folder / "beta/state/drills").glob("*/report.json")
+        report.write_text(json.dumps(json.loads(report.read_text()) | {"format": 2}))
+        mailbox = patch(self.pair.folder / "mailbox", 8, b"\x63")
+        state = patch(self.pair.folder / "beta/state/state", 8, b"\x63")
+        files = {path: path.read_bytes() for path in (report, mailbox, state)}
+        self.assertIn("a newer hapair", self.pair.hapair("beta", "drill", "report").stderr)
+        for words in (["check"], ["init", mailbox]):
+            done = self.pair.hapair("alpha", "mailbox", *words)
+            self.assertEqual(done.returncode, 1)
+            self.assertIn("version", done.stderr)
+        self.pair.start()
+        self.pair.wait("beta refuses its state", lambda: "version 99" in self.pair.status("beta").get("reason", ""))
+        self.assertEqual({path: path.read_bytes() for path in files}, files)
+
+
+class SourceInstallation(Local):
+    def test_it_follows_the_prefix_and_needs_no_checkout(self):
+        prefix = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        subprocess.run(["cmake", "--install", fencing_test.BUILD_FOLDER, "--prefix", prefix], check=True,
+                       stdout=subprocess.DEVNULL)
+        texts = [path for folder in ("lib/systemd/system", "lib/dracut", "lib/ocf", "share/initramfs-tools")
+                 for path in (prefix / folder).rglob("*") if path.is_file()] + [prefix / "lib/hapair/hapair-early-boot"]
+        named = {name for path in texts for name in re.findall(r"/(?:usr|tmp)/[\w/.-]*\w", path.read_text())}
+        self.assertEqual([name for name in named if re.search("hapair|ccmd", name) and name.startswith("/usr")], [])
+        self.assertIn(f"{prefix}/sbin/ccmd", named)
+        self.assertEqual([name for name in named if name.startswith(str(prefix)) and not os.path.exists(name)], [])
+        hidden = ["unshare", "--mount", "sh", "-c", f'cd /; mount -t tmpfs none {ROOT} && exec "$@"', "sh"]
+        self.pair.commands = {name: [*hidden, next(prefix.glob(f"*bin/{name}"))] for name in self.pair.commands}
+        self.start()
+        self.move_there_and_back()
+
+
+class FirstRelease(Local):
+    def test_a_rolling_upgrade_stops_no_pool(self):
+        new, old = self.pair.commands, commands_in(released_build())
+        self.pair.use_network()
+        self.pair.commands = old
+        self.start()
+        self.pair.commands = new
+        self.assertIn("too old", self.pair.hapair("alpha", "key", "rotate", "--via", self.reach_beta()).stderr)
+        for node, programs in (("beta", ("ccmd", "hapaird")), ("alpha", ("hapaird", "ccmd"))):
+            for program in programs:
+                self.pair.stop(node, program, signal.SIGUSR2 if program == "hapaird" else signal.SIGTERM)
+                self.pair.start(program, nodes=[node])
+                for cli in (old, new):
+                    self.pair.commands = new | {"hapair": cli["hapair"]}
+                    self.wait_healthy()
+            if node == "beta":
+                self.pair.wait_partner("beta", version="0.1.0")
+        self.assert_never_stopped()
+        self.move_there_and_back()
+
+    def reach_beta(self):
+        script = self.pair.folder / "reach"
+        script.write_text(f'shift; exec {self.pair.commands["hapair"][0]} --config {self.pair.config("beta")} "$@"')
+        return f"sh {script}"
+
+    def test_it_refuses_a_rotated_key_file(self):
+        self.start()
+        self.assertEqual(self.pair.hapair("alpha", "key", "rotate", "--via", self.reach_beta()).returncode, 0)
+        self.pair.commands = commands_in(released_build())
+        self.assertEqual(self.pair.hapair("alpha", "check").returncode, 78)
+
+    def test_a_c_program_built_against_its_library_still_runs(self):
+        self.start()
+        program = released_build() / "ccm/client/examples/ping_pong"
+        library = os.environ | {"LD_LIBRARY_PATH": str(Path(fencing_test.BUILD_FOLDER, "ccm/client").absolute())}
+        self.assertIn(library["LD_LIBRARY_PATH"], subprocess.check_output(["ldd", program], env=library, text=True))
+        players = [subprocess.Popen([program, self.pair.folder / f"run-{node}/ccm.sock", role, "100"], env=env)
+                   for node, role, env in (("beta", "pong", None), ("alpha", "ping", library))]
+        self.assertEqual([player.wait(60) for player in players], [0, 0])
+
+
+if __name__ == "__main__":
+    sys.exit(fencing_test.main())
