@@ -202,7 +202,7 @@ class KeyRotation(Local):
         for node in NODES:
             ccm = self.pair.status(node)["ccm"]
             self.assertEqual(int(ccm["refused_key"]), 0)
-            self.assertEqual([network["refused"].get("forged") for network in ccm["networks"]], [None, None])
+            self.assertNotIn("forged", json.dumps(ccm["networks"]))
             self.assertEqual(self.pair.hapair(node, "mailbox", "check").returncode, 0)
         self.assert_never_stopped()
         self.move_there_and_back()

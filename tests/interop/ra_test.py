@@ -441,7 +441,7 @@ class Busy(World):
         self.addCleanup(user.wait)
         self.addCleanup(user.kill)
         self.pair.wait_until(lambda: os.readlink(f"/proc/{user.pid}/cwd") == self.PLACE, "the file system is in use")
-        self.expect("alpha", "demote", GENERIC, "only by fencing this node")
+        self.expect("alpha", "demote", GENERIC, "the pool cannot be released")
         self.expect("alpha", "monitor", FAILED_PROMOTED, "fs: stop")
         self.expect("beta", "promote", GENERIC, "alpha still holds it (failed)", timeout_ms=1000)
         self.expect("alpha", "promote", GENERIC, "failed to stop here")

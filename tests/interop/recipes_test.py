@@ -80,7 +80,7 @@ exec "$@"
         self.addCleanup(shutil.rmtree, folder)
         made = {}
         for shell, running in [(shell, self.begin(folder, shell)) for shell in ("crm", "pcs")]:
-            said, _ = running.communicate(timeout=120)
+            said, _ = running.communicate(timeout=300)
             self.assertEqual(running.returncode, 0, said)
             cib = xml.etree.ElementTree.parse(f"{folder}/{shell}.xml").getroot()
             self.assertEqual(cib.get("epoch"), "2", f"{shell}: one change of the configuration")

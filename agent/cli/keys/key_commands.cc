@@ -117,13 +117,13 @@ Exit rotate_key(const Common& common, const std::string& via) {
 }
 
 Exit take_key_step(const Common& common, const std::string& name) {
+  auto local = LocalKeys::open(common);
+  if (!local) return complain(common, local.error());
   const auto* const step = std::ranges::find(kRotationSteps, name, [](RotationStep each) { return text_of(each); });
   std::array<std::uint8_t, ccm::kKeyBytes> bytes{};
   if (std::fread(bytes.data(), 1, bytes.size(), stdin) != bytes.size() || std::fgetc(stdin) != EOF) {
     return complain(common, {Exit::usage, "standard input must have exactly the 32 bytes of the new key"});
   }
-  auto local = LocalKeys::open(common);
-  if (!local) return complain(common, local.error());
   if (const auto done = local->take(*step, ccm::Key::from_bytes(bytes)); !done) return complain(common, done.error());
   return print_keys(common, *local);
 }

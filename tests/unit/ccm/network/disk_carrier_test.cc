@@ -207,7 +207,7 @@ TEST(DiskHeader, IsTheSameFromBothNodesAndNoOtherPairs) {
   EXPECT_EQ(check_disk_header(encode_disk_header(other, kId), alpha).error(), DiskError::foreign);
   auto newer = encode_disk_header(alpha, kId);
   newer[8] = std::byte{4};
-  EXPECT_EQ(check_disk_header(newer, alpha).error(), DiskError::malformed) << "its CRC is the old one";
+  EXPECT_EQ(check_disk_header(newer, alpha).error(), DiskError::version) << "a newer version may move the CRC";
   EXPECT_EQ(check_disk_header(std::span(newer).first(100), alpha).error(), DiskError::no_area);
   EXPECT_NE(beat_block(alpha.node, alpha.partner), beat_block(beta.node, beta.partner));
 }
