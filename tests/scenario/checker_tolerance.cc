@@ -26,7 +26,6 @@ class Tolerance final : public Checker {
       world.violation(fmt::format("{} fences a partner that is back ({})", world.name(asker), text_of(verdict)));
     }
     // A round that began for stalled storage goes on if the partner then falls silent.
-    if (verdict == Verdict::storage_stalled) stalled_at_.at(asker) = world.now();
     if (stalled_at_.at(asker) <= healthy_at_ && verdict != Verdict::storage_stalled &&
         world.now() - healthy_at_ < engine.config().policy.silence) {
       world.violation(fmt::format("{} fences its partner after only {:.0f} ms", world.name(asker),
@@ -37,6 +36,13 @@ class Tolerance final : public Checker {
   void after_event(World& world) override {
     if (!world.in_touch()) disturbed_at_ = world.now();
     if (world.now() - disturbed_at_ >= kReconnect) healthy_at_ = world.now();
+    for (NodeIndex node = 0; node < World::kNodes; ++node) {
+      const agent::Engine* engine = world.engine(node);
+      if (engine != nullptr && engine->config().policy.storage_stalled &&
+          engine->assessment().verdict == Verdict::storage_stalled) {
+        stalled_at_.at(node) = world.now();
+      }
+    }
   }
 
  private:
