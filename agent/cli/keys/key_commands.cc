@@ -9,6 +9,7 @@
 #include <memory>
 #include <span>
 #include <sstream>
+#include <thread>
 #include <utility>
 
 #include "agent/cli/commands/definitions.h"
@@ -90,6 +91,13 @@ Exit print_keys(const Common& common, const LocalKeys& local) {
   return Exit::ok;
 }
 
+// A heartbeat signed with the old key may still be on its way, or on a mailbox disk. It would count as forged.
+void wait_for_old_heartbeats(const ccm::PairConfig& pair) {
+  Duration longest = pair.pace;
+  for (const auto& network : pair.networks) longest = std::max(longest, network.pace);
+  std::this_thread::sleep_for(4 * longest);
+}
+
 Exit rotate_key(const Common& common, const std::string& via) {
   auto local = LocalKeys::open(common);
   if (!local) return complain(common, local.error());
@@ -104,6 +112,7 @@ Exit rotate_key(const Common& common, const std::string& via) {
   };
   const std::string input(next->bytes().begin(), next->bytes().end());
   for (const RotationStep step : kRotationSteps) {
+    if (step == RotationStep::finish) wait_for_old_heartbeats(local->pair());
     if (const auto done = local->take(step, *next); !done) return interrupted(done.error());
     if (const auto done = ask_partner(command, {"step", std::string(text_of(step))}, input); !done) {
       return interrupted(done.error());
