@@ -73,7 +73,9 @@ class Agents(Local):
             pair.processes[node, "hapaird"].wait()
             shutil.rmtree(pair.folder / node / "state")
         pair.start("hapaird")
-        pair.wait_served("alpha")
+        # beta may still read the offer that alpha made when it stopped.
+        pair.wait("one node serves",
+                  lambda: {pair.pool(node).get("state") for node in NODES} == {"serving", "elsewhere"})
 
     def test_a_thousand_resources_move_with_bounded_parallelism(self):
         pair = self.make([scripted(f"r{i}", after=[], monitor_interval_ms=60000) for i in range(1000)],
