@@ -64,7 +64,12 @@ class Story:
         say(f"  {'ok  ' if holds else 'NOT '} {sentence}")
 
     def wait(self, what, condition, patience_s=PATIENCE_S):
-        self.pair.wait(what, patience_s, condition)
+        since = now_ns()
+        try:
+            self.pair.wait(what, patience_s, condition)
+        except WorldError:
+            self.timeline(since)
+            raise
 
     # --- what every case has ---
 

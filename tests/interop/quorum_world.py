@@ -70,6 +70,7 @@ class QuorumWorld(SplitWorld):
         self.qnetd = None
         self.started = {}  # node: the PID 1 in which Corosync was started
         self.held = set()  # nodes on which nobody starts it
+        self.starting = threading.Lock()  # keeps a Corosync that is being killed from being started again
         self.not_before = {}  # of a node's PID 1 and a program: it is started again then
         self.ending = False
         self.starter = threading.Thread(target=self._start_corosyncs, daemon=True, name="systemd")
@@ -121,8 +122,9 @@ class QuorumWorld(SplitWorld):
                     if self.started.get(node) != pid:
                         self._plug_into_witness(node, pid)
                         self.started[node] = pid
-                    if node not in self.held:
-                        self._start_missing(machine)
+                    with self.starting:
+                        if node not in self.held:
+                            self._start_missing(machine)
             time.sleep(LOOK_EVERY_S)
 
     def _start_missing(self, machine):
@@ -151,9 +153,10 @@ class QuorumWorld(SplitWorld):
         self.witness.ip("link", "set", f"to-{node}", "up" if reachable else "down")
 
     def kill_corosync(self, node, and_hold=True):
-        if and_hold:
-            self.held.add(node)
-        return self.machines[node].signal_program("corosync", signal.SIGKILL)
+        with self.starting:
+            if and_hold:
+                self.held.add(node)
+            return self.machines[node].signal_program("corosync", signal.SIGKILL)
 
     # --- looking ---
 
