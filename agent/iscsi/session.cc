@@ -36,6 +36,9 @@ struct Session::Impl {
     std::uint64_t tag = 0;
     Instant deadline;
     std::span<std::byte> into;  // of a read
+    std::uint64_t at_byte = 0;
+    std::span<std::byte> data{};  // of a write
+    bool durable = false;
   };
 
   Target target;
@@ -101,6 +104,13 @@ struct Session::Impl {
     auto* operation = static_cast<Operation*>(private_data);
     Impl* impl = operation->session;
     const std::uint64_t tag = operation->tag;
+    // The target reports a LUN that was added or removed by rejecting one command, which is then sent again.
+    constexpr int kReportedLunsChanged = 0x3f0e;
+    if (!impl->closing && status == SCSI_STATUS_CHECK_CONDITION && task != nullptr &&
+        task->sense.key == SCSI_SENSE_UNIT_ATTENTION && task->sense.ascq == kReportedLunsChanged) {
+      scsi_free_scsi_task(task);
+      return impl->post(*operation);
+    }
     bool ok = status == SCSI_STATUS_GOOD;
     if (!impl->closing && ok && !operation->into.empty()) {
       ok = task->datain.size == static_cast<int>(operation->into.size());
@@ -116,7 +126,15 @@ struct Session::Impl {
     impl->done(impl->now, tag, ok);
   }
 
-  void post(scsi_task* task) {
+  void post(Operation& operation) {
+    const std::uint64_t block = operation.at_byte / static_cast<std::uint64_t>(block_bytes);
+    const scsi_task* task =
+        operation.data.empty()
+            ? iscsi_read16_task(iscsi, target.lun, block, static_cast<std::uint32_t>(operation.into.size()),
+                                block_bytes, 0, 0, 0, 0, 0, on_done, &operation)
+            : iscsi_write16_task(iscsi, target.lun, block, reinterpret_cast<unsigned char*>(operation.data.data()),
+                                 static_cast<std::uint32_t>(operation.data.size()), block_bytes, 0, 0,
+                                 operation.durable ? 1 : 0, 0, 0, on_done, &operation);
     if (task == nullptr) fail("an operation could not be sent");
   }
 };
@@ -178,19 +196,13 @@ void Session::service(Instant now, short revents) {
 }
 
 void Session::write(Instant now, std::uint64_t tag, std::uint64_t at_byte, std::span<std::byte> data, bool durable) {
-  impl_->operations.push_back({impl_.get(), tag, now + impl_->patience.operation, {}});
-  impl_->post(
-      iscsi_write16_task(impl_->iscsi, impl_->target.lun, at_byte / static_cast<std::uint64_t>(impl_->block_bytes),
-                         reinterpret_cast<unsigned char*>(data.data()), static_cast<std::uint32_t>(data.size()),
-                         impl_->block_bytes, 0, 0, durable ? 1 : 0, 0, 0, Impl::on_done, &impl_->operations.back()));
+  impl_->operations.push_back({impl_.get(), tag, now + impl_->patience.operation, {}, at_byte, data, durable});
+  impl_->post(impl_->operations.back());
 }
 
 void Session::read(Instant now, std::uint64_t tag, std::uint64_t at_byte, std::span<std::byte> into) {
-  impl_->operations.push_back({impl_.get(), tag, now + impl_->patience.operation, into});
-  impl_->post(iscsi_read16_task(impl_->iscsi, impl_->target.lun,
-                                at_byte / static_cast<std::uint64_t>(impl_->block_bytes),
-                                static_cast<std::uint32_t>(into.size()), impl_->block_bytes, 0, 0, 0, 0, 0,
-                                Impl::on_done, &impl_->operations.back()));
+  impl_->operations.push_back({impl_.get(), tag, now + impl_->patience.operation, into, at_byte});
+  impl_->post(impl_->operations.back());
 }
 
 }  // namespace hapair::iscsi
