@@ -19,7 +19,8 @@ std::string run_dir_named_in(const std::string& config_file) {
   const std::string text = read_file(config_file, kMaxConfigBytes).value_or("");
   for (std::size_t at = text.find(kKey); at != std::string::npos; at = text.find(kKey, at + 1)) {
     const std::size_t line = text.rfind('\n', at) + 1;
-    if (text.compare(text.find_first_not_of(" \t", line), 2, "//") == 0) continue;
+    const std::string_view start = std::string_view(text).substr(text.find_first_not_of(" \t", line));
+    if (start.starts_with("//") || start.starts_with('#')) continue;
     const std::size_t quote = text.find_first_not_of(" \t\r\n:", at + kKey.size());
     if (quote == std::string::npos || text[quote] != '"') continue;
     return text.substr(quote + 1, text.find('"', quote + 1) - quote - 1);

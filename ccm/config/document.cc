@@ -6,7 +6,10 @@
 #include <utility>
 #include <vector>
 
+#include "ccm/base/escape.h"
 #include "ccm/base/fd.h"
+#include "ccm/config/plain_json.h"
+#include "ccm/config/shared_file.h"
 
 namespace hapair::ccm {
 namespace {
@@ -49,28 +52,9 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
   return row[b.size()];
 }
 
-// Neither a blank nor in a comment. What is before `at` was read without an error.
-char last_sign_before(std::string_view text, std::size_t at) {
-  char last = '\0';
-  for (std::size_t i = 0; i < at; ++i) {
-    const bool comment = text[i] == '/' && i + 1 < at;
-    if (comment) {
-      const std::string_view end = text[i + 1] == '/' ? "\n" : "*/";
-      i = std::min(text.find(end, i + 2), at) + end.size() - 1;
-    } else if (text[i] == '"') {
-      for (++i; i < at && text[i] != '"'; ++i) i += text[i] == '\\' ? 1U : 0U;
-      last = '"';
-    } else if (std::string_view(" \t\r\n").find(text[i]) == std::string_view::npos) {
-      last = text[i];
-    }
-  }
-  return last;
-}
-
-// What nlohmann/json cannot know is most often meant: a comma too many, or one that is missing.
+// nlohmann/json cannot know that a comma is missing.
 std::string hint_at(const std::string& text, std::size_t at, const std::string& error) {
   const char found = at < text.size() ? text[at] : '\0';
-  if ((found == '}' || found == ']') && last_sign_before(text, at) == ',') return "; remove the comma before it";
   const bool ends_early = error.ends_with("expected '}'") || error.ends_with("expected ']'");
   return ends_early && found != '\0' ? ", or a comma before it" : "";
 }
@@ -97,7 +81,7 @@ std::string ConfigSource::place(std::string_view key) const {
 }
 
 std::string ConfigSource::remark(const std::string& key, const std::string& sentence) const {
-  return place(key) + ": " + (key.empty() ? "" : key + ": ") + sentence;
+  return escaped(place(key) + ": " + (key.empty() ? "" : key + ": ") + sentence);
 }
 
 void ConfigProblems::add(const std::string& key, const std::string& found, const std::string& allowed) {
@@ -109,8 +93,8 @@ void ConfigProblems::add_sentence(const std::string& key, const std::string& sen
 }
 
 void ConfigProblems::add_at(Position place, const std::string& sentence) {
-  lines_.push_back(source_.file() + ":" + std::to_string(place.line) + ":" + std::to_string(place.column) + ": " +
-                   sentence);
+  lines_.push_back(escaped(source_.file() + ":" + std::to_string(place.line) + ":" + std::to_string(place.column) +
+                           ": " + sentence));
 }
 
 ConfigObject::ConfigObject(const nlohmann::json* object, std::string path, ConfigProblems& problems)
@@ -165,6 +149,10 @@ std::int64_t ConfigObject::integer(std::string_view key, std::optional<std::int6
     if (!fallback) required_missing(key, allowed);
     return fallback.value_or(min);
   }
+  if (const auto quoted = value->is_string() ? quoted_number(value->get_ref<const std::string&>()) : std::nullopt) {
+    const bool in_range = *quoted >= static_cast<double>(min) && *quoted <= static_cast<double>(max);
+    if (in_range && *quoted == std::floor(*quoted)) return static_cast<std::int64_t>(*quoted);
+  }
   const bool fits =
       value->is_number_integer() &&
       (!value->is_number_unsigned() || value->get<std::uint64_t>() <= static_cast<std::uint64_t>(INT64_MAX));
@@ -184,9 +172,12 @@ Duration ConfigObject::milliseconds(std::string_view key, std::optional<double> 
     if (!fallback_ms) required_missing(key, allowed);
     return as_duration(fallback_ms.value_or(min_ms));
   }
-  const double ms = value->is_number() ? value->get<double>() : std::nan("");
+  const auto quoted = value->is_string() ? quoted_milliseconds(value->get_ref<const std::string&>()) : std::nullopt;
+  const double ms = value->is_number() ? value->get<double>() : quoted.value_or(std::nan(""));
   if (!(ms >= min_ms && ms <= max_ms)) {
-    problems_->add(path(key), shown(*value), allowed);
+    const bool unreadable = value->is_string() && !quoted;
+    problems_->add(path(key), shown(*value),
+                   allowed + (unreadable ? R"(, or a time such as "30s" in ms, s, min, h or d)" : ""));
     return as_duration(fallback_ms.value_or(min_ms));
   }
   return as_duration(ms);
@@ -295,16 +286,22 @@ void ConfigObject::finish() {
   }
 }
 
-std::expected<Document, ConfigProblems> load_document(const std::string& file) {
+std::expected<Document, ConfigProblems> load_document(const std::string& file, const std::string& node) {
   ConfigProblems problems(file);
   auto content = read_file(file, kMaxConfigBytes);
   if (!content) {
     problems.add_sentence("", "the configuration cannot be read (" + content.error() + ")");
     return std::unexpected(problems);
   }
+  auto json = plain_json(*content);
+  if (!json) {
+    problems.add_at(position_in(*content, json.error().at), json.error().sentence);
+    return std::unexpected(problems);
+  }
+  *content = std::move(*json);
   try {
-    Document document{std::make_shared<const nlohmann::json>(nlohmann::json::parse(*content, nullptr, true, true)),
-                      ConfigProblems(ConfigSource(file, Positions(*content)))};
+    const auto root = std::make_shared<nlohmann::json>(nlohmann::json::parse(*content, nullptr, true, true));
+    Document document{root, ConfigProblems(ConfigSource(file, Positions(*content)))};
     if (!document.root->is_object()) {
       document.problems.add_sentence(
           "", "found " + shown(*document.root) + " at the top level; allowed: one JSON object { ... }");
@@ -314,6 +311,11 @@ std::expected<Document, ConfigProblems> load_document(const std::string& file) {
       document.problems.add(path, "a duplicate key (first on line " + std::to_string(first.line) + ")",
                             "each key once per object");
     }
+    if (!root->contains("nodes")) return document;
+    const std::optional<std::string> selected = select_node(*root, node, document.problems);
+    if (!selected) return std::unexpected(document.problems);
+    document.problems.prefer_section("nodes." + *selected);
+    document.nodes = {*selected, (*root)["partner"]};
     return document;
   } catch (const nlohmann::json::parse_error& error) {
     std::string what = error.what();

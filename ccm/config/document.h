@@ -1,6 +1,6 @@
 // Reads a JSON configuration so that every mistake is named at once: file, line and column, key, what was found, what
-// is allowed ("hapair.json:12:5: ccm.pace_ms: found 0; allowed: ...", the form that editors know). Comments (// and /*
-// */) are allowed. A key that nobody asked for is a mistake too: a misspelt limit is no limit.
+// is allowed ("hapair.json:12:5: ccm.pace_ms: found 0; allowed: ...", the form that editors know). Comments and
+// trailing commas are allowed. A key that nobody asked for is a mistake too: a misspelt limit is no limit.
 #pragma once
 
 #include <cstdint>
@@ -31,6 +31,7 @@ class ConfigSource {
   ConfigSource() = default;
   explicit ConfigSource(std::string file, Positions positions = {})
       : file_(std::move(file)), positions_(std::move(positions)) {}
+  void prefer_section(const std::string& path) { positions_.prefer_section(path); }
   [[nodiscard]] const std::string& file() const { return file_; }
   [[nodiscard]] const Positions& positions() const { return positions_; }
   // "hapair.json:12:5", or the file alone where nothing is known of its lines.
@@ -53,6 +54,7 @@ class ConfigProblems {
   void add_sentence(const std::string& key, const std::string& sentence);
   // Of the text, before it has keys.
   void add_at(Position place, const std::string& sentence);
+  void prefer_section(const std::string& path) { source_.prefer_section(path); }
   [[nodiscard]] bool empty() const { return lines_.empty(); }
   [[nodiscard]] const std::vector<std::string>& lines() const { return lines_; }
   [[nodiscard]] const ConfigSource& source() const { return source_; }
@@ -74,7 +76,7 @@ class ConfigObject {
   std::string text(std::string_view key, std::optional<std::string> fallback);  // no fallback: the key is required
   bool boolean(std::string_view key, bool fallback);
   std::int64_t integer(std::string_view key, std::optional<std::int64_t> fallback, std::int64_t min, std::int64_t max);
-  // A count of milliseconds, fractions allowed; the key ends in "_ms".
+  // A count of milliseconds, fractions allowed, or a string such as "30s"; the key ends in "_ms".
   Duration milliseconds(std::string_view key, std::optional<double> fallback_ms, double min_ms, double max_ms);
   // One of the words; an index into them. Falls back to the first problem-free answer: 0.
   std::size_t choice(std::string_view key, std::optional<std::size_t> fallback,
@@ -106,9 +108,11 @@ class ConfigObject {
 // The whole file as an object. It must outlive the ConfigObjects of it.
 struct Document {
   std::shared_ptr<const nlohmann::json> root;
-  ConfigProblems problems;  // keys that stand twice; who reads the rest adds to it
+  ConfigProblems problems;           // keys that stand twice; who reads the rest adds to it
+  std::vector<std::string> nodes{};  // of a file for both nodes, this one first; otherwise empty
 };
 // The error: it cannot be read, or is no such object; a syntax error has line and column.
-std::expected<Document, ConfigProblems> load_document(const std::string& file);
+// `node` chooses the section of a file for both nodes; see select_node().
+std::expected<Document, ConfigProblems> load_document(const std::string& file, const std::string& node = {});
 
 }  // namespace hapair::ccm

@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 #include <fcntl.h>
+#include <net/if.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -27,21 +28,13 @@ NameType read_name(ConfigObject& root, std::string_view key) {
   const std::string text = root.text(key, std::nullopt);
   const auto name = NameType::parse(text);
   if (!name && !text.empty()) {
-    root.problems().add(root.path(key), "\"" + text + "\"",
+    root.problems().add(root.path(key), described_name(text),
                         "1 to 31 letters, digits, '-', '_' or '.', beginning with a letter or digit");
   }
   return name.value_or(NameType{});
 }
 
 std::string in_quotes(const std::string& text) { return '"' + text + '"'; }
-
-int family_of(const std::string& address) {
-  std::array<unsigned char, sizeof(in6_addr)> bytes{};
-  for (const int family : {AF_INET, AF_INET6}) {
-    if (::inet_pton(family, address.c_str(), bytes.data()) == 1) return family;
-  }
-  return AF_UNSPEC;
-}
 
 void require_absolute(ConfigObject& object, std::string_view key, const std::string& path) {
   if (!path.empty() && path.front() != '/') {
@@ -69,7 +62,7 @@ void read_addresses(ConfigObject& object, std::string& address, std::string& par
     object.problems().add_sentence(object.path("partner_address"),
                                    "the two addresses must both be IPv4 or both be IPv6");
   }
-  if (own != AF_UNSPEC && address == partner_address) {
+  if (own != AF_UNSPEC && without_zone(address) == without_zone(partner_address)) {
     object.problems().add(object.path("partner_address"), in_quotes(partner_address) + ", which is this node's own",
                           "the partner's address");
   }
@@ -110,6 +103,11 @@ void read_early_boot(ConfigObject& rail, RailConfig& config) {
   if (!read.interface.empty() && !is_interface(read.interface)) {
     early.problems().add(early.path("interface"), in_quotes(read.interface),
                          "name:NAME, mac:52:54:00:12:34:56 or path:PATH, as udev names it (ID_PATH)");
+  }
+  if (config.address.contains('%') || config.partner_address.contains('%')) {
+    rail.problems().add_sentence(rail.path("address"),
+                                 "early_boot cannot use an address with a zone, because interface names differ in the "
+                                 "initramfs; use a unique local address (fd00::/8)");
   }
   const bool ipv6 = family_of(config.address) == AF_INET6;
   read.prefix_length = static_cast<std::uint8_t>(early.integer("prefix_length", ipv6 ? 64 : 24, 1, ipv6 ? 128 : 32));
@@ -315,9 +313,29 @@ void read_poison(ConfigObject& ccm, PairConfig& config) {
 
 }  // namespace
 
+std::string without_zone(const std::string& address) { return address.substr(0, address.find('%')); }
+
+int family_of(const std::string& address) {
+  const std::string host = without_zone(address);
+  const bool has_zone = host.size() < address.size();
+  const std::string zone = has_zone ? address.substr(host.size() + 1) : "";
+  if (address.contains('\0') || (has_zone && (zone.size() >= IF_NAMESIZE || !is_word(zone, "._-")))) return AF_UNSPEC;
+  std::array<unsigned char, sizeof(in6_addr)> bytes{};
+  if (::inet_pton(AF_INET6, host.c_str(), bytes.data()) == 1) return AF_INET6;
+  return !has_zone && ::inet_pton(AF_INET, host.c_str(), bytes.data()) == 1 ? AF_INET : AF_UNSPEC;
+}
+
+std::string described_name(const std::string& text) {
+  constexpr std::size_t kLongest = 31;
+  if (text.size() <= kLongest) return in_quotes(text);
+  return in_quotes(text.substr(0, 2 * kLongest)) + ", which is too long (" + std::to_string(text.size()) +
+         " bytes), so choose a shorter name";
+}
+
 PairConfig read_pair_config(ConfigObject& root) {
   PairConfig config;
   root.leave("$schema");  // for editors: hapair.schema.json
+  root.leave("nodes");    // resolved by load_document()
   config.pair = read_name<PairName>(root, "pair");
   config.node = read_name<NodeName>(root, "node");
   config.partner = read_name<NodeName>(root, "partner");

@@ -101,6 +101,12 @@ struct PairConfig {
   [[nodiscard]] std::string ccm_socket() const { return run_dir + "/ccm.sock"; }
 };
 
+// AF_INET, AF_INET6 (also with a zone, as in fe80::1%eth0), or AF_UNSPEC for anything else.
+int family_of(const std::string& address);
+std::string without_zone(const std::string& address);
+// An invalid name, for a message.
+std::string described_name(const std::string& text);
+
 // Reads the keys of this layer; problems go to `root.problems()`. Does not call root.finish().
 PairConfig read_pair_config(ConfigObject& root);
 

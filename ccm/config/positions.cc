@@ -68,10 +68,18 @@ class Walk {
     }
   }
 
-  [[nodiscard]] Position here() const {
-    const std::string_view before = text_.substr(line_begin_, at_ - line_begin_);
-    return {line_, static_cast<std::size_t>(std::ranges::count_if(before, starts_character)) + 1};
+  // Counts on from the previous call, because a generated file may be one long line.
+  Position here() {
+    if (counted_ < line_begin_) {
+      counted_ = line_begin_;
+      column_ = 1;
+    }
+    column_ +=
+        static_cast<std::size_t>(std::ranges::count_if(text_.substr(counted_, at_ - counted_), starts_character));
+    counted_ = at_;
+    return {line_, column_};
   }
+
   [[nodiscard]] std::string path_here() const {
     if (open_.empty()) return "";
     const Level& level = open_.back();
@@ -119,6 +127,8 @@ class Walk {
   std::size_t at_ = 0;
   std::size_t line_ = 1;
   std::size_t line_begin_ = 0;
+  std::size_t counted_ = 0;
+  std::size_t column_ = 1;  // of the byte `counted_`
   std::vector<Level> open_;
 };
 
@@ -143,6 +153,7 @@ Positions::Positions(std::string_view json) {
 
 Position Positions::at(std::string_view path) const {
   while (true) {
+    if (const auto it = places_.find(section_ + std::string(path)); it != places_.end()) return it->second;
     if (const auto it = places_.find(path); it != places_.end()) return it->second;
     if (path.empty()) return {};
     const std::size_t end = path.find_last_of(".[");

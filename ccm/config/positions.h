@@ -28,6 +28,9 @@ class Positions {
   // be in.
   [[nodiscard]] Position at(std::string_view path) const;
 
+  // Keys are looked for below `path` first.
+  void prefer_section(const std::string& path) { section_ = path + "."; }
+
   // A key that stands twice in one object, of which a parser keeps only the last: half of what was written would be
   // lost without a word.
   struct Repeated {
@@ -39,6 +42,7 @@ class Positions {
  private:
   std::map<std::string, Position, std::less<>> places_;  // "": the object at the top
   std::vector<Repeated> repeated_;
+  std::string section_;
 };
 
 }  // namespace hapair::ccm

@@ -115,7 +115,8 @@ class Schema(unittest.TestCase):
         """Key and sentence of each mistake."""
         self.files.write("given.json", json.dumps(document).replace('"KEY"', f'"{self.files.key}"'))
         said = self.files.run("check", "given.json").stderr
-        return [re.match(r"given\.json:\d+:\d+: (?:([^ ]+): )?(.*)", line).groups(default="") for line in said.splitlines()]
+        return [re.match(r"given\.json:\d+:\d+: (?:([^ ]+): )?(.*)", line).groups(default="") for line in said.splitlines()
+                if not line.startswith("given.json: ")]  # those are about this machine
 
     def test_the_files_of_this_folder(self):
         for name in broken_files():
@@ -165,7 +166,8 @@ class Schema(unittest.TestCase):
         whole = load(WHOLE)
         leaves = [(path, value) for path, value in walk(whole) if path and not isinstance(value, (dict, list)) and path != ("$schema",)]
         limits = {path: self.limits(path, whole) for path, _ in leaves}
-        rounds = {"a text for a number, a number for a text": lambda path, value: 7 if isinstance(value, str) else "7",
+        rounds = {"a text for a number, a number for a text": lambda path, value: 7 if isinstance(value, str) else "seven",
+                  "a quoted number": lambda path, value: str(value) if limits[path] else value,
                   "null": lambda path, value: None, "a list": lambda path, value: [1], "an object": lambda path, value: {"a": [1]},
                   "nothing in it": lambda path, value: "" if isinstance(value, str) else value,
                   "below the least": lambda path, value: limits[path][0] - 0.25 if limits[path] else value,
@@ -194,7 +196,7 @@ class Schema(unittest.TestCase):
         schema = self.schema
         for key in path:
             schema = schema["items"] if isinstance(key, int) and isinstance(schema.get("items"), dict) else schema.get("properties", {}).get(key, {})
-        if schema.get("type") not in ("number", "integer") or "minimum" not in schema:
+        if "minimum" not in schema:
             return None
         return schema["minimum"], schema["maximum"]
 

@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <netinet/in.h>
 
+#include <charconv>
 #include <cstring>
 
 namespace hapair::ccm {
@@ -26,13 +27,26 @@ std::expected<Endpoint, std::string> Endpoint::make(const std::string& address, 
     return end;
   }
   end.storage_ = {};
-  if (::inet_pton(AF_INET6, address.c_str(), &v6.sin6_addr) == 1) {
+  const std::size_t percent = address.find('%');
+  if (::inet_pton(AF_INET6, address.substr(0, percent).c_str(), &v6.sin6_addr) == 1) {
+    if (percent != std::string::npos) address.copy(end.zone_.data(), end.zone_.size() - 1, percent + 1);
     v6.sin6_family = AF_INET6;
     v6.sin6_port = htons(port);
     end.length_ = sizeof v6;
     return end;
   }
   return std::unexpected("\"" + address + "\" is not a numeric IPv4 or IPv6 address");
+}
+
+// The interface may appear after ccmd has started.
+const sockaddr* Endpoint::address() const {
+  auto& v6 = reinterpret_cast<sockaddr_in6&>(storage_);
+  if (zone_.front() != '\0' && v6.sin6_scope_id == 0) {
+    std::uint32_t index = ::if_nametoindex(zone_.data());
+    if (index == 0) std::from_chars(zone_.data(), zone_.data() + zone_.size(), index);
+    v6.sin6_scope_id = index;
+  }
+  return reinterpret_cast<const sockaddr*>(&storage_);
 }
 
 bool Endpoint::same_host(const sockaddr_storage& other) const {

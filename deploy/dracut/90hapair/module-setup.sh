@@ -68,6 +68,7 @@ install() {
   while read -r word name; do
     case $word in
       config | key) [[ ! -r $name ]] || command install -D -m 600 "$name" "$initdir$name" ;;
+      node) echo "$name" >"$initdir/etc/hapair/node" ;; # the image has no host name
       provider) hapair_provider "$name" ;;
     esac
   done <<<"$hapair_lines"

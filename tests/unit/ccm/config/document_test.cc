@@ -81,7 +81,8 @@ TEST(ConfigDocument, LimitsThemselvesAreAllowed) {
 }
 
 TEST(ConfigDocument, NumbersThatAreNoneAreRefused) {
-  for (const char* value : {"1.5", "true", "null", "\"3\"", "[]", "-1", "18446744073709551615"}) {
+  for (const char* value :
+       {"1.5", "true", "null", "\"three\"", "\"10\"", "\"1.5\"", "[]", "-1", "18446744073709551615"}) {
     EXPECT_EQ(problems_of(std::string("{\"n\": ") + value + "}",
                           [](ConfigObject& root) { root.integer("n", std::nullopt, 0, 9); })
                   .size(),

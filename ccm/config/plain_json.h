@@ -1,0 +1,27 @@
+// Turns a configuration file as people write it into JSON with the same lines and columns.
+#pragma once
+
+#include <cstddef>
+#include <expected>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace hapair::ccm {
+
+inline constexpr int kMaxNesting = 64;
+
+struct TextProblem {
+  std::size_t at = 0;  // a byte
+  std::string sentence;
+};
+
+// Blanks out # comments and trailing commas. Syntax errors are left to the parser.
+std::expected<std::string, TextProblem> plain_json(std::string text);
+
+// "8080", "1.5".
+std::optional<double> quoted_number(std::string_view text);
+// In milliseconds: "250", "250ms", "30s", "5 min", "1.5h".
+std::optional<double> quoted_milliseconds(std::string_view text);
+
+}  // namespace hapair::ccm
