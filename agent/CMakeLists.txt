@@ -12,6 +12,8 @@ add_subdirectory(control)
 add_subdirectory(fencing)
 add_subdirectory(corosync)
 add_subdirectory(metrics)
+add_subdirectory(health)
+add_subdirectory(relay)
 add_subdirectory(daemon)
 if(HAPAIR_SANITIZER STREQUAL "tsan")  # one thread each
   set(unless_threads EXCLUDE_FROM_ALL)

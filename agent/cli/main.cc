@@ -7,8 +7,12 @@
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_DFL);  // `hapair events | head` ends quietly
   hapair::cli::CommandLine line;
+  add_health(line);
   add_looking(line);
   add_acting(line);
+  add_pool(line);
+  add_resource(line);
+  add_standby(line);
   add_mailbox(line);
   add_fence(line);
   add_cluster(line);
@@ -17,6 +21,7 @@ int main(int argc, char** argv) {
   add_reload(line);
   add_restart(line);
   add_key(line);
+  add_report(line);
   add_metrics(line);
   hapair::drills::add_commands(line);
   // A command in a file of its own: its one line here.

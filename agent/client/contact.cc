@@ -4,6 +4,7 @@
 
 #include <cstdio>
 
+#include "ccm/base/escape.h"
 #include "ccm/config/pair_config.h"
 
 namespace hapair::cli {
@@ -36,7 +37,7 @@ std::expected<ControlClient, Failure> connect(const Common& common, Duration pat
   if (client && !told) {
     told = true;
     std::fprintf(stderr, "hapair: %s; using the daemon at %s. Correct the file before hapaird restarts\n",
-                 run_dir.error().text.c_str(), kUsualSocket);
+                 escaped(run_dir.error().text).c_str(), kUsualSocket);
   }
   return client;
 }
@@ -45,6 +46,22 @@ std::expected<control::v1::Reply, Failure> ask(const Common& common, const Reque
   auto client = connect(common);
   if (!client) return std::unexpected(client.error());
   return client->ask(request);
+}
+
+std::expected<control::v1::Reply, Failure> ask_partner_daemon(const Common& common, const Request& request) {
+  auto client = connect(common);
+  if (!client) return std::unexpected(client.error());
+  Request outer;
+  *outer.mutable_partner()->mutable_request() = request;
+  for (;; ::usleep(10'000)) {
+    const auto reply = client->ask(outer);
+    if (!reply) return std::unexpected(reply.error());
+    const control::v1::PartnerReply& passed = reply->partner();
+    if (passed.reply().has_error()) return std::unexpected(Failure{Exit::failed, passed.reply().error().text()});
+    if (passed.has_reply()) return passed.reply();
+    if (passed.ticket() == 0) return std::unexpected(Failure{Exit::failed, passed.problem()});
+    outer.mutable_partner()->set_ticket(passed.ticket());
+  }
 }
 
 std::expected<ccm::Client, Failure> ccm_client(const Common& common, std::string_view name) {

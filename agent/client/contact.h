@@ -24,6 +24,10 @@ inline constexpr Duration kPatience = std::chrono::seconds(2);  // with the CCM,
 
 // One request to the agent of this node.
 std::expected<control::v1::Reply, Failure> ask(const Common& common, const control::v1::Request& request);
+// The same for the partner's hapaird, through this node's. See PartnerRequest in proto/control.proto.
+std::expected<control::v1::Reply, Failure> ask_partner_daemon(const Common& common,
+                                                              const control::v1::Request& request);
+
 // The node's run_dir, as the configuration says. Only this key is looked at: an agent that runs is asked even where its
 // file was broken since.
 std::expected<std::string, Failure> run_dir_of(const Common& common);

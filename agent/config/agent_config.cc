@@ -4,11 +4,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
-#include <map>
 #include <string_view>
 
 #include "agent/config/alert_config.h"
@@ -266,39 +264,6 @@ void order_by_level(std::vector<FenceDeviceConfig>& devices) {
   }
 }
 
-// FNV-1a over fields that each carry their length, so that no two lists of fields read the same.
-class FieldHash {
- public:
-  void add(std::string_view field) {
-    add_number(field.size());
-    for (const char c : field) add_byte(static_cast<std::uint8_t>(c));
-  }
-  void add_number(std::uint64_t number) {
-    for (unsigned shift = 0; shift < 64; shift += 8) add_byte(static_cast<std::uint8_t>(number >> shift));
-  }
-  [[nodiscard]] std::uint64_t value() const { return value_; }
-
- private:
-  void add_byte(std::uint8_t byte) { value_ = (value_ ^ byte) * 0x100000001b3ULL; }
-  std::uint64_t value_ = 0xcbf29ce484222325ULL;
-};
-
-// By them the one node tells the cluster that the other is down.
-void hash_cluster_names(const AgentConfig& config, FieldHash& hash) {
-  if (config.arbiter != ArbiterKind::pacemaker) return;
-  std::map<std::string, std::string> others;  // by hapair's names; of one that is called the same nothing is said
-  for (const NodeName& node : {config.pair.node, config.pair.partner}) {
-    std::string name = name_in_cluster(config, node);
-    // Pacemaker looks at no case.
-    std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-    if (name != node.view()) others[node.text()] = name;
-  }
-  for (const auto& [node, name] : others) {
-    hash.add(node);
-    hash.add(name);
-  }
-}
-
 }  // namespace
 
 std::string_view text_of(ArbiterKind arbiter) {
@@ -362,8 +327,12 @@ AgentPlaces AgentPlaces::from_environment() {
 std::expected<AgentConfig, ccm::ConfigProblems> load_agent_config(const std::string& file, const AgentPlaces& places) {
   auto document = ccm::load_document(file);
   if (!document) return std::unexpected(document.error());
-  ccm::ConfigProblems& problems = document->problems;
-  ConfigObject root(document->root.get(), "", problems);
+  return read_agent_config(std::move(*document), places);
+}
+
+std::expected<AgentConfig, ccm::ConfigProblems> read_agent_config(ccm::Document document, const AgentPlaces& places) {
+  ccm::ConfigProblems& problems = document.problems;
+  ConfigObject root(document.root.get(), "", problems);
   AgentConfig config;
   config.places = places;
   config.pair = ccm::read_pair_config(root);
@@ -402,7 +371,8 @@ std::expected<AgentConfig, ccm::ConfigProblems> load_agent_config(const std::str
   order_by_level(config.fencing.devices);
   if (!problems.empty()) return std::unexpected(problems);
   config.source = problems.source();
-  config.document = std::move(document->root);
+  config.document = std::move(document.root);
+  config.shared_file = !document.nodes.empty();
   return config;
 }
 
@@ -413,41 +383,6 @@ std::vector<std::string> deciding_disks(const ccm::PairConfig& pair) {
   }
   if (!disks.empty()) disks.resize(disks.size() >= 3 ? 3 : 1);
   return disks;
-}
-
-std::uint64_t shared_config_hash(const AgentConfig& config) {
-  FieldHash hash;
-  hash.add(config.pair.pair.view());
-  const auto [low, high] = std::minmax({config.pair.node.view(), config.pair.partner.view()});
-  hash.add(low);
-  hash.add(high);
-  hash.add(text_of(config.arbiter));
-  hash_cluster_names(config, hash);
-  hash.add_number(config.pools.size());
-  for (const PoolConfig& pool : config.pools) {
-    hash.add(pool.name.view());
-    hash.add(pool.home.view());
-    hash.add_number(pool.resources.size());
-    for (const ResourceConfig& resource : pool.resources) {
-      hash.add(resource.name);
-      hash.add(resource.type);
-      hash.add_number(resource.parameters.size());
-      for (const auto& [name, value] : resource.parameters) {
-        hash.add(name);
-        hash.add(value);
-      }
-      if (resource.kind == ResourceKind::reservation) {
-        hash.add_number(resource.devices.size());
-        for (const std::string& device : resource.devices) hash.add(device);
-      }
-      // In the order of places: the order in which `after` was written means nothing.
-      std::vector<std::size_t> after = resource.after;
-      std::ranges::sort(after);
-      hash.add_number(after.size());
-      for (const std::size_t place : after) hash.add_number(place);
-    }
-  }
-  return hash.value();
 }
 
 }  // namespace hapair::agent

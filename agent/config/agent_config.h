@@ -45,7 +45,8 @@ struct AgentConfig {
   std::vector<PoolConfig> pools;
   AgentPlaces places;
   ccm::ConfigSource source;                        // for what is said of it later
-  std::shared_ptr<const nlohmann::json> document;  // as it was written
+  std::shared_ptr<const nlohmann::json> document;  // as it was written, for this node
+  bool shared_file = false;                        // it describes both nodes
 
   [[nodiscard]] std::string control_socket() const { return pair.run_dir + "/hapair.sock"; }
   // Where Pacemaker's alert agent, which runs as hacluster, tells what it was told.
@@ -54,14 +55,10 @@ struct AgentConfig {
 
 std::expected<AgentConfig, ccm::ConfigProblems> load_agent_config(
     const std::string& file, const AgentPlaces& places = AgentPlaces::from_environment());
+std::expected<AgentConfig, ccm::ConfigProblems> read_agent_config(ccm::Document document, const AgentPlaces& places);
 
 // Of the mailbox disks those that decide the ownership, one or three, in the order of the configuration. Of two it is
 // the first, of four the first three: an even number would bear no more failures.
 std::vector<std::string> deciding_disks(const ccm::PairConfig& pair);
-
-// A hash over what both nodes must agree on: the pair, its two nodes and what the cluster calls them, and each pool's
-// name, home and resources with names, types, parameters and order. Not the times and paths of one node. It tells
-// different configurations apart; it proves nothing against someone who wants two to look alike.
-std::uint64_t shared_config_hash(const AgentConfig& config);
 
 }  // namespace hapair::agent

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "ccm/config/document.h"
+#include "ccm/config/pair_config.h"
 
 namespace hapair::agent {
 
@@ -18,7 +19,8 @@ template <class NameType>
 NameType name_of(ccm::ConfigObject& object, std::string_view key) {
   const std::string text = object.text(key, std::nullopt);
   const auto name = NameType::parse(text);
-  if (!name && !text.empty()) object.problems().add(object.path(key), in_quotes(text), std::string(kNameRule));
+  if (!name && !text.empty())
+    object.problems().add(object.path(key), ccm::described_name(text), std::string(kNameRule));
   return name.value_or(NameType{});
 }
 

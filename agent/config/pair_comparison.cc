@@ -3,8 +3,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 
+#include "agent/config/fence_config.h"
 #include "agent/config/pacemaker_config.h"
 
 namespace hapair::agent {
@@ -41,6 +43,7 @@ class Comparison {
     poison(*other_, *one_);
     leases();
     fences();
+    fence_targets();
     return std::move(found_);
   }
 
@@ -71,8 +74,10 @@ class Comparison {
   }
   template <class Path>
   void addresses(const std::string& key, const Path& one, const Path& other) {
-    crosswise(key + ".address", key + ".partner_address", one.partner_address, other.address);
-    crosswise(key + ".partner_address", key + ".address", one.address, other.partner_address);
+    crosswise(key + ".address", key + ".partner_address", ccm::without_zone(one.partner_address),
+              ccm::without_zone(other.address));
+    crosswise(key + ".partner_address", key + ".address", ccm::without_zone(one.address),
+              ccm::without_zone(other.partner_address));
   }
 
   void rails() {
@@ -204,6 +209,35 @@ class Comparison {
     lease_time("lease.stop_ms", one_->lease.stop, other_->lease.stop);
     if (one_->pair.watchdog && other_->pair.watchdog) {
       lease_time("ccm.watchdog.timeout_ms", one_->pair.watchdog->timeout, other_->pair.watchdog->timeout);
+    }
+  }
+
+  // What a device switches: its address and outlet. Empty if the options do not say.
+  static std::string target_of(const FenceDeviceConfig& device) {
+    std::string target;
+    for (const char* name : {"ip", "ipaddr"}) target += fence_option(device, name).value_or("");
+    if (target.empty() || !switches_power(device)) return {};
+    for (const char* name : {"ipport", "plug", "port", "uuid", "target", "systems_uri", "nodename"}) {
+      if (const auto value = fence_option(device, name)) target += " " + *value;
+    }
+    return target;
+  }
+
+  // An agent that is given no outlet may choose it by the partner's name, unless it talks to a BMC.
+  void fence_targets() {
+    for (const FenceDeviceConfig& one : one_->fencing.devices) {
+      const std::string target = target_of(one);
+      const bool bmc = one.kind == FenceKind::ipmi ||
+                       std::ranges::any_of(std::array{"ipmi", "redfish", "ilo", "drac"},
+                                           [&one](const char* word) { return one.program.contains(word); });
+      const bool exact = !target.empty() && (bmc || fence_option(one, "plug") || fence_option(one, "port"));
+      for (const FenceDeviceConfig& other : other_->fencing.devices) {
+        if (!exact || target != target_of(other)) continue;
+        found_.problems.push_back(other_->source.remark(
+            at("fencing.devices", other.position), fmt::format("both nodes fence {}, so one of them would power itself "
+                                                               "off; each node needs its partner's BMC or outlet",
+                                                               target)));
+      }
     }
   }
 

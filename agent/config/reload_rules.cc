@@ -11,25 +11,10 @@ namespace {
 
 using nlohmann::json;
 
-// "[]" is any element. What is below one of these is meant too.
-constexpr std::array<std::string_view, 18> kAtOnce{"$schema",
-                                                   "alerts",
-                                                   "fencing",
-                                                   "takeover",
-                                                   "giveback",
-                                                   "shutdown",
-                                                   "pools[].vetoes",
-                                                   "pools[].on_stop_failure",
-                                                   "pools[].failure_timeout_ms",
-                                                   "pools[].parallel_actions",
-                                                   "pools[].ping_targets",
-                                                   "pools[].resources[].builtin_check",
-                                                   "pools[].resources[].start_timeout_ms",
-                                                   "pools[].resources[].stop_timeout_ms",
-                                                   "pools[].resources[].monitor_timeout_ms",
-                                                   "pools[].resources[].monitor_interval_ms",
-                                                   "pools[].resources[].on_failure",
-                                                   "pools[].resources[].restarts"};
+// What is below one of these is meant too.
+constexpr std::array<std::string_view, 7> kAtOnce{"$schema",  "alerts",   "fencing", "takeover",
+                                                  "giveback", "shutdown", "pools"};
+
 // What ccmd reads too.
 constexpr std::array<std::string_view, 7> kOfBoth{"pair",    "node",         "partner", "key_file",
                                                   "run_dir", "boot_id_file", "ccm"};
@@ -38,15 +23,12 @@ bool is_in(std::string_view key, std::string_view place) {
   return key.starts_with(place) && (key.size() == place.size() || key[place.size()] == '.' || key[place.size()] == '[');
 }
 
-std::string without_numbers(std::string_view key) {
-  std::string out;
-  bool number = false;
-  for (const char c : key) {
-    if (c == ']') number = false;
-    if (!number) out += c;
-    if (c == '[') number = true;
+// A pool's slots on the mailbox disks are at its place in the list.
+bool moves_slots(const AgentConfig& in_force, const AgentConfig& next) {
+  for (std::size_t i = 0; i < std::min(in_force.pools.size(), next.pools.size()); ++i) {
+    if (in_force.pools[i].name != next.pools[i].name) return in_force.arbiter == ArbiterKind::mailbox;
   }
-  return out;
+  return false;
 }
 
 // The keys at which the two are not the same, each as deep as both have it. Defaults are not looked at: a key that was
@@ -84,7 +66,7 @@ ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next
   ConfigChange change;
   for (const std::string& key : keys) {
     if (is_in(key, "dashboard") || is_in(key, "drills")) continue;  // hapaird has no use for them
-    const auto covers = [plain = without_numbers(key)](std::string_view place) { return is_in(plain, place); };
+    const auto covers = [&key](std::string_view place) { return is_in(key, place); };
     if (std::ranges::any_of(kAtOnce, covers)) {
       change.at_once.push_back(key);
       continue;
@@ -98,6 +80,12 @@ ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next
         next.source.remark("fencing.devices", next.fencing.devices.empty()
                                                   ? "removing the last fence device requires a restart of hapaird"
                                                   : "adding the first fence device requires a restart of hapaird"));
+  }
+  if (moves_slots(in_force, next)) {
+    change.by_restart.push_back(
+        next.source.remark("pools",
+                           "with arbiter mailbox, a pool's place in the list selects its slots on the disks; add and "
+                           "remove pools only at the end, and retire any other with hapair pool stop"));
   }
   return change;
 }

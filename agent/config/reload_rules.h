@@ -1,12 +1,8 @@
 // What a hapaird that runs takes in of a file that was changed.
 //
-//   at once       alerts, fencing, takeover, giveback, shutdown, the vetoes of a pool, and of its resources the
-//   time-outs,
-//                 monitor_interval_ms, on_failure and restarts
-//   by a restart  everything else: who the pair is, the key, ccm, disks, watchdog, lease, arbiter, heartbeat, what a
-//   pool
-//                 consists of. Safety is reckoned with these, often on both nodes, and nothing changes it by the way.
-//                 That there is a fence device at all is one of them
+//   at once       alerts, fencing, takeover, giveback, shutdown and pools
+//   by a restart  everything else, including whether there is a fence device at all. Safety depends on these, often on
+//                 both nodes.
 //
 // A file is taken in whole or not at all, so what is in force is always one file that was checked.
 #pragma once

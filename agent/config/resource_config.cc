@@ -1,6 +1,6 @@
 #include "agent/config/resource_config.h"
 
-#include <arpa/inet.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -230,10 +230,7 @@ void read_recovery(ConfigObject& object, PoolConfig& into) {
     return;
   }
   for (const std::string& target : into.ping_targets) {
-    in6_addr bytes{};
-    const bool valid =
-        ::inet_pton(AF_INET, target.c_str(), &bytes) == 1 || ::inet_pton(AF_INET6, target.c_str(), &bytes) == 1;
-    if (!valid || target.contains('\0'))
+    if (ccm::family_of(target) == AF_UNSPEC)
       object.problems().add(object.path("ping_targets"), in_quotes(target), "an IPv4 or IPv6 address");
   }
 }

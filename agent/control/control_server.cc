@@ -44,6 +44,26 @@ void set_error(Reply& reply, Error::Code code, const std::string& text) {
   reply.mutable_error()->set_text(text);
 }
 
+std::optional<OperatorCommand::Kind> operation_named(std::string_view action) {
+  using Kind = OperatorCommand::Kind;
+  static const std::map<std::string_view, Kind> kActions{{"pool-stop", Kind::stop_pool},
+                                                         {"pool-start", Kind::start_pool},
+                                                         {"pool-move", Kind::move_pool},
+                                                         {"pool-clear", Kind::clear_pool},
+                                                         {"pool-maintenance-on", Kind::maintain_pool},
+                                                         {"pool-maintenance-off", Kind::resume_pool},
+                                                         {"standby-on", Kind::standby_on},
+                                                         {"standby-off", Kind::standby_off},
+                                                         {"resource-restart", Kind::restart_resource},
+                                                         {"resource-cleanup", Kind::cleanup_resource}};
+  const auto found = kActions.find(action);
+  return found == kActions.end() ? std::nullopt : std::optional(found->second);
+}
+
+std::string operator_of(const ControlConnection& connection) {
+  return connection.peer().name + (connection.on_behalf.empty() ? "" : " for " + connection.on_behalf);
+}
+
 // What an operator may forbid; nothing, and the reply says so, where it is no such thing.
 std::optional<Inhibited> inhibited_from(const std::string& word, Reply& reply) {
   for (const Inhibited what : {Inhibited::takeover, Inhibited::giveback, Inhibited::maintenance}) {
@@ -313,6 +333,15 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
     case Request::kReload:
       if (may_act(connection, reply)) tell(handler_->reload(connection.peer().name), reply);
       break;
+    case Request::kReloadPlan:
+      if (may_act(connection, reply)) tell(handler_->plan_reload(), reply);
+      break;
+    case Request::kOperation:
+      if (may_act(connection, reply)) operate(request.operation(), operator_of(connection), reply);
+      break;
+    case Request::kPartner:
+      pass_on(connection, request.partner(), reply);
+      break;
     case Request::kFenceTest:
       if (may_act(connection, reply))
         tell(handler_->test_fence(printable_line(request.fence_test().device(), 64)), reply);
@@ -362,6 +391,47 @@ bool ControlServer::may_act(const ControlConnection& connection, Reply& reply) {
 void ControlServer::act(ControlConnection& connection, OperatorCommand command,
                         const google::protobuf::RepeatedPtrField<std::string>& pools, Reply& reply) {
   if (!may_act(connection, reply)) return;
+  command.by = operator_of(connection);
+  run(std::move(command), pools, reply);
+}
+
+void ControlServer::operate(const control::v1::OperationRequest& request, const std::string& by, Reply& reply) {
+  const auto kind = operation_named(request.action());
+  if (!kind) return reply.mutable_command()->set_reason("unknown operation " + printable_line(request.action(), 64));
+  google::protobuf::RepeatedPtrField<std::string> pools;
+  if (!request.action().starts_with("standby")) *pools.Add() = request.pool();
+  run({.kind = *kind,
+       .by = by,
+       .ignore_vetoes = request.ignore_vetoes(),
+       .node = printable_line(request.node(), 64),
+       .resource = printable_line(request.resource(), 64)},
+      pools, reply);
+}
+
+void ControlServer::pass_on(const ControlConnection& connection, control::v1::PartnerRequest request, Reply& reply) {
+  const bool only_looks = request.ticket() != 0 || request.request().has_status() || request.request().has_records();
+  if (!only_looks && !may_act(connection, reply)) return;
+  request.mutable_request()->set_on_behalf(operator_of(connection) + " on " + options_.node.text());
+  *reply.mutable_partner() = handler_->ask_partner(request);
+}
+
+Reply ControlServer::answer_partner(const Request& request) {
+  Reply reply = reply_now();
+  if (request.has_status()) {
+    *reply.mutable_status() = handler_->status();
+  } else if (request.has_records()) {
+    *reply.mutable_records() = records_matching(request.records(), *log_, options_.node);
+    reply.mutable_records()->set_now_wall_us(clock_->wall_us());
+  } else if (request.operation().action().starts_with("resource-")) {
+    operate(request.operation(), printable_line(request.on_behalf(), kMaxOnBehalfBytes), reply);
+  } else {
+    set_error(reply, Error::NOT_PERMITTED, "run this command on " + options_.node.text() + " itself");
+  }
+  return reply;
+}
+
+void ControlServer::run(OperatorCommand command, const google::protobuf::RepeatedPtrField<std::string>& pools,
+                        Reply& reply) {
   for (const std::string& name : pools) {
     const auto it = std::ranges::find_if(options_.pools, [&](const PoolName& pool) { return pool.view() == name; });
     if (it == options_.pools.end()) {
@@ -374,8 +444,6 @@ void ControlServer::act(ControlConnection& connection, OperatorCommand command,
     const auto index = static_cast<PoolIndex>(it - options_.pools.begin());
     if (std::ranges::find(command.pools, index) == command.pools.end()) command.pools.push_back(index);
   }
-  command.by = connection.peer().name;
-  if (!connection.on_behalf.empty()) command.by += " for " + connection.on_behalf;
   tell(handler_->command(command), reply);
 }
 

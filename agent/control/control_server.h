@@ -51,6 +51,9 @@ class ControlHandler {
   virtual CommandReply cluster_alert(const ClusterAlert& alert) = 0;
   // The configuration is read anew.
   virtual CommandReply reload(const std::string& by) = 0;
+  virtual CommandReply plan_reload() { return {}; }
+  // The request is permitted. Never waits.
+  virtual control::v1::PartnerReply ask_partner(const control::v1::PartnerRequest& /*request*/) { return {}; }
   // Starts the queries; status() has the results.
   virtual CommandReply test_fence(const std::string& /*device*/) { return {}; }
   // How a drill goes, for the records; likewise.
@@ -83,6 +86,8 @@ class ControlServer {
 
   // Sends the record to those who follow.
   void publish(const LoggedRecord& record);
+  // For a request that the partner's hapaird has permitted and passed on.
+  control::v1::Reply answer_partner(const control::v1::Request& request);
   [[nodiscard]] control::v1::ControlCounters counters() const;
   // Why the group that may look cannot; empty: it can, or there is no such group.
   [[nodiscard]] const std::string& problem() const { return problem_; }
@@ -101,6 +106,10 @@ class ControlServer {
   void inhibit(ControlConnection& connection, const control::v1::InhibitRequest& request, control::v1::Reply& reply);
   void act(ControlConnection& connection, OperatorCommand command,
            const google::protobuf::RepeatedPtrField<std::string>& pools, control::v1::Reply& reply);
+  void run(OperatorCommand command, const google::protobuf::RepeatedPtrField<std::string>& pools,
+           control::v1::Reply& reply);
+  void operate(const control::v1::OperationRequest& request, const std::string& by, control::v1::Reply& reply);
+  void pass_on(const ControlConnection& connection, control::v1::PartnerRequest request, control::v1::Reply& reply);
   void follow(ControlConnection& connection, const control::v1::FollowRequest& request, control::v1::Reply& reply);
   void ended(int fd, ControlConnection::Fate fate);
 

@@ -21,6 +21,7 @@ Engine::Engine(EngineConfig config)
       out_(config_, arbitration_of(config_.policy).wording),
       store_(config_),
       inhibitions_(config_, out_, lifecycle_, store_),
+      directives_(config_, out_, lifecycle_, store_),
       partner_(config_, out_),
       contact_(out_, partner_),
       ownership_(config_, store_, partner_),
@@ -52,8 +53,9 @@ Engine::Engine(EngineConfig config)
       reconciler_(out_, lifecycle_, inhibitions_, partner_, ownership_, pools_, leases_, fence_, *placement_, moves_,
                   driver_, claims_, follower_, stops_),
       poisoning_(out_, lifecycle_, store_, poison_, partner_, pools_, fence_, driver_),
-      record_(out_, lifecycle_, store_, inhibitions_, pools_, leases_, limit_, *placement_, driver_),
+      record_(out_, lifecycle_, store_, inhibitions_, directives_, pools_, leases_, limit_, *placement_, driver_),
       shutdown_(out_, lifecycle_, store_, inhibitions_, partner_, pools_, leases_, poisoning_, stops_),
+      changer_(config_, out_, lifecycle_, store_, inhibitions_, partner_, pools_, standby_, *placement_, driver_),
       status_(config_, lifecycle_, store_, inhibitions_, partner_, ownership_, pools_, basis_, partner_leases_,
               *source_, leases_, fence_, *placement_, moves_, evacuation_, network_),
       explainer_(config_, inhibitions_, partner_, ownership_, pools_, *source_, *placement_, rules_),
@@ -63,11 +65,14 @@ Engine::Engine(EngineConfig config)
       takeover_(config_, out_, inhibitions_, poison_, partner_, ownership_, pools_, *source_, fence_, limit_, driver_,
                 rules_),
       giveback_(config_, out_, pools_, moves_, driver_),
-      confirm_down_(config_, out_, strain_, partner_, pools_, driver_),
+      confirm_down_(config_, out_, strain_, inhibitions_, partner_, pools_, driver_),
       inhibition_commands_(out_, store_, inhibitions_, partner_, pools_, driver_),
       cluster_commands_(out_, poison_, ownership_, pools_, *placement_, driver_),
+      directive_commands_(config_, out_, store_, inhibitions_, directives_, partner_, pools_, driver_, takeover_,
+                          giveback_),
+      resource_commands_(config_, out_, pools_, standby_, moves_, driver_, changer_),
       commands_(config_, out_, lifecycle_, pools_, *placement_, record_, advisor_, takeover_, giveback_, confirm_down_,
-                inhibition_commands_, cluster_commands_) {
+                inhibition_commands_, cluster_commands_, directive_commands_, resource_commands_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
   publisher_.reset(status_.published(Instant()));
 }
@@ -118,6 +123,8 @@ void Engine::route(Instant now, const Event& event) {
                  [&](const OwnPhase& e) { publisher_.on_own_phase(e.phase); },
                  [&](const ClientNetworkSeen& e) { network_.on_seen(now, e); },
                  [&](const OperatorCommand& e) { commands_.run(now, e); },
+                 [&](const ChangePools& e) { changer_.begin(now, e); },
+                 [&](const FaultsSeen& e) { publisher_.set_faults(e.faults); },
                  [&](const ShutdownAsked&) { shutdown_.begin(now); },
                  [&](const Tick&) { on_tick(now); },
              },
@@ -164,11 +171,14 @@ void Engine::on_tick(Instant now) {
 // What follows from the state after any event.
 void Engine::settle(Instant now) {
   if (inhibitions_.end_expired(now)) driver_.apply_maintenance(now);
+  if (partner_.view() && placement_->decides_takeovers() && directives_.follow_partner(now, *partner_.view()))
+    driver_.apply_maintenance(now);
   contact_.update(now);
   network_.compare(now);
   fencing_.resume(now);
   poisoning_.obey(now);
   reconciler_.reconcile(now);
+  while (changer_.advance(now)) reconciler_.reconcile(now);
   poisoning_.obey(now);
   fencing_.settle(now);
   reconciler_.poll_leases(now);
@@ -200,7 +210,7 @@ bool Engine::wants_sighting() const {
 void Engine::take_policy(Instant now, const EngineConfig& next, bool anew) {
   HAPAIR_CHECK(under_way().empty(), "what is under way is ended by the policy that began it");
   HAPAIR_CHECK(next.pools.size() == pools_.size() && next.shared_config_hash == config_.shared_config_hash,
-               "what a pool is changes by a restart only");
+               "resources change through ChangePools only");
   config_.policy = next.policy;
   config_.pools = next.pools;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {

@@ -26,6 +26,7 @@
 #include "agent/core/flow/fence_rules.h"
 #include "agent/core/flow/partner_follower.h"
 #include "agent/core/flow/poison_handler.h"
+#include "agent/core/flow/pool_changer.h"
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/flow/reconciler.h"
 #include "agent/core/flow/record_driver.h"
@@ -57,6 +58,9 @@ class Engine {
   // Takes only the resource timeouts, at any time.
   void take_timeouts(Instant now, const EngineConfig& next);
 
+  // The next step publishes the block with a new serial.
+  void republish() { publisher_.republish(); }
+
   [[nodiscard]] std::optional<Instant> next_wakeup() const;
   [[nodiscard]] bool may_exit() const { return shutdown_.may_exit(); }
   // The engine needs every authenticated read of the partner's status, not only those that show a change.
@@ -79,6 +83,9 @@ class Engine {
   [[nodiscard]] const std::optional<PartnerView>& partner() const { return partner_.view(); }
   [[nodiscard]] bool hears_partner() const { return partner_.responds(); }
   [[nodiscard]] bool record_unwritable() const { return store_.failing(); }
+  [[nodiscard]] const StandbyDirectives& standby() const { return store_.wanted().standby; }
+  [[nodiscard]] bool standby_stored() const { return status_.standby_stored(); }
+  [[nodiscard]] bool changing_pools() const { return changer_.active(); }
   [[nodiscard]] bool configuration_differs() const { return partner_.configuration_differs(); }
   [[nodiscard]] Duration longest_silence() const { return partner_.silence().longest(); }
   [[nodiscard]] const std::optional<FenceReport>& last_fence() const { return history_.last(); }
@@ -102,6 +109,7 @@ class Engine {
   heartbeat::Strain strain_;
   OwnershipStore store_;
   InhibitionSet inhibitions_;
+  DirectiveSet directives_;
   PoisonState poison_;
   Evacuation evacuation_;
   PartnerTracker partner_;
@@ -135,6 +143,7 @@ class Engine {
   PoisonHandler poisoning_;
   RecordDriver record_;
   Shutdown shutdown_;
+  PoolChanger changer_;
 
   // Reports and commands.
   NodeStatus status_;
@@ -146,6 +155,8 @@ class Engine {
   ConfirmDownCommand confirm_down_;
   InhibitionCommands inhibition_commands_;
   ClusterCommands cluster_commands_;
+  DirectiveCommands directive_commands_;
+  ResourceCommands resource_commands_;
   CommandRouter commands_;
 };
 

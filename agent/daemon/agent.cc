@@ -12,6 +12,7 @@
 #include "agent/config/limits.h"
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/programs_missing.h"
+#include "agent/daemon/engine_config.h"
 #include "agent/daemon/partner_problem.h"
 #include "agent/os/local_state.h"
 #include "agent/reservation/held_record.h"
@@ -19,86 +20,6 @@
 #include "ccm/config/early_boot_note.h"
 
 namespace hapair::agent {
-namespace {
-
-LeaseArbiter lease_arbiter_of(ArbiterKind arbiter) {
-  switch (arbiter) {
-    case ArbiterKind::mailbox:
-      return LeaseArbiter::mailbox;
-    case ArbiterKind::corosync:
-      return LeaseArbiter::quorum;
-    case ArbiterKind::none:
-    case ArbiterKind::pacemaker:
-      return LeaseArbiter::none;
-  }
-  return LeaseArbiter::none;
-}
-
-}  // namespace
-
-EngineConfig engine_config(const AgentConfig& config, std::uint64_t life, std::uint64_t first_decision) {
-  EngineConfig out;
-  out.self = config.pair.node;
-  out.partner = config.pair.partner;
-  for (const PoolConfig& pool : config.pools) {
-    PoolPlan plan{pool.name, pool.home, {}, {}, {}};
-    plan.limits = pool.limits;
-    plan.on_stop_failure = pool.on_stop_failure;
-    plan.reserves_disks = std::ranges::count(pool.resources, ResourceKind::reservation, &ResourceConfig::kind) > 0;
-    for (const VetoConfig& veto : pool.vetoes) {
-      plan.vetoes.push_back(veto.name);
-      plan.vetoes_time += veto.timeout + kKillAfter + kGiveUpAfter;
-    }
-    for (const ResourceConfig& resource : pool.resources) {
-      plan.resources.push_back({.name = resource.name,
-                                .type = resource.type,
-                                .after = resource.after,
-                                .start_timeout = resource.start_timeout,
-                                .stop_timeout = resource.stop_timeout,
-                                .monitor_timeout = resource.monitor_timeout,
-                                .monitor_interval = resource.monitor_interval,
-                                .on_failure = resource.on_failure,
-                                .restarts = resource.restarts});
-    }
-    out.pools.push_back(std::move(plan));
-  }
-  out.policy = {.automatic_takeover = config.takeover.automatic,
-                .takeover_hold = config.takeover.hold,
-                .agent_silent = config.takeover.agent_silent,
-                .ccm_silent = config.takeover.ccm_silent,
-                .storage_stalled = config.takeover.storage_stalled,
-                .reboot_silent = config.takeover.reboot_silent,
-                .fence_attempts = config.fencing.attempts,
-                .fence_limit = config.fencing.limit,
-                .fence_window = config.fencing.limit_within,
-                .fence_retry = config.fencing.retry,
-                .beats_end = beats_end(config),
-                .automatic_giveback = config.giveback.automatic,
-                .giveback_stable = config.giveback.stable,
-                .giveback_bound = config.giveback.bound,
-                .giveback_limit = config.giveback.limit,
-                .giveback_window = config.giveback.limit_within,
-                .hand_over_at_shutdown = config.hand_over_at_shutdown,
-                .fences = !config.fencing.devices.empty(),
-                .cluster_decides = config.arbiter == ArbiterKind::pacemaker,
-                .lease_arbiter = lease_arbiter_of(config.arbiter),
-                .lease = config.lease.duration,
-                .lease_stop = config.lease.stop,
-                .silence = config.takeover.silence,
-                .fence_delay = split_times(config.fencing).delay,
-                .fence_acting = split_times(config.fencing).acting,
-                .queries_power = std::ranges::any_of(config.fencing.devices, switches_power)};
-  if (out.policy.cluster_decides) {
-    out.policy.automatic_takeover = out.policy.automatic_giveback = out.policy.hand_over_at_shutdown = false;
-    out.policy.fences = false;
-    out.policy.asks_for_fences = config.pacemaker.request_fence;
-    out.policy.has_cluster_look = config.pacemaker.look_at_once;
-  }
-  out.shared_config_hash = shared_config_hash(config);
-  out.life = life;
-  out.first_decision = first_decision;
-  return out;
-}
 
 namespace {
 
@@ -141,7 +62,7 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
       runner_(loop, clock, ledger_folder(config_)),
       pools_(loop, clock, runner_, config_,
              {.step = [this](const Event& event) { step(event); },
-              .timeouts_changed = [this] { engine_.take_timeouts(clock_->now(), engine_config(config_, 0, 0)); },
+              .timeouts_changed = [this] { engine_.take_timeouts(clock_->now(), engine_config(config_)); },
               .tell = std::bind_front(&Agent::tell, this)}),
       vetoes_(loop, runner_, config_.pools, config_.pair.node, config_.pair.partner,
               [this](PoolIndex pool, std::vector<std::string> said) { step(VetoDone{pool, std::move(said)}); }),
@@ -154,8 +75,25 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
       alert_book_(alert_scope(config_)),
       pair_alerts_(config_.pair.node, config_.pair.partner, config_.fencing.devices),
       health_(config_.heartbeat.floor),
-      key_fingerprint_(ccm::fingerprint_of(parts.pair_key)),
-      configured_wall_us_(clock.wall_us()) {
+      reloader_(loop, clock, config_, pools_, ccm::fingerprint_of(parts.pair_key),
+                {.step = [this](const Event& event) { step(event); },
+                 .log = [this](Record record) { log(std::move(record)); },
+                 .busy = [this] { return why_not_now(); },
+                 .take_settings = std::bind_front(&Agent::take_settings, this),
+                 .set_refused = [this](bool refused) { link_.set_refused_config(refused); },
+                 .restart =
+                     [this] {
+                       restarts_in_place_ = true;
+                       restart();
+                     }}),
+      relay_(loop, clock, config_.pair, parts.life,
+             {.answer = [this](const control::v1::Request& request) { return server_->answer_partner(request); },
+              .wanted_changed =
+                  [this] {
+                    engine_.republish();
+                    step(Tick{});
+                  }}),
+      files_(ccm::fingerprint_of(parts.pair_key)) {
   open_alert_agents();
   fencing_.emplace(loop, clock, runner_, config_, link_,
                    FenceService::Outputs{.step = [this](const Event& event) { step(event); },
@@ -199,7 +137,8 @@ void Agent::tell_quorum(const std::string& sentence) {
   }
 }
 
-std::expected<void, std::string> Agent::start(const std::expected<std::optional<DurableState>, StateProblem>& state) {
+std::expected<void, std::string> Agent::start(const std::expected<std::optional<DurableState>, StateProblem>& state,
+                                              const StartNotes& notes) {
   writer_ = std::make_unique<StateWriter>(
       loop_, state_file_in(config_.state_dir), StateIdentity{config_.pair.pair, config_.pair.node},
       [this](const StateWriter::Answer& answer) {
@@ -240,6 +179,8 @@ std::expected<void, std::string> Agent::start(const std::expected<std::optional<
   step(started);
   pools_.start();
   fencing_->test({});
+  reloader_.start(notes);
+  look_for_faults();
   return {};
 }
 
@@ -279,7 +220,9 @@ void Agent::apply(EngineOutput output) {
   if (output.persist) writer_->write(output.persist->generation, output.persist->state);
   for (Record& record : output.records) log(std::move(record));
   if (output.publish) {
-    link_.publish(engine_.block());
+    ccm::AgentBlockLayout block = engine_.block();
+    set_node_word(block, NodeWord::relay_wanted, relay_.wanted() ? 1 : 0);
+    link_.publish(block);
     tell_fleet();
   }
   if (output.reply) reply_ = std::move(output.reply);
@@ -289,8 +232,8 @@ void Agent::apply(EngineOutput output) {
 }
 
 void Agent::exit_if_due() {
-  if (!engine_.may_exit() && !(restarting_ && why_not_now().empty())) return;
-  sd_notify(0, "STOPPING=1");
+  if (!engine_.may_exit() && !(restarting_ && why_not_now().empty() && !engine_.changing_pools())) return;
+  if (!restarts_in_place()) sd_notify(0, "STOPPING=1");
   link_.leave();
   sd_event_exit(loop_, 0);
 }
@@ -319,6 +262,8 @@ void Agent::run(const Command& command) {
                  [this](const FeedUntil& c) { link_.feed(c.until); },
                  [this](const AnswerPoison& c) { link_.answer_poison(c.order, c.obeyed); },
                  [this](const TellCluster& c) { cluster_.tell(c.word); },
+                 [this](const SwapResources&) { reloader_.swap_resources(); },
+                 [this](const PoolsChanged& c) { reloader_.on_pools_changed(c.problem); },
              },
              command);
 }
@@ -383,6 +328,72 @@ void Agent::restart() {
   exit_if_due();
 }
 
+bool Agent::leaves_pools_running() const {
+  for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
+    if (engine_.pool_report(i).may_be_held) return true;
+  }
+  return restarting_;
+}
+
+// Programs keep the settings that they were started with, and their places in lists.
+std::string Agent::why_not_now() const {
+  if (std::string moves = engine_.under_way(); !moves.empty()) return moves;
+  if (!fencing_->at_rest()) return "a fence device is in use";
+  return vetoes_.idle() ? "" : "a veto check is running";
+}
+
+// In place, because the services refer to the configuration. Everything else is the same in both.
+void Agent::take_settings(AgentConfig next, const ConfigChange& change) {
+  const auto concerns = [&change](std::string_view what) {
+    return std::ranges::any_of(change.at_once, [what](const std::string& key) { return key.starts_with(what); });
+  };
+  // A SCSI fence device lists the pools' disks.
+  const bool fences =
+      concerns("fencing") ||
+      (concerns("pools") && std::ranges::count(next.fencing.devices, FenceKind::scsi, &FenceDeviceConfig::kind) > 0);
+  config_.source = std::move(next.source);
+  config_.document = std::move(next.document);
+  if (!change.at_once.empty()) {
+    config_.alerts = std::move(next.alerts);
+    config_.fencing = std::move(next.fencing);
+    config_.takeover = next.takeover;
+    config_.giveback = next.giveback;
+    config_.hand_over_at_shutdown = next.hand_over_at_shutdown;
+    config_.pools = std::move(next.pools);
+    pools_.reconfigure(concerns("pools"));
+    pair_alerts_.know(config_.fencing.devices);
+    engine_.take_policy(clock_->now(), engine_config(config_), concerns("fencing") || concerns("takeover"));
+    if (concerns("alerts")) open_alert_agents();
+    if (fences) fencing_->reconfigure();
+    for (const std::string& sentence : programs_missing(config_)) tell(Severity::warning, "program-missing", sentence);
+  }
+  fencing_->test({});
+  look_for_faults();
+}
+
+void Agent::look_for_faults() {
+  files_.look(config_);
+  NodeFaults faults{static_cast<std::uint16_t>(files_.faults() | fencing_->faults()), pools_missing_disks(config_)};
+  if (state_disk_full_) faults.node |= NodeFaults::kStateDiskFull;
+  if (engine_.fences_left(clock_->now()) == 0U) faults.node |= NodeFaults::kFenceLimit;
+  const auto self = link_.own_ccm();
+  if (config_.pair.watchdog && self &&
+      static_cast<ccm::WatchdogState>(self->watchdog.state) != ccm::WatchdogState::armed)
+    faults.node |= NodeFaults::kWatchdog;
+  if (std::exchange(faults_, faults) != faults) step(FaultsSeen{faults});
+}
+
+control::v1::PartnerReply Agent::ask_partner(const control::v1::PartnerRequest& request) {
+  const heartbeat::Verdict verdict = engine_.assessment().verdict;
+  const std::optional<PartnerView>& view = engine_.partner();
+  const bool answers = heartbeat::answers(verdict) && view;
+  if (request.ticket() != 0 || (answers && view->extended)) return relay_.ask(request);
+  control::v1::PartnerReply reply;
+  reply.set_problem(fmt::format("{} {}", config_.pair.partner.view(),
+                                answers ? "runs an older hapair" : fmt::format("is {}", heartbeat::text_of(verdict))));
+  return reply;
+}
+
 void Agent::look_at_partner() {
   const std::string problem = partner_problem(link_.watch());
   if (std::exchange(partner_problem_, problem) == problem || problem.empty()) return;
@@ -396,6 +407,8 @@ void Agent::partner_assessed(const heartbeat::Assessment& assessment) {
 void Agent::partner_published(const ccm::AgentBlockLayout& block, const BootId& boot_id, const std::string& channel,
                               bool heard) {
   step(PartnerBlock{block, boot_id, channel, heard});
+  if (const auto& view = engine_.partner(); view && view->life == block.agent_life && view->serial == block.serial)
+    relay_.on_partner_status(view->life, node_word(block, NodeWord::relay_wanted) != 0);
   forget_reservations();
 }
 void Agent::partner_heard(bool heard, const std::string& channel) { step(PartnerHeard{heard, channel}); }
@@ -447,6 +460,13 @@ void Agent::look_at_self() {
   if (quorum_) quorum_->look_at_watch();
   tell_fleet();
   look_at_partner();
+  if (next_self_look_) {
+    look_for_faults();
+    bool settled = true;
+    for (PoolIndex i = 0; i < config_.pools.size(); ++i)
+      settled &= engine_.pool_report(i).state != PoolState::probing || engine_.sequence(i).idle();
+    reloader_.poll(settled);
+  }
   if (restarting_) exit_if_due();
   if (next_self_look_) return call_again_at(next_self_look_, now + kEvery);
   next_self_look_ = call_at(

@@ -21,14 +21,17 @@
 #include "agent/daemon/fence_service.h"
 #include "agent/daemon/partner_link.h"
 #include "agent/daemon/pool_services.h"
+#include "agent/daemon/reloader.h"
 #include "agent/events/record_log.h"
 #include "agent/events/record_tally.h"
 #include "agent/fencing/partner_fence.h"
+#include "agent/health/file_watch.h"
 #include "agent/mailbox/mailbox_arbiter.h"
 #include "agent/os/action_ledger.h"
 #include "agent/os/event_source.h"
 #include "agent/os/process.h"
 #include "agent/pacemaker/cluster_teller.h"
+#include "agent/relay/relay.h"
 #include "agent/resources/vetoes.h"
 #include "agent/state/state_store.h"
 #include "ccm/base/fd.h"
@@ -49,9 +52,6 @@ struct AgentParts {
   std::shared_ptr<const Fd> lock;  // of state_dir
 };
 
-// What of a configuration decides.
-EngineConfig engine_config(const AgentConfig& config, std::uint64_t life, std::uint64_t first_decision);
-
 // Where the programs under way are written down: gone after a reboot, as they are.
 std::string ledger_folder(const AgentConfig& config);
 
@@ -63,16 +63,15 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   Agent& operator=(const Agent&) = delete;
 
   // Serves the control socket, registers with the CCM and begins with what the disk said. The error is a sentence.
-  std::expected<void, std::string> start(const std::expected<std::optional<DurableState>, StateProblem>& state);
+  std::expected<void, std::string> start(const std::expected<std::optional<DurableState>, StateProblem>& state,
+                                         const StartNotes& notes);
   // As asked by the service manager: hands over as configured, then ends the loop.
   void shut_down();
   // Ends the loop as soon as nothing is under way, and leaves the pools running for the next hapaird.
   void restart();
-  [[nodiscard]] bool restarting() const { return restarting_; }
-  // This hapaird was started with the configuration that it last accepted, because of these problems in the file.
-  void note_refused_file(const std::vector<std::string>& problems);
-  // Saves the active configuration for a restart.
-  void save_configuration();
+  // The loop has ended for a reload, and this process must run hapaird again.
+  [[nodiscard]] bool restarts_in_place() const { return restarts_in_place_ && !stopping_; }
+  [[nodiscard]] bool leaves_pools_running() const;
 
   // PartnerLinkListener
   void partner_assessed(const heartbeat::Assessment& assessment) override;
@@ -95,7 +94,9 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   CommandReply fence_partner(const std::string& by, std::chrono::seconds limit) override;
   CommandReply cluster_alert(const ClusterAlert& alert) override;
   // Reads the configuration anew (agent/config/reload_rules.h). `by`: who asked.
-  CommandReply reload(const std::string& by) override;
+  CommandReply reload(const std::string& by) override { return reloader_.reload(by); }
+  CommandReply plan_reload() override { return reloader_.plan(); }
+  control::v1::PartnerReply ask_partner(const control::v1::PartnerRequest& request) override;
   CommandReply test_fence(const std::string& device) override { return fencing_->test(device); }
   CommandReply drill(const DrillNote& note) override;
 
@@ -113,9 +114,8 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void alert_agents_of(const LoggedRecord& record);
   void open_alert_agents();
   [[nodiscard]] std::string why_not_now() const;
-  void take_configuration(AgentConfig next, bool anew, bool network_changed);
-  CommandReply refuse_reload(const std::string& by, const std::string& why);
-  void describe_configuration(control::v1::StatusReply& reply) const;
+  void take_settings(AgentConfig next, const ConfigChange& change);
+  void look_for_faults();
   void arm_wakeup();
   void take_leftovers();
   void look_at_self();
@@ -173,10 +173,11 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   bool stopping_ = false;
   bool restarting_ = false;
   std::string partner_problem_;  // as last logged
-  std::string key_fingerprint_;
-  std::int64_t configured_wall_us_;  // when the configuration in force was read
-  std::string reload_refused_;       // why the last reload changed nothing; empty: it did
-  std::int64_t reload_refused_wall_us_ = 0;
+  bool restarts_in_place_ = false;
+  Reloader reloader_;
+  Relay relay_;
+  FileWatch files_;
+  NodeFaults faults_;  // as the engine was told
 };
 
 }  // namespace hapair::agent

@@ -9,6 +9,7 @@
 #include "agent/config/pacemaker_config.h"
 #include "agent/daemon/agent.h"
 #include "agent/daemon/partner_problem.h"
+#include "agent/health/health.h"
 #include "agent/os/printable.h"
 #include "ccm/config/early_boot_note.h"
 #include "ccm/version/version.h"
@@ -175,7 +176,10 @@ control::v1::StatusReply Agent::status() {
     if (report.left) out.set_left_ns(report.left->count());
   }
   reply.set_arbiter(std::string(text_of(config_.arbiter)));
-  describe_configuration(reply);
+  reloader_.describe(*reply.mutable_configuration());
+  if (engine_.standby().own.has(Directive::kStandby)) reply.add_standby(reply.node());
+  if (engine_.standby().partner.has(Directive::kStandby)) reply.add_standby(reply.partner());
+  reply.set_standby_stored(engine_.standby_stored());
   if (mailbox_) {
     for (std::string& trouble : mailbox_->troubles()) reply.add_mailbox_troubles(printable_line(trouble));
   }
@@ -185,6 +189,8 @@ control::v1::StatusReply Agent::status() {
   }
   if (server_) *reply.mutable_control() = server_->counters();
   *reply.mutable_tally() = tally_;
+  *reply.mutable_health() =
+      assess_health(reply, {faults_, files_.problem(), config_.takeover.automatic, engine_.partner()});
   return reply;
 }
 
@@ -325,6 +331,12 @@ void Agent::describe_pools(control::v1::StatusReply& reply) const {
     pool.set_may_be_held(report.may_be_held);
     pool.set_highest_epoch(report.highest.value());
     if (report.expiry) pool.set_expiry_ns(ns_of(*report.expiry));
+    pool.set_stopped(report.stopped);
+    pool.set_maintenance(report.maintenance);
+    pool.set_pinned_to(report.pinned_to.text());
+    pool.set_settings_stored(report.directive_stored);
+    pool.set_configuration_differs(report.differs);
+    pool.set_failed_on_partner(report.partner_state && engine_.partner()->pools[i].failed_there);
     for (std::size_t r = 0; r < config.resources.size(); ++r) {
       const ResourceStatus& status = engine_.sequence(i).status(r);
       control::v1::ResourceStatus& resource = *pool.add_resources();
@@ -340,6 +352,7 @@ void Agent::describe_pools(control::v1::StatusReply& reply) const {
       resource.set_restarts(static_cast<std::uint32_t>(status.restarts_used));
       resource.set_unusable(status.unusable);
       resource.set_stray(status.stray);
+      resource.set_unmonitored(config.resources[r].monitor_interval == Duration{} || !engine_.sequence(i).watched());
       resource.set_last_output(status.last.output);
     }
   }

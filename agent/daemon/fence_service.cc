@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <map>
 #include <utility>
 
 #include "agent/config/fence_config.h"
@@ -81,6 +83,20 @@ void FenceService::log_health(const FenceDevice& device) const {
       "fence-device-health",
       fmt::format("fence device {}: {}{}{}", device.config().name, health, problem.empty() ? "" : ": ", problem),
       {{"device", device.config().name}, {"health", health}});
+}
+
+// All devices of one level must work. Poison needs a partner that still runs.
+std::uint16_t FenceService::faults() const {
+  std::uint16_t faults = 0;
+  std::map<int, bool> level_broken;
+  for (std::size_t i = 0; i < monitor_.size(); ++i) {
+    const FenceDevice& device = monitor_.device(i);
+    if (needs_repair(device.health())) faults |= NodeFaults::kFenceDevice;
+    level_broken[device.config().level] |= needs_repair(device.health()) || device.config().kind == FenceKind::poison;
+  }
+  if (std::ranges::all_of(level_broken, [](const auto& level) { return level.second; }))
+    faults |= NodeFaults::kCannotFence;
+  return faults;
 }
 
 void FenceService::describe(control::v1::StatusReply& reply) const {

@@ -33,6 +33,8 @@ class FenceService {
   void partner_changed();
 
   [[nodiscard]] bool at_rest() const { return fencer_.at_rest(); }
+  // Of NodeFaults::node.
+  [[nodiscard]] std::uint16_t faults() const;
   void describe(control::v1::StatusReply& reply) const;
 
  private:

@@ -3,10 +3,12 @@
 #include <sys/signalfd.h>
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-event.h>
+#include <unistd.h>
 
 #include <chrono>
 #include <csignal>
 #include <cstdio>
+#include <filesystem>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -20,6 +22,7 @@
 #include "agent/daemon/startup.h"
 #include "agent/resources/io_check.h"
 #include "ccm/arguments/arguments.h"
+#include "ccm/base/escape.h"
 #include "ccm/config/accepted_config.h"
 #include "ccm/config/pair_config.h"
 #include "ccm/version/version.h"
@@ -32,6 +35,7 @@ namespace {
 constexpr Duration kLeftoverPatience = std::chrono::seconds(1);
 constexpr int kNice = -10;
 constexpr int kExitRunning = 3;
+constexpr int kRunAgain = -1;
 constexpr int kExitConfig = 78;  // EX_CONFIG of sysexits.h
 
 struct LoopRelease {
@@ -39,7 +43,7 @@ struct LoopRelease {
 };
 using Loop = std::unique_ptr<sd_event, LoopRelease>;
 
-void complain(const std::string& line) { std::fprintf(stderr, "<3>hapaird: %s\n", line.c_str()); }
+void complain(const std::string& line) { std::fprintf(stderr, "<3>hapaird: %s\n", escaped(line).c_str()); }
 
 int on_signal(sd_event_source* /*source*/, const signalfd_siginfo* /*info*/, void* agent) {
   static_cast<Agent*>(agent)->shut_down();
@@ -57,8 +61,8 @@ int on_restart(sd_event_source* /*source*/, const signalfd_siginfo* /*info*/, vo
   return 0;
 }
 
-// `problems`: why the file was refused, if `config` is the previous configuration.
-int run(AgentConfig config, const std::vector<std::string>& problems) {
+// Returns the exit status, or kRunAgain.
+int run(AgentConfig config, const StartNotes& notes) {
   if (!ccm::start_crypto()) {
     complain("cannot get random data; exiting");
     return 1;
@@ -118,16 +122,25 @@ int run(AgentConfig config, const std::vector<std::string>& problems) {
   sd_event_add_signal(loop.get(), nullptr, SIGHUP, on_hangup, &agent);
   sd_event_add_signal(loop.get(), nullptr, SIGUSR2, on_restart, &agent);
   sd_event_set_watchdog(loop.get(), 1);  // nothing where the service manager asks for none
-  if (const auto started = agent.start(state); !started) {
+  if (const auto started = agent.start(state, notes); !started) {
     complain(started.error());
     return 1;
   }
-  agent.save_configuration();
-  if (!problems.empty()) agent.note_refused_file(problems);
   sd_notify(0, "READY=1\nSTATUS=running; see hapair status");
   const int status = sd_event_loop(loop.get());
-  if (status == 0 && !agent.restarting()) accepted.remove();
+  if (status == 0 && agent.restarts_in_place()) return kRunAgain;
+  if (status == 0 && !agent.leaves_pools_running()) accepted.remove();
   return status < 0 ? 1 : status;
+}
+
+// A reload that changes the list of pools starts this program again, with the same process ID.
+int serve(AgentConfig config, const StartNotes& notes, char** argv) {
+  if (const int status = run(std::move(config), notes); status != kRunAgain) return status;
+  std::error_code ignored;
+  ::execv(std::filesystem::read_symlink("/proc/self/exe", ignored).c_str(), argv);
+  ::execv("/proc/self/exe", argv);  // the file was replaced by an upgrade
+  complain("cannot restart for the reload");
+  return 1;
 }
 
 // What `hapair check` tells of the Corosync that runs here.
@@ -178,7 +191,7 @@ int main(int argc, char** argv) {
     for (const std::string& line : config.error()) hapair::agent::complain(line);
     if (check) return hapair::agent::kExitConfig;
     if (auto previous = hapair::agent::load_previous_config(file)) {
-      return hapair::agent::run(std::move(*previous), config.error());
+      return hapair::agent::serve(std::move(*previous), {.problems = config.error()}, argv);
     }
     hapair::agent::announce_refusal(file);
     return hapair::agent::kExitConfig;
@@ -190,5 +203,7 @@ int main(int argc, char** argv) {
     std::printf("%s: ok\n", file.c_str());
     return 0;
   }
-  return hapair::agent::run(std::move(*config), {});
+  if (auto previous = hapair::agent::with_previous_pools(*config))
+    return hapair::agent::serve(std::move(*previous), {.previous_pools = true}, argv);
+  return hapair::agent::serve(std::move(*config), {}, argv);
 }

@@ -1,5 +1,6 @@
 #include "agent/daemon/pool_services.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdlib>
 #include <utility>
@@ -39,14 +40,41 @@ void PoolServices::start() {
   advice_.emplace(runner_, config_.pools, places_, [this] {
     advice_->apply(config_.pools);
     outputs_.timeouts_changed();
+    warn_of_parameters();
   });
   watch_network();
   if (!places_.own_unit.empty()) order_units();
 }
 
-void PoolServices::reconfigure(bool network_changed) {
+void PoolServices::reconfigure(bool pools_changed) {
   advice_->apply(config_.pools);
-  if (network_changed) watch_network();
+  if (!pools_changed) return;
+  watch_network();
+  warn_of_parameters();
+  if (!places_.own_unit.empty()) order_units();
+}
+
+void PoolServices::resources_replaced(const std::vector<PoolConfig>& before) {
+  for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
+    const auto same = std::ranges::find(before, config_.pools[i].name, &PoolConfig::name);
+    if (same != before.end()) resources_.renumber(i, same->resources);
+  }
+  advice_->apply(config_.pools);
+  advice_->learn(config_.pools, places_);
+}
+
+// The first release accepted these, so they do not keep a pool from starting.
+void PoolServices::warn_of_parameters() {
+  constexpr std::size_t kMaxWarnings = 100;
+  for (const PoolConfig& pool : config_.pools) {
+    for (const ResourceConfig& resource : pool.resources) {
+      for (const ParameterProblem& problem : advice_->problems_of(resource)) {
+        const std::string text = title_of(pool, resource) + ": " + problem.key + ": " + problem.text;
+        if (warned_.size() < kMaxWarnings && warned_.insert(text).second)
+          outputs_.tell(Severity::warning, "resource-parameter", text);
+      }
+    }
+  }
 }
 
 void PoolServices::watch_network() {

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "agent/config/agent_config.h"
@@ -34,12 +35,15 @@ class PoolServices {
 
   void start();
   // After the pools in the configuration were replaced.
-  void reconfigure(bool network_changed);
+  void reconfigure(bool pools_changed);
+  // After their lists of resources were exchanged for those in `before`.
+  void resources_replaced(const std::vector<PoolConfig>& before);
   Resources& resources() { return resources_; }
 
  private:
   void watch_network();
   void order_units();
+  void warn_of_parameters();
 
   sd_event* loop_;
   const Clock& clock_;
@@ -49,6 +53,7 @@ class PoolServices {
   ResourcePlaces places_;
   Resources resources_;
   std::optional<AgentAdvice> advice_;
+  std::set<std::string> warned_;
   std::optional<NetworkWatch> network_;
   std::unique_ptr<RunningProcess> reloading_units_;
 };

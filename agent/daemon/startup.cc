@@ -1,8 +1,11 @@
 #include "agent/daemon/startup.h"
 
+#include <nlohmann/json.hpp>
+
 #include <chrono>
 #include <utility>
 
+#include "agent/config/config_hash.h"
 #include "ccm/client/client.h"
 #include "ccm/config/accepted_config.h"
 #include "ccm/config/pair_config.h"
@@ -43,6 +46,21 @@ void announce_refusal(const std::string& file) {
   };
   // The partner leaves the pools with a hapaird that has left. If none can be running here, it should take them.
   if (!ccm::before_storage(announce_as("hapaird-refused"))) announce_as(ccm::kAgentClientName);
+}
+
+std::optional<AgentConfig> with_previous_pools(const AgentConfig& config) {
+  const auto previous =
+      ccm::load_document(ccm::AcceptedConfig("hapaird", config.source.file(), config.pair.run_dir).path());
+  if (!previous || !previous->root->contains("pools")) return std::nullopt;
+  const auto merged = std::make_shared<nlohmann::json>(*config.document);
+  (*merged)["pools"] = (*previous->root)["pools"];
+  auto old = read_agent_config({merged, ccm::ConfigProblems(config.source)}, config.places);
+  if (!old || shared_config_hash(*old) == shared_config_hash(config)) return std::nullopt;
+  return std::move(*old);
+}
+
+ccm::AcceptedConfig reload_marker(const AgentConfig& config) {
+  return {"hapaird-reloading", config.source.file(), config.pair.run_dir};
 }
 
 }  // namespace hapair::agent

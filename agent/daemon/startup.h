@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "agent/config/agent_config.h"
+#include "ccm/config/accepted_config.h"
 
 namespace hapair::agent {
 
@@ -21,5 +22,16 @@ std::optional<AgentConfig> load_previous_config(const std::string& file);
 
 // Tells the partner through ccmd that hapaird refused its file and stays down, so that this node is not fenced.
 void announce_refusal(const std::string& file);
+
+struct StartNotes {
+  std::vector<std::string> problems{};  // why the file was refused, if the previous configuration is used
+  bool previous_pools = false;          // see with_previous_pools()
+};
+
+// If the previous hapaird may have left resources running that the file no longer describes: the file's settings with
+// that hapaird's pools. A reload then makes the change.
+std::optional<AgentConfig> with_previous_pools(const AgentConfig& config);
+// It exists while a reload changes the pools.
+ccm::AcceptedConfig reload_marker(const AgentConfig& config);
 
 }  // namespace hapair::agent

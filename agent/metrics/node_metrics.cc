@@ -20,6 +20,10 @@ constexpr Metric kPair{"hapair_pair_info", "The partner's name and the arbiter."
 constexpr Metric kStarted{"hapair_start_time_seconds", "When hapaird started and its counters were reset."};
 constexpr Metric kState{"hapair_node_state", "The node's state, as in hapair status."};
 constexpr Metric kOperator{"hapair_operator_needed", "Whether hapair status shows an action for the operator."};
+constexpr Metric kHealth{"hapair_health", "The result of hapair health: 0 ok, 1 warning, 2 critical."};
+constexpr Metric kPossible{"hapair_takeover_possible",
+                           "Whether the node in the label taker could take over from its partner now."};
+constexpr Metric kStandby{"hapair_standby", "Whether this node is in standby."};
 constexpr Metric kDiffers{"hapair_configuration_differs", "Whether the two nodes have different configurations."};
 constexpr Metric kArbiterTroubles{"hapair_arbiter_troubles",
                                   "Number of mailbox disk or Corosync problems that prevent leases."};
@@ -78,6 +82,15 @@ void show_fencing(const control::v1::StatusReply& status, Exposition& page) {
   page.add(kLongestSilence, {}, seconds_of_ns(static_cast<double>(status.longest_silence_ns())));
 }
 
+void show_health(const control::v1::StatusReply& status, Exposition& page) {
+  if (!status.has_health()) return;
+  const std::string& level = status.health().level();
+  page.add(kHealth, {}, level == "ok" ? 0 : level == "warning" ? 1 : 2);
+  for (const auto& direction : status.health().directions())
+    page.add(kPossible, {{"taker", direction.to()}}, direction.possible() ? 1 : 0);
+  page.add(kStandby, {}, std::ranges::count(status.standby(), status.node()) > 0 ? 1 : 0);
+}
+
 void show_inhibitions(const control::v1::StatusReply& status, Exposition& page) {
   for (const std::string_view what : words_to(agent::Inhibited::partner_maintenance)) {
     const Labels labels{{"what", std::string(what)}};
@@ -124,6 +137,7 @@ void show_node(const control::v1::StatusReply& status, Exposition& page) {
   Counts jumps;
   for (const auto& each : health.clock_jumps()) jumps[each.kind()] = each.count();
   page.add_counts(kJumps, {}, "kind", words_to(heartbeat::ClockJump::suspended), jumps);
+  show_health(status, page);
   show_inhibitions(status, page);
   show_fencing(status, page);
   show_control(status, page);

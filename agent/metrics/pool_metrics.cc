@@ -14,9 +14,11 @@ using prometheus::MetricType;
 
 constexpr Metric kPoolState{"hapair_pool_state", "The pool's state on this node, as in hapair status."};
 constexpr Metric kOwner{"hapair_pool_owner", "The pool's owner, as known to this node."};
-constexpr Metric kAway{"hapair_pool_away_from_home", "Whether this node serves a pool whose home is the partner."};
+constexpr Metric kAway{"hapair_pool_away_from_home",
+                       "Whether this node serves a pool whose home is the partner, and which is not pinned here."};
 constexpr Metric kEpoch{"hapair_pool_epoch", "The pool's ownership epoch, which rises with each change of owner."};
 constexpr Metric kFailed{"hapair_pool_failed_here", "Whether the pool has failed on this node."};
+constexpr Metric kStopped{"hapair_pool_stopped", "Whether an operator has stopped the pool."};
 constexpr Metric kLeased{"hapair_pool_leased", "Whether the pool runs here under a lease."};
 constexpr Metric kLeaseLeft{"hapair_pool_lease_left_seconds", "Time until that lease expires unless it is renewed."};
 constexpr Metric kArmed{"hapair_pool_partner_lease_armed",
@@ -66,9 +68,10 @@ void show_pools(const StatusReply& status, Exposition& page) {
     const bool serving = pool.state() == text_of(agent::PoolState::serving);
     page.add_states(kPoolState, of_pool, "state", words_to(agent::PoolState::failed), pool.state());
     page.add_states(kOwner, of_pool, "owner", {status.node(), status.partner()}, pool.owner());
-    page.add(kAway, of_pool, serving && pool.home() != status.node() ? 1 : 0);
+    page.add(kAway, of_pool, serving && pool.home() != status.node() && pool.pinned_to() != status.node() ? 1 : 0);
     page.add(kEpoch, of_pool, static_cast<double>(pool.epoch()));
     page.add(kFailed, of_pool, pool.failed_here() ? 1 : 0);
+    page.add(kStopped, of_pool, pool.stopped() ? 1 : 0);
     page.add(kStray, of_pool,
              static_cast<double>(std::ranges::count_if(pool.resources(), &control::v1::ResourceStatus::stray)));
     page.add(kClientNetwork, of_pool, pool.network_problem().empty() ? 0 : 1);

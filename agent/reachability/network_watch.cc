@@ -27,7 +27,7 @@ void NetworkWatch::report() {
       seen.detail += (seen.detail.empty() ? "" : ", ") + problem;
     };
     for (const std::string& interface : pools_[i].links.down(*interfaces_)) {
-      ++seen.faults.links_down;
+      if (seen.faults.links_down < UINT8_MAX) ++seen.faults.links_down;
       add(printable_line(interface) + " has no link");
     }
     for (const std::string& target : pools_[i].targets) {

@@ -5,6 +5,8 @@
 
 #include "agent/render/record_text.h"
 
+#include "ccm/base/escape.h"
+
 namespace hapair::cli {
 namespace {
 
@@ -69,6 +71,8 @@ Json json_of(const control::v1::RecordEntry& record) {
           {"decision", record.decision()}, {"text", record.text()},       {"fields", std::move(fields)}};
 }
 
-std::string line_of(const Json& json) { return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n"; }
+std::string line_of(const Json& json) {
+  return escaped(json.dump(-1, ' ', false, Json::error_handler_t::replace)) + "\n";
+}
 
 }  // namespace hapair::cli

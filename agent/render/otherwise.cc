@@ -138,9 +138,7 @@ std::string otherwise_text(const std::vector<Otherwise>& all, const Style& style
                    0, style.width) +
            "\n";
     for (const Transition& way : each.ways) {
-      const std::string guard = way.guard == agent::Guard::always ? "" : " [" + std::string(text_of(way.guard)) + "]";
-      out += "  - " + wrapped(fmt::format("{}{}: {}", text_of(way.event), guard, way.sentence), kIndent, style.width) +
-             "\n";
+      out += "  - " + wrapped(way.sentence, kIndent, style.width) + "\n";
     }
   }
   return out;

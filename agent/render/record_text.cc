@@ -159,12 +159,22 @@ std::string outcome_text(const RecordsReply& records, std::uint64_t decision) {
   return decision_summary(own);
 }
 
-std::string why_text(const RecordsReply& records, std::uint64_t decision, const Style& style) {
-  const std::vector<const RecordEntry*> chosen = records_of(records, decision);
+std::string why_text(const RecordsReply& records, std::uint64_t decision, const Style& style,
+                     const RecordsReply& partner) {
+  std::vector<const RecordEntry*> chosen = records_of(records, decision);
   if (chosen.empty()) return {};
   std::vector<const RecordEntry*> own;
   std::ranges::copy_if(chosen, std::back_inserter(own), [](const RecordEntry* each) { return !is_clusters(*each); });
   const std::string outcome = decision_summary(own);
+  const std::size_t clusters = chosen.size() - own.size();
+  RecordsReply theirs = partner;
+  for (RecordEntry& record : *theirs.mutable_records()) {
+    record.set_when_ns(own.back()->when_ns() + (record.wall_us() - own.back()->wall_us()) * 1000);
+    record.set_kind(partner.node() + ": " + record.kind());
+    record.clear_fields();
+    chosen.push_back(&record);
+  }
+  std::ranges::stable_sort(chosen, {}, when_of);
   std::size_t word = 0;
   for (const RecordEntry* record : chosen) word = std::max(word, step_word(*record).size());
   const std::int64_t first_ns = chosen.front()->when_ns();
@@ -181,9 +191,11 @@ std::string why_text(const RecordsReply& records, std::uint64_t decision, const 
                        toned(wrapped(step_text(*record), indent, style.width), tone_of(*record), style));
   }
   const auto took = static_cast<double>(chosen.back()->when_ns() - first_ns) / 1e6;
-  const std::size_t clusters = chosen.size() - own.size();
-  return out + fmt::format("\n{} {} in {:.1f} ms{}\n", chosen.size(), chosen.size() == 1 ? "step" : "steps", took,
-                           clusters == 0 ? "" : fmt::format(", {} of them by Pacemaker", clusters));
+  return out + fmt::format("\n{} {} in {:.1f} ms{}{}\n", chosen.size(), chosen.size() == 1 ? "step" : "steps", took,
+                           clusters == 0 ? "" : fmt::format(", {} of them by Pacemaker", clusters),
+                           theirs.records().empty()
+                               ? ""
+                               : fmt::format(", {} of them on {}", theirs.records_size(), partner.node()));
 }
 
 }  // namespace hapair::cli

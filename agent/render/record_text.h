@@ -35,7 +35,8 @@ std::vector<const control::v1::RecordEntry*> records_of(const control::v1::Recor
 std::string outcome_text(const control::v1::RecordsReply& records, std::uint64_t decision);
 
 // The timeline of `decision`: milliseconds from its first record, what happened, how long it took. Records that have no
-// such number are passed over. Empty where there is none.
-std::string why_text(const control::v1::RecordsReply& records, std::uint64_t decision, const Style& style);
+// such number are passed over. Empty where there is none. The events in `partner` are placed by the wall clock.
+std::string why_text(const control::v1::RecordsReply& records, std::uint64_t decision, const Style& style,
+                     const control::v1::RecordsReply& partner = {});
 
 }  // namespace hapair::cli

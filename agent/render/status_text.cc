@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "agent/render/health_text.h"
 #include "agent/render/heartbeat_text.h"
 #include "agent/render/watchdog_text.h"
 #include "ccm/wire/beat_datagram.h"
@@ -31,6 +32,11 @@ Tone tone_of_node(std::string_view state) {
 
 bool runs_on_partner(const PoolStatus& pool) {
   return pool.state() == "elsewhere" && pool.partner_state() == "serving";
+}
+
+std::string state_word(const PoolStatus& pool) {
+  const bool idle = pool.state() == "unsettled" || (pool.state() == "elsewhere" && !runs_on_partner(pool));
+  return pool.stopped() && idle ? "stopped" : pool.state();
 }
 
 Tone tone_of_pool(const PoolStatus& pool) {
@@ -263,6 +269,8 @@ std::string inhibitions(const StatusReply& status, const Style& style) {
     text += fmt::format(" ({}: {})", inhibition.by(), inhibition.reason());
     out += line(out.empty() ? "disabled" : "", toned(text, Tone::bad, style), style);
   }
+  for (const std::string& node : status.standby())
+    out += line("standby", toned(node + " takes no pools", Tone::wary, style), style);
   return out;
 }
 
@@ -270,6 +278,8 @@ std::string inhibitions(const StatusReply& status, const Style& style) {
 std::string configuration(const StatusReply& status, const Style& style) {
   const auto& configuration = status.configuration();
   if (configuration.refused().empty()) return "";
+  if (configuration.partly_applied())
+    return line("configuration", toned("the last reload failed; " + configuration.refused(), Tone::bad, style), style);
   const std::string text =
       fmt::format("reload of {} was rejected at {}; the configuration read at {} is still active: {}",
                   configuration.file(), wall_text(configuration.refused_wall_us(), true),
@@ -335,7 +345,8 @@ bool is_notable(const control::v1::ResourceStatus& resource) {
 // "running: 998, starting: 2", for a pool that is too large to list.
 std::string resource_counts(const PoolStatus& pool) {
   std::map<std::string, int> counts;
-  for (const auto& resource : pool.resources()) ++counts[resource.state()];
+  for (const auto& resource : pool.resources())
+    ++counts[resource.state() + (resource.unmonitored() ? " (unmonitored)" : "")];
   std::vector<std::string> parts;
   parts.reserve(counts.size());
   for (const auto& [state, count] : counts) parts.push_back(fmt::format("{} {}", count, state));
@@ -351,7 +362,7 @@ std::string resources(const PoolStatus& pool, const std::string& partner, const 
   bool quiet = true;
   for (const auto& resource : pool.resources()) {
     states.insert(resource.state());
-    names += (names.empty() ? "" : ", ") + resource.name();
+    names += (names.empty() ? "" : ", ") + resource.name() + (resource.unmonitored() ? " (unmonitored)" : "");
     name_columns = std::max(name_columns, resource.name().size());
     quiet = quiet && resource.busy().empty() && !is_notable(resource);
   }
@@ -371,6 +382,7 @@ std::string resources(const PoolStatus& pool, const std::string& partner, const 
     const Tone tone = state == "failed" || state != resource.state() ? Tone::bad : Tone::plain;
     std::string text = toned(padded(state, 9), tone, style) + resource.type();
     if (!resource.busy().empty()) text += ", " + resource.busy() + " in progress";
+    if (resource.unmonitored()) text += ", unmonitored";
     if (resource.restarts() == 1) text += ", restarted once";
     if (resource.restarts() > 1) text += fmt::format(", restarted {} times", resource.restarts());
     if (!resource.last_reason().empty()) text += ": " + resource.last_reason();
@@ -413,7 +425,7 @@ std::string pools(const StatusReply& status, const Style& style) {
   for (const PoolStatus& pool : status.pools()) {
     name = std::max(name, pool.name().size());
     node = std::max({node, pool.home().size(), pool.owner().size()});
-    state = std::max(state, pool.state().size());
+    state = std::max(state, state_word(pool).size());
   }
   const auto row = [&](std::string_view n, std::string_view home, std::string_view owner, std::string_view epoch,
                        const std::string& s, std::string_view since) {
@@ -431,8 +443,10 @@ std::string pools(const StatusReply& status, const Style& style) {
     if (pool.retry_due_ns() > status.now_ns())
       since += ", retry in " + duration_text(pool.retry_due_ns() - status.now_ns());
     since += lease_text(pool, status.now_ns());
+    if (!pool.pinned_to().empty()) since += ", pinned to " + pool.pinned_to();
+    if (pool.maintenance()) since += ", in maintenance";
     out += row(pool.name(), pool.home(), pool.owner().empty() ? "?" : pool.owner(), std::to_string(pool.epoch()),
-               toned(padded(pool.state(), state), tone_of_pool(pool), style), since);
+               toned(padded(state_word(pool), state), tone_of_pool(pool), style), since);
     const bool settled = tone_of_pool(pool) == Tone::good;
     if (!settled && !pool.reason().empty()) out += "    " + wrapped(pool.reason(), 4, style.width) + "\n";
     out += resources(pool, status.partner(), style);
@@ -443,8 +457,9 @@ std::string pools(const StatusReply& status, const Style& style) {
 }  // namespace
 
 std::string status_text(const StatusReply& status, const Style& style) {
-  return head(status, style) + early_channel(status, style) + watchdog(status, style) + partner(status, style) +
-         versions(status, style) + configuration(status, style) + state_disk(status, style) +
+  const std::string health = status.has_health() ? health_text(status.health(), style) + "\n" : "";
+  return health + head(status, style) + early_channel(status, style) + watchdog(status, style) +
+         partner(status, style) + versions(status, style) + configuration(status, style) + state_disk(status, style) +
          inhibitions(status, style) + arbiter(status, style) + fencing(status, style) + silence(status, style) +
          pools(status, style);
 }

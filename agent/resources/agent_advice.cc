@@ -45,13 +45,22 @@ AdvisedTimeouts parse_advice(const std::string& metadata) {
 AgentAdvice::AgentAdvice(ProcessRunner& runner, const std::vector<PoolConfig>& pools, const ResourcePlaces& places,
                          std::function<void()> changed)
     : runner_(&runner), changed_(std::move(changed)) {
+  learn(pools, places);
+}
+
+void AgentAdvice::learn(const std::vector<PoolConfig>& pools, const ResourcePlaces& places) {
   for (const PoolConfig& pool : pools) {
     for (const ResourceConfig& resource : pool.resources) {
-      if (resource.kind == ResourceKind::ocf && !unasked_.contains(resource.type))
+      if (resource.kind == ResourceKind::ocf && !unasked_.contains(resource.type) && !advice_.contains(resource.type))
         unasked_[resource.type] = metadata_call(resource, places);
     }
   }
-  ask_next();
+  if (!asking_) ask_next();
+}
+
+std::vector<ParameterProblem> AgentAdvice::problems_of(const ResourceConfig& resource) const {
+  const auto agent = parameters_.find(resource.type);
+  return agent == parameters_.end() ? std::vector<ParameterProblem>() : parameter_problems(resource, agent->second);
 }
 
 void AgentAdvice::ask_next() {
@@ -60,7 +69,8 @@ void AgentAdvice::ask_next() {
   auto next = unasked_.extract(unasked_.begin());
   asking_ = runner_->run(std::move(next.mapped()), [this, type = next.key()](const ProcessResult& result) {
     advice_[type] = parse_advice(result.out);
-    if (advice_[type] != AdvisedTimeouts{}) changed_();
+    if (auto parameters = parse_parameters(result.out)) parameters_[type] = std::move(*parameters);
+    if (advice_[type] != AdvisedTimeouts{} || parameters_.contains(type)) changed_();
     ask_next();
   });
 }

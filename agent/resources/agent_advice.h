@@ -10,6 +10,7 @@
 
 #include "agent/config/pool_config.h"
 #include "agent/os/process.h"
+#include "agent/resources/agent_parameters.h"
 #include "agent/resources/resource_call.h"
 #include "ccm/base/time.h"
 
@@ -25,6 +26,10 @@ class AgentAdvice {
   AgentAdvice(ProcessRunner& runner, const std::vector<PoolConfig>& pools, const ResourcePlaces& places,
               std::function<void()> changed);
 
+  // Also asks the kinds that are new in `pools`.
+  void learn(const std::vector<PoolConfig>& pools, const ResourcePlaces& places);
+  // Empty until its agent has answered.
+  [[nodiscard]] std::vector<ParameterProblem> problems_of(const ResourceConfig& resource) const;
   // Raises the timeouts that the configuration does not set.
   void apply(std::vector<PoolConfig>& pools) const;
 
@@ -35,6 +40,7 @@ class AgentAdvice {
   std::function<void()> changed_;
   std::map<std::string, ProcessSpec> unasked_;  // by type
   std::map<std::string, AdvisedTimeouts> advice_;
+  std::map<std::string, AgentParameters> parameters_;
   std::unique_ptr<RunningProcess> asking_;
 };
 

@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "agent/os/process_table.h"
@@ -44,6 +45,18 @@ void Resources::hurry(ResourceId id) {
 void Resources::abandon(ResourceId id) {
   running_.erase(id);
   std::erase(queue_, id);
+}
+
+void Resources::renumber(PoolIndex pool, const std::vector<ResourceConfig>& before) {
+  const std::vector<ResourceConfig>& now = (*pools_)[pool].resources;
+  for (auto& [id, groups] : std::exchange(left_behind_, {})) {
+    if (id.pool != pool) {
+      left_behind_[id] = std::move(groups);
+    } else if (const auto same = std::ranges::find(now, before[id.resource].name, &ResourceConfig::name);
+               same != now.end()) {
+      left_behind_[{pool, static_cast<std::size_t>(same - now.begin())}] = std::move(groups);
+    }
+  }
 }
 
 // Starting a program blocks until its exec, so only one is started in each turn of the loop.

@@ -40,6 +40,9 @@ class Resources {
   // told to be stopped, whatever its agent says: a mount that hangs today succeeds when the disk answers again.
   void left_behind(ResourceId id, int group) { left_behind_[id].push_back(group); }
 
+  // After the pool's list of resources was replaced, while none of them had an action under way.
+  void renumber(PoolIndex pool, const std::vector<ResourceConfig>& before);
+
  private:
   using Next = std::function<void(const ProcessResult&)>;
   struct Action {

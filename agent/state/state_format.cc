@@ -66,6 +66,23 @@ std::size_t orders_bytes(const StateHeaderLayout& header) {
   return header.version < kFirstVersionWithOrders ? 0 : sizeof(StateOrdersLayout);
 }
 
+std::size_t directives_bytes(const StateHeaderLayout& header) {
+  return header.version <= kVersionWithoutDirectives ? 0 : sizeof(StateDirectivesLayout);
+}
+
+StateDirectivesLayout directives_of(const DurableState& state) {
+  StateDirectivesLayout layout{state.standby.own.bits, state.standby.partner.bits, {}};
+  for (std::size_t i = 0; i < state.pools.size(); ++i) layout.pools.at(i) = state.pools[i].directive.bits;
+  return layout;
+}
+
+void take_directives(std::span<const std::byte> bytes, DurableState& state) {
+  StateDirectivesLayout layout{};
+  std::ranges::copy(bytes, reinterpret_cast<std::byte*>(&layout));
+  state.standby = {{layout.own_standby}, {layout.partner_standby}};
+  for (std::size_t i = 0; i < state.pools.size(); ++i) state.pools[i].directive = {layout.pools.at(i)};
+}
+
 template <std::size_t N>
 void put_text(std::array<char, N>& field, const std::string& text) {
   text.copy(field.data(), N);
@@ -152,8 +169,8 @@ std::expected<void, std::string> check_header(const StateIdentity& identity, con
   }
   if (header.crc != crc_of(bytes))
     return wrong("its checksum (CRC32C) does not match: it is damaged or partly written");
-  if (header.pool_count > ccm::kMaxPools ||
-      bytes.size() != sizeof header + header.pool_count * pool_bytes(header) + orders_bytes(header)) {
+  if (header.pool_count > ccm::kMaxPools || bytes.size() != sizeof header + header.pool_count * pool_bytes(header) +
+                                                                orders_bytes(header) + directives_bytes(header)) {
     return wrong("its number of pools does not match its length");
   }
   const auto pair = name_from<PairName>(header.pair, false);
@@ -172,10 +189,11 @@ std::vector<std::byte> encode_state(const StateIdentity& identity, const Durable
   HAPAIR_CHECK(state.pools.size() <= ccm::kMaxPools, "the configuration allows no more pools");
   StateHeaderLayout header{};
   header.magic = kStateMagic;
-  header.version = kStateVersion;
+  const StateDirectivesLayout directives = directives_of(state);
+  header.version = directives == StateDirectivesLayout{} ? kVersionWithoutDirectives : kStateVersion;
   header.pool_count = static_cast<std::uint32_t>(state.pools.size());
   header.bytes = static_cast<std::uint32_t>(sizeof header + state.pools.size() * sizeof(StatePoolLayout) +
-                                            sizeof(StateOrdersLayout));
+                                            sizeof(StateOrdersLayout) + directives_bytes(header));
   ccm::put_name(header.pair, identity.pair.view());
   ccm::put_name(header.node, identity.node.view());
   header.boot_id = state.boot_id.bytes;
@@ -200,6 +218,7 @@ std::vector<std::byte> encode_state(const StateIdentity& identity, const Durable
   }
   const StateOrdersLayout orders = orders_of(state);
   std::memcpy(bytes.data() + at, &orders, sizeof orders);
+  std::memcpy(bytes.data() + at + sizeof orders, &directives, directives_bytes(header));
   std::memcpy(bytes.data(), &header, sizeof header);
   header.crc = crc_of(bytes);
   std::memcpy(bytes.data(), &header, sizeof header);
@@ -227,7 +246,8 @@ std::expected<DurableState, std::string> decode_state(const StateIdentity& ident
   }
   if (orders_bytes(header) == 0) return state;
   StateOrdersLayout orders{};
-  std::memcpy(&orders, bytes.data() + bytes.size() - sizeof orders, sizeof orders);
+  take_directives(bytes.last(directives_bytes(header)), state);
+  std::memcpy(&orders, bytes.last(sizeof orders + directives_bytes(header)).data(), sizeof orders);
   if (!take_orders(orders, state)) return wrong("its maintenance or fencing history has invalid values");
   return state;
 }

@@ -8,6 +8,7 @@
 //     24  pair, node, boot id
 //    104  pool_count pools of 120 bytes; of versions 2 and 3, which are read too, their first 112, of version 1 96
 //   then  what operators have forbidden, and when fences began (StateOrdersLayout); not in versions 1 and 2
+//   then  the directives (StateDirectivesLayout), from version 6
 #pragma once
 
 #include <array>
@@ -25,7 +26,9 @@
 namespace hapair::agent {
 
 inline constexpr std::uint64_t kStateMagic = 0x3145544154535048;  // "HPSTATE1"
-inline constexpr std::uint32_t kStateVersion = 5;
+inline constexpr std::uint32_t kStateVersion = 6;
+// Written until an operator gives a directive, so that the first release can still read the file.
+inline constexpr std::uint32_t kVersionWithoutDirectives = 5;
 // Had no partner_boot: not known, so a takeover after an upgrade takes a fence or a release until the partner is seen.
 inline constexpr std::uint32_t kOldestStateVersion = 1;
 inline constexpr std::uint32_t kFirstVersionWithOrders = 3;
@@ -102,8 +105,16 @@ static_assert(sizeof(StateOrdersLayout) == 1096);
 static_assert(offsetof(StateOrdersLayout, fence_count) == 832);
 static_assert(offsetof(StateOrdersLayout, fences_ms) == 840);
 
-inline constexpr std::size_t kMaxStateBytes =
-    sizeof(StateHeaderLayout) + ccm::kMaxPools * sizeof(StatePoolLayout) + sizeof(StateOrdersLayout);
+struct StateDirectivesLayout {
+  std::uint32_t own_standby;
+  std::uint32_t partner_standby;
+  std::array<std::uint32_t, ccm::kMaxPools> pools;  // in the order of the entries
+  bool operator==(const StateDirectivesLayout&) const = default;
+};
+static_assert(sizeof(StateDirectivesLayout) == 72);
+
+inline constexpr std::size_t kMaxStateBytes = sizeof(StateHeaderLayout) + ccm::kMaxPools * sizeof(StatePoolLayout) +
+                                              sizeof(StateOrdersLayout) + sizeof(StateDirectivesLayout);
 
 // Whose state it is.
 struct StateIdentity {

@@ -405,6 +405,7 @@ int start(const Options& options, char** argv) {
   }
   if (options.boot_plan) {
     std::fputs(boot_plan(options.config, startup.identity.config).c_str(), stdout);
+    if (startup.shared_file) std::printf("node %s\n", startup.identity.config.node.text().c_str());
     return 0;
   }
   if (options.adopt && adopt(startup.identity.config, startup.note, options.phase) == Adopted::yes) {

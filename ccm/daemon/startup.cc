@@ -27,6 +27,7 @@ std::vector<std::string> load_config(const std::string& file, Startup& startup) 
   root.finish();
   startup.usable = document->problems.empty();
   if (startup.usable) startup.document = document->root;
+  startup.shared_file = !document->nodes.empty();
   return document->problems.lines();
 }
 

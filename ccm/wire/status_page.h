@@ -75,21 +75,24 @@ struct PoolEntryLayout {
   std::uint64_t epoch;
   std::uint64_t claim_epoch;  // 0: this node claims nothing
   // What keeps clients from reaching the pool on the publisher. Valid if `flags` says so.
-  std::uint16_t links_down;
-  std::uint16_t targets_lost;
-  std::uint8_t owner;  // 0 not known, 1 the node that publishes this, 2 its partner
+  std::uint8_t links_down;
+  std::uint8_t targets_lost;
+  std::uint16_t digest;  // of the pool's configuration
+  std::uint8_t owner;    // 0 not known, 1 the node that publishes this, 2 its partner
   std::uint8_t state;
   std::uint8_t request;
   std::uint8_t flags;
-  // The publisher's fence timing, in the first entry only. Valid if the block's flags say so.
-  std::uint32_t fence_wait_ms;
-  std::uint32_t fence_acting_ms;
+  // These two and `digest` are valid if the block's flags say so. Node words are about the publisher, not the pool, and
+  // also use entries beyond pool_count.
+  std::uint32_t node_word;
+  std::uint32_t directive;
 };
 static_assert(sizeof(PoolEntryLayout) == 64);
 static_assert(offsetof(PoolEntryLayout, epoch) == 32);
 static_assert(offsetof(PoolEntryLayout, claim_epoch) == 40);
 static_assert(offsetof(PoolEntryLayout, links_down) == 48);
 static_assert(offsetof(PoolEntryLayout, owner) == 52);
+static_assert(offsetof(PoolEntryLayout, directive) == 60);
 
 struct AgentBlockLayout {
   std::uint64_t serial;              // rises with every publication; 0: the agent has published nothing yet

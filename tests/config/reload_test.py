@@ -122,7 +122,6 @@ class Reload(unittest.TestCase):
                 ('"duration_ms": 5000', '"duration_ms": 9000', ":10:13: lease.duration_ms: requires a restart of hapaird"),
                 ('"timeout_ms": 10000', '"timeout_ms": 20000', ":8:43: ccm.watchdog.timeout_ms: requires a restart of ccmd and hapaird"),
                 ("/dev/none-1", "/dev/none-4", ":7:43: ccm.mailbox_disks[0].device: requires a restart of ccmd and hapaird"),
-                ("/dev/none-3", "/dev/none-4", ":14:71: pools[0].resources[0].parameters.device: requires a restart of hapaird"),
                 ('"lease":', '"arbiter": "none", "lease":', ":10:3: arbiter: requires a restart of hapaird")):
             with self.subTest(said):
                 self.change((old, new), ('"name": "power"', '"name": "pdu"'))

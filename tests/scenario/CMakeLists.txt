@@ -2,16 +2,16 @@
 # interrupted at every step, and random schedules.
 hapair_library(hapair_test_world OPTIMISED
   SOURCES world.cc world_disk_beats.cc world_fence.cc world_leap.cc world_mailbox.cc world_node.cc world_poison.cc world_quorum.cc world_rails.cc world_troubles.cc
-          world_truth.cc
+          world_truth.cc configuration.cc
           pacemaker_model.cc schedule.cc schedule_bad_writes.cc schedule_cluster.cc schedule_draw.cc schedule_notices.cc schedule_quorum.cc schedule_rails.cc
-          schedule_rare.cc schedule_tolerance.cc schedule_troubles.cc
+          schedule_operations.cc schedule_rare.cc schedule_tolerance.cc schedule_troubles.cc
           checker_block_order.cc checker_one_owner.cc checker_epochs.cc checker_faults.cc checker_fences.cc checker_ports.cc
-          checker_resource_order.cc checker_sessions.cc checker_tolerance.cc
+          checker_operations.cc checker_resource_order.cc checker_sessions.cc checker_tolerance.cc
   LINKS fmt::fmt
   PUBLIC_LINKS hapair_test_sim hapair_agent_core hapair_heartbeat hapair_ccm_daemon hapair_ccm_handshake hapair_ccm_network
     hapair_ccm_session hapair_ccm_poison hapair_ccm_wire hapair_ccm_base)
 
-hapair_program(run_scenario FRONT_END SOURCES run_scenario.cc script.cc LINKS hapair_test_world fmt::fmt)
+hapair_program(run_scenario FRONT_END SOURCES run_scenario.cc script.cc script_operations.cc LINKS hapair_test_world fmt::fmt)
 file(GLOB scenarios CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.scenario)
 foreach(scenario ${scenarios})
   get_filename_component(name ${scenario} NAME_WE)

@@ -14,6 +14,7 @@
 namespace hapair::world {
 
 class World;
+class Configuration;
 using NodeIndex = std::size_t;
 
 class Checker {
@@ -35,6 +36,8 @@ class Checker {
   // Of ports, where the world has rails; and of a rail whose handshake has come to a session.
   virtual void on_port(World& /*world*/, const sim::SimPortDeed& /*deed*/) {}
   virtual void on_session(World& /*world*/, NodeIndex /*node*/, const ccm::Key& /*key*/) {}
+  // A reload has made another configuration active.
+  virtual void on_swap(World& /*world*/, NodeIndex /*node*/, const Configuration& /*before*/) {}
   virtual void after_event(World& /*world*/) {}
 
  protected:
@@ -49,6 +52,7 @@ std::unique_ptr<Checker> block_order_checker();     // what an engine is told of
 std::unique_ptr<Checker> epoch_checker();           // durable before use, durable before visible, and only rises
 std::unique_ptr<Checker> fault_checker();           // no fault, no fence
 std::unique_ptr<Checker> resource_order_checker();  // after what it needs, before what needs it, one action at a time
+std::unique_ptr<Checker> operations_checker();      // a stopped pool stays stopped, and a reload orphans nothing
 std::unique_ptr<Checker> ports_checker();           // no write into what was closed, ready only what is, and in time
 std::unique_ptr<Checker> session_checker();         // no two sessions of a node share a key
 std::unique_ptr<Checker> tolerance_checker();       // no fence of a partner that is back, or before the silence timeout

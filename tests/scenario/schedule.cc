@@ -74,12 +74,27 @@ void Schedule::end_orders(NodeIndex node) {
     say(fmt::format("allow {} {}", world_.name(node), text_of(order.what)));
     world_.command(node, command);
   }
+  const auto undo = [&](OperatorCommand::Kind kind, agent::PoolIndex pool, const char* what) {
+    say(fmt::format("{} on {}", what, world_.name(node)));
+    world_.command(node, {.kind = kind, .pools = {pool}, .by = "root"});
+  };
+  if (world_.engine(node)->standby().own.has(agent::Directive::kStandby))
+    undo(OperatorCommand::Kind::standby_off, 0, "standby off");
+  for (agent::PoolIndex pool = 0; pool < world_.pools(); ++pool) {
+    const agent::PoolReport report = world_.engine(node)->pool_report(pool);
+    if (report.stopped) undo(OperatorCommand::Kind::start_pool, pool, "pool start");
+    if (report.maintenance) undo(OperatorCommand::Kind::resume_pool, pool, "pool maintenance off");
+  }
 }
 
 // The liveness check. Nothing is repaired, and no explanation counts.
 void Schedule::demand_service() {
   const auto neglected = [this]() -> std::optional<std::string> {
     for (agent::PoolIndex pool = 0; pool < world_.pools(); ++pool) {
+      for (NodeIndex n = 0; n < World::kNodes; ++n) {
+        if (world_.has_any(n, pool) && world_.could_stop(n, pool))
+          return fmt::format("{} could stop {}", world_.name(n), world_.plan(pool).name.view());
+      }
       for (NodeIndex n = 0; n < World::kNodes && !world_.in_service(pool); ++n) {
         if (world_.could_serve(n, pool))
           return fmt::format("{} could safely serve {}", world_.name(n), world_.plan(pool).name.view());
@@ -97,8 +112,8 @@ void Schedule::demand_service() {
     if (good_looks > 4 || !world_.violations().empty()) return;
     if (found) last = *found;
   }
-  world_.violation(
-      fmt::format("no service after {:.0f} s although {}\n{}", ms_of(kServiceBound) / 1000, last, world_.describe()));
+  world_.violation(fmt::format("nothing was done for {:.0f} s although {}\n{}", ms_of(kServiceBound) / 1000, last,
+                               world_.describe()));
 }
 
 // Everything works again, nobody was switched off: what is not served then, an operator must have been told of.

@@ -42,6 +42,8 @@ void add_bad_writes(Plan& plan, std::uint64_t seed);
 void add_tolerance(Plan& plan, std::uint64_t seed);
 // Likewise: everyday faults of nodes that stay up, and short pauses between retries.
 void add_troubles(Plan& plan, std::uint64_t seed);
+// Likewise: pool, resource and standby commands and reloads, between the faults.
+void add_operations(Plan& plan, std::uint64_t seed);
 // The same, and where hours would pass it goes on as soon as all is well: many times as fast.
 Plan without_quiet(Plan plan);
 // What the seed drew besides the acts, in one line.

@@ -549,6 +549,7 @@ Plan draw_plan(std::uint64_t seed) {
   add_bad_writes(plan, seed);
   add_tolerance(plan, seed);
   add_troubles(plan, seed);
+  add_operations(plan, seed);
   return plan;
 }
 

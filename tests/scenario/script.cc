@@ -1,4 +1,5 @@
 #include "tests/scenario/script.h"
+#include "tests/scenario/script_operations.h"
 
 #include <fmt/core.h>
 
@@ -554,6 +555,8 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     return {};
   }
   if (what == "maintenance" || what == "disable" || what == "enable") return inhibit(*world_, *node, words);
+  if (what == "pool" || what == "standby" || what == "resource" || what == "reload")
+    return run_operation(*world_, *node, words);
   if (what == "confirm-down") return confirm_down(*world_, *node, words);
   if (what == "fence-answers") return set_fence(*world_, *node, words);
   if (what.ends_with("-resource")) return change_resource(*world_, *node, words);

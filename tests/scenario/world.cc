@@ -31,7 +31,8 @@ agent::PoolPlan pool(const char* name, const char* home) {
   agent::PoolPlan plan;
   plan.name = *PoolName::parse(name);
   plan.home = *NodeName::parse(home);
-  plan.resources = {resource("disk", {}), resource("fs", {0}), resource("target", {1}), resource("address", {1})};
+  plan.resources = {resource("disk", {}), resource("fs", {0}), resource("target", {1}), resource("address", {1}),
+                    resource("lun", {2})};
   return plan;
 }
 
@@ -69,6 +70,7 @@ World::World(const WorldOptions& options)
   checkers_.push_back(resource_order_checker());
   checkers_.push_back(fence_checker());
   checkers_.push_back(tolerance_checker());
+  checkers_.push_back(operations_checker());
   if (options_.pacemaker) {
     pacemaker_.emplace(*this, options_.seed);
     schedule(PacemakerModel::kTurn, Scope::world, 0, [this] { pacemaker_turn(); });
@@ -338,10 +340,12 @@ void World::start_agent(NodeIndex index) {
   agent::EngineConfig config;
   config.self = *NodeName::parse(name(index));
   config.partner = *NodeName::parse(name(1 - index));
-  config.pools = plans_;
+  node.configuration.end_reload();
+  agent::ChangePools active = node.configuration.active(plans_);
+  config.pools = std::move(active.pools);
   config.policy = options_.policy;
   config.policy.fence_delay = options_.fence_delays[index];
-  config.shared_config_hash = 7;
+  config.shared_config_hash = active.shared_config_hash;
   config.life = next_life_++;
   const std::uint64_t config_life = config.life;
   heartbeat::WatchLimits limits;
@@ -556,7 +560,10 @@ bool World::has_any(NodeIndex node, agent::PoolIndex pool) const {
 }
 
 bool World::has_all(NodeIndex node, agent::PoolIndex pool) const {
-  return std::ranges::all_of(nodes_[node].pools[pool], [](const Resource& r) { return r.state == RealState::running; });
+  for (std::size_t slot = 0; slot <= kLunSlot; ++slot) {
+    if (real(node, {pool, slot}) != RealState::running && configuration(node).definition({pool, slot})) return false;
+  }
+  return true;
 }
 
 bool World::served_once(agent::PoolIndex pool) const {

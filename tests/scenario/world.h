@@ -30,6 +30,7 @@
 #include "heartbeat/local_health.h"
 #include "heartbeat/partner_watch.h"
 #include "tests/scenario/checker.h"
+#include "tests/scenario/configuration.h"
 #include "tests/scenario/leap_clock.h"
 #include "tests/scenario/pacemaker_model.h"
 
@@ -147,6 +148,8 @@ class World {
   void start_client(NodeIndex node);
   void set_network(bool up);
   std::optional<agent::CommandReply> command(NodeIndex node, const agent::OperatorCommand& command);
+  // Ignored while its hapaird does not answer or is reloading.
+  void reload(NodeIndex node, const Editions& next);
   // What the fence device says when `asker` asks; the last one holds for all that follow.
   void set_fence(NodeIndex asker, std::deque<FenceBehaviour> answers);
   void set_action_fails(NodeIndex node, agent::ResourceId resource, agent::ResourceAction action, bool fails);
@@ -217,6 +220,7 @@ class World {
   [[nodiscard]] bool settled() const;
   [[nodiscard]] std::size_t pools() const { return plans_.size(); }
   [[nodiscard]] const agent::PoolPlan& plan(agent::PoolIndex pool) const { return plans_[pool]; }
+  [[nodiscard]] const Configuration& configuration(NodeIndex node) const { return nodes_[node].configuration; }
   [[nodiscard]] std::string name(NodeIndex node) const { return node == 0 ? "a" : "b"; }
   [[nodiscard]] std::uint64_t engine_steps(NodeIndex node) const { return nodes_[node].engine_steps; }
   [[nodiscard]] bool fault_injected() const { return fault_injected_; }
@@ -245,6 +249,8 @@ class World {
   [[nodiscard]] bool in_touch() const;
   // With every fault left as it is, that node could safely serve the pool, and no operator forbids it.
   [[nodiscard]] bool could_serve(NodeIndex node, agent::PoolIndex pool) const;
+  // An operator has stopped the pool, and nothing keeps that node from obeying.
+  [[nodiscard]] bool could_stop(NodeIndex node, agent::PoolIndex pool) const;
   // All of it runs on a node that is not paused, and no node with a better client network could take it.
   [[nodiscard]] bool in_service(agent::PoolIndex pool) const;
   // Nothing is wrong with any rail, or with the one of them that is left.
@@ -434,6 +440,7 @@ class World {
     bool carrier = true;
     std::deque<FenceBehaviour> fence{FenceBehaviour::confirmed};
     std::vector<std::vector<Resource>> pools;
+    Configuration configuration;
     std::map<agent::PoolIndex, std::string> vetoes;
     std::uint64_t fence_rounds = 0;
     bool starved = false;  // its watchdog is never fed again in this life of the kernel
@@ -490,18 +497,21 @@ class World {
   void carry_out(NodeIndex node, agent::EngineOutput output);
   void arm_wakeup(NodeIndex node);
   void write(NodeIndex node, const agent::PersistRequest& request);
-  void act(NodeIndex node, const agent::RunResource& action);
+  void act(NodeIndex node, const agent::RunResource& asked);
   // All that the resource comes after runs there: without it a start fails, as a LUN's does without its target.
   [[nodiscard]] bool stands(NodeIndex node, agent::ResourceId id) const;
-  void finish_action(NodeIndex node, const agent::RunResource& action, bool hung, Duration time);
+  void finish_action(NodeIndex node, const agent::RunResource& asked, bool hung, Duration time);
   void ask_vetoes(NodeIndex node, agent::PoolIndex pool);
   [[nodiscard]] agent::WallTime wall(NodeIndex node) const;
 
   // world_troubles.cc
   void tell_carrier(NodeIndex node);
 
+  void swap_configuration(NodeIndex node);
+  void end_reload(NodeIndex node, const std::string& problem);
   // world_truth.cc
   [[nodiscard]] bool fit(NodeIndex node, agent::PoolIndex pool) const;
+  [[nodiscard]] bool barred(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool cooperates(NodeIndex node) const;
   [[nodiscard]] bool can_fence(NodeIndex node) const;
   [[nodiscard]] bool can_stop(NodeIndex node, agent::PoolIndex pool) const;

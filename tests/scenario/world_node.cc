@@ -367,6 +367,10 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
     } else if (const auto* phase = std::get_if<agent::SetPhase>(&command)) {
       node.agent->phase = phase->phase;
       if (node.ccm && node.ccm->slot) set_phase(index, phase->phase);
+    } else if (std::holds_alternative<agent::SwapResources>(command)) {
+      swap_configuration(index);
+    } else if (const auto* changed = std::get_if<agent::PoolsChanged>(&command)) {
+      end_reload(index, changed->problem);
     } else {
       node.record_corrupt = false;
       node.record_reset = true;
@@ -411,7 +415,9 @@ void World::write(NodeIndex index, const agent::PersistRequest& request) {
 }
 
 // A start that has begun may use the pool's disk at once; a stop frees it when it has ended.
-void World::act(NodeIndex index, const agent::RunResource& action) {
+void World::act(NodeIndex index, const agent::RunResource& asked) {
+  agent::RunResource action = asked;
+  action.resource = configuration(index).slot_of(asked.resource);
   for (const auto& checker : checkers_) checker->on_action(*this, index, action);
   Node& node = nodes_[index];
   Resource& resource = node.pools[action.resource.pool][action.resource.resource];
@@ -423,9 +429,9 @@ void World::act(NodeIndex index, const agent::RunResource& action) {
   const bool hangs = resource.hangs[static_cast<std::size_t>(action.action)];
   const Duration time = hangs ? timeout_of(plan, action.action) : vary(time_of(plan, action.action));
   const std::uint64_t life = node.agent_life;
-  schedule(time, Scope::node, index, [this, index, action, life, hangs, time] {
+  schedule(time, Scope::node, index, [this, index, asked, life, hangs, time] {
     if (nodes_[index].agent_life != life) return;
-    finish_action(index, action, hangs, time);
+    finish_action(index, asked, hangs, time);
   });
 }
 
@@ -436,7 +442,9 @@ bool World::stands(NodeIndex index, agent::ResourceId id) const {
   });
 }
 
-void World::finish_action(NodeIndex index, const agent::RunResource& action, bool hung, Duration time) {
+void World::finish_action(NodeIndex index, const agent::RunResource& asked, bool hung, Duration time) {
+  agent::RunResource action = asked;
+  action.resource = configuration(index).slot_of(asked.resource);
   Node& node = nodes_[index];
   Resource& resource = node.pools[action.resource.pool][action.resource.resource];
   resource.busy.reset();
@@ -473,7 +481,7 @@ void World::finish_action(NodeIndex index, const agent::RunResource& action, boo
     resource.stray = false;
   }
   schedule(Duration{}, Scope::agent, index,
-           [this, index, action, result] { step(index, agent::ActionDone{action.resource, action.action, result}); });
+           [this, index, asked, result] { step(index, agent::ActionDone{asked.resource, asked.action, result}); });
 }
 
 // Set by whoever sets clocks, at each boot, where a seed makes the world.

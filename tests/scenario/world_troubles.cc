@@ -1,4 +1,4 @@
-// Everyday faults of a node that stays up.
+// Everyday faults and reloads of a node that stays up.
 #include "tests/scenario/world.h"
 
 namespace hapair::world {
@@ -28,7 +28,7 @@ void World::set_carrier(NodeIndex node, bool up) {
 void World::tell_carrier(NodeIndex node) {
   schedule(Duration{}, Scope::agent, node, [this, node] {
     const bool up = nodes_[node].carrier;
-    const agent::NetworkFaults faults{.links_down = static_cast<std::uint16_t>(up ? 0 : 1)};
+    const agent::NetworkFaults faults{.links_down = static_cast<std::uint8_t>(up ? 0 : 1)};
     for (agent::PoolIndex pool = 0; pool < pools(); ++pool)
       step(node, agent::ClientNetworkSeen{pool, faults, up ? "" : "eth0 has no link"});
   });
@@ -45,6 +45,32 @@ void World::wipe_record(NodeIndex node) {
   nodes_[node].record_corrupt = false;
   nodes_[node].record_reset = true;
   put_on_disk(node, std::nullopt, true);
+}
+
+void World::reload(NodeIndex index, const Editions& next) {
+  Node& node = nodes_[index];
+  if (!node.agent || node.paused || node.agent_hung || node.configuration.reloading()) return;
+  step(index, node.configuration.begin_reload(plans_, next));
+  check();
+}
+
+void World::swap_configuration(NodeIndex node) {
+  const Configuration before = nodes_[node].configuration;
+  nodes_[node].configuration.swap();
+  for (const auto& checker : checkers_) checker->on_swap(*this, node, before);
+}
+
+// hapaird logs the outcome, not the engine.
+void World::end_reload(NodeIndex node, const std::string& problem) {
+  nodes_[node].configuration.end_reload();
+  told_.push_back({node,
+                   {now_,
+                    agent::Severity::notice,
+                    problem.empty() ? "reloaded" : "reload-refused",
+                    {},
+                    0,
+                    problem.empty() ? "reloaded" : "reload rejected: " + problem,
+                    {}}});
 }
 
 }  // namespace hapair::world

@@ -26,7 +26,26 @@ bool World::fit(NodeIndex index, agent::PoolIndex pool) const {
   const bool works = std::ranges::none_of(node.pools[pool], [](const Resource& resource) {
     return resource.missing || resource.fails != std::array<bool, 3>{} || resource.hangs != std::array<bool, 3>{};
   });
-  return works && cooperates(index);
+  return works && cooperates(index) && !barred(index, pool);
+}
+
+// By a directive that either node knows of.
+bool World::barred(NodeIndex index, agent::PoolIndex pool) const {
+  for (NodeIndex n = 0; n < kNodes; ++n) {
+    if (engine(n) == nullptr) continue;
+    const agent::PoolReport report = engine(n)->pool_report(pool);
+    const agent::Directive standby = n == index ? engine(n)->standby().own : engine(n)->standby().partner;
+    if (report.stopped || report.maintenance || standby.has(agent::Directive::kStandby)) return true;
+  }
+  return false;
+}
+
+bool World::could_stop(NodeIndex index, agent::PoolIndex pool) const {
+  if (!cooperates(index) || !can_stop(index, pool)) return false;
+  const agent::PoolReport report = engine(index)->pool_report(pool);
+  const bool blocked =
+      options_.on_stop_failure == agent::OnStopFailure::block && report.state == agent::PoolState::failed;
+  return report.stopped && !report.maintenance && !blocked;
 }
 
 // Its hapaird runs, can write its record, and is not told to leave things alone.

@@ -11,14 +11,6 @@
 
 namespace hapair::cli {
 
-struct EventsOptions {
-  std::uint32_t last = 0;  // 0: the default, or all with a `since`
-  std::string since;       // "30s", "10m", "2h", "1d" ago
-  std::uint64_t decision = 0;
-  std::string pool;
-  bool follow = false;
-};
-
 struct MoveOptions {
   std::vector<std::string> pools;
   bool force = false;
@@ -27,9 +19,7 @@ struct MoveOptions {
 };
 
 Exit show_status(const Common& common);
-Exit show_fleet(const Common& common);                        // where there is none too: the answer says so
-Exit show_why(const Common& common, std::uint64_t decision);  // 0: the newest one worth asking about
-Exit show_events(const Common& common, const EventsOptions& options);
+Exit show_fleet(const Common& common);  // where there is none too: the answer says so
 Exit take_over(const Common& common, const MoveOptions& options);
 Exit give_back(const Common& common, const MoveOptions& options);
 // What an operator forbids and allows again: takeover, giveback or maintenance (which `on` puts in force).
@@ -43,7 +33,6 @@ Exit allow(const Common& common, const std::string& what);
 Exit confirm_down(const Common& common, const std::string& partner, bool wait);
 Exit reset_state(const Common& common, bool certain);
 Exit set_phase(const Common& common, const std::string& phase);
-Exit check(const Common& common, const std::string& file);
 // Asks the CCM itself: this works without the agent, which adds how it judges the partner.
 Exit show_rails(const Common& common);
 Exit show_version(const Common& common);

@@ -26,6 +26,13 @@ void DecisionWatch::add(const control::v1::RecordEntry& record) {
   if (record.severity() == "error" || record.severity() == "warning") trouble_ = record.text();
 }
 
+std::vector<std::string> DecisionWatch::pools() const {
+  std::vector<std::string> names;
+  names.reserve(pools_.size());
+  for (const auto& [pool, state] : pools_) names.push_back(pool);
+  return names;
+}
+
 std::optional<DecisionWatch::Outcome> DecisionWatch::outcome() const {
   if (pools_.empty()) return std::nullopt;
   const std::string wanted = goal_ == Goal::served_here ? "serving" : "elsewhere";

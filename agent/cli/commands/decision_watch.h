@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "proto/control.pb.h"
 
@@ -19,6 +20,7 @@ class DecisionWatch {
 
   explicit DecisionWatch(Goal goal) : goal_(goal) {}
   void add(const control::v1::RecordEntry& record);
+  [[nodiscard]] std::vector<std::string> pools() const;
   // Set once all is at rest.
   [[nodiscard]] std::optional<Outcome> outcome() const;
 

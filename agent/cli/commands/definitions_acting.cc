@@ -69,14 +69,16 @@ void add_acting(CommandLine& line) {
   takeover.add_option("pools", move->pools, "the pools to move (default: all that are not served here)")
       .type_name("POOL");
   takeover.add_flag("--force", move->force, "fence the partner, even if it is healthy");
-  takeover.add_flag("--ignore-vetoes", move->ignore_vetoes, "override the partner's veto checks; this is logged");
+  takeover.add_flag("--ignore-vetoes", move->ignore_vetoes,
+                    "override the partner's veto checks and a configuration mismatch");
   takeover.add_flag("--wait", move->wait, kWait);
   arguments::Command giveback =
       line.add("giveback", {.what = "move pools to the partner", .example = "hapair giveback --wait"},
                [&line, move] { return give_back(line.common(), *move); });
   giveback.add_option("pools", move->pools, "the pools to move (default: the partner's pools that are served here)")
       .type_name("POOL");
-  giveback.add_flag("--ignore-vetoes,--force", move->ignore_vetoes, "override the pool's veto checks; this is logged");
+  giveback.add_flag("--ignore-vetoes,--force", move->ignore_vetoes,
+                    "override the pool's veto checks and a configuration mismatch");
   giveback.add_flag("--wait", move->wait, kWait);
 
   const auto partner = std::make_shared<std::string>();

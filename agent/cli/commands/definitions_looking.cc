@@ -3,6 +3,7 @@
 #include "agent/cli/commands/clients_command.h"
 #include "agent/cli/commands/commands.h"
 #include "agent/cli/commands/definitions.h"
+#include "agent/cli/commands/history_commands.h"
 #include "agent/cli/commands/top_command.h"
 #include "agent/render/answer.h"
 #include "agent/render/fsm_text.h"
@@ -13,7 +14,7 @@ namespace {
 void add_records(CommandLine& line) {
   const auto decision = std::make_shared<std::uint64_t>(0);
   arguments::Command why =
-      line.add("why", {.what = "explain a decision as a timeline of evidence and actions", .example = "hapair why 12"},
+      line.add("why", {.what = "explain a decision as a timeline of both nodes' actions", .example = "hapair why 12"},
                [&line, decision] { return show_why(line.common(), *decision); });
   why.add_option("decision", *decision, "the decision number (default: the latest significant one)")
       .type_name("NUMBER");
@@ -23,6 +24,7 @@ void add_records(CommandLine& line) {
       line.add("events", {.what = "show the event log", .example = "hapair events --follow --pool pool-a"},
                [&line, events] { return show_events(line.common(), *events); });
   command.add_flag("--follow,-f", events->follow, "keep printing new events");
+  command.add_flag("--both", events->both, "merge the partner's events, if it is reachable");
   command.add_option("--last", events->last, "show at most this many of the newest events (default: 50)")
       .type_name("NUMBER");
   command.add_option("--since", events->since, "show only events newer than this, such as 30s, 10m, 2h or 1d")

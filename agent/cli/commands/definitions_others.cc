@@ -10,6 +10,7 @@
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/mailbox/mailbox_commands.h"
 #include "agent/cli/parser/schema.h"
+#include "agent/cli/setup/check_command.h"
 #include "agent/cli/setup/pair_check.h"
 #include "agent/render/answer.h"
 #include "ccm/version/version.h"
@@ -53,12 +54,12 @@ void add_others(CommandLine& line) {
             .example = "hapair check /etc/hapair/hapair.json",
             .endings = {{0, "valid, possibly with warnings"}, {2, "usage error"}, {78, "invalid"}}},
            [&line, files] {
+             if (files->size() > 2) return complain(line.common(), {Exit::usage, "give at most two files"});
              if (files->size() == 2) return check_pair(line.common(), files->front(), files->back());
              return check(line.common(), files->empty() ? line.common().config : files->front());
            })
       .add_option("file", *files, "the file (default: as --config); give two to compare them")
-      .type_name("FILE")
-      .value_count(0, 2);
+      .type_name("FILE");
   line.add("version",
            {.what = "print the version", .example = "hapair version", .endings = {{0, "success"}, {2, "usage error"}}},
            [&line] { return show_version(line.common()); });
@@ -83,7 +84,8 @@ Exit generate(const CommandLine& line, const std::string& folder, const std::str
   std::map<std::string, std::string> files{{"hapair.bash", bash_completion(line.words())},
                                            {"_hapair", zsh_completion(line.words())},
                                            {"hapair.1", manual_page(line.words(), version())}};
-  for (const auto& [name, message] : {std::pair("status", "StatusReply"), std::pair("fleet", "FleetReply")}) {
+  for (const auto& [name, message] :
+       {std::pair("status", "StatusReply"), std::pair("fleet", "FleetReply"), std::pair("health", "Health")}) {
     const auto schema = message_schema(proto, message, fmt::format("hapair {} --json", name));
     if (!schema) return complain(line.common(), {Exit::failed, schema.error()});
     files[fmt::format("schema/{}.schema.json", name)] = schema->dump(2) + "\n";

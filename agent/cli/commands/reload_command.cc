@@ -1,5 +1,11 @@
-// `hapair reload`: hapaird reads its configuration anew.
-#include <cstdio>
+// `hapair reload`.
+#include "agent/cli/commands/reload_command.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <memory>
+#include <sstream>
 
 #include "agent/cli/commands/definitions.h"
 #include "agent/render/answer.h"
@@ -7,33 +13,75 @@
 namespace hapair::cli {
 namespace {
 
+Exit report_reload(const Common& common, bool accepted, const std::string& reason) {
+  if (common.json) print_json({{"accepted", accepted}, {"reason", reason}});
+  if (!accepted) print_error("hapair: reload rejected; " + reason);
+  if (accepted && !common.json) print(reason + "\n");
+  return accepted ? Exit::ok : Exit::failed;
+}
+
 Exit reload(const Common& common) {
   control::v1::Request request;
   request.mutable_reload();
   const auto reply = ask(common, request);
   if (!reply) return complain(common, reply.error());
-  const auto& answer = reply->command();
-  if (common.json) print_json({{"accepted", answer.accepted()}, {"reason", answer.reason()}});
-  if (!answer.accepted()) {
-    std::fprintf(stderr, "hapair: reload rejected; %s\n", answer.reason().c_str());
-    return Exit::failed;
+  const control::v1::CommandReply& answer = reply->command();
+  constexpr std::string_view kUnderWay = "applying: ";
+  if (!answer.accepted() || !answer.reason().starts_with(kUnderWay))
+    return report_reload(common, answer.accepted(), answer.reason());
+  const auto outcome = wait_for_reload(common);
+  if (!outcome) return complain(common, outcome.error());
+  if (outcome->refused().empty())
+    return report_reload(common, true, "applied: " + answer.reason().substr(kUnderWay.size()));
+  return report_reload(
+      common, false,
+      (outcome->partly_applied() ? "" : "the previous configuration is still active: ") + outcome->refused());
+}
+
+Exit show_reload_plan(const Common& common) {
+  control::v1::Request request;
+  request.mutable_reload_plan();
+  const auto reply = ask(common, request);
+  if (!reply) return complain(common, reply.error());
+  if (!reply->command().accepted()) return report_reload(common, false, reply->command().reason());
+  std::vector<std::string> steps;
+  std::istringstream lines(reply->command().reason());
+  for (std::string step; std::getline(lines, step);) steps.push_back(step);
+  const std::string summary = steps.empty() ? "a reload would change nothing" : "a reload would:";
+  if (common.json) {
+    print_json({{"accepted", true}, {"reason", summary}, {"steps", steps}});
+    return Exit::ok;
   }
-  if (!common.json) print(answer.reason() + "\n");
+  print(summary + "\n");
+  for (const std::string& step : steps) print("  " + step + "\n");
   return Exit::ok;
 }
 
 }  // namespace
 
+std::expected<control::v1::ConfigurationStatus, Failure> wait_for_reload(const Common& common) {
+  constexpr Duration kLongestRestart = std::chrono::seconds(30);
+  const SystemClock clock;
+  for (Instant answered_at = clock.now();; ::usleep(50'000)) {
+    const AgentsWord status = agents_word(common);
+    if (status && !status->configuration().reloading()) return status->configuration();
+    if (status) answered_at = clock.now();
+    if (clock.now() - answered_at > kLongestRestart)
+      return std::unexpected(Failure{
+          Exit::not_running, "hapaird ended during the reload; hapair status shows the outcome once it runs again"});
+  }
+}
+
 void add_reload(CommandLine& line) {
-  line.add(
-      "reload",
-      {.what = "reload the configuration without restarting hapaird",
-       .example = "hapair reload",
-       .notes =
-           "These settings can be reloaded: alerts, fencing, takeover, giveback, shutdown, pool vetoes, and a\n"
-           "resource's timeouts, monitor_interval_ms, on_failure and restarts. Any other change requires a restart.\n"
-           "A reload applies the whole file or nothing; hapair status shows a rejected reload."},
-      [&line] { return reload(line.common()); });
+  const auto dry_run = std::make_shared<bool>(false);
+  line.add("reload",
+           {.what = "apply the configuration file, touching only what changed",
+            .example = "hapair reload --dry-run",
+            .notes = "It reloads pools, resources, alerts, fencing, takeover, giveback and shutdown. Other changes "
+                     "need hapair restart.\n"
+                     "It applies the whole file or nothing, and waits for the outcome."},
+           [&line, dry_run] { return *dry_run ? show_reload_plan(line.common()) : reload(line.common()); })
+      .add_flag("--dry-run", *dry_run, "print the plan and change nothing");
 }
 
 }  // namespace hapair::cli

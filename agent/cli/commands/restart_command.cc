@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "agent/cli/commands/definitions.h"
+#include "agent/cli/commands/reload_command.h"
 #include "agent/cli/setup/pair_check.h"
 #include "agent/config/agent_config.h"
 #include "agent/drills/run_to_end.h"
@@ -68,6 +69,11 @@ std::expected<void, Failure> restart_daemons(const Common& common) {
            (!paired || status.partner_status().verdict() == "alive");
   });
   if (!after) return std::unexpected(after.error());
+  const auto pools = wait_for_reload(common);
+  if (!pools) return std::unexpected(pools.error());
+  if (!pools->refused().empty())
+    return std::unexpected(
+        Failure{Exit::failed, "the daemons were restarted, but the pools were not changed: " + pools->refused()});
   return {};
 }
 

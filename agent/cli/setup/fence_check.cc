@@ -37,8 +37,8 @@ void add_daemon_findings(const agent::AgentConfig& config, std::vector<std::stri
 
 }  // namespace
 
-FenceCheck check_fence_devices(const agent::AgentConfig& config) {
-  FenceCheck check;
+CheckFindings check_fence_devices(const agent::AgentConfig& config) {
+  CheckFindings check;
   for (const agent::FenceDeviceConfig& device : config.fencing.devices) {
     const auto findings = with_device(device, &agent::FenceDevice::inspect,
                                       [](const agent::FenceDevice& read) { return read.findings(); });

@@ -4,18 +4,15 @@
 #include <string>
 #include <vector>
 
+#include "agent/cli/setup/check_findings.h"
 #include "agent/config/agent_config.h"
 #include "proto/control.pb.h"
 
 namespace hapair::cli {
 
-struct FenceCheck {
-  std::vector<std::string> problems;
-  std::vector<std::string> warnings;
-};
 // Compares each device with its agent's metadata, and adds the failures that a daemon running with this file has seen.
 // Contacts no device.
-FenceCheck check_fence_devices(const agent::AgentConfig& config);
+CheckFindings check_fence_devices(const agent::AgentConfig& config);
 
 // One status query, without a daemon.
 control::v1::FenceDeviceStatus query_fence_device(const agent::FenceDeviceConfig& device);

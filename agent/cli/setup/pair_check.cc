@@ -81,6 +81,16 @@ std::vector<std::string> key_problems_of_refused(const std::string& file) {
   return {document->problems.source().place("key_file") + ": " + key.error()};
 }
 
+CheckFindings compare_sections(const agent::AgentConfig& config) {
+  if (!config.shared_file) return {};
+  auto document = ccm::load_document(config.source.file(), config.pair.partner.text());
+  if (!document) return {document.error().lines(), {}};
+  const auto partner = agent::read_agent_config(std::move(*document), config.places);
+  if (!partner) return {partner.error().lines(), {}};
+  agent::PairComparison found = compare(config, *partner);
+  return {std::move(found.problems), std::move(found.remarks)};
+}
+
 Exit check_pair(const Common& common, const std::string& one, const std::string& other) {
   std::vector<std::string> problems;
   std::vector<std::string> remarks;
@@ -102,7 +112,7 @@ Exit check_pair(const Common& common, const std::string& one, const std::string&
     for (const std::string& remark : remarks) print("  " + remark + "\n");
     print("Also run `hapair check` on each node to check its devices and programs.\n");
   }
-  for (const std::string& problem : problems) std::fprintf(stderr, "%s\n", problem.c_str());
+  for (const std::string& problem : problems) print_error(problem);
   return problems.empty() ? Exit::ok : Exit::configuration;
 }
 

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/cli/setup/check_findings.h"
 #include "agent/client/contact.h"
 #include "agent/config/agent_config.h"
 #include "ccm/wire/mac.h"
@@ -12,6 +13,9 @@ namespace hapair::cli {
 
 // Each file by itself, as far as it can be checked on one node, then whether the two belong together.
 Exit check_pair(const Common& common, const std::string& one, const std::string& other);
+
+// For a file that describes both nodes: checks the partner's section, and compares the two.
+CheckFindings compare_sections(const agent::AgentConfig& config);
 
 // Tells whether two nodes have the same key, and nothing else of it: "3f2a-90c1-77d0-4e1b".
 std::string key_fingerprint(const std::string& key_file);

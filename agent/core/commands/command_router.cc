@@ -13,7 +13,8 @@ namespace hapair::agent {
 CommandRouter::CommandRouter(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const Pools& pools,
                              const Placement& placement, RecordDriver& record, const Advisor& advisor,
                              TakeoverCommand& takeover, GivebackCommand& giveback, ConfirmDownCommand& confirm_down,
-                             InhibitionCommands& inhibition_commands, ClusterCommands& cluster_commands)
+                             InhibitionCommands& inhibition_commands, ClusterCommands& cluster_commands,
+                             DirectiveCommands& directive_commands, ResourceCommands& resource_commands)
     : config_(config),
       out_(out),
       lifecycle_(lifecycle),
@@ -25,7 +26,9 @@ CommandRouter::CommandRouter(const EngineConfig& config, Outbox& out, const Life
       giveback_(giveback),
       confirm_down_(confirm_down),
       inhibition_commands_(inhibition_commands),
-      cluster_commands_(cluster_commands) {}
+      cluster_commands_(cluster_commands),
+      directive_commands_(directive_commands),
+      resource_commands_(resource_commands) {}
 
 void CommandRouter::run(Instant now, const OperatorCommand& command) {
   if (CommandResult result = dispatch(now, command)) {
@@ -43,7 +46,8 @@ CommandResult CommandRouter::dispatch(Instant now, const OperatorCommand& comman
   if (lifecycle_.offline() && kind != Kind::reset_record && kind != Kind::allow) {
     return std::unexpected(out_.render(msg::NodeOffline{advisor_.node_reason()}));
   }
-  const bool takes_pools = kind == Kind::takeover || kind == Kind::confirm_down || kind == Kind::promote;
+  const bool takes_pools =
+      kind == Kind::takeover || kind == Kind::confirm_down || kind == Kind::promote || kind == Kind::move_pool;
   if (takes_pools && lifecycle_.shutting_down())
     return std::unexpected(out_.render(msg::Refusal{msg::Cause::shutting_down}));
   switch (kind) {
@@ -61,6 +65,24 @@ CommandResult CommandRouter::dispatch(Instant now, const OperatorCommand& comman
       return cluster_commands_.promote(now, command);
     case Kind::demote:
       return cluster_commands_.demote(now, command);
+    case Kind::stop_pool:
+    case Kind::start_pool:
+      return directive_commands_.set(now, command, Directive::kStopped,
+                                     kind == Kind::stop_pool ? Directive::kStopped : 0);
+    case Kind::maintain_pool:
+    case Kind::resume_pool:
+      return directive_commands_.set(now, command, Directive::kMaintenance,
+                                     kind == Kind::maintain_pool ? Directive::kMaintenance : 0);
+    case Kind::move_pool:
+      return directive_commands_.move(now, command);
+    case Kind::clear_pool:
+      return directive_commands_.set(now, command, Directive::kPins, 0);
+    case Kind::standby_on:
+    case Kind::standby_off:
+      return directive_commands_.standby(now, command, kind == Kind::standby_on);
+    case Kind::restart_resource:
+    case Kind::cleanup_resource:
+      return resource_commands_.run(now, command);
     case Kind::reset_record:
       break;
   }

@@ -6,8 +6,10 @@
 #include "agent/core/commands/cluster_commands.h"
 #include "agent/core/commands/command_result.h"
 #include "agent/core/commands/confirm_down_command.h"
+#include "agent/core/commands/directive_commands.h"
 #include "agent/core/commands/giveback_command.h"
 #include "agent/core/commands/inhibition_commands.h"
+#include "agent/core/commands/resource_commands.h"
 #include "agent/core/commands/takeover_command.h"
 #include "agent/core/flow/record_driver.h"
 #include "agent/core/messages/outbox.h"
@@ -25,7 +27,8 @@ class CommandRouter {
   CommandRouter(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const Pools& pools,
                 const Placement& placement, RecordDriver& record, const Advisor& advisor, TakeoverCommand& takeover,
                 GivebackCommand& giveback, ConfirmDownCommand& confirm_down, InhibitionCommands& inhibition_commands,
-                ClusterCommands& cluster_commands);
+                ClusterCommands& cluster_commands, DirectiveCommands& directive_commands,
+                ResourceCommands& resource_commands);
 
   void run(Instant now, const OperatorCommand& command);
 
@@ -46,6 +49,8 @@ class CommandRouter {
   ConfirmDownCommand& confirm_down_;
   InhibitionCommands& inhibition_commands_;
   ClusterCommands& cluster_commands_;
+  DirectiveCommands& directive_commands_;
+  ResourceCommands& resource_commands_;
 };
 
 }  // namespace hapair::agent

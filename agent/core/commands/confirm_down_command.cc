@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/core/messages/command_messages.h"
+#include "agent/core/messages/directive_messages.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/transitions.h"
 #include "heartbeat/verdict.h"
@@ -23,8 +24,15 @@ bool can_be_claimed(const PoolMachine& pool) {
 }  // namespace
 
 ConfirmDownCommand::ConfirmDownCommand(const EngineConfig& config, Outbox& out, const heartbeat::Strain& strain,
-                                       PartnerTracker& partner, Pools& pools, PoolDriver& driver)
-    : config_(config), out_(out), strain_(strain), partner_(partner), pools_(pools), driver_(driver) {}
+                                       const InhibitionSet& inhibitions, PartnerTracker& partner, Pools& pools,
+                                       PoolDriver& driver)
+    : config_(config),
+      out_(out),
+      strain_(strain),
+      inhibitions_(inhibitions),
+      partner_(partner),
+      pools_(pools),
+      driver_(driver) {}
 
 CommandResult ConfirmDownCommand::run(Instant now, const OperatorCommand& command) {
   if (auto why = refusal(now, command)) return std::unexpected(std::move(*why));
@@ -34,13 +42,15 @@ CommandResult ConfirmDownCommand::run(Instant now, const OperatorCommand& comman
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].clear_failure();
     if (pools_[i].claims()) pools_[i].join_decision(decision);
-    if (can_be_claimed(pools_[i])) driver_.fire(now, i, Trigger{PoolEvent::operator_takeover, decision});
+    if (can_be_claimed(pools_[i]) && !inhibitions_.bars(i))
+      driver_.fire(now, i, Trigger{PoolEvent::operator_takeover, decision});
   }
   return CommandReply{true, out_.render(msg::ConfirmationAccepted{}), decision};
 }
 
 std::optional<std::string> ConfirmDownCommand::refusal(Instant now, const OperatorCommand& command) const {
   if (command.partner != config_.partner.view()) return out_.render(msg::NotThePartner{command.partner});
+  if (inhibitions_.in_standby()) return out_.render(msg::Obstructed{msg::Obstacle::standby_here});
   if (partner_.verdict() == Verdict::unknown) return out_.render(msg::Refusal{msg::Cause::ccmd_down});
   if (partner_.verdict() != Verdict::unreachable) return out_.render(msg::MayHavePower{partner_.verdict()});
   if (strain_.factor > 1) return out_.render(msg::StrainHidesPartner{strain_.fact});

@@ -8,6 +8,7 @@
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
+#include "agent/core/node/inhibition_set.h"
 #include "agent/core/partner/partner_tracker.h"
 #include "agent/core/pool/pool_machine.h"
 #include "ccm/base/time.h"
@@ -17,8 +18,8 @@ namespace hapair::agent {
 
 class ConfirmDownCommand {
  public:
-  ConfirmDownCommand(const EngineConfig& config, Outbox& out, const heartbeat::Strain& strain, PartnerTracker& partner,
-                     Pools& pools, PoolDriver& driver);
+  ConfirmDownCommand(const EngineConfig& config, Outbox& out, const heartbeat::Strain& strain,
+                     const InhibitionSet& inhibitions, PartnerTracker& partner, Pools& pools, PoolDriver& driver);
 
   CommandResult run(Instant now, const OperatorCommand& command);
 
@@ -28,6 +29,7 @@ class ConfirmDownCommand {
   const EngineConfig& config_;
   Outbox& out_;
   const heartbeat::Strain& strain_;
+  const InhibitionSet& inhibitions_;
   PartnerTracker& partner_;
   Pools& pools_;
   PoolDriver& driver_;

@@ -26,7 +26,7 @@ CommandResult GivebackCommand::run(Instant now, const OperatorCommand& command) 
   if (chosen.empty()) return std::unexpected(out_.render(msg::Refusal{msg::Cause::nothing_to_give_back}));
   for (const PoolIndex pool : chosen) {
     if (pool >= pools_.size()) return std::unexpected(out_.render(msg::Refusal{msg::Cause::no_such_pool}));
-    if (auto why = moves_.giveback_refusal(pool)) return std::unexpected(std::move(*why));
+    if (auto why = moves_.giveback_refusal(pool, command.ignore_vetoes)) return std::unexpected(std::move(*why));
   }
   const std::uint64_t decision = out_.new_decision();
   const std::string names = msg::list_of(config_, chosen);

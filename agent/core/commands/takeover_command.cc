@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "agent/core/messages/command_messages.h"
+#include "agent/core/messages/directive_messages.h"
 #include "agent/core/messages/message.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
@@ -37,11 +38,14 @@ TakeoverCommand::TakeoverCommand(const EngineConfig& config, Outbox& out, const 
 CommandResult TakeoverCommand::run(Instant now, const OperatorCommand& command) {
   std::vector<PoolIndex> chosen = command.pools;
   for (PoolIndex i = 0; command.pools.empty() && i < pools_.size(); ++i) {
-    if (!pools_[i].in(PoolState::serving)) chosen.push_back(i);
+    if (!pools_[i].in(PoolState::serving) && !inhibitions_.directed(i, Directive::kStopped | Directive::kMaintenance))
+      chosen.push_back(i);
   }
   if (chosen.empty()) return std::unexpected(out_.render(msg::Refusal{msg::Cause::serves_everything}));
   for (const PoolIndex pool : chosen) {
     if (pool >= pools_.size()) return std::unexpected(out_.render(msg::Refusal{msg::Cause::no_such_pool}));
+    if (const auto obstacle = obstacle_to(pool, command))
+      return std::unexpected(out_.render(pool, msg::Obstructed{*obstacle}));
     if (auto why = refusal(now, pool, command.force)) return std::unexpected(std::move(*why));
   }
   const std::uint64_t decision = out_.new_decision();
@@ -55,7 +59,27 @@ CommandResult TakeoverCommand::run(Instant now, const OperatorCommand& command) 
   }
   out_.log(now, decision, requested);
   for (const PoolIndex pool : chosen) take(now, pool, command, decision);
-  return CommandReply{true, out_.render(msg::TakeoverAccepted{names}), decision};
+  std::string text = out_.render(msg::TakeoverAccepted{names});
+  for (const PoolIndex pool : chosen) {
+    if (command.kind == OperatorCommand::Kind::takeover && returns_automatically(pool))
+      text += ". " + out_.render(pool, msg::ReturnsAutomatically{config_.policy.giveback_stable});
+  }
+  return CommandReply{true, std::move(text), decision};
+}
+
+bool TakeoverCommand::returns_automatically(PoolIndex pool) const {
+  const bool partner_in_standby = partner_.view() && partner_.view()->in_standby();
+  return !inhibitions_.prefers_here(pool) && config_.policy.automatic_giveback && !inhibitions_.blocks_giveback() &&
+         !partner_in_standby;
+}
+
+std::optional<msg::Obstacle> TakeoverCommand::obstacle_to(PoolIndex pool, const OperatorCommand& command) const {
+  if (inhibitions_.stopped(pool)) return msg::Obstacle::pool_stopped;
+  if (inhibitions_.directed(pool, Directive::kMaintenance)) return msg::Obstacle::pool_in_maintenance;
+  if (inhibitions_.in_standby()) return msg::Obstacle::standby_here;
+  const bool planned = !command.force && partner_.responds() && partner_.view() && may_run(*partner_.pool(pool));
+  if (planned && !command.ignore_vetoes && partner_.configuration_differs(pool)) return msg::Obstacle::pool_differs;
+  return std::nullopt;
 }
 
 void TakeoverCommand::take(Instant now, PoolIndex pool, const OperatorCommand& command, std::uint64_t decision) {

@@ -11,6 +11,7 @@
 #include "agent/core/flow/fence_rules.h"
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/lease/lease_source.h"
+#include "agent/core/messages/directive_messages.h"
 #include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
@@ -34,6 +35,8 @@ class TakeoverCommand {
 
  private:
   void take(Instant now, PoolIndex pool, const OperatorCommand& command, std::uint64_t decision);
+  [[nodiscard]] bool returns_automatically(PoolIndex pool) const;
+  [[nodiscard]] std::optional<msg::Obstacle> obstacle_to(PoolIndex pool, const OperatorCommand& command) const;
   [[nodiscard]] std::optional<std::string> refusal(Instant now, PoolIndex pool, bool force) const;
   [[nodiscard]] std::optional<std::string> release_refusal(PoolIndex pool) const;
 

@@ -94,7 +94,7 @@ bool PartnerFollower::negotiate(Instant now, PoolIndex pool) {
     if (fire(PoolEvent::partner_released, std::move(offer))) return true;
   } else if (ownership_.partner_holds(pool, machine.state())) {
     if (fire(PoolEvent::partner_holds)) return true;
-  } else if (responds && theirs.claim.value() == 0 && !inhibitions_.in_maintenance() && !poison_.pending()) {
+  } else if (responds && theirs.claim.value() == 0 && !inhibitions_.in_maintenance(pool) && !poison_.pending()) {
     if (fire(PoolEvent::partner_vacant)) return true;
   }
   if (machine.in(PoolState::asking)) {

@@ -53,8 +53,8 @@ bool PoolDriver::fire(Instant now, PoolIndex pool, std::optional<PoolEvent> even
 }
 
 void PoolDriver::apply_maintenance(Instant now) {
-  const bool in_maintenance = inhibitions_.in_maintenance();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    const bool in_maintenance = inhibitions_.in_maintenance(i);
     pools_[i].set_monitored(!in_maintenance);
     if (!in_maintenance) fire(now, i, pools_[i].held_back() ? pools_[i].probe(now) : pools_[i].tick(now));
   }
@@ -70,8 +70,13 @@ PoolFacts PoolDriver::facts(Instant now, PoolIndex pool) const {
           .order = placement_.order(pool),
           .shutting_down = lifecycle_.shutting_down(),
           .hands_over = inhibitions_.hands_over(),
-          .in_maintenance = inhibitions_.in_maintenance(),
-          .takeover_inhibited = inhibitions_.blocks_takeover(),
+          .in_maintenance = inhibitions_.in_maintenance(pool),
+          .takeover_inhibited = inhibitions_.blocks_takeover(pool),
+          .stop_wanted = inhibitions_.stopped(pool),
+          .barred = inhibitions_.bars(pool),
+          .pinned_here = inhibitions_.directed(pool, Directive::kPins) ? std::optional(inhibitions_.prefers_here(pool))
+                                                                       : std::nullopt,
+          .partner_in_standby = partner_.view() && partner_.view()->in_standby(),
           .poisoned = poison_.pending(),
           .partner_responds = partner_.responds(),
           .evacuating = evacuation_.active(),

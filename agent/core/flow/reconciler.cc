@@ -43,6 +43,7 @@ void Reconciler::reconcile(Instant now) {
 // In order of precedence.
 bool Reconciler::advance(Instant now, PoolIndex pool) {
   if (follow_lease(now, pool)) return true;
+  if (follow_stop(now, pool)) return true;
   if (follower_.follow(now, pool)) return true;
   if (claims_.follow_reboot(now, pool)) return true;
   if (driver_.fire(now, pool, placement_.follow_order(now, pool))) return true;
@@ -54,6 +55,7 @@ bool Reconciler::advance(Instant now, PoolIndex pool) {
   if (stops_.follow(now, pool)) return true;
   if (follow_retry(now, pool)) return true;
   if (placement_.decides_takeovers() && driver_.fire(now, pool, moves_.due_network_move(now, pool))) return true;
+  if (driver_.fire(now, pool, moves_.due_offer(pool))) return true;
   return driver_.fire(now, pool, moves_.due_giveback(now, pool));
 }
 
@@ -68,6 +70,18 @@ bool Reconciler::follow_lease(Instant now, PoolIndex pool) {
   if (!loss || !driver_.fire(now, pool, Trigger{PoolEvent::lease_lost, decision})) return false;
   out_.use_decision(decision);
   out_.log(now, pool, decision, *loss);
+  return true;
+}
+
+bool Reconciler::follow_stop(Instant now, PoolIndex pool) {
+  if (!inhibitions_.stopped(pool)) return false;
+  if (pools_[pool].start_postponed()) {
+    driver_.probe(now, pool);
+    return true;
+  }
+  const std::uint64_t decision = out_.next_decision();
+  if (!driver_.fire(now, pool, Trigger{PoolEvent::operator_stop, decision})) return false;
+  out_.use_decision(decision);
   return true;
 }
 
@@ -86,7 +100,7 @@ bool Reconciler::follow_timeout(Instant now, PoolIndex pool) {
   if (!machine.take_timeout(now)) {
     // An offer that has timed out is taken back as soon as this node may try again.
     const bool lapsed = released && !machine.has_timeout() && placement_.offer_timeout();
-    return lapsed && !inhibitions_.in_maintenance() && driver_.fire(now, pool, PoolEvent::bound_passed);
+    return lapsed && !inhibitions_.in_maintenance(pool) && driver_.fire(now, pool, PoolEvent::bound_passed);
   }
   if (released) moves_.refuse_giveback(pool);
   if (driver_.fire(now, pool, PoolEvent::bound_passed)) return true;
@@ -95,7 +109,7 @@ bool Reconciler::follow_timeout(Instant now, PoolIndex pool) {
 }
 
 bool Reconciler::follow_retry(Instant now, PoolIndex pool) {
-  if (!pools_[pool].awaits_retry() || inhibitions_.in_maintenance() || lifecycle_.shutting_down()) return false;
+  if (!pools_[pool].awaits_retry() || inhibitions_.in_maintenance(pool) || lifecycle_.shutting_down()) return false;
   if (partner_.can_take(pool)) return driver_.fire(now, pool, PoolEvent::partner_able);
   if (pools_[pool].backs_off(now)) return false;
   driver_.probe(now, pool);

@@ -37,6 +37,7 @@ class Reconciler {
   // Each returns true if the pool's state changed.
   bool advance(Instant now, PoolIndex pool);
   bool follow_lease(Instant now, PoolIndex pool);
+  bool follow_stop(Instant now, PoolIndex pool);
   bool follow_shutdown(Instant now, PoolIndex pool);
   bool follow_timeout(Instant now, PoolIndex pool);
   bool follow_retry(Instant now, PoolIndex pool);

@@ -10,12 +10,13 @@
 namespace hapair::agent {
 
 RecordDriver::RecordDriver(Outbox& out, Lifecycle& lifecycle, OwnershipStore& store, InhibitionSet& inhibitions,
-                           Pools& pools, LeaseManager& leases, FenceLimit& limit, const Placement& placement,
-                           PoolDriver& driver)
+                           DirectiveSet& directives, Pools& pools, LeaseManager& leases, FenceLimit& limit,
+                           const Placement& placement, PoolDriver& driver)
     : out_(out),
       lifecycle_(lifecycle),
       store_(store),
       inhibitions_(inhibitions),
+      directives_(directives),
       pools_(pools),
       leases_(leases),
       limit_(limit),
@@ -38,7 +39,10 @@ void RecordDriver::start(Instant now, const Started& event) {
     return out_.log(now, decision, msg::PoolDropped{loaded.error().view()});
   }
   if (!event.durable) leases_.assume_unknown_past();
-  if (!placement_.supports(OperatorCommand::Kind::inhibit)) inhibitions_.clear(now);
+  if (!placement_.supports(OperatorCommand::Kind::inhibit)) {
+    inhibitions_.clear(now);
+    directives_.clear();
+  }
   if (event.durable && event.durable->boot_id != event.boot_id) {
     inhibitions_.rebase(now);
     limit_.rebase(now);

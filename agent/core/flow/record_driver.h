@@ -10,6 +10,7 @@
 #include "agent/core/messages/outbox.h"
 #include "agent/core/messages/pool_messages.h"
 #include "agent/core/model/engine_events.h"
+#include "agent/core/node/directive_set.h"
 #include "agent/core/node/inhibition_set.h"
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/ownership/ownership_store.h"
@@ -21,8 +22,9 @@ namespace hapair::agent {
 
 class RecordDriver {
  public:
-  RecordDriver(Outbox& out, Lifecycle& lifecycle, OwnershipStore& store, InhibitionSet& inhibitions, Pools& pools,
-               LeaseManager& leases, FenceLimit& limit, const Placement& placement, PoolDriver& driver);
+  RecordDriver(Outbox& out, Lifecycle& lifecycle, OwnershipStore& store, InhibitionSet& inhibitions,
+               DirectiveSet& directives, Pools& pools, LeaseManager& leases, FenceLimit& limit,
+               const Placement& placement, PoolDriver& driver);
 
   void start(Instant now, const Started& event);
   // An operator gives up the unreadable record. Returns the decision.
@@ -40,6 +42,7 @@ class RecordDriver {
   Lifecycle& lifecycle_;
   OwnershipStore& store_;
   InhibitionSet& inhibitions_;
+  DirectiveSet& directives_;
   Pools& pools_;
   LeaseManager& leases_;
   FenceLimit& limit_;

@@ -1,6 +1,7 @@
 #include "agent/core/flow/stop_recovery.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -34,17 +35,24 @@ StopRecovery::StopRecovery(const EngineConfig& config, Outbox& out, const Lifecy
       driver_(driver) {}
 
 // Pacemaker escalates a failed demotion itself.
-bool StopRecovery::enabled() const { return placement_.decides_takeovers() && !inhibitions_.in_maintenance(); }
+bool StopRecovery::enabled(PoolIndex pool) const {
+  return placement_.decides_takeovers() && !inhibitions_.in_maintenance(pool);
+}
+
+// The pool was healthy, so it is better served here again than escalated.
+bool StopRecovery::planned(PoolIndex pool) const {
+  return is_planned(pools_[pool].stop_cause()) || pools_[pool].stop_cause() == StopCause::operator_stop;
+}
 
 bool StopRecovery::exhausted(PoolIndex pool) const { return pools_[pool].failed_stops() >= kStopAttempts; }
 
 std::optional<StopRecovery::Step> StopRecovery::next_step(PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
-  if (!machine.in(PoolState::failed) || !enabled()) return std::nullopt;
+  if (!machine.in(PoolState::failed) || !enabled(pool)) return std::nullopt;
   if (!exhausted(pool)) return Step{PoolEvent::retry_stop, machine.since() + kFirstStopRetry};
   if (lifecycle_.shutting_down()) return std::nullopt;
-  const bool may_serve = !evacuation_.active() && driver_.holds(pool, Guard::held_here);
-  if (may_serve && is_planned(machine.stop_cause())) return Step{PoolEvent::roll_back, machine.since()};
+  const bool may_serve = !evacuation_.active() && !inhibitions_.stopped(pool) && driver_.holds(pool, Guard::held_here);
+  if (may_serve && planned(pool)) return Step{PoolEvent::roll_back, machine.since()};
   if (config_.pools[pool].on_stop_failure == OnStopFailure::block) return std::nullopt;
   const Duration pause =
       std::min(config_.policy.first_retry * (machine.failed_stops() - 1), config_.policy.longest_retry);
@@ -68,7 +76,8 @@ bool StopRecovery::partner_fences(PoolIndex pool) const {
 bool StopRecovery::needs_reset(PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
   if (!exhausted(pool) || config_.pools[pool].on_stop_failure == OnStopFailure::block) return false;
-  if (is_planned(machine.stop_cause()) && !evacuation_.active() && driver_.holds(pool, Guard::held_here)) return false;
+  if (inhibitions_.stopped(pool)) return false;  // a reset would bring nothing back
+  if (planned(pool) && !evacuation_.active() && driver_.holds(pool, Guard::held_here)) return false;
   // A reset would not remove what hapair did not start, and the pool is served.
   if (!machine.has_permit() && may_run(*partner_.pool(pool))) return false;
   return partner_fences(pool) || basis_.has_watchdog();
@@ -95,7 +104,9 @@ bool StopRecovery::handed_over(PoolIndex pool) const {
 
 void StopRecovery::escalate(Instant now) {
   std::vector<PoolIndex> stuck;
-  if (enabled() && !poison_.pending() && !lifecycle_.shutting_down() && partner_takes_everything()) {
+  const bool all_enabled = std::ranges::all_of(std::views::iota(PoolIndex{0}, pools_.size()),
+                                               [this](PoolIndex pool) { return enabled(pool); });
+  if (all_enabled && !poison_.pending() && !lifecycle_.shutting_down() && partner_takes_everything()) {
     for (PoolIndex i = 0; i < pools_.size(); ++i) {
       if (needs_reset(i)) stuck.push_back(i);
     }

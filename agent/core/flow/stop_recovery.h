@@ -42,7 +42,8 @@ class StopRecovery {
     Instant at;
   };
 
-  [[nodiscard]] bool enabled() const;
+  [[nodiscard]] bool enabled(PoolIndex pool) const;
+  [[nodiscard]] bool planned(PoolIndex pool) const;
   [[nodiscard]] std::optional<Step> next_step(PoolIndex pool) const;
   [[nodiscard]] bool exhausted(PoolIndex pool) const;
   [[nodiscard]] bool needs_reset(PoolIndex pool) const;

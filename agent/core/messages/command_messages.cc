@@ -2,6 +2,10 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <array>
+#include <utility>
+
 #include "agent/core/model/model.h"
 
 namespace hapair::agent::msg {
@@ -31,8 +35,47 @@ std::string_view name_of(const OperatorCommand& command) {
       return "promote";
     case OperatorCommand::Kind::demote:
       return "demote";
+    case OperatorCommand::Kind::stop_pool:
+      return "pool stop";
+    case OperatorCommand::Kind::start_pool:
+      return "pool start";
+    case OperatorCommand::Kind::move_pool:
+      return "pool move";
+    case OperatorCommand::Kind::clear_pool:
+      return "pool clear";
+    case OperatorCommand::Kind::maintain_pool:
+      return "pool maintenance on";
+    case OperatorCommand::Kind::resume_pool:
+      return "pool maintenance off";
+    case OperatorCommand::Kind::standby_on:
+      return "standby on";
+    case OperatorCommand::Kind::standby_off:
+      return "standby off";
+    case OperatorCommand::Kind::restart_resource:
+      return "resource restart";
+    case OperatorCommand::Kind::cleanup_resource:
+      return "resource cleanup";
   }
   return "command";
+}
+
+// The equivalent in crmsh and pcs; empty if there is no single one.
+std::string_view cluster_command_for(OperatorCommand::Kind kind) {
+  using Kind = OperatorCommand::Kind;
+  static constexpr std::array<std::pair<Kind, std::string_view>, 10> kCommands{{
+      {Kind::stop_pool, "crm resource stop CLONE, or pcs resource disable CLONE"},
+      {Kind::start_pool, "crm resource start CLONE, or pcs resource enable CLONE"},
+      {Kind::move_pool, "crm resource move CLONE NODE, or pcs resource move CLONE NODE --promoted"},
+      {Kind::clear_pool, "crm resource clear CLONE, or pcs resource clear CLONE"},
+      {Kind::maintain_pool, "crm resource maintenance CLONE on, or pcs resource unmanage CLONE"},
+      {Kind::resume_pool, "crm resource maintenance CLONE off, or pcs resource manage CLONE"},
+      {Kind::standby_on, "crm node standby NODE, or pcs node standby NODE"},
+      {Kind::standby_off, "crm node online NODE, or pcs node unstandby NODE"},
+      {Kind::restart_resource, "crm resource restart CLONE, or pcs resource restart CLONE"},
+      {Kind::cleanup_resource, "crm resource cleanup CLONE, or pcs resource cleanup CLONE"},
+  }};
+  const auto* const found = std::ranges::find(kCommands, kind, &std::pair<Kind, std::string_view>::first);
+  return found == kCommands.end() ? std::string_view() : found->second;
 }
 
 // What this node would not pass over by itself, and an operator without --force mostly not either: "it is alive, it is
@@ -136,6 +179,8 @@ std::string Unsupported::render(const Names& /*names*/) const {
     return fmt::format("this pair is not managed by Pacemaker (arbiter is not \"pacemaker\"); use hapair {}",
                        kind == Kind::promote ? "takeover" : "giveback");
   }
+  if (const std::string_view equivalent = cluster_command_for(kind); !equivalent.empty())
+    return fmt::format("Pacemaker manages this pair (arbiter is \"pacemaker\"): use {}", equivalent);
   return fmt::format(
       "Pacemaker manages this pair (arbiter is \"pacemaker\"): {}",
       kind == Kind::confirm_down ? "confirm it to the cluster instead (stonith_admin --confirm NODE)"

@@ -33,7 +33,8 @@ std::string MoveVetoed::render(const Names& names) const {
 
 Message Vetoed::render(const Names& names) const {
   std::string to_do = fmt::format("hapair giveback {} --ignore-vetoes", names.pool);
-  if (move == PoolEvent::giveback_due) to_do = fmt::format("retrying every {:.0f} s; {}", ms_of(retry) / 1000, to_do);
+  if (move == PoolEvent::giveback_due || move == PoolEvent::standby)
+    to_do = fmt::format("retrying every {:.0f} s; {}", ms_of(retry) / 1000, to_do);
   if (move == PoolEvent::partner_wants)
     to_do = fmt::format("on {}, hapair takeover {} --ignore-vetoes", names.partner, names.pool);
   return {Severity::warning, "vetoed",
@@ -74,6 +75,7 @@ std::string PartnerCannotTake::render(const Names& names) const {
                      heartbeat::text_of(verdict), one_way == OneWay::no ? "" : fmt::format(" ({})", text_of(one_way)),
                      view && view->leaving                                ? ", and is shutting down"
                      : view && view->evacuating                           ? ", and is about to be reset"
+                     : view && view->in_standby()                         ? ", and is in standby"
                      : view && view->node_state == NodeState::maintenance ? ", and is in maintenance"
                      : view && view->node_state == NodeState::offline     ? ", and is offline"
                                                                           : "");

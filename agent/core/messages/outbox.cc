@@ -8,9 +8,9 @@ void Outbox::tag_events(const std::string& name, const std::string& value) {
   for (Record& record : output_.records) record.fields.emplace_back(name, value);
 }
 
-void Outbox::send(Command command) { output_.commands.push_back(command); }
+void Outbox::send(Command command) { output_.commands.push_back(std::move(command)); }
 
-void Outbox::send_first(Command command) { output_.commands.insert(output_.commands.begin(), command); }
+void Outbox::send_first(Command command) { output_.commands.insert(output_.commands.begin(), std::move(command)); }
 
 void Outbox::persist(PersistRequest request) { output_.persist = std::move(request); }
 

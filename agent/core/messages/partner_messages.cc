@@ -82,7 +82,7 @@ Message ConfigurationDiffers::render(const Names& names) const {
   return {Severity::warning, "configuration-differs",
           fmt::format(
               "configuration mismatch with {} (arbiter, cluster node names, pools, homes, resources or their order). "
-              "Compare the two files and restart hapaird on the node whose file is wrong{}",
+              "Compare the two files, and run hapair reload on the node whose file is wrong{}",
               names.partner,
               names.wording.pacemaker ? "; until then, that node's state is not reported to the cluster" : "")};
 }

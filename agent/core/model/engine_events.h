@@ -37,6 +37,7 @@ struct PoolPlan {
   SequenceLimits limits{};
   OnStopFailure on_stop_failure = OnStopFailure::fence;
   bool reserves_disks = false;  // a failure may then mean that the partner has preempted this node
+  std::uint16_t digest = 0;     // of what both nodes must agree on
 };
 
 // What ends a lease, and shows its claimant that it must have ended (lease.h).
@@ -175,7 +176,26 @@ struct ActionDone {
 };
 struct OperatorCommand {
   // promote and demote are the cluster's, of one pool.
-  enum class Kind : std::uint8_t { takeover, giveback, reset_record, inhibit, allow, confirm_down, promote, demote };
+  enum class Kind : std::uint8_t {
+    takeover,
+    giveback,
+    reset_record,
+    inhibit,
+    allow,
+    confirm_down,
+    promote,
+    demote,
+    stop_pool,
+    start_pool,
+    move_pool,
+    clear_pool,
+    maintain_pool,
+    resume_pool,
+    standby_on,
+    standby_off,
+    restart_resource,
+    cleanup_resource,
+  };
   Kind kind = Kind::takeover;
   std::vector<PoolIndex> pools{};        // empty: every pool that the command can mean
   bool force = false;                    // of takeover: by a fence, though the partner may be well
@@ -184,9 +204,20 @@ struct OperatorCommand {
   Inhibited what = Inhibited::takeover;  // of inhibit and allow
   std::string reason{};                  // of inhibit
   std::optional<std::chrono::seconds>
-      length{};           // of inhibit; nothing: until it is allowed again. Of promote: so long it counts
-  std::string partner{};  // of confirm_down: the name that was typed
-  Epoch above{};          // of promote: the highest epoch that the cluster has seen it served at
+      length{};            // of inhibit; nothing: until it is allowed again. Of promote: so long it counts
+  std::string partner{};   // of confirm_down: the name that was typed
+  Epoch above{};           // of promote: the highest epoch that the cluster has seen it served at
+  std::string node{};      // of move_pool and standby, as it was typed; empty: this node
+  std::string resource{};  // of restart_resource and cleanup_resource, likewise
+};
+// A reload. Pools that the engine does not have are ignored, and those that are not listed are stopped. Answered with
+// PoolsChanged; one at a time.
+struct ChangePools {
+  std::vector<PoolPlan> pools;
+  std::uint64_t shared_config_hash = 0;
+};
+struct FaultsSeen {  // told when it changes
+  NodeFaults faults;
 };
 struct VetoDone {  // answers AskVetoes
   PoolIndex pool = 0;
@@ -233,10 +264,11 @@ struct ClusterTold {  // answers TellCluster: for `look` where it was to look fi
 };
 struct ShutdownAsked {};
 struct Tick {};
-using Event = std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable,
-                           NotDurable, FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, ActionDone,
-                           OperatorCommand, VetoDone, LeaseGround, OwnershipSeen, QuorumSeen, BallotDone, Poisoned,
-                           PoisonOver, ClusterTold, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ShutdownAsked, Tick>;
+using Event =
+    std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable, NotDurable,
+                 FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, ActionDone, OperatorCommand, VetoDone,
+                 LeaseGround, OwnershipSeen, QuorumSeen, BallotDone, Poisoned, PoisonOver, ClusterTold,
+                 StateDiskSuspect, OwnPhase, ClientNetworkSeen, ChangePools, FaultsSeen, ShutdownAsked, Tick>;
 
 // Commands.
 struct RunResource {
@@ -286,9 +318,14 @@ struct AnswerPoison {
   ccm::PoisonOrder order;
   bool obeyed = false;
 };
-using Command =
-    std::variant<RunResource, HurryMonitor, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower, AskVetoes,
-                 SetPhase, DiscardRecord, RunBallot, LookAtDisks, LookAtQuorum, FeedUntil, AnswerPoison, TellCluster>;
+// From here on, resource numbers refer to the other configuration of ChangePools. A second one undoes the first.
+struct SwapResources {};
+struct PoolsChanged {
+  std::string problem{};  // empty: the change is complete
+};
+using Command = std::variant<RunResource, HurryMonitor, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower,
+                             AskVetoes, SetPhase, DiscardRecord, RunBallot, LookAtDisks, LookAtQuorum, FeedUntil,
+                             AnswerPoison, TellCluster, SwapResources, PoolsChanged>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;
@@ -341,6 +378,11 @@ struct PoolReport {
   bool ordered = false;               // the cluster wants it here
   bool may_be_held = false;           // by what is on disk, on its way there, or may be there
   Epoch highest;                      // that this node knows of; it claims it at most at kClaimReach above it
+  bool stopped = false;               // by an operator
+  bool maintenance = false;
+  NodeName pinned_to{};
+  bool directive_stored = false;  // on this node's disk, and on the partner's if that responds
+  bool differs = false;           // the partner's configuration of the pool
 };
 
 }  // namespace hapair::agent

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "agent/core/model/directive.h"
 #include "agent/core/model/inhibition.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
@@ -44,9 +45,25 @@ struct ActionResult {
 
 // What keeps clients from reaching a pool on one node. Less is better, and links count first.
 struct NetworkFaults {
-  std::uint16_t links_down = 0;
-  std::uint16_t targets_lost = 0;
+  std::uint8_t links_down = 0;
+  std::uint8_t targets_lost = 0;
   auto operator<=>(const NetworkFaults&) const = default;
+};
+
+// What hapaird finds wrong with its node outside the engine. The partner reads it for its health report. Wire format.
+struct NodeFaults {
+  static constexpr std::uint16_t kCannotFence = 1;  // no level of fence devices works
+  static constexpr std::uint16_t kFenceDevice = 2;  // a device needs attention
+  static constexpr std::uint16_t kStateDiskFull = 4;
+  static constexpr std::uint16_t kFenceLimit = 8;
+  static constexpr std::uint16_t kFileInvalid = 16;  // the configuration file or the key file
+  static constexpr std::uint16_t kFileNotLoaded = 32;
+  static constexpr std::uint16_t kKeyRotation = 64;
+  static constexpr std::uint16_t kWatchdog = 128;
+
+  std::uint16_t node = 0;
+  std::uint16_t missing_disks = 0;  // a bit for each pool, in the publisher's order
+  bool operator==(const NodeFaults&) const = default;
 };
 
 // A fence method's answer. Unknown is not confirmed.
@@ -91,6 +108,7 @@ struct PoolDurable {
   // disks it looks at (mailbox_digest()).
   std::chrono::milliseconds lease_over{};
   std::uint64_t mailbox = 0;
+  Directive directive{};
   bool operator==(const PoolDurable&) const = default;
 };
 inline constexpr std::size_t kFencesKept = 16;
@@ -99,6 +117,7 @@ struct DurableState {
   std::vector<PoolDurable> pools;
   Inhibitions inhibitions{};
   std::vector<FenceStamp> fences{};  // oldest first, at most kFencesKept
+  StandbyDirectives standby{};
   bool operator==(const DurableState&) const = default;
 };
 

@@ -1,5 +1,7 @@
 #include "agent/core/model/partner_view.h"
 
+#include <utility>
+
 #include "agent/core/arbiter/lease.h"
 #include "ccm/base/check.h"
 
@@ -16,10 +18,10 @@ constexpr std::uint8_t kFlagWantsFence = 64;
 constexpr std::uint8_t kFlagNetwork = 128;
 constexpr std::uint8_t kFlagLeaving = 1;
 constexpr std::uint8_t kFlagKeepsPools = 2;
-constexpr std::uint8_t kFlagFenceTiming = 4;
 constexpr std::uint8_t kFlagEvacuating = 8;
 constexpr std::uint8_t kFlagNoTakeover = 16;
 constexpr std::uint8_t kFlagFencesOnRequest = 32;
+constexpr std::uint8_t kFlagExtended = 64;
 
 std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry) {
   if (entry.owner > static_cast<std::uint8_t>(PoolOwner::reader) || entry.state >= kPoolStates ||
@@ -43,7 +45,31 @@ std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry) {
   return pool;
 }
 
+void read_node_words(const ccm::AgentBlockLayout& block, PartnerView& view) {
+  view.fence_timing = FenceTiming{std::chrono::milliseconds(node_word(block, NodeWord::fence_wait_ms)),
+                                  std::chrono::milliseconds(node_word(block, NodeWord::fence_acting_ms))};
+  view.standby = {{node_word(block, NodeWord::own_standby)}, {node_word(block, NodeWord::partner_standby)}};
+  view.faults = static_cast<std::uint16_t>(node_word(block, NodeWord::faults));
+}
+
+void write_node_words(const PublishedView& view, ccm::AgentBlockLayout& block) {
+  block.flags |= kFlagExtended;
+  set_node_word(block, NodeWord::fence_wait_ms, static_cast<std::uint32_t>(view.fence_timing.wait.count()));
+  set_node_word(block, NodeWord::fence_acting_ms, static_cast<std::uint32_t>(view.fence_timing.acting.count()));
+  set_node_word(block, NodeWord::own_standby, view.standby.own.bits);
+  set_node_word(block, NodeWord::partner_standby, view.standby.partner.bits);
+  set_node_word(block, NodeWord::faults, std::uint32_t{view.faults.missing_disks} << 16U | view.faults.node);
+}
+
 }  // namespace
+
+std::uint32_t node_word(const ccm::AgentBlockLayout& block, NodeWord word) {
+  return (block.flags & kFlagExtended) == 0 ? 0 : block.pools[std::to_underlying(word)].node_word;
+}
+
+void set_node_word(ccm::AgentBlockLayout& block, NodeWord word, std::uint32_t value) {
+  block.pools[std::to_underlying(word)].node_word = value;
+}
 
 std::string_view text_of(NodeState state) {
   switch (state) {
@@ -127,14 +153,17 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   view.maintenance_left_s = block.maintenance_left_s;
   view.lease_over = std::chrono::milliseconds(block.lease_over_ms);
   view.mailbox = block.mailbox;
-  if ((block.flags & kFlagFenceTiming) != 0) {
-    view.fence_timing = FenceTiming{std::chrono::milliseconds(block.pools[0].fence_wait_ms),
-                                    std::chrono::milliseconds(block.pools[0].fence_acting_ms)};
-  }
+  view.extended = (block.flags & kFlagExtended) != 0;
+  if (view.extended) read_node_words(block, view);
   view.pools.resize(pools.size());
   for (std::size_t i = 0; i < block.pool_count; ++i) {
-    const auto entry = read_entry(block.pools[i]);
+    auto entry = read_entry(block.pools[i]);
     if (!entry) return std::nullopt;
+    if (view.extended) {
+      entry->directive = {block.pools[i].directive};
+      entry->digest = block.pools[i].digest;
+      entry->disk_missing = (node_word(block, NodeWord::faults) >> (16 + i) & 1U) != 0;
+    }
     for (std::size_t p = 0; p < pools.size(); ++p) {
       if (pools[p].view() == ccm::name_in(block.pools[i].name)) view.pools[p] = *entry;
     }
@@ -160,17 +189,15 @@ ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t seria
   block.maintenance_left_s = view.maintenance_left_s;
   block.lease_over_ms = static_cast<std::uint64_t>(view.lease_over.count());
   block.mailbox = view.mailbox;
-  if (view.fence_timing) {
-    block.flags |= kFlagFenceTiming;
-    block.pools[0].fence_wait_ms = static_cast<std::uint32_t>(view.fence_timing->wait.count());
-    block.pools[0].fence_acting_ms = static_cast<std::uint32_t>(view.fence_timing->acting.count());
-  }
+  write_node_words(view, block);
   for (std::size_t i = 0; i < view.pools.size(); ++i) {
     const PublishedPool& pool = view.pools[i];
     ccm::PoolEntryLayout& entry = block.pools[i];
     ccm::put_name(entry.name, pool.name.view());
     entry.epoch = pool.epoch.value();
     entry.claim_epoch = pool.claim.value();
+    entry.directive = pool.directive.bits;
+    entry.digest = pool.digest;
     entry.owner = static_cast<std::uint8_t>(pool.owner);
     entry.state = static_cast<std::uint8_t>(pool.state);
     entry.request = static_cast<std::uint8_t>(pool.request);

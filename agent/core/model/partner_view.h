@@ -55,6 +55,9 @@ struct PartnerPool {
   bool armed = false;         // it takes the pool when this node's lease runs out
   bool wants_fence = false;   // it cannot stop the pool, and asks to be fenced
   std::optional<NetworkFaults> network{};  // older nodes publish none
+  Directive directive{};
+  std::optional<std::uint16_t> digest{};  // nothing if the partner is older, or does not have the pool
+  bool disk_missing = false;
 };
 
 // True where the partner asks this node to hand it over.
@@ -78,10 +81,16 @@ struct PartnerView {
   bool fences_on_request = false;
   std::uint32_t maintenance_left_s =
       0;  // of a node in maintenance: from the publication on, rounded up to minutes; 0: no end
-  std::chrono::milliseconds lease_over{};   // from a decided claim until a lease of its is over; 0: it has no leases
-  std::uint64_t mailbox = 0;                // mailbox_digest(); 0: it looks at none
-  std::vector<PartnerPool> pools;           // in this node's order; a pool that the partner does not list is `probing`
-  std::optional<FenceTiming> fence_timing;  // older nodes publish none
+  std::chrono::milliseconds lease_over{};  // from a decided claim until a lease of its is over; 0: it has no leases
+  std::uint64_t mailbox = 0;               // mailbox_digest(); 0: it looks at none
+  std::vector<PartnerPool> pools;          // in this node's order; a pool that the partner does not list is `probing`
+  // The first release publishes none of the rest.
+  bool extended = false;
+  std::optional<FenceTiming> fence_timing;
+  StandbyDirectives standby{};  // `own` is the partner's
+  std::uint16_t faults = 0;     // NodeFaults::node
+
+  [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };
 
 // Reads the partner's block; nothing where it has published none yet or a field has no meaning.
@@ -102,6 +111,8 @@ struct PublishedPool {
   bool armed = false;
   bool wants_fence = false;
   std::optional<NetworkFaults> network{};
+  Directive directive{};
+  std::uint16_t digest = 0;
   bool operator==(const PublishedPool&) const = default;
 };
 
@@ -116,9 +127,23 @@ struct PublishedView {
   std::chrono::milliseconds lease_over{};
   std::uint64_t mailbox = 0;
   std::vector<PublishedPool> pools;
-  std::optional<FenceTiming> fence_timing;
+  FenceTiming fence_timing{};
+  StandbyDirectives standby{};
+  NodeFaults faults{};
   bool operator==(const PublishedView&) const = default;
 };
+
+// Which entry's node_word holds what. Wire format.
+enum class NodeWord : std::uint8_t {
+  fence_wait_ms = 0,
+  fence_acting_ms = 1,
+  own_standby = 2,
+  partner_standby = 3,
+  faults = 4,        // NodeFaults: `node` in the lower half
+  relay_wanted = 5,  // set by the daemon; see agent/relay/relay.h
+};
+std::uint32_t node_word(const ccm::AgentBlockLayout& block, NodeWord word);
+void set_node_word(ccm::AgentBlockLayout& block, NodeWord word, std::uint32_t value);
 
 ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t serial, std::uint64_t life,
                                   std::uint64_t config_hash, std::uint64_t saw_serial, std::uint64_t saw_life);

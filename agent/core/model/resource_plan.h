@@ -18,7 +18,8 @@ struct ResourcePlan {
   Duration monitor_timeout{};
   Duration monitor_interval{};  // zero: not monitored
   OnFailure on_failure = OnFailure::restart;
-  int restarts = 3;  // allowed until the count expires or the pool is started again
+  int restarts = 3;              // allowed until the count expires or the pool is started again
+  std::uint64_t definition = 0;  // a hash of the type and the parameters
 };
 
 struct SequenceLimits {

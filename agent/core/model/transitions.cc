@@ -12,12 +12,17 @@ using S = PoolState;
 using E = PoolEvent;
 using G = Guard;
 
+constexpr const char* kStopWanted = "an operator has stopped or removed it";
+
 constexpr auto kTransitions = std::to_array<Transition>({
     {S::probing, E::all_running, G::runs_above, S::stopping,
      "running here, but the partner runs it at a higher epoch; stopping"},
     {S::probing, E::some_running, G::runs_above, S::stopping,
      "partly running here, but the partner runs it at a higher epoch; stopping"},
     {S::probing, E::none_running, G::runs_above, S::elsewhere, "not running here; the partner holds it"},
+    {S::probing, E::all_running, G::held_but_stopped, S::stopping, kStopWanted},
+    {S::probing, E::some_running, G::held_but_stopped, S::stopping, kStopWanted},
+    {S::probing, E::none_running, G::held_but_stopped, S::stopping, kStopWanted},
     {S::probing, E::all_running, G::held_here, S::serving,
      "all resources are running and this node owns it; serving continues"},
     {S::probing, E::some_running, G::clusters_held, S::stopping,
@@ -42,6 +47,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::probing, E::partner_able, G::retry_awaited, S::stopping, "it failed here, and the partner can now try it"},
     {S::probing, E::partner_wants, G::retry_awaited, S::stopping, "the partner requested it"},
     {S::probing, E::shutdown, G::retry_awaited, S::stopping, "this node is shutting down and hands it over"},
+    {S::probing, E::shutdown, G::held_back, S::stopping, "this node is shutting down and releases it"},
     {S::probing, E::operator_takeover, G::retry_awaited, S::probing,
      "retry requested by an operator; probing its resources"},
 
@@ -54,7 +60,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::unsettled, E::partner_vacant, G::home_or_owner_here, S::asking,
      "the partner does not hold it; asking for confirmation before starting it"},
     {S::unsettled, E::partner_vacant, G::cluster_decides, S::elsewhere, "no node holds it; the cluster will place it"},
-    {S::unsettled, E::partner_vacant, G::always, S::elsewhere, "no node holds it; the partner is expected to start it"},
+    {S::unsettled, E::partner_vacant, G::always, S::elsewhere, "no node holds it, and this node is not to start it"},
     {S::unsettled, E::partner_down, G::heard_may_take, S::claiming,
      "the partner went down before the owner was agreed; claiming it"},
     {S::unsettled, E::operator_takeover, G::always, S::claiming,
@@ -76,6 +82,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::asking, E::poisoned, G::always, S::unsettled,
      "the partner sent a poison order; its earlier answers no longer count"},
     {S::asking, E::shutdown, G::always, S::unsettled, "this node is shutting down"},
+    {S::asking, E::operator_stop, G::always, S::unsettled, kStopWanted},
 
     {S::elsewhere, E::partner_released, G::may_take, S::acquiring, "the partner stopped and released it"},
     {S::elsewhere, E::partner_down, G::automatic_may_take, S::claiming, "the partner appears to be down; claiming it"},
@@ -87,6 +94,8 @@ constexpr auto kTransitions = std::to_array<Transition>({
      "the partner does not hold it; asking for confirmation before starting it"},
     {S::elsewhere, E::partner_wants, G::clusters_to_give, S::releasing,
      "the cluster wants it on the partner, and it is not running here"},
+    {S::elsewhere, E::standby, G::owner_here, S::releasing,
+     "this node is in standby, so it offers the pool to the partner"},
     {S::elsewhere, E::operator_takeover, G::partner_alive, S::requesting,
      "takeover requested by an operator; asking the partner to release it"},
     {S::elsewhere, E::operator_takeover, G::always, S::claiming,
@@ -110,6 +119,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
      "the cluster cancelled the promotion; request withdrawn"},
     {S::requesting, E::poisoned, G::always, S::elsewhere, "the partner sent a poison order; request withdrawn"},
     {S::requesting, E::shutdown, G::always, S::elsewhere, "this node is shutting down"},
+    {S::requesting, E::operator_stop, G::always, S::elsewhere, kStopWanted},
 
     {S::claiming, E::durable, G::always, S::fencing,
      "the claim is on disk; waiting for proof that the partner has stopped"},
@@ -137,6 +147,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::fencing, E::fence_given_up, G::always, S::elsewhere, "fencing was not confirmed; claim withdrawn"},
     {S::fencing, E::partner_back, G::always, S::elsewhere, "the reason for the takeover has ended; claim withdrawn"},
 
+    {S::acquiring, E::durable, G::stop_wanted, S::unsettled, kStopWanted},
     {S::acquiring, E::durable, G::always, S::starting, "the new epoch is on disk; starting resources"},
     {S::acquiring, E::poisoned, G::always, S::unsettled, "the partner sent a poison order; start cancelled"},
     {S::acquiring, E::not_durable, G::always, S::elsewhere,
@@ -148,6 +159,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::starting, E::lease_lost, G::always, S::stopping,
      "its lease expired and the partner may take it over; stopping"},
     {S::starting, E::operator_giveback, G::always, S::stopping, "giveback requested by an operator"},
+    {S::starting, E::operator_stop, G::always, S::stopping, kStopWanted},
     {S::starting, E::cluster_demote, G::always, S::stopping, "the cluster demotes it"},
     {S::starting, E::poisoned, G::always, S::stopping, "the partner sent a poison order; stopping all pools"},
     {S::starting, E::evacuate, G::always, S::stopping,
@@ -156,6 +168,8 @@ constexpr auto kTransitions = std::to_array<Transition>({
 
     {S::serving, E::partner_wants, G::always, S::stopping, "the partner requested it; stopping"},
     {S::serving, E::operator_giveback, G::always, S::stopping, "giveback requested by an operator"},
+    {S::serving, E::operator_stop, G::always, S::stopping, kStopWanted},
+    {S::serving, E::standby, G::always, S::stopping, "this node is in standby; moving it to the partner"},
     {S::serving, E::cluster_demote, G::always, S::stopping, "the cluster demotes it"},
     {S::serving, E::giveback_due, G::always, S::stopping, "its home node has been stable long enough; giving it back"},
     {S::serving, E::network_lost, G::always, S::stopping,
@@ -172,6 +186,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::stopping, E::all_stopped, G::was_superseded, S::elsewhere, "stopped; the partner owns it"},
     {S::stopping, E::all_stopped, G::was_poisoned, S::unsettled,
      "stopped by the poison order; it is not released, and needs a new permit to start here"},
+    {S::stopping, E::all_stopped, G::was_stopped, S::unsettled, "stopped on request; it is not released"},
     {S::stopping, E::all_stopped, G::lease_may_return, S::probing,
      "stopped but still owned by this node; waiting for a lease or the partner's agreement"},
     {S::stopping, E::all_stopped, G::taker_is_deaf, S::probing,
@@ -191,6 +206,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::released, E::partner_down, G::automatic_may_take, S::claiming,
      "the partner went down before confirming that it took it; claiming it"},
     {S::released, E::poisoned, G::always, S::unsettled, "the partner sent a poison order; release withdrawn"},
+    {S::released, E::operator_stop, G::always, S::unsettled, kStopWanted},
     {S::released, E::bound_passed, G::give_back_home, S::asking, "the partner did not take it; taking it back"},
     {S::released, E::operator_takeover, G::partner_alive, S::asking, "takeover requested by an operator"},
     {S::released, E::operator_takeover, G::always, S::claiming,
@@ -462,8 +478,8 @@ const IgnoredGroup kIgnored[] = {
 };
 
 // Events that follow from a lasting condition and have rows in few states. Every other state ignores them.
-constexpr std::array kRecoveryEvents{E::retry_stop,    E::roll_back,    E::evacuate,
-                                     E::partner_stuck, E::partner_able, E::network_lost};
+constexpr std::array kRecoveryEvents{E::retry_stop,   E::roll_back,    E::evacuate,      E::partner_stuck,
+                                     E::partner_able, E::network_lost, E::operator_stop, E::standby};
 
 bool has_row(S state, E event) {
   return std::ranges::any_of(kTransitions,
@@ -611,6 +627,10 @@ std::string_view text_of(PoolEvent event) {
       return "partner-able";
     case E::network_lost:
       return "network-lost";
+    case E::operator_stop:
+      return "operator-stop";
+    case E::standby:
+      return "standby";
   }
   return "unknown";
 }
@@ -667,6 +687,14 @@ std::string_view text_of(Guard guard) {
       return "retries here";
     case G::retry_awaited:
       return "retry awaited";
+    case G::stop_wanted:
+      return "stop wanted";
+    case G::held_but_stopped:
+      return "held but stopped";
+    case G::was_stopped:
+      return "was stopped";
+    case G::held_back:
+      return "held back";
   }
   return "unknown";
 }

@@ -73,8 +73,10 @@ enum class PoolEvent : std::uint8_t {
   partner_stuck,  // the partner cannot stop it, and asks to be fenced
   partner_able,   // it failed here, and the partner can now try it
   network_lost,   // the partner's client network has been better for long enough
+  operator_stop,  // an operator has stopped the pool, or a reload removes it
+  standby,        // this node is in standby, and the partner can take the pool
 };
-inline constexpr std::uint8_t kPoolEvents = 42;
+inline constexpr std::uint8_t kPoolEvents = 44;
 std::string_view text_of(PoolEvent event);
 
 // What must hold besides. Evaluated by PoolMachine; the first row whose guard holds is taken.
@@ -104,6 +106,10 @@ enum class Guard : std::uint8_t {
   heard_may_take,  // as automatic_may_take, and the partner's status was seen: this node did not just boot into a split
   retries_here,    // it failed here, and the partner cannot take it
   retry_awaited,   // nothing of it runs here, and it is started again after a pause
+  stop_wanted,     // see PoolEvent::operator_stop
+  held_but_stopped,  // both held_here and stop_wanted
+  was_stopped,       // the stop was for that reason
+  held_back,         // it was not started because of maintenance, and the shutdown gives the pools away
 };
 std::string_view text_of(Guard guard);
 

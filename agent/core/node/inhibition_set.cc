@@ -81,6 +81,16 @@ void InhibitionSet::rebase(Instant now) {
   }
 }
 
+NodeName InhibitionSet::pinned_to(PoolIndex pool) const {
+  if (!directed(pool, Directive::kPins)) return {};
+  const bool lower_here = config_.own_side() == ccm::PairSide::lower;
+  return directed(pool, Directive::kPinLower) == lower_here ? config_.self : config_.partner;
+}
+
+bool InhibitionSet::prefers_here(PoolIndex pool) const {
+  return directed(pool, Directive::kPins) ? pinned_to(pool) == config_.self : config_.at_home(pool);
+}
+
 std::uint32_t InhibitionSet::maintenance_left_s(Instant now) const {
   const auto at = end_of(Inhibited::maintenance);
   if (!at) return 0;

@@ -31,6 +31,7 @@ class InhibitionSet {
   bool end_expired(Instant now);
   // The partner's maintenance is remembered while the partner is silent or offline.
   void follow_partner(Instant now, const PartnerView& partner);
+  void set_removing(PoolIndex pool, bool removing) { removing_[pool] = removing; }
   // After the record is loaded: drops everything, or converts the end times from an earlier boot.
   void clear(Instant now);
   void rebase(Instant now);
@@ -41,6 +42,23 @@ class InhibitionSet {
   [[nodiscard]] bool in_maintenance() const { return get(Inhibited::maintenance).on; }
   [[nodiscard]] bool blocks_takeover() const { return get(Inhibited::takeover).on || any_maintenance(); }
   [[nodiscard]] bool blocks_giveback() const { return get(Inhibited::giveback).on || any_maintenance(); }
+  // With the directives (agent/core/model/directive.h) and a reload that removes the pool.
+  [[nodiscard]] bool in_standby() const { return store_.wanted().standby.own.has(Directive::kStandby); }
+  [[nodiscard]] bool stopped(PoolIndex pool) const { return directed(pool, Directive::kStopped) || removing_[pool]; }
+  [[nodiscard]] bool in_maintenance(PoolIndex pool) const {
+    return in_maintenance() || directed(pool, Directive::kMaintenance);
+  }
+  // Not even an operator's command starts the pool here.
+  [[nodiscard]] bool bars(PoolIndex pool) const {
+    return in_standby() || stopped(pool) || directed(pool, Directive::kMaintenance);
+  }
+  [[nodiscard]] bool blocks_takeover(PoolIndex pool) const { return blocks_takeover() || bars(pool); }
+  [[nodiscard]] bool directed(PoolIndex pool, std::uint32_t flag) const {
+    return store_.wanted(pool).directive.has(flag);
+  }
+  // Empty if the pool is not pinned.
+  [[nodiscard]] NodeName pinned_to(PoolIndex pool) const;
+  [[nodiscard]] bool prefers_here(PoolIndex pool) const;
   // A shutdown gives the pools to the partner.
   [[nodiscard]] bool hands_over() const { return config_.policy.hand_over_at_shutdown && !in_maintenance(); }
   // Rounded up to minutes, so that it is not published at each step.
@@ -57,6 +75,7 @@ class InhibitionSet {
   Outbox& out_;
   const Lifecycle& lifecycle_;
   OwnershipStore& store_;
+  std::vector<bool> removing_ = std::vector<bool>(config_.pools.size());
 };
 
 }  // namespace hapair::agent

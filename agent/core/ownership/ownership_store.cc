@@ -39,13 +39,25 @@ std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableSt
   wanted_.boot_id = found->boot_id;
   wanted_.inhibitions = found->inhibitions;
   wanted_.fences = found->fences;
+  wanted_.standby = found->standby;
   durable_ = wanted_;
   return {};
 }
 
 void OwnershipStore::acquire(PoolIndex pool, Epoch epoch) {
-  edit(pool) = {
-      .pool = wanted(pool).pool, .epoch = epoch, .owner = self_, .claim = {}, .partner_boot = {}, .held = true};
+  edit(pool) = {.pool = wanted(pool).pool,
+                .epoch = epoch,
+                .owner = self_,
+                .claim = {},
+                .partner_boot = {},
+                .held = true,
+                .directive = wanted(pool).directive};
+}
+
+void OwnershipStore::roll_back(PoolIndex pool) {
+  const Directive directive = wanted(pool).directive;
+  wanted_.pools[pool] = durable_.pools[pool];
+  wanted_.pools[pool].directive = directive;
 }
 
 void OwnershipStore::release(PoolIndex pool) {

@@ -28,11 +28,12 @@ class OwnershipStore {
   PoolDurable& edit(PoolIndex pool) { return changed().pools[pool]; }
   Inhibitions& edit_inhibitions() { return changed().inhibitions; }
   std::vector<FenceStamp>& edit_fences() { return changed().fences; }
+  StandbyDirectives& edit_standby() { return changed().standby; }
   void acquire(PoolIndex pool, Epoch epoch);
   void release(PoolIndex pool);
   // Stops counting on the partner's lease.
   void disarm(PoolIndex pool);
-  void roll_back(PoolIndex pool) { wanted_.pools[pool] = durable_.pools[pool]; }
+  void roll_back(PoolIndex pool);
 
   // One write at a time, so that a failed write takes no later one with it. `urgent` skips the pause after a failure.
   std::optional<PersistRequest> next_write(Instant now, bool urgent);

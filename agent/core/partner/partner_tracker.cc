@@ -123,8 +123,8 @@ msg::OneWay PartnerTracker::one_way() const {
 }
 
 bool PartnerTracker::ready() const {
-  return view() && !view()->leaving && !view()->evacuating && view()->node_state != NodeState::offline &&
-         view()->node_state != NodeState::maintenance;
+  return view() && !view()->leaving && !view()->evacuating && !view()->in_standby() &&
+         view()->node_state != NodeState::offline && view()->node_state != NodeState::maintenance;
 }
 
 bool PartnerTracker::unheard() const {

@@ -55,6 +55,10 @@ class PartnerTracker {
   [[nodiscard]] const RunningEvidence& running() const { return running_; }
   [[nodiscard]] bool runs(Instant now) const { return running_.runs(now, config_.policy.beats_end); }
   [[nodiscard]] bool configuration_differs() const { return configuration_differs_; }
+  // Only a partner that publishes digests can show which pool differs.
+  [[nodiscard]] bool configuration_differs(PoolIndex index) const {
+    return view() && view()->extended && pool(index)->digest != config_.pools[index].digest;
+  }
   [[nodiscard]] bool proven_down() const { return status_.proven_down(); }
   [[nodiscard]] bool confirmed_down() const { return confirmed_by_ && verdict() == heartbeat::Verdict::unreachable; }
   [[nodiscard]] const std::string& confirmed_by() const { return *confirmed_by_; }
@@ -68,7 +72,7 @@ class PartnerTracker {
   [[nodiscard]] bool responds() const { return heartbeat::answers(verdict()) || hearing() == Hearing::both; }
   // It responds, and its storage is not known to be stalled.
   [[nodiscard]] bool healthy() const { return verdict() == heartbeat::Verdict::alive || hearing() == Hearing::both; }
-  // It is not shutting down, evacuating, offline or in maintenance.
+  // It is not shutting down, evacuating, offline, in standby or in maintenance.
   [[nodiscard]] bool ready() const;
   [[nodiscard]] bool can_take() const { return healthy() && ready(); }
   [[nodiscard]] bool can_take(PoolIndex index) const { return can_take() && pool(index)->state != PoolState::probing; }

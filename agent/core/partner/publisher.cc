@@ -13,6 +13,7 @@ Publisher::Publisher(const EngineConfig& config, Outbox& out, const Lifecycle& l
 
 // An acknowledgement alone is published only on request. Otherwise the two nodes would publish at each other forever.
 void Publisher::update(Instant now, PublishedView view) {
+  view.faults = faults_;
   const std::optional<PartnerView>& theirs = partner_.view();
   const bool reliable = theirs && !store_.doubtful();
   const bool unheard = contact_.lost(now);
@@ -25,7 +26,7 @@ void Publisher::update(Instant now, PublishedView view) {
   // This tells the partner whether it is heard. Saying that it is not needs no reliable record.
   const std::uint64_t heard_life = unheard ? 0 : reliable ? theirs->life : acknowledged_life_;
   const bool contact_changed = lifecycle_.active() && heard_life != acknowledged_life_;
-  if (view == shown_ && !asked && !contact_changed) return;
+  if (!std::exchange(forced_, false) && view == shown_ && !asked && !contact_changed) return;
   shown_ = std::move(view);
   ++serial_;
   if (!lifecycle_.offline()) acknowledged_life_ = heard_life;

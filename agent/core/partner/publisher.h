@@ -23,6 +23,9 @@ class Publisher {
   // Sets the status that is shown before the first step.
   void reset(PublishedView view) { shown_ = std::move(view); }
   void update(Instant now, PublishedView view);
+  void set_faults(NodeFaults faults) { faults_ = faults; }
+  // The next update publishes even if the status is the same.
+  void republish() { forced_ = true; }
   // `unknown` keeps the current phase.
   void set_phase(ccm::BootPhase phase);
   // An earlier hapaird may have left the phase at storage-stopping, which makes the partner wait.
@@ -42,6 +45,8 @@ class Publisher {
   const PartnerTracker& partner_;
   const DiskContact& contact_;
   PublishedView shown_;
+  NodeFaults faults_;
+  bool forced_ = false;
   std::uint64_t serial_ = 1;
   std::uint64_t acknowledged_serial_ = 0;
   std::uint64_t acknowledged_life_ = 0;

@@ -27,6 +27,16 @@ bool PacemakerPlacement::supports(OperatorCommand::Kind command) const {
     case OperatorCommand::Kind::giveback:
     case OperatorCommand::Kind::confirm_down:
     case OperatorCommand::Kind::inhibit:
+    case OperatorCommand::Kind::stop_pool:
+    case OperatorCommand::Kind::start_pool:
+    case OperatorCommand::Kind::move_pool:
+    case OperatorCommand::Kind::clear_pool:
+    case OperatorCommand::Kind::maintain_pool:
+    case OperatorCommand::Kind::resume_pool:
+    case OperatorCommand::Kind::standby_on:
+    case OperatorCommand::Kind::standby_off:
+    case OperatorCommand::Kind::restart_resource:
+    case OperatorCommand::Kind::cleanup_resource:
       return false;
     case OperatorCommand::Kind::allow:
     case OperatorCommand::Kind::reset_record:

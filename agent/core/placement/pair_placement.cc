@@ -34,7 +34,8 @@ bool PairPlacement::claim_holds(Instant now, PoolIndex pool) const {
       if (partner_.responds()) return false;
       break;
     case ClaimCause::verdict:
-      if (inhibitions_.blocks_takeover() && !source_.claim_committed(pool) && !partner_.confirmed_down()) return false;
+      if (inhibitions_.blocks_takeover(pool) && !source_.claim_committed(pool) && !partner_.confirmed_down())
+        return false;
       if (partner_.wants_fence(pool)) return true;
       break;
   }

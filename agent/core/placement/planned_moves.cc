@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "agent/core/messages/directive_messages.h"
 #include "agent/core/messages/move_messages.h"
 #include "agent/core/model/partner_view.h"
 #include "heartbeat/verdict.h"
@@ -13,6 +14,8 @@ namespace {
 
 // The shortest pause before a vetoed automatic giveback is tried again.
 constexpr Duration kVetoRetry = std::chrono::seconds(10);
+
+bool is_automatic(PoolEvent move) { return move == PoolEvent::giveback_due || move == PoolEvent::standby; }
 
 }  // namespace
 
@@ -63,7 +66,7 @@ std::optional<Trigger> PlannedMoves::on_vetoes(Instant now, const VetoDone& done
 
 void PlannedMoves::take_veto(Instant now, const VetoDone& done, const Move& move) {
   Entry& entry = entries_[done.pool];
-  const bool automatic = move.event == PoolEvent::giveback_due;
+  const bool automatic = is_automatic(move.event);
   const bool repeated = std::exchange(entry.vetoes, done.said) == done.said && automatic;
   const Duration retry = std::max(config_.policy.giveback_stable, kVetoRetry);
   if (automatic) entry.retry_at = now + retry;
@@ -75,11 +78,11 @@ void PlannedMoves::take_veto(Instant now, const VetoDone& done, const Move& move
 // Things may have changed while the veto checks ran.
 bool PlannedMoves::still_wanted(Instant now, PoolIndex pool, const Move& move) {
   if (move.event == PoolEvent::operator_giveback) {
-    const auto refusal = giveback_refusal(pool);
+    const auto refusal = giveback_refusal(pool, move.ignore_vetoes);
     if (refusal) out_.log(now, pool, move.decision, msg::GivebackCancelled{*refusal});
     return !refusal;
   }
-  if (move.event == PoolEvent::giveback_due) {
+  if (is_automatic(move.event)) {
     const auto due = giveback_at(pool);
     return due && now >= *due;
   }
@@ -89,6 +92,11 @@ bool PlannedMoves::still_wanted(Instant now, PoolIndex pool, const Move& move) {
 
 std::optional<Trigger> PlannedMoves::due_giveback(Instant now, PoolIndex pool) {
   if (const auto due = giveback_at(pool); !due || now < *due || pending(pool)) return std::nullopt;
+  if (inhibitions_.in_standby()) {
+    const std::uint64_t decision = out_.new_decision();
+    return vet(pool, {PoolEvent::standby, decision}) ? std::optional(Trigger{PoolEvent::standby, decision})
+                                                     : std::nullopt;
+  }
   Entry& entry = entries_[pool];
   const EnginePolicy& policy = config_.policy;
   std::erase_if(entry.givebacks, [&](Instant when) { return now - when >= policy.giveback_window; });
@@ -103,6 +111,14 @@ std::optional<Trigger> PlannedMoves::due_giveback(Instant now, PoolIndex pool) {
   if (!vet(pool, {PoolEvent::giveback_due, decision})) return std::nullopt;
   entry.givebacks.push_back(now);
   return Trigger{PoolEvent::giveback_due, decision};
+}
+
+// The partner leaves a pool alone while this node's record names this node as the owner.
+std::optional<Trigger> PlannedMoves::due_offer(PoolIndex pool) {
+  const bool offers = inhibitions_.in_standby() && pools_[pool].in(PoolState::elsewhere) && pools_[pool].can_offer() &&
+                      !inhibitions_.stopped(pool) && !inhibitions_.in_maintenance(pool) &&
+                      !lifecycle_.shutting_down() && partner_.can_take() && holds_nothing(*partner_.pool(pool));
+  return offers ? std::optional(Trigger{PoolEvent::standby, out_.new_decision()}) : std::nullopt;
 }
 
 bool PlannedMoves::grant_request(PoolIndex pool, bool wanted, std::uint64_t decision) {
@@ -126,7 +142,7 @@ std::optional<Trigger> PlannedMoves::due_network_move(Instant now, PoolIndex poo
 std::optional<Instant> PlannedMoves::network_move_at(PoolIndex pool) const {
   const auto since = network_.partner_better_since(pool);
   if (!since || !pools_[pool].in(PoolState::serving) || !config_.policy.automatic_takeover ||
-      inhibitions_.in_maintenance() || lifecycle_.shutting_down() || fence_.in_flight() || !partner_.can_take() ||
+      inhibitions_.in_maintenance(pool) || lifecycle_.shutting_down() || fence_.in_flight() || !partner_.can_take() ||
       partner_.view()->no_takeover) {
     return std::nullopt;
   }
@@ -148,24 +164,35 @@ void PlannedMoves::on_transition(Instant now, PoolIndex pool, const Transition& 
   entry.request_vetoed = false;
 }
 
+void PlannedMoves::forget_failed_moves(PoolIndex pool) {
+  Entry& entry = entries_[pool];
+  entry.giveback_refused = false;
+  entry.giveback_from = entry.network_move_from = Instant();
+  entry.givebacks.clear();
+}
+
 std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
   const Entry& entry = entries_[pool];
-  if (!machine.in(PoolState::serving) || machine.at_home() || !config_.policy.automatic_giveback ||
-      inhibitions_.blocks_giveback() || lifecycle_.shutting_down() || fence_.in_flight() || entry.giveback_refused ||
-      partner_.verdict() != heartbeat::Verdict::alive || !partner_.ready()) {
+  if (!machine.in(PoolState::serving)) return std::nullopt;
+  const bool standby = inhibitions_.in_standby();
+  const bool goes_home =
+      !inhibitions_.prefers_here(pool) && config_.policy.automatic_giveback && !inhibitions_.blocks_giveback();
+  if (!(standby || goes_home) || inhibitions_.in_maintenance(pool) || lifecycle_.shutting_down() ||
+      fence_.in_flight() || entry.giveback_refused || partner_.verdict() != heartbeat::Verdict::alive ||
+      !partner_.ready() || partner_.configuration_differs(pool)) {
     return std::nullopt;
   }
   if (const PartnerPool& theirs = *partner_.pool(pool); theirs.failed_there || theirs.state != PoolState::elsewhere)
     return std::nullopt;
   const auto reachable_since = network_.partner_no_worse_since(pool);
   if (!reachable_since) return std::nullopt;
-  const Instant due =
-      std::max({partner_.assessment().since, machine.since(), *reachable_since}) + config_.policy.giveback_stable;
+  const Instant due = std::max({partner_.assessment().since, machine.since(), *reachable_since}) +
+                      (standby ? Duration{} : config_.policy.giveback_stable);
   return std::max({due, entry.retry_at.value_or(due), entry.giveback_from});
 }
 
-std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool) const {
+std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool, bool ignore_vetoes) const {
   const PoolMachine& machine = pools_[pool];
   const std::optional<Move>& pending = entries_[pool].pending;
   if (pending && pending->event == PoolEvent::operator_giveback && !machine.in(PoolState::elsewhere)) {
@@ -174,9 +201,14 @@ std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool) const 
   if (!machine.in(PoolState::serving, PoolState::starting, PoolState::failed)) {
     return out_.render(pool, msg::NotServedHere{machine.state(), machine.reason()});
   }
+  if (inhibitions_.stopped(pool)) return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_stopped});
+  if (inhibitions_.directed(pool, Directive::kMaintenance))
+    return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_in_maintenance});
   if (fence_.in_flight()) return out_.render(pool, msg::FenceInFlight{});
   if (!partner_.can_take())
     return out_.render(pool, msg::PartnerCannotTake{partner_.verdict(), partner_.one_way(), partner_.view()});
+  if (!ignore_vetoes && partner_.configuration_differs(pool))
+    return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_differs});
   if (partner_.pool(pool)->failed_there) return out_.render(pool, msg::FailedOnPartner{});
   if (!network_.partner_no_worse_since(pool)) return out_.render(pool, msg::PartnerNetworkDown{});
   return std::nullopt;

@@ -37,6 +37,7 @@ class PlannedMoves {
   bool vet(PoolIndex pool, const Move& move);
   std::optional<Trigger> on_vetoes(Instant now, const VetoDone& done);
   std::optional<Trigger> due_giveback(Instant now, PoolIndex pool);
+  std::optional<Trigger> due_offer(PoolIndex pool);
   // Returns true if the partner's request, if it is `wanted`, takes effect now.
   bool grant_request(PoolIndex pool, bool wanted, std::uint64_t decision);
   std::optional<Trigger> due_network_move(Instant now, PoolIndex pool);
@@ -44,11 +45,12 @@ class PlannedMoves {
   // No automatic giveback until something changes.
   void refuse_giveback(PoolIndex pool) { entries_[pool].giveback_refused = true; }
   void allow_giveback(PoolIndex pool) { entries_[pool].giveback_refused = false; }
+  void forget_failed_moves(PoolIndex pool);
 
   [[nodiscard]] std::optional<Instant> giveback_at(PoolIndex pool) const;
   [[nodiscard]] std::optional<Instant> network_move_at(PoolIndex pool) const;
   // Why an operator cannot give the pool back.
-  [[nodiscard]] std::optional<std::string> giveback_refusal(PoolIndex pool) const;
+  [[nodiscard]] std::optional<std::string> giveback_refusal(PoolIndex pool, bool ignore_vetoes) const;
   [[nodiscard]] bool pending(PoolIndex pool) const { return entries_[pool].pending.has_value(); }
   [[nodiscard]] bool vetoed(PoolIndex pool) const { return !entries_[pool].vetoes.empty(); }
   [[nodiscard]] bool request_vetoed(PoolIndex pool) const {

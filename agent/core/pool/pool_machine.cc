@@ -113,8 +113,8 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
   const bool held_here = owner_here && record.held && !record.released;
   const bool by_cluster = facts.order != ClusterOrder::none;
   const bool paused = backs_off(facts.now) || (failed_here() && facts.in_maintenance);
-  const bool may_take =
-      !facts.shutting_down && !paused && !facts.poisoned && !facts.evacuating && facts.order != ClusterOrder::demoted;
+  const bool may_take = !facts.shutting_down && !paused && !facts.poisoned && !facts.evacuating && !facts.barred &&
+                        facts.order != ClusterOrder::demoted;
   const bool automatic = config_.policy.automatic_takeover && may_take && !facts.takeover_inhibited;
   switch (guard) {
     case Guard::always:
@@ -128,7 +128,9 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
     case Guard::runs_above:
       return facts.partner_runs_above;
     case Guard::home_or_owner_here:
-      return (at_home_ || owner_here || by_cluster || facts.partner_failed) && may_take;
+      return (facts.pinned_here.value_or(at_home_) || owner_here || by_cluster || facts.partner_failed ||
+              facts.partner_in_standby) &&
+             may_take;
     case Guard::owner_here:
       return owner_here;
     case Guard::may_take:
@@ -143,6 +145,14 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
              !facts.shutting_down && !facts.lease_claimed && !config_.pools[index_].reserves_disks;
     case Guard::retry_awaited:
       return awaits_retry_;
+    case Guard::stop_wanted:
+      return facts.stop_wanted;
+    case Guard::held_but_stopped:
+      return held_here && facts.stop_wanted;
+    case Guard::was_stopped:
+      return stop_cause_ == StopCause::operator_stop;
+    case Guard::held_back:
+      return held_back_ && facts.hands_over;
     case Guard::partner_alive:
       return facts.partner_responds;
     case Guard::hands_over:
@@ -176,6 +186,8 @@ StopCause PoolMachine::stop_cause_of(const Transition& row) {
   if (row.event == PoolEvent::poisoned) return StopCause::poison;
   if (row.event == PoolEvent::partner_wants) return StopCause::request;
   if (row.event == PoolEvent::giveback_due || row.event == PoolEvent::operator_giveback) return StopCause::giveback;
+  if (row.event == PoolEvent::standby) return StopCause::giveback;
+  if (row.event == PoolEvent::operator_stop || row.guard == Guard::held_but_stopped) return StopCause::operator_stop;
   if (row.event == PoolEvent::network_lost) return StopCause::network;
   if (row.event == PoolEvent::evacuate) return StopCause::evacuation;
   if (row.event == PoolEvent::partner_able) return StopCause::failure;
@@ -211,6 +223,7 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
       return;
     case PoolState::unsettled:
       permit_.reset();
+      if (row.guard == Guard::was_stopped || row.guard == Guard::stop_wanted) store_.edit(index_).held = false;
       return;
     case PoolState::asking:
       write_failed_ = false;

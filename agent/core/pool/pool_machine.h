@@ -51,6 +51,10 @@ struct PoolFacts {
   bool hands_over = false;
   bool in_maintenance = false;
   bool takeover_inhibited = false;
+  bool stop_wanted = false;
+  bool barred = false;                // see InhibitionSet::bars()
+  std::optional<bool> pinned_here{};  // nothing if the pool is not pinned
+  bool partner_in_standby = false;
   bool poisoned = false;
   bool partner_responds = false;
   bool evacuating = false;
@@ -81,7 +85,8 @@ enum class StopCause : std::uint8_t {
   stray,
   lease,
   poison,
-  cluster
+  cluster,
+  operator_stop,
 };
 
 // The pool was healthy when the stop began, and may be served here again.
@@ -110,6 +115,11 @@ class PoolMachine {
   std::optional<PoolEvent> tick(Instant now) { return apply(now, sequence_.tick(now)); }
   std::optional<PoolEvent> on_action_done(Instant now, const ActionDone& done);
   void inspect(Instant now, std::size_t resource) { apply(now, sequence_.inspect(now, resource)); }
+  // For an operator's request or a reload. `call` runs one of PoolSequence's actions.
+  template <class Call>
+  std::optional<PoolEvent> with_sequence(Instant now, Call call) {
+    return apply(now, call(sequence_));
+  }
   // These return the event to fire if the pool waited for that write.
   std::optional<PoolEvent> on_written(Instant now, std::uint64_t generation);
   std::optional<PoolEvent> on_write_failed(std::uint64_t generation);
@@ -158,6 +168,8 @@ class PoolMachine {
   [[nodiscard]] bool may_run() const {
     return in(PoolState::probing, PoolState::starting, PoolState::serving, PoolState::stopping, PoolState::failed);
   }
+  // The record names this node as the owner, and a release could be written.
+  [[nodiscard]] bool can_offer() const { return store_.wanted(index_).owner == config_.self && !store_.failing(); }
   [[nodiscard]] bool anything_runs() const;
   [[nodiscard]] const PoolSequence& sequence() const { return sequence_; }
   [[nodiscard]] const Claim& claim() const { return claim_; }
@@ -171,6 +183,7 @@ class PoolMachine {
   [[nodiscard]] bool awaits_lease() const { return awaits_lease_; }
   // Probed, and not started before the pause after its failure is over.
   [[nodiscard]] bool awaits_retry() const { return awaits_retry_; }
+  [[nodiscard]] bool start_postponed() const { return held_back_ || awaits_lease_ || awaits_retry_; }
   [[nodiscard]] bool failed_here() const { return failures_.marked() || write_failed_ || sequence_.any_unusable(); }
   // A failure keeps this node from starting the pool now.
   [[nodiscard]] bool backs_off(Instant now) const {

@@ -28,6 +28,11 @@ std::string_view text_of(ResourceState state) {
 
 PoolSequence::PoolSequence(std::vector<ResourcePlan> plan, SequenceLimits limits)
     : plan_(std::move(plan)), limits_(limits), entries_(plan_.size()) {
+  link_dependents();
+}
+
+void PoolSequence::link_dependents() {
+  for (Entry& entry : entries_) entry.dependents.clear();
   for (std::size_t i = 0; i < plan_.size(); ++i) {
     for (const std::size_t before : plan_[i].after) {
       HAPAIR_CHECK(before < plan_.size() && before != i, "the configuration was checked");
@@ -39,6 +44,7 @@ PoolSequence::PoolSequence(std::vector<ResourcePlan> plan, SequenceLimits limits
 PoolSequence::Output PoolSequence::probe(Instant now, bool never_started) {
   Output out;
   goal_ = Goal::probed;
+  forget_requests();
   failed_ = false;
   for (Entry& entry : entries_) {
     entry.probed = false;
@@ -62,6 +68,7 @@ PoolSequence::Output PoolSequence::inspect(Instant now, std::size_t resource) {
 PoolSequence::Output PoolSequence::start(Instant now, const TakeoverPermit& /*permit*/) {
   Output out;
   goal_ = Goal::up;
+  forget_requests();
   announced_up_ = false;
   failed_ = false;
   for (Entry& entry : entries_) {
@@ -92,11 +99,122 @@ PoolSequence::Output PoolSequence::adopt(Instant now, const TakeoverPermit& perm
 PoolSequence::Output PoolSequence::stop(Instant now) {
   Output out;
   goal_ = Goal::down;
+  forget_requests();
   failed_ = false;
   for (Entry& entry : entries_) entry.must_stop = false;
   hurry_monitors(out);
   advance(out, now);
   return out;
+}
+
+PoolSequence::Output PoolSequence::restart(Instant now, std::size_t resource) {
+  Output out;
+  request_failure_.clear();
+  stop_refused_ = false;
+  by_request_ = true;
+  mark_for_stop(resource);
+  for (Entry& entry : entries_) entry.requested = entry.must_stop;
+  advance(out, now);
+  return out;
+}
+
+PoolSequence::Output PoolSequence::clear_restarts(std::size_t resource) {
+  entries_[resource].status.restarts_used = 0;
+  return {};
+}
+
+bool PoolSequence::can_retire(const PoolChange& change) const {
+  if (serving()) return announced_up_ && steady();
+  const auto stopped = [this](std::size_t i) { return entries_[i].status.state == ResourceState::stopped; };
+  return (goal_ == Goal::none || failed_) && std::ranges::all_of(change.removed, stopped) &&
+         std::ranges::all_of(change.changed, stopped);
+}
+
+PoolSequence::Output PoolSequence::retire(Instant now, const PoolChange& change) {
+  Output out;
+  request_failure_.clear();
+  stop_refused_ = false;
+  retiring_ = true;
+  if (!serving()) return out;
+  by_request_ = true;
+  for (const auto* list : {&change.removed, &change.changed, &change.restarted}) {
+    for (const std::size_t resource : *list) request_stop(resource);
+  }
+  for (const std::size_t resource : change.removed) entries_[resource].alone = true;
+  advance(out, now);
+  return out;
+}
+
+void PoolSequence::request_stop(std::size_t resource) {
+  Entry& entry = entries_[resource];
+  entry.parked = true;
+  entry.doubt = Doubt::none;
+  if (entry.status.state == ResourceState::stopped || entry.must_stop) return;
+  entry.must_stop = entry.requested = true;
+}
+
+bool PoolSequence::retired() const {
+  return idle() && (!serving() || std::ranges::none_of(entries_, &Entry::must_stop));
+}
+
+bool PoolSequence::on_trial() const { return std::ranges::any_of(entries_, &Entry::trial); }
+
+PoolSequence::Output PoolSequence::replace(Instant now, std::vector<ResourcePlan> plan, const PoolChange& change,
+                                           bool trial) {
+  HAPAIR_CHECK(retired(), "resource numbers change only while no action is under way");
+  forget_requests();
+  std::vector<Entry> entries(plan.size());
+  unusable_ = 0;
+  for (std::size_t i = 0; i < plan.size(); ++i) {
+    Entry& entry = entries[i];
+    if (const auto& kept = change.kept[i]) {
+      entry = std::move(entries_[*kept]);
+    } else {
+      entry.status.state = ResourceState::stopped;
+      entry.status.since = now;
+      entry.status.last.outcome = ActionOutcome::not_running;
+      entry.untouched = true;
+    }
+    entry.trial = trial && serving() && entry.status.state != ResourceState::running;
+    unusable_ += entry.status.unusable ? 1 : 0;
+  }
+  plan_ = std::move(plan);
+  entries_ = std::move(entries);
+  link_dependents();
+  by_request_ = serving();
+  Output out;
+  advance(out, now);
+  return out;
+}
+
+PoolSequence::Output PoolSequence::resume(Instant now) {
+  withdraw_requests();
+  retiring_ = false;
+  for (Entry& entry : entries_) entry.parked = entry.trial = false;
+  Output out;
+  advance(out, now);
+  return out;
+}
+
+// A stop that is under way is still the request's. One that a failure needs goes on.
+void PoolSequence::withdraw_requests() {
+  for (Entry& entry : entries_) {
+    if (entry.requested && entry.status.busy != ResourceAction::stop)
+      entry.must_stop = entry.requested = entry.alone = false;
+  }
+  for (std::size_t i = 0; i < entries_.size(); ++i) {
+    if (entries_[i].must_stop && !entries_[i].requested) mark_dependents_for_stop(i);
+  }
+}
+
+void PoolSequence::forget_requests() {
+  retiring_ = by_request_ = false;
+  for (Entry& entry : entries_) entry.requested = entry.alone = entry.parked = entry.trial = false;
+}
+
+void PoolSequence::fail_request(Output& out, std::size_t resource, ResourceAction action, const ActionResult& result) {
+  if (request_failure_.empty()) request_failure_ = msg::resource_failure(plan_[resource].name, action, result);
+  out.notes.push_back({ResourceNote::Kind::failed, resource, action, result});
 }
 
 void PoolSequence::hurry_monitors(Output& out) const {
@@ -136,12 +254,16 @@ void PoolSequence::started(Output& out, Instant now, std::size_t resource, const
     set_unusable(out, resource, ResourceAction::start, result);
     set_state(resource, ResourceState::running, now);
     entries_[resource].monitor_due = now + plan_[resource].monitor_interval;
+    entries_[resource].trial = false;
     out.notes.push_back({ResourceNote::Kind::started, resource, ResourceAction::start, result});
     return;
   }
   set_state(resource, ResourceState::failed, now);
   if (goal_ != Goal::up || failed_) return;
-  if (announced_up_) {
+  if (entries_[resource].trial) {
+    entries_[resource].parked = true;
+    fail_request(out, resource, ResourceAction::start, result);
+  } else if (announced_up_) {
     restart_or_lose(out, now, resource, ResourceAction::start, result);
   } else {
     fail(out, resource, ResourceAction::start, result, SequenceOutcome::start_failed);
@@ -156,12 +278,17 @@ void PoolSequence::stopped(Output& out, Instant now, std::size_t resource, const
   if (!entry.stop_failed) {
     set_state(resource, ResourceState::stopped, now);
     if (never_ran) set_unusable(out, resource, ResourceAction::stop, result);
-    entry.must_stop = entry.status.stray = false;
+    entry.must_stop = entry.requested = entry.alone = entry.status.stray = false;
     entry.untouched = true;
     out.notes.push_back({ResourceNote::Kind::stopped, resource, ResourceAction::stop, result});
     return;
   }
   set_state(resource, ResourceState::failed, now);
+  if (entry.requested) {
+    stop_refused_ = true;
+    fail_request(out, resource, ResourceAction::stop, result);
+    return withdraw_requests();
+  }
   if (goal_ != Goal::down && goal_ != Goal::up) return;  // a probe is under way: its monitor tells
   // What was there in part is stopped before it is started: where that fails, so does the start.
   const SequenceOutcome going_up = announced_up_ ? SequenceOutcome::resource_lost : SequenceOutcome::start_failed;
@@ -308,10 +435,10 @@ void PoolSequence::advance_up(Output& out, Instant now) {
     const Entry& entry = entries_[i];
     if (entry.status.busy) continue;
     if (entry.must_stop) {
-      if (dependents_stopped(i)) run(out, now, i, ResourceAction::stop);
+      if (entry.alone ? no_dependent_stops(i) : dependents_stopped(i)) run(out, now, i, ResourceAction::stop);
     } else if (entry.doubt == Doubt::open) {
       run(out, now, i, ResourceAction::monitor);
-    } else if (entry.status.state != ResourceState::running && prerequisites_run(i)) {
+    } else if (entry.status.state != ResourceState::running && !entry.parked && prerequisites_run(i)) {
       run(out, now, i, ResourceAction::start);
     }
   }
@@ -321,6 +448,7 @@ void PoolSequence::advance_up(Output& out, Instant now) {
     out.outcome = SequenceOutcome::all_started;
     return;
   }
+  if (!retiring_ && std::exchange(by_request_, false)) return;
   for (std::size_t i = 0; i < out.notes.size(); ++i) {
     if (out.notes[i].kind == ResourceNote::Kind::started) out.notes[i].kind = ResourceNote::Kind::recovered;
   }
@@ -361,11 +489,12 @@ void PoolSequence::run_due_monitors(Output& out, Instant now) {
 // The earliest, so that none starves when more are due than may run.
 std::optional<std::size_t> PoolSequence::next_monitor() const {
   std::optional<std::size_t> next;
-  if (goal_ != Goal::up || !announced_up_ || failed_ || !watched_ || monitors_ >= limits_.parallel_actions) return next;
+  if (goal_ != Goal::up || !announced_up_ || failed_ || !watched_ || retiring_ || monitors_ >= limits_.parallel_actions)
+    return next;
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     const Entry& entry = entries_[i];
-    const bool watched = plan_[i].monitor_interval.count() > 0 && entry.status.state == ResourceState::running;
-    if (!watched || entry.status.busy || entry.must_stop) continue;
+    const bool monitored = plan_[i].monitor_interval.count() > 0 && entry.status.state == ResourceState::running;
+    if (!monitored || entry.status.busy || entry.must_stop) continue;
     if (!next || entry.monitor_due < entries_[*next].monitor_due) next = i;
   }
   return next;
@@ -423,6 +552,20 @@ bool PoolSequence::prerequisites_run(std::size_t resource) const {
     const Entry& entry = entries_[before];
     return entry.status.state == ResourceState::running && !entry.must_stop && entry.doubt == Doubt::none;
   });
+}
+
+// Also through dependents that keep running.
+bool PoolSequence::no_dependent_stops(std::size_t resource) const {
+  std::vector<bool> seen(entries_.size());
+  std::vector<std::size_t> open = entries_[resource].dependents;
+  while (!open.empty()) {
+    const std::size_t next = open.back();
+    open.pop_back();
+    if (entries_[next].must_stop) return false;
+    if (!seen[next]) open.insert(open.end(), entries_[next].dependents.begin(), entries_[next].dependents.end());
+    seen[next] = true;
+  }
+  return true;
 }
 
 bool PoolSequence::dependents_stopped(std::size_t resource) const {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "agent/core/model/model.h"
+#include "agent/core/model/pool_change.h"
 #include "agent/core/model/resource_plan.h"
 #include "agent/core/ownership/permit.h"
 #include "ccm/base/time.h"
@@ -71,6 +72,24 @@ class PoolSequence {
   Output adopt(Instant now, const TakeoverPermit& permit);
   Output stop(Instant now);
   Output done(Instant now, std::size_t resource, ResourceAction action, const ActionResult& result);
+
+  // An operator's requests. A stop that they cause never fails the pool: if it fails, everything is started again.
+  // restart() needs steady().
+  Output restart(Instant now, std::size_t resource);
+  Output clear_restarts(std::size_t resource);
+  // A reload calls retire(), waits until retired(), and then calls replace(), or resume() to give up. Monitors pause
+  // meanwhile. With `trial`, a failed start after replace() is left for another retire().
+  Output retire(Instant now, const PoolChange& change);
+  Output replace(Instant now, std::vector<ResourcePlan> plan, const PoolChange& change, bool trial);
+  Output resume(Instant now);
+  [[nodiscard]] bool can_retire(const PoolChange& change) const;
+  [[nodiscard]] bool retiring() const { return retiring_; }
+  [[nodiscard]] bool retired() const;
+  [[nodiscard]] bool on_trial() const;
+  [[nodiscard]] bool stop_refused() const { return stop_refused_; }
+  // Why the last of these requests failed; empty if it did not.
+  [[nodiscard]] const std::string& request_failure() const { return request_failure_; }
+
   // Everything runs, and nothing is being started or stopped.
   [[nodiscard]] bool steady() const;
   // False: its monitors are not run, and what one says that is under way has no consequence.
@@ -82,6 +101,7 @@ class PoolSequence {
 
   [[nodiscard]] const std::vector<ResourcePlan>& plan() const { return plan_; }
   [[nodiscard]] const ResourceStatus& status(std::size_t resource) const { return entries_[resource].status; }
+  [[nodiscard]] bool watched() const { return watched_; }
   [[nodiscard]] bool idle() const { return monitors_ == 0 && changes_ == 0; }
   [[nodiscard]] bool any_unusable() const { return unusable_ > 0; }
   // The resource whose failure led to the last start_failed, stop_failed or resource_lost, and what it said.
@@ -100,6 +120,10 @@ class PoolSequence {
     bool inspected = false;    // the monitor under way came from inspect()
     bool stop_failed = false;  // its last stop did
     bool untouched = false;    // no start has had an effect on it, so it is stopped if it is unusable
+    bool requested = false;    // `must_stop` is for an operator's request
+    bool alone = false;        // it stops although its dependents keep running
+    bool parked = false;       // it is not started
+    bool trial = false;
     Instant restarted_at;
     Doubt doubt = Doubt::none;
     Instant monitor_due;
@@ -122,6 +146,13 @@ class PoolSequence {
   [[nodiscard]] std::optional<std::size_t> next_monitor() const;
   void restart_or_lose(Output& out, Instant now, std::size_t resource, ResourceAction action,
                        const ActionResult& result);
+  void link_dependents();
+  void request_stop(std::size_t resource);
+  void withdraw_requests();
+  void forget_requests();
+  void fail_request(Output& out, std::size_t resource, ResourceAction action, const ActionResult& result);
+  [[nodiscard]] bool serving() const { return goal_ == Goal::up && !failed_; }
+  [[nodiscard]] bool no_dependent_stops(std::size_t resource) const;
   void doubt_what_it_stands_on(std::size_t resource);
   void mark_for_stop(std::size_t resource);
   void mark_dependents_for_stop(std::size_t resource);
@@ -142,7 +173,11 @@ class PoolSequence {
   bool announced_up_ = false;
   bool failed_ = false;
   bool watched_ = true;
+  bool retiring_ = false;
+  bool stop_refused_ = false;
+  bool by_request_ = false;  // the starts under way are no recovery
   std::string failure_;
+  std::string request_failure_;
 };
 
 }  // namespace hapair::agent

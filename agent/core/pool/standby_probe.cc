@@ -11,9 +11,10 @@ StandbyProbe::StandbyProbe(const EngineConfig& config, const InhibitionSet& inhi
 
 std::optional<Instant> StandbyProbe::due_at(PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
-  if (!machine.in(PoolState::elsewhere) || !machine.sequence().idle() || inhibitions_.in_maintenance())
+  if (!machine.in(PoolState::elsewhere) || !machine.sequence().idle() || machine.sequence().retiring() ||
+      inhibitions_.in_maintenance(pool) || inhibitions_.stopped(pool))
     return std::nullopt;
-  if (rounds_[pool].next > 0) return machine.since();
+  if (rounds_[pool].next > 0 || rounds_[pool].hurried) return machine.since();
   return std::max(rounds_[pool].ended_at, machine.since()) + config_.policy.standby_probe;
 }
 

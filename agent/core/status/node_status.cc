@@ -47,13 +47,15 @@ NodeState NodeStatus::state() const {
     const ClusterOrder order = placement_.order(i);
     const bool starts = pool.in(PoolState::acquiring, PoolState::starting);
     failed |= pool.in(PoolState::failed) || pool.failed_here();
+    if (inhibitions_.stopped(i) && pool.in(PoolState::unsettled, PoolState::elsewhere)) continue;
     unsettled |= pool.in(PoolState::unsettled) && order != ClusterOrder::demoted;
     taking |= pool.in(PoolState::requesting) || pool.claims() || (starts && !pool.at_home());
     giving |= pool.in(PoolState::stopping, PoolState::releasing) ||
               (pool.in(PoolState::released) && order == ClusterOrder::none);
     joining |= pool.in(PoolState::probing, PoolState::asking) || starts;
-    (pool.at_home() ? serves_own : serves_other) |= pool.in(PoolState::serving);
-    waits |= pool.in(PoolState::elsewhere) && pool.at_home() && order == ClusterOrder::none;
+    (inhibitions_.prefers_here(i) ? serves_own : serves_other) |= pool.in(PoolState::serving);
+    waits |= pool.in(PoolState::elsewhere) && inhibitions_.prefers_here(i) && order == ClusterOrder::none &&
+             !inhibitions_.in_standby();
   }
   if (failed) return NodeState::failed;
   if (unsettled) {
@@ -94,6 +96,9 @@ PublishedView NodeStatus::published(Instant now) const {
   view.lease_over = basis_.lease_over();
   view.fence_timing = fence_timing(config_.policy);
   view.mailbox = basis_.digest();
+  // The partner takes a published directive as stored. If the disk fails, it must learn the directive anyway.
+  const DurableState& directives = store_.failing() ? store_.wanted() : store_.durable();
+  view.standby = directives.standby;
   view.pools.reserve(pools_.size());
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const PoolMachine& pool = pools_[i];
@@ -116,6 +121,8 @@ PublishedView NodeStatus::published(Instant now) const {
     entry.wants_fence = evacuation_.complete && std::ranges::count(evacuation_.stuck, i) > 0;
     entry.vetoes = moves_.request_vetoed(i) || entry.wants_fence;
     entry.network = network_.faults(i);
+    entry.directive = directives.pools[i].directive;
+    entry.digest = config_.pools[i].digest;
     entry.leased = leases_.offered(i) && record.leased && store_.wanted(i).leased;
     entry.unleased = leases_.cancelling(i);
     entry.armed = store_.in_any_version(i, [](const PoolDurable& version) { return version.armed.value() != 0; });
@@ -146,12 +153,22 @@ PoolReport NodeStatus::pool_report(PoolIndex index) const {
           .expiry = source_.expiry_at(index),
           .ordered = placement_.order(index) == ClusterOrder::promoted,
           .may_be_held = store_.doubtful() || store_.in_any_version(index, std::mem_fn(&PoolDurable::held)),
-          .highest = ownership_.known_epoch(index)};
+          .highest = ownership_.known_epoch(index),
+          .stopped = inhibitions_.stopped(index),
+          .maintenance = inhibitions_.directed(index, Directive::kMaintenance),
+          .pinned_to = inhibitions_.pinned_to(index),
+          .directive_stored = record.directive == store_.wanted(index).directive &&
+                              (theirs == nullptr || !theirs->digest || theirs->directive == record.directive),
+          .differs = theirs != nullptr && partner_.configuration_differs(index)};
 }
 
 // The last transition says what was true then. The partner may have lost the pool since.
 std::string NodeStatus::reason_of(PoolIndex index) const {
   const PoolMachine& pool = pools_[index];
+  const PartnerPool* reported = partner_.pool(index);
+  if (inhibitions_.stopped(index) && pool.in(PoolState::unsettled, PoolState::elsewhere) &&
+      (reported == nullptr || !may_run(*reported)))
+    return "stopped by an operator";
   if (!pool.in(PoolState::elsewhere) || pool.takeover_refused()) return pool.reason();
   const std::string_view partner = config_.partner.view();
   const PartnerPool* theirs = partner_.responds() ? partner_.pool(index) : nullptr;
@@ -165,6 +182,14 @@ std::string NodeStatus::reason_of(PoolIndex index) const {
   }
   if (theirs->state != PoolState::serving) return fmt::format("its state on {} is {}", partner, text_of(theirs->state));
   return pool.reason();
+}
+
+bool NodeStatus::standby_stored() const {
+  const StandbyDirectives& stored = store_.durable().standby;
+  const std::optional<PartnerView>& theirs = partner_.view();
+  const bool unheard = !partner_.responds() || !theirs || !theirs->extended;
+  return stored == store_.wanted().standby &&
+         (unheard || theirs->standby == StandbyDirectives{stored.partner, stored.own});
 }
 
 std::string NodeStatus::under_way() const {

@@ -39,6 +39,8 @@ class NodeStatus {
   [[nodiscard]] ccm::BootPhase phase() const;
   [[nodiscard]] PublishedView published(Instant now) const;
   [[nodiscard]] PoolReport pool_report(PoolIndex index) const;
+  // As PoolReport::directive_stored.
+  [[nodiscard]] bool standby_stored() const;
   // What is being moved or fenced; empty if nothing is.
   [[nodiscard]] std::string under_way() const;
 

@@ -55,6 +55,7 @@ std::string VerdictExplainer::implication() const {
   };
   const std::string automatic =
       inhibitions_.blocks_takeover() ? inhibition_text() + "; its pools can only be taken over manually"
+      : inhibitions_.in_standby()    ? "this node is in standby, so it takes nothing over"
       : !policy.automatic_takeover   ? "takeover must be started manually (takeover.automatic is false)"
       : barred                       ? "its pools have just failed on this node, so they are taken over after a pause"
       : !settled                     ? "the partner serves no known pool, so there is nothing to take over"

@@ -181,7 +181,7 @@ TEST_F(TheHapairCommand, SaysWhatWasWrongWithItsArguments) {
   EXPECT_THAT(wrong({"maintenance"}),
               HasSubstr("a command is required; choose one of: maintenance on, maintenance off\n"));
   for (const char* command : {"maintenance", "cluster"}) EXPECT_THAT(wrong({command}), Not(HasSubstr("show")));
-  EXPECT_THAT(wrong({"pools"}), HasSubstr("unknown command \"pools\"\n"));
+  EXPECT_THAT(wrong({"volumes"}), HasSubstr("unknown command \"volumes\"\n"));
   EXPECT_THAT(wrong({"--now", "status"}), HasSubstr("--now"));
   EXPECT_THAT(wrong({"rails", "--older", "3"}), HasSubstr("unexpected argument: --older 3\n"));
   EXPECT_THAT(wrong({"maintenance", "on"}), HasSubstr("--reason TEXT"));
@@ -428,7 +428,7 @@ TEST_F(TheHapairCommand, ChecksAConfiguration) {
                     "\"fabric\":\"shm\"}]},\"key_file\":\"" +
                         folder_.write("key", std::string(31, 'k')) +
                         "\",\"takeover\":{\"automatic\":false},\"pools\":[{\"name\":\"pool-a\",\"home\":\"alpha\","
-                        "\"resources\":[{\"name\":\"nfs\",\"type\":\"systemd:nfs-server.service\"}]}]}");
+                        "\"resources\":[{\"name\":\"nfs\",\"type\":\"ocf:heartbeat:Dummy\"}]}]}");
   std::filesystem::permissions(folder_ / "key", std::filesystem::perms::owner_read);
   EXPECT_THAT(run({"check", good}).err, HasSubstr("found 31 bytes; allowed: at least 32"));
   std::filesystem::remove(folder_ / "key");
@@ -455,7 +455,7 @@ TEST_F(TheHapairCommand, SaysBesideOkWhatIsWrongOnTheNodeAsItRuns) {
         "watchdog-of-none\",\"timeout_ms\":4000}},\"key_file\":\"" +
             (folder_ / "key") +
             "\",\"takeover\":{\"automatic\":false},\"pools\":[{\"name\":\"pool-a\",\"home\":\"alpha\","
-            "\"resources\":[{\"name\":\"web\",\"type\":\"systemd:web.service\"}]}]" +
+            "\"resources\":[{\"name\":\"web\",\"type\":\"ocf:heartbeat:Dummy\"}]}]" +
             more + "}");
   };
   const std::string file = written("");
@@ -483,7 +483,7 @@ TEST_F(TheHapairCommand, SaysWhereAFenceAgentHasNoStatus) {
                     "\"fabric\":\"shm\"}]},\"key_file\":\"" +
                         (folder_ / "key") + "\",\"fencing\":{\"devices\":[{\"name\":\"power\",\"agent\":\"" + agent +
                         "\"}]},\"pools\":[{\"name\":\"pool-a\",\"home\":\"alpha\","
-                        "\"resources\":[{\"name\":\"web\",\"type\":\"systemd:web.service\"}]}]}");
+                        "\"resources\":[{\"name\":\"web\",\"type\":\"ocf:heartbeat:Dummy\"}]}]}");
   const Json json = Json::parse(run({"check", file, "--json"}).out);
   ASSERT_EQ(json["warnings"].size(), 1U) << json;
   EXPECT_THAT(json["warnings"][0].get<std::string>(),
@@ -501,7 +501,7 @@ TEST_F(TheHapairCommand, ChecksAContainersWatchdogBeforeTheContainerRuns) {
                              (folder_ / "not-there-yet") + "\",\"timeout_ms\":4000" + more + "}},\"key_file\":\"" +
                              (folder_ / "key") +
                              "\",\"takeover\":{\"automatic\":false},\"pools\":[{\"name\":\"pool-a\",\"home\":\"alpha\","
-                             "\"resources\":[{\"name\":\"web\",\"type\":\"systemd:web.service\"}]}]}");
+                             "\"resources\":[{\"name\":\"web\",\"type\":\"ocf:heartbeat:Dummy\"}]}]}");
   };
   const std::string own = "\"boot_id_file\":\"" + boot_id + "\",";
   EXPECT_THAT(run({"check", written("", "")}).err, HasSubstr("boot_id_file is the host kernel's"));

@@ -5,6 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "agent/config/config_hash.h"
 #include "agent/config/programs_missing.h"
 #include "agent/config/stop_times.h"
 #include "tests/unit/agent/config/agent_config_file.h"

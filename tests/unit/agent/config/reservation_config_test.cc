@@ -5,6 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "agent/config/config_hash.h"
 #include "tests/unit/agent/config/agent_config_file.h"
 
 namespace hapair::agent {

@@ -54,6 +54,7 @@ class EngineContract : public ::testing::Test {
   EngineOutput partner_serves(std::uint64_t epoch) {
     PublishedView view;
     view.node_state = NodeState::serving;
+    view.fence_timing = fence_timing(engine_->config().policy);
     view.pools.push_back(
         {kPool, Epoch(epoch), Epoch(), PoolOwner::publisher, PoolState::serving, PoolRequest::none, false, false});
     return step(PartnerBlock{write_block(view, ++partner_serial_, 9, partner_config_hash_, 0, 0)});

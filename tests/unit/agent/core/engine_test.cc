@@ -38,6 +38,7 @@ TEST_F(EngineContract, with_its_own_link_down_lets_a_partner_that_may_be_well_go
   EngineConfig next = engine_->config();
   next.policy.fence_acting = seconds(1);
   engine_->take_policy(now_, next, false);
+  partner_serves(3);
   EXPECT_EQ(count<StartFence>(step(Durable{step(PartnerAssessed{blind}).persist->generation})), 0);
   EXPECT_EQ(state(), PoolState::fencing) << "on a direct cable the link dies with the partner: proof is not delayed";
   now_ += milliseconds(3999);

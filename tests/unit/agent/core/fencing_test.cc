@@ -38,13 +38,15 @@ TEST(TheTieBreak, KeepsTheGapOfConfiguredDelaysUnlessTheyAreEqual) {
 TEST(FenceTiming, UsesOnlyBytesThatTheFirstReleaseIgnores) {
   PublishedView view;
   view.pools.push_back({.name = kPool, .epoch = {}, .claim = {}});
-  const auto released = write_block(view, 1, 1, 0, 0, 0);
+  auto released = write_block(view, 1, 1, 0, 0, 0);
+  released.flags = 0;
   EXPECT_FALSE(read_block(released, {kPool}).value().fence_timing);
   view.fence_timing = {milliseconds(4000), milliseconds(20'000)};
   const auto current = write_block(view, 1, 1, 0, 0, 0);
   auto expected = std::bit_cast<std::array<std::uint8_t, sizeof released>>(released);
-  expected[27] = 4;
-  std::ranges::copy(std::array<std::uint8_t, 8>{0xa0, 0x0f, 0, 0, 0x20, 0x4e, 0, 0}, &expected[120]);
+  expected[27] = 64;
+  std::ranges::copy(std::array<std::uint8_t, 2>{0xa0, 0x0f}, &expected[120]);
+  std::ranges::copy(std::array<std::uint8_t, 2>{0x20, 0x4e}, &expected[184]);
   EXPECT_EQ(std::bit_cast<decltype(expected)>(current), expected);
   EXPECT_EQ(read_block(current, {kPool}).value().fence_timing, view.fence_timing);
 }

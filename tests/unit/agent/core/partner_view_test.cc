@@ -138,12 +138,17 @@ TEST(RecoveryFlags, HaveFixedBytesAndAreAbsentFromAnOlderBlock) {
   EXPECT_FALSE(older.pools[0].network);
 
   view.evacuating = view.no_takeover = view.fences_on_request = view.pools[0].wants_fence = true;
-  view.pools[0].network = NetworkFaults{0x0102, 0x0304};
+  view.pools[0].network = NetworkFaults{2, 4};
+  view.pools[0].digest = 0x0506;
+  view.pools[0].directive = {0x01020308};
+  view.standby.own = {0x11};
   const ccm::AgentBlockLayout block = write_block(view, 1, 1, 0, 0, 0);
-  EXPECT_EQ(block.flags, 0x38);
+  EXPECT_EQ(block.flags, 0x78);
+  EXPECT_EQ(block.pools[0].directive, 0x01020308U);
+  EXPECT_EQ(block.pools[2].node_word, 0x11U);
   const auto bytes = std::bit_cast<std::array<std::uint8_t, 64>>(block.pools[0]);
   EXPECT_EQ(std::vector(bytes.begin() + 48, bytes.begin() + 56),
-            (std::vector<std::uint8_t>{2, 1, 4, 3, 0, 0, 0, 0xc0}));
+            (std::vector<std::uint8_t>{2, 4, 6, 5, 0, 0, 0, 0xc0}));
   const PartnerView read = read_block(block, {name}).value();
   EXPECT_TRUE(read.evacuating && read.no_takeover && read.fences_on_request && read.pools[0].wants_fence);
   EXPECT_EQ(read.pools[0].network, view.pools[0].network);

@@ -462,5 +462,21 @@ TEST_F(Sequence, ignores_an_answer_to_what_it_did_not_ask) {
   EXPECT_EQ(sequence_.status(kFs).state, ResourceState::running);
 }
 
+TEST_F(Sequence, ARemovedResourceStopsAloneAndAChangedOneAfterItsDependents) {
+  bring_up();
+  std::vector<ResourcePlan> next = plan();
+  next.erase(next.begin() + kFs);
+  next[1].after = next[2].after = {kDisk};
+  EXPECT_EQ(text(PoolSequence(sequence_).retire(now_, plan_change(plan(), next))), "stop fs");
+  next = plan();
+  next[kFs].definition = 1;
+  EXPECT_EQ(text(sequence_.retire(now_, plan_change(plan(), next))), "stop target, stop address");
+  done(kTarget, ResourceAction::stop);
+  EXPECT_EQ(text(done(kAddress, ResourceAction::stop)), "stop fs");
+  EXPECT_EQ(text(done(kFs, ResourceAction::stop)), "");
+  ASSERT_TRUE(sequence_.retired());
+  EXPECT_EQ(text(sequence_.replace(now_, next, plan_change(plan(), next), true)), "start fs");
+}
+
 }  // namespace
 }  // namespace hapair::agent

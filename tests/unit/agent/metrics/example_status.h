@@ -74,6 +74,8 @@ inline void fill_tally(control::v1::Tally& tally) {
 
 inline control::v1::StatusReply example_status() {
   control::v1::StatusReply status;
+  status.mutable_health()->set_level("ok");
+  status.mutable_health()->add_directions()->set_to("beta");
   status.set_pair("tank");
   status.set_node("alpha");
   status.set_partner("beta");

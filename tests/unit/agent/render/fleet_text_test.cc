@@ -11,7 +11,7 @@ using control::v1::FleetReply;
 using testing::HasSubstr;
 using testing::Not;
 
-constexpr std::int64_t kSecond = 1'000'000'000;
+constexpr std::int64_t kFleetSecond = 1'000'000'000;
 
 FleetNode& add_node(FleetReply& fleet, const std::string& pair, const std::string& node, const std::string& partner) {
   FleetNode& out = *fleet.add_nodes();
@@ -20,7 +20,7 @@ FleetNode& add_node(FleetReply& fleet, const std::string& pair, const std::strin
   out.set_partner(partner);
   out.set_state("standby");
   out.set_partner_seen("alive");
-  out.set_as_of_ns(fleet.now_ns() - kSecond);
+  out.set_as_of_ns(fleet.now_ns() - kFleetSecond);
   auto& pool = *out.add_pools();
   pool.set_name("tank");
   pool.set_state("elsewhere");
@@ -32,7 +32,7 @@ FleetReply fleet_of_two() {
   FleetReply fleet;
   fleet.set_pair("east");
   fleet.set_node("alpha");
-  fleet.set_now_ns(100 * kSecond);
+  fleet.set_now_ns(100 * kFleetSecond);
   fleet.set_built(true);
   fleet.set_on(true);
   fleet.set_connected(true);
@@ -89,7 +89,7 @@ TEST(FleetText, SaysThatNoFleetWasEverSeen) {
   FleetReply fleet = fleet_of_two();
   fleet.clear_nodes();
   fleet.set_connected(false);
-  fleet.set_since_ns(fleet.now_ns() - 12 * kSecond);
+  fleet.set_since_ns(fleet.now_ns() - 12 * kFleetSecond);
   fleet.set_problem("no Corosync runs here");
   EXPECT_THAT(fleet_text(fleet, {}),
               testing::StartsWith("no Corosync runs here (group hapair): no fleet has been seen since hapaird started. "
@@ -99,7 +99,7 @@ TEST(FleetText, SaysThatNoFleetWasEverSeen) {
 TEST(FleetText, SaysFirstThatCorosyncIsGone) {
   FleetReply fleet = fleet_of_two();
   fleet.set_connected(false);
-  fleet.set_since_ns(fleet.now_ns() - 12 * kSecond);
+  fleet.set_since_ns(fleet.now_ns() - 12 * kFleetSecond);
   fleet.set_problem("lost the connection to Corosync");
   EXPECT_THAT(
       fleet_text(fleet, {}),

@@ -41,11 +41,11 @@ TEST_F(OfADecision, ThatTurnedBackFromAFenceNamesEveryProof) {
   EXPECT_EQ(text(),
             "\n"
             "pool-b was in state fencing. Serving it here needed one of these events:\n"
-            "  - fence-confirmed [by the partner itself]: the partner obeyed the poison order and gave the pool up\n"
-            "  - fence-confirmed: the partner is confirmed down\n"
-            "  - reboot-proved: the partner reported a new boot ID after the claim was written; no fencing needed\n");
-  EXPECT_THAT(text("mailbox"), HasSubstr("lease-expired"));
-  EXPECT_THAT(text("pacemaker"), HasSubstr("cluster-vouches"));
+            "  - the partner obeyed the poison order and gave the pool up\n"
+            "  - the partner is confirmed down\n"
+            "  - the partner reported a new boot ID after the claim was written; no fencing needed\n");
+  EXPECT_THAT(text("mailbox"), HasSubstr("lease has expired"));
+  EXPECT_THAT(text("pacemaker"), HasSubstr("  - the cluster"));
   EXPECT_EQ(otherwise_json(otherwise(records_, "none"))[0]["ways"][1]["event"], "fence-confirmed");
 }
 
@@ -65,13 +65,12 @@ TEST_F(OfADecision, ThatEndedAsItWasToHasNothingToDiffer) {
 
 TEST_F(OfADecision, OfAnOperatorThatWasRefusedNamesTheWaysThatAreHis) {
   add("command-refused", {{"command", "takeover"}, {"state.pool-a", "serving"}, {"state.pool-b", "elsewhere"}});
-  EXPECT_EQ(
-      text(),
-      "\n"
-      "pool-b was in state elsewhere. Serving it here needed one of these events:\n"
-      "  - operator-takeover [partner alive]: takeover requested by an operator; asking the partner to release it\n"
-      "  - operator-takeover: takeover requested by an operator and the partner does not answer; claiming it\n"
-      "  - operator-force: forced takeover requested by an operator\n");
+  EXPECT_EQ(text(),
+            "\n"
+            "pool-b was in state elsewhere. Serving it here needed one of these events:\n"
+            "  - takeover requested by an operator; asking the partner to release it\n"
+            "  - takeover requested by an operator and the partner does not answer; claiming it\n"
+            "  - forced takeover requested by an operator\n");
   records_.clear();
   add("command-refused", {{"command", "giveback"}, {"state.pool-b", "elsewhere"}});
   EXPECT_EQ(text(), "");
@@ -81,9 +80,9 @@ TEST_F(OfADecision, ThatWasAVerdictAloneSaysWhatTakesAPool) {
   add("verdict", {{"verdict", "agent-hung"}});
   EXPECT_THAT(text(), HasSubstr("\n"
                                 "No pool was taken over. A takeover needs one of these events:\n"));
-  EXPECT_THAT(text(), HasSubstr("  - partner-down [automatic and may take]: the partner appears to be down"));
+  EXPECT_THAT(text(), HasSubstr("  - the partner appears to be down"));
   EXPECT_THAT(text(), Not(HasSubstr("operator")));
-  EXPECT_THAT(text("pacemaker"), HasSubstr("  - cluster-order: "));
+  EXPECT_THAT(text("pacemaker"), HasSubstr("  - the cluster promotes it here"));
 }
 
 }  // namespace

@@ -11,7 +11,7 @@ namespace {
 using std::chrono::seconds;
 using testing::HasSubstr;
 
-constexpr Instant kNow(seconds(1000));
+constexpr Instant kRailsNow(seconds(1000));
 
 ccm::CcmSelfLayout connected() {
   ccm::CcmSelfLayout self{};
@@ -23,7 +23,7 @@ ccm::CcmSelfLayout connected() {
   ccm::put_name(rail.fabric, "verbs");
   ccm::put_name(rail.device, "rxe0");
   rail.handshake = static_cast<std::uint8_t>(ccm::HandshakeState::connected);
-  rail.since_ns = ns_of(kNow - seconds(12));
+  rail.since_ns = ns_of(kRailsNow - seconds(12));
   rail.reads = 1200;
   rail.round_trip_ns = 12'300;
   rail.round_trip_min_ns = 9'800;
@@ -34,14 +34,14 @@ ccm::CcmSelfLayout connected() {
 
 TEST(RailsText, TellsWhatBeatingCosts) {
   ccm::CcmSelfLayout self = connected();
-  EXPECT_THAT(rails_text(self, kNow, {}),
+  EXPECT_THAT(rails_text(self, kRailsNow, {}),
               HasSubstr("\n"
                         "heartbeats every 10 ms; their CPU cost is measured a few seconds after ccmd starts\n"));
   self.beat_cost_ppm = 19'240;
   self.beat_cost_ns = 7'000'000'000;
-  EXPECT_THAT(rails_text(self, kNow, {}), HasSubstr("\n"
-                                                    "heartbeats every 10 ms use 1.9 % of a core\n"));
-  const Json json = rails_json(self, kNow);
+  EXPECT_THAT(rails_text(self, kRailsNow, {}), HasSubstr("\n"
+                                                         "heartbeats every 10 ms use 1.9 % of a core\n"));
+  const Json json = rails_json(self, kRailsNow);
   EXPECT_EQ(json["beats"]["core_share"].dump(), "0.01924");
   EXPECT_EQ(json["beats"]["processor_ns"].dump(), "7000000000");
 }
@@ -53,7 +53,7 @@ TEST(RailsText, IsARowForEachChannelAndALineForAllElse) {
   ccm::put_name(self.networks[0].address, "10.0.0.1");
   self.networks[0].pace_us = 20'000;
   self.networks[0].sent = 600;
-  EXPECT_EQ(rails_text(self, kNow, {}),
+  EXPECT_EQ(rails_text(self, kRailsNow, {}),
             "RAIL  FABRIC  DEVICE  STATE      FOR     ROUND TRIP last/min/mean/max  READS  REJECTED  ERRORS\n"
             "ib0   verbs   rxe0    connected  12.0 s  12.3 / 9.8 / 12.0 / 40.1 us   1200   0         0\n"
             "\n"

@@ -10,19 +10,19 @@ namespace {
 
 using testing::ElementsAre;
 
-constexpr std::int64_t kSecond = 1'000'000'000;
+constexpr std::int64_t kTopSecond = 1'000'000'000;
 
-TopView a_takeover() {
+TopView top_takeover() {
   TopView view;
   auto& status = view.status;
   status.set_pair("demo");
   status.set_node("alpha");
   status.set_partner("beta");
   status.set_state("taking-over");
-  status.set_now_ns(100 * kSecond);
+  status.set_now_ns(100 * kTopSecond);
   auto& partner = *status.mutable_partner_status();
   partner.set_verdict("unreachable");
-  partner.set_since_ns(99 * kSecond);
+  partner.set_since_ns(99 * kTopSecond);
   partner.set_suspicion(3.5);
   auto& evidence = *partner.add_because();
   evidence.set_channel("rail");
@@ -33,7 +33,7 @@ TopView a_takeover() {
   pool.set_owner("beta");
   pool.set_epoch(7);
   pool.set_state("fencing");
-  pool.set_since_ns(99 * kSecond);
+  pool.set_since_ns(99 * kTopSecond);
   pool.set_reason("the claim is durable");
   auto& rail = *status.mutable_ccm()->add_rails();
   rail.set_name("ib0");
@@ -54,7 +54,7 @@ TopView a_takeover() {
 }
 
 TEST(TopText, FillsTheScreenWithTheNewestRecords) {
-  EXPECT_THAT(top_lines(a_takeover(), 15, {}),
+  EXPECT_THAT(top_lines(top_takeover(), 15, {}),
               ElementsAre("alpha: taking-over   (pair demo; press q to quit)",
                           "beta: unreachable for 1.0 s, suspicion [##########] 3.50", "  rail: no answer for 40 ms", "",
                           "POOL    HOME  OWNER  EPOCH  STATE    FOR",
@@ -69,7 +69,7 @@ TEST(TopText, NeverHasMoreThanTheScreen) {
   for (std::size_t rows = 1; rows < 60; ++rows) {
     for (const std::size_t columns : {1U, 20U, 80U, 200U}) {
       for (const bool colour : {false, true}) {
-        const auto lines = top_lines(a_takeover(), rows, {.colour = colour, .width = columns});
+        const auto lines = top_lines(top_takeover(), rows, {.colour = colour, .width = columns});
         EXPECT_LE(lines.size(), rows);
         for (const std::string& line : lines) EXPECT_LE(columns_of(line), columns) << line;
       }
@@ -78,7 +78,7 @@ TEST(TopText, NeverHasMoreThanTheScreen) {
 }
 
 TEST(TopText, SaysThatWhatItShowsIsOld) {
-  TopView view = a_takeover();
+  TopView view = top_takeover();
   view.problem = "hapaird is not running on this node";
   EXPECT_EQ(top_lines(view, 24, {})[1], "out of date: hapaird is not running on this node");
 }

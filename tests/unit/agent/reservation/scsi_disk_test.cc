@@ -12,7 +12,7 @@ using testing::HasSubstr;
 
 // With a real disk: tests/vm/run scsi.
 TEST(ScsiDisk, ThatIsNoneSaysWhyToEveryQuestion) {
-  const test::TempFolder folder;
+  const hapair::test::TempFolder folder;
   ScsiDisk absent(folder / "nowhere", std::chrono::seconds(1));
   EXPECT_EQ(absent.paths(), 1U);
   EXPECT_EQ(absent.read().error().kind, DiskProblem::Kind::absent);

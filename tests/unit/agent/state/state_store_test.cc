@@ -109,6 +109,17 @@ TEST_F(AState, HasTheBytesOfVersion5) {
   EXPECT_EQ(bytes.substr(40), after_crc + orders);
 }
 
+TEST_F(AState, WithDirectivesIsVersion6AndEndsWithThem) {
+  DurableState state = some_state();
+  state.standby = {{0x11}, {0x20}};
+  state.pools[1].directive = {0x01020308};
+  const std::vector<std::byte> bytes = encode_state(identity(), state);
+  const std::string text = hex(as_text(bytes));
+  EXPECT_EQ(text.substr(16, 8), "06000000");
+  EXPECT_EQ(text.substr(2 * good_bytes().size()), "11000000200000000000000008030201" + std::string(112, '0'));
+  EXPECT_EQ(decode_state(identity(), bytes), state);
+}
+
 TEST_F(AState, ThatIsMissingIsNoneYet) {
   const auto loaded = load();
   ASSERT_TRUE(loaded);
@@ -239,8 +250,8 @@ TEST_F(AState, OfAnotherNodeOrVersionIsRefusedWithItsName) {
   EXPECT_THAT(problem_with(as_text(encode_state(other, some_state()))),
               HasSubstr("it belongs to node beta of pair lab, but this is node alpha of pair lab"));
   std::string newer = good_bytes();
-  newer[8] = 6;
-  EXPECT_THAT(problem_with(newer), HasSubstr("it has version 6; this hapaird reads versions 1 to 5"));
+  newer[8] = 7;
+  EXPECT_THAT(problem_with(newer), HasSubstr("it has version 7; this hapaird reads versions 1 to 6"));
   EXPECT_THAT(problem_with(std::string(200, 'x')), HasSubstr("it is not a hapair state file"));
 }
 

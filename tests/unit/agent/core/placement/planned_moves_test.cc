@@ -22,7 +22,7 @@ TEST_F(Moving, NothingMovesWhileAPowerOffIsInFlight) {
   fence_.start(true);
   EXPECT_FALSE(moves_.giveback_at(0));
   EXPECT_FALSE(moves_.grant_request(0, true, 1));
-  EXPECT_TRUE(moves_.giveback_refusal(0));
+  EXPECT_TRUE(moves_.giveback_refusal(0, false));
 }
 
 TEST_F(Moving, ARepeatedVetoIsLoggedOnceAndRetried) {

@@ -1,0 +1,116 @@
+// `hapair pool` and `hapair standby`.
+#include <memory>
+
+#include "agent/cli/commands/definitions.h"
+#include "agent/cli/commands/outcome.h"
+
+namespace hapair::cli {
+namespace {
+
+using control::v1::StatusReply;
+
+struct OperationOptions {
+  std::string pool;
+  std::string node;
+  std::string mode;
+  bool ignore_vetoes = false;
+  bool wait = false;
+};
+
+control::v1::Request operation(const std::string& action, const OperationOptions& options) {
+  control::v1::Request request;
+  control::v1::OperationRequest& what = *request.mutable_operation();
+  what.set_action(action);
+  what.set_pool(options.pool);
+  what.set_node(options.node);
+  what.set_ignore_vetoes(options.ignore_vetoes);
+  return request;
+}
+
+Exit operate(const Common& common, const std::string& action, const OperationOptions& options, const Judge& judge) {
+  const Wait wait = [&judge](const Common& same, std::uint64_t) { return poll_until(same, judge); };
+  return run_command(common, operation(action, options), options.wait ? wait : Wait());
+}
+
+Exit move_pool(const Common& common, const OperationOptions& options) {
+  const Wait wait = [&options](const Common& same, std::uint64_t decision) -> std::expected<Outcome, Failure> {
+    const AgentsWord status = agents_word(same);
+    const bool here = status && status->node() == options.node;
+    auto moved =
+        wait_for_move(here ? DecisionWatch::Goal::served_here : DecisionWatch::Goal::served_by_partner)(same, decision);
+    if (!moved) return moved;
+    if (!moved->succeeded)
+      return Outcome{false,
+                     moved->text + ". The pool is still pinned; to undo that, run: hapair pool clear " + options.pool};
+    return poll_until(same,
+                      [&options](const StatusReply& now) { return judge_served(now, {options.pool}, options.node); });
+  };
+  return run_command(common, operation("pool-move", options), options.wait ? wait : Wait());
+}
+
+void add_wait(arguments::Command command, OperationOptions& options) {
+  command.add_flag("--wait", options.wait, "wait for the outcome, and fail if it does not succeed");
+}
+
+}  // namespace
+
+void add_pool(CommandLine& line) {
+  const auto given = std::make_shared<OperationOptions>();
+  const arguments::Command group = line.add_group(
+      "pool", {.what = "stop, start or pin a pool, from either node", .example = "hapair pool stop pool-a --wait"});
+  const auto add = [&](const std::string& name, Help help, std::function<Exit()> run) {
+    arguments::Command command = line.add(name, std::move(help), std::move(run), group);
+    command.add_option("pool", given->pool, "the pool's name").type_name("POOL").required();
+    add_wait(command, *given);
+    return command;
+  };
+  const Judge stored = [given](const StatusReply& status) { return judge_stored(status, given->pool); };
+  add("stop", {.what = "stop a pool, and keep it stopped on both nodes", .example = "hapair pool stop pool-a --wait"},
+      [&line, given] {
+        return operate(line.common(), "pool-stop", *given,
+                       [&](const StatusReply& status) { return judge_stopped(status, given->pool); });
+      });
+  add("start", {.what = "start a pool that was stopped", .example = "hapair pool start pool-a --wait"}, [&line, given] {
+    return operate(line.common(), "pool-start", *given,
+                   [&](const StatusReply& status) { return judge_served(status, {given->pool}, ""); });
+  });
+  arguments::Command move = add("move",
+                                {.what = "move a pool, and keep it there until hapair pool clear",
+                                 .example = "hapair pool move pool-a beta --wait",
+                                 .notes = "The pool still fails over if that node fails, and is given back to it."},
+                                [&line, given] { return move_pool(line.common(), *given); });
+  move.add_option("node", given->node, "the node that is to serve it").type_name("NODE").required();
+  move.add_flag("--ignore-vetoes", given->ignore_vetoes, "override veto checks and a configuration mismatch");
+  add("clear", {.what = "let a moved pool return to its home node", .example = "hapair pool clear pool-a"},
+      [&line, given, stored] { return operate(line.common(), "pool-clear", *given, stored); });
+  add("maintenance",
+      {.what = "stop or resume monitoring, moving and taking over one pool",
+       .example = "hapair pool maintenance pool-a on"},
+      [&line, given, stored] { return operate(line.common(), "pool-maintenance-" + given->mode, *given, stored); })
+      .add_option("mode", given->mode, "on or off")
+      .type_name("on|off")
+      .required()
+      .check([](const std::string& mode) { return mode == "on" || mode == "off" ? "" : "allowed: on, off"; });
+}
+
+void add_standby(CommandLine& line) {
+  const auto given = std::make_shared<OperationOptions>();
+  const arguments::Command group = line.add_group(
+      "standby", {.what = "empty a node, for example to patch it", .example = "hapair standby on --wait"});
+  for (const bool on : {true, false}) {
+    const std::string name = on ? "on" : "off";
+    const Judge judge = [given, on](const StatusReply& status) {
+      return judge_standby(status, given->node.empty() ? status.node() : given->node, on);
+    };
+    arguments::Command command = line.add(
+        name,
+        {.what = on ? "move a node's pools to its partner, and take none, even if the partner fails"
+                    : "let the node serve pools again",
+         .example = "hapair standby " + name + " --wait"},
+        [&line, given, name, judge] { return operate(line.common(), "standby-" + name, *given, judge); }, group);
+    command.add_option("node", given->node, "the node (default: this one)").type_name("NODE");
+    add_wait(command, *given);
+  }
+}
+
+}  // namespace hapair::cli

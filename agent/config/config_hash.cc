@@ -1,0 +1,102 @@
+#include "agent/config/config_hash.h"
+
+#include <algorithm>
+#include <cctype>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "agent/config/pacemaker_config.h"
+
+namespace hapair::agent {
+namespace {
+
+// FNV-1a over fields that each carry their length, so that no two lists of fields read the same.
+class FieldHash {
+ public:
+  void add(std::string_view field) {
+    add_number(field.size());
+    for (const char c : field) add_byte(static_cast<std::uint8_t>(c));
+  }
+  void add_number(std::uint64_t number) {
+    for (unsigned shift = 0; shift < 64; shift += 8) add_byte(static_cast<std::uint8_t>(number >> shift));
+  }
+  [[nodiscard]] std::uint64_t value() const { return value_; }
+
+ private:
+  void add_byte(std::uint8_t byte) { value_ = (value_ ^ byte) * 0x100000001b3ULL; }
+  std::uint64_t value_ = 0xcbf29ce484222325ULL;
+};
+
+// By them the one node tells the cluster that the other is down.
+void hash_cluster_names(const AgentConfig& config, FieldHash& hash) {
+  if (config.arbiter != ArbiterKind::pacemaker) return;
+  std::map<std::string, std::string> others;  // by hapair's names; of one that is called the same nothing is said
+  for (const NodeName& node : {config.pair.node, config.pair.partner}) {
+    std::string name = name_in_cluster(config, node);
+    // Pacemaker looks at no case.
+    std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+    if (name != node.view()) others[node.text()] = name;
+  }
+  for (const auto& [node, name] : others) {
+    hash.add(node);
+    hash.add(name);
+  }
+}
+
+void hash_definition(const ResourceConfig& resource, FieldHash& hash) {
+  hash.add(resource.type);
+  hash.add_number(resource.parameters.size());
+  for (const auto& [name, value] : resource.parameters) {
+    hash.add(name);
+    hash.add(value);
+  }
+  if (resource.kind != ResourceKind::reservation) return;
+  hash.add_number(resource.devices.size());
+  for (const std::string& device : resource.devices) hash.add(device);
+}
+
+void hash_pool(const PoolConfig& pool, FieldHash& hash) {
+  hash.add(pool.name.view());
+  hash.add(pool.home.view());
+  hash.add_number(pool.resources.size());
+  for (const ResourceConfig& resource : pool.resources) {
+    hash.add(resource.name);
+    hash_definition(resource, hash);
+    // The order in which `after` was written means nothing.
+    std::vector<std::size_t> after = resource.after;
+    std::ranges::sort(after);
+    hash.add_number(after.size());
+    for (const std::size_t place : after) hash.add_number(place);
+  }
+}
+
+}  // namespace
+
+std::uint64_t shared_config_hash(const AgentConfig& config) {
+  FieldHash hash;
+  hash.add(config.pair.pair.view());
+  const auto [low, high] = std::minmax({config.pair.node.view(), config.pair.partner.view()});
+  hash.add(low);
+  hash.add(high);
+  hash.add(text_of(config.arbiter));
+  hash_cluster_names(config, hash);
+  hash.add_number(config.pools.size());
+  for (const PoolConfig& pool : config.pools) hash_pool(pool, hash);
+  return hash.value();
+}
+
+std::uint16_t pool_digest(const PoolConfig& pool) {
+  FieldHash hash;
+  hash_pool(pool, hash);
+  const std::uint64_t folded = hash.value() ^ hash.value() >> 32U;
+  return static_cast<std::uint16_t>(folded ^ folded >> 16U);
+}
+
+std::uint64_t definition_hash(const ResourceConfig& resource) {
+  FieldHash hash;
+  hash_definition(resource, hash);
+  return hash.value();
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,176 @@
+#include "agent/core/flow/pool_changer.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "ccm/base/check.h"
+
+namespace hapair::agent {
+
+using msg::ChangeObstacle;
+
+PoolChanger::PoolChanger(EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store,
+                         InhibitionSet& inhibitions, PartnerTracker& partner, Pools& pools, StandbyProbe& standby,
+                         const Placement& placement, PoolDriver& driver)
+    : config_(config),
+      out_(out),
+      lifecycle_(lifecycle),
+      store_(store),
+      inhibitions_(inhibitions),
+      partner_(partner),
+      pools_(pools),
+      standby_(standby),
+      placement_(placement),
+      driver_(driver) {}
+
+void PoolChanger::begin(Instant now, const ChangePools& request) {
+  HAPAIR_CHECK(!active(), "one change at a time");
+  targets_.clear();
+  removed_.clear();
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    const auto next = std::ranges::find(request.pools, config_.pools[i].name, &PoolPlan::name);
+    if (next == request.pools.end()) {
+      removed_.push_back(i);
+    } else if (PoolChange change = plan_change(config_.pools[i].resources, next->resources); !change.empty()) {
+      targets_.push_back({i, *next, std::move(change)});
+    }
+  }
+  if (std::string problem = obstacle(); !problem.empty()) return out_.send(PoolsChanged{std::move(problem)});
+  phase_ = Phase::stopping;
+  swapped_ = false;
+  other_hash_ = request.shared_config_hash;
+  for (const PoolIndex pool : removed_) inhibitions_.set_removing(pool, true);
+  retire(now);
+}
+
+std::string PoolChanger::obstacle() const {
+  if (!lifecycle_.active() || lifecycle_.shutting_down()) return text(0, ChangeObstacle::shutdown);
+  for (const Target& target : targets_) {
+    const PoolMachine& pool = pools_[target.pool];
+    if (!pool.sequence().can_retire(target.change))
+      return text(target.pool, ChangeObstacle::busy, text_of(pool.state()));
+  }
+  for (const PoolIndex pool : removed_) {
+    if (!placement_.decides_takeovers() &&
+        !pools_[pool].in(PoolState::unsettled, PoolState::elsewhere, PoolState::released))
+      return text(pool, ChangeObstacle::still_served);
+  }
+  return {};
+}
+
+bool PoolChanger::advance(Instant now) {
+  if (phase_ == Phase::idle) return false;
+  if (phase_ == Phase::starting) return follow_starts(now);
+  if (std::string problem = interruption(); !problem.empty()) {
+    finish(now, phase_ == Phase::undoing ? problem_ + "; then " + problem : std::move(problem));
+    return true;
+  }
+  if (!ready_to_swap()) return false;
+  swap(now);
+  if (phase_ == Phase::undoing) {
+    finish(now, problem_);
+  } else {
+    phase_ = Phase::starting;
+  }
+  return true;
+}
+
+std::string PoolChanger::interruption() const {
+  for (const Target& target : targets_) {
+    const PoolMachine& pool = pools_[target.pool];
+    if (pool.sequence().stop_refused())
+      return text(target.pool, ChangeObstacle::action_failed, pool.sequence().request_failure());
+    if (!pool.sequence().retiring()) return text(target.pool, ChangeObstacle::interrupted, pool.reason());
+  }
+  if (phase_ == Phase::undoing) return {};
+  if (lifecycle_.shutting_down()) return text(0, ChangeObstacle::shutdown);
+  for (const PoolIndex pool : removed_) {
+    if (store_.failing()) return text(pool, ChangeObstacle::record_unwritable);
+    if (pools_[pool].in(PoolState::failed))
+      return text(pool, ChangeObstacle::action_failed, pools_[pool].sequence().failure());
+  }
+  return {};
+}
+
+bool PoolChanger::ready_to_swap() {
+  const bool retired =
+      std::ranges::all_of(targets_, [this](const Target& target) { return pools_[target.pool].sequence().retired(); });
+  return retired &&
+         (phase_ == Phase::undoing || std::ranges::all_of(removed_, [this](PoolIndex pool) { return has_left(pool); }));
+}
+
+// The next hapaird does not know the pool, so the record must not show it as running or leased.
+bool PoolChanger::has_left(PoolIndex pool) {
+  if (!pools_[pool].in(PoolState::unsettled, PoolState::elsewhere)) return false;
+  if (store_.wanted(pool).leased) store_.edit(pool).leased = false;
+  return !store_.in_any_version(pool, [](const PoolDurable& record) { return record.held || record.leased; });
+}
+
+bool PoolChanger::follow_starts(Instant now) {
+  for (const Target& target : targets_) {
+    const PoolSequence& sequence = pools_[target.pool].sequence();
+    if (sequence.request_failure().empty() || !sequence.on_trial()) continue;
+    problem_ = text(target.pool, ChangeObstacle::action_failed, sequence.request_failure());
+    const bool all_at_rest = std::ranges::all_of(targets_, [this](const Target& each) {
+      const PoolMachine& pool = pools_[each.pool];
+      return pool.in(PoolState::serving) || pool.sequence().can_retire(each.change);
+    });
+    if (all_at_rest) {
+      phase_ = Phase::undoing;
+      retire(now);
+    } else {
+      finish(now, problem_);
+    }
+    return true;
+  }
+  if (std::ranges::any_of(targets_, [this](const Target& target) { return pools_[target.pool].sequence().on_trial(); }))
+    return false;
+  finish(now, {});
+  return true;
+}
+
+void PoolChanger::retire(Instant now) {
+  for (const Target& target : targets_) {
+    driver_.fire(now, target.pool, pools_[target.pool].with_sequence(now, [&](PoolSequence& sequence) {
+      return sequence.retire(now, target.change);
+    }));
+  }
+}
+
+void PoolChanger::swap(Instant now) {
+  out_.send(SwapResources{});
+  swapped_ = !swapped_;
+  std::swap(config_.shared_config_hash, other_hash_);
+  for (Target& target : targets_) {
+    PoolPlan& plan = config_.pools[target.pool];
+    std::swap(plan.resources, target.other.resources);
+    std::swap(plan.digest, target.other.digest);
+    std::swap(plan.reserves_disks, target.other.reserves_disks);
+    PoolMachine& pool = pools_[target.pool];
+    if (!pool.in(PoolState::serving) && !pool.disk_refused()) pool.clear_failure();
+    standby_.hurry(target.pool);
+    driver_.fire(now, target.pool, pool.with_sequence(now, [&](PoolSequence& sequence) {
+      return sequence.replace(now, plan.resources, target.change, phase_ == Phase::stopping);
+    }));
+    target.change = plan_change(plan.resources, target.other.resources);
+  }
+  if (partner_.view()) partner_.compare_configuration(now, false);
+}
+
+// The removed pools stay stopped if the new configuration is in force, because the daemon then restarts without them.
+void PoolChanger::finish(Instant now, std::string problem) {
+  for (const Target& target : targets_) {
+    driver_.fire(now, target.pool, pools_[target.pool].with_sequence(now, [now](PoolSequence& sequence) {
+      return sequence.resume(now);
+    }));
+  }
+  for (const PoolIndex pool : removed_) inhibitions_.set_removing(pool, swapped_);
+  phase_ = Phase::idle;
+  out_.send(PoolsChanged{std::move(problem)});
+}
+
+std::string PoolChanger::text(PoolIndex pool, ChangeObstacle obstacle, std::string_view detail) const {
+  return out_.render(pool, msg::ChangeFailed{obstacle, detail});
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,72 @@
+// Applies a reload to the pools, wholly or not at all. What is removed or changed is stopped with its old parameters,
+// then the lists are swapped, and then what is missing is started. If such a start fails, the same steps lead back.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/core/flow/pool_driver.h"
+#include "agent/core/messages/directive_messages.h"
+#include "agent/core/messages/outbox.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/pool_change.h"
+#include "agent/core/node/inhibition_set.h"
+#include "agent/core/node/lifecycle.h"
+#include "agent/core/ownership/ownership_store.h"
+#include "agent/core/partner/partner_tracker.h"
+#include "agent/core/placement/placement.h"
+#include "agent/core/pool/pool_machine.h"
+#include "agent/core/pool/standby_probe.h"
+
+namespace hapair::agent {
+
+class PoolChanger {
+ public:
+  PoolChanger(EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store,
+              InhibitionSet& inhibitions, PartnerTracker& partner, Pools& pools, StandbyProbe& standby,
+              const Placement& placement, PoolDriver& driver);
+
+  void begin(Instant now, const ChangePools& request);
+  // Called after the pools are reconciled. Returns true if they must be reconciled again.
+  bool advance(Instant now);
+  [[nodiscard]] bool active() const { return phase_ != Phase::idle; }
+
+ private:
+  enum class Phase : std::uint8_t { idle, stopping, starting, undoing };
+  struct Target {
+    PoolIndex pool = 0;
+    PoolPlan other;     // the plan that is not in force
+    PoolChange change;  // leads to it
+  };
+
+  [[nodiscard]] std::string obstacle() const;
+  [[nodiscard]] std::string interruption() const;
+  [[nodiscard]] bool ready_to_swap();
+  [[nodiscard]] bool has_left(PoolIndex pool);
+  bool follow_starts(Instant now);
+  void retire(Instant now);
+  void swap(Instant now);
+  void finish(Instant now, std::string problem);
+  [[nodiscard]] std::string text(PoolIndex pool, msg::ChangeObstacle obstacle, std::string_view detail = {}) const;
+
+  EngineConfig& config_;
+  Outbox& out_;
+  const Lifecycle& lifecycle_;
+  OwnershipStore& store_;
+  InhibitionSet& inhibitions_;
+  PartnerTracker& partner_;
+  Pools& pools_;
+  StandbyProbe& standby_;
+  const Placement& placement_;
+  PoolDriver& driver_;
+  Phase phase_ = Phase::idle;
+  std::vector<Target> targets_;
+  std::vector<PoolIndex> removed_;
+  bool swapped_ = false;
+  std::uint64_t other_hash_ = 0;
+  std::string problem_;  // why the change is being undone
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,96 @@
+#include "agent/core/messages/directive_messages.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+namespace hapair::agent::msg {
+namespace {
+
+std::string origin_of(std::string_view by, const Names& names) {
+  return by.empty() ? fmt::format("set on {}", names.partner) : fmt::format("set by {}", by);
+}
+
+}  // namespace
+
+Message PoolDirected::render(const Names& names) const {
+  std::string text = directive.has(Directive::kStopped) ? "stays stopped" : "may run";
+  if (directive.has(Directive::kMaintenance)) text += ", is in maintenance";
+  if (directive.has(Directive::kPins)) {
+    const auto [lower, upper] = std::minmax(names.self, names.partner);
+    text += fmt::format(", is pinned to {}", directive.has(Directive::kPinLower) ? lower : upper);
+  }
+  return {Severity::notice, "pool-setting", fmt::format("{} {} ({})", names.pool, text, origin_of(by, names))};
+}
+
+Message StandbyDirected::render(const Names& names) const {
+  return {Severity::notice, "standby",
+          fmt::format("{} {} ({})", own ? names.self : names.partner,
+                      on ? "is in standby: it hands its pools over and takes none" : "is not in standby",
+                      origin_of(by, names))};
+}
+
+std::string Obstructed::render(const Names& names) const {
+  switch (obstacle) {
+    case Obstacle::pool_stopped:
+      return fmt::format("{0} is stopped; first run: hapair pool start {0}", names.pool);
+    case Obstacle::pool_in_maintenance:
+      return fmt::format("{0} is in maintenance; first run: hapair pool maintenance {0} off", names.pool);
+    case Obstacle::standby_here:
+      return fmt::format("{0} is in standby; first run: hapair standby off {0}", names.self);
+    case Obstacle::both_in_standby:
+      return "the other node is in standby already, so no node could serve; end that first with hapair standby off";
+    case Obstacle::pool_differs:
+      return fmt::format(
+          "{} is configured differently on {}; reload the same file on both nodes, or override with --ignore-vetoes",
+          names.pool, names.partner);
+    case Obstacle::partner_too_old:
+      return fmt::format("the hapaird on {} is too old for this command; upgrade it first", names.partner);
+    case Obstacle::reloading:
+      return "a reload is in progress; try again when it has finished";
+  }
+  return {};
+}
+
+std::string NoSuchNode::render(const Names& names) const {
+  return fmt::format("unknown node {}; this pair's nodes are: {}, {}", typed, names.self, names.partner);
+}
+
+std::string NoSuchResource::render(const Names& names) const {
+  return fmt::format("{} has no resource {}; hapair status lists its resources", names.pool, typed);
+}
+
+Message ResourceCommandRun::render(const Names& names) const {
+  return {Severity::notice, "command",
+          restart ? fmt::format("restart of {}/{} and its dependents on {} requested by {}", names.pool, resource,
+                                names.self, by)
+                  : fmt::format("failures of {}/{} on {} cleared by {}", names.pool, resource, names.self, by)};
+}
+
+std::string ReturnsAutomatically::render(const Names& names) const {
+  return fmt::format(
+      "{0} returns to {1} automatically once {1} has been healthy for {2:.0f} s; to keep it here, run: hapair pool "
+      "move {0} {3}",
+      names.pool, names.partner, ms_of(after) / 1000, names.self);
+}
+
+std::string ChangeFailed::render(const Names& names) const {
+  switch (obstacle) {
+    case ChangeObstacle::busy:
+      return fmt::format("{} is busy ({}); reload again when that has finished, or stop the pool first", names.pool,
+                         detail);
+    case ChangeObstacle::interrupted:
+      return fmt::format("{} changed its state during the reload ({})", names.pool, detail);
+    case ChangeObstacle::action_failed:
+      return fmt::format("{}: {}", names.pool, detail);
+    case ChangeObstacle::still_served:
+      return fmt::format("{} may be running here; remove its resource from the cluster first", names.pool);
+    case ChangeObstacle::record_unwritable:
+      return fmt::format("{} cannot be removed while the ownership record is unwritable", names.pool);
+    case ChangeObstacle::shutdown:
+      return "this node is offline or shutting down";
+  }
+  return {};
+}
+
+}  // namespace hapair::agent::msg

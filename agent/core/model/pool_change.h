@@ -1,0 +1,25 @@
+// What a reload does to the resources of one pool.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "agent/core/model/resource_plan.h"
+
+namespace hapair::agent {
+
+// The numbers are places in the old list, except those in `added`.
+struct PoolChange {
+  std::vector<std::size_t> removed;    // stopped; what comes after them keeps running
+  std::vector<std::size_t> changed;    // stopped with their old parameters, and started with the new ones
+  std::vector<std::size_t> restarted;  // unchanged, but they come after a changed one
+  std::vector<std::size_t> added;
+  std::vector<std::optional<std::size_t>> kept;  // for each place in the new list: the unchanged resource's old place
+  bool reordered = false;
+
+  [[nodiscard]] bool empty() const { return removed.empty() && changed.empty() && added.empty() && !reordered; }
+};
+
+PoolChange plan_change(const std::vector<ResourcePlan>& old_plan, const std::vector<ResourcePlan>& new_plan);
+
+}  // namespace hapair::agent

@@ -1,0 +1,95 @@
+#include "agent/daemon/engine_config.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/config/config_hash.h"
+#include "agent/config/fence_config.h"
+#include "agent/config/limits.h"
+#include "agent/os/process.h"
+
+namespace hapair::agent {
+namespace {
+
+LeaseArbiter lease_arbiter_of(ArbiterKind arbiter) {
+  switch (arbiter) {
+    case ArbiterKind::mailbox:
+      return LeaseArbiter::mailbox;
+    case ArbiterKind::corosync:
+      return LeaseArbiter::quorum;
+    case ArbiterKind::none:
+    case ArbiterKind::pacemaker:
+      return LeaseArbiter::none;
+  }
+  return LeaseArbiter::none;
+}
+
+}  // namespace
+
+EngineConfig engine_config(const AgentConfig& config, std::uint64_t life, std::uint64_t first_decision) {
+  EngineConfig out;
+  out.self = config.pair.node;
+  out.partner = config.pair.partner;
+  for (const PoolConfig& pool : config.pools) {
+    PoolPlan plan{pool.name, pool.home, {}, {}, {}};
+    plan.limits = pool.limits;
+    plan.digest = pool_digest(pool);
+    plan.on_stop_failure = pool.on_stop_failure;
+    plan.reserves_disks = std::ranges::count(pool.resources, ResourceKind::reservation, &ResourceConfig::kind) > 0;
+    for (const VetoConfig& veto : pool.vetoes) {
+      plan.vetoes.push_back(veto.name);
+      plan.vetoes_time += veto.timeout + kKillAfter + kGiveUpAfter;
+    }
+    for (const ResourceConfig& resource : pool.resources) {
+      plan.resources.push_back({.name = resource.name,
+                                .type = resource.type,
+                                .after = resource.after,
+                                .start_timeout = resource.start_timeout,
+                                .stop_timeout = resource.stop_timeout,
+                                .monitor_timeout = resource.monitor_timeout,
+                                .monitor_interval = resource.monitor_interval,
+                                .on_failure = resource.on_failure,
+                                .restarts = resource.restarts,
+                                .definition = definition_hash(resource)});
+    }
+    out.pools.push_back(std::move(plan));
+  }
+  out.policy = {.automatic_takeover = config.takeover.automatic,
+                .takeover_hold = config.takeover.hold,
+                .agent_silent = config.takeover.agent_silent,
+                .ccm_silent = config.takeover.ccm_silent,
+                .storage_stalled = config.takeover.storage_stalled,
+                .reboot_silent = config.takeover.reboot_silent,
+                .fence_attempts = config.fencing.attempts,
+                .fence_limit = config.fencing.limit,
+                .fence_window = config.fencing.limit_within,
+                .fence_retry = config.fencing.retry,
+                .beats_end = beats_end(config),
+                .automatic_giveback = config.giveback.automatic,
+                .giveback_stable = config.giveback.stable,
+                .giveback_bound = config.giveback.bound,
+                .giveback_limit = config.giveback.limit,
+                .giveback_window = config.giveback.limit_within,
+                .hand_over_at_shutdown = config.hand_over_at_shutdown,
+                .fences = !config.fencing.devices.empty(),
+                .cluster_decides = config.arbiter == ArbiterKind::pacemaker,
+                .lease_arbiter = lease_arbiter_of(config.arbiter),
+                .lease = config.lease.duration,
+                .lease_stop = config.lease.stop,
+                .silence = config.takeover.silence,
+                .fence_delay = split_times(config.fencing).delay,
+                .fence_acting = split_times(config.fencing).acting,
+                .queries_power = std::ranges::any_of(config.fencing.devices, switches_power)};
+  if (out.policy.cluster_decides) {
+    out.policy.automatic_takeover = out.policy.automatic_giveback = out.policy.hand_over_at_shutdown = false;
+    out.policy.fences = false;
+    out.policy.asks_for_fences = config.pacemaker.request_fence;
+    out.policy.has_cluster_look = config.pacemaker.look_at_once;
+  }
+  out.shared_config_hash = shared_config_hash(config);
+  out.life = life;
+  out.first_decision = first_decision;
+  return out;
+}
+
+}  // namespace hapair::agent

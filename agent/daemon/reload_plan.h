@@ -1,0 +1,16 @@
+// Describes what a reload does to the pools.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "agent/config/agent_config.h"
+
+namespace hapair::agent {
+
+// One line for each step; empty if at most settings change.
+std::vector<std::string> reload_steps(const AgentConfig& active, const AgentConfig& next);
+// The engine is built for one list of pools and their homes.
+bool needs_new_engine(const AgentConfig& active, const AgentConfig& next);
+
+}  // namespace hapair::agent

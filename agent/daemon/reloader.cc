@@ -1,0 +1,193 @@
+#include "agent/daemon/reloader.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "agent/daemon/engine_config.h"
+#include "agent/daemon/reload_plan.h"
+#include "ccm/config/accepted_config.h"
+#include "ccm/config/early_boot_note.h"
+
+namespace hapair::agent {
+namespace {
+
+// As many as an operator reads at once.
+std::string some_of(const std::vector<std::string>& lines, std::string_view others = "") {
+  constexpr std::size_t kShown = 4;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(lines.size(), kShown); ++i) text += (i == 0 ? "" : "; ") + lines[i];
+  if (lines.size() > kShown) text += fmt::format("; and {} more{}", lines.size() - kShown, others);
+  return text;
+}
+
+void swap_resources_of(AgentConfig& one, AgentConfig& other) {
+  for (PoolConfig& pool : one.pools) {
+    const auto same = std::ranges::find(other.pools, pool.name, &PoolConfig::name);
+    if (same != other.pools.end()) std::swap(pool.resources, same->resources);
+  }
+}
+
+}  // namespace
+
+Reloader::Reloader(sd_event* loop, const Clock& clock, AgentConfig& config, PoolServices& pools,
+                   std::string key_fingerprint, Hooks hooks)
+    : loop_(loop),
+      clock_(clock),
+      config_(config),
+      pools_(pools),
+      key_fingerprint_(std::move(key_fingerprint)),
+      hooks_(std::move(hooks)),
+      read_wall_us_(clock.wall_us()) {}
+
+void Reloader::start(const StartNotes& notes) {
+  save(config_);
+  const ccm::AcceptedConfig marker = reload_marker(config_);
+  const bool interrupted = marker.exists() && notes.previous_pools;
+  marker.remove();
+  if (!notes.problems.empty()) {
+    hooks_.set_refused(true);
+    refuse("a restart of hapaird", some_of(notes.problems, " (hapair check)"));
+  } else if (interrupted) {
+    refuse("an operator", "hapaird ended during the reload; run hapair reload again");
+  } else {
+    due_ = notes.previous_pools;
+  }
+}
+
+std::expected<Reloader::Pending, std::string> Reloader::prepare(const std::string& by) const {
+  auto next = load_agent_config(config_.source.file(), config_.places);
+  if (!next) return std::unexpected(some_of(next.error().lines(), " (hapair check)"));
+  const auto keys = ccm::load_keys(next->pair.key_file);
+  if (!keys) return std::unexpected(next->source.place("key_file") + ": " + keys.error());
+  if (ccm::fingerprint_of(keys->storage) != key_fingerprint_) {
+    return std::unexpected(next->source.remark(
+        "key_file",
+        next->pair.key_file + " differs from the key in use; restore it, and change the key with hapair key rotate"));
+  }
+  ConfigChange change = change_between(config_, *next);
+  if (!change.by_restart.empty()) return std::unexpected(some_of(change.by_restart));
+  std::vector<std::string> steps = reload_steps(config_, *next);
+  const bool restarts = needs_new_engine(config_, *next);
+  return Pending{std::move(*next), std::move(change), by, std::move(steps), restarts};
+}
+
+CommandReply Reloader::plan() const {
+  if (pending_ || restarting_) return {.accepted = false, .text = "another reload is in progress"};
+  const auto pending = prepare({});
+  if (!pending) return {.accepted = false, .text = pending.error()};
+  std::string text;
+  for (const std::string& step : pending->steps) text += step + "\n";
+  for (const std::string& key : pending->change.at_once) {
+    if (pending->steps.empty() || !key.starts_with("pools")) text += "apply " + key + "\n";
+  }
+  return {.accepted = true, .text = text};
+}
+
+CommandReply Reloader::reload(const std::string& by) {
+  if (pending_ || restarting_) return {.accepted = false, .text = "another reload is in progress"};
+  due_ = false;
+  auto pending = prepare(by);
+  if (!pending) return refuse(by, pending.error());
+  if (const std::string busy = hooks_.busy(); !pending->change.at_once.empty() && !busy.empty())
+    return refuse(by, busy + "; reload again when that has finished");
+  refused_.clear();
+  if (pending->steps.empty()) return apply(std::move(*pending));
+  pending_ = std::move(*pending);
+  const std::string steps = some_of(pending_->steps);
+  log(Severity::notice, "reloading", fmt::format("{} began a reload of {}: {}", by, config_.source.file(), steps), by);
+  std::ignore = reload_marker(config_).save(*config_.document);  // without it, the next hapaird finishes the reload
+  EngineConfig next = engine_config(pending_->next);
+  hooks_.step(ChangePools{std::move(next.pools), next.shared_config_hash});
+  return {.accepted = true, .text = "applying: " + steps};
+}
+
+// The next hapaird must know the resources that may be running.
+void Reloader::swap_resources() {
+  swap_resources_of(config_, pending_->next);
+  pools_.resources_replaced(pending_->next.pools);
+  pending_->swapped = !pending_->swapped;
+  save(pending_->swapped ? pending_->next : config_);
+}
+
+void Reloader::on_pools_changed(const std::string& problem) {
+  pending_->outcome = problem;
+  finishing_ = call_soon(
+      loop_,
+      [](sd_event_source*, void* self) {
+        static_cast<Reloader*>(self)->finish();
+        return 0;
+      },
+      this);
+}
+
+void Reloader::finish() {
+  if (!pending_ || !pending_->outcome || (pending_->swapped && !pending_->restarts && !hooks_.busy().empty())) return;
+  Pending pending = *std::exchange(pending_, std::nullopt);
+  reload_marker(config_).remove();
+  const std::string problem = pending.outcome.value_or("");
+  if (!problem.empty()) refuse(pending.by, problem, pending.swapped);
+  if (!pending.swapped) return;
+  if (pending.restarts) {
+    log(Severity::notice, "reloaded",
+        fmt::format("{} reloaded {}: {}", pending.by, config_.source.file(), some_of(pending.steps)), pending.by);
+    restarting_ = true;
+    return hooks_.restart();
+  }
+  for (PoolIndex i = 0; i < config_.pools.size(); ++i) pending.next.pools[i].resources = config_.pools[i].resources;
+  apply(std::move(pending));
+}
+
+CommandReply Reloader::apply(Pending pending) {
+  hooks_.set_refused(false);
+  read_wall_us_ = clock_.wall_us();
+  hooks_.take_settings(std::move(pending.next), pending.change);
+  if (pending.change.at_once.empty())
+    return {.accepted = true, .text = "nothing has changed in " + config_.source.file()};
+  save(config_);
+  const std::string changed = some_of(pending.steps.empty() ? pending.change.at_once : pending.steps);
+  log(Severity::notice, "reloaded",
+      fmt::format("{} reloaded {}; changed: {}", pending.by, config_.source.file(), changed), pending.by);
+  hooks_.step(Tick{});
+  return {.accepted = true, .text = "applied: " + changed};
+}
+
+void Reloader::poll(bool settled) {
+  finish();
+  if (due_ && settled && hooks_.busy().empty()) reload("a restart of hapaird");
+}
+
+CommandReply Reloader::refuse(const std::string& by, const std::string& why, bool changed) {
+  refused_ = changed ? "it could not be undone, so the new pools are active after all: " + why : why;
+  partly_applied_ = changed;
+  refused_wall_us_ = clock_.wall_us();
+  const std::string text = changed ? refused_ : "the previous configuration is still active: " + why;
+  log(Severity::warning, "reload-refused",
+      fmt::format("reload of {} by {} rejected; {}", config_.source.file(), by, text), by);
+  return {.accepted = false, .text = text};
+}
+
+void Reloader::log(Severity severity, const std::string& kind, const std::string& text, const std::string& by) const {
+  Record record{clock_.now(), severity, kind, {}, 0, text, {}};
+  if (!by.empty()) record.fields.emplace_back("by", by);
+  hooks_.log(std::move(record));
+}
+
+void Reloader::save(const AgentConfig& config) const {
+  const auto saved = ccm::AcceptedConfig("hapaird", config.source.file(), config.pair.run_dir).save(*config.document);
+  if (!saved)
+    log(Severity::warning, "config-not-saved", "cannot save the configuration for a restart: " + saved.error());
+}
+
+void Reloader::describe(control::v1::ConfigurationStatus& status) const {
+  status.set_file(config_.source.file());
+  status.set_read_wall_us(read_wall_us_);
+  status.set_refused(refused_);
+  status.set_refused_wall_us(refused_wall_us_);
+  status.set_partly_applied(partly_applied_ && !refused_.empty());
+  status.set_reloading(pending_ || restarting_ || due_);
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,33 @@
+// Notices when the configuration file or the key file no longer matches what is active.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "agent/config/agent_config.h"
+
+namespace hapair::agent {
+
+class FileWatch {
+ public:
+  // `key_fingerprint` is of the storage key in use.
+  explicit FileWatch(std::string key_fingerprint) : key_fingerprint_(std::move(key_fingerprint)) {}
+
+  // Reads the files only if they or `active` have changed.
+  void look(const AgentConfig& active);
+  // Of NodeFaults::node.
+  [[nodiscard]] std::uint16_t faults() const { return faults_; }
+  [[nodiscard]] const std::string& problem() const { return problem_; }
+
+ private:
+  std::string key_fingerprint_;
+  std::string signature_;
+  std::shared_ptr<const nlohmann::json> compared_with_;
+  std::uint16_t faults_ = 0;
+  std::string problem_;
+};
+
+// A bit for each pool that needs a device which does not exist. Only devices that no resource creates are checked.
+std::uint16_t pools_missing_disks(const AgentConfig& config);
+
+}  // namespace hapair::agent

@@ -1,0 +1,22 @@
+// Answers "could the pair fail over now?" for both directions, from what hapaird already knows. It runs no check.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "agent/core/model/model.h"
+#include "agent/core/model/partner_view.h"
+#include "proto/control.pb.h"
+
+namespace hapair::agent {
+
+struct HealthFacts {
+  NodeFaults faults{};         // of this node
+  std::string file_problem{};  // for NodeFaults::kFileInvalid
+  bool automatic_takeover = true;
+  std::optional<PartnerView> partner{};
+};
+
+control::v1::Health assess_health(const control::v1::StatusReply& status, const HealthFacts& facts);
+
+}  // namespace hapair::agent

@@ -1,0 +1,41 @@
+// A request or reply between the two hapairds. Ports are not authenticated, so each frame has a MAC.
+//
+//    0  magic "HAPRELAY", version u16, kind u16, payload length u32
+//   16  sequence u64, which rises with each frame of the sender's life; ticket u64
+//   32  the payload, a message of proto/control.proto
+//  end  MAC of the sender's life, the receiver's life and all bytes before
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "ccm/wire/link_keys.h"
+
+namespace hapair::agent {
+
+inline constexpr std::size_t kMaxRelayPayloadBytes = std::size_t{8} << 20U;
+inline constexpr std::size_t kRelayOverheadBytes = 64;
+
+struct RelayFrame {
+  enum class Kind : std::uint16_t { request = 1, reply = 2 };
+  Kind kind = Kind::request;
+  std::uint64_t sequence = 0;
+  std::uint64_t ticket = 0;
+  std::string payload;
+  bool operator==(const RelayFrame&) const = default;
+};
+
+// Of the two hapairds. A frame from an earlier life, or sent back to its sender, is not authentic.
+struct RelayLives {
+  std::uint64_t sender = 0;
+  std::uint64_t receiver = 0;
+};
+
+std::string seal_frame(const RelayFrame& frame, RelayLives lives, const ccm::Key& key);
+// No input is trusted.
+std::optional<RelayFrame> open_frame(std::string_view bytes, RelayLives lives, const ccm::LinkKeys& keys);
+
+}  // namespace hapair::agent

@@ -1,0 +1,66 @@
+// Passes control requests between the two hapairds over a CCM port. No decision depends on it.
+//
+// The port exists only while it is needed, so an idle pair uses none of ccmd's consumer slots or ports for it. A node
+// that has a request says so in its status (NodeWord::relay_wanted), and the partner then opens its end.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "agent/os/event_source.h"
+#include "agent/relay/frame.h"
+#include "agent/relay/relay_port.h"
+#include "ccm/base/time.h"
+#include "ccm/config/pair_config.h"
+#include "proto/control.pb.h"
+
+namespace hapair::agent {
+
+class Relay {
+ public:
+  struct Hooks {
+    std::function<control::v1::Reply(const control::v1::Request&)> answer;
+    std::function<void()> wanted_changed;
+  };
+
+  // The references outlive this. `life` is this hapaird's.
+  Relay(sd_event* loop, const Clock& clock, const ccm::PairConfig& pair, std::uint64_t life, Hooks hooks);
+
+  // Starts a request or reports its outcome, once.
+  control::v1::PartnerReply ask(const control::v1::PartnerRequest& request);
+  // From the partner's authenticated status.
+  void on_partner_status(std::uint64_t life, bool wants_relay);
+  [[nodiscard]] bool wanted() const { return wanted_until_.has_value(); }
+
+ private:
+  struct Ticket {
+    Instant deadline;
+    std::optional<control::v1::Reply> reply{};
+  };
+
+  control::v1::PartnerReply begin(const control::v1::Request& request);
+  std::expected<void, std::string> send(RelayFrame::Kind kind, std::uint64_t ticket, std::string payload);
+  std::expected<void, std::string> open_port();
+  void on_frame(const std::string& bytes);
+  void tidy();
+
+  sd_event* loop_;
+  const Clock& clock_;
+  const ccm::PairConfig& pair_;
+  std::uint64_t life_;
+  Hooks hooks_;
+  std::unique_ptr<RelayPort> port_;
+  EventSource timer_;
+  std::map<std::uint64_t, Ticket> tickets_;
+  std::uint64_t sequence_ = 0;
+  std::optional<Instant> wanted_until_;
+  std::uint64_t partner_life_ = 0;
+  std::uint64_t partner_sequence_ = 0;
+  bool partner_wants_ = false;
+};
+
+}  // namespace hapair::agent

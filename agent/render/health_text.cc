@@ -1,0 +1,27 @@
+#include "agent/render/health_text.h"
+
+#include <fmt/core.h>
+
+#include <array>
+
+namespace hapair::cli {
+
+int health_code(const control::v1::Health& health) {
+  return health.level() == "ok" ? 0 : health.level() == "warning" ? 1 : health.level() == "critical" ? 2 : 3;
+}
+
+std::string health_text(const control::v1::Health& health, const Style& style) {
+  constexpr std::array<std::pair<const char*, Tone>, 4> kLevels{
+      {{"OK", Tone::good}, {"WARNING", Tone::wary}, {"CRITICAL", Tone::bad}, {"UNKNOWN", Tone::bad}}};
+  constexpr std::size_t kIndent = 12;
+  const auto& [word, tone] = kLevels.at(static_cast<std::size_t>(health_code(health)));
+  std::string out = fmt::format("HEALTH {}: {}\n", toned(word, tone, style), health.summary());
+  for (const auto& finding : health.findings()) {
+    out +=
+        toned(padded("  " + finding.level(), kIndent), finding.level() == "critical" ? Tone::bad : Tone::wary, style) +
+        wrapped(finding.text(), kIndent, style.width) + "\n";
+  }
+  return out;
+}
+
+}  // namespace hapair::cli

@@ -1,0 +1,108 @@
+"""`hapair check` against Debian's real agents, and files as people write them.
+
+usage: agents_test.py BUILD_FOLDER [TEST...]"""
+
+import json
+import shutil
+import sys
+import unittest
+from pathlib import Path
+
+from node_files import NodeFiles
+
+BUILD_FOLDER = None
+EX_CONFIG = 78
+FILE = """{
+  "pair": "lab", "node": "alpha", "partner": "beta", "key_file": "KEY",
+  "ccm": {"rails": [{"name": "r0", "fabric": "iwarp", "address": "127.0.0.1", "partner_address": "127.0.0.2"}]},
+  "fencing": {"devices": [{"name": "power", "agent": "fence_ipmilan", "timeout_ms": 30000,
+                           "options": {"ip": "127.0.0.9", "username": "hapair", "lanplus": 1}}]},
+  "pools": [{"name": "tank", "home": "alpha", "resources": [
+    {"name": "fs", "type": "ocf:heartbeat:Filesystem", "restarts": 3,
+     "parameters": {"device": "/dev/disk/by-id/tank", "directory": "/srv/tank", "fstype": "xfs", "options": "ro"}}
+  ]}]
+}
+"""
+
+
+class Check(unittest.TestCase):
+    def setUp(self):
+        self.files = NodeFiles(BUILD_FOLDER)
+        self.addCleanup(self.files.remove)
+        shutil.rmtree(Path(self.files.folder, "ocf"))
+        Path(self.files.folder, "ocf").symlink_to("/usr/lib/ocf")
+
+    def check(self, code, *changes, encoding="utf-8"):
+        text = FILE.replace("KEY", self.files.key)
+        for old, new in changes:
+            self.assertIn(old, text)
+            text = text.replace(old, new, 1)
+        Path(self.files.folder, "given.json").write_text(text, encoding=encoding)
+        done = self.files.run("check", "given.json")
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return " ".join((done.stdout + done.stderr).split())
+
+    def with_resource(self, resource, pool="tank"):
+        added = json.dumps({"name": "more"} | resource)
+        if pool == "tank":
+            return "}}\n  ]}", f"}}}}, {added}\n  ]}}"
+        return "\n  ]}]", f'\n  ]}}, {{"name": "{pool}", "home": "beta", "resources": [{added}]}}]'
+
+
+class Agents(Check):
+    def test_an_absent_disk_is_only_a_warning(self):
+        self.assertIn("given.json: ok", self.check(0))
+
+    def test_misspelled_and_missing_parameters(self):
+        self.assertRegex(self.check(EX_CONFIG, ('"options": "ro"', '"optons": "ro"')),
+                         r'given.json:8:\d+: .*optons.*did you mean "options"')
+        self.assertRegex(self.check(EX_CONFIG, ("directory", "directroy")), r'^[^;]*; did you mean "directory"\?$')
+        self.assertRegex(self.check(EX_CONFIG, ("username", "usernme")), r'given.json:5:\d+: .*"username"')
+        self.assertIn('requires the parameter "device"',
+                      self.check(EX_CONFIG, ('"device": "/dev/disk/by-id/tank", ', "")))
+
+    def test_a_timeout_that_was_meant_as_seconds(self):
+        self.assertIn("far below", self.check(0, ('"restarts": 3', '"start_timeout_ms": 120')))
+
+    def test_agents_that_cannot_work_here(self):
+        monitor = {"type": "ocf:heartbeat:ethmonitor", "parameters": {"interface": "eth0"}}
+        self.assertIn("only as a Pacemaker resource", self.check(EX_CONFIG, self.with_resource(monitor)))
+        server = {"type": "ocf:heartbeat:nfsserver"}
+        self.check(0, self.with_resource(server))
+        self.assertIn("use it in one pool only",
+                      self.check(EX_CONFIG, self.with_resource(server), self.with_resource(server, "other")))
+
+    def test_both_nodes_fence_the_same_bmc(self):
+        rail = {"name": "r0", "fabric": "iwarp", "address": "127.0.0.2", "partner_address": "127.0.0.1"}
+        nodes = {"alpha": {}, "beta": {"ccm": {"rails": [rail]}}}
+        self.files.write("node", "alpha\n")
+        said = self.check(EX_CONFIG, ('"node": "alpha", "partner": "beta"', f'"nodes": {json.dumps(nodes)}'))
+        self.assertIn("127.0.0.9", said)
+
+
+class Forms(Check):
+    def test_that_are_accepted(self):
+        plain = self.check(0)
+        said = self.check(0, ("30000", '"30s"'), ('"restarts": 3', '"restarts": "3"'), ('"ro"}}', '"ro",},},'),
+                          ('key",\n', 'key", # a quote ", a /* and a brace }\n'))
+        self.assertEqual(said, plain)
+        self.check(0, ("127.0.0.1", "fe80::1%lo"), ("127.0.0.2", "fe80::2%lo"))
+
+    def test_that_are_refused_with_a_remedy(self):
+        self.assertIn("save it as UTF-8", self.check(EX_CONFIG, encoding="utf-16"))
+        self.assertIn("choose a shorter name", self.check(EX_CONFIG, ('"tank"', f'"{"t" * 40}"')))
+        self.assertIn("more than 64 levels", self.check(EX_CONFIG, ('"lab"', "[" * 100_000 + "]" * 100_000)))
+        self.assertIn('such as "30s"', self.check(EX_CONFIG, ("30000", '"30 fortnights"')))
+
+    def test_control_characters_are_escaped(self):
+        said = self.check(EX_CONFIG, ('"restarts"', r'"a\u001b[2J\u009bb"'), ('"lab"', '"l\u009bb"'))
+        self.assertIn(r"a\u001b[2J\u009bb", said)
+        self.assertNotRegex(said, "[\x00-\x1f\x7f-\x9f]")
+
+
+if __name__ == "__main__":
+    BUILD_FOLDER = str(Path(sys.argv[1]).absolute())
+    if not (Path("/usr/lib/ocf/resource.d/heartbeat").exists() and Path("/usr/sbin/fence_ipmilan").exists()):
+        print("skipped: resource-agents and fence-agents are not installed")
+        sys.exit(77)
+    unittest.main(argv=[sys.argv[0], *sys.argv[2:]])

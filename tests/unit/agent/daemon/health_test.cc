@@ -1,0 +1,88 @@
+#include "agent/health/health.h"
+
+#include <gtest/gtest.h>
+
+namespace hapair::agent {
+namespace {
+
+// alpha serves the pool, and all is well.
+class PairHealth : public testing::Test {
+ protected:
+  PairHealth() {
+    status_.set_node("alpha");
+    status_.set_partner("beta");
+    status_.set_arbiter("none");
+    status_.add_fence_devices("power");
+    status_.mutable_ccm()->set_running(true);
+    status_.mutable_partner_status()->set_verdict("alive");
+    pool().set_name("tank");
+    pool().set_state("serving");
+    pool().set_partner_state("elsewhere");
+    beta_.node_state = NodeState::standby;
+    beta_.extended = beta_.fences_on_request = true;
+    beta_.pools.emplace_back().digest = 1;
+  }
+
+  control::v1::PoolStatus& pool() { return status_.pools().empty() ? *status_.add_pools() : *status_.mutable_pools(0); }
+
+  // The level, the first finding's check, and the nodes that could not take over.
+  std::string answer() {
+    const control::v1::Health health = assess_health(status_, {.faults = faults_, .partner = beta_});
+    std::string text = health.level() + (health.findings().empty() ? "" : " " + health.findings(0).check());
+    for (const auto& direction : health.directions()) text += direction.possible() ? "" : " " + direction.to();
+    return text;
+  }
+
+  control::v1::StatusReply status_;
+  NodeFaults faults_;
+  PartnerView beta_;
+};
+
+TEST_F(PairHealth, NeedsAnAuthenticatedPartnerAndCcmd) {
+  EXPECT_EQ(answer(), "ok");
+  status_.mutable_partner_status()->set_verdict("unproven");
+  EXPECT_EQ(answer(), "critical key alpha beta");
+  status_.mutable_ccm()->set_running(false);
+  EXPECT_EQ(answer(), "critical links alpha beta");
+}
+
+TEST_F(PairHealth, NeedsAFenceOrALease) {
+  beta_.faults = NodeFaults::kFenceDevice;
+  EXPECT_EQ(answer(), "warning fencing");
+  beta_.faults = NodeFaults::kFenceLimit;
+  EXPECT_EQ(answer(), "critical fencing beta");
+  status_.set_arbiter("mailbox");
+  EXPECT_EQ(answer(), "critical leases beta");
+  beta_.faults = 0;
+  EXPECT_EQ(answer(), "warning leases");
+  beta_.pools[0].armed = true;
+  beta_.fences_on_request = false;
+  EXPECT_EQ(answer(), "ok");
+}
+
+TEST_F(PairHealth, NeedsAWritableStateDisk) {
+  faults_.node = NodeFaults::kStateDiskFull;
+  EXPECT_EQ(answer(), "warning state-disk");
+  status_.set_state_disk("unwritable");
+  EXPECT_EQ(answer(), "critical state-disk alpha");
+}
+
+TEST_F(PairHealth, NeedsAStandbyThatCanStartThePool) {
+  beta_.pools[0].disk_missing = true;
+  EXPECT_EQ(answer(), "critical pool beta");
+  beta_.pools[0].disk_missing = false;
+  beta_.pools[0].network = NetworkFaults{.links_down = 1};
+  EXPECT_EQ(answer(), "critical pool beta");
+  pool().set_stopped(true);
+  EXPECT_EQ(answer(), "warning pool");
+}
+
+TEST_F(PairHealth, WarnsOfALostRailAndAnOlderPartner) {
+  status_.mutable_ccm()->add_rails()->set_handshake("idle");
+  EXPECT_EQ(answer(), "warning links");
+  beta_.extended = false;
+  EXPECT_EQ(answer(), "warning partner");
+}
+
+}  // namespace
+}  // namespace hapair::agent
