@@ -7,6 +7,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'hapair_fence_device_healthy{pair="tank", node="alpha", device="power"}', values: '1x90'}
+      - {series: 'hapair_takeover_possible{pair="tank", node="alpha", taker="beta"}', values: '1x90'}
       - {series: 'hapair_up{instance="alpha:9100"}', values: '1x90'}
       - {series: 'hapair_ccm_up{pair="tank", node="alpha", instance="alpha:9100"}', values: '1x90'}
       - {series: 'hapair_partner_verdict{pair="tank", node="alpha", instance="alpha:9100", verdict="alive"}', values: '1x90'}
@@ -62,6 +63,7 @@ tests:
       - {alertname: HapairFailover, eval_time: 90m}
       - {alertname: HapairPoolAwayFromHome, eval_time: 90m}
       - {alertname: HapairPartnerNotProtected, eval_time: 90m}
+      - {alertname: HapairCannotFailOver, eval_time: 90m}
       - {alertname: HapairRailLost, eval_time: 90m}
       - {alertname: HapairRailOneWay, eval_time: 90m}
       - {alertname: HapairNetworkLost, eval_time: 90m}
@@ -468,3 +470,26 @@ tests:
             exp_annotations:
               summary: fence device power of alpha needs repair
               description: 'A takeover that depends on this device would fail. Run on alpha: hapair fence test'
+
+  - name: 'One node sees that beta could not take over.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_takeover_possible{pair="tank", node="alpha", taker="beta"}', values: '1x10'}
+      - {series: 'hapair_takeover_possible{pair="tank", node="beta", taker="beta"}', values: '0x10'}
+    alert_rule_test:
+      - {alertname: HapairCannotFailOver, eval_time: 4m}
+      - alertname: HapairCannotFailOver
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, pair: tank, taker: beta}
+            exp_annotations:
+              summary: beta of tank could not take over
+              description: 'If its partner failed now, a pool would stay unserved. For the reasons, run: hapair health'
+
+  - name: 'A pool that an operator stopped is no outage.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_pool_state{pair="tank", node="alpha", pool="pool-a", state="serving"}', values: '0x10'}
+      - {series: 'hapair_pool_stopped{pair="tank", node="alpha", pool="pool-a"}', values: '1x10'}
+    alert_rule_test:
+      - {alertname: HapairPoolNotServed, eval_time: 9m}

@@ -31,7 +31,7 @@ groups:
             status ccmd; hapair status
 
       - alert: HapairPoolNotServed
-        expr: sum by (pair, pool) (hapair_pool_state{state="serving"}) == 0
+        expr: sum by (pair, pool) (hapair_pool_state{state="serving"}) == 0 unless on (pair, pool) hapair_pool_stopped == 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -78,6 +78,14 @@ groups:
           description: >-
             {{ $labels.node }} has not seen its partner healthy for five minutes, so another failure could leave pools unserved. Run: hapair
             status; hapair rails
+
+      - alert: HapairCannotFailOver
+        expr: min by (pair, taker) (hapair_takeover_possible) == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.taker }} of {{ $labels.pair }} could not take over'
+          description: 'If its partner failed now, a pool would stay unserved. For the reasons, run: hapair health'
 
       - alert: HapairRailLost
         expr: >-

@@ -57,10 +57,16 @@ async function play(demonstration, browser) {
   const victims = await browser.open(demonstration.pages.alpha);
   await see(page, "The pair is healthy");
   await page.waitForTimeout(5000); // for plots that show something
+  await page.locator("#health", { hasText: "each node can take over from the other" }).waitFor();
   await compare(page, await demonstration.status("beta"));
   await browser.everyLook(page, "well");
   say("all is well on the page, as in hapair status --json");
   await checkFailedPool(page);
+
+  await demonstration.run("beta", ["hapair", "pool", "maintenance", "pool-a", "on"]);
+  await see(page, "The pair is not protected");
+  await page.locator("#todo", { hasText: "pool-a is in maintenance" }).waitFor();
+  await demonstration.run("beta", ["hapair", "pool", "maintenance", "pool-a", "off", "--wait"]);
 
   // So that the pool waits for the operator's hand.
   await demonstration.run("beta", ["hapair", "disable", "giveback", "--reason", "an operator gives it back on the page"]);

@@ -13,7 +13,7 @@ function showStatus(event) {
   say(byId("pair"), `pair ${status.pair}, seen by ${status.node}`);
   const up = duration(status.now_ns - status.started_ns);
   say(byId("footer"), `hapaird ${status.version} on ${status.node}, up ${up}. In a terminal, use hapair status, hapair why, hapair rails.`);
-  showNow(...headline(), troubles());
+  showNow(...headline(), troubles(), status.health);
   showNodes();
   showVerdict();
   reconcile(byId("channel-list"), status.ccm ? channelsOf(status.ccm) : [], (channel) => channel.key, createChannel, showChannel);

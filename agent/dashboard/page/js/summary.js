@@ -4,15 +4,15 @@ function troubles() {
   const out = [];
   const add = (kind, title, text) => text && out.push({ kind, title, text });
   add("bad", "To do", status.to_do);
+  for (const finding of status.health?.findings ?? []) {
+    const critical = finding.level === "critical";
+    add(critical ? "bad" : "wary", critical ? "Critical" : "Warning", finding.text);
+  }
   for (const pool of status.pools) {
     if (pool.state === "failed" || pool.failed_here) add("bad", pool.name, pool.reason);
   }
   const ccm = status.ccm || { running: false, problem: "", early_boot_problems: [], networks: [] };
-  if (!ccm.running) add("bad", "Connection manager", ccm.problem || "ccmd is not running on this node; run: systemctl status ccmd");
-  for (const text of [...status.mailbox_troubles, ...status.quorum_troubles]) add("bad", "Arbiter", text);
-  if (status.configuration_differs) {
-    add("bad", "Configuration", `the arbiter or pools differ on ${status.partner}; compare the two files`);
-  }
+  if (!ccm.running) add("bad", "Connection manager", ccm.problem);
   const words = {
     takeover: "automatic takeover is disabled", giveback: "automatic giveback is disabled",
     maintenance: "maintenance is active", "partner-maintenance": "the partner is in maintenance, so automatic takeover is off",
@@ -36,14 +36,15 @@ function troubles() {
 
 function headline() {
   const [word, verdictTone] = verdictOf(status.partner_status.verdict);
-  const moving = status.pools.filter((pool) => movesOnPartner(pool) || (!SETTLED.includes(pool.state) && pool.state !== "failed"));
-  const unserved = status.pools.filter((pool) => pool.state === "elsewhere" && !partnerServes(pool));
+  const active = status.pools.filter((pool) => !isStopped(pool));
+  const moving = active.filter((pool) => movesOnPartner(pool) || (!SETTLED.includes(pool.state) && pool.state !== "failed"));
+  const unserved = active.filter((pool) => pool.state === "elsewhere" && !partnerServes(pool));
   const failed = status.pools.filter((pool) => pool.state === "failed" || (pool.failed_here && ["released", "probing"].includes(pool.state)));
   const served = [status.node, status.partner].sort().map((node) => {
     const names = status.pools.filter((pool) => nodeOf(pool) === node && poolTone(pool) === "good").map((pool) => pool.name);
     return names.length ? `${node} serves ${listed(names)}` : "";
   }).filter(Boolean);
-  const away = status.pools.filter((pool) => SETTLED.includes(pool.state) && nodeOf(pool) !== pool.home);
+  const away = active.filter((pool) => SETTLED.includes(pool.state) && nodeOf(pool) !== (pool.pinned_to || pool.home));
   const detail = served.length ? `${listed(served)}.` : "";
   const partner = `${status.partner} ${word}`;
   const taken = moving.filter((pool) => TAKING.includes(pool.state) && pool.home !== status.node);
@@ -59,6 +60,8 @@ function headline() {
   if (away.length) {
     return ["wary", `Both nodes are healthy, but ${listed(away.map((pool) => pool.name))} ${away.length > 1 ? "are" : "is"} away from home`, detail];
   }
+  if (status.health?.level === "critical") return ["bad", "The pair is not protected", detail];
+  if (status.health?.level === "warning") return ["wary", "The pair needs attention", detail];
   return ["good", "The pair is healthy", detail];
 }
 
@@ -68,10 +71,11 @@ function drawIcon(value) {
   if (byId("icon").getAttribute("href") !== icon) byId("icon").setAttribute("href", icon);
 }
 
-function showNow(value, head, detail, items) {
+function showNow(value, head, detail, items, health) {
   tone(byId("now"), value);
   say(byId("headline"), head.replace(/(?<=\w)-(?=\w)/g, "\u2011")); // a name is not broken
   say(byId("detail"), detail);
+  say(byId("health"), health ? `Failover: ${health.summary}.` : "");
   reconcile(byId("todo"), items, (item, i) => `${i} ${item.title}`, () => make("li", "", make("b"), " ", make("span")), (li, item) => {
     tone(li, item.kind);
     say(li.firstChild, `${item.title}:`);

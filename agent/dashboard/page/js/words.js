@@ -54,13 +54,16 @@ function partnerServes(pool) {
   return !["unreachable", "hung", "rebooted", "panicked", "unknown"].includes(status.partner_status.verdict);
 }
 const movesOnPartner = (pool) => pool.state === "elsewhere" && HERE.includes(pool.partner_state) && !["serving", "failed"].includes(pool.partner_state);
+const isStopped = (pool) => pool.stopped && [pool.state, pool.partner_state].every((state) => !state || ["unsettled", "elsewhere"].includes(state));
 function poolTone(pool) {
+  if (isStopped(pool)) return "wary";
   if (pool.state === "failed" || pool.failed_here) return "bad";
   if (movesOnPartner(pool)) return "wary";
   if (pool.state === "elsewhere") return partnerServes(pool) ? "good" : "bad";
   return pool.state === "serving" ? "good" : "wary";
 }
 function poolWord(pool) {
+  if (isStopped(pool)) return "stopped by an operator";
   if (movesOnPartner(pool)) return POOL_WORDS[pool.partner_state];
   if (pool.state === "elsewhere" && !partnerServes(pool)) return pool.partner_state ? "not served" : "not known to be served";
   return POOL_WORDS[pool.state] || pool.state;
