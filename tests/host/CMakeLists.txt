@@ -24,6 +24,9 @@ foreach(group Agents Disks Nodes)
   hapair_host_test(host.recovery.${group} recovery_test.py ${group})
 endforeach()
 hapair_host_test(host.upgrade upgrade_test.py Restarts OtherVersions KeyRotation StoredData SourceInstallation)
+foreach(group TheManual Commands Reloads Health)
+  hapair_host_test(host.operations.${group} operations_test.py ${group})
+endforeach()
 foreach(group TheServices AUnitAsResource AShutdown)
   hapair_host_test(host.systemd.${group} systemd_test.py ${group})
 endforeach()
@@ -44,3 +47,7 @@ set_tests_properties(host.command-lines PROPERTIES LABELS host TIMEOUT 120)
 
 # These check what happens when the kernel reuses loop devices and namespace numbers, which no other test may take meanwhile.
 set_tests_properties(host.TheWatcher host.PowerOff PROPERTIES RUN_SERIAL ON)
+
+set_tests_properties(host.drills.EveryFault PROPERTIES LABELS long-host)
+# The longest tests start first.
+set_tests_properties(host.drills.Drills host.soak host.split host.operations.TheManual PROPERTIES COST 50)
