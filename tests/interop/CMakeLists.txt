@@ -5,3 +5,6 @@ hapair_host_test(interop.pacemaker pacemaker.py --case crash --case agent --case
 hapair_host_test(interop.fencing fencing.py --case asked --case wrong)
 hapair_host_test(interop.migration migration.py)
 hapair_host_test(interop.quorum quorum.py --short)
+set_tests_properties(interop.recipes interop.migration interop.fencing PROPERTIES LABELS long-host)
+# The longest tests start first.
+set_tests_properties(interop.ra interop.quorum interop.pacemaker PROPERTIES COST 100)

@@ -74,7 +74,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
               background=True),
         # These tests mostly wait, so two share a core.
         Stage("host", Tier.FAST, "real nodes in namespaces, with short Pacemaker and Corosync checks",
-              [ctest("host", "dev", "-L", "host", parallel=min(2 * jobs, 8))],
+              [ctest("host", "dev", "-L", "^host$", parallel=min(2 * jobs, 8))],
               packages=("tests", "demo", "cluster"), root=True),
         Stage("demo", Tier.FAST, "the demo with a crash", [demo("crash")], packages=("demo",), root=True),
         Stage("browser", Tier.DEFAULT, "the dashboard in Chromium", [["tests/browser/run"]],
@@ -97,6 +97,9 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         Stage("demo-faults", Tier.FULL, "the demo with each other fault",
               [demo(fault) for fault in ("hang", "reset", "reboot", "planned", "agent-kill", "agent-hang", "ccm-kill")],
               packages=("demo",), root=True),
+        Stage("host-long", Tier.FULL, "every drill, and the Pacemaker recipes, migration and fencing",
+              [ctest("host-long", "dev", "-L", "long-host", parallel=min(2 * jobs, 8))],
+              packages=("tests", "demo", "cluster"), root=True),
         Stage("split", Tier.FULL, "every split-brain case", [["tests/host/run", "split"]],
               packages=("tests", "demo"), root=True),
         fencing("fence-devices", "fence_ipmilan with an unreachable BMC, fence_sbd, and action reboot", "Slow"),

@@ -1,1 +1,1 @@
-hapair_test(heartbeat_test SOURCES clock_watch_test.cc detector_test.cc local_health_test.cc partner_watch_clients_test.cc partner_watch_networks_test.cc partner_watch_rails_test.cc partner_watch_test.cc LINKS hapair_heartbeat fmt::fmt)
+hapair_test(heartbeat_test UNITY SOURCES clock_watch_test.cc detector_test.cc local_health_test.cc partner_watch_clients_test.cc partner_watch_networks_test.cc partner_watch_rails_test.cc partner_watch_test.cc LINKS hapair_heartbeat fmt::fmt)

@@ -1,1 +1,1 @@
-hapair_test(container_test SOURCES container_timer_test.cc watchdog_service_test.cc LINKS hapair_ccm_container hapair_ccm_watchdog LABELS unit)
+hapair_test(container_test UNITY SOURCES container_timer_test.cc watchdog_service_test.cc LINKS hapair_ccm_container hapair_ccm_watchdog LABELS unit)
