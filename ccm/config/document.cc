@@ -149,10 +149,11 @@ std::int64_t ConfigObject::integer(std::string_view key, std::optional<std::int6
     if (!fallback) required_missing(key, allowed);
     return fallback.value_or(min);
   }
-  if (const auto quoted = value->is_string() ? quoted_number(value->get_ref<const std::string&>()) : std::nullopt) {
-    const bool in_range = *quoted >= static_cast<double>(min) && *quoted <= static_cast<double>(max);
-    if (in_range && *quoted == std::floor(*quoted)) return static_cast<std::int64_t>(*quoted);
-  }
+  // Templates write "8080" and 8080.0.
+  const auto quoted = value->is_string() ? quoted_number(value->get_ref<const std::string&>()) : std::nullopt;
+  const double real = value->is_number_float() ? value->get<double>() : quoted.value_or(std::nan(""));
+  if (real >= static_cast<double>(min) && real <= static_cast<double>(max) && real == std::floor(real))
+    return static_cast<std::int64_t>(real);
   const bool fits =
       value->is_number_integer() &&
       (!value->is_number_unsigned() || value->get<std::uint64_t>() <= static_cast<std::uint64_t>(INT64_MAX));

@@ -51,7 +51,7 @@ class Check(unittest.TestCase):
 
 class Agents(Check):
     def test_an_absent_disk_is_only_a_warning(self):
-        self.assertIn("given.json: ok", self.check(0))
+        self.assertRegex(self.check(0), "ok, with warnings .*a disk of tank does not exist.* hapair fence test")
 
     def test_misspelled_and_missing_parameters(self):
         self.assertRegex(self.check(EX_CONFIG, ('"options": "ro"', '"optons": "ro"')),
@@ -86,6 +86,7 @@ class Forms(Check):
         said = self.check(0, ("30000", '"30s"'), ('"restarts": 3', '"restarts": "3"'), ('"ro"}}', '"ro",},},'),
                           ('key",\n', 'key", # a quote ", a /* and a brace }\n'))
         self.assertEqual(said, plain)
+        self.check(0, ('"restarts": 3', '"restarts": 3.0'))
         self.check(0, ("127.0.0.1", "fe80::1%lo"), ("127.0.0.2", "fe80::2%lo"))
 
     def test_that_are_refused_with_a_remedy(self):

@@ -16,6 +16,7 @@
 #include "agent/config/drill_config.h"
 #include "agent/config/programs_missing.h"
 #include "agent/config/stop_times.h"
+#include "agent/health/file_watch.h"
 #include "agent/render/answer.h"
 #include "agent/render/forecast_text.h"
 #include "agent/render/watchdog_text.h"
@@ -72,6 +73,12 @@ std::vector<std::string> warnings_of(const agent::AgentConfig& config, const Quo
         fmt::format("the mailbox disk {0} does not exist, so it carries no heartbeats{1}. Connect it, or correct "
                     "ccm.mailbox_disks. Prepare a new disk once for both nodes: hapair mailbox init {0}",
                     network.device, config.arbiter == agent::ArbiterKind::mailbox ? " or leases" : ""));
+  }
+  const unsigned missing = agent::pools_missing_disks(config);
+  for (std::size_t i = 0; i < config.pools.size(); ++i) {
+    if ((missing >> i & 1U) != 0)
+      warnings.push_back(fmt::format("a disk of {} does not exist on this node, so the pool cannot start here now",
+                                     config.pools[i].name.view()));
   }
   if (std::string quorums = quorum_warning(quorum); !quorums.empty()) warnings.push_back(std::move(quorums));
   std::ranges::move(agent::short_stop_bounds(config), std::back_inserter(warnings));
@@ -143,6 +150,7 @@ Exit check(const Common& common, const std::string& file) {
     const auto quorum = look_at_quorum(*config);
     print(verdict_text(file, warnings_of(*config, quorum, found), style) +
           "Key fingerprint: " + key_fingerprint(config->pair.key_file) + ". Verify that it matches on the partner.\n" +
+          (config->fencing.devices.empty() ? "" : "The fence devices were not contacted. Run: hapair fence test\n") +
           reservations_text(reservations) + watchdog_limits_text(*config, file, style) + forecast_text(*config, style) +
           quorum_text(quorum, style));
   }
