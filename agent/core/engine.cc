@@ -64,13 +64,13 @@ Engine::Engine(EngineConfig config)
                history_, *placement_, driver_, rules_, poisoning_, status_, troubles_),
       takeover_(config_, out_, inhibitions_, poison_, partner_, ownership_, pools_, *source_, fence_, limit_, driver_,
                 rules_),
-      giveback_(config_, out_, pools_, moves_, driver_),
+      giveback_(config_, out_, inhibitions_, pools_, moves_, driver_),
       confirm_down_(config_, out_, strain_, inhibitions_, partner_, pools_, driver_),
       inhibition_commands_(out_, store_, inhibitions_, partner_, pools_, driver_),
       cluster_commands_(out_, poison_, ownership_, pools_, *placement_, driver_),
       directive_commands_(config_, out_, store_, inhibitions_, directives_, partner_, pools_, driver_, takeover_,
                           giveback_),
-      resource_commands_(config_, out_, pools_, standby_, moves_, driver_, changer_),
+      resource_commands_(config_, out_, inhibitions_, pools_, standby_, moves_, driver_, changer_),
       commands_(config_, out_, lifecycle_, pools_, *placement_, record_, advisor_, takeover_, giveback_, confirm_down_,
                 inhibition_commands_, cluster_commands_, directive_commands_, resource_commands_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");

@@ -375,6 +375,11 @@ void Agent::look_for_faults() {
   files_.look(config_);
   NodeFaults faults{static_cast<std::uint16_t>(files_.faults() | fencing_->faults()), pools_missing_disks(config_)};
   if (state_disk_full_) faults.node |= NodeFaults::kStateDiskFull;
+  for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
+    for (std::size_t r = 0; r < engine_.sequence(i).plan().size(); ++r) {
+      if (engine_.sequence(i).status(r).stray) faults.node |= NodeFaults::kStrayResource;
+    }
+  }
   if (engine_.fences_left(clock_->now()) == 0U) faults.node |= NodeFaults::kFenceLimit;
   const auto self = link_.own_ccm();
   if (config_.pair.watchdog && self &&

@@ -43,6 +43,7 @@ std::vector<std::string> reload_steps(const AgentConfig& active, const AgentConf
     if (std::ranges::count(before, pool.name, &PoolPlan::name) == 0)
       steps.push_back(fmt::format("add pool {}, which starts once both nodes have it", pool.name.view()));
   }
+  if (steps.empty() && needs_new_engine(active, next)) steps.emplace_back("change the order of the pools");
   if (needs_new_engine(active, next))
     steps.emplace_back("restart hapaird in place, while the other pools keep running");
   return steps;

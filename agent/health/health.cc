@@ -158,6 +158,9 @@ void check_partner(const StatusReply& status, const HealthFacts& facts, Findings
   }
   if (!partner.problem().empty())
     findings.warn("partner", status.partner(), status.partner() + ": " + partner.problem());
+  if (partner.verdict() == "alive" && facts.partner && (facts.partner->faults & NodeFaults::kStrayResource) != 0)
+    findings.alarm("stray", status.partner(),
+                   status.partner() + " runs a resource without hapair; run hapair health there");
   if (has_inhibition(status, "maintenance")) findings.block("policy", "", status.node() + " is in maintenance");
   if (has_inhibition(status, "partner-maintenance"))
     findings.block("policy", "", status.partner() + " is in maintenance");
@@ -187,7 +190,7 @@ void check_service(const StatusReply& status, const PoolStatus& pool, Findings& 
   };
   for (const auto& resource : pool.resources()) {
     if (resource.stray())
-      findings.alarm("pool", status.node(),
+      findings.alarm("stray", status.node(),
                      fmt::format("{}/{} runs on {} without hapair; stop it", name, resource.name(), status.node()));
   }
   if (pool.configuration_differs())

@@ -168,6 +168,35 @@ class Commands(Local):
         self.pair.wait_partner("beta", verdict="alive")
         self.assertTrue(json.loads(self.run_on("beta", "pool start pool-a --wait --json"))["succeeded"])
 
+    def test_a_stop_fails_while_the_partner_runs_a_resource(self):
+        self.start()
+        self.run_on("alpha", "pool maintenance pool-a on --wait")
+        (self.pair.folder / "beta/running/pool-a.one").touch()
+        self.run_on("alpha", "pool maintenance pool-a off")
+        self.pair.wait("alpha reports it", lambda: "without hapair" in self.pair.hapair("alpha", "health").stdout)
+        self.assertIn("beta runs a resource", self.run_on("alpha", "pool stop pool-a --wait", 1))
+
+    def test_a_pool_that_the_partner_lacks_stays_here_and_leaves_no_settings(self):
+        def set_second_pool(node, present):
+            pool = {"name": "pool-b", "home": "alpha", "resources": [scripted("two")]}
+            self.pair.change_config(node, lambda config: config.update(pools=config["pools"][:1] + [pool] * present))
+            self.run_on(node, "reload")
+
+        def second_pool():
+            return self.pair.status("alpha")["pools"][1]
+        self.start()
+        for node in NODES:
+            set_second_pool(node, True)
+        self.pair.wait("it is served", lambda: second_pool()["state"] == "serving")
+        set_second_pool("beta", False)
+        self.pair.wait("alpha sees that", lambda: second_pool()["configuration_differs"])
+        self.pair.wait_partner("alpha", verdict="alive")
+        self.assertIn("not configured on beta", self.run_on("alpha", "giveback pool-b --ignore-vetoes", 1))
+        self.run_on("alpha", "pool stop pool-b --wait")
+        for present in (False, True):
+            set_second_pool("alpha", present)
+        self.assertFalse(second_pool()["stopped"])
+
     def test_a_restart_is_passed_to_the_owner_and_reports_a_failure(self):
         self.start(scripted("one"), scripted("two"))
         self.assertIn("restarted on alpha", self.run_on("beta", "resource restart pool-a/two --wait"))

@@ -33,6 +33,8 @@ std::string pool_standing(const StatusReply& status, const PoolStatus& pool) {
 std::string obstacle_on(const StatusReply& status, const PoolStatus& pool, const std::string& node) {
   const bool here = node == status.node();
   if (std::ranges::count(status.standby(), node) > 0) return node + " is in standby";
+  if (std::ranges::any_of(status.inhibitions(), [](const auto& each) { return each.what().ends_with("maintenance"); }))
+    return "a node is in maintenance";
   if (!here && !pool.has_partner_state()) return fmt::format("{} is {}", node, status.partner_status().verdict());
   if (is_moving(here ? pool.state() : pool.partner_state())) return {};
   return (here ? pool.failed_here() : pool.failed_on_partner())
@@ -76,12 +78,13 @@ Judgement judge_stopped(const StatusReply& status, const std::string& pool) {
   if (found->state() == "failed" || found->partner_state() == "failed")
     return Outcome{false, pool + " failed to stop; hapair keeps trying. See hapair why"};
   if (!found->settings_stored() || !is_idle(found->state())) return std::nullopt;
-  if (std::ranges::any_of(found->resources(), &control::v1::ResourceStatus::stray))
-    return Outcome{false, pool + " has a resource that was started outside hapair; see hapair status"};
+  for (const auto& finding : status.health().findings()) {
+    if (finding.check() == "stray") return Outcome{false, "hapair has stopped " + pool + ", but " + finding.text()};
+  }
   if (found->has_partner_state())
     return is_idle(found->partner_state()) ? Judgement({true, pool + " is stopped on both nodes"}) : std::nullopt;
-  // Without the partner, only the owner knows that nothing runs there.
-  const bool certain = found->owner() == status.node() && status.partner_status().verdict() == "unreachable";
+  // Without the partner, only the owner knows that nothing runs there. With leases, the partner may take it unseen.
+  const bool certain = found->owner() == status.node() && status.arbiter() == "none";
   return Outcome{certain, fmt::format("{} is stopped here, but {} is {} and {}", pool, status.partner(),
                                       status.partner_status().verdict(),
                                       certain ? "learns of it when it returns" : "may be running it")};
@@ -93,6 +96,8 @@ Judgement judge_standby(const StatusReply& status, const std::string& node, bool
   if (!status.standby_stored()) return std::nullopt;
   std::vector<std::string> pools;
   for (const PoolStatus& pool : status.pools()) {
+    if (on && pool.configuration_differs() && server_of(status, pool) == node)
+      return Outcome{false, pool.name() + " stays on " + node + ", because the nodes configure it differently"};
     const bool left_alone = pool.maintenance() && (!on || server_of(status, pool) != node);
     const bool stopped =
         pool.stopped() && is_idle(pool.state()) && (!pool.has_partner_state() || is_idle(pool.partner_state()));

@@ -28,6 +28,8 @@ CommandResult DirectiveCommands::set(Instant now, const OperatorCommand& command
   if (!pool) return std::unexpected(pool.error());
   if (value != 0 && partner_too_old())
     return std::unexpected(out_.render(msg::Obstructed{msg::Obstacle::partner_too_old}));
+  if (value == Directive::kStopped && inhibitions_.any_maintenance())
+    return std::unexpected(out_.render(msg::Obstructed{msg::Obstacle::node_in_maintenance}));
   PoolMachine& machine = pools_[*pool];
   const bool moving =
       machine.in(PoolState::serving)
@@ -48,6 +50,8 @@ CommandResult DirectiveCommands::move(Instant now, const OperatorCommand& comman
   const auto here = node_of(command);
   if (!here) return std::unexpected(here.error());
   if (partner_too_old()) return std::unexpected(out_.render(msg::Obstructed{msg::Obstacle::partner_too_old}));
+  if (inhibitions_.any_maintenance())
+    return std::unexpected(out_.render(msg::Obstructed{msg::Obstacle::node_in_maintenance}));
   if (inhibitions_.stopped(*pool))
     return std::unexpected(out_.render(*pool, msg::Obstructed{msg::Obstacle::pool_stopped}));
   const bool served_there = partner_.responds() && partner_.view() && partner_.pool(*pool)->state == PoolState::serving;
@@ -66,6 +70,8 @@ CommandResult DirectiveCommands::standby(Instant now, const OperatorCommand& com
   if (!here) return std::unexpected(here.error());
   const StandbyDirectives& current = store_.wanted().standby;
   if (on && partner_too_old()) return std::unexpected(out_.render(msg::Obstructed{msg::Obstacle::partner_too_old}));
+  if (on && inhibitions_.any_maintenance())
+    return std::unexpected(out_.render(msg::Obstructed{msg::Obstacle::node_in_maintenance}));
   if (on && (*here ? current.partner : current.own).has(Directive::kStandby))
     return std::unexpected(out_.render(msg::Obstructed{msg::Obstacle::both_in_standby}));
   return CommandReply{true, directives_.set_standby(now, *here, on, command.by), 0};

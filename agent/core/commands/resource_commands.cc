@@ -8,9 +8,17 @@
 
 namespace hapair::agent {
 
-ResourceCommands::ResourceCommands(const EngineConfig& config, Outbox& out, Pools& pools, StandbyProbe& standby,
-                                   PlannedMoves& moves, PoolDriver& driver, const PoolChanger& changer)
-    : config_(config), out_(out), pools_(pools), standby_(standby), moves_(moves), driver_(driver), changer_(changer) {}
+ResourceCommands::ResourceCommands(const EngineConfig& config, Outbox& out, const InhibitionSet& inhibitions,
+                                   Pools& pools, StandbyProbe& standby, PlannedMoves& moves, PoolDriver& driver,
+                                   const PoolChanger& changer)
+    : config_(config),
+      out_(out),
+      inhibitions_(inhibitions),
+      pools_(pools),
+      standby_(standby),
+      moves_(moves),
+      driver_(driver),
+      changer_(changer) {}
 
 CommandResult ResourceCommands::run(Instant now, const OperatorCommand& command) {
   if (command.pools.size() != 1 || command.pools.front() >= pools_.size())
@@ -23,6 +31,8 @@ CommandResult ResourceCommands::run(Instant now, const OperatorCommand& command)
   if (changer_.active()) return std::unexpected(out_.render(msg::Obstructed{msg::Obstacle::reloading}));
   PoolMachine& machine = pools_[pool];
   const bool restart = command.kind == OperatorCommand::Kind::restart_resource;
+  if (restart && inhibitions_.stopped(pool))
+    return std::unexpected(out_.render(pool, msg::Obstructed{msg::Obstacle::pool_stopped}));
   if (restart && !machine.in(PoolState::serving))
     return std::unexpected(out_.render(pool, msg::NotServedHere{machine.state(), machine.reason()}));
   if (restart && !machine.sequence().steady())

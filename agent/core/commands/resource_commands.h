@@ -6,6 +6,7 @@
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
+#include "agent/core/node/inhibition_set.h"
 #include "agent/core/placement/planned_moves.h"
 #include "agent/core/pool/pool_machine.h"
 #include "agent/core/pool/standby_probe.h"
@@ -14,8 +15,8 @@ namespace hapair::agent {
 
 class ResourceCommands {
  public:
-  ResourceCommands(const EngineConfig& config, Outbox& out, Pools& pools, StandbyProbe& standby, PlannedMoves& moves,
-                   PoolDriver& driver, const PoolChanger& changer);
+  ResourceCommands(const EngineConfig& config, Outbox& out, const InhibitionSet& inhibitions, Pools& pools,
+                   StandbyProbe& standby, PlannedMoves& moves, PoolDriver& driver, const PoolChanger& changer);
 
   CommandResult run(Instant now, const OperatorCommand& command);
 
@@ -24,6 +25,7 @@ class ResourceCommands {
 
   const EngineConfig& config_;
   Outbox& out_;
+  const InhibitionSet& inhibitions_;
   Pools& pools_;
   StandbyProbe& standby_;
   PlannedMoves& moves_;

@@ -41,6 +41,9 @@ CommandResult TakeoverCommand::run(Instant now, const OperatorCommand& command) 
     if (!pools_[i].in(PoolState::serving) && !inhibitions_.directed(i, Directive::kStopped | Directive::kMaintenance))
       chosen.push_back(i);
   }
+  for (PoolIndex i = 0; chosen.empty() && i < pools_.size(); ++i) {
+    if (!pools_[i].in(PoolState::serving)) chosen.push_back(i);  // for the reason of the refusal
+  }
   if (chosen.empty()) return std::unexpected(out_.render(msg::Refusal{msg::Cause::serves_everything}));
   for (const PoolIndex pool : chosen) {
     if (pool >= pools_.size()) return std::unexpected(out_.render(msg::Refusal{msg::Cause::no_such_pool}));
@@ -78,6 +81,8 @@ std::optional<msg::Obstacle> TakeoverCommand::obstacle_to(PoolIndex pool, const 
   if (inhibitions_.directed(pool, Directive::kMaintenance)) return msg::Obstacle::pool_in_maintenance;
   if (inhibitions_.in_standby()) return msg::Obstacle::standby_here;
   const bool planned = !command.force && partner_.responds() && partner_.view() && may_run(*partner_.pool(pool));
+  if (planned && command.kind == OperatorCommand::Kind::takeover && inhibitions_.pinned_to(pool) == config_.partner)
+    return msg::Obstacle::pool_pinned;
   if (planned && !command.ignore_vetoes && partner_.configuration_differs(pool)) return msg::Obstacle::pool_differs;
   return std::nullopt;
 }

@@ -95,7 +95,9 @@ bool PartnerFollower::negotiate(Instant now, PoolIndex pool) {
   } else if (ownership_.partner_holds(pool, machine.state())) {
     if (fire(PoolEvent::partner_holds)) return true;
   } else if (responds && theirs.claim.value() == 0 && !inhibitions_.in_maintenance(pool) && !poison_.pending()) {
-    if (fire(PoolEvent::partner_vacant)) return true;
+    // There is no point in asking while the partner asks and would go first.
+    const bool yields = machine.in(PoolState::elsewhere) && ownership_.partner_holds(pool, PoolState::asking);
+    if (!yields && fire(PoolEvent::partner_vacant)) return true;
   }
   if (machine.in(PoolState::asking)) {
     auto consent = ownership_.consent_permit(pool, machine.asked_serial());

@@ -44,6 +44,13 @@ std::string Obstructed::render(const Names& names) const {
       return fmt::format(
           "{} is configured differently on {}; reload the same file on both nodes, or override with --ignore-vetoes",
           names.pool, names.partner);
+    case Obstacle::pool_not_on_partner:
+      return fmt::format("{} is not configured on {}; add it there and run hapair reload", names.pool, names.partner);
+    case Obstacle::pool_pinned:
+      return fmt::format("{0} is pinned to its current node; use hapair pool move, or first run: hapair pool clear {0}",
+                         names.pool);
+    case Obstacle::node_in_maintenance:
+      return "a node is in maintenance; first run there: hapair maintenance off";
     case Obstacle::partner_too_old:
       return fmt::format("the hapaird on {} is too old for this command; upgrade it first", names.partner);
     case Obstacle::reloading:
@@ -77,8 +84,7 @@ std::string ReturnsAutomatically::render(const Names& names) const {
 std::string ChangeFailed::render(const Names& names) const {
   switch (obstacle) {
     case ChangeObstacle::busy:
-      return fmt::format("{} is busy ({}); reload again when that has finished, or stop the pool first", names.pool,
-                         detail);
+      return fmt::format("{} is busy ({}); reload again when it is serving or has stopped", names.pool, detail);
     case ChangeObstacle::interrupted:
       return fmt::format("{} changed its state during the reload ({})", names.pool, detail);
     case ChangeObstacle::action_failed:

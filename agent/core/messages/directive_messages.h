@@ -30,6 +30,9 @@ enum class Obstacle : std::uint8_t {
   standby_here,
   both_in_standby,
   pool_differs,
+  pool_not_on_partner,
+  pool_pinned,
+  node_in_maintenance,
   partner_too_old,
   reloading,
 };

@@ -60,6 +60,7 @@ struct NodeFaults {
   static constexpr std::uint16_t kFileNotLoaded = 32;
   static constexpr std::uint16_t kKeyRotation = 64;
   static constexpr std::uint16_t kWatchdog = 128;
+  static constexpr std::uint16_t kStrayResource = 256;
 
   std::uint16_t node = 0;
   std::uint16_t missing_disks = 0;  // a bit for each pool, in the publisher's order

@@ -40,6 +40,7 @@ class InhibitionSet {
     return store_.wanted().inhibitions[static_cast<std::size_t>(what)];
   }
   [[nodiscard]] bool in_maintenance() const { return get(Inhibited::maintenance).on; }
+  [[nodiscard]] bool any_maintenance() const { return in_maintenance() || get(Inhibited::partner_maintenance).on; }
   [[nodiscard]] bool blocks_takeover() const { return get(Inhibited::takeover).on || any_maintenance(); }
   [[nodiscard]] bool blocks_giveback() const { return get(Inhibited::giveback).on || any_maintenance(); }
   // With the directives (agent/core/model/directive.h) and a reload that removes the pool.
@@ -68,7 +69,6 @@ class InhibitionSet {
 
  private:
   Inhibition& edit(Inhibited what) { return store_.edit_inhibitions()[static_cast<std::size_t>(what)]; }
-  [[nodiscard]] bool any_maintenance() const { return in_maintenance() || get(Inhibited::partner_maintenance).on; }
   [[nodiscard]] std::optional<Instant> end_of(Inhibited what) const;
 
   const EngineConfig& config_;

@@ -20,6 +20,7 @@ std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableSt
     if (it == wanted_.pools.end()) {
       if (same_boot && entry.leased) dropped = entry.pool;
       if (same_boot && entry.held) unlisted_ = entry.pool;
+      dirty_ |= entry.directive != Directive{};  // it must not return with the name
       continue;
     }
     *it = entry;
@@ -35,6 +36,7 @@ std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableSt
     }
     it->claim = Epoch();  // nobody pursues the claim of an earlier hapaird
   }
+  if (!dropped.empty() || !unlisted_.empty()) dirty_ = false;
   if (!dropped.empty()) return std::unexpected(dropped);
   wanted_.boot_id = found->boot_id;
   wanted_.inhibitions = found->inhibitions;
@@ -58,6 +60,7 @@ void OwnershipStore::roll_back(PoolIndex pool) {
   const Directive directive = wanted(pool).directive;
   wanted_.pools[pool] = durable_.pools[pool];
   wanted_.pools[pool].directive = directive;
+  wanted_.pools[pool].held = false;  // the record of an earlier stop may be unwritten too
 }
 
 void OwnershipStore::release(PoolIndex pool) {

@@ -59,6 +59,7 @@ class PartnerTracker {
   [[nodiscard]] bool configuration_differs(PoolIndex index) const {
     return view() && view()->extended && pool(index)->digest != config_.pools[index].digest;
   }
+  [[nodiscard]] bool lacks(PoolIndex index) const { return view() && view()->extended && !pool(index)->digest; }
   [[nodiscard]] bool proven_down() const { return status_.proven_down(); }
   [[nodiscard]] bool confirmed_down() const { return confirmed_by_ && verdict() == heartbeat::Verdict::unreachable; }
   [[nodiscard]] const std::string& confirmed_by() const { return *confirmed_by_; }

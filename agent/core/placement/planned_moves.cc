@@ -207,6 +207,7 @@ std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool, bool i
   if (fence_.in_flight()) return out_.render(pool, msg::FenceInFlight{});
   if (!partner_.can_take())
     return out_.render(pool, msg::PartnerCannotTake{partner_.verdict(), partner_.one_way(), partner_.view()});
+  if (partner_.lacks(pool)) return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_not_on_partner});
   if (!ignore_vetoes && partner_.configuration_differs(pool))
     return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_differs});
   if (partner_.pool(pool)->failed_there) return out_.render(pool, msg::FailedOnPartner{});

@@ -12,7 +12,7 @@ StandbyProbe::StandbyProbe(const EngineConfig& config, const InhibitionSet& inhi
 std::optional<Instant> StandbyProbe::due_at(PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
   if (!machine.in(PoolState::elsewhere) || !machine.sequence().idle() || machine.sequence().retiring() ||
-      inhibitions_.in_maintenance(pool) || inhibitions_.stopped(pool))
+      inhibitions_.in_maintenance(pool))
     return std::nullopt;
   if (rounds_[pool].next > 0 || rounds_[pool].hurried) return machine.since();
   return std::max(rounds_[pool].ended_at, machine.since()) + config_.policy.standby_probe;
@@ -22,6 +22,7 @@ void StandbyProbe::run(Instant now) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     Round& round = rounds_[i];
     if (!pools_[i].in(PoolState::elsewhere)) round.next = 0;
+    if (inhibitions_.in_maintenance(i)) hurry(i);  // when it ends
     if (const auto due = due_at(i); !due || now < *due) continue;
     const PoolSequence& sequence = pools_[i].sequence();
     const auto skipped = [&sequence](std::size_t resource) {

@@ -140,7 +140,9 @@ PoolReport NodeStatus::pool_report(PoolIndex index) const {
           .epoch = record.epoch,
           .claim = record.claim,
           .reason = reason_of(index),
-          .partner_state = theirs != nullptr ? std::optional(theirs->state) : std::nullopt,
+          .partner_state = theirs == nullptr
+                               ? std::nullopt
+                               : std::optional(partner_.lacks(index) ? PoolState::unsettled : theirs->state),
           .failed_here = pool.failed_here(),
           .retry_due = pool.failed_here() && !pool.disk_refused() && placement_.decides_takeovers()
                            ? std::optional(pool.failures().retry_at())
