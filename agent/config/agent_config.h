@@ -18,6 +18,7 @@ struct AgentPlaces {
   std::string ocf_root = "/usr/lib/ocf";
   std::vector<std::string> fence_path{"/usr/sbin", "/sbin"};  // for fence agents given by a bare name
   std::string reserve_program;                                // hapair-reserve; empty: it was not found
+  std::string daemon_program;                                 // hapaird, likewise
   std::string agent_program;                                  // hapaird, likewise
   std::string ping_program = "/bin/ping";
 

@@ -29,6 +29,7 @@ bool is_process(const ResourceConfig& target) {
 bool lives_in_the_kernel(const ResourceConfig& resource) {
   switch (resource.kind) {
     case ResourceKind::reservation:
+    case ResourceKind::address:
       return false;
     case ResourceKind::systemd:
       return is_among(std::string_view(resource.unit).substr(0, resource.unit.find_first_of(".@")), kUnits);

@@ -20,7 +20,7 @@ namespace hapair::agent {
 // Names and values in the order of the names; what they mean is the agent's that gets them.
 using ParameterList = std::vector<std::pair<std::string, std::string>>;
 
-enum class ResourceKind : std::uint8_t { ocf, systemd, reservation };
+enum class ResourceKind : std::uint8_t { ocf, systemd, reservation, address };
 
 struct ResourceConfig {
   std::string name;

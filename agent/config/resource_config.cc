@@ -10,6 +10,7 @@
 #include <optional>
 #include <set>
 
+#include "agent/config/address_config.h"
 #include "agent/config/config_words.h"
 #include "agent/config/reservation_config.h"
 #include "ccm/wire/status_page.h"
@@ -41,8 +42,13 @@ void read_type(ConfigObject& object, const AgentPlaces& places, ResourceConfig& 
     into.kind = ResourceKind::reservation;
     return;
   }
-  static const std::string kForms = "\"ocf:PROVIDER:AGENT\", \"systemd:UNIT\" or \"scsi:reservation\", such as " +
-                                    std::string("\"ocf:heartbeat:Filesystem\" or \"systemd:nfs-server.service\"");
+  if (into.type == "address") {
+    into.kind = ResourceKind::address;
+    return;
+  }
+  static const std::string kForms =
+      "\"ocf:PROVIDER:AGENT\", \"systemd:UNIT\", \"address\" or \"scsi:reservation\", such as " +
+      std::string("\"ocf:heartbeat:Filesystem\" or \"systemd:nfs-server.service\"");
   const std::size_t colon = into.type.find(':');
   const std::string standard = into.type.substr(0, colon);
   const std::string rest = colon == std::string::npos ? "" : into.type.substr(colon + 1);
@@ -105,6 +111,7 @@ ResourceConfig read_resource(ConfigObject& object, const AgentPlaces& places) {
   if (!reserves) {
     resource.parameters = object.text_map("parameters");
     check_parameters(object, resource);
+    if (resource.kind == ResourceKind::address) check_address(object, resource);
     resource.builtin_check = object.boolean("builtin_check", true);
   }
   read_times(object, resource);
@@ -188,7 +195,8 @@ std::vector<std::string> exclusive_of(const ResourceConfig& resource) {
     return disks;
   }
   const std::string address = resource.parameter("ip");
-  if (resource.type == "ocf:heartbeat:IPaddr2" && !address.empty()) return {"address " + address};
+  if ((resource.kind == ResourceKind::address || resource.type == "ocf:heartbeat:IPaddr2") && !address.empty())
+    return {"address " + address};
   // A network's file system may well be mounted by two.
   const std::string device = resource.parameter("device");
   if (resource.type != "ocf:heartbeat:Filesystem" || !device.starts_with("/dev/")) return {};

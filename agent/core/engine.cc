@@ -122,6 +122,7 @@ void Engine::route(Instant now, const Event& event) {
                  },
                  [&](const OwnPhase& e) { publisher_.on_own_phase(e.phase); },
                  [&](const ClientNetworkSeen& e) { network_.on_seen(now, e); },
+                 [&](const ResourceSuspect& e) { driver_.hurry_monitor(now, e); },
                  [&](const OperatorCommand& e) { commands_.run(now, e); },
                  [&](const ChangePools& e) { changer_.begin(now, e); },
                  [&](const FaultsSeen& e) { publisher_.set_faults(e.faults); },

@@ -63,7 +63,9 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
       pools_(loop, clock, runner_, config_,
              {.step = [this](const Event& event) { step(event); },
               .timeouts_changed = [this] { engine_.take_timeouts(clock_->now(), engine_config(config_)); },
-              .tell = std::bind_front(&Agent::tell, this)}),
+              .tell = std::bind_front(&Agent::tell, this),
+              .send_connections =
+                  [this](std::optional<std::string> encoded) { return relay_.send_connections(std::move(encoded)); }}),
       vetoes_(loop, runner_, config_.pools, config_.pair.node, config_.pair.partner,
               [this](PoolIndex pool, std::vector<std::string> said) { step(VetoDone{pool, std::move(said)}); }),
       link_(loop, clock, config_.pair.ccm_socket(), watch_limits(config_), *this),
@@ -92,7 +94,8 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
                   [this] {
                     engine_.republish();
                     step(Tick{});
-                  }}),
+                  },
+              .connections = [this](std::string_view encoded) { pools_.connections().take_from_partner(encoded); }}),
       files_(ccm::fingerprint_of(parts.pair_key)) {
   open_alert_agents();
   fencing_.emplace(loop, clock, runner_, config_, link_,

@@ -353,6 +353,7 @@ void Agent::describe_pools(control::v1::StatusReply& reply) const {
       resource.set_unusable(status.unusable);
       resource.set_stray(status.stray);
       resource.set_unmonitored(config.resources[r].monitor_interval == Duration{} || !engine_.sequence(i).watched());
+      resource.set_connections(static_cast<std::uint32_t>(pools_.connections().count(config.resources[r])));
       resource.set_last_output(status.last.output);
     }
   }

@@ -15,6 +15,7 @@
 #include <tuple>
 #include <utility>
 
+#include "agent/address/address_action.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/programs_missing.h"
 #include "agent/corosync/quorum_watch.h"
@@ -174,8 +175,16 @@ int main(int argc, char** argv) {
   std::string mount_point;
   app.add_option("--check-io", mount_point, "check that a mounted file system works, then exit (used by the monitors)")
       .type_name("DIRECTORY");
+  std::vector<std::string> address;
+  app.add_option("--address", address,
+                 "start, stop or monitor a service address, then exit (used for address resources)")
+      .type_name("ACTION IP PREFIX_LENGTH INTERFACE");
   parser.version(hapair::version_line("hapaird"));
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
+  if (!address.empty()) {
+    address.resize(4);
+    return hapair::agent::run_address_action({address[0], address[1], address[2], address[3]});
+  }
   if (!mount_point.empty()) {
     const auto works = hapair::agent::check_io(mount_point);
     if (!works) std::fprintf(stderr, "%s\n", works.error().c_str());

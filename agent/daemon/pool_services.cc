@@ -12,13 +12,14 @@
 namespace hapair::agent {
 namespace {
 
-ResourcePlaces resource_places(const AgentConfig& config) {
+ResourcePlaces resource_places(const AgentConfig& config, const ConnectionMirror& connections) {
   const char* unit = std::getenv("HAPAIR_UNIT");
   return {.ocf_root = config.places.ocf_root,
           .own_unit = unit == nullptr ? "" : unit,
-          .io_check_program = "/proc/self/exe",
+          .daemon_program = "/proc/self/exe",
           .reserve_program = config.places.reserve_program,
-          .reserve_identity = reserve_identity(config.pair)};
+          .reserve_identity = reserve_identity(config.pair),
+          .connections_to = std::bind_front(&ConnectionMirror::connections_to, &connections)};
 }
 
 }  // namespace
@@ -30,7 +31,8 @@ PoolServices::PoolServices(sd_event* loop, const Clock& clock, ProcessRunner& ru
       runner_(runner),
       config_(config),
       outputs_(std::move(outputs)),
-      places_(resource_places(config)),
+      connections_(loop, outputs_.send_connections),
+      places_(resource_places(config, connections_)),
       resources_(loop, runner, config.pools, places_,
                  [this](ResourceId id, ResourceAction action, ActionResult result) {
                    outputs_.step(ActionDone{id, action, std::move(result)});
@@ -78,7 +80,8 @@ void PoolServices::warn_of_parameters() {
 }
 
 void PoolServices::watch_network() {
-  network_.emplace(loop_, clock_, runner_, config_, [this](const ClientNetworkSeen& seen) { outputs_.step(seen); });
+  connections_.configure(config_.pools);
+  network_.emplace(loop_, clock_, runner_, config_, outputs_.step);
 }
 
 void PoolServices::order_units() {

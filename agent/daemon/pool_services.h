@@ -13,6 +13,7 @@
 #include "agent/config/agent_config.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
+#include "agent/daemon/connection_mirror.h"
 #include "agent/os/process.h"
 #include "agent/reachability/network_watch.h"
 #include "agent/resources/agent_advice.h"
@@ -28,6 +29,7 @@ class PoolServices {
     std::function<void(const Event&)> step;
     std::function<void()> timeouts_changed;  // in the configuration
     std::function<void(Severity, const std::string& kind, const std::string& text)> tell;
+    ConnectionMirror::Send send_connections;
   };
 
   // The references outlive this.
@@ -39,6 +41,8 @@ class PoolServices {
   // After their lists of resources were exchanged for those in `before`.
   void resources_replaced(const std::vector<PoolConfig>& before);
   Resources& resources() { return resources_; }
+  ConnectionMirror& connections() { return connections_; }
+  [[nodiscard]] const ConnectionMirror& connections() const { return connections_; }
 
  private:
   void watch_network();
@@ -50,6 +54,7 @@ class PoolServices {
   ProcessRunner& runner_;
   AgentConfig& config_;
   Outputs outputs_;
+  ConnectionMirror connections_;
   ResourcePlaces places_;
   Resources resources_;
   std::optional<AgentAdvice> advice_;

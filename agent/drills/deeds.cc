@@ -148,6 +148,7 @@ std::expected<std::unique_ptr<Deed>, std::string> resource_deed(const agent::Age
     }
     agent::ResourcePlaces places;
     places.ocf_root = config.places.ocf_root;
+    places.daemon_program = config.places.daemon_program;
     return std::make_unique<CallDeed>(agent::call_of(pool, resource, agent::ResourceAction::stop, Duration{}, places));
   }
   return std::unexpected(std::string("this node is not the home of any pool"));

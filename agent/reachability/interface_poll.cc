@@ -1,11 +1,15 @@
 #include "agent/reachability/interface_poll.h"
 
 #include <ifaddrs.h>
+#include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/eventfd.h>
+#include <sys/socket.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstring>
 #include <string>
@@ -17,7 +21,13 @@
 namespace hapair::agent {
 namespace {
 
-constexpr auto kPollInterval = std::chrono::seconds(1);
+// Receives a message for each change of a link or an address. Invalid if the kernel refuses.
+Fd subscribe_to_changes() {
+  Fd socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_ROUTE));
+  const sockaddr_nl groups{AF_NETLINK, 0, 0, RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR};
+  return ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&groups), sizeof groups) == 0 ? std::move(socket)
+                                                                                              : Fd();
+}
 
 AddressBytes bytes_of(const sockaddr* address, int family) {
   AddressBytes bytes(family == AF_INET ? sizeof(in_addr) : sizeof(in6_addr));
@@ -42,6 +52,7 @@ std::optional<std::vector<Interface>> read_interfaces() {
         entry->ifa_addr == nullptr || entry->ifa_netmask == nullptr ? AF_UNSPEC : entry->ifa_addr->sa_family;
     if (family != AF_INET && family != AF_INET6) continue;
     Subnet subnet{bytes_of(entry->ifa_addr, family), bytes_of(entry->ifa_netmask, family)};
+    interface->addresses.emplace(subnet.network, subnet.mask);
     for (std::size_t i = 0; i < subnet.mask.size(); ++i) subnet.network[i] &= subnet.mask[i];
     interface->subnets.insert(std::move(subnet));
   }
@@ -50,30 +61,34 @@ std::optional<std::vector<Interface>> read_interfaces() {
 }
 
 InterfacePoll::InterfacePoll(sd_event* loop, Changed changed)
-    : changed_(std::move(changed)), news_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  HAPAIR_CHECK(news_.valid(), "an eventfd at the start of the agent");
+    : changed_(std::move(changed)), news_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)), stop_(::eventfd(0, EFD_CLOEXEC)) {
+  HAPAIR_CHECK(news_.valid() && stop_.valid(), "an eventfd at the start of the agent");
   source_ = watch_fd(loop, news_.get(), EPOLLIN, on_news, this);
   thread_ = start_worker([this] { work(); });
 }
 
 InterfacePoll::~InterfacePoll() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  stop_asked_.notify_one();
+  ::eventfd_write(stop_.get(), 1);
   thread_.join();
 }
 
 void InterfacePoll::work() {
-  while (true) {
+  constexpr int kRetryMs = 1000;
+  constexpr int kLeastPauseMs = 10;
+  const Fd changes = subscribe_to_changes();
+  std::array<pollfd, 2> waits{{{stop_.get(), POLLIN, 0}, {changes.get(), POLLIN, 0}}};
+  while (waits[0].revents == 0) {
+    // The messages only say that something has changed, so it does not matter if some were lost.
+    while (::recv(changes.get(), nullptr, 0, MSG_TRUNC) > 0) {
+    }
     auto interfaces = read_interfaces();
-    std::unique_lock lock(mutex_);
-    if (interfaces && *interfaces != latest_) {
+    const int timeout_ms = interfaces && changes.valid() ? -1 : kRetryMs;
+    if (const std::lock_guard lock(mutex_); interfaces && *interfaces != latest_) {
       latest_ = std::move(*interfaces);
       ::eventfd_write(news_.get(), 1);
     }
-    if (stop_asked_.wait_for(lock, kPollInterval, [this] { return stopping_; })) return;
+    ::poll(waits.data(), 1, kLeastPauseMs);
+    ::poll(waits.data(), waits.size(), timeout_ms);
   }
 }
 

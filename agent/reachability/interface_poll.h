@@ -1,10 +1,9 @@
-// Reads this node's network interfaces every second. That has its own thread, because the kernel answers only when no
-// driver holds its lock, and a failing adapter can hold it for seconds.
+// Reads this node's network interfaces when they change. That has its own thread, because the kernel answers only when
+// no driver holds its lock, and a failing adapter can hold it for seconds.
 #pragma once
 
 #include <systemd/sd-event.h>
 
-#include <condition_variable>
 #include <cstdint>
 #include <functional>
 #include <mutex>
@@ -36,12 +35,11 @@ class InterfacePoll {
 
   Changed changed_;
   Fd news_;  // eventfd, from the thread to the loop
+  Fd stop_;  // eventfd, the other way
   EventSource source_;
 
   std::mutex mutex_;  // guards what follows
-  std::condition_variable stop_asked_;
   std::vector<Interface> latest_;
-  bool stopping_ = false;
 
   std::thread thread_;
 };

@@ -22,6 +22,7 @@ NetworkWatch::NetworkWatch(sd_event* loop, const Clock& clock, ProcessRunner& ru
 void NetworkWatch::report() {
   if (!interfaces_) return;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    for (std::string& resource : pools_[i].links.vanished(*interfaces_)) tell_(ResourceSuspect{i, std::move(resource)});
     ClientNetworkSeen seen{.pool = i, .faults = {}};
     const auto add = [&seen](const std::string& problem) {
       seen.detail += (seen.detail.empty() ? "" : ", ") + problem;

@@ -21,9 +21,9 @@ namespace hapair::agent {
 
 class NetworkWatch {
  public:
-  using Tell = std::function<void(const ClientNetworkSeen&)>;
+  using Tell = std::function<void(const Event&)>;
 
-  // `tell` is called from the loop: once for each pool, and after each change.
+  // `tell` is called from the loop: once for each pool, after each change, and for an address that has vanished.
   NetworkWatch(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config, Tell tell);
 
  private:

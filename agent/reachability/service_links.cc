@@ -3,16 +3,10 @@
 #include <arpa/inet.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace hapair::agent {
 namespace {
-
-AddressBytes parse_address(const std::string& text) {
-  AddressBytes bytes(sizeof(in6_addr));
-  if (::inet_pton(AF_INET6, text.c_str(), bytes.data()) == 1) return bytes;
-  bytes.resize(::inet_pton(AF_INET, text.c_str(), bytes.data()) == 1 ? sizeof(in_addr) : 0);
-  return bytes;
-}
 
 bool contains(const Subnet& subnet, const AddressBytes& address) {
   if (subnet.network.size() != address.size()) return false;
@@ -22,45 +16,69 @@ bool contains(const Subnet& subnet, const AddressBytes& address) {
   return true;
 }
 
-// The one with the longest prefix, and of those one that has a link.
-const Interface* interface_of(const AddressBytes& address, const std::vector<Interface>& interfaces) {
-  const Interface* best = nullptr;
+}  // namespace
+
+AddressBytes parse_address(const std::string& text) {
+  AddressBytes bytes(sizeof(in6_addr));
+  if (::inet_pton(AF_INET6, text.c_str(), bytes.data()) == 1) return bytes;
+  bytes.resize(::inet_pton(AF_INET, text.c_str(), bytes.data()) == 1 ? sizeof(in_addr) : 0);
+  return bytes;
+}
+
+const Interface* holder_of(const AddressBytes& address, const std::vector<Interface>& interfaces) {
+  for (const Interface& interface : interfaces) {
+    if (std::ranges::any_of(interface.addresses, [&address](const auto& each) { return each.first == address; }))
+      return &interface;
+  }
+  return nullptr;
+}
+
+std::pair<const Interface*, const Subnet*> subnet_of(const AddressBytes& address,
+                                                     const std::vector<Interface>& interfaces) {
+  std::pair<const Interface*, const Subnet*> best{};
   AddressBytes best_mask;
   for (const Interface& interface : interfaces) {
     for (const Subnet& subnet : interface.subnets) {
       if (!contains(subnet, address) || subnet.mask < best_mask || (subnet.mask == best_mask && !interface.has_link))
         continue;
-      best = &interface;
+      best = {&interface, &subnet};
       best_mask = subnet.mask;
     }
   }
   return best;
 }
 
-}  // namespace
-
 ServiceLinks::ServiceLinks(const PoolConfig& pool) {
   for (const ResourceConfig& resource : pool.resources) {
     const bool ipv6addr = resource.type == "ocf:heartbeat:IPv6addr";
-    const bool is_address =
-        ipv6addr || resource.type == "ocf:heartbeat:IPaddr2" || resource.type == "ocf:heartbeat:IPaddr";
+    const bool is_address = ipv6addr || resource.kind == ResourceKind::address ||
+                            resource.type == "ocf:heartbeat:IPaddr2" || resource.type == "ocf:heartbeat:IPaddr";
     if (!is_address || !resource.builtin_check) continue;
     const std::string nic = resource.parameter("nic");  // may end in ":label"
-    addresses_.push_back(
-        {parse_address(resource.parameter(ipv6addr ? "ipv6addr" : "ip")), !nic.empty(), nic.substr(0, nic.find(':'))});
+    addresses_.push_back({parse_address(resource.parameter(ipv6addr ? "ipv6addr" : "ip")), !nic.empty(),
+                          nic.substr(0, nic.find(':')), resource.name});
   }
 }
 
 std::set<std::string> ServiceLinks::down(const std::vector<Interface>& interfaces) {
   std::set<std::string> names;
   for (Address& address : addresses_) {
-    if (const Interface* found = address.configured ? nullptr : interface_of(address.bytes, interfaces))
+    if (const Interface* found = address.configured ? nullptr : subnet_of(address.bytes, interfaces).first)
       address.interface = found->name;
     if (address.interface.empty()) continue;
     const auto interface = std::ranges::find(interfaces, address.interface, &Interface::name);
     if (interface == interfaces.end() || !interface->has_link) names.insert(address.interface);
   }
   return names;
+}
+
+std::vector<std::string> ServiceLinks::vanished(const std::vector<Interface>& interfaces) {
+  std::vector<std::string> resources;
+  for (Address& address : addresses_) {
+    const bool present = holder_of(address.bytes, interfaces) != nullptr;
+    if (std::exchange(address.present, present) && !present) resources.push_back(address.resource);
+  }
+  return resources;
 }
 
 }  // namespace hapair::agent

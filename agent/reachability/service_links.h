@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "agent/config/pool_config.h"
@@ -22,8 +23,17 @@ struct Interface {
   std::string name;
   bool has_link = false;
   std::set<Subnet> subnets{};
+  std::set<std::pair<AddressBytes, AddressBytes>> addresses{};  // with their masks
   bool operator==(const Interface&) const = default;
 };
+
+// Empty if the text is not an address.
+AddressBytes parse_address(const std::string& text);
+// The interface that has this address, or null.
+const Interface* holder_of(const AddressBytes& address, const std::vector<Interface>& interfaces);
+// The subnet with the longest prefix that contains it, and of those one whose interface has a link. Null if none does.
+std::pair<const Interface*, const Subnet*> subnet_of(const AddressBytes& address,
+                                                     const std::vector<Interface>& interfaces);
 
 class ServiceLinks {
  public:
@@ -31,12 +41,16 @@ class ServiceLinks {
 
   // The pool's interfaces that are missing or have no link. An address without a known interface does not count.
   std::set<std::string> down(const std::vector<Interface>& interfaces);
+  // The resources whose addresses were on this node at the previous call, and are not now.
+  std::vector<std::string> vanished(const std::vector<Interface>& interfaces);
 
  private:
   struct Address {
     AddressBytes bytes;
     bool configured = false;
     std::string interface;  // or the last one that had its subnet, which it may lose with its link
+    std::string resource;
+    bool present = false;
   };
 
   std::vector<Address> addresses_;

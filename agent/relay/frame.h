@@ -2,7 +2,7 @@
 //
 //    0  magic "HAPRELAY", version u16, kind u16, payload length u32
 //   16  sequence u64, which rises with each frame of the sender's life; ticket u64
-//   32  the payload, a message of proto/control.proto
+//   32  the payload, a message of proto/control.proto, or connections (agent/address/connection.h)
 //  end  MAC of the sender's life, the receiver's life and all bytes before
 #pragma once
 
@@ -20,7 +20,7 @@ inline constexpr std::size_t kMaxRelayPayloadBytes = std::size_t{8} << 20U;
 inline constexpr std::size_t kRelayOverheadBytes = 64;
 
 struct RelayFrame {
-  enum class Kind : std::uint16_t { request = 1, reply = 2 };
+  enum class Kind : std::uint16_t { request = 1, reply = 2, connections = 3 };
   Kind kind = Kind::request;
   std::uint64_t sequence = 0;
   std::uint64_t ticket = 0;

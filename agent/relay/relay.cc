@@ -49,16 +49,29 @@ PartnerReply Relay::ask(const control::v1::PartnerRequest& request) {
 PartnerReply Relay::begin(const control::v1::Request& request) {
   if (tickets_.size() >= kMaxTickets) return failure("too many requests to the partner are pending; try again");
   const std::uint64_t ticket = sequence_ + 1;
-  if (const auto opened = open_port(); !opened) return failure(opened.error());
-  const bool was_wanted = std::exchange(wanted_until_, clock_.now() + kReplyTimeout).has_value();
-  call_again_at(timer_, clock_.now() + kTidyInterval);
-  if (!was_wanted) hooks_.wanted_changed();
+  if (const auto opened = want_port(kReplyTimeout); !opened) return failure(opened.error());
   if (const auto sent = send(RelayFrame::Kind::request, ticket, request.SerializeAsString()); !sent)
     return failure(sent.error());
   tickets_[ticket] = {clock_.now() + kReplyTimeout};
   PartnerReply reply;
   reply.set_ticket(ticket);
   return reply;
+}
+
+std::expected<void, std::string> Relay::want_port(Duration time) {
+  if (auto opened = open_port(); !opened) return opened;
+  const bool was_wanted = wanted();
+  wanted_until_ = std::max(wanted_until_.value_or(Instant()), clock_.now() + time);
+  if (was_wanted) return {};
+  call_again_at(timer_, clock_.now() + kTidyInterval);
+  hooks_.wanted_changed();
+  return {};
+}
+
+bool Relay::send_connections(std::optional<std::string> encoded) {
+  constexpr Duration kKeepOpen = std::chrono::seconds(60);
+  return want_port(kKeepOpen) && encoded && port_->idle() &&
+         send(RelayFrame::Kind::connections, 0, std::move(*encoded));
 }
 
 void Relay::on_partner_status(std::uint64_t life, bool wants_relay) {
@@ -89,7 +102,9 @@ void Relay::on_frame(const std::string& bytes) {
   const auto frame = keys ? open_frame(bytes, {partner_life_, life_}, keys->link()) : std::nullopt;
   if (!frame || frame->sequence <= partner_sequence_) return;
   partner_sequence_ = frame->sequence;
-  if (frame->kind == RelayFrame::Kind::request) {
+  if (frame->kind == RelayFrame::Kind::connections) {
+    hooks_.connections(frame->payload);
+  } else if (frame->kind == RelayFrame::Kind::request) {
     control::v1::Request request;
     // Without a reply, the partner's request times out.
     if (request.ParseFromString(frame->payload))

@@ -1,7 +1,7 @@
 // Passes control requests between the two hapairds over a CCM port. No decision depends on it.
 //
-// The port exists only while it is needed, so an idle pair uses none of ccmd's consumer slots or ports for it. A node
-// that has a request says so in its status (NodeWord::relay_wanted), and the partner then opens its end.
+// The port exists only while it is needed, so a pair without `address` resources normally uses none of ccmd's ports. A
+// node that has a request says so in its status (NodeWord::relay_wanted), and the partner then opens its end.
 #pragma once
 
 #include <cstdint>
@@ -25,6 +25,7 @@ class Relay {
   struct Hooks {
     std::function<control::v1::Reply(const control::v1::Request&)> answer;
     std::function<void()> wanted_changed;
+    std::function<void(std::string_view)> connections;  // the partner has sent them
   };
 
   // The references outlive this. `life` is this hapaird's.
@@ -32,6 +33,8 @@ class Relay {
 
   // Starts a request or reports its outcome, once.
   control::v1::PartnerReply ask(const control::v1::PartnerRequest& request);
+  // Returns false if they were not sent, because the port is busy or down. Each call keeps the port open for a while.
+  bool send_connections(std::optional<std::string> encoded);
   // From the partner's authenticated status.
   void on_partner_status(std::uint64_t life, bool wants_relay);
   [[nodiscard]] bool wanted() const { return wanted_until_.has_value(); }
@@ -45,6 +48,7 @@ class Relay {
   control::v1::PartnerReply begin(const control::v1::Request& request);
   std::expected<void, std::string> send(RelayFrame::Kind kind, std::uint64_t ticket, std::string payload);
   std::expected<void, std::string> open_port();
+  std::expected<void, std::string> want_port(Duration time);
   void on_frame(const std::string& bytes);
   void tidy();
 

@@ -26,6 +26,7 @@ class RelayPort final : public ccm::PortHandler {
 
   // A frame waits until the partner's port is ready. It is lost if the port fails meanwhile.
   void send(std::string frame);
+  [[nodiscard]] bool idle() const { return outgoing_.empty(); }
   [[nodiscard]] bool alive() { return client_.alive(); }
 
  private:

@@ -101,6 +101,14 @@ ProcessSpec reserve_call(const PoolConfig& pool, const ResourceConfig& resource,
   return spec;
 }
 
+ProcessSpec address_call(const ResourceConfig& resource, ResourceAction action, const ResourcePlaces& places) {
+  return {.argv = {places.daemon_program, "--address", std::string(text_of(action)), resource.parameter("ip"),
+                   resource.parameter("cidr_netmask"), resource.parameter("nic")},
+          .environment = {"LC_ALL=C"},
+          .input = action == ResourceAction::start && places.connections_to ? places.connections_to(resource) : "",
+          .timeout = timeout_of(resource, action)};
+}
+
 // The agent's own sentence: OCF agents mark it, the newest counts; else the last line it wrote.
 std::string words_of(const ProcessResult& result) {
   constexpr std::string_view kMark = "ocf-exit-reason:";
@@ -179,6 +187,7 @@ ActionResult meaning_without_output(const ResourceConfig& resource, ResourceActi
   }
   switch (resource.kind) {
     case ResourceKind::ocf:
+    case ResourceKind::address:
       return ocf_meaning(resource, action, result);
     case ResourceKind::systemd:
       return unit_meaning(resource, action, result);
@@ -204,6 +213,9 @@ ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, Reso
     case ResourceKind::systemd:
       spec = unit_call(resource, action, timeout_of(resource, action), places);
       break;
+    case ResourceKind::address:
+      spec = address_call(resource, action, places);
+      break;
     case ResourceKind::reservation:
       spec = reserve_call(pool, resource, action, places);
       if (resumed && action == ResourceAction::start) spec.argv.insert(spec.argv.begin() + 2, "--no-preempt");
@@ -224,7 +236,7 @@ ProcessSpec metadata_call(const ResourceConfig& resource, const ResourcePlaces& 
 }
 
 ProcessSpec io_check_call(const std::string& directory, Duration timeout, const ResourcePlaces& places) {
-  return {.argv = {places.io_check_program, "--check-io=" + directory},
+  return {.argv = {places.daemon_program, "--check-io=" + directory},
           .environment = {"LC_ALL=C"},
           .input = "",
           .timeout = timeout};

@@ -1,8 +1,9 @@
-// How a resource's action becomes a call of a program, and what its answer means. Three kinds: OCF resource agents
-// (Resource Agent API 1.1), systemd units through systemctl, and SCSI reservations through hapair-reserve. No process
-// is run here.
+// How a resource's action becomes a call of a program, and what its answer means. The kinds are OCF resource agents
+// (Resource Agent API 1.1), systemd units through systemctl, SCSI reservations through hapair-reserve, and addresses
+// through hapaird. No process is run here.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -16,10 +17,11 @@ struct ResourcePlaces {
   std::string ocf_root = "/usr/lib/ocf";
   std::string scratch_dir = "/run/resource-agents";  // HA_RSCTMP: the agents' own runtime state
   std::string systemctl = "/usr/bin/systemctl";
-  std::string own_unit{};          // hapaird's systemd unit; empty if it has none
-  std::string io_check_program{};  // hapaird; empty: file systems are not checked
+  std::string own_unit{};        // hapaird's systemd unit; empty if it has none
+  std::string daemon_program{};  // hapaird; empty: file systems are not checked
   std::string reserve_program;
   std::vector<std::string> reserve_identity;  // what it is told in every call: --pair, --node and so on
+  std::function<std::string(const ResourceConfig&)> connections_to{};  // an address, encoded for its start
 };
 
 // "pool-a/fs": what an action is written down under.

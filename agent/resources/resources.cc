@@ -138,7 +138,7 @@ void Resources::look_at_unit(ResourceId id, const ActionResult& changed) {
 // Where the resource has mounted a file system; empty if it is not checked.
 std::string Resources::checked_directory(ResourceId id, const ProcessResult& monitor) const {
   const ResourceConfig& resource = config_of(id);
-  if (!resource.builtin_check || places_.io_check_program.empty()) return {};
+  if (!resource.builtin_check || places_.daemon_program.empty()) return {};
   if (resource.unit.ends_with(".mount")) return property_in(monitor.out, "Where");
   return resource.type == "ocf:heartbeat:Filesystem" ? resource.parameter("directory") : "";
 }

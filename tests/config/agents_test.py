@@ -72,6 +72,15 @@ class Agents(Check):
         self.assertIn("use it in one pool only",
                       self.check(EX_CONFIG, self.with_resource(server), self.with_resource(server, "other")))
 
+    def test_the_built_in_address(self):
+        def address(code, **parameters):
+            return self.check(code, self.with_resource({"type": "address", "parameters": parameters}))
+        address(0, ip="fd00::1", cidr_netmask=64, nic="eth0.7")
+        self.assertIn("goes in cidr_netmask", address(EX_CONFIG, ip="192.0.2.1/24"))
+        self.assertIn("from 1 to 32", address(EX_CONFIG, ip="192.0.2.1", cidr_netmask=64))
+        self.assertIn("network interface", address(EX_CONFIG, ip="192.0.2.1", nic="../x"))
+        self.assertIn("unknown parameter", address(EX_CONFIG, ip="192.0.2.1", nick="eth0"))
+
     def test_both_nodes_fence_the_same_bmc(self):
         rail = {"name": "r0", "fabric": "iwarp", "address": "127.0.0.2", "partner_address": "127.0.0.1"}
         nodes = {"alpha": {}, "beta": {"ccm": {"rails": [rail]}}}

@@ -1,8 +1,10 @@
 """Network namespaces, and the cables between them."""
 
+import ctypes
 import os
 import subprocess
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from world.command import run
 from world.layout import WorldError
@@ -12,6 +14,17 @@ START_TIMEOUT_S = 30
 
 def dying_with_us(*command):
     return ["setpriv", "--pdeathsig", "KILL", *command]
+
+
+def in_namespace(path, work):
+    """Calls `work` in a thread inside that network namespace. The sockets that it opens stay there."""
+    def enter_and_work():
+        with open(path) as namespace:
+            if ctypes.CDLL(None).setns(namespace.fileno(), 0) != 0:
+                raise WorldError(f"cannot enter {path}")
+        return work()
+    with ThreadPoolExecutor(1) as thread:
+        return thread.submit(enter_and_work).result()
 
 
 class Namespace:

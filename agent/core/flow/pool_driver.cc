@@ -52,6 +52,12 @@ bool PoolDriver::fire(Instant now, PoolIndex pool, std::optional<PoolEvent> even
   return event && fire(now, pool, Trigger{*event, pools_[pool].decision()});
 }
 
+void PoolDriver::hurry_monitor(Instant now, const ResourceSuspect& suspect) {
+  fire(now, suspect.pool, pools_[suspect.pool].with_sequence(now, [&](PoolSequence& sequence) {
+    return sequence.monitor_now(now, suspect.resource);
+  }));
+}
+
 void PoolDriver::apply_maintenance(Instant now) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const bool in_maintenance = inhibitions_.in_maintenance(i);

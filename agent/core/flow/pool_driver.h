@@ -43,6 +43,7 @@ class PoolDriver {
   void probe(Instant now, PoolIndex pool) { fire(now, pool, pools_[pool].probe(now)); }
   // After maintenance has begun or ended.
   void apply_maintenance(Instant now);
+  void hurry_monitor(Instant now, const ResourceSuspect& suspect);
 
   [[nodiscard]] bool holds(PoolIndex pool, Guard guard) const;
   [[nodiscard]] bool may_take_automatically(PoolIndex pool) const { return holds(pool, Guard::automatic_may_take); }

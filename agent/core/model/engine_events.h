@@ -157,6 +157,10 @@ struct ClientNetworkSeen {  // told when it changes
   NetworkFaults faults;
   std::string detail{};  // "eth0 has no link"
 };
+struct ResourceSuspect {  // it may have died, so its monitor should not wait for its turn
+  PoolIndex pool = 0;
+  std::string resource;
+};
 struct FenceProgress {  // what a device did on the way; recorded, nothing else
   std::string text;
 };
@@ -264,11 +268,11 @@ struct ClusterTold {  // answers TellCluster: for `look` where it was to look fi
 };
 struct ShutdownAsked {};
 struct Tick {};
-using Event =
-    std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable, NotDurable,
-                 FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, ActionDone, OperatorCommand, VetoDone,
-                 LeaseGround, OwnershipSeen, QuorumSeen, BallotDone, Poisoned, PoisonOver, ClusterTold,
-                 StateDiskSuspect, OwnPhase, ClientNetworkSeen, ChangePools, FaultsSeen, ShutdownAsked, Tick>;
+using Event = std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable,
+                           NotDurable, FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, ActionDone,
+                           OperatorCommand, VetoDone, LeaseGround, OwnershipSeen, QuorumSeen, BallotDone, Poisoned,
+                           PoisonOver, ClusterTold, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ResourceSuspect,
+                           ChangePools, FaultsSeen, ShutdownAsked, Tick>;
 
 // Commands.
 struct RunResource {

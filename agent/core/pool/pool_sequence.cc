@@ -480,6 +480,13 @@ PoolSequence::Output PoolSequence::tick(Instant now) {
   return out;
 }
 
+PoolSequence::Output PoolSequence::monitor_now(Instant now, std::string_view resource) {
+  for (std::size_t i = 0; i < plan_.size(); ++i) {
+    if (plan_[i].name == resource) entries_[i].monitor_due = now;
+  }
+  return tick(now);
+}
+
 void PoolSequence::run_due_monitors(Output& out, Instant now) {
   for (auto next = next_monitor(); next && now >= entries_[*next].monitor_due; next = next_monitor()) {
     run(out, now, *next, ResourceAction::monitor);

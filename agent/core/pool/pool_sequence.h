@@ -95,6 +95,7 @@ class PoolSequence {
   // False: its monitors are not run, and what one says that is under way has no consequence.
   void set_watched(bool watched) { watched_ = watched; }
   Output tick(Instant now);  // starts the monitors that are due
+  Output monitor_now(Instant now, std::string_view resource);
   // The same resources with other times and limits. What runs keeps the time-out that it began with.
   void take_times(Instant now, const std::vector<ResourcePlan>& plan, SequenceLimits limits = {});
   [[nodiscard]] std::optional<Instant> next_due() const;

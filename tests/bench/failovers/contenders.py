@@ -135,9 +135,16 @@ def configure(_node, configuration):
             resource["monitor_interval_ms"] = 1000 * MONITOR_S
 
 
+def configure_with_address(node, configuration):
+    configure(node, configuration)
+    for pool in configuration["pools"]:
+        address = next(resource for resource in pool["resources"] if resource["name"] == "address")
+        address.update(type="address", parameters={"ip": address["parameters"]["ip"]})
+
+
 class Hapair(Contender):
-    def __init__(self, name, options, agent="ipmi"):
-        shape = bmc.init_shape(options.build_dir, agent, configure)
+    def __init__(self, name, options, agent="ipmi", change=configure):
+        shape = bmc.init_shape(options.build_dir, agent, change)
         super().__init__(name, Demonstration(options, bmc.BmcWorld(options.build_dir, options.world, shape=shape)))
 
     def move(self):
@@ -344,6 +351,7 @@ class Keepalived(Contender):
 
 ALL = {
     "hapair": ("hapair alone", Hapair),
+    "hapair-address": ("hapair, built-in address", lambda name, options: Hapair(name, options, change=configure_with_address)),
     "hapair-ipmilan": ("hapair, fence_ipmilan", lambda name, options: Hapair(name, options, "fence_ipmilan")),
     "pacemaker": ("Pacemaker defaults", Pacemaker),
     "pacemaker-short": ("Pacemaker token {token}", lambda name, options: Pacemaker(name, options, options.token_ms)),

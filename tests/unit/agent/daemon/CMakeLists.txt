@@ -1,3 +1,3 @@
 hapair_test(test_agent_daemon UNITY HEADERS protobuf
-  SOURCES health_test.cc partner_link_test.cc relay_frame_test.cc
+  SOURCES connection_test.cc health_test.cc partner_link_test.cc relay_frame_test.cc
   LINKS fmt::fmt hapair_agent_daemon hapair_agent_health hapair_agent_relay hapair_ccm_daemon LABELS unit)

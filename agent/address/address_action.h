@@ -1,0 +1,19 @@
+// The actions of an `address` resource. They run in a child process, because a driver can block netlink for seconds.
+#pragma once
+
+#include <string>
+
+namespace hapair::agent {
+
+struct AddressOrder {
+  std::string action;  // start, stop or monitor
+  std::string ip;
+  std::string prefix_length;  // empty: that of the interface's subnet
+  std::string interface;      // empty: the one that has the address's subnet
+};
+
+// Returns an OCF exit code, and prints the reason for a failure. A start reads the connections to tickle from the
+// standard input, and leaves a process behind that repeats the announcements for a few seconds.
+int run_address_action(const AddressOrder& order);
+
+}  // namespace hapair::agent

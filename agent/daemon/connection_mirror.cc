@@ -1,0 +1,54 @@
+#include "agent/daemon/connection_mirror.h"
+
+#include <utility>
+
+namespace hapair::agent {
+namespace {
+
+IpAddress service_address(const ResourceConfig& resource) { return ip_of(parse_address(resource.parameter("ip"))); }
+
+}  // namespace
+
+void ConnectionMirror::configure(const std::vector<PoolConfig>& pools) {
+  addresses_.clear();
+  for (const PoolConfig& pool : pools) {
+    for (const ResourceConfig& resource : pool.resources) {
+      if (resource.kind == ResourceKind::address) addresses_.insert(service_address(resource));
+    }
+  }
+  std::erase_if(known_, [this](const auto& list) { return !addresses_.contains(list.first); });
+  poll_.reset();
+  if (!addresses_.empty()) poll_.emplace(loop_, addresses_, std::bind_front(&ConnectionMirror::on_polled, this));
+}
+
+void ConnectionMirror::take_from_partner(std::string_view encoded) {
+  if (const auto lists = decode_connections(encoded)) remember(*lists);
+}
+
+std::string ConnectionMirror::connections_to(const ResourceConfig& address) const {
+  const auto list = known_.find(service_address(address));
+  return list == known_.end() ? "" : encode_connections({*list});
+}
+
+std::size_t ConnectionMirror::count(const ResourceConfig& resource) const {
+  const auto list = resource.kind == ResourceKind::address ? known_.find(service_address(resource)) : known_.end();
+  return list == known_.end() ? 0 : list->second.size();
+}
+
+// Unchanged lists are repeated, because the partner may have restarted or missed them.
+void ConnectionMirror::on_polled(ConnectionLists lists) {
+  constexpr int kRepeatPolls = 5;
+  remember(lists);
+  const bool due = !lists.empty() && (++polls_since_sent_ >= kRepeatPolls || lists != sent_);
+  if (!send_(due ? std::optional(encode_connections(lists)) : std::nullopt)) return;
+  sent_ = std::move(lists);
+  polls_since_sent_ = 0;
+}
+
+void ConnectionMirror::remember(const ConnectionLists& lists) {
+  for (const auto& [address, list] : lists) {
+    if (addresses_.contains(address)) known_[address] = list;
+  }
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,42 @@
+// Keeps the last known client connections of each `address` resource, on whichever node it ran, for its next start.
+// Nothing waits for them: without a list, clients only reconnect later.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "agent/address/connection_poll.h"
+#include "agent/config/pool_config.h"
+
+namespace hapair::agent {
+
+class ConnectionMirror {
+ public:
+  // Called after each poll, with the lists if the partner needs them. Returns true if it has sent them.
+  using Send = std::function<bool(std::optional<std::string>)>;
+
+  ConnectionMirror(sd_event* loop, Send send) : loop_(loop), send_(std::move(send)) {}
+
+  void configure(const std::vector<PoolConfig>& pools);
+  void take_from_partner(std::string_view encoded);
+  [[nodiscard]] std::string connections_to(const ResourceConfig& address) const;
+  [[nodiscard]] std::size_t count(const ResourceConfig& resource) const;
+
+ private:
+  void on_polled(ConnectionLists lists);
+  void remember(const ConnectionLists& lists);
+
+  sd_event* loop_;
+  Send send_;
+  std::set<IpAddress> addresses_;
+  ConnectionLists known_;
+  ConnectionLists sent_;
+  int polls_since_sent_ = 0;
+  std::optional<ConnectionPoll> poll_;
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,70 @@
+"""The built-in address resource, seen by a client's own TCP stack.
+
+usage: address_test.py BUILD_FOLDER [TEST...]"""
+
+import select
+import socket
+import sys
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "deploy/demo"), str(ROOT / "tests")]
+import fencing_test  # noqa: E402
+import troubles  # noqa: E402
+from harness.network import in_namespace  # noqa: E402
+from world.command import run  # noqa: E402
+from world.layout import POOLS, now_ns  # noqa: E402
+
+POOL_A, POOL_B = POOLS
+IPV6 = "fd00:36::10"
+
+
+def use_built_in_addresses(_node, configuration):
+    for pool, planned in zip(configuration["pools"], POOLS):
+        # So long that only an event can explain a repair.
+        pool["resources"][-1].update(type="address", parameters={"ip": planned.address}, monitor_interval_ms="1h")
+    configuration["pools"][0]["resources"].append(
+        {"name": "ipv6", "type": "address", "parameters": {"ip": IPV6, "cidr_netmask": 64, "nic": "eth0"}})
+    configuration["giveback"] = {"automatic": False}
+
+
+class Address(fencing_test.Pair):
+    def connect(self):
+        """Idle connections, which notice nothing unless they get a packet. Returns once the partner knows them."""
+        connections = in_namespace(self.world.layout.netns_path("client"),
+                                   lambda: [socket.create_connection((ip, 3260), 60) for ip in (POOL_A.address, IPV6)])
+        for connection in connections:
+            self.addCleanup(connection.close)
+        self.wait("the standby has the list", lambda: len(connections) + 1 == min(
+            sum(resource["connections"] for resource in self.status(node)["pools"][0]["resources"])
+            for node in ("alpha", "beta")))
+        return connections
+
+    def assert_reset(self, connections):
+        for connection in connections:
+            self.wait("the connection ends", lambda: select.select([connection], [], [], 0)[0])
+            self.assertRaises(ConnectionResetError, connection.recv, 1)
+
+    def test_clients_are_reset_after_each_move_and_a_lost_address_returns(self):
+        self.start(change=use_built_in_addresses)
+        run("nsenter", f"--net={self.world.layout.netns_path('client')}",
+            "ip", "address", "add", "fd00:36::1/64", "dev", "eth0", "nodad")
+        connections = self.connect()
+        self.assertEqual(self.hapair("beta", "takeover", "pool-a", "--wait").returncode, 0)
+        self.assert_reset(connections)
+        self.assertNotIn(IPV6, self.nodes["alpha"].execute("ip", "address").stdout)
+
+        since = now_ns()
+        troubles.run(self.nodes["beta"], "ip", "address", "del", f"{IPV6}/64", "dev", "eth0")
+        self.assertIn("pool-a/ipv6", self.wait_event("beta", "resource-recovered", since)["text"])
+
+        connections = self.connect()
+        self.nodes["beta"].cut_power()
+        self.assert_reset(connections)
+        for pool in POOLS:
+            self.wait_served(pool.name, "alpha")
+        self.assert_safe()
+
+
+if __name__ == "__main__":
+    sys.exit(fencing_test.main())
