@@ -20,7 +20,7 @@ std::string own_name(const std::string& config_file, const nlohmann::json& nodes
     return written->substr(0, written->find_first_of(" \t\r\n"));
   std::array<char, kMaxHostName + 1> host{};
   ::gethostname(host.data(), kMaxHostName);
-  const std::string name = host.data();
+  std::string name = host.data();
   return nodes.contains(name) ? name : name.substr(0, name.find('.'));
 }
 
@@ -47,7 +47,7 @@ bool check_sections(const nlohmann::json& root, ConfigProblems& problems) {
 std::optional<std::string> select_node(nlohmann::json& root, const std::string& node, ConfigProblems& problems) {
   if (!check_sections(root, problems)) return std::nullopt;
   const nlohmann::json nodes = root["nodes"];
-  const std::string name = node.empty() ? own_name(problems.source().file(), nodes) : node;
+  std::string name = node.empty() ? own_name(problems.source().file(), nodes) : node;
   const std::string& first = nodes.begin().key();
   const std::string& second = std::next(nodes.begin()).key();
   if (!nodes.contains(name)) {
