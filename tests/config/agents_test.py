@@ -72,6 +72,27 @@ class Agents(Check):
         self.assertIn("use it in one pool only",
                       self.check(EX_CONFIG, self.with_resource(server), self.with_resource(server, "other")))
 
+    def test_names_that_a_target_rejects(self):
+        def target(code, agent, **parameters):
+            return self.check(code, self.with_resource({"type": f"ocf:heartbeat:{agent}", "parameters": parameters}))
+        short = "iqn.2026-01.example:tank"
+        self.assertIn("LIO rejects", target(EX_CONFIG, "iSCSITarget", implementation="lio-t", iqn=short))
+        target(0, "iSCSITarget", implementation="tgt", iqn=short)
+        said = target(0, "iSCSITarget", implementation="lio-t", iqn="iqn.2026-01.org.example:tank")
+        self.assertEqual("install the package targetcli-fb" in said, not shutil.which("targetcli"))
+        self.assertIn("no slash", target(EX_CONFIG, "nvmet-subsystem", nqn="nqn.2026-01.org.example:a/b"))
+        said = target(0, "nvmet-subsystem", nqn="tank")
+        self.assertIn("use the form nqn.", said)
+        self.assertEqual("modprobe nvmet" in said, not Path("/sys/kernel/config/nvmet").exists())
+
+    def test_an_fsid_in_two_pools(self):
+        def export(pool, directory, fsid):
+            parameters = {"clientspec": "*", "directory": directory, "fsid": fsid}
+            return self.with_resource({"type": "ocf:heartbeat:exportfs", "parameters": parameters}, pool)
+        self.check(0, export("tank", "/srv/a /srv/b", 1), export("other", "/srv/c", 3))
+        self.assertIn("/srv/b and /srv/c both have fsid 2",
+                      self.check(EX_CONFIG, export("tank", "/srv/a /srv/b", 1), export("other", "/srv/c", 2)))
+
     def test_the_built_in_address(self):
         def address(code, **parameters):
             return self.check(code, self.with_resource({"type": "address", "parameters": parameters}))

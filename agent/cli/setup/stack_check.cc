@@ -1,0 +1,129 @@
+#include "agent/cli/setup/stack_check.h"
+
+#include <fmt/core.h>
+#include <fnmatch.h>
+#include <unistd.h>
+
+#include <array>
+#include <charconv>
+#include <map>
+#include <set>
+#include <sstream>
+
+#include "agent/drills/run_to_end.h"
+
+namespace hapair::cli {
+namespace {
+
+struct StackProgram {
+  std::string_view agent;
+  std::string_view implementation;  // empty: any
+  const char* program;
+  std::string_view package;
+};
+constexpr std::array<StackProgram, 6> kStackPrograms{{
+    {"exportfs", "", "exportfs", "nfs-kernel-server"},
+    {"nfsserver", "", "rpc.nfsd", "nfs-kernel-server"},
+    {"iSCSITarget", "lio-t", "targetcli", "targetcli-fb"},
+    {"iSCSITarget", "tgt", "tgtadm", "tgt"},
+    {"LVM-activate", "", "lvm", "lvm2"},
+    {"ZFS", "", "zpool", "zfsutils-linux"},
+}};
+
+bool has_form(const std::string& text, const char* pattern) { return ::fnmatch(pattern, text.c_str(), 0) == 0; }
+
+class StackChecker {
+ public:
+  explicit StackChecker(const agent::AgentConfig& config) : config_(config) {}
+
+  void check(const agent::ResourceConfig& resource, std::string key) {
+    key_ = std::move(key);
+    if (resource.provider != "heartbeat") return;
+    check_programs(resource);
+    if (resource.agent == "iSCSITarget") check_iqn(resource);
+    if (resource.agent == "nvmet-subsystem") check_nqn(resource.parameter("nqn"));
+    if (resource.agent == "exportfs") check_fsids(resource);
+    if (resource.agent.starts_with("nvmet-") && ::access("/sys/kernel/config/nvmet", F_OK) != 0)
+      warn_once("the NVMe target is not loaded; run modprobe nvmet, and list it in /etc/modules-load.d");
+  }
+
+  CheckFindings take() { return std::move(found_); }
+
+ private:
+  [[nodiscard]] std::string about(const std::string& parameter, const std::string& text) const {
+    return config_.source.remark(key_ + "parameters." + parameter, text);
+  }
+
+  void warn_once(const std::string& text) {
+    if (warned_.insert(text).second) found_.warnings.push_back(config_.source.remark(key_ + "type", text));
+  }
+
+  void check_programs(const agent::ResourceConfig& resource) {
+    for (const StackProgram& need : kStackPrograms) {
+      const bool needed = need.agent == resource.agent &&
+                          (need.implementation.empty() || need.implementation == resource.parameter("implementation"));
+      if (needed && drills::program_named(need.program).empty())
+        warn_once(fmt::format("{} is missing on this node; install the package {}", need.program, need.package));
+    }
+  }
+
+  // Without `implementation`, the agent prefers tgt, which accepts any name. LIO's rule is that of rtslib.
+  void check_iqn(const agent::ResourceConfig& resource) {
+    const std::string implementation = resource.parameter("implementation");
+    const std::string iqn = resource.parameter("iqn");
+    const bool lio = implementation.empty() ? drills::program_named("tgtadm").empty() : implementation == "lio-t";
+    const bool valid = has_form(iqn, "iqn.[0-9][0-9][0-9][0-9]-[01][0-9].*.*") && iqn.find_first_of(" _") == iqn.npos;
+    if (lio && !valid && !iqn.empty() && !iqn.starts_with("eui.") && !iqn.starts_with("naa."))
+      found_.problems.push_back(about("iqn",
+                                      "LIO rejects this name; use a reversed domain with a dot, and no spaces or "
+                                      "underscores, such as iqn.2026-01.org.example:pool-a"));
+  }
+
+  // The name becomes a folder in configfs. Linux accepts other forms, but not every host does.
+  void check_nqn(const std::string& nqn) {
+    constexpr std::size_t kLongestNqn = 223;
+    if (nqn.size() > kLongestNqn || nqn.find_first_of("/ ") != nqn.npos) {
+      found_.problems.push_back(about("nqn", "an NQN has at most 223 bytes, and no slash or space"));
+    } else if (!nqn.empty() && !has_form(nqn, "nqn.[0-9][0-9][0-9][0-9]-[01][0-9].?*")) {
+      found_.warnings.push_back(
+          about("nqn", "some hosts reject this name; use the form nqn.2026-01.org.example:pool-a"));
+    }
+  }
+
+  // One node can serve all pools. The agent numbers several directories upward from the given fsid.
+  void check_fsids(const agent::ResourceConfig& resource) {
+    const std::string given = resource.parameter("fsid") == "root" ? "0" : resource.parameter("fsid");
+    std::uint64_t number = 0;
+    const char* end = given.data() + given.size();
+    const bool numbered = std::from_chars(given.data(), end, number).ptr == end;
+    std::istringstream directories(resource.parameter("directory"));
+    for (std::string directory; !given.empty() && directories >> directory; ++number) {
+      const auto& [fsid, first] = *exports_.try_emplace(numbered ? std::to_string(number) : given, directory).first;
+      if (first != directory)
+        found_.problems.push_back(
+            about("fsid",
+                  fmt::format(
+                      "{} and {} both have fsid {}, so clients could reach the wrong one; give each directory its own",
+                      first, directory, fsid)));
+    }
+  }
+
+  const agent::AgentConfig& config_;
+  CheckFindings found_;
+  std::string key_;                             // of the resource that is being checked
+  std::map<std::string, std::string> exports_;  // by fsid: the first directory
+  std::set<std::string> warned_;
+};
+
+}  // namespace
+
+CheckFindings check_stacks(const agent::AgentConfig& config) {
+  StackChecker checker(config);
+  for (std::size_t p = 0; p < config.pools.size(); ++p) {
+    for (std::size_t r = 0; r < config.pools[p].resources.size(); ++r)
+      checker.check(config.pools[p].resources[r], fmt::format("pools[{}].resources[{}].", p, r));
+  }
+  return checker.take();
+}
+
+}  // namespace hapair::cli
