@@ -3,6 +3,7 @@ without a cluster around them: exit codes to the letter, what it says, and Debia
 
 import concurrent.futures
 import contextlib
+import glob
 import json
 import os
 import re
@@ -316,6 +317,13 @@ class Actions(World):
                 json.dump(config, file)
                 file.truncate()
             self.pair.start(node, "hapaird")
+            if node == "alpha":
+                # hapaird keeps a pool that it serves, unless it has lost its previous configuration too.
+                self.pair.wait_until(lambda: self.act("alpha", "monitor") == PROMOTED, "the pool is served on")
+                self.pair.signal(node, "hapaird", signal.SIGKILL)
+                for accepted in glob.glob(f"{config['run_dir']}/hapaird-*.accepted"):
+                    os.remove(accepted)
+                self.pair.start(node, "hapaird")
             self.pair.wait_until(lambda node=node: self.act(node, "monitor") == ARGS, "the agent knows its pools")
             self.expect(node, "monitor", probe, "has no pool pool-a", CRM_meta_interval="0")
             self.expect(node, "stop", stop, "" if stop == SUCCESS else "must be fenced", timeout_ms=1000)

@@ -210,7 +210,7 @@ TEST_F(AgentConfigFile, TypesOfAnotherFormAreRefused) {
     resource(given, 0)["type"] = type;
     resource(given, 0).erase("parameters");
     EXPECT_THAT(only_problem(given),
-                HasSubstr("allowed: \"ocf:PROVIDER:AGENT\", \"systemd:UNIT\" or \"scsi:reservation\""))
+                HasSubstr("allowed: \"ocf:PROVIDER:AGENT\", \"systemd:UNIT\", \"address\" or \"scsi:reservation\""))
         << type;
   }
 }
