@@ -5,7 +5,7 @@
 namespace hapair::agent {
 namespace {
 
-// alpha serves the pool, and all is well.
+// alpha serves the pool, and both nodes are healthy.
 class PairHealth : public testing::Test {
  protected:
   PairHealth() {
