@@ -33,6 +33,15 @@ def configure(_node, configuration):
     return configuration
 
 
+def parent_of(pid):
+    """None if the process has ended."""
+    try:
+        with open(f"/proc/{pid}/stat", encoding="utf-8") as file:
+            return int(file.read().rpartition(")")[2].split()[1])
+    except OSError:
+        return None
+
+
 class WithAWorld(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -101,7 +110,9 @@ class EveryFault(WithAWorld):
 class Drills(WithAWorld):
     def kill_run(self, fault, running):
         """Not what it started: the guardians have sessions of their own."""
-        run = [pid for pid in self.observer.pids_of("hapair") if processes.command_line(pid)[1:4] == ["drill", "run", fault]]
+        alike = [pid for pid in self.observer.pids_of("hapair") if processes.command_line(pid)[1:4] == ["drill", "run", fault]]
+        # A child has the same command line until its exec.
+        run = [pid for pid in alike if parent_of(pid) not in (*alike, None)]
         self.assertEqual(len(run), 1)
         os.kill(run[0], signal.SIGKILL)
         running.wait()
