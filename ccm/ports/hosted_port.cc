@@ -334,6 +334,11 @@ void HostedPort::grant(Instant now) {
   grants_.told(grant);
 }
 
+bool HostedPort::waiting() const {
+  return !outstanding_.empty() || wish_ || (reach_ && !reach_->up) || standing_waits_ || !delivered_.empty() ||
+         load(memory_.channel().submitted) != taken_;
+}
+
 void HostedPort::work(Instant now) {
   begin_wish(now);
   if (!ended_ && !broken_) take_releases();

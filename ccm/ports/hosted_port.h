@@ -65,6 +65,8 @@ class HostedPort {
   [[nodiscard]] bool knows(PortId id) const;
   // What the client has submitted, and what is due by itself.
   void work(Instant now);
+  // Something is under way, with a time limit or with a client that may go on without a kick.
+  [[nodiscard]] bool waiting() const;
   // True once after completions were written or the standing changed.
   bool take_wake();
   // The client's rings hold what no honest library writes; it is not served any more.

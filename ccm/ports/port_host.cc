@@ -244,6 +244,10 @@ bool PortHost::idle() const {
   return std::ranges::all_of(places_, [](const auto& port) { return !port; });
 }
 
+bool PortHost::waiting() const {
+  return std::ranges::any_of(places_, [](const auto& port) { return port && port->waiting(); });
+}
+
 PortTraffic PortHost::traffic(PortRef ref) const {
   const HostedPort* const port = live(ref);
   return port != nullptr ? port->traffic() : PortTraffic{};

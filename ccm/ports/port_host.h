@@ -68,7 +68,8 @@ class PortHost {
   // Polls every fabric, serves every client, wakes those that have something to see.
   void turn(Instant now);
   std::optional<PortNews> next_news();
-  [[nodiscard]] bool idle() const;  // no port at all
+  [[nodiscard]] bool idle() const;     // no port at all
+  [[nodiscard]] bool waiting() const;  // any port is
   // Afterwards no fabric touches a port's memory any more.
   void close_all(Instant now);
   // Consumes a client's kick.

@@ -15,6 +15,7 @@ namespace {
 constexpr std::size_t kStackBytes = std::size_t{256} * 1024;  // ccmd locks its memory, and a default stack is 8 MiB
 // The fabrics look at their limits when they are polled.
 constexpr int kLookEveryMs = 10;
+constexpr int kRestingLookEveryMs = 200;  // the ports are open, but no limit is running
 constexpr int kIdleLookEveryMs = 1000;
 constexpr Duration kTrafficEvery = std::chrono::milliseconds(100);
 
@@ -146,8 +147,13 @@ void PortThread::show_traffic(Instant now) {
 
 void PortThread::wait() {
   std::array<epoll_event, 16> events{};
-  const int patience_ms = host_->idle() && !unsent_ ? kIdleLookEveryMs : kLookEveryMs;
+  const bool resting = quiet_ && !host_->waiting();
+  const int patience_ms = unsent_         ? kLookEveryMs
+                          : host_->idle() ? kIdleLookEveryMs
+                          : resting       ? kRestingLookEveryMs
+                                          : kLookEveryMs;
   const int count = ::epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), patience_ms);
+  quiet_ = count == 0;
   for (int i = 0; i < count; ++i) {
     const int fd = events.at(static_cast<std::size_t>(i)).data.fd;
     if (fd == command_event_.get()) {

@@ -64,6 +64,7 @@ class PortThread final : public PortCarrier {
   SpscRing<PortCommand, 256> commands_;
   SpscRing<PortNews, 256> news_;
   std::optional<PortNews> unsent_;
+  bool quiet_ = false;  // the last wait timed out
   std::array<std::array<SharedTraffic, kMaxClientPorts>, kMaxClients> traffic_{};
   std::array<std::atomic<std::uint64_t>, kMaxRails> turned_away_{};
   Instant next_traffic_;
