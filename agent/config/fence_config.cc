@@ -150,6 +150,9 @@ FencingConfig read_fencing(ConfigObject& root, const ccm::PairConfig& pair, cons
   fencing.limit_within = object.milliseconds("limit_within_ms", kHourMs, 60'000, 24 * kHourMs);
   fencing.retry = object.milliseconds("retry_ms", 2000, 0, kHourMs);
   object.finish();
+  for (FenceDeviceConfig& device : fencing.devices) {
+    if (device.kind == FenceKind::ipmi) device.home = pair.run_dir + "/ipmitool";
+  }
   return fencing;
 }
 

@@ -92,6 +92,7 @@ struct FenceDeviceConfig {
   // Those of one level stand together in FencingConfig::devices, and confirm a fence only all together.
   int level = 0;
   std::size_t position = 0;  // in the configuration file
+  std::string home{};        // of ipmitool: a folder below run_dir
 };
 // A fence agent that ends the node, and not only its way to the disks (fence_scsi) or out of it (fence_ifmib).
 bool switches_power(const FenceDeviceConfig& device);

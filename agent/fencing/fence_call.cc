@@ -32,6 +32,7 @@ void add_ipmi_arguments(const FenceDeviceConfig& device, std::string_view action
                                                                               {"cipher", "-C"},
                                                                               {"privlvl", "-L"}}};
   spec.argv.insert(spec.argv.end(), {"-I", "lanplus"});
+  if (!device.home.empty()) spec.environment.push_back("HOME=" + device.home);
   for (const auto& [name, flag] : kFlags) {
     if (const auto value = fence_option(device, name)) spec.argv.insert(spec.argv.end(), {flag, *value});
   }

@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "agent/fencing/ipmitool_home.h"
+
 namespace hapair::agent {
 namespace {
 
@@ -30,6 +32,7 @@ FenceMonitor::FenceMonitor(sd_event* loop, ProcessRunner& runner, const Clock& c
 void FenceMonitor::configure(const std::vector<FenceDeviceConfig>& devices) {
   devices_.clear();
   for (const FenceDeviceConfig& config : devices) {
+    prepare_ipmitool_home(config);
     devices_.push_back({.device = std::make_unique<FenceDevice>(context_, config, store_->get(config))});
   }
   wake();

@@ -237,6 +237,15 @@ TEST_F(FenceDevices, DuringATurnThePowerOffGetsOnlyWhatTheStatusQueryLeftOfTheTi
   EXPECT_EQ(calls(), "");
 }
 
+TEST_F(FenceDevices, IpmitoolFindsAShortVendorListInItsHome) {
+  FenceDeviceConfig& bmc = add_agent("ipmitool", R"(
+    grep -q Reserved $HOME/.local/usr/share/misc/enterprise-numbers.txt && echo 'Chassis Power is off')");
+  bmc.kind = FenceKind::ipmi;
+  bmc.home = bmc.program + ".home";
+  monitor_.configure(config_.devices);
+  EXPECT_EQ(fence().result, FenceResult::confirmed);
+}
+
 TEST_F(FenceDevices, IpmiAwaitsAPowerOffWhoseReplyWasLost) {
   add_agent("ipmitool", R"(
     echo "$*" >>$CALLS
