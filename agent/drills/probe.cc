@@ -15,6 +15,7 @@
 #include <sstream>
 
 #include "agent/drills/iscsi_reads.h"
+#include "agent/drills/nfs_requests.h"
 #include "agent/drills/run_to_end.h"
 #include "agent/render/answer.h"
 #include "ccm/base/fd.h"
@@ -33,7 +34,7 @@ constexpr Duration kCommandPatience = std::chrono::seconds(5);
 std::expected<ProbeTarget, std::string> wrong(const std::string& text) {
   return std::unexpected(
       fmt::format("found \"{}\"; allowed: tcp:HOST:PORT, http://HOST[:PORT]/PATH, iscsi://HOST[:PORT]/IQN/LUN, "
-                  "command:WORDS (with an absolute program path)",
+                  "nfs://HOST/PATH, command:WORDS (with an absolute program path)",
                   text));
 }
 
@@ -108,6 +109,8 @@ std::expected<Asking, std::string> asking(const ProbeTarget& target) {
         .portal = host + ":" + target.port, .name = target.path, .initiator = initiator_name(), .lun = target.lun});
     return [reads] { return reads->once(); };
   }
+  if (target.kind == Kind::nfs)
+    return [requests = std::make_shared<NfsRequests>(target.host, target.path)] { return requests->once(); };
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
@@ -168,6 +171,16 @@ std::expected<ProbeTarget, std::string> parse_probe(const std::string& text) {
     target.path = parts[2];
     target.lun = std::stoi(parts[3]);
     return split_host(parts[1].str(), target) ? target : wrong(text);
+  }
+  if (text.starts_with("nfs://")) {
+    target.kind = ProbeTarget::Kind::nfs;
+    const std::size_t slash = text.find('/', 6);
+    if (slash == std::string::npos) return wrong(text);
+    target.path = text.substr(slash);
+    // The server's port mapper knows the port, so one in the text is refused.
+    const std::string host = text.substr(6, slash - 6);
+    const bool has_port = host.contains(':') && !host.ends_with(']');
+    return !has_port && split_host(host + ":2049", target) ? target : wrong(text);
   }
   if (!text.starts_with("command:/")) return wrong(text);
   target.kind = ProbeTarget::Kind::command;

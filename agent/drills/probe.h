@@ -4,6 +4,7 @@
 //   tcp:HOST:PORT                a connection
 //   http://HOST[:PORT]/PATH      a GET that is answered with a status below 400
 //   iscsi://HOST[:PORT]/IQN/LUN  a read of the LUN's first block, by a client that stays logged in
+//   nfs://HOST/PATH              a request for the free space, by an NFSv3 client that stays mounted
 //   command:WORD WORD...         a program that ends with 0, such as a read of a mount
 #pragma once
 
@@ -18,7 +19,7 @@
 namespace hapair::drills {
 
 struct ProbeTarget {
-  enum class Kind : std::uint8_t { tcp, http, iscsi, command };
+  enum class Kind : std::uint8_t { tcp, http, iscsi, nfs, command };
   Kind kind = Kind::tcp;
   std::string host;  // of an IPv6 address without its brackets
   std::string port;

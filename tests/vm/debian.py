@@ -9,7 +9,7 @@ import subprocess
 from kernel import cache, quietly
 
 PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps rdma-core ibverbs-providers librdmacm1 libsodium23 libfmt9 libprotobuf32 "
-            "libprometheus-cpp-core1.0 libcpg4 libcmap4 libvotequorum8 libiscsi7 libpugixml1v5 "
+            "libprometheus-cpp-core1.0 libcpg4 libcmap4 libvotequorum8 libiscsi7 libnfs13 libpugixml1v5 "
             "initramfs-tools busybox zstd dracut-core cpio kexec-tools "
             # What a storage node runs besides: a boot is as long as its system is.
             "openssh-server ifupdown cron rsyslog chrony lvm2 nfs-kernel-server tgt").split()
@@ -26,6 +26,7 @@ def packed(packages):
     if not os.path.exists(archive):
         partial = archive.replace(".tar.zst", ".partial.tar.zst")
         quietly("mmdebstrap", "--mode=root", "--variant=minbase", f"--include={','.join(packages)}",
+                "--components=main,contrib",
                 # No initramfs for a kernel that is not there, and nothing of documentation.
                 "--dpkgopt=path-exclude=/usr/share/doc/*", "--dpkgopt=path-exclude=/usr/share/man/*",
                 "--dpkgopt=path-exclude=/usr/share/locale/*", SUITE, partial, MIRROR)

@@ -58,6 +58,7 @@ void add_run(CommandLine& line, arguments::Command drill) {
       .type_name("TIME");
   run.add_option("--probe", options->probe,
                  "the service to poll during the drill: tcp:HOST:PORT, http://HOST/PATH, iscsi://HOST/IQN/LUN, "
+                 "nfs://HOST/PATH, "
                  "command:WORDS or none (default: drills.probe)")
       .type_name("SERVICE");
   run.add_option("--probe-at", options->probe_at,
@@ -114,7 +115,9 @@ void add_parts(CommandLine& line, arguments::Command drill) {
       "probe", {.what = "poll a service until standard input ends", .example = "hapair drill run", .endings = kEndings},
       [&line, target] { return drills::probe(line.common(), *target); }, drill);
   probe.hide();
-  probe.add_option("target", *target, "tcp:HOST:PORT, http://HOST/PATH, iscsi://HOST/IQN/LUN or command:WORDS")
+  probe
+      .add_option("target", *target,
+                  "tcp:HOST:PORT, http://HOST/PATH, iscsi://HOST/IQN/LUN, nfs://HOST/PATH or command:WORDS")
       .required();
 }
 

@@ -128,9 +128,12 @@ TEST(AProbe, IsReadOrRefusedWithWhatIsAllowed) {
   EXPECT_EQ(lun->path, "iqn.2026-01.org.example:pool-a");
   EXPECT_EQ(lun->lun, 12);
   EXPECT_EQ(parse_probe("iscsi://storage:3261/iqn.x/0")->port, "3261");
-  for (const char* wrong : {"", "icmp:10.0.0.1", "iscsi://h", "iscsi://h/iqn.x", "iscsi://h/iqn.x/",
-                            "iscsi://h/iqn.x/123456", "iscsi:///iqn.x/1", "iscsi://h/iqn.x/1/2", "iscsi://h/pool/1",
-                            "tcp:10.0.0.1", "tcp::80", "tcp:h:port", "command:ls", "http:///x", "http://h/a b"}) {
+  EXPECT_EQ(parse_probe("nfs://[fd00::1]/srv/a")->host, "fd00::1");
+  EXPECT_EQ(parse_probe("nfs://storage/srv/a")->path, "/srv/a");
+  for (const char* wrong :
+       {"", "icmp:10.0.0.1", "iscsi://h", "iscsi://h/iqn.x", "iscsi://h/iqn.x/", "iscsi://h/iqn.x/123456",
+        "iscsi:///iqn.x/1", "iscsi://h/iqn.x/1/2", "iscsi://h/pool/1", "tcp:10.0.0.1", "tcp::80", "tcp:h:port",
+        "command:ls", "http:///x", "http://h/a b", "nfs://h", "nfs:///a", "nfs://h:2049/a"}) {
     const auto parsed = parse_probe(wrong);
     ASSERT_FALSE(parsed) << wrong;
     EXPECT_THAT(parsed.error(), HasSubstr("allowed: tcp:HOST:PORT"));
