@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <linux/if_addr.h>
 #include <netlink/route/addr.h>
-#include <netlink/route/link.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -17,6 +16,9 @@
 #include <memory>
 
 #include "agent/address/announce.h"
+#include "agent/address/namespace_link.h"
+#include "agent/address/netlink.h"
+#include "agent/address/network_namespace.h"
 #include "agent/address/socket_table.h"
 #include "agent/reachability/interface_poll.h"
 
@@ -26,35 +28,11 @@ namespace {
 constexpr int kAddressFailed = 1;
 constexpr int kAddressNotRunning = 7;
 
-using Done = std::expected<void, std::string>;
-using RouteSocket = std::unique_ptr<nl_sock, decltype(&nl_socket_free)>;
-
-Done checked(int result, const std::string& what) {
-  if (result >= 0) return {};
-  return std::unexpected("cannot " + what + ": " + nl_geterror(result));
-}
-
-AddressBytes bytes_in(nl_addr* address) {
-  if (address == nullptr) return {};
-  const auto* bytes = static_cast<const std::uint8_t*>(nl_addr_get_binary_addr(address));
-  return {bytes, bytes + nl_addr_get_len(address)};
-}
-
-std::expected<LinkLayer, std::string> link_named(nl_sock* socket, const std::string& name) {
-  rtnl_link* link = nullptr;
-  if (const Done found = checked(rtnl_link_get_kernel(socket, 0, name.c_str(), &link), "find interface " + name);
-      !found)
-    return std::unexpected(found.error());
-  LinkLayer layer{rtnl_link_get_ifindex(link), static_cast<std::uint16_t>(rtnl_link_get_arptype(link)),
-                  bytes_in(rtnl_link_get_addr(link)), bytes_in(rtnl_link_get_broadcast(link))};
-  rtnl_link_put(link);
-  return layer;
-}
+using Done = NetlinkResult;
 
 Done change_address(nl_sock* socket, bool add, const AddressBytes& bytes, int prefix_length, int interface) {
   const bool ipv4 = bytes.size() == sizeof(in_addr);
-  const std::unique_ptr<nl_addr, decltype(&nl_addr_put)> local(
-      nl_addr_build(ipv4 ? AF_INET : AF_INET6, bytes.data(), bytes.size()), nl_addr_put);
+  const NetlinkAddress local = netlink_address(bytes);
   const std::unique_ptr<rtnl_addr, decltype(&rtnl_addr_put)> address(rtnl_addr_alloc(), rtnl_addr_put);
   if (!local || !address) return std::unexpected("out of memory");
   nl_addr_set_prefixlen(local.get(), prefix_length);
@@ -94,19 +72,54 @@ void announce_in_background(const AddressBytes& bytes, const LinkLayer& link) {
   ::_exit(0);
 }
 
-Done start_address(nl_sock* socket, const AddressOrder& order, std::vector<Interface> interfaces) {
+// The node's own addresses on that interface and in that subnet. Another pool's service address comes and goes, and
+// as a secondary address it is listed later.
+std::vector<AddressBytes> addresses_in(const Interface* interface, const Subnet* subnet) {
+  std::vector<AddressBytes> found;
+  if (interface == nullptr) return found;
+  for (const AddressBytes& address : interface->in_order) {
+    if (contains(*subnet, address)) found.push_back(address);
+  }
+  return found;
+}
+
+Done start_in_namespace(nl_sock* node, const AddressOrder& order, int prefix_length, int parent,
+                        const std::vector<AddressBytes>& node_addresses) {
   const AddressBytes bytes = parse_address(order.ip);
+  const auto inside = [&order]() -> std::expected<RouteSocket, std::string> {
+    if (const NamespaceVisit visit(order.netns); visit.entered()) return open_route_socket();
+    return std::unexpected("the network namespace " + order.netns +
+                           " does not exist; an earlier resource must create it");
+  }();
+  if (!inside) return std::unexpected(inside.error());
+  const NamespaceLink link(order.netns, bytes);
+  if (Done created = link.create(node, inside->get(), parent); !created) return created;
+  const auto layer = link_named(inside->get(), link.name());
+  if (!layer) return std::unexpected(layer.error());
+  if (Done added = change_address(inside->get(), true, bytes, prefix_length, layer->index); !added) return added;
+  if (Done routed = link.add_routes(node, inside->get(), parent, node_addresses); !routed) return routed;
+  if (const NamespaceVisit visit(order.netns); visit.entered()) announce_in_background(bytes, *layer);
+  return {};
+}
+
+Done start_address(const AddressOrder& order) {
+  const AddressBytes bytes = parse_address(order.ip);
+  const auto socket = open_route_socket();
+  if (!socket) return std::unexpected(socket.error());
+  std::vector<Interface> interfaces = read_interfaces().value_or(std::vector<Interface>());
   if (!order.interface.empty())
     std::erase_if(interfaces, [&order](const Interface& each) { return each.name != order.interface; });
   const auto [interface, subnet] = subnet_of(bytes, interfaces);
   if (interface == nullptr && order.interface.empty())
     return std::unexpected("no interface has a subnet that contains " + order.ip + "; set the parameter nic");
-  const auto link = link_named(socket, interface != nullptr ? interface->name : order.interface);
+  const auto link = link_named(socket->get(), interface != nullptr ? interface->name : order.interface);
   if (!link) return std::unexpected(link.error());
   const int prefix_length = !order.prefix_length.empty() ? std::atoi(order.prefix_length.c_str())
                             : subnet != nullptr          ? prefix_length_of(subnet->mask)
                                                          : static_cast<int>(bytes.size()) * 8;
-  if (Done added = change_address(socket, true, bytes, prefix_length, link->index); !added) return added;
+  if (!order.netns.empty())
+    return start_in_namespace(socket->get(), order, prefix_length, link->index, addresses_in(interface, subnet));
+  if (Done added = change_address(socket->get(), true, bytes, prefix_length, link->index); !added) return added;
   announce_in_background(bytes, *link);
   return {};
 }
@@ -128,21 +141,35 @@ Done stop_address(nl_sock* socket, const AddressBytes& bytes, const std::vector<
   return {};
 }
 
+// `ip netns delete` only removes the name. The address is then out of reach, but still answers.
+std::expected<int, std::string> without_namespace(const AddressOrder& order, const NamespaceLink& link) {
+  const auto node = open_route_socket();
+  if (!node) return std::unexpected(node.error());
+  if (link.exists(node->get()))
+    return std::unexpected("the network namespace " + order.netns + " was deleted while it had the address");
+  return order.action == "stop" ? 0 : kAddressNotRunning;
+}
+
 std::expected<int, std::string> act_on_address(const AddressOrder& order) {
+  const auto code_of = [](const Done& done) -> std::expected<int, std::string> {
+    if (!done) return std::unexpected(done.error());
+    return 0;
+  };
   const AddressBytes bytes = parse_address(order.ip);
   if (bytes.empty()) return std::unexpected("that is not an IP address");
+  if (order.action == "start") return code_of(start_address(order));
+  if (order.action != "stop" && order.action != "monitor")
+    return std::unexpected("the action must be start, stop or monitor");
+  const NamespaceLink link(order.netns, bytes);
+  const NamespaceVisit visit(order.netns);
+  if (!visit.entered()) return without_namespace(order, link);
   const auto interfaces = read_interfaces();
   if (!interfaces) return std::unexpected("cannot list the network interfaces");
   if (order.action == "monitor") return holder_of(bytes, *interfaces) != nullptr ? 0 : kAddressNotRunning;
-  const RouteSocket socket(nl_socket_alloc(), nl_socket_free);
-  Done done = checked(socket ? nl_connect(socket.get(), NETLINK_ROUTE) : -NLE_NOMEM, "open a netlink socket");
-  if (done) {
-    done = order.action == "start"  ? start_address(socket.get(), order, *interfaces)
-           : order.action == "stop" ? stop_address(socket.get(), bytes, *interfaces)
-                                    : std::unexpected("the action must be start, stop or monitor");
-  }
-  if (!done) return std::unexpected(done.error());
-  return 0;
+  const auto socket = open_route_socket();
+  if (!socket) return std::unexpected(socket.error());
+  const Done stopped = stop_address(socket->get(), bytes, *interfaces);
+  return code_of(stopped && !order.netns.empty() ? link.remove(socket->get()) : stopped);
 }
 
 }  // namespace

@@ -10,6 +10,7 @@ struct AddressOrder {
   std::string ip;
   std::string prefix_length;  // empty: that of the interface's subnet
   std::string interface;      // empty: the one that has the address's subnet
+  std::string netns;          // empty: the node's own network namespace
 };
 
 // Returns an OCF exit code, and prints the reason for a failure. A start reads the connections to tickle from the

@@ -7,6 +7,7 @@
 #include <ctime>
 #include <utility>
 
+#include "agent/address/network_namespace.h"
 #include "agent/address/socket_table.h"
 #include "agent/os/worker_thread.h"
 #include "agent/reachability/interface_poll.h"
@@ -38,7 +39,7 @@ ConnectionLists local_connections(const std::set<IpAddress>& addresses) {
 
 }  // namespace
 
-ConnectionPoll::ConnectionPoll(sd_event* loop, std::set<IpAddress> addresses, Polled polled)
+ConnectionPoll::ConnectionPoll(sd_event* loop, ServiceAddresses addresses, Polled polled)
     : addresses_(std::move(addresses)), polled_(std::move(polled)), news_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
   HAPAIR_CHECK(news_.valid(), "an eventfd at the start of the daemon");
   source_ = watch_fd(
@@ -63,7 +64,10 @@ ConnectionPoll::~ConnectionPoll() {
 void ConnectionPoll::work() {
   while (true) {
     const Duration began = thread_cpu_time();
-    ConnectionLists lists = local_connections(addresses_);
+    ConnectionLists lists;
+    for (const auto& [netns, addresses] : addresses_) {
+      if (const NamespaceVisit visit(netns); visit.entered()) lists.merge(local_connections(addresses));
+    }
     const Duration pause = std::max<Duration>(std::chrono::seconds(1), 100 * (thread_cpu_time() - began));
     std::unique_lock lock(mutex_);
     latest_ = std::move(lists);

@@ -3,8 +3,10 @@
 
 #include <condition_variable>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <set>
+#include <string>
 #include <thread>
 
 #include "agent/address/connection.h"
@@ -13,12 +15,15 @@
 
 namespace hapair::agent {
 
+// By network namespace; the node's own has no name.
+using ServiceAddresses = std::map<std::string, std::set<IpAddress>>;
+
 class ConnectionPoll {
  public:
   // Called from the loop after each poll: every second, or less often if that would take more than 1 % of a core.
   using Polled = std::function<void(ConnectionLists)>;
 
-  ConnectionPoll(sd_event* loop, std::set<IpAddress> addresses, Polled polled);
+  ConnectionPoll(sd_event* loop, ServiceAddresses addresses, Polled polled);
   ConnectionPoll(const ConnectionPoll&) = delete;
   ConnectionPoll& operator=(const ConnectionPoll&) = delete;
   ~ConnectionPoll();
@@ -27,7 +32,7 @@ class ConnectionPoll {
   void work();
   void take_news();
 
-  const std::set<IpAddress> addresses_;
+  const ServiceAddresses addresses_;
   Polled polled_;
   Fd news_;  // eventfd, from the thread to the loop
   EventSource source_;

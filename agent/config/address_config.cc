@@ -29,9 +29,13 @@ void check_address(ccm::ConfigObject& object, const ResourceConfig& resource) {
     } else if (name == "nic") {
       if (value.size() >= IF_NAMESIZE || !letters_and(value, "._-") || value.starts_with('-'))
         refuse(name, value, "the name of a network interface");
+    } else if (name == "netns") {
+      constexpr std::size_t kLongestName = 64;
+      if (value.size() > kLongestName || !letters_and(value, "._-") || value.find_first_of(".-") == 0)
+        refuse(name, value, "the name of a network namespace");
     } else if (name != "ip") {
       object.problems().add_sentence(object.path("parameters") + "." + name,
-                                     "unknown parameter; allowed here: ip, cidr_netmask, nic");
+                                     "unknown parameter; allowed here: ip, cidr_netmask, nic, netns");
     }
   }
 }

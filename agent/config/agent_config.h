@@ -24,9 +24,6 @@ struct AgentPlaces {
 
   // Honours $OCF_ROOT. hapair's own programs are looked for beside the running one first.
   static AgentPlaces from_environment();
-  [[nodiscard]] std::string ocf_program(const std::string& provider, const std::string& agent) const {
-    return ocf_root + "/resource.d/" + provider + "/" + agent;
-  }
 };
 
 struct AgentConfig {

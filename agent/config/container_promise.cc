@@ -8,10 +8,27 @@ namespace hapair::agent {
 namespace {
 
 // Agents of resource-agents, drbd-utils and ceph, whatever their provider.
-constexpr std::array<std::string_view, 20> kAgents{
-    "clvm",         "crypt",    "controld", "drbd",      "exportfs",        "iscsi",      "LVM",
-    "LVM-activate", "lvmlockd", "mdraid",   "nfsserver", "nvmet-namespace", "nvmet-port", "nvmet-subsystem",
-    "o2cb",         "Raid1",    "rbd",      "rbd.in",    "vdo-vol",         "ZFS"};
+constexpr std::array<std::string_view, 21> kAgents{"clvm",
+                                                   "crypt",
+                                                   "controld",
+                                                   "drbd",
+                                                   "exportfs",
+                                                   "iscsi",
+                                                   "LVM",
+                                                   "LVM-activate",
+                                                   "lvmlockd",
+                                                   "mdraid",
+                                                   "nfsserver",
+                                                   "nfs-server",
+                                                   "nvmet-namespace",
+                                                   "nvmet-port",
+                                                   "nvmet-subsystem",
+                                                   "o2cb",
+                                                   "Raid1",
+                                                   "rbd",
+                                                   "rbd.in",
+                                                   "vdo-vol",
+                                                   "ZFS"};
 // Without ".service" and what an instance adds.
 constexpr std::array<std::string_view, 9> kUnits{
     "drbd",   "iscsid",   "mdadm", "nfs-kernel-server", "nfs-server", "nvmet", "rtslib-fb-targetctl",

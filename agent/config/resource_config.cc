@@ -12,6 +12,7 @@
 
 #include "agent/config/address_config.h"
 #include "agent/config/config_words.h"
+#include "agent/config/ocf_program.h"
 #include "agent/config/reservation_config.h"
 #include "ccm/wire/status_page.h"
 
@@ -65,7 +66,7 @@ void read_type(ConfigObject& object, const AgentPlaces& places, ResourceConfig& 
     object.problems().add(object.path("type"), in_quotes(into.type), kForms);
     return;
   }
-  const std::string program = places.ocf_program(into.provider, into.agent);
+  const std::string program = ocf_program(places.ocf_root, into);
   if (const std::string why = why_not_runnable(program); !why.empty()) {
     object.problems().add(
         object.path("type"), in_quotes(into.type) + ", whose agent " + program + " " + why,
@@ -197,9 +198,11 @@ std::vector<std::string> exclusive_of(const ResourceConfig& resource) {
   const std::string address = resource.parameter("ip");
   if ((resource.kind == ResourceKind::address || resource.type == "ocf:heartbeat:IPaddr2") && !address.empty())
     return {"address " + address};
+  if (resource.type == "ocf:hapair:nfs-server") return {"network namespace " + resource.parameter("netns")};
   // A network's file system may well be mounted by two.
   const std::string device = resource.parameter("device");
-  if (resource.type != "ocf:heartbeat:Filesystem" || !device.starts_with("/dev/")) return {};
+  const bool on_disk = resource.type == "ocf:heartbeat:Filesystem" || resource.type == "ocf:hapair:block-device";
+  if (!on_disk || !device.starts_with("/dev/")) return {};
   return {"disk " + device};
 }
 

@@ -11,14 +11,17 @@ IpAddress service_address(const ResourceConfig& resource) { return ip_of(parse_a
 
 void ConnectionMirror::configure(const std::vector<PoolConfig>& pools) {
   addresses_.clear();
+  ServiceAddresses by_namespace;
   for (const PoolConfig& pool : pools) {
     for (const ResourceConfig& resource : pool.resources) {
-      if (resource.kind == ResourceKind::address) addresses_.insert(service_address(resource));
+      if (resource.kind != ResourceKind::address) continue;
+      addresses_.insert(service_address(resource));
+      by_namespace[resource.parameter("netns")].insert(service_address(resource));
     }
   }
   std::erase_if(known_, [this](const auto& list) { return !addresses_.contains(list.first); });
   poll_.reset();
-  if (!addresses_.empty()) poll_.emplace(loop_, addresses_, std::bind_front(&ConnectionMirror::on_polled, this));
+  if (!addresses_.empty()) poll_.emplace(loop_, by_namespace, std::bind_front(&ConnectionMirror::on_polled, this));
 }
 
 void ConnectionMirror::take_from_partner(std::string_view encoded) {

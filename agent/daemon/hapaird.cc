@@ -178,12 +178,12 @@ int main(int argc, char** argv) {
   std::vector<std::string> address;
   app.add_option("--address", address,
                  "start, stop or monitor a service address, then exit (used for address resources)")
-      .type_name("ACTION IP PREFIX_LENGTH INTERFACE");
+      .type_name("ACTION IP PREFIX_LENGTH INTERFACE NAMESPACE");
   parser.version(hapair::version_line("hapaird"));
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   if (!address.empty()) {
-    address.resize(4);
-    return hapair::agent::run_address_action({address[0], address[1], address[2], address[3]});
+    address.resize(5);
+    return hapair::agent::run_address_action({address[0], address[1], address[2], address[3], address[4]});
   }
   if (!mount_point.empty()) {
     const auto works = hapair::agent::check_io(mount_point);

@@ -30,7 +30,8 @@ bool misses_disk(const PoolConfig& pool) {
     const bool first = std::ranges::all_of(resource.after, [&pool](std::size_t before) {
       return pool.resources[before].kind == ResourceKind::reservation;
     });
-    return first && resource.type == "ocf:heartbeat:Filesystem" && is_missing(resource.parameter("device"));
+    const bool on_disk = resource.type == "ocf:heartbeat:Filesystem" || resource.type == "ocf:hapair:block-device";
+    return first && on_disk && is_missing(resource.parameter("device"));
   });
 }
 

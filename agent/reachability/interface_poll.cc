@@ -53,6 +53,7 @@ std::optional<std::vector<Interface>> read_interfaces() {
     if (family != AF_INET && family != AF_INET6) continue;
     Subnet subnet{bytes_of(entry->ifa_addr, family), bytes_of(entry->ifa_netmask, family)};
     interface->addresses.emplace(subnet.network, subnet.mask);
+    interface->in_order.push_back(subnet.network);
     for (std::size_t i = 0; i < subnet.mask.size(); ++i) subnet.network[i] &= subnet.mask[i];
     interface->subnets.insert(std::move(subnet));
   }

@@ -6,7 +6,6 @@
 #include <utility>
 
 namespace hapair::agent {
-namespace {
 
 bool contains(const Subnet& subnet, const AddressBytes& address) {
   if (subnet.network.size() != address.size()) return false;
@@ -15,8 +14,6 @@ bool contains(const Subnet& subnet, const AddressBytes& address) {
   }
   return true;
 }
-
-}  // namespace
 
 AddressBytes parse_address(const std::string& text) {
   AddressBytes bytes(sizeof(in6_addr));

@@ -24,11 +24,13 @@ struct Interface {
   bool has_link = false;
   std::set<Subnet> subnets{};
   std::set<std::pair<AddressBytes, AddressBytes>> addresses{};  // with their masks
+  std::vector<AddressBytes> in_order{};                         // as the kernel lists them, so primary ones come first
   bool operator==(const Interface&) const = default;
 };
 
 // Empty if the text is not an address.
 AddressBytes parse_address(const std::string& text);
+bool contains(const Subnet& subnet, const AddressBytes& address);
 // The interface that has this address, or null.
 const Interface* holder_of(const AddressBytes& address, const std::vector<Interface>& interfaces);
 // The subnet with the longest prefix that contains it, and of those one whose interface has a link. Null if none does.

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "agent/config/ocf_program.h"
 #include "agent/os/printable.h"
 #include "agent/resources/io_check.h"
 #include "agent/resources/systemd_unit.h"
@@ -60,8 +61,7 @@ ProcessSpec ocf_call(const PoolConfig& pool, const ResourceConfig& resource, Res
                      const ResourcePlaces& places) {
   ProcessSpec spec;
   spec.timeout = timeout_of(resource, action);
-  spec.argv = {places.ocf_root + "/resource.d/" + resource.provider + "/" + resource.agent,
-               std::string(text_of(action))};
+  spec.argv = {ocf_program(places.ocf_root, resource), std::string(text_of(action))};
   spec.environment = {
       std::string(kPath),
       "LC_ALL=C",
@@ -103,7 +103,7 @@ ProcessSpec reserve_call(const PoolConfig& pool, const ResourceConfig& resource,
 
 ProcessSpec address_call(const ResourceConfig& resource, ResourceAction action, const ResourcePlaces& places) {
   return {.argv = {places.daemon_program, "--address", std::string(text_of(action)), resource.parameter("ip"),
-                   resource.parameter("cidr_netmask"), resource.parameter("nic")},
+                   resource.parameter("cidr_netmask"), resource.parameter("nic"), resource.parameter("netns")},
           .environment = {"LC_ALL=C"},
           .input = action == ResourceAction::start && places.connections_to ? places.connections_to(resource) : "",
           .timeout = timeout_of(resource, action)};
@@ -227,7 +227,7 @@ ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, Reso
 }
 
 ProcessSpec metadata_call(const ResourceConfig& resource, const ResourcePlaces& places) {
-  return {.argv = {places.ocf_root + "/resource.d/" + resource.provider + "/" + resource.agent, "meta-data"},
+  return {.argv = {ocf_program(places.ocf_root, resource), "meta-data"},
           .environment = {std::string(kPath), "LC_ALL=C", "OCF_ROOT=" + places.ocf_root, "OCF_RA_VERSION_MAJOR=1",
                           "OCF_RA_VERSION_MINOR=1", "OCF_RESOURCE_TYPE=" + resource.agent},
           .input = "",

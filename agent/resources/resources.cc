@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/os/process_table.h"
+#include "agent/resources/nvmet_check.h"
 #include "agent/resources/systemd_unit.h"
 #include "ccm/base/check.h"
 
@@ -115,6 +116,12 @@ void Resources::on_result(ResourceId id, const ProcessResult& result) {
   if (resource.kind == ResourceKind::systemd) {
     if (action.action == ResourceAction::monitor) check_stop_commands(resource, result, places_, meaning);
     if (action.action != ResourceAction::monitor && succeeded) return look_at_unit(id, meaning);
+  }
+  const bool serves = succeeded && !action.hurried && (action.recurring || action.action == ResourceAction::start);
+  if (auto check = serves ? nvmet_check_call(resource) : std::nullopt) {
+    return enqueue(id, std::move(*check), [this, id, meaning](const ProcessResult& checked) {
+      finish(id, after_nvmet_check(config_of(id), meaning, checked));
+    });
   }
   const std::string directory = succeeded && action.recurring && !action.hurried ? checked_directory(id, result) : "";
   if (directory.empty()) return finish(id, meaning);

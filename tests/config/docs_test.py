@@ -59,8 +59,8 @@ class Configurations(unittest.TestCase):
     def setUp(self):
         self.files = NodeFiles(BUILD_FOLDER)
         self.addCleanup(self.files.remove)
-        for agent in ("iSCSITarget", "iSCSILogicalUnit"):
-            Path(self.files.write(f"ocf/resource.d/heartbeat/{agent}", "#!/bin/sh\n")).chmod(0o755)
+        for agent in ("heartbeat/iSCSITarget", "heartbeat/iSCSILogicalUnit", "hapair/nfs-server"):
+            Path(self.files.write(f"ocf/resource.d/{agent}", "#!/bin/sh\n")).chmod(0o755)
         self.password = self.files.write("ipmi-password", "secret\n")
 
     def assert_valid(self, text):

@@ -4,14 +4,16 @@ usage: address_test.py BUILD_FOLDER [TEST...]"""
 
 import select
 import socket
+import subprocess
 import sys
+import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "deploy/demo"), str(ROOT / "tests")]
 import fencing_test  # noqa: E402
 import troubles  # noqa: E402
-from harness.network import in_namespace  # noqa: E402
+from harness.network import NewNamespace, in_namespace  # noqa: E402
 from world.command import run  # noqa: E402
 from world.layout import POOLS, now_ns  # noqa: E402
 
@@ -64,6 +66,49 @@ class Address(fencing_test.Pair):
         for pool in POOLS:
             self.wait_served(pool.name, "alpha")
         self.assert_safe()
+
+
+class InANamespace(unittest.TestCase):
+    """The actions alone, on a node with a gateway. The client's second address is behind that gateway."""
+
+    def set_up(self, own, gateway, far):
+        self.node, self.client = NewNamespace(mounts=True), NewNamespace()
+        self.addCleanup(self.node.end)
+        self.addCleanup(self.client.end)
+        self.client.ip("link", "add", "eth0", "type", "veth", "peer", "name", "eth0", "netns", str(self.node.pid))
+        for host, address in ((self.node, own), (self.client, gateway), (self.client, far)):
+            host.ip("address", "add", address, "dev", "eth0", *["nodad"] * (":" in address))
+            host.ip("link", "set", "eth0", "up")
+        self.node.ip("route", "add", "default", "via", gateway.partition("/")[0])
+        self.node.run("mount", "-t", "tmpfs", "run", "/run")
+
+    def act(self, action, ip):
+        program = Path(fencing_test.BUILD_FOLDER, "agent/daemon/hapaird").absolute()
+        return subprocess.run([*self.node.within, program, "--address", action, ip, "", "", "pool"],
+                              stdin=subprocess.DEVNULL, capture_output=True).returncode
+
+    def test_the_address_is_reached_from_everywhere_and_leaves_nothing(self):
+        for ip, own, gateway, far in (("192.0.2.10", "192.0.2.1/24", "192.0.2.254/24", "198.51.100.7"),
+                                      ("fd00:1::10", "fd00:1::1/64", "fd00:1::fe/64", "fd00:2::7")):
+            with self.subTest(ip):
+                self.set_up(own, gateway, far)
+                before = self.node.run("ip", "-br", "link")
+                self.assertEqual([self.act(action, ip) for action in ("start", "monitor", "stop")], [1, 7, 0])
+                self.node.ip("netns", "add", "pool")
+                self.assertEqual([self.act(action, ip) for action in ("start", "start", "monitor")], [0, 0, 0])
+                for host, source in ((self.client, []), (self.client, ["-I", far]), (self.node, [])):
+                    host.run("ping", "-c", "1", "-w", "30", *source, ip)
+                self.assertEqual([self.act(action, ip) for action in ("stop", "stop", "monitor")], [0, 0, 7])
+                self.assertEqual(self.node.run("ip", "-br", "link"), before)
+
+    def test_an_address_in_a_namespace_without_a_name_does_not_count_as_stopped(self):
+        ip = "192.0.2.10"
+        self.set_up("192.0.2.1/24", "192.0.2.254/24", "198.51.100.7")
+        self.node.ip("netns", "add", "pool")
+        self.assertEqual(self.act("start", ip), 0)
+        with open(f"/proc/{self.node.pid}/root/run/netns/pool"):  # keeps the namespace alive
+            self.node.ip("netns", "delete", "pool")
+            self.assertEqual([self.act(action, ip) for action in ("monitor", "stop")], [1, 1])
 
 
 if __name__ == "__main__":

@@ -384,8 +384,8 @@ TEST_F(AgentConfigFile, ASyntaxErrorComesWithItsLine) {
 }
 
 TEST_F(AgentConfigFile, TheExampleIsInOrderWhereItsAgentsAreInstalled) {
-  for (const char* agent : {"iSCSITarget", "iSCSILogicalUnit"}) {
-    folder_.write_script(std::string("ocf/resource.d/heartbeat/") + agent, "exit 0");
+  for (const char* agent : {"heartbeat/iSCSITarget", "heartbeat/iSCSILogicalUnit", "hapair/nfs-server"}) {
+    folder_.write_script(std::string("ocf/resource.d/") + agent, "exit 0");
   }
   const auto config = load_agent_config(HAPAIR_EXAMPLE_CONFIG, places_);
   ASSERT_TRUE(config) << testing::PrintToString(config.error().lines());

@@ -1,0 +1,167 @@
+#include "agent/address/namespace_link.h"
+
+#include <linux/if.h>
+#include <linux/if_link.h>
+#include <netinet/in.h>
+#include <netlink/route/link.h>
+#include <netlink/route/link/ipvlan.h>
+#include <netlink/route/link/veth.h>
+#include <netlink/route/route.h>
+
+#include <array>
+#include <cstdio>
+#include <fstream>
+#include <utility>
+
+#include "agent/address/network_namespace.h"
+
+namespace hapair::agent {
+namespace {
+
+using Link = std::unique_ptr<rtnl_link, decltype(&rtnl_link_put)>;
+
+// An interface name has room for only eight digits, so an IPv6 address is folded.
+std::string digits_of(const AddressBytes& address) {
+  std::uint32_t value = 0;
+  for (const std::uint8_t byte : address) value = value * (address.size() == sizeof(in_addr) ? 256 : 16777619) + byte;
+  std::array<char, 9> text{};
+  std::snprintf(text.data(), text.size(), "%08x", value);
+  return text.data();
+}
+
+// The route keeps its own references to the addresses.
+int add_route(nl_sock* socket, nl_addr* destination, int interface, nl_addr* gateway, nl_addr* source,
+              std::uint32_t priority = 0) {
+  const std::unique_ptr<rtnl_route, decltype(&rtnl_route_put)> route(rtnl_route_alloc(), rtnl_route_put);
+  rtnl_nexthop* hop = route ? rtnl_route_nh_alloc() : nullptr;
+  if (hop == nullptr) return -NLE_NOMEM;
+  rtnl_route_nh_set_ifindex(hop, interface);
+  if (gateway != nullptr) rtnl_route_nh_set_gateway(hop, gateway);
+  rtnl_route_add_nexthop(route.get(), hop);
+  rtnl_route_set_dst(route.get(), destination);
+  if (source != nullptr) rtnl_route_set_pref_src(route.get(), source);
+  rtnl_route_set_priority(route.get(), priority);
+  return rtnl_route_add(socket, route.get(), NLM_F_REPLACE);
+}
+
+// The kernel refuses a gateway outside the address's subnet, which would be of no use here.
+NetlinkResult copy_gateway_routes(nl_sock* node, nl_sock* inside, int family, int from, int to) {
+  nl_cache* routes = nullptr;
+  if (auto listed = checked(rtnl_route_alloc_cache(node, family, 0, &routes), "list the routes"); !listed)
+    return listed;
+  for (nl_object* each = nl_cache_get_first(routes); each != nullptr; each = nl_cache_get_next(each)) {
+    auto* route = reinterpret_cast<rtnl_route*>(each);
+    if (rtnl_route_get_table(route) != RT_TABLE_MAIN) continue;
+    for (int i = 0; i < rtnl_route_get_nnexthops(route); ++i) {
+      rtnl_nexthop* hop = rtnl_route_nexthop_n(route, i);
+      if (nl_addr* gateway = rtnl_route_nh_get_gateway(hop);
+          gateway != nullptr && rtnl_route_nh_get_ifindex(hop) == from)
+        add_route(inside, rtnl_route_get_dst(route), to, gateway, nullptr, rtnl_route_get_priority(route));
+    }
+  }
+  nl_cache_free(routes);
+  return {};
+}
+
+}  // namespace
+
+NamespaceLink::NamespaceLink(std::string netns, AddressBytes address)
+    : netns_(std::move(netns)),
+      address_(std::move(address)),
+      name_("service" + digits_of(address_)),
+      local_name_("hapair" + digits_of(address_)) {}
+
+// Both ends have one link address and no ARP, so that they reach addresses on each other's other interfaces.
+NetlinkResult NamespaceLink::create_local_pair(nl_sock* node, int netns) const {
+  constexpr std::array<std::uint8_t, 6> kLinkAddress{0x02, 'h', 'a', 'p', 'a', 'i'};
+  const NetlinkAddress link_address(nl_addr_build(AF_LLC, kLinkAddress.data(), kLinkAddress.size()), nl_addr_put);
+  const Link own(rtnl_link_veth_alloc(), rtnl_link_put);
+  if (!own || !link_address) return std::unexpected("out of memory");
+  const Link peer(rtnl_link_veth_get_peer(own.get()), rtnl_link_put);
+  for (rtnl_link* end : {own.get(), peer.get()}) {
+    rtnl_link_set_name(end, local_name_.c_str());
+    rtnl_link_set_addr(end, link_address.get());
+    rtnl_link_set_flags(end, IFF_NOARP);
+  }
+  rtnl_link_set_ns_fd(peer.get(), netns);
+  return checked(rtnl_link_add(node, own.get(), NLM_F_CREATE | NLM_F_EXCL), "create a veth pair");
+}
+
+// IPVLAN shares the parent's link address, which suits switches and hypervisors that filter. MACVLAN stands in where
+// the kernel has no IPVLAN, or the parent already has MACVLAN interfaces.
+NetlinkResult NamespaceLink::create_client_link(nl_sock* node, int netns, int parent) const {
+  int result = 0;
+  for (const bool ipvlan : {true, false}) {
+    const Link link(rtnl_link_alloc(), rtnl_link_put);
+    if (!link) return std::unexpected("out of memory");
+    rtnl_link_set_type(link.get(), ipvlan ? "ipvlan" : "macvlan");
+    if (ipvlan) rtnl_link_ipvlan_set_mode(link.get(), IPVLAN_MODE_L2);
+    rtnl_link_set_name(link.get(), name_.c_str());
+    rtnl_link_set_link(link.get(), parent);
+    rtnl_link_set_ns_fd(link.get(), netns);
+    result = rtnl_link_add(node, link.get(), NLM_F_CREATE | NLM_F_EXCL);
+    if (result >= 0) break;
+  }
+  return checked(result, "create an IPVLAN or MACVLAN interface, which needs an Ethernet interface");
+}
+
+// In the thread's current namespace. The interface gets no address from a router.
+NetlinkResult NamespaceLink::bring_up(nl_sock* socket, const std::string& name) const {
+  const std::string settings = "/proc/sys/net/ipv6/conf/" + name;
+  std::ofstream(settings + "/accept_ra") << "0\n";
+  std::ofstream(settings + "/disable_ipv6") << (address_.size() == sizeof(in_addr) ? "1\n" : "0\n");
+  rtnl_link* found = nullptr;
+  if (auto got = checked(rtnl_link_get_kernel(socket, 0, name.c_str(), &found), "find " + name); !got) return got;
+  const Link link(found, rtnl_link_put);
+  const Link change(rtnl_link_alloc(), rtnl_link_put);
+  if (!change) return std::unexpected("out of memory");
+  rtnl_link_set_flags(change.get(), IFF_UP);
+  return checked(rtnl_link_change(socket, link.get(), change.get(), 0), "bring up " + name);
+}
+
+NetlinkResult NamespaceLink::create(nl_sock* node, nl_sock* inside, int parent) const {
+  const Fd netns = open_namespace(netns_);
+  NetlinkResult done;
+  if (!link_named(inside, local_name_)) done = create_local_pair(node, netns.get());
+  if (done && !link_named(inside, name_)) done = create_client_link(node, netns.get(), parent);
+  if (done) done = bring_up(node, local_name_);
+  const NamespaceVisit visit(netns_);
+  if (!visit.entered()) return std::unexpected("the network namespace " + netns_ + " has vanished");
+  if (done) done = bring_up(inside, local_name_);
+  return done ? bring_up(inside, name_) : done;
+}
+
+NetlinkResult NamespaceLink::add_routes(nl_sock* node, nl_sock* inside, int parent,
+                                        const std::vector<AddressBytes>& node_addresses) const {
+  const auto client = link_named(inside, name_);
+  const auto inner = link_named(inside, local_name_);
+  const auto outer = link_named(node, local_name_);
+  if (!client || !inner || !outer) return std::unexpected("an interface of the namespace has vanished");
+  const NetlinkAddress service = netlink_address(address_);
+  if (!node_addresses.empty()) {
+    const NetlinkAddress own = netlink_address(node_addresses.front());
+    if (auto added = checked(add_route(node, service.get(), outer->index, nullptr, own.get()), "add a route"); !added)
+      return added;
+  }
+  for (const AddressBytes& each : node_addresses) {
+    if (auto added = checked(add_route(inside, netlink_address(each).get(), inner->index, nullptr, nullptr),
+                             "add a route to this node");
+        !added)
+      return added;
+  }
+  return copy_gateway_routes(node, inside, nl_addr_get_family(service.get()), parent, client->index);
+}
+
+// The veth pair goes last, because exists() looks for it.
+NetlinkResult NamespaceLink::remove(nl_sock* inside) const {
+  for (const std::string& name : {name_, local_name_}) {
+    const Link link(rtnl_link_alloc(), rtnl_link_put);
+    if (!link) return std::unexpected("out of memory");
+    rtnl_link_set_name(link.get(), name.c_str());
+    if (const int result = rtnl_link_delete(inside, link.get()); result != -NLE_NODEV && result < 0)
+      return checked(result, "remove " + name);
+  }
+  return {};
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,25 @@
+// What the address actions need from libnl.
+#pragma once
+
+#include <netlink/netlink.h>
+
+#include <expected>
+#include <memory>
+#include <string>
+
+#include "agent/address/announce.h"
+
+namespace hapair::agent {
+
+using NetlinkResult = std::expected<void, std::string>;
+using RouteSocket = std::unique_ptr<nl_sock, decltype(&nl_socket_free)>;
+using NetlinkAddress = std::unique_ptr<nl_addr, decltype(&nl_addr_put)>;
+
+// `what` completes "cannot ...".
+NetlinkResult checked(int result, const std::string& what);
+// It belongs to the calling thread's current network namespace.
+std::expected<RouteSocket, std::string> open_route_socket();
+std::expected<LinkLayer, std::string> link_named(nl_sock* socket, const std::string& name);
+NetlinkAddress netlink_address(const AddressBytes& bytes);
+
+}  // namespace hapair::agent

@@ -1,0 +1,19 @@
+// Debian's nvmet agents report success as soon as their folder exists, even if the kernel refused the device or the
+// address. These checks ask the kernel.
+#pragma once
+
+#include <optional>
+
+#include "agent/config/pool_config.h"
+#include "agent/core/model/model.h"
+#include "agent/os/process.h"
+
+namespace hapair::agent {
+
+// Nothing for other resources. It is a process, because configfs can block.
+std::optional<ProcessSpec> nvmet_check_call(const ResourceConfig& resource,
+                                            const std::string& configfs = "/sys/kernel/config/nvmet");
+// `done` has succeeded, and `check` came after it.
+ActionResult after_nvmet_check(const ResourceConfig& resource, ActionResult done, const ProcessResult& check);
+
+}  // namespace hapair::agent
