@@ -3,16 +3,16 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           commands/definitions_cluster.cc commands/definitions_looking.cc commands/definitions_others.cc
           commands/drill_commands.cc commands/fence_test_command.cc commands/goals.cc commands/health_command.cc
           commands/history_commands.cc commands/init_command.cc commands/metrics_command.cc commands/outcome.cc
-          commands/pool_commands.cc commands/reload_command.cc commands/resource_command.cc
+          commands/pool_commands.cc commands/prepare_command.cc commands/reload_command.cc commands/resource_command.cc
           commands/restart_command.cc commands/screen.cc commands/top_command.cc keys/key_commands.cc
           keys/local_keys.cc keys/rotation_step.cc mailbox/mailbox_commands.cc mailbox/mailbox_disk.cc
           mailbox/mailbox_pools.cc mailbox/mailbox_sight.cc pacemaker/alert_command.cc pacemaker/cluster_commands.cc
           pacemaker/fence_commands.cc parser/command_line.cc parser/completion.cc parser/manual.cc parser/schema.cc
           report/redaction.cc report/report_command.cc setup/check_command.cc setup/fence_check.cc
           setup/node_survey.cc setup/pair_check.cc setup/pair_plan.cc setup/quorum_look.cc setup/reservation_look.cc
-          setup/resource_check.cc setup/stack_check.cc
+          setup/plan_text.cc setup/pool_plan.cc setup/pool_recipe.cc setup/preparation.cc setup/resource_check.cc setup/stack_check.cc
   LINKS hapair_ccm_version Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
-        hapair_agent_health
+        hapair_agent_health PkgConfig::SODIUM
         hapair_agent_os hapair_agent_resources hapair_agent_state hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog
   PUBLIC_LINKS hapair_agent_client hapair_agent_config hapair_agent_render hapair_arguments hapair_ccm_base
                hapair_ccm_wire hapair_proto nlohmann_json::nlohmann_json)

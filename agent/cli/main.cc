@@ -18,6 +18,7 @@ int main(int argc, char** argv) {
   add_cluster(line);
   add_others(line);
   add_init(line);
+  add_prepare(line);
   add_reload(line);
   add_restart(line);
   add_key(line);

@@ -83,7 +83,8 @@ class Agents(Check):
         self.assertIn("no slash", target(EX_CONFIG, "nvmet-subsystem", nqn="nqn.2026-01.org.example:a/b"))
         said = target(0, "nvmet-subsystem", nqn="tank")
         self.assertIn("use the form nqn.", said)
-        self.assertEqual("modprobe nvmet" in said, not Path("/sys/kernel/config/nvmet").exists())
+        self.assertEqual("hapair prepare, to load the kernel module nvmet" in said,
+                         not Path("/sys/module/nvmet").exists())
 
     def test_an_fsid_in_two_pools(self):
         def export(pool, directory, fsid):

@@ -151,7 +151,8 @@ class AtATerminal(Start):
             (r"160 KiB, .* \[none\]: ", "777"),
             (r"found \"?777\"?; allowed: .* path\s+Mailbox disk: .* \[none\]: ", "/dev/disk/by-id/wwn-9"),
             (r"Disk that alpha normally serves: ", "/dev/disk/by-id/wwn-1"),
-            (r"Pool name \[pool-a\]: ", ""), (r"Mount point \[/srv/pool-a\]: ", ""), (r"File system type \[xfs\]: ", ""),
+            (r"Pool name \[pool-a\]: ", ""), (r"Service \(.*\) \[none\]: ", ""),
+            (r"Mount point \[/srv/pool-a\]: ", ""), (r"File system type \[xfs\]: ", ""),
             (r"Service address .* \[none\]: ", "192.0.2.300/24"),
             (r'found "192.0.2.300/24"; allowed: .*\n.* \[none\]: ', "192.0.2.10/24"),
             (r"Disk that beta normally serves \[none\]: ", "/dev/disk/by-id/wwn-1"),
@@ -160,6 +161,24 @@ class AtATerminal(Start):
         self.assertEqual(code, 0, screen)
         self.assertIn("\nCopy to beta:\n", screen)
         self.assertIn('"ip": "192.0.2.10", "cidr_netmask": 24', self.read("hapair.json"))
+        self.assert_belong_together()
+
+    def test_answers_for_services(self):
+        for agent in ("heartbeat/ZFS", "heartbeat/LVM-activate", "heartbeat/iSCSITarget", "heartbeat/iSCSILogicalUnit",
+                      "hapair/nfs-server", "hapair/block-device"):
+            os.chmod(self.files.write(f"ocf/resource.d/{agent}", "#!/bin/sh\n"), 0o755)
+        code, screen = self.converse([
+            (r"Disk that alpha normally serves: ", "zfs=tank"), (r"Pool name .*: ", ""),
+            (r"Service \(.*: ", "nvme"), (r"needs a ZFS volume.*\n.*Service \(.*: ", "nfs"),
+            (r"Mount point \[/tank\]: ", ""),
+            (r"Service address .*: ", ""), (r"found nothing; .*\n.*Service address .*: ", "192.0.2.10/24"),
+            (r"Disk that beta normally serves .*: ", "lvm=vg"), (r"GROUP/VOLUME, .*\n.*serves .*: ", "lvm=vg/data"),
+            (r"Pool name .*: ", ""), (r"Service \(.*: ", "iscsi"), (r"Service address .*: ", "192.0.2.11/24")],
+            "--pair", "lab", "--node", "alpha", "--partner", "beta", "--link", "10.11.0.1=10.11.0.2", "--fence", "none",
+            "--mailbox", "/dev/disk/by-id/wwn-9")
+        self.assertEqual(code, 0, screen)
+        self.assertIn("On a client:\n  mount -t nfs 192.0.2.10:/tank /mnt/pool-a\n  iscsiadm ", screen)
+        self.assertIn('"path": "/dev/vg/data"', self.read("hapair.json"))
         self.assert_belong_together()
 
     def test_the_answers_end(self):

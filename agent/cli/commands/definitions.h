@@ -14,6 +14,7 @@ void add_cluster(CommandLine& line);  // for Pacemaker's agents
 void add_others(CommandLine& line);   // check, version
 void add_fence(CommandLine& line);
 void add_init(CommandLine& line);
+void add_prepare(CommandLine& line);
 void add_health(CommandLine& line);
 void add_pool(CommandLine& line);
 void add_standby(CommandLine& line);

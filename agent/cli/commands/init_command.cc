@@ -18,6 +18,9 @@
 #include "agent/cli/setup/node_survey.h"
 #include "agent/cli/setup/pair_check.h"
 #include "agent/cli/setup/pair_plan.h"
+#include "agent/cli/setup/pool_plan.h"
+#include "agent/cli/setup/pool_recipe.h"
+#include "agent/cli/setup/stack_check.h"
 #include "agent/config/pair_comparison.h"
 #include "agent/render/answer.h"
 #include "ccm/base/fd.h"
@@ -203,39 +206,54 @@ void plan_mailboxes(const InitOptions& options, const NodeSurvey& survey, Dialog
   if (path && !path->empty()) plan.mailboxes.push_back(*path);
 }
 
-void ask_pool(const std::string& home, const NodeSurvey& survey, Dialog& dialog, PairPlan& plan) {
+// Nothing for "none".
+Taken<std::optional<PlannedPool>> take_storage(const std::string& text, const NodeSurvey& survey,
+                                               const PairPlan& plan) {
+  if (text == kNoneWord && !plan.pools.empty()) return std::nullopt;
+  const bool lvm = text.starts_with("lvm=");
+  const bool zfs = text.starts_with("zfs=");
+  const auto taken = lvm ? take_lvm(text.substr(4)) : zfs ? take_zfs(text.substr(4)) : take_disk(text, survey.disks);
+  if (!taken) return std::unexpected(taken.error());
   PlannedPool pool;
-  pool.home = home;
-  pool.name = plan.pools.empty() ? "pool-a" : "pool-b";
-  const auto device = dialog.ask(
-      fmt::format("Disk that {} normally serves", home), plan.pools.empty() ? "" : std::string(kNoneWord),
-      [&](const std::string& text) -> Taken<std::string> {
-        if (text == kNoneWord && !plan.pools.empty()) return "";
-        auto path = take_disk(text, survey.disks);
-        const auto same = [&](const PlannedPool& other) { return path && other.device == *path; };
-        if (!std::ranges::any_of(plan.pools, same)) return path;
-        return std::unexpected("found the disk of " + plan.pools.front().name + "; allowed: a different disk");
-      });
-  if (!device || device->empty()) return;
-  pool.device = *device;
+  (lvm ? pool.lvm : zfs ? pool.zfs : pool.device) = *taken;
+  if (const auto free = check_storage_is_free(pool, plan); !free) return std::unexpected(free.error());
+  return pool;
+}
+
+void ask_file_system(const NodeSurvey& survey, Dialog& dialog, PlannedPool& pool) {
+  pool.directory =
+      dialog.ask("  Mount point", pool.zfs.empty() ? "/srv/" + pool.name : "/" + pool.zfs, take_path).value_or("");
+  if (!pool.zfs.empty()) return;
   const auto known = std::ranges::find(survey.disks, pool.device, &FoundDisk::path);
-  const auto name = dialog.ask("  Pool name", pool.name, [](const std::string& text) { return take_name(text); });
-  const auto directory = dialog.ask("  Mount point", "/srv/" + name.value_or(pool.name),
-                                    [](const std::string& text) { return take_path(text); });
   const bool has_type = known != survey.disks.end() && !known->file_system.empty();
-  const auto type = dialog.ask("  File system type", has_type ? known->file_system : "xfs",
-                               [](const std::string& text) { return take_name(text); });
-  const auto address = dialog.ask("  Service address for its clients, such as 192.0.2.10/24", std::string(kNoneWord),
-                                  [&pool](const std::string& text) -> Taken<bool> {
-                                    if (is_none(text)) return false;
-                                    if (const auto taken = take_service_address(text, pool); !taken)
-                                      return std::unexpected(taken.error());
-                                    return true;
-                                  });
-  if (!name || !directory || !type || !address) return;
-  pool.name = *name;
-  pool.directory = *directory;
-  pool.file_system = *type;
+  pool.file_system = dialog.ask("  File system type", has_type ? known->file_system : "xfs", take_name).value_or("");
+}
+
+void ask_pool(const std::string& home, const NodeSurvey& survey, Dialog& dialog, PairPlan& plan) {
+  const auto storage =
+      dialog.ask(fmt::format("Disk that {} normally serves", home), plan.pools.empty() ? "" : std::string(kNoneWord),
+                 [&](const std::string& text) { return take_storage(text, survey, plan); });
+  if (!storage || !*storage) return;
+  PlannedPool pool = **storage;
+  pool.home = home;
+  pool.name = dialog.ask("  Pool name", plan.pools.empty() ? "pool-a" : "pool-b", take_name).value_or("");
+  dialog.ask("  Service (nfs, iscsi or nvme)", std::string(kNoneWord), [&pool](const std::string& text) -> Taken<bool> {
+    const auto service = take_service(text);
+    if (!service) return std::unexpected(service.error());
+    pool.service = *service;
+    if (!pool.is_block() || pool.zfs.empty() || pool.zfs.contains('/')) return true;
+    return std::unexpected("found a service that needs a ZFS volume; allowed for a whole ZFS pool: nfs or none");
+  });
+  if (!pool.is_block()) ask_file_system(survey, dialog, pool);
+  dialog.ask("  Service address for its clients, such as 192.0.2.10/24",
+             pool.service == PoolService::none ? std::string(kNoneWord) : "",
+             [&pool](const std::string& text) -> Taken<bool> {
+               pool.address.clear();
+               auto taken = is_none(text) ? std::expected<void, std::string>() : take_service_address(text, pool);
+               if (taken) taken = check_service_address(pool);
+               if (!taken) return std::unexpected(taken.error());
+               return true;
+             });
   plan.pools.push_back(std::move(pool));
 }
 
@@ -246,7 +264,7 @@ void plan_pools(const InitOptions& options, const NodeSurvey& survey, Dialog& di
     plan.pools.push_back(std::move(*pool));
   }
   if (options.pools.empty() && dialog.asks()) {
-    dialog.say("");
+    dialog.say("\nEnter a disk's number or path, lvm=GROUP/VOLUME or zfs=POOL/DATASET. Nothing is formatted.");
     ask_pool(plan.node, survey, dialog, plan);
     if (!plan.pools.empty()) ask_pool(plan.partner, survey, dialog, plan);
   }
@@ -337,13 +355,26 @@ std::vector<std::string> copies_of(const PairPlan& plan, const std::string& fold
 
 std::vector<std::string> next_of(const PairPlan& plan) {
   std::vector<std::string> next;
-  next.reserve(plan.mailboxes.size() + 3);
+  next.reserve(plan.mailboxes.size() + 4);
   for (const std::string& disk : plan.mailboxes)
     next.push_back("hapair mailbox init " + disk + "   # on this node only");
+  const auto has_stack = [](const PlannedPool& pool) {
+    return pool.service != PoolService::none || pool.device.empty();
+  };
+  if (std::ranges::any_of(plan.pools, has_stack))
+    next.emplace_back("hapair prepare                      # on both nodes");
   next.emplace_back("hapair check                        # on both nodes");
   next.emplace_back("systemctl enable --now ccmd hapaird # on both nodes");
   next.emplace_back("hapair status");
   return next;
+}
+
+std::vector<std::string> client_commands(const PairPlan& plan) {
+  std::vector<std::string> commands;
+  for (const PlannedPool& pool : plan.pools) {
+    if (pool.service != PoolService::none) commands.push_back(client_command(plan, pool));
+  }
+  return commands;
 }
 
 std::string listed(const std::string& title, const std::vector<std::string>& lines) {
@@ -360,7 +391,9 @@ std::vector<std::string> problems_of(const std::string& one, const std::string& 
   for (const auto* config : {&first, &second}) {
     if (!*config) problems.insert(problems.end(), config->error().lines().begin(), config->error().lines().end());
   }
-  if (first && second) problems = agent::compare(*first, *second).problems;
+  if (!first || !second) return problems;
+  problems = agent::compare(*first, *second).problems;
+  std::ranges::move(check_stacks(*first).problems, std::back_inserter(problems));
   return problems;
 }
 
@@ -398,10 +431,12 @@ Exit initialise(const Common& common, const InitOptions& options) {
     print_json({{"written", {files[0].path, files[1].path, files[2].path}},
                 {"copy", copies_of(*plan, options.folder)},
                 {"next", next_of(*plan)},
+                {"connect", client_commands(*plan)},
                 {"problems", problems}});
   } else {
     print(listed("Written:", written) + listed("Copy to " + plan->partner + ":", copies_of(*plan, options.folder)) +
           listed("Then:", next_of(*plan)));
+    if (const auto commands = client_commands(*plan); !commands.empty()) print(listed("On a client:", commands));
     if (!problems.empty()) print(listed("Correct these problems first (hapair check lists them too):", problems));
   }
   return problems.empty() ? Exit::ok : Exit::configuration;
@@ -425,7 +460,9 @@ void add_init(CommandLine& line) {
            "  --fence 'ipmi ip=10.0.0.12 username=hapair password_file=/etc/hapair/ipmi-password'\n"
            "  --partner-fence 'ipmi ip=10.0.0.11 username=hapair password_file=/etc/hapair/ipmi-password'\n"
            "  --pool "
-           "name=pool-a,home=alpha,device=/dev/disk/by-id/wwn-0x5000c500a1b2c3d4,directory=/srv/a,ip=192.0.2.10/24"},
+           "name=pool-a,home=alpha,device=/dev/disk/by-id/wwn-0x5000c500a1b2c3d4,directory=/srv/a,ip=192.0.2.10/24\n"
+           "A pool can be on lvm=GROUP/VOLUME or zfs=POOL/DATASET instead of a device, and can have\n"
+           "service=nfs, iscsi or nvme, with clients= and target=. init never formats a disk."},
       [&line, options] { return initialise(line.common(), *options); });
   const auto add = [&init](const char* name, auto& value, const char* what, const char* type) {
     return init.add_option(name, value, what).type_name(type);
@@ -441,7 +478,7 @@ void add_init(CommandLine& line) {
   add("--mailbox", options->mailboxes, "a shared partition for heartbeats, and for leases if there is no fence device",
       "DEVICE");
   add("--pool", options->pools,
-      "a file system and its service address: name=,home=,device=,directory=,ip=,fstype=", "KEY=VALUE,...");
+      "storage, its service and its address: name=,home=,device=,directory=,ip=,service=", "KEY=VALUE,...");
   add("--dir", options->folder, "the folder to write to", "FILE").show_default();
   init.add_flag("--force", options->force, "replace existing files, keeping backups as FILE~");
 }

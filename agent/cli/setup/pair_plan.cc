@@ -6,21 +6,16 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <tuple>
 
+#include "agent/cli/setup/plan_text.h"
+#include "agent/cli/setup/pool_recipe.h"
 #include "agent/config/resource_config.h"
-#include "agent/render/json.h"
 #include "ccm/base/ids.h"
 #include "ccm/wire/beat_datagram.h"
 
 namespace hapair::cli {
 namespace {
-
-// As JSON writes it.
-std::string in_json(std::string_view text) {
-  return Json(std::string(text)).dump(-1, ' ', false, Json::error_handler_t::replace);
-}
 
 int family_of(const std::string& address) {
   std::array<unsigned char, sizeof(in6_addr)> bytes{};
@@ -28,26 +23,6 @@ int family_of(const std::string& address) {
     if (::inet_pton(family, address.c_str(), bytes.data()) == 1) return family;
   }
   return AF_UNSPEC;
-}
-
-std::string not_allowed(std::string_view found, std::string_view allowed) {
-  return fmt::format("found {}; allowed: {}", found.empty() ? "nothing" : in_json(found), allowed);
-}
-
-std::vector<std::string> split(std::string_view text, char at) {
-  std::vector<std::string> parts;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(at), text.size());
-    if (end > 0) parts.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return parts;
-}
-
-std::string comma_lines(const std::vector<std::string>& lines) {
-  std::string text;
-  for (const std::string& line : lines) text += (text.empty() ? "" : ",\n") + line;
-  return text;
 }
 
 bool is_rail(const PairPlan& plan, const PlannedLink& link) {
@@ -119,22 +94,6 @@ std::string fence_text(const PlannedFence& fence) {
       fence.agent == "ipmi" ? "type" : "agent", in_json(fence.agent), all);
 }
 
-std::string pool_text(const PlannedPool& pool) {
-  std::vector<std::string> resources{fmt::format(
-      "        {{\"name\": \"fs\", \"type\": \"ocf:heartbeat:Filesystem\",\n         \"parameters\": {{\"device\": {}, "
-      "\"directory\": {}, \"fstype\": {}, \"force_unmount\": \"safe\"}}}}",
-      in_json(pool.device), in_json(pool.directory), in_json(pool.file_system))};
-  if (!pool.address.empty()) {
-    const std::string length =
-        pool.prefix_length.empty() ? "" : fmt::format(", \"cidr_netmask\": {}", pool.prefix_length);
-    resources.push_back(fmt::format(
-        "        {{\"name\": \"ip\", \"type\": \"ocf:heartbeat:IPaddr2\", \"parameters\": {{\"ip\": {}{}}}}}",
-        in_json(pool.address), length));
-  }
-  return fmt::format("    {{\n      \"name\": {},\n      \"home\": {},\n      \"resources\": [\n{}\n      ]\n    }}",
-                     in_json(pool.name), in_json(pool.home), comma_lines(resources));
-}
-
 }  // namespace
 
 std::string configuration_of(const PairPlan& plan, Side side) {
@@ -163,7 +122,7 @@ std::string configuration_of(const PairPlan& plan, Side side) {
   }
   std::vector<std::string> pools;
   pools.reserve(plan.pools.size());
-  for (const PlannedPool& pool : plan.pools) pools.push_back(pool_text(pool));
+  for (const PlannedPool& pool : plan.pools) pools.push_back(pool_text(plan, pool));
   parts.push_back("  // The same on both nodes, in the same order\n  \"pools\": [\n" + comma_lines(pools) + "\n  ]");
   return "// Created by hapair init. share/doc/hapair/hapair.example.json lists every key and its default.\n"
          "// After a change, run hapair check and then hapair reload.\n"
@@ -191,7 +150,7 @@ Taken<std::string> take_path(std::string_view text) {
 }
 
 Taken<PlannedFence> take_fence(std::string_view text) {
-  std::vector<std::string> words = split(text, ' ');
+  std::vector<std::string> words = parts_of(text, ' ');
   if (words.empty())
     return std::unexpected(not_allowed("", "an agent and its options: fence_ipmilan ip=10.0.0.12 lanplus=1"));
   PlannedFence fence{words.front(), {}};
@@ -227,36 +186,6 @@ std::expected<void, std::string> take_service_address(std::string_view text, Pla
   into.address = *address;
   into.prefix_length = length;
   return {};
-}
-
-Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan) {
-  PlannedPool pool;
-  pool.file_system = "xfs";
-  const std::map<std::string, std::string*, std::less<>> keys{{"name", &pool.name},
-                                                              {"home", &pool.home},
-                                                              {"device", &pool.device},
-                                                              {"directory", &pool.directory},
-                                                              {"fstype", &pool.file_system}};
-  for (const std::string& part : split(text, ',')) {
-    const std::size_t equals = std::min(part.find('='), part.size());
-    const std::string key = part.substr(0, equals);
-    const std::string value = part.substr(std::min(equals + 1, part.size()));
-    if (key == "ip") {
-      if (const auto taken = take_service_address(value, pool); !taken) return std::unexpected("ip: " + taken.error());
-    } else if (const auto known = keys.find(key); known != keys.end() && !value.empty()) {
-      *known->second = value;
-    } else {
-      return std::unexpected(
-          not_allowed(part, "a comma-separated list of name=, home=, device=, directory=, ip=, fstype="));
-    }
-  }
-  if (const auto name = take_name(pool.name); !name) return std::unexpected("name: " + name.error());
-  if (pool.home != plan.node && pool.home != plan.partner)
-    return std::unexpected("home: " + not_allowed(pool.home, in_json(plan.node) + " or " + in_json(plan.partner)));
-  if (const auto device = take_path(pool.device); !device) return std::unexpected("device: " + device.error());
-  if (const auto directory = take_path(pool.directory); !directory)
-    return std::unexpected("directory: " + directory.error());
-  return pool;
 }
 
 }  // namespace hapair::cli

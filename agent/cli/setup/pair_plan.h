@@ -1,6 +1,7 @@
 // What `hapair init` is told of a pair, and the two files that come of it. Pure.
 #pragma once
 
+#include <cstdint>
 #include <expected>
 #include <optional>
 #include <string>
@@ -25,6 +26,8 @@ struct PlannedFence {
   std::vector<std::pair<std::string, std::string>> options;
 };
 
+enum class PoolService : std::uint8_t { none, nfs, iscsi, nvme };
+
 struct PlannedPool {
   std::string name;
   std::string home;
@@ -33,6 +36,13 @@ struct PlannedPool {
   std::string file_system;
   std::string address;  // that clients use; empty: none
   std::string prefix_length;
+  PoolService service = PoolService::none;
+  std::string lvm;      // "GROUP/VOLUME", in place of a device
+  std::string zfs;      // "POOL/DATASET" or "POOL", in place of a device
+  std::string clients;  // NFS hosts or iSCSI initiators, separated by spaces
+  std::string target;   // the IQN or NQN; empty: a generated one
+
+  [[nodiscard]] bool is_block() const { return service == PoolService::iscsi || service == PoolService::nvme; }
 };
 
 struct PairPlan {
@@ -58,8 +68,6 @@ Taken<std::string> take_name(std::string_view text);
 Taken<std::string> take_address(std::string_view text);
 Taken<std::string> take_path(std::string_view text);    // absolute
 Taken<PlannedFence> take_fence(std::string_view text);  // "fence_ipmilan ip=10.0.0.12 lanplus=1"
-// "name=pool-a,home=alpha,device=/dev/disk/by-id/...,directory=/srv/pool-a,ip=192.0.2.10/24,fstype=xfs"
-Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan);
 // "192.0.2.10/24", or without its length, into the pool.
 std::expected<void, std::string> take_service_address(std::string_view text, PlannedPool& into);
 

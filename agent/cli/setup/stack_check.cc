@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 #include <fnmatch.h>
-#include <unistd.h>
 
 #include <array>
 #include <charconv>
@@ -10,6 +9,7 @@
 #include <set>
 #include <sstream>
 
+#include "agent/cli/setup/preparation.h"
 #include "agent/drills/run_to_end.h"
 
 namespace hapair::cli {
@@ -21,7 +21,8 @@ struct StackProgram {
   const char* program;
   std::string_view package;
 };
-constexpr std::array<StackProgram, 6> kStackPrograms{{
+constexpr std::array<StackProgram, 7> kStackPrograms{{
+    {"nfs-server", "", "rpc.nfsd", "nfs-kernel-server"},
     {"exportfs", "", "exportfs", "nfs-kernel-server"},
     {"nfsserver", "", "rpc.nfsd", "nfs-kernel-server"},
     {"iSCSITarget", "lio-t", "targetcli", "targetcli-fb"},
@@ -30,21 +31,33 @@ constexpr std::array<StackProgram, 6> kStackPrograms{{
     {"ZFS", "", "zpool", "zfsutils-linux"},
 }};
 
+// By agent: the parameter that names something that only one pool can have.
+const std::map<std::string_view, const char*> kPoolWideNames{{"LVM-activate", "vgname"},
+                                                             {"ZFS", "pool"},
+                                                             {"iSCSITarget", "iqn"},
+                                                             {"nvmet-subsystem", "nqn"},
+                                                             {"nvmet-port", "port_id"}};
+
+bool is_lacking(const StackProgram& need, const agent::ResourceConfig& resource) {
+  return need.agent == resource.agent &&
+         (need.implementation.empty() || need.implementation == resource.parameter("implementation")) &&
+         drills::program_named(need.program).empty();
+}
+
 bool has_form(const std::string& text, const char* pattern) { return ::fnmatch(pattern, text.c_str(), 0) == 0; }
 
 class StackChecker {
  public:
   explicit StackChecker(const agent::AgentConfig& config) : config_(config) {}
 
-  void check(const agent::ResourceConfig& resource, std::string key) {
+  void check(const agent::PoolConfig& pool, const agent::ResourceConfig& resource, std::string key) {
     key_ = std::move(key);
-    if (resource.provider != "heartbeat") return;
+    if (resource.provider != "heartbeat" && resource.provider != "hapair") return;
     check_programs(resource);
+    check_single_pool(pool, resource);
     if (resource.agent == "iSCSITarget") check_iqn(resource);
     if (resource.agent == "nvmet-subsystem") check_nqn(resource.parameter("nqn"));
     if (resource.agent == "exportfs") check_fsids(resource);
-    if (resource.agent.starts_with("nvmet-") && ::access("/sys/kernel/config/nvmet", F_OK) != 0)
-      warn_once("the NVMe target is not loaded; run modprobe nvmet, and list it in /etc/modules-load.d");
   }
 
   CheckFindings take() { return std::move(found_); }
@@ -60,11 +73,20 @@ class StackChecker {
 
   void check_programs(const agent::ResourceConfig& resource) {
     for (const StackProgram& need : kStackPrograms) {
-      const bool needed = need.agent == resource.agent &&
-                          (need.implementation.empty() || need.implementation == resource.parameter("implementation"));
-      if (needed && drills::program_named(need.program).empty())
+      if (is_lacking(need, resource))
         warn_once(fmt::format("{} is missing on this node; install the package {}", need.program, need.package));
     }
+  }
+
+  void check_single_pool(const agent::PoolConfig& pool, const agent::ResourceConfig& resource) {
+    const auto named = kPoolWideNames.find(resource.agent);
+    if (named == kPoolWideNames.end() || resource.parameter("vg_access_mode") == "lvmlockd") return;
+    const PoolName& first =
+        users_.try_emplace({resource.agent, resource.parameter(named->second)}, pool.name).first->second;
+    if (first != pool.name)
+      found_.problems.push_back(about(
+          named->second, fmt::format("{} uses this too, so moving one pool would disturb the other; give each its own",
+                                     first.view())));
   }
 
   // Without `implementation`, the agent prefers tgt, which accepts any name. LIO's rule is that of rtslib.
@@ -110,8 +132,9 @@ class StackChecker {
 
   const agent::AgentConfig& config_;
   CheckFindings found_;
-  std::string key_;                             // of the resource that is being checked
-  std::map<std::string, std::string> exports_;  // by fsid: the first directory
+  std::string key_;                                                // of the resource that is being checked
+  std::map<std::string, std::string> exports_;                     // by fsid: the first directory
+  std::map<std::pair<std::string, std::string>, PoolName> users_;  // by agent and name: the first pool
   std::set<std::string> warned_;
 };
 
@@ -121,9 +144,25 @@ CheckFindings check_stacks(const agent::AgentConfig& config) {
   StackChecker checker(config);
   for (std::size_t p = 0; p < config.pools.size(); ++p) {
     for (std::size_t r = 0; r < config.pools[p].resources.size(); ++r)
-      checker.check(config.pools[p].resources[r], fmt::format("pools[{}].resources[{}].", p, r));
+      checker.check(config.pools[p], config.pools[p].resources[r], fmt::format("pools[{}].resources[{}].", p, r));
   }
-  return checker.take();
+  CheckFindings found = checker.take();
+  for (const PreparationStep& step : pending_preparation(config)) {
+    if (step.urgent) found.warnings.push_back("run hapair prepare, to " + step.what);
+  }
+  return found;
+}
+
+std::set<std::string> missing_packages(const agent::AgentConfig& config) {
+  std::set<std::string> packages;
+  for (const agent::PoolConfig& pool : config.pools) {
+    for (const agent::ResourceConfig& resource : pool.resources) {
+      for (const StackProgram& need : kStackPrograms) {
+        if (is_lacking(need, resource)) packages.emplace(need.package);
+      }
+    }
+  }
+  return packages;
 }
 
 }  // namespace hapair::cli

@@ -1,0 +1,84 @@
+// `hapair prepare`: gives this node the modules and settings that its pools need.
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
+#include <memory>
+
+#include "agent/cli/commands/definitions.h"
+#include "agent/cli/setup/preparation.h"
+#include "agent/cli/setup/stack_check.h"
+#include "agent/drills/run_to_end.h"
+#include "agent/os/printable.h"
+#include "agent/render/answer.h"
+#include "ccm/base/fd.h"
+
+namespace hapair::cli {
+namespace {
+
+std::expected<void, std::string> replace_settings(const std::string& file, const std::string& content) {
+  const std::string fresh = file + ".new";
+  std::error_code error;
+  std::filesystem::create_directories(std::filesystem::path(file).parent_path(), error);
+  if (!(std::ofstream(fresh) << content << std::flush))
+    return std::unexpected(errno_text(fresh + " cannot be written"));
+  const Fd written(::open(fresh.c_str(), O_RDONLY | O_CLOEXEC));
+  if (::fsync(written.get()) != 0 || ::rename(fresh.c_str(), file.c_str()) != 0)
+    return std::unexpected(errno_text(file + " cannot be written"));
+  return {};
+}
+
+std::expected<void, std::string> carry_out(const PreparationStep& step) {
+  if (step.command.empty()) return replace_settings(step.file, step.content);
+  std::vector<std::string> command = step.command;
+  command.front() = drills::program_named(step.command.front());
+  if (command.front().empty()) return std::unexpected(step.command.front() + " is not installed");
+  const agent::ProcessResult result = drills::run_to_end(
+      {.argv = command, .environment = drills::usual_environment(), .input = "", .timeout = std::chrono::minutes(2)});
+  if (result.end == agent::ProcessResult::End::exited && result.code == 0) return {};
+  return std::unexpected(agent::objection_of(result, step.command.front()));
+}
+
+Exit prepare_node(const Common& common, bool dry_run) {
+  const auto config = agent::load_agent_config(common.config);
+  if (!config) return complain(common, {Exit::configuration, config.error().lines().front() + "; see hapair check"});
+  std::string packages;
+  for (const std::string& package : missing_packages(*config)) packages += " " + package;
+  if (!packages.empty() && !dry_run)
+    return complain(common,
+                    {Exit::failed, "nothing was changed, because packages are missing; run: apt install" + packages});
+  std::vector<std::string> steps;
+  if (!packages.empty()) steps.push_back("ask you to run: apt install" + packages);
+  for (const PreparationStep& step : pending_preparation(*config)) {
+    if (const auto done = dry_run ? std::expected<void, std::string>() : carry_out(step); !done) {
+      const std::string remedy = step.remedy.empty() ? "" : "; " + step.remedy;
+      return complain(common, {Exit::failed, "cannot " + step.what + ": " + done.error() + remedy});
+    }
+    steps.push_back(step.what);
+  }
+  if (common.json) {
+    print_json({{"dry_run", dry_run}, {"steps", steps}});
+    return Exit::ok;
+  }
+  print(steps.empty() ? "This node is already prepared.\n" : dry_run ? "hapair prepare would:\n" : "Steps done:\n");
+  for (const std::string& step : steps) print("  " + agent::printable_line(step) + "\n");
+  return Exit::ok;
+}
+
+}  // namespace
+
+void add_prepare(CommandLine& line) {
+  const auto dry_run = std::make_shared<bool>(false);
+  line.add("prepare",
+           {.what = "set up the modules and settings that the pools need on this node",
+            .example = "hapair prepare --dry-run",
+            .endings = {{0, "success"}, {1, "failed"}, {2, "usage error"}, {78, "configuration error"}},
+            .notes =
+                "Run it on each node, one after the other, before a pool with LVM, ZFS, LIO or nvmet first starts.\n"
+                "It can be repeated, installs no package and never formats a disk."},
+           [&line, dry_run] { return prepare_node(line.common(), *dry_run); })
+      .add_flag("--dry-run", *dry_run, "print the steps and change nothing");
+}
+
+}  // namespace hapair::cli

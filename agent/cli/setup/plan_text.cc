@@ -1,0 +1,35 @@
+#include "agent/cli/setup/plan_text.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "agent/render/json.h"
+
+namespace hapair::cli {
+
+std::string in_json(std::string_view text) {
+  return Json(std::string(text)).dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+std::string not_allowed(std::string_view found, std::string_view allowed) {
+  return fmt::format("found {}; allowed: {}", found.empty() ? "nothing" : in_json(found), allowed);
+}
+
+std::vector<std::string> parts_of(std::string_view text, char at) {
+  std::vector<std::string> parts;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find(at), text.size());
+    if (end > 0) parts.emplace_back(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return parts;
+}
+
+std::string comma_lines(const std::vector<std::string>& lines) {
+  std::string text;
+  for (const std::string& line : lines) text += (text.empty() ? "" : ",\n") + line;
+  return text;
+}
+
+}  // namespace hapair::cli

@@ -1,0 +1,17 @@
+// Text helpers of `hapair init`.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hapair::cli {
+
+// Quoted and escaped.
+std::string in_json(std::string_view text);
+std::string not_allowed(std::string_view found, std::string_view allowed);
+// Leaves out empty parts.
+std::vector<std::string> parts_of(std::string_view text, char at);
+std::string comma_lines(const std::vector<std::string>& lines);
+
+}  // namespace hapair::cli

@@ -1,0 +1,140 @@
+#include "agent/cli/setup/pool_plan.h"
+
+#include <algorithm>
+#include <map>
+
+#include "agent/cli/setup/plan_text.h"
+#include "agent/cli/setup/pool_recipe.h"
+#include "agent/config/config_words.h"
+
+namespace hapair::cli {
+namespace {
+
+using Checked = std::expected<void, std::string>;
+
+// The agents pass these names to commands without quotes.
+bool is_volume_path(std::string_view text, std::size_t least_parts, std::size_t most_parts) {
+  const std::vector<std::string> parts = parts_of(text, '/');
+  const auto plain = [](const std::string& part) {
+    return agent::letters_and(part, "._+-") && part.find_first_of(".-") != 0;
+  };
+  return parts.size() == static_cast<std::size_t>(std::ranges::count(text, '/')) + 1 && parts.size() >= least_parts &&
+         parts.size() <= most_parts && std::ranges::all_of(parts, plain);
+}
+
+Checked about_key(const std::string& key, const auto& taken) {
+  if (taken) return {};
+  return std::unexpected(key + ": " + taken.error());
+}
+
+Checked take_pool_key(const std::string& part, PlannedPool& pool) {
+  const std::map<std::string, std::string*, std::less<>> keys{
+      {"name", &pool.name},          {"home", &pool.home}, {"device", &pool.device}, {"directory", &pool.directory},
+      {"fstype", &pool.file_system}, {"lvm", &pool.lvm},   {"zfs", &pool.zfs},       {"clients", &pool.clients},
+      {"target", &pool.target}};
+  const std::size_t equals = std::min(part.find('='), part.size());
+  const std::string key = part.substr(0, equals);
+  const std::string value = part.substr(std::min(equals + 1, part.size()));
+  if (key == "ip") return about_key(key, take_service_address(value, pool));
+  if (key == "service") {
+    const auto service = take_service(value);
+    pool.service = service.value_or(PoolService::none);
+    return about_key(key, service);
+  }
+  const auto known = keys.find(key);
+  if (known == keys.end() || value.empty()) {
+    return std::unexpected(not_allowed(part,
+                                       "a comma-separated list of name=, home=, device=, lvm=, zfs=, directory=, "
+                                       "fstype=, ip=, service=, clients=, target="));
+  }
+  *known->second = value;
+  return {};
+}
+
+Checked check_pool_storage(const PlannedPool& pool) {
+  if (int{!pool.device.empty()} + int{!pool.lvm.empty()} + int{!pool.zfs.empty()} > 1)
+    return std::unexpected("give only one of device=, lvm= and zfs=");
+  if (Checked source = !pool.lvm.empty()   ? about_key("lvm", take_lvm(pool.lvm))
+                       : !pool.zfs.empty() ? about_key("zfs", take_zfs(pool.zfs))
+                                           : about_key("device", take_path(pool.device));
+      !source)
+    return source;
+  if (pool.is_block()) {
+    if (!pool.zfs.empty() && !pool.zfs.contains('/'))
+      return std::unexpected("zfs: " + not_allowed(pool.zfs, "POOL/VOLUME, because this service exports a volume"));
+    if (pool.directory.empty() && pool.file_system.empty()) return {};
+    return std::unexpected("this service exports the whole device; remove directory= and fstype=");
+  }
+  if (!pool.zfs.empty() && !pool.file_system.empty()) return std::unexpected("ZFS needs no fstype=; remove it");
+  if (!pool.zfs.empty() && pool.directory.empty()) return {};
+  return about_key("directory", take_path(pool.directory));
+}
+
+Checked check_pool_service(const PlannedPool& pool) {
+  if (!pool.clients.empty() && pool.service != PoolService::nfs && pool.service != PoolService::iscsi)
+    return std::unexpected("clients= works only with service=nfs or service=iscsi");
+  if (!pool.target.empty() && !pool.is_block())
+    return std::unexpected("target= works only with service=iscsi or service=nvme");
+  return about_key("ip", check_service_address(pool));
+}
+
+}  // namespace
+
+Taken<PoolService> take_service(std::string_view text) {
+  if (text == "none") return PoolService::none;
+  if (text == "nfs") return PoolService::nfs;
+  if (text == "iscsi") return PoolService::iscsi;
+  if (text == "nvme") return PoolService::nvme;
+  return std::unexpected(not_allowed(text, "nfs, iscsi, nvme or none"));
+}
+
+Taken<std::string> take_lvm(std::string_view text) {
+  if (is_volume_path(text, 2, 2)) return std::string(text);
+  return std::unexpected(not_allowed(text, "GROUP/VOLUME, such as vg0/data"));
+}
+
+Taken<std::string> take_zfs(std::string_view text) {
+  if (is_volume_path(text, 1, SIZE_MAX)) return std::string(text);
+  return std::unexpected(not_allowed(text, "POOL/DATASET, such as tank/data"));
+}
+
+Checked check_storage_is_free(const PlannedPool& pool, const PairPlan& plan) {
+  const auto same = [](const std::string& one, const std::string& other) { return !one.empty() && one == other; };
+  for (const PlannedPool& other : plan.pools) {
+    if (same(pool.device, other.device))
+      return std::unexpected("found the disk of " + other.name + "; allowed: a different disk");
+    if (same(container_of(pool.lvm), container_of(other.lvm)))
+      return std::unexpected("found the volume group of " + other.name + "; allowed: a different volume group");
+    if (same(container_of(pool.zfs), container_of(other.zfs)))
+      return std::unexpected("found the ZFS pool of " + other.name + "; allowed: a different ZFS pool");
+  }
+  return {};
+}
+
+Checked check_service_address(const PlannedPool& pool) {
+  if (pool.service == PoolService::none) return {};
+  if (pool.address.empty())
+    return std::unexpected(not_allowed("", "the address of the service, such as 192.0.2.10/24"));
+  if (pool.service == PoolService::nfs && pool.clients.empty() && pool.prefix_length.empty())
+    return std::unexpected(not_allowed(pool.address, "an address with its prefix, which says who may mount"));
+  if (pool.service == PoolService::iscsi && pool.address.contains(':'))
+    return std::unexpected(not_allowed(pool.address, "an IPv4 address, because Debian's iSCSITarget agent needs one"));
+  return {};
+}
+
+Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan) {
+  PlannedPool pool;
+  for (const std::string& part : parts_of(text, ',')) {
+    if (const Checked taken = take_pool_key(part, pool); !taken) return std::unexpected(taken.error());
+  }
+  if (const auto name = take_name(pool.name); !name) return std::unexpected("name: " + name.error());
+  if (pool.home != plan.node && pool.home != plan.partner)
+    return std::unexpected("home: " + not_allowed(pool.home, in_json(plan.node) + " or " + in_json(plan.partner)));
+  for (const Checked& checked :
+       {check_pool_storage(pool), check_pool_service(pool), check_storage_is_free(pool, plan)}) {
+    if (!checked) return std::unexpected(checked.error());
+  }
+  return pool;
+}
+
+}  // namespace hapair::cli

@@ -1,0 +1,196 @@
+#include "agent/cli/setup/pool_recipe.h"
+
+#include <arpa/inet.h>
+#include <fmt/core.h>
+#include <sodium.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+
+#include "agent/cli/setup/plan_text.h"
+
+namespace hapair::cli {
+namespace {
+
+// Names with their JSON values.
+using RecipeParameters = std::vector<std::pair<std::string_view, std::string>>;
+
+// Empty values are left out.
+std::string resource_text(std::string_view name, std::string_view type, const RecipeParameters& parameters) {
+  std::string all;
+  for (const auto& [key, value] : parameters) {
+    if (!value.empty() && value != "\"\"") all += fmt::format("{}\"{}\": {}", all.empty() ? "" : ", ", key, value);
+  }
+  return fmt::format("        {{\"name\": \"{}\", \"type\": \"{}\",\n         \"parameters\": {{{}}}}}", name, type,
+                     all);
+}
+
+// Clients tell disks apart by this, so it must be the same on both nodes and differ between pairs.
+std::string uuid_of(const PairPlan& plan, const PlannedPool& pool) {
+  const std::string source =
+      fmt::format("{} {} {} {} {}{}{}", plan.pair, pool.home, pool.name, pool.address, pool.device, pool.lvm, pool.zfs);
+  std::array<unsigned char, 16> bytes{};
+  ::crypto_generichash(bytes.data(), bytes.size(), reinterpret_cast<const unsigned char*>(source.data()), source.size(),
+                       nullptr, 0);
+  std::string text;
+  for (const unsigned char byte : bytes) text += fmt::format("{:02x}", byte);
+  // Version 8 of RFC 9562.
+  return fmt::format("{}-{}-8{}-a{}-{}", text.substr(0, 8), text.substr(8, 4), text.substr(13, 3), text.substr(17, 3),
+                     text.substr(20));
+}
+
+std::string target_of(const PairPlan& plan, const PlannedPool& pool) {
+  if (!pool.target.empty()) return pool.target;
+  if (pool.service == PoolService::nvme) return "nqn.2014-08.org.nvmexpress:uuid:" + uuid_of(plan, pool);
+  // The naming authority is the one that targetcli uses.
+  std::string iqn =
+      fmt::format("iqn.2003-01.org.linux-iscsi.{}:{}.{}", plan.pair, pool.name, uuid_of(plan, pool).substr(0, 8));
+  for (char& c : iqn) c = c == '_' ? '-' : static_cast<char>(std::tolower(c));
+  return iqn;
+}
+
+std::string device_of(const PlannedPool& pool) {
+  return !pool.lvm.empty() ? "/dev/" + pool.lvm : !pool.zfs.empty() ? "/dev/zvol/" + pool.zfs : pool.device;
+}
+
+std::string directory_of(const PlannedPool& pool) { return pool.directory.empty() ? "/" + pool.zfs : pool.directory; }
+
+std::string subnet_text(const PlannedPool& pool) {
+  const int family = pool.address.contains(':') ? AF_INET6 : AF_INET;
+  std::array<std::uint8_t, sizeof(in6_addr)> bytes{};
+  ::inet_pton(family, pool.address.c_str(), bytes.data());
+  int bits = std::stoi(pool.prefix_length);
+  for (std::uint8_t& byte : bytes) {
+    byte &= static_cast<std::uint8_t>(0xff00U >> std::clamp(bits, 0, 8));
+    bits -= 8;
+  }
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  return fmt::format("{}/{}", ::inet_ntop(family, bytes.data(), text.data(), text.size()), pool.prefix_length);
+}
+
+std::vector<std::string> storage_resources(const PlannedPool& pool) {
+  std::vector<std::string> resources;
+  if (!pool.lvm.empty()) {
+    resources.push_back(
+        resource_text("lvm", "ocf:heartbeat:LVM-activate",
+                      {{"vgname", in_json(container_of(pool.lvm))}, {"vg_access_mode", "\"system_id\""}}));
+  }
+  if (!pool.zfs.empty())
+    resources.push_back(resource_text("zfs", "ocf:heartbeat:ZFS", {{"pool", in_json(container_of(pool.zfs))}}));
+  if (pool.is_block()) {
+    resources.push_back(resource_text("disk", "ocf:hapair:block-device", {{"device", in_json(device_of(pool))}}));
+  } else if (pool.zfs.empty()) {
+    resources.push_back(resource_text("fs", "ocf:heartbeat:Filesystem",
+                                      {{"device", in_json(device_of(pool))},
+                                       {"directory", in_json(pool.directory)},
+                                       {"fstype", in_json(pool.file_system.empty() ? "xfs" : pool.file_system)},
+                                       {"force_unmount", "\"safe\""}}));
+  }
+  return resources;
+}
+
+std::string address_resource(const PlannedPool& pool, std::string_view type = "address",
+                             const std::string& netns = "") {
+  return resource_text(
+      "ip", type, {{"ip", in_json(pool.address)}, {"cidr_netmask", pool.prefix_length}, {"netns", in_json(netns)}});
+}
+
+std::vector<std::string> nfs_resources(const PlannedPool& pool) {
+  const std::string netns = "nfs-" + pool.name;
+  return {resource_text("nfs", "ocf:hapair:nfs-server",
+                        {{"directory", in_json(directory_of(pool))},
+                         {"clients", in_json(pool.clients.empty() ? subnet_text(pool) : pool.clients)},
+                         {"ip", in_json(pool.address)},
+                         {"netns", in_json(netns)}}),
+          address_resource(pool, "address", netns)};
+}
+
+// The address comes last: an initiator that logs in before the LUN exists fails its I/O.
+std::vector<std::string> iscsi_resources(const PairPlan& plan, const PlannedPool& pool) {
+  const std::string iqn = in_json(target_of(plan, pool));
+  return {resource_text("target", "ocf:heartbeat:iSCSITarget",
+                        {{"implementation", "\"lio-t\""},
+                         {"iqn", iqn},
+                         {"portals", in_json(pool.address + ":3260")},
+                         {"allowed_initiators", in_json(pool.clients)}}),
+          resource_text("lun", "ocf:heartbeat:iSCSILogicalUnit",
+                        {{"implementation", "\"lio-t\""},
+                         {"target_iqn", iqn},
+                         {"lun", "0"},
+                         {"path", in_json(device_of(pool))},
+                         {"scsi_sn", in_json(uuid_of(plan, pool))}}),
+          address_resource(pool)};
+}
+
+// The port comes last: the kernel listens only on an address that it has.
+std::vector<std::string> nvme_resources(const PairPlan& plan, const PlannedPool& pool) {
+  const std::string nqn = in_json(target_of(plan, pool));
+  std::string serial = uuid_of(plan, pool);
+  std::erase(serial, '-');
+  // Far above the numbers that people give their own ports.
+  const auto port_id = 7480 + (&pool - plan.pools.data());
+  return {
+      resource_text("subsystem", "ocf:heartbeat:nvmet-subsystem",
+                    {{"nqn", nqn}, {"serial", in_json(serial.substr(0, 16))}}),
+      resource_text("namespace", "ocf:heartbeat:nvmet-namespace",
+                    {{"nqn", nqn}, {"backing_path", in_json(device_of(pool))}, {"uuid", in_json(uuid_of(plan, pool))}}),
+      address_resource(pool),
+      resource_text("port", "ocf:heartbeat:nvmet-port",
+                    {{"port_id", std::to_string(port_id)},
+                     {"addr", in_json(pool.address)},
+                     {"addr_fam", pool.address.contains(':') ? "\"ipv6\"" : ""},
+                     {"nqns", nqn}})};
+}
+
+std::vector<std::string> service_resources(const PairPlan& plan, const PlannedPool& pool) {
+  switch (pool.service) {
+    case PoolService::nfs:
+      return nfs_resources(pool);
+    case PoolService::iscsi:
+      return iscsi_resources(plan, pool);
+    case PoolService::nvme:
+      return nvme_resources(plan, pool);
+    case PoolService::none:
+      break;
+  }
+  if (pool.address.empty()) return {};
+  return {address_resource(pool, "ocf:heartbeat:IPaddr2")};  // which a node of the first release can run too
+}
+
+std::string shell_word(const std::string& text) {
+  const auto plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || std::string_view("/._:-").contains(static_cast<char>(c));
+  };
+  if (std::ranges::all_of(text, plain)) return text;
+  std::string quoted = "'";
+  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return quoted + "'";
+}
+
+}  // namespace
+
+std::string pool_text(const PairPlan& plan, const PlannedPool& pool) {
+  std::vector<std::string> resources = storage_resources(pool);
+  std::ranges::move(service_resources(plan, pool), std::back_inserter(resources));
+  return fmt::format("    {{\n      \"name\": {},\n      \"home\": {},\n      \"resources\": [\n{}\n      ]\n    }}",
+                     in_json(pool.name), in_json(pool.home), comma_lines(resources));
+}
+
+std::string client_command(const PairPlan& plan, const PlannedPool& pool) {
+  const std::string host = pool.address.contains(':') ? "[" + pool.address + "]" : pool.address;
+  switch (pool.service) {
+    case PoolService::nfs:
+      return fmt::format("mount -t nfs {} /mnt/{}", shell_word(host + ":" + directory_of(pool)), pool.name);
+    case PoolService::iscsi:
+      return fmt::format("iscsiadm --mode discovery --type sendtargets --portal {} --login", host);
+    case PoolService::nvme:
+      return fmt::format("nvme connect --transport tcp --traddr {} --trsvcid 4420 --nqn {}", pool.address,
+                         shell_word(target_of(plan, pool)));
+    case PoolService::none:
+      break;
+  }
+  return "";
+}
+
+}  // namespace hapair::cli

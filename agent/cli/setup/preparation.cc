@@ -1,0 +1,159 @@
+#include "agent/cli/setup/preparation.h"
+
+#include <fmt/core.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+
+#include "agent/cli/setup/plan_text.h"
+#include "agent/drills/run_to_end.h"
+#include "ccm/base/fd.h"
+
+namespace hapair::cli {
+namespace {
+
+using Steps = std::vector<PreparationStep>;
+
+constexpr std::size_t kLargestSettingsBytes = std::size_t{16} << 20U;
+constexpr std::string_view kWrittenByPrepare = "# Written by hapair prepare.\n";
+
+struct StackNeeds {
+  std::set<std::string> modules;
+  std::set<std::string> volume_groups;
+  std::set<std::string> zfs_pools;
+  std::set<std::string> lio_targets;
+};
+
+void add_needs(const agent::ResourceConfig& resource, StackNeeds& needs) {
+  if (resource.provider != "heartbeat") return;
+  if (resource.agent.starts_with("nvmet-")) needs.modules.insert("nvmet");
+  if (const std::string type = resource.parameter("type"); resource.agent == "nvmet-port")
+    needs.modules.insert(type == "rdma" ? "nvmet_rdma" : type == "fc" ? "nvmet_fc" : "nvmet_tcp");
+  if (resource.agent == "ZFS") {
+    needs.modules.insert("zfs");
+    needs.zfs_pools.insert(resource.parameter("pool"));
+  }
+  if (resource.agent == "LVM-activate" && resource.parameter("vg_access_mode") == "system_id")
+    needs.volume_groups.insert(resource.parameter("vgname"));
+  if (resource.agent == "iSCSITarget" && resource.parameter("implementation") == "lio-t")
+    needs.lio_targets.insert(resource.parameter("iqn"));
+}
+
+// Nothing if the program is missing or fails.
+std::optional<std::string> answer_of(std::vector<std::string> command) {
+  command.front() = drills::program_named(command.front());
+  if (command.front().empty()) return std::nullopt;
+  agent::ProcessResult result = drills::run_to_end({.argv = std::move(command),
+                                                    .environment = drills::usual_environment(),
+                                                    .input = "",
+                                                    .timeout = std::chrono::seconds(30)});
+  if (result.end != agent::ProcessResult::End::exited || result.code != 0) return std::nullopt;
+  std::erase_if(result.out, [](char c) { return c == ' ' || c == '\n'; });
+  return result.out;
+}
+
+std::string settings_in(const std::string& file) { return read_file(file, kLargestSettingsBytes).value_or(""); }
+
+bool plan_file(const std::string& what, const std::string& file, const std::string& content, Steps& steps) {
+  if (settings_in(file) == content) return false;
+  steps.push_back({.what = what + " (" + file + ")", .file = file, .content = content});
+  return true;
+}
+
+void plan_modules(const std::set<std::string>& modules, Steps& steps) {
+  std::string list(kWrittenByPrepare);
+  for (const std::string& module : modules) {
+    list += module + "\n";
+    if (::access(("/sys/module/" + module).c_str(), F_OK) == 0) continue;
+    steps.push_back({.what = "load the kernel module " + module,
+                     .command = {"modprobe", module},
+                     .remedy = module == "zfs" ? "install the packages zfs-dkms and linux-headers-amd64"
+                                               : "use a kernel that has this module, such as Debian's",
+                     .urgent = true});
+  }
+  if (!modules.empty()) plan_file("load the modules at boot", "/etc/modules-load.d/hapair.conf", list, steps);
+}
+
+// Returns this node's system ID, as it will be.
+std::string plan_system_id(Steps& steps) {
+  const std::string source = answer_of({"lvm", "lvmconfig", "global/system_id_source"}).value_or("");
+  if (!source.empty() && !source.ends_with("\"none\"")) {
+    const std::string shown = answer_of({"lvm", "systemid"}).value_or("");
+    return shown.substr(shown.find(':') + 1);
+  }
+  const std::string file = "/etc/lvm/lvmlocal.conf";
+  steps.push_back({.what = "make the host name this node's LVM system ID (" + file + ")",
+                   .file = file,
+                   .content = fmt::format("{}\n{}global {{\n\tsystem_id_source = \"uname\"\n}}\n", settings_in(file),
+                                          kWrittenByPrepare),
+                   .urgent = true});
+  utsname names{};
+  ::uname(&names);
+  return names.nodename;
+}
+
+// A group that has a system ID may be in service, so it is only deactivated here if that ID is another node's.
+void plan_volume_group(const std::string& group, const std::string& own_id, Steps& steps) {
+  const auto owner = answer_of({"lvm", "vgs", "--foreign", "--noheadings", "-o", "systemid", "--", group});
+  if (!owner || *owner == own_id) return;
+  const auto active = answer_of({"lvm", "lvs", "--foreign", "--noheadings", "-o", "lv_active", "--", group});
+  if (active.value_or("").contains("active")) {
+    steps.push_back({.what = "deactivate the volume group " + group + " on this node",
+                     .command = {"lvm", "vgchange", "--activate", "n", "--", group},
+                     .remedy = "unmount its volumes, and remove them from /etc/fstab",
+                     .urgent = true});
+  }
+  if (!owner->empty()) return;
+  steps.push_back({.what = "keep the volume group " + group + " from being activated at boot",
+                   .command = {"lvm", "vgchange", "--setautoactivation", "n", "--", group}});
+  steps.push_back({.what = "give the volume group " + group + " a system ID",
+                   .command = {"lvm", "vgchange", "--yes", "--systemid", own_id, "--", group},
+                   .urgent = true});
+}
+
+// The agent imports a pool without a cache file, so one that has a cache file was imported by hand.
+void plan_zfs_pool(const std::string& pool, Steps& steps) {
+  if (::access("/sys/module/zfs", F_OK) != 0) return;
+  if (answer_of({"zpool", "get", "-H", "-o", "value", "cachefile", "--", pool}).value_or("none") == "none") return;
+  steps.push_back({.what = "export the ZFS pool " + pool + ", which this node would import at boot",
+                   .command = {"zpool", "export", "--", pool},
+                   .remedy = "stop whatever uses the pool",
+                   .urgent = true});
+}
+
+// An interactive targetcli saves all running targets when it exits, and the next boot would restore them.
+void plan_lio(const std::set<std::string>& targets, Steps& steps) {
+  const std::string folder = "/etc/systemd/system/rtslib-fb-targetctl.service.d/";
+  std::string list;
+  for (const std::string& iqn : targets) list += in_json(iqn) + "\n";
+  plan_file("list hapair's iSCSI targets", folder + "hapair-targets", list, steps);
+  const std::string drop_in = fmt::format(
+      "{}[Service]\nExecCondition=/bin/sh -c '! grep -qsFf {}hapair-targets /etc/rtslib-fb-target/saveconfig.json'\n",
+      kWrittenByPrepare, folder);
+  if (plan_file("keep a saved LIO configuration from starting them at boot", folder + "hapair.conf", drop_in, steps) &&
+      ::access("/run/systemd/system", F_OK) == 0)
+    steps.push_back({.what = "reload systemd", .command = {"systemctl", "daemon-reload"}});
+}
+
+}  // namespace
+
+std::vector<PreparationStep> pending_preparation(const agent::AgentConfig& config) {
+  StackNeeds needs;
+  for (const agent::PoolConfig& pool : config.pools) {
+    for (const agent::ResourceConfig& resource : pool.resources) add_needs(resource, needs);
+  }
+  Steps steps;
+  plan_modules(needs.modules, steps);
+  if (!needs.volume_groups.empty() && !drills::program_named("lvm").empty()) {
+    const std::string own_id = plan_system_id(steps);
+    for (const std::string& group : needs.volume_groups) plan_volume_group(group, own_id, steps);
+  }
+  for (const std::string& pool : needs.zfs_pools) plan_zfs_pool(pool, steps);
+  if (!needs.lio_targets.empty()) plan_lio(needs.lio_targets, steps);
+  return steps;
+}
+
+}  // namespace hapair::cli

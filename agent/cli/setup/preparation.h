@@ -1,0 +1,24 @@
+// The modules and settings that the configured storage stacks need, and that this node does not have yet.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "agent/config/agent_config.h"
+
+namespace hapair::cli {
+
+// Either a command or a file.
+struct PreparationStep {
+  std::string what;
+  std::vector<std::string> command{};  // its program is a name in PATH
+  std::string file{};
+  std::string content{};
+  std::string remedy{};  // if it fails
+  bool urgent = false;   // without it, the pool cannot start, or could be used by both nodes
+};
+
+// Changes nothing. Each step is left out once it is done.
+std::vector<PreparationStep> pending_preparation(const agent::AgentConfig& config);
+
+}  // namespace hapair::cli

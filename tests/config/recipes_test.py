@@ -1,0 +1,138 @@
+"""The pools that `hapair init` writes for each service and kind of storage, checked against the real agents.
+
+usage: recipes_test.py BUILD_FOLDER [TEST...]"""
+
+import json
+import re
+import shutil
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+from node_files import NodeFiles
+
+ROOT = Path(__file__).resolve().parents[2]
+BUILD_FOLDER = None
+EX_CONFIG = 78
+STORAGE = {"device=/dev/disk/by-id/one": [], "lvm=vg0/data": ["lvm"], "zfs=tank/data": ["zfs"]}
+
+
+class WithAgents(unittest.TestCase):
+    def setUp(self):
+        self.files = NodeFiles(BUILD_FOLDER)
+        self.addCleanup(self.files.remove)
+        agents = Path(self.files.folder, "ocf/resource.d")
+        shutil.rmtree(agents / "heartbeat")
+        (agents / "heartbeat").symlink_to("/usr/lib/ocf/resource.d/heartbeat")
+        (agents / "hapair").symlink_to(ROOT / "resource-agents")
+        (agents.parent / "lib").symlink_to("/usr/lib/ocf/lib")
+        self.file = Path(self.files.folder, "etc/hapair.json")
+
+    def init(self, *pools, code=0):
+        options = [word for i, pool in enumerate(pools) for word in ("--pool", f"name=Pool_{i},home=alpha,{pool}")]
+        done = self.files.run("init", "--force", "--json", "--dir", self.file.parent, "--node", "alpha", "--partner",
+                              "beta", "--link", "127.0.0.1=127.0.0.2", *options, stdin=subprocess.DEVNULL)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return json.loads(done.stdout)
+
+    def resources(self, pool=0):
+        pools = json.loads(re.sub(r"(?m)^\s*//.*$", "", self.file.read_text()))["pools"]
+        return {resource["name"]: resource["parameters"] for resource in pools[pool]["resources"]}
+
+
+class Init(WithAgents):
+    def test_each_service_on_each_storage_passes_the_check(self):
+        services = {"nfs": ["nfs", "ip"], "iscsi": ["disk", "target", "lun", "ip"],
+                    "nvme": ["disk", "subsystem", "namespace", "ip", "port"]}
+        for storage, first in STORAGE.items():
+            for service, last in services.items():
+                with self.subTest(storage=storage, service=service):
+                    mounts = service == "nfs" and first != ["zfs"]
+                    told = self.init(f"{storage},ip=192.0.2.10/24,service={service}" + ",directory=/srv/a" * mounts)
+                    self.assertEqual(list(self.resources()), first + ["fs"] * mounts + last)
+                    self.assertIn("hapair prepare", told["next"][0])
+                    self.assertIn("192.0.2.10", told["connect"][0])
+                    for files in ([self.file], [self.file, self.file.with_name("hapair.beta.json")]):
+                        done = self.files.run("check", *files)
+                        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_nfs_is_exported_to_the_subnet_from_its_own_namespace(self):
+        told = self.init("zfs=tank/a,ip=192.0.2.200/27,service=nfs", "zfs=other,ip=fd00:0:0:1f::5/60,service=nfs",
+                         "lvm=vg/c,directory=/srv/it's,ip=192.0.2.9,service=nfs,clients=one two")
+        servers = [self.resources(pool)["nfs"] for pool in range(3)]
+        self.assertEqual([each["clients"] for each in servers], ["192.0.2.192/27", "fd00:0:0:10::/60", "one two"])
+        self.assertEqual([each["netns"] for each in servers], [self.resources(i)["ip"]["netns"] for i in range(3)])
+        self.assertEqual(told["connect"], ["mount -t nfs 192.0.2.200:/tank/a /mnt/Pool_0",
+                                           "mount -t nfs '[fd00:0:0:1f::5]:/other' /mnt/Pool_1",
+                                           r"mount -t nfs '192.0.2.9:/srv/it'\''s' /mnt/Pool_2"])
+
+    def test_disks_of_two_pairs_have_different_identities(self):
+        def identities(address):
+            self.init(f"lvm=a/b,ip={address}1,service=iscsi", f"lvm=c/d,ip={address}2,service=nvme")
+            lun, namespace = self.resources(0)["lun"], self.resources(1)["namespace"]
+            return {lun["target_iqn"], lun["scsi_sn"], namespace["nqn"], namespace["uuid"]}
+        self.assertEqual(identities("192.0.2.1"), identities("192.0.2.1"))
+        self.assertEqual(len(identities("192.0.2.1") | identities("192.0.2.2")), 8)
+
+    def test_pools_that_cannot_work_are_refused(self):
+        for pools, said in (
+                (["lvm=a/b,ip=192.0.2.1,service=smb"], "nfs, iscsi, nvme or none"),
+                (["lvm=a/b,service=nvme"], "the address of the service"),
+                (["lvm=a,ip=192.0.2.1,service=nvme"], "GROUP/VOLUME"),
+                (["lvm=-a/b c,ip=192.0.2.1,service=nvme"], "GROUP/VOLUME"),
+                (["zfs=tank,ip=192.0.2.1,service=nvme"], "POOL/VOLUME"),
+                (["zfs=tank,device=/dev/a"], "only one of"),
+                (["lvm=a/b,directory=/a,ip=192.0.2.1,service=iscsi"], "remove directory="),
+                (["lvm=a/b,ip=fd00::1,service=iscsi"], "an IPv4 address"),
+                (["zfs=tank,ip=192.0.2.1,service=nfs"], "with its prefix"),
+                (["lvm=a/b,ip=192.0.2.1,service=nvme,clients=x"], "clients= works only"),
+                (["zfs=tank/a", "zfs=tank/b"], "a different ZFS pool"),
+                (["lvm=a/b,directory=/b", "lvm=a/c,directory=/c"], "a different volume group")):
+            with self.subTest(pools):
+                self.assertIn(said, json.dumps(self.init(*pools, code=2)))
+                self.assertFalse(self.file.exists())
+
+    def test_a_bad_or_repeated_target_name_is_reported(self):
+        pool = "device=/dev/{0},ip=192.0.2.{0},service=iscsi,target={1}".format
+        self.assertIn("LIO rejects", self.init(pool(1, "disk"), code=EX_CONFIG)["problems"][0])
+        name = "iqn.2026-01.org.example:a"
+        self.assertIn("Pool_0 uses this too", self.init(pool(1, name), pool(2, name), code=EX_CONFIG)["problems"][0])
+
+
+class Prepare(WithAgents):
+    """Only dry runs: tests/vm/run stacks changes real nodes."""
+
+    def steps(self):
+        done = self.files.run("--config", self.file, "prepare", "--dry-run", "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return json.loads(done.stdout)["steps"]
+
+    def test_a_plain_file_system_needs_nothing(self):
+        self.init("device=/dev/a,directory=/a")
+        self.assertEqual(self.steps(), [])
+
+    def test_missing_modules_and_packages_are_named(self):
+        self.init("device=/dev/a,ip=192.0.2.1,service=nvme", "zfs=tank")
+        said = " ".join(self.steps())
+        self.assertEqual("module nvmet_tcp" in said, not Path("/sys/module/nvmet_tcp").exists())
+        self.assertEqual("apt install zfsutils-linux" in said, not shutil.which("zpool"))
+
+
+class BlockDevice(WithAgents):
+    def act(self, action, device):
+        environment = {"PATH": "/usr/bin:/bin", "HA_RSCTMP": self.files.folder, "OCF_RESKEY_device": device}
+        return subprocess.run([ROOT / "resource-agents/block-device", action], env=environment,
+                              capture_output=True).returncode
+
+    def test_what_is_no_block_device_does_not_start(self):
+        self.assertEqual([self.act(action, self.files.key) for action in ("start", "monitor", "stop")], [1, 7, 0])
+        self.assertEqual(self.act("start", "sda"), 6)
+
+
+if __name__ == "__main__":
+    BUILD_FOLDER = str(Path(sys.argv[1]).absolute())
+    if not Path("/usr/lib/ocf/resource.d/heartbeat").exists():
+        print("skipped: resource-agents is not installed")
+        sys.exit(77)
+    unittest.main(argv=[sys.argv[0], *sys.argv[2:]])
