@@ -120,6 +120,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         interop("fleet", "four pairs in one Corosync cluster"),
         interop("acceleration", "Pacemaker failover with and without hapair's detection", "--trials", "1"),
         vm("vm-install", "the Debian packages, from installation to purge", "install"),
+        vm("vm-stacks", "NFS, LIO, nvmet and ZFS pools at a stock client", "stacks"),
         vm("vm-verbs", "a pair over soft-RoCE under each fault", "verbs"),
         vm("vm-iwarp", "the kernel's soft-iWARP", "contract siw", "iwarp-interop"),
         vm("vm-watchdog", "watchdog resets", "watchdog"),

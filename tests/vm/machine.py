@@ -41,6 +41,7 @@ class Machine:
     # ---- what a machine of another kind has otherwise
 
     memory_mb = 512
+    processor = "max"
 
     def boot_words(self, fabric):
         return f"hostname={self.node} node={self.number} fabric={fabric}"
@@ -62,7 +63,7 @@ class Machine:
         self.forget()
         command = [
             "qemu-system-x86_64", "-name", f"hapair-lab-{self.node}", "-pidfile", self.path("pid"),
-            "-machine", "q35", "-cpu", "max", *self.clock(), "-m", str(self.memory_mb), "-smp", "1", "-nodefaults",
+            "-machine", "q35", "-cpu", self.processor, *self.clock(), "-m", str(self.memory_mb), "-smp", "1", "-nodefaults",
             "-no-user-config", "-display", "none", "-kernel", kernel_image, "-initrd", initramfs,
             "-append", "console=ttyS0 quiet panic=0 nokaslr mitigations=off tsc=reliable no_timer_check random.trust_cpu=on "
                        f"net.ifnames=0 {self.boot_words(fabric)}",

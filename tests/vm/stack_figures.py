@@ -1,0 +1,114 @@
+"""How long a stock NFS client waits after a planned move: with tickles, without them, and under Pacemaker."""
+
+import json
+import re
+import statistics
+import sys
+from pathlib import Path
+
+from early_boot import show
+from kernel import ROOT
+from stack_lab import LONG_S, wait
+from stack_pair import Pool, StackPair
+from stacks import run_in_lab
+
+sys.path += [f"{ROOT}/tests", f"{ROOT}/deploy/demo"]
+from harness.corosync import write_corosync_conf  # noqa: E402
+
+POOL = Pool("files", "alpha", "nfs", "disk", "10.9.1.101")
+COLUMNS = ("outage", "address to reconnect", "reconnect to write", "grace period")
+
+
+def cib_of(resources):
+    """The same agents in a group. No node fails, so there is no fence device."""
+    def primitive(resource):
+        name, (_, provider, agent) = resource["name"], resource["type"].split(":")
+        values = "".join(f'<nvpair id="{name}-{key}" name="{key}" value="{value}"/>'
+                         for key, value in resource["parameters"].items())
+        return (f'<primitive id="{name}" class="ocf" provider="{provider}" type="{agent}">'
+                f'<instance_attributes id="{name}-values">{values}</instance_attributes><operations>'
+                f'<op id="{name}-monitor" name="monitor" interval="10s"/></operations></primitive>')
+    return ('<configuration><crm_config><cluster_property_set id="options">'
+            '<nvpair id="fencing" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><nodes/>'
+            f'<resources><group id="pool">{"".join(map(primitive, resources))}</group></resources><constraints/>'
+            '<op_defaults><meta_attributes id="defaults"><nvpair id="timeout" name="timeout" value="60s"/>'
+            '</meta_attributes></op_defaults></configuration>')
+
+
+class Figures:
+    def __init__(self, lab, trials):
+        self.lab = lab
+        self.trials = trials
+        self.pair = StackPair(lab, [POOL], nfs_versions=("4.2",))
+
+    def owner(self):
+        has_address = f"ip -n nfs-{POOL.name} -o address | grep -q {POOL.address}"
+        return next((server for server in self.lab.servers if server.run(has_address)[0] == 0), None)
+
+    def settle(self):
+        wait("a node has the address", self.owner)
+        self.pair.wait_writes()
+        self.pair.wait_locks(self.owner(), [POOL])
+
+    def trial(self, move):
+        client = self.lab.client
+        target = self.lab.beta if self.owner() is self.lab.alpha else self.lab.alpha
+        began = float(self.pair.last_lines()[f"{POOL.name}-v4.2"][2])
+        target.must(move.format(target.node), LONG_S)
+        wait(f"{target.node} has the address", lambda: self.owner() is target)
+        self.settle()
+        seen = [(kind, float(when)) for kind, when in map(str.split, client.must("cat /root/reconnects").splitlines())]
+        announced = max(when for kind, when in seen if kind == "announced")
+        connected = min(when for kind, when in seen if kind == "connected" and when >= announced)
+        writes = [float(when) for when in client.must("cut -d ' ' -f 3 /root/load/*").split() if float(when) >= began]
+        written = min(when for when in writes if when > connected)
+        grace = re.findall(r"\[ *([0-9.]+)\] NFSD: starting \d+-second grace.*\n\[ *([0-9.]+)\] NFSD: all clients done",
+                           target.must("dmesg | grep NFSD: | tail -n 2"))[0]
+        figures = (written - max(when for when in writes if when < announced), connected - announced,
+                   written - connected, float(grace[1]) - float(grace[0]))
+        show(", ".join(f"{column} {value:.2f} s" for column, value in zip(COLUMNS, figures)))
+        return figures
+
+    def row(self, system, move):
+        self.settle()
+        show(system)
+        columns = zip(*[self.trial(move) for _ in range(self.trials)])
+        cells = [f"{min(each):.2f} / {statistics.median(each):.2f} / {max(each):.2f}" for each in columns]
+        return f"| {system} | {' | '.join(cells)} |"
+
+    def drop_tickles(self):
+        for server in self.lab.servers:
+            server.must("""sed -i 's/"type": "address"/"type": "ocf:heartbeat:plain_address"/' /etc/hapair/hapair.json"""
+                        " && hapair reload", LONG_S)
+
+    def hand_to_pacemaker(self):
+        alpha = self.lab.alpha
+        text = re.sub(r"^\s*//.*$", "", alpha.must("cat /etc/hapair/hapair.json"), flags=re.MULTILINE)
+        alpha.must(f"hapair pool stop {POOL.name} --wait", LONG_S)
+        settings = Path(self.lab.folder, "corosync.conf")
+        write_corosync_conf(settings, "lab", {"alpha": "10.9.0.1", "beta": "10.9.0.2"}, quorum={"two_node": 1})
+        for server in self.lab.servers:
+            server.put("/etc/corosync/corosync.conf", settings.read_bytes())
+        self.lab.on_servers(lambda server: server.must("systemctl stop hapaird ccmd; systemctl start pacemaker", LONG_S))
+        wait("the cluster has formed", lambda: "Online: [ alpha beta ]" in alpha.run("crm_mon -1")[1])
+        alpha.put("/root/cib.xml", cib_of(json.loads(text)["pools"][0]["resources"]).encode())
+        alpha.must("cibadmin --replace --scope configuration --xml-file /root/cib.xml")
+
+    def run(self):
+        self.pair.set_up()
+        self.pair.connect()
+        self.lab.client.must(f"systemd-run -p StandardOutput=file:/root/reconnects /root/watch_reconnects {POOL.address}")
+        move = f"hapair pool move {POOL.name} {{}} --wait"
+        rows = [self.row("hapair", move)]
+        self.drop_tickles()
+        rows.append(self.row("hapair without tickles", move))
+        self.hand_to_pacemaker()
+        rows.append(self.row("Pacemaker", "crm_resource --resource pool --move --node {}"))
+        print(f"\nSeconds, min / median / max, n = {self.trials}\n\n| System | {' | '.join(COLUMNS)} |", *rows, sep="\n")
+        self.pair.verify()
+
+
+def measure(lab, built, given):
+    built(given.preset, "ccmd", "hapaird", "hapair")
+    run_in_lab(lab, given.preset, [POOL], lambda stack_lab: Figures(stack_lab, given.figures).run())
+    return 0

@@ -1,0 +1,127 @@
+"""Two Debian storage servers with shared disks, and a Debian client that is also their switch."""
+
+import json
+import shutil
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from debian import Root
+from debian_machine import DebianMachine, add_lab, installed, make_initramfs
+from kernel import ROOT, Kernel
+from machine import MachineError
+from zfs_module import build_zfs
+
+PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps psmisc initramfs-tools busybox zstd "
+            "libibverbs1 librdmacm1 libsodium23 libfmt9 libprotobuf32 libprometheus-cpp-core1.0 libcpg4 libcmap4 "
+            "libvotequorum8 libiscsi7 libnfs13 libpugixml1v5 resource-agents "
+            "lvm2 xfsprogs zfsutils-linux nfs-kernel-server targetcli-fb "
+            "open-iscsi nvme-cli python3 pacemaker pacemaker-cli-utils corosync").split()
+MODULES = ("nfsv3 nfsv4 xfs crc32c_generic ipvlan veth bridge tcp_diag nvmet_tcp nvme_tcp iscsi_tcp sd_mod "
+           "iscsi_target_mod target_core_iblock target_core_file").split()
+NAMES = ("alpha", "beta", "client")
+DISK_BYTES = 400 << 20
+LONG_S = 400
+
+
+class StackMachine(DebianMachine):
+    names = NAMES
+    # Both make emulation faster: no vector units to emulate, and translated code can be reused.
+    processor = "qemu64"
+
+    def boot_words(self, fabric):
+        return f"{super().boot_words(fabric)} norandmaps"
+
+
+class Server(StackMachine):
+    disks = ()
+
+    def links(self):
+        return [(NAMES[2 - self.number], 0), ("client", self.number - 1)]
+
+    def more_hardware(self):
+        words = super().more_hardware()
+        words[1] = words[1].replace("if=virtio", "if=none,id=root")
+        words += ["-device", "virtio-blk-pci,drive=root"]
+        for disk in self.disks:
+            words += ["-drive", f"file={self.lab}/{disk}.img,format=raw,if=none,id={disk},file.locking=off,cache=unsafe",
+                      "-device", f"virtio-blk-pci,drive={disk},serial={disk}"]
+        return words
+
+    def serves(self):
+        status, shown = self.run("hapair status --json 2>/dev/null")
+        pools = json.loads(shown).get("pools", []) if shown.startswith("{") else []
+        return {pool["name"] for pool in pools if pool["state"] == "serving"}
+
+    def events(self):
+        return [json.loads(line) for line in self.must("hapair events --last 2000 --json").splitlines()]
+
+
+class Client(StackMachine):
+    def links(self):
+        return [("alpha", 1), ("beta", 1)]
+
+
+def network_files(machine):
+    def address(name, subnet):
+        return f"[Match]\nName={name}\n[Network]\nAddress=10.9.{subnet}.{machine.number}/24\nLinkLocalAddressing=no\n"
+    if isinstance(machine, Server):
+        return {"0.network": address("eth0", 0), "1.network": address("eth1", 1)}
+    return {"switch.netdev": "[NetDev]\nName=switch\nKind=bridge\n", "0.network": address("switch", 1),
+            "1.network": "[Match]\nName=eth*\n[Network]\nBridge=switch\n"}
+
+
+def wait(what, condition, patience_s=LONG_S):
+    until = time.monotonic() + patience_s
+    while not condition():
+        if time.monotonic() > until:
+            raise MachineError(f"timed out waiting until {what}")
+        time.sleep(2)
+
+
+class StackLab:
+    def __init__(self, folder):
+        self.folder = Path(folder)
+        self.kernel = Kernel()
+        self.alpha, self.beta, self.client = Server(folder, "alpha"), Server(folder, "beta"), Client(folder, "client")
+        self.servers = (self.alpha, self.beta)
+        self.machines = dict(zip(NAMES, (*self.servers, self.client)))
+
+    def on_servers(self, work):
+        with ThreadPoolExecutor() as pool:
+            return list(pool.map(work, self.servers))
+
+    def make_disks(self, preset, disks, zfs):
+        """The storage packages keep their default settings and services."""
+        if zfs:
+            build_zfs(self.kernel)
+        for disk in disks:
+            with open(self.folder / f"{disk}.img", "wb") as file:
+                file.truncate(DISK_BYTES)
+        root = Root(str(self.folder / "root"), self.kernel, PACKAGES)
+        shutil.copytree(installed(preset, str(self.folder / "installed")), root.folder, dirs_exist_ok=True)
+        root.run("sh", "-ec", "ccmd --version; hapaird --version; hapair --version")
+        add_lab(root, self.alpha)
+        root.install_modules(*MODULES, *["zfs"] * zfs)
+        shutil.move(root.path("/usr/bin/fence_lab"), root.path("/usr/sbin/fence_lab"))
+        for name, folder in (("fsync_load", "/root"), ("watch_reconnects", "/root"),
+                             ("plain_address", "/usr/lib/ocf/resource.d/heartbeat")):
+            shutil.copy(Path(ROOT, "tests/vm/guest", name), root.path(folder))
+        root.write("/etc/hosts", "127.0.0.1 localhost\n10.9.1.1 alpha\n10.9.1.2 beta\n10.9.1.3 client\n")
+        root.write("/etc/resolv.conf", "")
+        root.run("systemctl", "enable", "systemd-networkd")
+        root.run("systemctl", "disable", "corosync", "pacemaker")
+        make_initramfs(root, str(self.folder / "initramfs"), "initramfs-tools")
+        for machine in self.machines.values():
+            machine.disks = disks
+            root.write("/etc/hostname", f"{machine.node}\n")
+            for name, text in network_files(machine).items():
+                root.write(f"/etc/systemd/network/{name}", text)
+            root.make_disk(machine.path("disk"))
+        shutil.rmtree(root.folder)
+
+    def boot(self, *machines):
+        for machine in machines:
+            machine.boot(self.kernel, "../initramfs")
+        for machine in machines:
+            machine.wait_multi_user()

@@ -1,0 +1,136 @@
+"""A pair that is set up as the manual says, and a stock client that writes to its pools."""
+
+import json
+import shlex
+from dataclasses import dataclass
+
+from early_boot import show
+from install import SLOWER_HEARTBEATS, expect
+from machine import MachineError
+from stack_lab import LONG_S, wait
+
+
+@dataclass(frozen=True)
+class Pool:
+    name: str
+    home: str
+    service: str
+    storage: str  # disk, lvm or zfs
+    address: str
+
+    @property
+    def directory(self):
+        return f"/{self.name}/data" if self.storage == "zfs" else f"/srv/{self.name}"
+
+    def creation(self):
+        """What an administrator runs once, on one node."""
+        disk = f"/dev/disk/by-id/virtio-{self.name}"
+        is_nfs = self.service == "nfs"
+        if self.storage == "zfs":
+            return (f"modprobe zfs && zpool create {self.name} {disk} && zfs create {'' if is_nfs else '-V 64M'} "
+                    f"{self.name}/data" + f" && chmod 777 {self.directory}" * is_nfs)
+        commands = []
+        if self.storage == "lvm":
+            commands += [f"vgcreate {self.name} {disk}", f"lvcreate --yes -L 340M -n data {self.name}"]
+            disk = f"/dev/{self.name}/data"
+        if is_nfs:
+            commands += [f"mkfs.xfs -q {disk}", f"mount {disk} /mnt", "chmod 777 /mnt", "umount /mnt"]
+        return " && ".join(commands) or "true"
+
+    def option(self):
+        storage = (f"device=/dev/disk/by-id/virtio-{self.name}" if self.storage == "disk"
+                   else f"{self.storage}={self.name}/data")
+        directory = f",directory={self.directory}" * (self.service == "nfs" and self.storage != "zfs")
+        return f"--pool name={self.name},home={self.home},{storage}{directory},ip={self.address}/24,service={self.service}"
+
+
+class StackPair:
+    def __init__(self, lab, pools, nfs_versions=("4.2", "3")):
+        self.lab = lab
+        self.pools = pools
+        self.nfs_versions = nfs_versions
+        self.writers = {}  # by name: the pool and the path on the client
+
+    def set_up(self):
+        alpha, beta = self.lab.servers
+        for pool in self.pools:
+            alpha.must(pool.creation(), LONG_S)
+        told = json.loads(alpha.must(
+            "hapair init --json --node alpha --partner beta --link 10.9.0.1=10.9.0.2 --fence fence_lab "
+            "--partner-fence fence_lab " + " ".join(pool.option() for pool in self.pools)))
+        self.client_commands = told["connect"]
+        alpha.must(f"""sed -i 's/"ccm": *{{/{SLOWER_HEARTBEATS}/' /etc/hapair/hapair*.json""")
+        for source, name in (("pair.key", "pair.key"), ("hapair.beta.json", "hapair.json")):
+            encoded = alpha.must(f"base64 -w 0 /etc/hapair/{source}")
+            beta.must(f"mkdir -p /etc/hapair; echo {encoded} | (umask 077; base64 -d >/etc/hapair/{name})")
+        for server in self.lab.servers:
+            show(f"{server.node}: {server.must('hapair prepare', LONG_S).strip()}")
+        self.lab.on_servers(self.check_and_start)
+        self.wait_home()
+
+    @staticmethod
+    def check_and_start(server):
+        expect(json.loads(server.must("hapair prepare --json", LONG_S))["steps"] == [], f"{server.node} is prepared")
+        server.must("hapair check", LONG_S)
+        server.must("systemctl enable --now ccmd hapaird hapair-storage-stopping hapair-shutting-down; sync", LONG_S)
+
+    def connect(self):
+        client = self.lab.client
+        for pool, command in zip(self.pools, self.client_commands):
+            if pool.service == "nfs":
+                self.mount(pool, command)
+                continue
+            listing = "ls /dev/sd? /dev/nvme?n1 2>/dev/null"
+            before = set(client.run(listing)[1].split())
+            client.must(("modprobe nvme-tcp; " if pool.service == "nvme" else "") + command, LONG_S)
+            wait("the client has the disk", lambda: set(client.run(listing)[1].split()) - before)
+            self.writers[pool.name] = (pool, (set(client.run(listing)[1].split()) - before).pop())
+        targets = [f"{name}={path}" for name, (_, path) in self.writers.items()]
+        client.must(f"systemd-run /root/fsync_load {' '.join(targets)}")
+        self.wait_writes()
+
+    def mount(self, pool, command):
+        for version in self.nfs_versions:
+            name = f"{pool.name}-v{version}"
+            words = [*shlex.split(command)[:-1], f"/mnt/{name}", *["-o", "vers=3"] * (version == "3")]
+            self.lab.client.must(f"mkdir /mnt/{name} && {shlex.join(words)} && "
+                                 f"grep '/mnt/{name} .*,vers={version},' /proc/mounts", LONG_S)
+            self.writers[name] = (pool, f"/mnt/{name}/{name}")
+
+    def last_lines(self):
+        lines = self.lab.client.run("cd /root/load 2>/dev/null && for n in *; do echo $n $(tail -n 1 $n); done")[1]
+        last = {words[0]: words[1:] for words in map(str.split, lines.splitlines()) if len(words) > 1}
+        if errors := {name: words for name, words in last.items() if words[0] == "error"}:
+            raise MachineError(f"the client got I/O errors: {errors}")
+        return last
+
+    def wait_writes(self):
+        def counts():
+            last = self.last_lines()
+            return [int(last.get(name, [0, 0])[1]) for name in self.writers]
+        before = counts()
+        wait("every pool acknowledges writes", lambda: all(now > then + 2 for now, then in zip(counts(), before)))
+
+    def wait_served(self, server, pools):
+        names = {pool.name for pool in pools}
+        wait(f"{server.node} serves {sorted(names)}", lambda: names <= server.serves())
+
+    def wait_home(self):
+        for server in self.lab.servers:
+            self.wait_served(server, [pool for pool in self.pools if pool.home == server.node])
+
+    def wait_locks(self, server, pools):
+        """The client locks only once, so a lock on the new owner has been reclaimed."""
+        for name, (pool, _) in self.writers.items():
+            if pool.service == "nfs" and pool in pools:
+                held = f'grep -q "WRITE .* $(printf %02x:%02x:%d $(stat -c "%Hd %Ld %i" {pool.directory}/{name})) " /proc/locks'
+                wait(f"{server.node} has the lock of {name}", lambda: server.run(held)[0] == 0, 150)
+
+    def verify(self):
+        self.lab.client.must("touch /root/stop")
+        wait("the client has read everything back",
+             lambda: all(words[0] == "verified" for words in self.last_lines().values()))
+        for name, (_, count, lost) in self.last_lines().items():
+            expect(lost == "0", f"{name}: {count} writes were acknowledged, and {lost} are lost")
+        complaints = self.lab.client.run("dmesg | grep -Ei 'I/O error|lost .* locks|reclaim|stale'")[1]
+        expect(not complaints, f"the client's kernel reports no I/O error and no lost lock {complaints}".strip())

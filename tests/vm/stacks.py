@@ -1,0 +1,122 @@
+"""The recipes of `hapair init` at a stock client: a planned move, a reboot and a power-off under fsync load."""
+
+import json
+
+from early_boot import show
+from install import expect
+from machine import MachineError
+from stack_lab import LONG_S, Server, StackLab, wait
+from stack_pair import Pool, StackPair
+
+STACKS = {
+    "nfs": [Pool("files", "alpha", "nfs", "lvm", "10.9.1.101"), Pool("homes", "beta", "nfs", "disk", "10.9.1.102")],
+    "iscsi": [Pool("luns", "alpha", "iscsi", "lvm", "10.9.1.103")],
+    "nvme": [Pool("fast", "alpha", "nvme", "disk", "10.9.1.104")],
+    "zfs": [Pool("tank", "alpha", "nfs", "zfs", "10.9.1.105"), Pool("zvols", "alpha", "nvme", "zfs", "10.9.1.106")],
+}
+# An emulated processor cannot start all of them within the initiators' timeouts.
+GROUPS = (("nfs", "nvme"), ("iscsi",), ("zfs",))
+
+
+class Story:
+    def __init__(self, lab, pools):
+        self.lab = lab
+        self.alpha, self.beta = lab.servers
+        self.pair = StackPair(lab, pools)
+        self.moving = [pool for pool in pools if pool.home == "alpha"]
+        self.staying = [pool for pool in pools if pool.home == "beta"]
+
+    def wait_on(self, server, after):
+        self.pair.wait_served(server, self.moving)
+        self.pair.wait_writes()
+        self.pair.wait_locks(server, self.moving)
+        self.pair.wait_locks(self.beta, self.staying)
+        for each in filter(Server.pid, self.lab.servers):
+            if complaints := each.run("dmesg | grep -A 12 -E 'WARNING: CPU|BUG:|protection fault|shutdown host'")[1]:
+                raise MachineError(f"the kernel of {each.node} complains:\n{complaints}")
+        show(f"after {after}, {server.node} serves, and the client writes and has its locks")
+
+    def for_moving(self, words):
+        for pool in self.moving:
+            self.beta.must(f"hapair pool {words.format(pool.name)}", LONG_S)
+
+    def staying_connections(self):
+        return [self.lab.client.must(f"ss -Htn dst {pool.address}:2049 | awk '{{print $4}}' | sort")
+                for pool in self.staying]
+
+    def probe(self):
+        """From the node that serves the pool too, because that is where a drill's probe ends up."""
+        def last_try(server, url):
+            return json.loads(server.must(f"sleep 8 | hapair drill probe {url}").splitlines()[-1])
+        for pool in [pool for pool in self.moving if pool.service == "nfs"]:
+            for server in self.lab.servers:
+                url = f"nfs://{pool.address}{pool.directory}"
+                wait(f"{server.node} gets an answer from {url}", lambda: last_try(server, url)["ok"], 60)
+            expect(not last_try(self.beta, f"nfs://{pool.address}/missing")["ok"], "the probe fails on a wrong path")
+
+    def move(self):
+        self.for_moving("move {} beta")
+        self.wait_on(self.beta, "a planned move")
+        self.for_moving("clear {}")
+        self.wait_on(self.alpha, "the giveback")
+
+    def reboot(self):
+        self.alpha.send("systemctl reboot")
+        self.alpha.wait_off()
+        self.wait_on(self.beta, "alpha's shutdown")
+        self.lab.boot(self.alpha)
+        self.wait_on(self.alpha, "alpha's reboot")
+
+    def power_off(self):
+        if any(pool.service == "iscsi" for pool in self.moving):
+            self.alpha.must("targetcli saveconfig && sync", LONG_S)  # as an interactive targetcli does
+        self.alpha.power_off()
+        self.beta.must("echo off >/tmp/partner-power")
+        self.wait_on(self.beta, "alpha's power failure")
+        self.beta.must("hapair disable giveback --reason test; echo on >/tmp/partner-power")
+        self.lab.boot(self.alpha)
+        in_use = self.alpha.run("ls /sys/block | grep -E '^(dm-|zd)'; grep ' zfs ' /proc/mounts; "
+                                "ls /sys/kernel/config/target/iscsi 2>/dev/null | grep iqn")[1]
+        expect(not in_use, f"alpha's boot has started none of the storage {in_use}".strip())
+        self.beta.must("hapair enable giveback")
+        self.wait_on(self.alpha, "alpha's return")
+
+    def run(self):
+        self.pair.set_up()
+        self.pair.connect()
+        self.probe()
+        connections = self.staying_connections()
+        self.move()
+        self.reboot()
+        self.power_off()
+        if self.staying:
+            expect(all(connections) and self.staying_connections() == connections,
+                   "the client kept its connections to beta's own pool throughout")
+        self.pair.verify()
+        failures = [event["text"] for server in self.lab.servers for event in server.events()
+                    if event["kind"].startswith("resource-") and event["severity"] not in ("info", "notice")]
+        expect(not failures, f"no resource has failed {failures or ''}".strip())
+
+
+def run_in_lab(lab, preset, pools, work):
+    stack_lab = StackLab(lab.folder)
+    lab.machines = stack_lab.machines
+    stack_lab.make_disks(preset, [pool.name for pool in pools], any(pool.storage == "zfs" for pool in pools))
+    stack_lab.boot(*stack_lab.machines.values())
+    try:
+        work(stack_lab)
+    except MachineError:
+        for machine in stack_lab.machines.values():
+            if machine.pid():
+                show(machine.run("hapair status; hapair events --last 30; journalctl -b --no-pager -n 30")[1])
+        raise
+    lab.down()
+
+
+def scenario(lab, built, given):
+    built(given.preset, "ccmd", "hapaird", "hapair")
+    for group in [given.stack] if given.stack else GROUPS:
+        show(f"stacks: {', '.join(group)}")
+        pools = [pool for stack in group for pool in STACKS[stack]]
+        run_in_lab(lab, given.preset, pools, lambda stack_lab: Story(stack_lab, pools).run())
+    return 0
