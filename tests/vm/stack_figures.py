@@ -78,8 +78,8 @@ class Figures:
 
     def drop_tickles(self):
         for server in self.lab.servers:
-            server.must("""sed -i 's/"type": "address"/"type": "ocf:heartbeat:plain_address"/' /etc/hapair/hapair.json"""
-                        " && hapair reload", LONG_S)
+            change = 's/"type": "address"/"type": "ocf:heartbeat:plain_address"/'
+            server.must(f"sed -i '{change}' /etc/hapair/hapair.json && hapair reload", LONG_S)
 
     def hand_to_pacemaker(self):
         alpha = self.lab.alpha
@@ -89,7 +89,8 @@ class Figures:
         write_corosync_conf(settings, "lab", {"alpha": "10.9.0.1", "beta": "10.9.0.2"}, quorum={"two_node": 1})
         for server in self.lab.servers:
             server.put("/etc/corosync/corosync.conf", settings.read_bytes())
-        self.lab.on_servers(lambda server: server.must("systemctl stop hapaird ccmd; systemctl start pacemaker", LONG_S))
+        swap = "systemctl stop hapaird ccmd; systemctl start pacemaker"
+        self.lab.on_servers(lambda server: server.must(swap, LONG_S))
         wait("the cluster has formed", lambda: "Online: [ alpha beta ]" in alpha.run("crm_mon -1")[1])
         alpha.put("/root/cib.xml", cib_of(json.loads(text)["pools"][0]["resources"]).encode())
         alpha.must("cibadmin --replace --scope configuration --xml-file /root/cib.xml")
@@ -97,14 +98,16 @@ class Figures:
     def run(self):
         self.pair.set_up()
         self.pair.connect()
-        self.lab.client.must(f"systemd-run -p StandardOutput=file:/root/reconnects /root/watch_reconnects {POOL.address}")
+        watch = f"/root/watch_reconnects {POOL.address}"
+        self.lab.client.must(f"systemd-run -p StandardOutput=file:/root/reconnects {watch}")
         move = f"hapair pool move {POOL.name} {{}} --wait"
         rows = [self.row("hapair", move)]
         self.drop_tickles()
         rows.append(self.row("hapair without tickles", move))
         self.hand_to_pacemaker()
         rows.append(self.row("Pacemaker", "crm_resource --resource pool --move --node {}"))
-        print(f"\nSeconds, min / median / max, n = {self.trials}\n\n| System | {' | '.join(COLUMNS)} |", *rows, sep="\n")
+        print(f"\nSeconds, min / median / max, n = {self.trials}\n")
+        print(f"| System | {' | '.join(COLUMNS)} |", *rows, sep="\n")
         self.pair.verify()
 
 

@@ -44,7 +44,8 @@ class Server(StackMachine):
         words[1] = words[1].replace("if=virtio", "if=none,id=root")
         words += ["-device", "virtio-blk-pci,drive=root"]
         for disk in self.disks:
-            words += ["-drive", f"file={self.lab}/{disk}.img,format=raw,if=none,id={disk},file.locking=off,cache=unsafe",
+            words += ["-drive",
+                      f"file={self.lab}/{disk}.img,format=raw,if=none,id={disk},file.locking=off,cache=unsafe",
                       "-device", f"virtio-blk-pci,drive={disk},serial={disk}"]
         return words
 

@@ -41,7 +41,8 @@ class Pool:
         storage = (f"device=/dev/disk/by-id/virtio-{self.name}" if self.storage == "disk"
                    else f"{self.storage}={self.name}/data")
         directory = f",directory={self.directory}" * (self.service == "nfs" and self.storage != "zfs")
-        return f"--pool name={self.name},home={self.home},{storage}{directory},ip={self.address}/24,service={self.service}"
+        return (f"--pool name={self.name},home={self.home},{storage}{directory},ip={self.address}/24,"
+                f"service={self.service}")
 
 
 class StackPair:
@@ -123,7 +124,8 @@ class StackPair:
         """The client locks only once, so a lock on the new owner has been reclaimed."""
         for name, (pool, _) in self.writers.items():
             if pool.service == "nfs" and pool in pools:
-                held = f'grep -q "WRITE .* $(printf %02x:%02x:%d $(stat -c "%Hd %Ld %i" {pool.directory}/{name})) " /proc/locks'
+                inode = f'$(printf %02x:%02x:%d $(stat -c "%Hd %Ld %i" {pool.directory}/{name}))'
+                held = f'grep -q "WRITE .* {inode} " /proc/locks'
                 wait(f"{server.node} has the lock of {name}", lambda: server.run(held)[0] == 0, 150)
 
     def verify(self):
