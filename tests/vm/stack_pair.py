@@ -134,5 +134,6 @@ class StackPair:
              lambda: all(words[0] == "verified" for words in self.last_lines().values()))
         for name, (_, count, lost) in self.last_lines().items():
             expect(lost == "0", f"{name}: {count} writes were acknowledged, and {lost} are lost")
-        complaints = self.lab.client.run("dmesg | grep -Ei 'I/O error|lost .* locks|reclaim|stale'")[1]
+        # The client shares its root image with the servers, so it has an idle NFS server too.
+        complaints = self.lab.client.run("dmesg | grep -v NFSD: | grep -Ei 'I/O error|lost .* locks|reclaim|stale'")[1]
         expect(not complaints, f"the client's kernel reports no I/O error and no lost lock {complaints}".strip())

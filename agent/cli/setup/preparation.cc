@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <optional>
 #include <set>
 
@@ -124,6 +125,24 @@ void plan_zfs_pool(const std::string& pool, Steps& steps) {
                    .urgent = true});
 }
 
+// ZFS gives a whole disk the partitions 1 and 9. A node that was running then has not seen them, and finds no pool.
+void plan_zfs_partitions(Steps& steps) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator("/sys/block", ignored)) {
+    const fs::path& disk = entry.path();
+    const std::string name = disk.filename();
+    const bool unused = fs::exists(disk / "device", ignored) && fs::is_empty(disk / "holders", ignored);
+    if (!unused || fs::exists(disk / (name + "9"), ignored) || fs::exists(disk / (name + "p9"), ignored)) continue;
+    const std::string table = answer_of({"partx", "--noheadings", "-o", "NR,NAME", "/dev/" + name}).value_or("");
+    if (!table.starts_with("1zfs-") || !table.ends_with('9')) continue;
+    steps.push_back({.what = "read the ZFS partitions of /dev/" + name + ", which this node has not seen yet",
+                     .command = {"blockdev", "--rereadpt", "/dev/" + name},
+                     .remedy = "stop whatever uses the disk, or reboot this node",
+                     .urgent = true});
+  }
+}
+
 // An interactive targetcli saves all running targets when it exits, and the next boot would restore them.
 void plan_lio(const std::set<std::string>& targets, Steps& steps) {
   const std::string folder = "/etc/systemd/system/rtslib-fb-targetctl.service.d/";
@@ -152,6 +171,7 @@ std::vector<PreparationStep> pending_preparation(const agent::AgentConfig& confi
     for (const std::string& group : needs.volume_groups) plan_volume_group(group, own_id, steps);
   }
   for (const std::string& pool : needs.zfs_pools) plan_zfs_pool(pool, steps);
+  if (!needs.zfs_pools.empty()) plan_zfs_partitions(steps);
   if (!needs.lio_targets.empty()) plan_lio(needs.lio_targets, steps);
   return steps;
 }
