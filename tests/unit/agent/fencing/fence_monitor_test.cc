@@ -239,11 +239,14 @@ TEST_F(FenceDevices, DuringATurnThePowerOffGetsOnlyWhatTheStatusQueryLeftOfTheTi
 
 TEST_F(FenceDevices, IpmitoolFindsAShortVendorListInItsHome) {
   FenceDeviceConfig& bmc = add_agent("ipmitool", R"(
-    grep -q Reserved $HOME/.local/usr/share/misc/enterprise-numbers.txt && echo 'Chassis Power is off')");
+    grep -q Reserved $HOME/.local/usr/share/misc/enterprise-numbers.txt || exit 1
+    [ "${!#}" = off ] && : >$0.off
+    [ -e $0.off ] && echo 'Chassis Power is off' || echo 'Chassis Power is on')");
   bmc.kind = FenceKind::ipmi;
   bmc.home = bmc.program + ".home";
   monitor_.configure(config_.devices);
-  EXPECT_EQ(fence().result, FenceResult::confirmed);
+  const FenceReport fenced = fence();
+  EXPECT_EQ(fenced.result, FenceResult::confirmed) << fenced.reason;
 }
 
 TEST_F(FenceDevices, IpmiAwaitsAPowerOffWhoseReplyWasLost) {
