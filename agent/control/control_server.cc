@@ -308,6 +308,7 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
     case Request::kConfirmDown:
       act(connection,
           {.kind = OperatorCommand::Kind::confirm_down,
+           .force = request.confirm_down().force(),
            .partner = printable_line(request.confirm_down().partner(), 64)},
           {}, reply);
       break;

@@ -130,7 +130,9 @@ class Fences final : public Checker {
       world.violation(fmt::format("{} takes {} by poison while something of it runs on its partner", name,
                                   told.record.pool.view()));
     }
-    if (!by_partner && shows_it_running(engine->assessment().verdict)) {
+    // A frozen partner cannot write to disks that were taken from it.
+    const bool harmless = engine->last_fence()->by_disks && engine->assessment().verdict == heartbeat::Verdict::hung;
+    if (!by_partner && !harmless && shows_it_running(engine->assessment().verdict)) {
       world.violation(fmt::format("{} takes {} by a fence while it sees its partner {}", name, told.record.pool.view(),
                                   text_of(engine->assessment().verdict)));
     }

@@ -63,14 +63,17 @@ std::expected<ResourceAction, std::string> action_of(const std::string& text) {
 }
 
 std::expected<FenceBehaviour, std::string> fence_of(const std::string& text) {
-  static const std::map<std::string, FenceBehaviour> known = {
-      {"confirmed", FenceBehaviour::confirmed},     {"failed", FenceBehaviour::failed},
-      {"unknown", FenceBehaviour::unknown},         {"unknown-but-done", FenceBehaviour::unknown_but_done},
-      {"lies", FenceBehaviour::confirmed_but_lies}, {"poison", FenceBehaviour::poison}};
+  static const std::map<std::string, FenceBehaviour> known = {{"confirmed", FenceBehaviour::confirmed},
+                                                              {"failed", FenceBehaviour::failed},
+                                                              {"unknown", FenceBehaviour::unknown},
+                                                              {"unknown-but-done", FenceBehaviour::unknown_but_done},
+                                                              {"lies", FenceBehaviour::confirmed_but_lies},
+                                                              {"poison", FenceBehaviour::poison},
+                                                              {"disks", FenceBehaviour::disks}};
   const auto it = known.find(text);
   if (it == known.end()) {
     return std::unexpected(
-        fmt::format("\"{}\" is no answer: confirmed, failed, unknown, unknown-but-done, lies or poison", text));
+        fmt::format("\"{}\" is no answer: confirmed, failed, unknown, unknown-but-done, lies, poison or disks", text));
   }
   return it->second;
 }
@@ -128,12 +131,13 @@ Done inhibit(World& world, NodeIndex node, const Words& words) {
   return {};
 }
 
-// confirm-down a b: said to node a.
+// confirm-down a b [force]: said to node a.
 Done confirm_down(World& world, NodeIndex node, const Words& words) {
   OperatorCommand command;
   command.by = "root";
   command.kind = OperatorCommand::Kind::confirm_down;
   command.partner = words.size() > 2 ? words[2] : "";
+  command.force = words.size() > 3 && words[3] == "force";
   if (!world.command(node, command)) return std::unexpected("the agent of that node does not answer");
   return {};
 }

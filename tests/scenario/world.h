@@ -49,6 +49,7 @@ enum class FenceBehaviour : std::uint8_t {
   unknown_but_done,    // the partner is off, and the answer was lost
   confirmed_but_lies,  // no fence device may do this: what then happens is only repaired, not prevented
   poison,              // no device: the partner's CCM is told to stop its pools (world_poison.cc)
+  disks,               // it takes the partner's disks, which are not modelled, and leaves its power on
 };
 
 // What of a resource is really there. Broken: a part of it; it may use the pool's disk like a running one.

@@ -54,6 +54,10 @@ void World::send_fence(NodeIndex asker) {
         if (!options_.bmc) power_off(1 - asker);
         report.result = FenceResult::confirmed;
         break;
+      case FenceBehaviour::disks:
+        report.device = "scsi";
+        report.by_disks = true;
+        [[fallthrough]];
       case FenceBehaviour::confirmed_but_lies:
         fence_lied_ = true;
         report.result = FenceResult::confirmed;

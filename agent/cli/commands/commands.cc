@@ -86,10 +86,11 @@ Exit allow(const Common& common, const std::string& what) {
   return run_command(common, request);
 }
 
-Exit confirm_down(const Common& common, const std::string& partner, bool wait) {
+Exit confirm_down(const Common& common, const std::string& partner, const MoveOptions& options) {
   Request request;
   request.mutable_confirm_down()->set_partner(partner);
-  return run_command(common, request, wait ? wait_for_move(DecisionWatch::Goal::served_here) : Wait());
+  request.mutable_confirm_down()->set_force(options.force);
+  return run_command(common, request, options.wait ? wait_for_move(DecisionWatch::Goal::served_here) : Wait());
 }
 
 Exit reset_state(const Common& common, bool certain) {

@@ -30,7 +30,7 @@ struct InhibitOptions {
 };
 Exit inhibit(const Common& common, const InhibitOptions& options);
 Exit allow(const Common& common, const std::string& what);
-Exit confirm_down(const Common& common, const std::string& partner, bool wait);
+Exit confirm_down(const Common& common, const std::string& partner, const MoveOptions& options);
 Exit reset_state(const Common& common, bool certain);
 Exit set_phase(const Common& common, const std::string& phase);
 // Asks the CCM itself: this works without the agent, which adds how it judges the partner.

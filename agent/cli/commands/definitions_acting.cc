@@ -86,10 +86,11 @@ void add_acting(CommandLine& line) {
       line.add("confirm-down",
                {.what = "confirm that the partner is powered off, and take over without fencing",
                 .example = "hapair confirm-down beta --wait"},
-               [&line, partner, move] { return confirm_down(line.common(), *partner, move->wait); });
+               [&line, partner, move] { return confirm_down(line.common(), *partner, *move); });
   confirm.add_option("partner", *partner, "the partner's name; verify first that it is powered off")
       .type_name("PARTNER")
       .required();
+  confirm.add_flag("--force", move->force, "ignore unauthenticated or frozen answers from the partner's address");
   confirm.add_flag("--wait", move->wait, kWait);
   add_inhibiting(line);
 

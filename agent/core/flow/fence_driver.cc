@@ -145,6 +145,12 @@ void FenceDriver::on_device_back(Instant now) {
   if (fence_.cancel()) out_.send(CancelFence{});
 }
 
+// An adapter can keep answering reads after its host has panicked. That speaks against a power switch, but not against
+// a fence that has only taken the disks.
+bool FenceDriver::contradicted(Instant now, const FenceReport& report) const {
+  return partner_.runs(now) && !(report.by_disks && partner_.verdict() == Verdict::hung);
+}
+
 void FenceDriver::on_result(Instant now, const FenceReport& report) {
   if (fence_.phase() != FenceCoordinator::Phase::running) return;
   const bool confirmed = report.result == FenceResult::confirmed;
@@ -155,7 +161,7 @@ void FenceDriver::on_result(Instant now, const FenceReport& report) {
     doubted.reason = out_.render(msg::StoppedOtherPools{});
     return end_round(now, doubted);
   }
-  if (!confirmed || report.by_partner || !partner_.runs(now)) return end_round(now, report);
+  if (!confirmed || report.by_partner || !contradicted(now, report)) return end_round(now, report);
   // A device that switched the wrong outlet confirms too, so the heartbeats must stop as well.
   const RunningEvidence& running = partner_.running();
   fence_.verify(report, std::max(now, running.blind_since().value_or(now)) + config_.policy.beats_end);
@@ -167,7 +173,7 @@ void FenceDriver::on_verdict(Instant now) {
   if (const auto blind = partner_.running().blind_since()) {
     fence_.verify_until(std::max(*fence_.deadline(), *blind + config_.policy.beats_end));
   }
-  if (partner_.runs(now)) return;
+  if (contradicted(now, fence_.unverified())) return;
   // A hapaird that was stalled gets verdicts late, and the next heartbeat may still be in the queue.
   if (now - partner_.assessment().since > kLateVerdict) return fence_.verify_until(now + kQueueDrained);
   end_round(now, FenceReport(fence_.unverified()));
@@ -176,7 +182,7 @@ void FenceDriver::on_verdict(Instant now) {
 void FenceDriver::on_tick(Instant now) {
   if (fence_.phase() != FenceCoordinator::Phase::verifying || now < *fence_.deadline()) return;
   FenceReport report = fence_.unverified();
-  if (partner_.runs(now)) {
+  if (contradicted(now, report)) {
     report.result = FenceResult::unknown;
     report.reason = out_.render(msg::StillRunning{partner_.verdict(), partner_.running().last_seen()});
   }

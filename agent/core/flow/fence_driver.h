@@ -45,6 +45,7 @@ class FenceDriver {
   void start_if_due(Instant now);
   void start_round(Instant now);
   void refuse_at_limit(Instant now, PoolIndex pool);
+  [[nodiscard]] bool contradicted(Instant now, const FenceReport& report) const;
   void end_round(Instant now, const FenceReport& report);
   void give_up(Instant now, PoolIndex pool);
   void conclude(Instant now, const FenceReport& report, const std::vector<PoolIndex>& claims);

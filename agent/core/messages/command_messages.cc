@@ -250,8 +250,9 @@ std::string NotThePartner::render(const Names& names) const {
 }
 
 std::string MayHavePower::render(const Names& names) const {
-  return fmt::format("{} is {}, not unreachable, so it may still have power; power it off first", names.partner,
-                     heartbeat::text_of(verdict));
+  return fmt::format("{} is {}, not unreachable, so it may still have power; power it off first{}", names.partner,
+                     heartbeat::text_of(verdict),
+                     can_be_forced ? ". If it is off and something else answers at its address, add --force" : "");
 }
 
 std::string StrainHidesPartner::render(const Names& names) const {

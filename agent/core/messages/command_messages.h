@@ -132,6 +132,7 @@ struct NotThePartner {
 
 struct MayHavePower {
   heartbeat::Verdict verdict{};
+  bool can_be_forced = false;
   [[nodiscard]] std::string render(const Names& names) const;
 };
 

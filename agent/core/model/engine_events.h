@@ -202,7 +202,7 @@ struct OperatorCommand {
   };
   Kind kind = Kind::takeover;
   std::vector<PoolIndex> pools{};        // empty: every pool that the command can mean
-  bool force = false;                    // of takeover: by a fence, though the partner may be well
+  bool force = false;                    // of takeover and confirm_down: although something answers
   std::string by{};                      // who asked, for the record
   bool ignore_vetoes = false;            // of takeover and giveback: they are asked, and only recorded
   Inhibited what = Inhibited::takeover;  // of inhibit and allow

@@ -27,6 +27,10 @@ bool shows_life(Verdict verdict) {
   return false;
 }
 
+bool answers_without_proof(Verdict verdict) {
+  return verdict == Verdict::unproven || verdict == Verdict::ccm_gone || verdict == Verdict::hung;
+}
+
 PartnerTracker::PartnerTracker(const EngineConfig& config, Outbox& out) : config_(config), out_(out) {}
 
 std::optional<heartbeat::Assessment> PartnerTracker::assess(Instant now, const heartbeat::Assessment& assessment) {

@@ -24,6 +24,8 @@ enum class Hearing : std::uint8_t { none, one_way, both };
 
 // Its kernel or ccmd was heard, which ends a proof that it is down.
 bool shows_life(heartbeat::Verdict verdict);
+// Something answers at its address, but nothing that is both authenticated and recent.
+bool answers_without_proof(heartbeat::Verdict verdict);
 
 class PartnerTracker {
  public:
@@ -61,7 +63,9 @@ class PartnerTracker {
   }
   [[nodiscard]] bool lacks(PoolIndex index) const { return view() && view()->extended && !pool(index)->digest; }
   [[nodiscard]] bool proven_down() const { return status_.proven_down(); }
-  [[nodiscard]] bool confirmed_down() const { return confirmed_by_ && verdict() == heartbeat::Verdict::unreachable; }
+  [[nodiscard]] bool confirmed_down() const {
+    return confirmed_by_ && (verdict() == heartbeat::Verdict::unreachable || answers_without_proof(verdict()));
+  }
   [[nodiscard]] const std::string& confirmed_by() const { return *confirmed_by_; }
   // It announced a shutdown that keeps its pools, and has been silent since.
   [[nodiscard]] bool went_down_with_pools() const { return went_down_with_pools_; }
