@@ -1,5 +1,6 @@
 #include "ccm/network/beat_socket.h"
 
+#include <linux/filter.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
@@ -8,19 +9,40 @@
 #include <cstring>
 #include <ctime>
 #include <utility>
+#include <vector>
 
 #include "ccm/base/receive_age.h"
 
 namespace hapair::ccm {
 namespace {
 
-// Some hundred beats: whoever floods the port fills this and nothing else.
+// Some hundred beats.
 constexpr int kReceiveBytes = 128 * 1024;
 // Class selector 6, network control (RFC 2474, RFC 4594): a busy network drops others' packets first.
 constexpr int kClass = 48 << 2;
 
 void set(const Fd& socket, int level, int name, int value) {
   (void)::setsockopt(socket.get(), level, name, &value, sizeof value);
+}
+
+// The kernel drops datagrams from other hosts before they take room in the queue. connect() would do the same, but
+// needs a route, which may not exist yet.
+bool accept_only(const Fd& socket, const Endpoint& partner) {
+  const bool v4 = partner.family() == AF_INET;
+  const std::size_t words = v4 ? 1 : 4;
+  const int source_at = SKF_NET_OFF + (v4 ? 12 : 8);
+  const std::size_t address_at = v4 ? offsetof(sockaddr_in, sin_addr) : offsetof(sockaddr_in6, sin6_addr);
+  std::array<std::uint32_t, 4> address{};
+  std::memcpy(address.data(), reinterpret_cast<const std::byte*>(partner.address()) + address_at, 4 * words);
+  std::vector<sock_filter> code;
+  for (std::size_t i = 0; i < words; ++i) {
+    code.push_back(BPF_STMT(BPF_LD | BPF_W | BPF_ABS, static_cast<std::uint32_t>(source_at + 4 * static_cast<int>(i))));
+    code.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ntohl(address.at(i)), 1, 0));
+    code.push_back(BPF_STMT(BPF_RET | BPF_K, 0));
+  }
+  code.push_back(BPF_STMT(BPF_RET | BPF_K, ~0U));
+  const sock_fprog program{static_cast<unsigned short>(code.size()), code.data()};
+  return ::setsockopt(socket.get(), SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program) == 0;
 }
 
 }  // namespace
@@ -34,6 +56,7 @@ std::expected<BeatSocket, std::string> BeatSocket::open(const Endpoint& local, c
   if (!v4) set(socket, IPPROTO_IPV6, IPV6_V6ONLY, 1);
   set(socket, SOL_SOCKET, SO_RCVBUF, kReceiveBytes);
   stamp_received(socket);
+  if (!accept_only(socket, partner)) return std::unexpected(errno_text("SO_ATTACH_FILTER"));
   if (::bind(socket.get(), local.address(), local.length()) != 0) return std::unexpected(errno_text("bind"));
   return BeatSocket(std::move(socket), partner);
 }

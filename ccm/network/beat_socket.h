@@ -1,6 +1,6 @@
 // The UDP socket of one network. It is open even while its address is not there yet: an interface may come up later. It
-// is read at each beat and wakes nobody: the kernel notes when each datagram came, and a flood of them costs one beat's
-// worth of reading and whatever else does not fit into the socket's queue.
+// is read at each beat and wakes nobody: the kernel notes when each datagram came, and drops those that are not from
+// the partner's address.
 #pragma once
 
 #include <array>

@@ -57,6 +57,30 @@ TEST_F(BeatSockets, show_what_is_no_beat_by_its_length) {
   EXPECT_EQ(all[2].size(), kBeatBytes + 1);
 }
 
+TEST_F(BeatSockets, keep_room_for_the_partner_while_another_host_floods) {
+  auto alpha = BeatSocket::open(at("127.0.0.1"), at("127.0.0.2"));
+  auto beta = BeatSocket::open(at("127.0.0.2"), at("127.0.0.1"));
+  auto stranger = BeatSocket::open(at("127.0.0.3"), at("127.0.0.2"));
+  ASSERT_TRUE(alpha && beta && stranger);
+  for (int i = 0; i < 2000; ++i) ASSERT_TRUE(stranger->send(bytes(kBeatBytes, 9)));
+  ASSERT_TRUE(alpha->send(bytes(kBeatBytes, 1)));
+  const auto all = all_of(*beta);
+  ASSERT_EQ(all.size(), 1U);
+  EXPECT_EQ(all[0], bytes(kBeatBytes, 1));
+}
+
+TEST_F(BeatSockets, compare_the_whole_of_an_ipv6_address) {
+  auto own = BeatSocket::open(at("::1"), at("::1"));
+  if (!own || !own->send(bytes(kBeatBytes, 1))) GTEST_SKIP() << "no IPv6 loopback";
+  EXPECT_EQ(all_of(*own).size(), 1U);
+  const Endpoint other_port = *Endpoint::make("::1", static_cast<std::uint16_t>(port() + 1));
+  auto receiver = BeatSocket::open(other_port, at("fd00::1"));
+  auto sender = BeatSocket::open(*Endpoint::make("::1", 0), other_port);
+  ASSERT_TRUE(receiver && sender);
+  ASSERT_TRUE(sender->send(bytes(kBeatBytes, 1)));
+  EXPECT_TRUE(all_of(*receiver).empty());
+}
+
 TEST_F(BeatSockets, open_before_their_address_is_there) {
   auto early = BeatSocket::open(at("192.0.2.77"), at("192.0.2.78"));
   ASSERT_TRUE(early.has_value()) << early.error();
