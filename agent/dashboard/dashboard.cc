@@ -5,6 +5,7 @@
 
 #include <array>
 #include <charconv>
+#include <cstdio>
 #include <cstring>
 
 #include "agent/dashboard/access.h"
@@ -197,14 +198,20 @@ Dashboard::Response Dashboard::admit(const httplib::Request& request, httplib::R
 }
 
 Dashboard::Response Dashboard::admit_user(const httplib::Request& request, httplib::Response& response) {
-  switch (login_.check(request.get_header_value("Authorization"), SystemClock().now()).answer) {
+  const auto login = login_.check(request.get_header_value("Authorization"), request.remote_addr, SystemClock().now());
+  switch (login.answer) {
     case Login::Answer::known:
       return Response::Unhandled;
     case Login::Answer::busy:
       response.set_header("Retry-After", "1");
       refuse(response, 503, "too many login attempts; try again in a second");
       return Response::Handled;
-    case Login::Answer::unknown:
+    case Login::Answer::wrong:
+      // An unknown name is not logged, because it may be a password that was typed into the wrong field.
+      std::fprintf(stderr, "<4>hapair-dashboard: failed login from %s as %s\n", request.remote_addr.c_str(),
+                   login.user.empty() ? "an unknown user" : shown(login.user).c_str());
+      break;
+    case Login::Answer::missing:
       break;
   }
   response.set_header("WWW-Authenticate", "Basic realm=\"hapair\", charset=\"UTF-8\"");
@@ -249,7 +256,9 @@ Dashboard::Response Dashboard::admit_action(const httplib::Request& request, htt
 // Whom the records are to name behind this program's own account.
 std::string Dashboard::actor(const httplib::Request& request) {
   std::string who;
-  if (login_.needed()) who = login_.check(request.get_header_value("Authorization"), SystemClock().now()).user;
+  if (const auto given = credentials_of(request.get_header_value("Authorization")); given && login_.needed()) {
+    who = given->first;  // admit_user has checked it
+  }
   if (who.empty() && agent::is_loopback(request.remote_addr)) who = local_user(request.remote_port, port_);
   return (who.empty() ? "somebody" : who) + " at " + request.remote_addr + ", through the dashboard";
 }

@@ -16,7 +16,7 @@ Login::Login(std::vector<std::pair<std::string, std::string>> users) : users_(st
   randombytes_buf(key_.data(), key_.size());
 }
 
-Login::Result Login::check(std::string_view authorization, Instant now) {
+Login::Result Login::check(std::string_view authorization, const std::string& source, Instant now) {
   const auto given = credentials_of(authorization);
   if (!given) return {};
   Mark mark{};
@@ -24,8 +24,13 @@ Login::Result Login::check(std::string_view authorization, Instant now) {
                      authorization.size(), key_.data(), key_.size());
   {
     const std::scoped_lock lock(mutex_);
+    std::erase_if(throttled_until_, [now](const auto& entry) { return entry.second <= now; });
+    if (throttled_until_.contains(source)) return {Answer::busy, {}};
     if (const auto it = known_.find(mark); it != known_.end()) return {Answer::known, it->second};
-    if (checking_ || now < not_before_) return {Answer::busy, {}};
+    if (checking_) {
+      throttled_until_[source] = now + kAfterAWrongOne;  // it has learned that its guess is not in the cache
+      return {Answer::busy, {}};
+    }
     checking_ = true;
   }
   const auto& [name, password] = *given;
@@ -36,8 +41,8 @@ Login::Result Login::check(std::string_view authorization, Instant now) {
   const std::scoped_lock lock(mutex_);
   checking_ = false;
   if (!right || user == users_.end()) {
-    not_before_ = now + kAfterAWrongOne;
-    return {};
+    throttled_until_[source] = now + kAfterAWrongOne;
+    return {Answer::wrong, user == users_.end() ? "" : name};
   }
   if (known_.size() >= kMostKnown) known_.clear();
   known_[mark] = name;

@@ -1,6 +1,8 @@
-// Who looks: names and passwords of the configuration, checked against their Argon2 hashes. A check takes a tenth of a
-// second of a processor and 64 MiB, on a node that has other things to do: so there is one at a time, one a second
-// after a wrong one, and a login that was right once is known by a keyed hash from then on.
+// Checks names and passwords against the configuration's Argon2 hashes. A check takes 0.1 s of a processor and 64 MiB,
+// so only one runs at a time, and a login that was right is then recognized by a keyed hash.
+//
+// After a wrong login, its source gets no answer to any login for a second, not even from the cache, where a guess
+// would cost nothing.
 #pragma once
 
 #include <sodium.h>
@@ -20,16 +22,21 @@ namespace hapair::dashboard {
 
 class Login {
  public:
-  enum class Answer : std::uint8_t { known, unknown, busy };  // busy: try again, nothing was checked
+  enum class Answer : std::uint8_t {
+    known,
+    missing,  // the request has no credentials
+    wrong,
+    busy,  // nothing was checked; try again
+  };
   struct Result {
-    Answer answer = Answer::unknown;
-    std::string user;
+    Answer answer = Answer::missing;
+    std::string user;  // empty unless it is a configured name
   };
 
   explicit Login(std::vector<std::pair<std::string, std::string>> users);
   [[nodiscard]] bool needed() const { return !users_.empty(); }
-  // Of the header "Authorization". Thread-safe.
-  Result check(std::string_view authorization, Instant now);
+  // `authorization` is the header's value, and `source` the client's address. Thread-safe.
+  Result check(std::string_view authorization, const std::string& source, Instant now);
 
   // What "dashboard.users" is to hold; empty where there is not enough memory.
   static std::string hash_of(const std::string& password);
@@ -41,8 +48,8 @@ class Login {
   std::array<std::uint8_t, crypto_generichash_KEYBYTES> key_{};  // drawn at the start: no mark outlives it
   std::mutex mutex_;                                             // of what follows; not held during a check
   std::map<Mark, std::string> known_;
+  std::map<std::string, Instant> throttled_until_;  // by source
   bool checking_ = false;
-  Instant not_before_{};
 };
 
 }  // namespace hapair::dashboard

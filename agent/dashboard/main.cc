@@ -11,6 +11,7 @@
 
 #include "agent/dashboard/dashboard.h"
 #include "ccm/arguments/arguments.h"
+#include "ccm/base/core_dumps.h"
 #include "ccm/version/version.h"
 
 namespace {
@@ -89,6 +90,7 @@ int main(int argc, char** argv) {
   ::pthread_sigmask(SIG_BLOCK, &ends, nullptr);
   std::signal(SIGPIPE, SIG_IGN);  // OpenSSL writes without MSG_NOSIGNAL
 
+  hapair::forbid_core_dumps();
   auto config = load_dashboard_config(config_file);
   if (!config) {
     for (const std::string& line : config.error().lines()) std::fprintf(stderr, "hapair-dashboard: %s\n", line.c_str());

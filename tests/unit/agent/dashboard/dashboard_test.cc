@@ -439,9 +439,10 @@ TEST_F(ThePage, IsForWhoeverHasAPasswordWhereThereAreUsers) {
   };
   EXPECT_EQ(over_tls("", ""), 401);
   EXPECT_EQ(over_tls("anna", "secret"), 200);
+  testing::internal::CaptureStderr();
   EXPECT_EQ(over_tls("anna", "Secret"), 401);
-  EXPECT_EQ(over_tls("anna", "secret"), 200);  // known, though a wrong one came a moment ago
-  EXPECT_FALSE(get("/"));                      // not without TLS
+  EXPECT_EQ(testing::internal::GetCapturedStderr(), "<4>hapair-dashboard: failed login from 127.0.0.1 as \"anna\"\n");
+  EXPECT_FALSE(get("/"));  // not without TLS
 }
 
 TEST(APage, IsNotServedWhereTheCertificateCannotBeRead) {
@@ -459,16 +460,32 @@ TEST(APage, SaysThatItsPortIsTaken) {
   EXPECT_THAT(second.error(), HasSubstr("another program uses the port"));
 }
 
-TEST(ALogin, IsNotGuessedFasterThanOnceASecond) {
-  Login login({{"anna", Login::hash_of("secret")}});
-  const Instant now = SystemClock().now();
-  const std::string right = "Basic YW5uYTpzZWNyZXQ=";  // anna:secret
-  const std::string wrong = "Basic YW5uYTpzZWM=";
-  EXPECT_EQ(login.check(wrong, now).answer, Login::Answer::unknown);
-  EXPECT_EQ(login.check(right, now + std::chrono::milliseconds(999)).answer, Login::Answer::busy);
-  EXPECT_EQ(login.check(right, now + std::chrono::seconds(1)).user, "anna");
-  EXPECT_EQ(login.check(wrong, now + std::chrono::seconds(1)).answer, Login::Answer::unknown);
-  EXPECT_EQ(login.check(right, now + std::chrono::seconds(1)).answer, Login::Answer::known);
+class ALogin : public testing::Test {
+ protected:
+  Login::Answer check(const char* header, const char* source, int after_ms) {
+    return login_.check(header, source, Instant() + std::chrono::milliseconds(after_ms)).answer;
+  }
+
+  static constexpr const char* kRight = "Basic YW5uYTpzZWNyZXQ=";  // anna:secret
+  static constexpr const char* kWrong = "Basic YW5uYTpzZWM=";
+  Login login_{{{"anna", Login::hash_of("secret")}}};
+};
+
+TEST_F(ALogin, IsNotGuessedFasterThanOnceASecond) {
+  EXPECT_EQ(check(kWrong, "192.0.2.1", 0), Login::Answer::wrong);
+  EXPECT_EQ(check(kRight, "192.0.2.1", 999), Login::Answer::busy);
+  EXPECT_EQ(check(kRight, "192.0.2.1", 1000), Login::Answer::known);
+}
+
+TEST_F(ALogin, IsNotGuessedFasterOnceItIsCached) {
+  EXPECT_EQ(check(kRight, "192.0.2.2", 0), Login::Answer::known);
+  EXPECT_EQ(check(kWrong, "192.0.2.1", 0), Login::Answer::wrong);
+  EXPECT_EQ(check(kRight, "192.0.2.1", 1), Login::Answer::busy);
+}
+
+TEST_F(ALogin, IsNotLockedOutByAnotherSource) {
+  EXPECT_EQ(check(kWrong, "192.0.2.1", 0), Login::Answer::wrong);
+  EXPECT_EQ(check(kRight, "192.0.2.2", 1), Login::Answer::known);
 }
 
 }  // namespace
