@@ -18,7 +18,8 @@ bool is_wide(std::string_view text) {
 // The place behind the string or comment that begins at `at`; `at` itself if none does.
 std::size_t end_of_text(std::string_view text, std::size_t at) {
   const std::string_view rest = text.substr(at);
-  if (rest.starts_with('#') || rest.starts_with("//")) return std::min(text.find('\n', at), text.size());
+  if (rest.starts_with('#') || rest.starts_with("//"))
+    return std::min(text.find_first_of(kCommentEnds, at), text.size());
   if (rest.starts_with("/*")) return std::min(text.find("*/", at + 2), text.size() - 2) + 2;
   if (!rest.starts_with('"')) return at;
   for (++at; at < text.size() && text[at] != '"'; ++at) at += text[at] == '\\' ? 1U : 0U;

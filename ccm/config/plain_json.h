@@ -10,6 +10,8 @@
 namespace hapair::ccm {
 
 inline constexpr int kMaxNesting = 64;
+// What ends a line comment for the JSON parser.
+inline constexpr std::string_view kCommentEnds{"\n\r\0", 3};
 
 struct TextProblem {
   std::size_t at = 0;  // a byte

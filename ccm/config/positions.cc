@@ -4,6 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "ccm/config/plain_json.h"
+
 namespace hapair::ccm {
 namespace {
 
@@ -113,7 +115,7 @@ class Walk {
   }
   void skip_comment() {
     const bool line = text_[at_ + 1] == '/';
-    const std::size_t end = text_.find(line ? "\n" : "*/", at_ + 2);
+    const std::size_t end = line ? text_.find_first_of(kCommentEnds, at_ + 2) : text_.find("*/", at_ + 2);
     const std::size_t stop = end == std::string_view::npos ? text_.size() : end + (line ? 0 : 2);
     for (; at_ < stop; ++at_) {
       if (text_[at_] != '\n') continue;

@@ -138,6 +138,16 @@ TEST(ConfigDocument, CommentsAreAllowed) {
   EXPECT_TRUE(load_document(folder / "good.json"));
 }
 
+TEST(ConfigDocument, ALineCommentEndsWhereTheParserEndsIt) {
+  const TempFolder folder;
+  std::ofstream(folder / "return.json") << "{// one\r\"a\": [\n1]}";
+  const auto document = load_document(folder / "return.json");
+  ASSERT_TRUE(document);
+  EXPECT_EQ(document->problems.source().positions().at("a[0]"), (Position{2, 1}));
+  std::ofstream(folder / "zero.json") << "{}//" << '\0' << '\0' << "\n\"unterminated";
+  EXPECT_THAT(load_document(folder / "zero.json").error().lines(), ElementsAre(HasSubstr("zero byte")));
+}
+
 TEST(ConfigDocument, WhatIsNoObjectOrNotThereIsSaid) {
   const TempFolder folder;
   std::ofstream(folder / "list.json") << "[1]";
