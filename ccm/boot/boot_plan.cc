@@ -32,11 +32,20 @@ void add_new(std::vector<std::string>& names, std::string_view name) {
   if (std::ranges::find(names, name) == names.end()) names.emplace_back(name);
 }
 
+bool is_ipoib(const EarlyBootConfig& early) {
+  constexpr std::ptrdiff_t kEthernetColons = 6;  // with that of "mac:"
+  const bool long_address =
+      early.interface.starts_with("mac:") && std::ranges::count(early.interface, ':') > kEthernetColons;
+  return long_address || early.pkey != 0 || early.name.starts_with("ib") || early.interface.starts_with("name:ib");
+}
+
 std::vector<std::string> modules_of(const PairConfig& config) {
   std::vector<std::string> modules;
   for (const RailConfig& rail : config.rails) {
     if (!rail.early_boot) continue;
     for (const std::string& name : rail.early_boot->modules) add_new(modules, name);
+    if (is_ipoib(*rail.early_boot)) add_new(modules, "ib_ipoib");
+    if (rail.early_boot->vlan != 0) add_new(modules, "8021q");
     if (rail.fabric != FabricKind::verbs) continue;
     for (const char* name : {"ib_uverbs", "rdma_ucm"}) add_new(modules, name);
     if (!rail.early_boot->soft_rdma.empty()) {

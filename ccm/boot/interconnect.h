@@ -1,5 +1,5 @@
 // In an initramfs nobody else configures the network: each rail that has early_boot gets its interface up, its address
-// and, where the device is made in software, its RDMA device. By netlink, so that the image needs no tool for it.
+// and, where the device is made in software, its RDMA device.
 #pragma once
 
 #include <chrono>
@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "ccm/base/time.h"
 #include "ccm/config/pair_config.h"
 
 namespace hapair::ccm {
@@ -16,6 +17,10 @@ namespace hapair::ccm {
 // The kernel's name of the interface that `interface` of early_boot means; nothing where there is none yet. `sysfs` is
 // /sys/class/net.
 std::optional<std::string> find_interface(const std::string& sysfs, const std::string& interface);
+
+// Whether udev has yet to decide the interface's name. It cannot rename an interface that is up. `root` is empty,
+// except in tests.
+bool udev_may_rename(const std::string& root, const std::string& interface, int index);
 
 class Interconnect {
  public:
@@ -34,6 +39,7 @@ class Interconnect {
 
   std::vector<const RailConfig*> waiting_;  // of the caller's rails
   std::vector<std::string> failures_;
+  Instant created_ = SystemClock().now();
 };
 
 }  // namespace hapair::ccm

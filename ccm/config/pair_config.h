@@ -10,6 +10,7 @@
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
 #include "ccm/config/document.h"
+#include "ccm/config/early_boot_config.h"
 #include "ccm/poison/taker.h"
 #include "ccm/wire/key_file.h"
 #include "ccm/wire/mac.h"
@@ -18,14 +19,6 @@
 namespace hapair::ccm {
 
 enum class FabricKind : std::uint8_t { shm, iwarp, verbs };
-
-// How an initramfs brings a rail's interface up, before anything else of the system would.
-struct EarlyBootConfig {
-  std::string interface;  // "name:eth1", "mac:52:54:00:12:34:56" or "path:pci-0000:00:03.0"
-  std::uint8_t prefix_length = 24;
-  std::string soft_rdma;  // "rxe" or "siw": the RDMA device to make on it; empty: it has its own, or needs none
-  std::vector<std::string> modules;  // of the kernel: the interface's driver and its RDMA driver
-};
 
 // One interconnect device and path. A rail's number is its place in the list, which both nodes must have alike.
 struct RailConfig {
@@ -36,10 +29,11 @@ struct RailConfig {
   std::string address;  // this node's, IPv4 or IPv6
   std::string partner_address;
   std::uint16_t service_port = 0;
-  Duration retry_timeout{};      // without an answer for so long an operation has failed
-  std::uint8_t ack_timeout = 0;  // of verbs: a queue pair's try takes 4.096 us x 2^ack_timeout
-  std::uint8_t retry_count = 0;  // of verbs: tries after the first; 7 would mean for ever
-  bool crc = true;               // of iwarp: a CRC32C in every frame
+  Duration retry_timeout{};        // without an answer for so long an operation has failed
+  std::uint8_t ack_timeout = 0;    // of verbs: a queue pair's try takes 4.096 us x 2^ack_timeout
+  std::uint8_t retry_count = 0;    // of verbs: tries after the first; 7 would mean for ever
+  std::uint8_t traffic_class = 0;  // of verbs: the DSCP and ECN byte; 0: the system's default
+  bool crc = true;                 // of iwarp: a CRC32C in every frame
   std::optional<EarlyBootConfig> early_boot;
 };
 
@@ -111,7 +105,7 @@ std::string described_name(const std::string& text);
 PairConfig read_pair_config(ConfigObject& root);
 
 // The key file, checked: a regular file, no rights for group and others, at least 32 bytes. The error is a sentence
-// that names the file, what was found and what is allowed.
+// that names the file, what was found and what is allowed. The process writes no core dump from then on.
 std::expected<PairKeys, std::string> load_keys(const std::string& file);
 
 // The boot id in `file`; the error is a sentence.

@@ -33,9 +33,11 @@ WHOLE = """{
     "rails": [
       {"name": "r0", "fabric": "shm", "dir": "/dev/shm/x"},
       {"name": "r1", "fabric": "iwarp", "address": "10.1.0.1", "partner_address": "10.1.0.2", "service_port": 7480, "retry_timeout_ms": 50,
-       "crc": true, "early_boot": {"interface": "name:e1", "prefix_length": 24, "modules": ["virtio_net"]}},
+       "crc": true, "early_boot": {"interface": "name:e1", "prefix_length": 24, "modules": ["virtio_net"],
+                                   "name": "e1", "mtu": 9000, "vlan": 100, "child_name": "rail"}},
       {"name": "r2", "fabric": "verbs", "address": "10.2.0.1", "partner_address": "10.2.0.2", "service_port": 7480, "retry_timeout_ms": 50,
-       "ack_timeout_exponent": 10, "retry_count": 3, "early_boot": {"interface": "name:e2", "soft_rdma": "rxe"}}],
+       "ack_timeout_exponent": 10, "retry_count": 3, "traffic_class": 0,
+       "early_boot": {"interface": "name:e2", "soft_rdma": "rxe", "pkey": "0x8001"}}],
     "networks": [{"name": "n", "address": "fd00::1", "partner_address": "fd00::2", "port": 7490, "pace_ms": 20}],
     "mailbox_disks": [{"name": "d", "device": "/dev/d", "pace_ms": 100}],
     "pace_ms": 10, "operation_deadline_ms": 100, "port_memory_mib": 256,

@@ -42,7 +42,7 @@ hapair_provider() {
   for driver in /etc/libibverbs.d/*.driver; do
     read -r _ name <"$driver"
     # ccmd opens them at run time by this name, so nothing that follows its libraries finds them.
-    for library in /usr/lib/*/libibverbs/lib"$name"-rdmav*.so; do
+    for library in /usr/lib/*/libibverbs/lib"$name"-rdmav*.so /usr/lib*/libibverbs/lib"$name"-rdmav*.so; do
       [[ -e $library && ($1 == '*' || $1 == "$name") ]] || continue
       inst_library "$library"
       inst_simple "$driver"

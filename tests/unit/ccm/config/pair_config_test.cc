@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -338,6 +339,12 @@ class KeyFile : public testing::Test {
   TempFolder folder_;
   std::string secret_ = std::string(32, 's');
 };
+
+TEST_F(KeyFile, StaysOutOfCoreDumps) {
+  ASSERT_EQ(::prctl(PR_SET_DUMPABLE, 1), 0);
+  ASSERT_TRUE(load_keys(write(secret_, 0600)));
+  EXPECT_EQ(::prctl(PR_GET_DUMPABLE), 0);
+}
 
 TEST_F(KeyFile, IsReadWholeWhereItIsInOrder) {
   const auto first = load_keys(write(secret_, 0600));

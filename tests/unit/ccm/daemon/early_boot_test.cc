@@ -142,6 +142,17 @@ TEST_F(EarlyBoot, AnInitramfsNeedsTheLibrariesOfItsDevicesOnlyAndAllWhereTheDevi
   EXPECT_THAT(ccmd_.log(), HasSubstr("provider *\n"));
 }
 
+TEST_F(EarlyBoot, AnInitramfsLoadsTheModulesForIpoibAndVlans) {
+  const std::string begin = R"(,{"name":"fast","fabric":"iwarp","address":"10.9.0.1","partner_address":"10.9.0.2",)";
+  for (const auto& [settings, module] : {std::pair(R"("mac:f4:52:14:03:00:7b:cb:a1")", "ib_ipoib"),
+                                         std::pair(R"("path:pci-0000:3b:00.0","pkey":"0x8001")", "ib_ipoib"),
+                                         std::pair(R"("mac:52:54:00:00:00:01","vlan":100)", "8021q")}) {
+    ccmd_.options.more_rails = begin + R"("early_boot":{"interface":)" + settings + "}}";
+    EXPECT_EQ(ccmd_.run_to_end("--boot-plan"), 0);
+    EXPECT_THAT(ccmd_.log(), testing::EndsWith(std::string("module ") + module + "\nrail fast\n"));
+  }
+}
+
 TEST_F(EarlyBoot, RefusesAnInterfaceThatWouldBeAnotherWordOfAShell) {
   ccmd_.options.more_rails =
       R"(,{"name":"plain","fabric":"iwarp","address":"10.9.1.1","partner_address":"10.9.1.2","early_boot":)"

@@ -67,6 +67,34 @@ TEST(FindInterface, NothingWhereNoneIsMeant) {
   EXPECT_EQ(find_interface(sysfs.net() + "/nowhere", "name:eth0"), std::nullopt);
 }
 
+TEST(FindInterface, IpoibByItsGuidAndNotItsPartition) {
+  Sysfs sysfs;
+  const std::string guid = "f4:52:14:03:00:7b:cb:a1";
+  for (const char* name : {"a.8001", "ib0", "z.8002"}) {
+    sysfs.add(name, "00:00:10:87:fe:80:00:00:00:00:00:00:" + guid, "pci0000:00/0000:3b:00.0");
+    if (name != std::string("ib0")) std::ofstream(sysfs.net() + "/" + name + "/parent") << "ib0\n";
+  }
+  EXPECT_THAT(find_interface(sysfs.net(), "mac:80:00:02:08:fe:80:00:00:00:00:00:00:" + guid),
+              Optional(std::string("ib0")));
+  EXPECT_THAT(find_interface(sysfs.net(), "mac:" + guid), Optional(std::string("ib0")));
+  EXPECT_EQ(find_interface(sysfs.net(), "mac:f4:52:14:03:00:7b:cb:a2"), std::nullopt);
+}
+
+TEST(UdevMayRename, UntilItHasFinishedOrIsTurnedOff) {
+  const TempFolder folder;
+  const auto after_writing = [&](const std::string& file, const char* text) {
+    std::filesystem::create_directories(std::filesystem::path(folder / file).parent_path());
+    std::ofstream(folder / file) << text;
+    return udev_may_rename(folder / "", "eth0", 2);
+  };
+  EXPECT_TRUE(after_writing("sys/class/net/eth0/name_assign_type", "1\n"));
+  EXPECT_FALSE(after_writing("run/udev/data/n2", "I:1\n"));
+  EXPECT_TRUE(after_writing("run/udev/data/n2", "E:ID_RENAMING=1\n"));
+  EXPECT_FALSE(after_writing("proc/cmdline", "quiet net.ifnames=0\n"));
+  EXPECT_TRUE(after_writing("proc/cmdline", "quiet\n"));
+  EXPECT_FALSE(after_writing("sys/class/net/eth0/name_assign_type", "4\n"));
+}
+
 class EarlyInterfaces : public testing::Test {
  protected:
   void SetUp() override {
@@ -115,6 +143,17 @@ TEST_F(EarlyInterfaces, AreBroughtUpWithTheirRailsAddressesAlsoWhenTheyComeLater
   EXPECT_THAT(said(), HasSubstr("rail fast: fast0 is up with 10.9.0.1/20"));
   EXPECT_THAT(said(), HasSubstr("rail slow: slow0 is up with fd99::1/64"));
   EXPECT_THAT(problems(), IsEmpty()) << "what had not appeared at first has";
+}
+
+TEST_F(EarlyInterfaces, GetTheirFinalNameAndMtu) {
+  ccmd_.options.more_rails =
+      R"(,{"name":"fast","fabric":"iwarp","address":"10.9.0.1","partner_address":"10.9.0.2","early_boot":)"
+      R"({"interface":"name:fast0","name":"ens1f0","mtu":9000}})";
+  ASSERT_EQ(ccmd_.run_to_end("--check"), 0) << ccmd_.log();
+  run("early; wait $early; ip -oneline link show ens1f0");
+  EXPECT_THAT(shown(), testing::ContainsRegex("ens1f0@.*[<,]UP[,>].*mtu 9000"));
+  EXPECT_THAT(said(), HasSubstr("rail fast: ens1f0 is up with 10.9.0.1/24"));
+  EXPECT_THAT(problems(), IsEmpty());
 }
 
 TEST_F(EarlyInterfaces, AreLeftToTheSystemOnceTheInitramfsIsGone) {

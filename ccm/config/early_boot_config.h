@@ -1,0 +1,29 @@
+// How an initramfs brings a rail's interface up, before the system's own network configuration does.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace hapair::ccm {
+
+class ConfigObject;
+
+struct EarlyBootConfig {
+  std::string interface;  // "name:eth1", "mac:52:54:00:12:34:56" or "path:pci-0000:00:03.0"
+  std::uint8_t prefix_length = 24;
+  std::string soft_rdma{};  // "rxe" or "siw": the RDMA device to make on it; empty: it has its own, or needs none
+  std::vector<std::string> modules{};  // of the kernel: the interface's driver and its RDMA driver
+  std::string name{};                  // the interface's name in the running system; empty: udev chooses it
+  std::uint32_t mtu = 0;               // 0: the driver's default
+  // With one of these two, the address belongs to a child of the interface.
+  std::uint16_t vlan = 0;
+  std::uint16_t pkey = 0;    // of an IPoIB partition, with the membership bit
+  std::string child_name{};  // empty: the usual one, such as eth0.100 or ib0.8001
+};
+
+EarlyBootConfig read_early_boot_config(ConfigObject& early, bool ipv6, bool verbs);
+// "8001".
+std::string pkey_digits(std::uint16_t pkey);
+
+}  // namespace hapair::ccm
