@@ -9,6 +9,8 @@
 //    is copied.
 //  - An operation holds for the standing that was dispatched last: one that was posted before the port moved or the
 //    partner's client changed is never carried out against what came after.
+//
+// Port data is neither encrypted nor authenticated, and a connection's token is sent in the clear (docs/security.md).
 #pragma once
 
 #include <cstddef>

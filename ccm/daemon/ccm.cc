@@ -43,10 +43,11 @@ Ccm::Ccm(const CcmIdentity& identity, std::span<Fabric* const> fabrics, std::vec
   HAPAIR_CHECK(fabrics.size() == config_.rails.size(), "every rail has its fabric");
   rails_.reserve(fabrics.size());
   for (std::size_t i = 0; i < fabrics.size(); ++i) {
-    Rail& rail = rails_.emplace_back(
-        RailId(i), config_.rails[i].name, handshake_identity(identity),
-        HandshakeSettings{config_.pace, config_.operation_deadline, stall_timeout_of(config_.rails[i])}, identity.keys,
-        *fabrics[i], random);
+    Rail& rail =
+        rails_.emplace_back(RailId(i), config_.rails[i].name, handshake_identity(identity),
+                            HandshakeSettings{config_.pace, config_.operation_deadline,
+                                              stall_timeout_of(config_.rails[i]), setup_timeout_of(config_.rails[i])},
+                            identity.keys, *fabrics[i], random);
     StatusPageLayout& page = rail.page();
     put_name(page.pair, config_.pair.view());
     put_name(page.node, config_.node.view());

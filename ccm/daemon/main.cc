@@ -38,6 +38,7 @@
 #include "ccm/daemon/startup.h"
 #include "ccm/daemon/watchdog_keeper.h"
 #include "ccm/link/fabrics.h"
+#include "ccm/link/rail_probe.h"
 #include "ccm/ports/port_thread.h"
 #include "ccm/version/version.h"
 #include "ccm/watchdog/configured_watchdog.h"
@@ -406,6 +407,10 @@ int start(const Options& options, char** argv) {
   if (options.boot_plan) {
     std::fputs(boot_plan(options.config, startup.identity.config).c_str(), stdout);
     if (startup.shared_file) std::printf("node %s\n", startup.identity.config.node.text().c_str());
+    return 0;
+  }
+  if (options.probe_rails) {
+    std::fputs(probe_rails(startup.identity.config).c_str(), stdout);
     return 0;
   }
   if (options.adopt && adopt(startup.identity.config, startup.note, options.phase) == Adopted::yes) {

@@ -9,7 +9,8 @@ namespace hapair::ccm {
 namespace {
 
 constexpr const char* kUsage =
-    "usage: ccmd [--config FILE] [--phase PHASE] [--trace] [--early | --adopt | --check | --boot-plan]\n"
+    "usage: ccmd [--config FILE] [--phase PHASE] [--trace] [--early | --adopt]\n"
+    "       ccmd [--config FILE] --check | --boot-plan | --probe-rails\n"
     "       ccmd --version | --help\n"
     "  --config FILE  this node's configuration file (default /etc/hapair/hapair.json)\n"
     "  --phase PHASE  the boot phase to publish if none has been recorded since boot;\n"
@@ -22,15 +23,16 @@ constexpr const char* kUsage =
     "                 none or its configuration or key differs\n"
     "  --check        validate the configuration and key, then exit\n"
     "  --boot-plan    print the modules, interfaces and files that the initramfs needs, then exit\n"
+    "  --probe-rails  print what each verbs rail's device can do, then exit\n"
     "exit status: 0 stopped on request, 1 failed, 2 usage error, 3 already running, 78 configuration error\n";
 
 struct Flag {
   std::string_view word;
   bool Options::* set;
 };
-constexpr std::array kFlags{Flag{"--check", &Options::check}, Flag{"--trace", &Options::trace},
+constexpr std::array kFlags{Flag{"--check", &Options::check},         Flag{"--trace", &Options::trace},
                             Flag{"--boot-plan", &Options::boot_plan}, Flag{"--early", &Options::early},
-                            Flag{"--adopt", &Options::adopt}};
+                            Flag{"--adopt", &Options::adopt},         Flag{"--probe-rails", &Options::probe_rails}};
 
 int misused(const std::string& why) {
   std::fprintf(stderr, "ccmd: %s\n%s", why.c_str(), kUsage);
@@ -77,8 +79,9 @@ std::optional<int> parse_arguments(int argc, char** argv, Options& options) {
     }
     options.phase = *phase;
   }
-  const int modes = int{options.early} + int{options.adopt} + int{options.check} + int{options.boot_plan};
-  if (modes > 1) return misused("--early, --adopt, --check and --boot-plan cannot be combined");
+  const int modes =
+      int{options.early} + int{options.adopt} + int{options.check} + int{options.boot_plan} + int{options.probe_rails};
+  if (modes > 1) return misused("--early, --adopt, --check, --boot-plan and --probe-rails cannot be combined");
   if (options.early && options.phase == BootPhase::unknown) options.phase = BootPhase::early;
   return std::nullopt;
 }

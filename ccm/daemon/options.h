@@ -18,6 +18,7 @@ struct Options {
   bool check = false;
   bool trace = false;
   bool boot_plan = false;
+  bool probe_rails = false;
   bool early = false;
   bool adopt = false;
 };

@@ -62,6 +62,9 @@ class Fabric {
   // Ends the connection or the attempt. Outstanding operations complete as disconnected, an attempt is answered by
   // `not_connected`; a `lost` that was not polled yet is never seen. Harmless without one.
   virtual void drop(Instant now) = 0;
+  // While an authenticated session stands, a new inbound connection must not displace an older one or reach the
+  // mailbox.
+  virtual void set_session(bool /*stands*/) {}
 
   // One-sided operations on the partner's page at `offset`. Only while connected; false means that the send queue is
   // full or that there is no connection: nothing was posted and no completion will come.
@@ -92,6 +95,8 @@ class Fabric {
   [[nodiscard]] virtual std::string_view kind() const = 0;  // "shm", "verbs", "iwarp", "sim"
   // Why it cannot connect to anybody for now, a sentence for the operator; empty while it can.
   [[nodiscard]] virtual std::string_view trouble() const { return {}; }
+  // A feature that it works without, as a sentence for the log; usually empty.
+  [[nodiscard]] virtual std::string_view limitation() const { return {}; }
   // Where the partner's page lies, in the partner's own counting; 0 where memory is not told by addresses.
   [[nodiscard]] virtual std::uint64_t remote_address(RemotePage /*page*/) const { return 0; }
 

@@ -22,6 +22,7 @@ class TracedFabric final : public Fabric {
   [[nodiscard]] std::span<std::byte> mailbox_memory() override { return real_->mailbox_memory(); }
   void connect(Instant now) override;
   void drop(Instant now) override;
+  void set_session(bool stands) override { real_->set_session(stands); }
   bool post_read(Instant now, OperationId id, RemotePage page, std::size_t offset, std::span<std::byte> into) override;
   bool post_write(Instant now, OperationId id, RemotePage page, std::size_t offset,
                   std::span<const std::byte> from) override;
@@ -35,6 +36,7 @@ class TracedFabric final : public Fabric {
   std::optional<Instant> take_look() override { return real_->take_look(); }
   [[nodiscard]] std::string_view kind() const override { return real_->kind(); }
   [[nodiscard]] std::string_view trouble() const override { return real_->trouble(); }
+  [[nodiscard]] std::string_view limitation() const override { return real_->limitation(); }
   [[nodiscard]] std::uint64_t remote_address(RemotePage page) const override { return real_->remote_address(page); }
 
  private:

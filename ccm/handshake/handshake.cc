@@ -400,7 +400,7 @@ std::optional<Instant> Handshake::next_wake() const {
     case Link::idle:
       return next_connect_;
     case Link::connecting:
-      return attempt_at_ + settings_.operation_deadline;
+      return attempt_at_ + settings_.attempt_deadline();
     case Link::draining:
       return std::nullopt;
     case Link::up:
@@ -449,7 +449,7 @@ void Handshake::establish_if_complete(Instant now, HandshakeOutput& out) {
 
 void Handshake::enforce_deadline(Instant now, HandshakeOutput& out) {
   const auto late = [&](Instant posted) { return now - posted >= settings_.answer_deadline(); };
-  if (link_ == Link::connecting && now - attempt_at_ >= settings_.operation_deadline) {
+  if (link_ == Link::connecting && now - attempt_at_ >= settings_.attempt_deadline()) {
     give_up_attempt(now + settings_.pace, FabricError::deadline, out);
   }
   if (link_ == Link::up && ((read_out_ && late(*read_out_)) || (write_out_ && late(write_out_->posted)))) {

@@ -38,7 +38,9 @@ struct HandshakeSettings {
   Duration pace{};                // between two reads while connected; the longest wait between two attempts
   Duration operation_deadline{};  // an operation or attempt without an answer for this long ends the connection
   Duration stall_timeout{};       // an operation gets this much longer, for the transport's retransmissions
+  Duration setup_timeout{};       // an attempt gets this much longer, for an adapter's firmware
   [[nodiscard]] Duration answer_deadline() const { return operation_deadline + stall_timeout; }
+  [[nodiscard]] Duration attempt_deadline() const { return operation_deadline + setup_timeout; }
 };
 
 enum class SessionEnd : std::uint8_t {

@@ -34,7 +34,8 @@ VerbsSettings verbs_settings(const RailConfig& rail, std::size_t number, std::ui
           .retry_timeout = rail.retry_timeout,
           .ack_timeout_exponent = rail.ack_timeout,
           .retry_count = rail.retry_count,
-          .rail = static_cast<std::uint8_t>(number)};
+          .rail = static_cast<std::uint8_t>(number),
+          .traffic_class = rail.traffic_class};
 }
 
 std::unique_ptr<Fabric> make_fabric(const PairConfig& pair, std::size_t number) {
@@ -87,6 +88,10 @@ std::expected<std::vector<std::unique_ptr<One>>, std::string> open_all(const Pai
 
 Duration stall_timeout_of(const RailConfig& rail) {
   return rail.fabric == FabricKind::iwarp ? std::max(rail.retry_timeout, kTcpStallTimeout) : Duration{};
+}
+
+Duration setup_timeout_of(const RailConfig& rail) {
+  return rail.fabric == FabricKind::verbs ? verbs::AttemptTimeout(rail.retry_timeout).longest() : Duration{};
 }
 
 std::expected<std::vector<std::unique_ptr<Fabric>>, std::string> open_fabrics(const PairConfig& config, bool trace) {

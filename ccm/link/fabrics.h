@@ -19,5 +19,7 @@ std::expected<std::vector<std::unique_ptr<PortFabric>>, std::string> open_port_f
 
 // How long the rail's transport may need to recover from packet loss; zero if the operation deadline covers it.
 Duration stall_timeout_of(const RailConfig& rail);
+// The longest time that the fabric itself gives a connection attempt; zero if it needs no extra time.
+Duration setup_timeout_of(const RailConfig& rail);
 
 }  // namespace hapair::ccm

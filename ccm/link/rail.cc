@@ -56,6 +56,7 @@ void Rail::publish(Instant now) {
   page.proof = handshake_.proof();
   page.proof_for_incarnation = handshake_.proof_for().value();
   page_.publish(handshake_.session());
+  fabric_->set_session(connected());
   if (self_.handshake != page.handshake || self_.since_ns == 0) {
     self_.handshake = page.handshake;
     self_.since_ns = ns_of(now);
@@ -314,6 +315,10 @@ void Rail::observe(Instant now, ObservationKind kind, FabricError error, const P
 }
 
 void Rail::log_trouble() {
+  if (!limitation_logged_ && !fabric_->limitation().empty()) {
+    limitation_logged_ = true;
+    journal_->say(5, "rail " + name_.text() + ": " + std::string(fabric_->limitation()));
+  }
   const std::string_view trouble = fabric_->trouble();
   if (trouble == logged_trouble_) return;
   if (trouble.empty()) {

@@ -105,6 +105,7 @@ class Rail {
   RailSelfLayout self_{};
   Duration late_{};
   std::string logged_trouble_;
+  bool limitation_logged_ = false;
   bool observed_since_beat_ = false;
   PageNews own_news_;
   int beats_as_before_ = 0;  // since either node's page had news

@@ -11,3 +11,6 @@ hapair_program(verbs_port_contract_test HEADERS gtest
 hapair_program(verbs_read SOURCES verbs/verbs_read.cc LINKS hapair_ccm_fabric_verbs)
 hapair_program(watchdog_client SOURCES watchdog/watchdog_client.cc LINKS hapair_ccm_client)
 hapair_program(record_keeper SOURCES scsi/record_keeper.cc LINKS hapair_ccm_base)
+add_library(adapter_shim MODULE verbs/adapter_shim.cc)
+set_target_properties(adapter_shim PROPERTIES PREFIX "" SUFFIX "")
+target_link_libraries(adapter_shim PRIVATE hapair_options ibverbs ${CMAKE_DL_LIBS})

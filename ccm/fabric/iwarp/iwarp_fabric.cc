@@ -43,13 +43,11 @@ void IwarpFabric::FreePages::operator()(std::byte* pages) const { std::free(page
 
 IwarpFabric::IwarpFabric(IwarpSettings settings)
     : settings_(std::move(settings)),
-      pages_(static_cast<std::byte*>(std::aligned_alloc(kPageBytes, 2 * kPageBytes))),
+      pages_(static_cast<std::byte*>(std::aligned_alloc(kPageBytes, 3 * kPageBytes))),
       outbound_(kPageBytes),
       inbound_{Inbound(kPageBytes), Inbound(kPageBytes), Inbound(kPageBytes), Inbound(kPageBytes)} {
-  HAPAIR_CHECK(pages_ != nullptr, "two pages of memory");
-  std::memset(pages_.get(), 0, 2 * kPageBytes);
-  regions_ = {{{.stag = kStatusStag, .base = kStatusAddress, .memory = status_memory(), .remote_read = true},
-               {.stag = kMailboxStag, .base = kMailboxAddress, .memory = mailbox_memory(), .remote_write = true}}};
+  HAPAIR_CHECK(pages_ != nullptr, "three pages of memory");
+  std::memset(pages_.get(), 0, 3 * kPageBytes);
 }
 
 IwarpFabric::~IwarpFabric() = default;
@@ -163,6 +161,18 @@ void IwarpFabric::end_outbound(FabricError why) {
 
 // ---- the partner's connections -----------------------------------------------------------------------------------
 
+void IwarpFabric::set_session(bool stands) {
+  if (!std::exchange(session_, stands) || stands) return;
+  for (Inbound& inbound : inbound_) set_probation(inbound, false);
+}
+
+void IwarpFabric::set_probation(Inbound& inbound, bool on_probation) {
+  inbound.on_probation = on_probation;
+  const auto mailbox = on_probation ? std::span(pages_.get() + 2 * kPageBytes, kPageBytes) : mailbox_memory();
+  inbound.regions = {{{.stag = kStatusStag, .base = kStatusAddress, .memory = status_memory(), .remote_read = true},
+                      {.stag = kMailboxStag, .base = kMailboxAddress, .memory = mailbox, .remote_write = true}}};
+}
+
 void IwarpFabric::accept_all(Instant now) {
   for (int i = 0; i < 16; ++i) {
     auto newcomer = iwarp::accept_one(service_->listener, service_->partner);
@@ -175,6 +185,7 @@ void IwarpFabric::accept_all(Instant now) {
     if (place->connection.phase() != Connection::Phase::idle) ++counters_.refused_limit;
     close_inbound(*place);
     place->connection.take(std::move(newcomer->socket), settings_.crc, settings_.stall_timeout, now);
+    set_probation(*place, session_);
     place->active = now;
     place->moved = place->answered = 0;
     place->connection.watch(service_->epoll, static_cast<std::uint64_t>(place - inbound_.data()));
@@ -188,8 +199,9 @@ IwarpFabric::Inbound* IwarpFabric::place_for_newcomer(Instant now) {
   const auto worth = [now](const Inbound& one) -> std::pair<int, Duration> {
     if (one.connection.phase() == Connection::Phase::idle) return {0, {}};
     if (one.moved == 0) return {1, one.active.time_since_epoch()};
-    if (now - one.active >= kQuietAfter) return {2, one.active.time_since_epoch()};
-    return {3, -one.connection.since().time_since_epoch()};
+    if (one.on_probation) return {2, one.active.time_since_epoch()};
+    if (now - one.active >= kQuietAfter) return {3, one.active.time_since_epoch()};
+    return {4, -one.connection.since().time_since_epoch()};
   };
   return &*std::ranges::min_element(inbound_, {}, worth);
 }
@@ -201,7 +213,7 @@ void IwarpFabric::work_inbound(Inbound& inbound, Instant now) {
     if (connection.request().service == ConnectService::early_channel) {
       connection.accept({ConnectService::early_channel,
                          {{{kStatusAddress, kPageBytes, kStatusStag}, {kMailboxAddress, kPageBytes, kMailboxStag}}}},
-                        regions_);
+                        inbound.regions);
     } else {
       ++counters_.refused_malformed;
       connection.reject();
@@ -212,7 +224,7 @@ void IwarpFabric::work_inbound(Inbound& inbound, Instant now) {
     inbound.moved = sum;
     inbound.active = now;
     // What had come before was taken then.
-    if (std::exchange(inbound.answered, moved.reads_served) != moved.reads_served) {
+    if (std::exchange(inbound.answered, moved.reads_served) != moved.reads_served && !inbound.on_probation) {
       look_ = std::clamp(connection.came(), polled_before_, now);
     }
   }

@@ -13,6 +13,8 @@
 //
 // Who is let in: only the configured partner's address. Where all places are taken, a newcomer takes the place of one
 // that has moved no data, or none for long, or else of the youngest: so the pair's own stays. All of it is counted.
+// A connection that arrives during a session is on probation until the session ends: it gives way first, and its
+// writes go to a spare page instead of the mailbox.
 #pragma once
 
 #include <array>
@@ -68,6 +70,7 @@ class IwarpFabric final : public Fabric {
 
   void connect(Instant now) override;
   void drop(Instant now) override;
+  void set_session(bool stands) override;
   bool post_read(Instant now, OperationId id, RemotePage page, std::size_t offset, std::span<std::byte> into) override;
   bool post_write(Instant now, OperationId id, RemotePage page, std::size_t offset,
                   std::span<const std::byte> from) override;
@@ -94,11 +97,14 @@ class IwarpFabric final : public Fabric {
     Instant active;  // when it last moved data
     std::uint64_t moved = 0;
     std::uint64_t answered = 0;
+    bool on_probation = false;
+    std::array<iwarp::Region, 2> regions;
   };
 
   void take_ready(Instant now);
   void accept_all(Instant now);
   Inbound* place_for_newcomer(Instant now);
+  void set_probation(Inbound& inbound, bool on_probation);
   void work_inbound(Inbound& inbound, Instant now);
   void close_inbound(Inbound& inbound);
   void work_outbound(Instant now);
@@ -114,8 +120,8 @@ class IwarpFabric final : public Fabric {
   struct FreePages {
     void operator()(std::byte* pages) const;
   };
-  std::unique_ptr<std::byte[], FreePages> pages_;
-  std::array<iwarp::Region, 2> regions_;
+  std::unique_ptr<std::byte[], FreePages> pages_;  // status, mailbox and spare
+  bool session_ = false;
 
   OwnConnection own_;
   Instant link_checked_at_;

@@ -1,5 +1,6 @@
 #include "ccm/fabric/verbs/cm.h"
 
+#include <fcntl.h>
 #include <netinet/in.h>
 
 #include <algorithm>
@@ -29,7 +30,25 @@ int whole_ms(Duration duration) {
   return static_cast<int>(std::chrono::duration_cast<std::chrono::milliseconds>(duration).count());
 }
 
+std::expected<void, int> set_traffic_class(rdma_cm_id& id, std::uint8_t value) {
+  if (value == 0 || ::rdma_set_option(&id, RDMA_OPTION_ID, RDMA_OPTION_ID_TOS, &value, sizeof value) == 0) return {};
+  return std::unexpected(errno);
+}
+
 }  // namespace
+
+void set_nonblocking(int fd) { (void)::fcntl(fd, F_SETFL, ::fcntl(fd, F_GETFL) | O_NONBLOCK); }
+
+std::expected<Handle<rdma_event_channel>, std::string> open_channel() {
+  Handle<rdma_event_channel> channel(::rdma_create_event_channel());
+  if (!channel) {
+    return std::unexpected(
+        errno_text("there is no RDMA device yet, or the module rdma_ucm is not loaded (rdma_create_event_channel") +
+        ")");
+  }
+  set_nonblocking(channel->fd);
+  return channel;
+}
 
 bool next_event(rdma_event_channel& channel, CmEvent& event) {
   rdma_cm_event* raw = nullptr;
@@ -44,6 +63,7 @@ bool next_event(rdma_event_channel& channel, CmEvent& event) {
     event.bytes = std::min<std::size_t>(connection.private_data_len, event.data.size());
     std::memcpy(event.data.data(), connection.private_data, event.bytes);
   }
+  event.requested = {.partners = connection.responder_resources, .own = connection.initiator_depth};
   (void)::rdma_ack_cm_event(raw);
   return true;
 }
@@ -119,6 +139,28 @@ std::expected<Handle<rdma_cm_id>, std::string> make_bound(rdma_event_channel& ch
   return made;
 }
 
+bool comes_from(rdma_cm_id& request, const Endpoint& host) {
+  sockaddr_storage from{};
+  const sockaddr* const peer = ::rdma_get_peer_addr(&request);
+  std::memcpy(&from, peer, peer->sa_family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6));
+  return host.same_host(from);
+}
+
+// Accepted connections inherit the listener's traffic class.
+std::expected<void, std::string> listen(rdma_cm_id& bound, int backlog, std::uint8_t traffic_class) {
+  if (!set_traffic_class(bound, traffic_class)) return std::unexpected(errno_text("rdma_set_option for traffic_class"));
+  if (::rdma_listen(&bound, backlog) != 0) return std::unexpected(errno_text("rdma_listen"));
+  return {};
+}
+
+Fd reserve_tcp_port(const Endpoint& local) {
+  Fd socket(::socket(local.family(), SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const int on = 1;  // a server on the wildcard address can still start
+  (void)::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  if (::bind(socket.get(), local.address(), local.length()) != 0) socket.reset();
+  return socket;
+}
+
 std::expected<Handle<rdma_cm_id>, int> begin_to_resolve(rdma_event_channel& channel, const Endpoint& local,
                                                         const Endpoint& partner, Duration patience) {
   rdma_cm_id* id = nullptr;
@@ -132,7 +174,9 @@ std::expected<Handle<rdma_cm_id>, int> begin_to_resolve(rdma_event_channel& chan
   return made;
 }
 
-std::expected<void, int> resolve_route(rdma_cm_id& id, std::uint8_t ack_timeout_exponent, Duration patience) {
+std::expected<void, int> resolve_route(rdma_cm_id& id, std::uint8_t ack_timeout_exponent, std::uint8_t traffic_class,
+                                       Duration patience) {
+  if (const auto set = set_traffic_class(id, traffic_class); !set) return set;
   // Not every device has it; the deadline decides where it has not.
   (void)::rdma_set_option(&id, RDMA_OPTION_ID, RDMA_OPTION_ID_ACK_TIMEOUT, &ack_timeout_exponent,
                           sizeof ack_timeout_exponent);

@@ -5,19 +5,32 @@
 #include <rdma/rdma_cma.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <expected>
 #include <optional>
 #include <span>
 #include <string>
 
+#include "ccm/base/fd.h"
 #include "ccm/base/time.h"
 #include "ccm/fabric/ip/endpoint.h"
 #include "ccm/fabric/verbs/handles.h"
 #include "ccm/wire/names.h"
 
 namespace hapair::ccm::verbs {
+
+// How many reads the two ends of a connection may have outstanding.
+struct ReadDepth {
+  std::uint8_t partners = 0;
+  std::uint8_t own = 0;
+
+  [[nodiscard]] ReadDepth at_most(std::uint8_t limit) const {
+    return {std::min(partners, limit), std::min(own, limit)};
+  }
+};
 
 // What an event says, after it was acknowledged: an identifier cannot go before that.
 struct CmEvent {
@@ -26,8 +39,11 @@ struct CmEvent {
   int status = 0;
   std::array<std::byte, 256> data{};
   std::size_t bytes = 0;
+  ReadDepth requested;  // of a connection request
   [[nodiscard]] std::span<const std::byte> private_data() const { return std::span(data).first(bytes); }
 };
+void set_nonblocking(int fd);
+std::expected<Handle<rdma_event_channel>, std::string> open_channel();
 // False: there is none.
 bool next_event(rdma_event_channel& channel, CmEvent& event);
 
@@ -42,10 +58,16 @@ FabricError error_of_errno(int error);
 enum class Port : std::uint8_t { own, any };
 std::expected<Handle<rdma_cm_id>, std::string> make_bound(rdma_event_channel& channel, const Endpoint& local, Port port,
                                                           const std::string& address);
+[[nodiscard]] bool comes_from(rdma_cm_id& request, const Endpoint& host);
+std::expected<void, std::string> listen(rdma_cm_id& bound, int backlog, std::uint8_t traffic_class);
+// An iWARP adapter shares its TCP ports with the host, which does not know of the adapter's listener. This keeps the
+// host from choosing the port for a connection. It fails harmlessly on soft-iWARP, whose listener is a host socket.
+Fd reserve_tcp_port(const Endpoint& local);
 // Begins to resolve the way from `local` to `partner`; the error is an errno.
 std::expected<Handle<rdma_cm_id>, int> begin_to_resolve(rdma_event_channel& channel, const Endpoint& local,
                                                         const Endpoint& partner, Duration patience);
 // The next step, once the address is resolved. The error is an errno.
-std::expected<void, int> resolve_route(rdma_cm_id& id, std::uint8_t ack_timeout_exponent, Duration patience);
+std::expected<void, int> resolve_route(rdma_cm_id& id, std::uint8_t ack_timeout_exponent, std::uint8_t traffic_class,
+                                       Duration patience);
 
 }  // namespace hapair::ccm::verbs

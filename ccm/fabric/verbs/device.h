@@ -1,5 +1,5 @@
 // One RDMA device as a rail uses it: one protection domain for the peer, the two pages, the buffers of own operations,
-// and one completion queue. Made when the device appears, gone with it.
+// and two completion queues. Made when the device appears, gone with it.
 //
 // The device's context is the connection manager's, one for all rails of this process that use the device. It closes it
 // with the last identifier once the device was removed: hence the anchor.
@@ -9,11 +9,12 @@
 #include <cstdint>
 #include <expected>
 #include <memory>
-#include <optional>
 #include <span>
 #include <string>
 
 #include "ccm/fabric/own_connection.h"
+#include "ccm/fabric/verbs/capabilities.h"
+#include "ccm/fabric/verbs/completions.h"
 #include "ccm/fabric/verbs/handles.h"
 #include "ccm/wire/connect_data.h"
 
@@ -30,29 +31,22 @@ class Device {
 
   [[nodiscard]] ibv_context* context() const { return anchor_->verbs; }
   [[nodiscard]] ibv_pd* domain() const { return domain_.get(); }
-  [[nodiscard]] ibv_cq* completions() const { return completions_.get(); }
-  [[nodiscard]] int completion_fd() const { return channel_->fd; }
+  // Of this node's reads and writes; the heartbeat thread polls it.
+  [[nodiscard]] const Completions& operations() const { return operations_; }
+  // Of the windows of the partner's connections; the connector's thread polls it.
+  [[nodiscard]] const Completions& bindings() const { return bindings_; }
   [[nodiscard]] int async_fd() const { return context()->async_fd; }
   [[nodiscard]] const ibv_mr& status() const { return *status_; }
   [[nodiscard]] const ibv_mr& mailbox() const { return *mailbox_; }
-  [[nodiscard]] bool windows() const { return windows_; }
-  // TCP's acknowledgement says nothing about placement there.
-  [[nodiscard]] bool is_iwarp() const { return context()->device->transport_type == IBV_TRANSPORT_IWARP; }
-  // How many reads a queue pair may have outstanding, in each direction.
-  [[nodiscard]] std::uint8_t reads() const { return reads_; }
+  [[nodiscard]] const Capabilities& capabilities() const { return capabilities_; }
 
   // Memory of the operation in place `slot`, a page long.
   [[nodiscard]] std::span<std::byte> buffer(std::size_t slot) const;
   [[nodiscard]] ibv_sge piece(std::size_t slot, std::size_t bytes) const;
-  [[nodiscard]] ibv_qp_init_attr pair_attributes() const;
-
-  // Consumes what the completion channel has told, and asks to be told again.
-  void rearm() const;
-  std::optional<ibv_wc> next_completion() const;
+  [[nodiscard]] static ibv_qp_init_attr pair_attributes(const Completions& completions);
 
   // The port, as the device itself says; true where its state is active.
   [[nodiscard]] bool port_active() const;
-  [[nodiscard]] bool is_infiniband_link() const { return infiniband_; }
 
  private:
   Device() = default;
@@ -64,13 +58,11 @@ class Device {
   };
 
   Handle<rdma_cm_id> anchor_;  // released last
-  std::uint8_t reads_ = 1;
-  bool infiniband_ = false;
-  bool windows_ = false;
+  Capabilities capabilities_;
   std::unique_ptr<std::byte[], FreeBuffers> buffers_;
   Handle<ibv_pd> domain_;
-  Handle<ibv_comp_channel> channel_;
-  Handle<ibv_cq> completions_;
+  Completions operations_;
+  Completions bindings_;
   Handle<ibv_mr> status_;
   Handle<ibv_mr> mailbox_;
   Handle<ibv_mr> buffers_region_;

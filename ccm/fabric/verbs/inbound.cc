@@ -7,7 +7,8 @@
 
 namespace hapair::ccm::verbs {
 
-Inbound::Inbound(std::shared_ptr<Device> device, Handle<rdma_cm_id> id, Instant now) : since_(now) {
+Inbound::Inbound(std::shared_ptr<Device> device, Handle<rdma_cm_id> id, ReadDepth requested, Instant now)
+    : reads_(requested.at_most(device->capabilities().reads)), since_(now) {
   parts_.device = device;
   device_ = std::move(device);
   parts_.id = std::move(id);
@@ -17,15 +18,14 @@ std::expected<void, std::string> Inbound::begin() {
   const Device& device = *device_;
   status_key_ = device.status().rkey;
   mailbox_key_ = device.mailbox().rkey;
-  if (!device.windows()) {
-    ibv_qp_init_attr wanted = device.pair_attributes();
+  ibv_qp_init_attr wanted = Device::pair_attributes(device.bindings());
+  if (!device.capabilities().windows) {
     if (::rdma_create_qp(parts_.id.get(), device.domain(), &wanted) != 0) {
       return std::unexpected(errno_text("rdma_create_qp"));
     }
     return answer_when_bound();
   }
-  auto pair = make_ready_pair(*parts_.id,
-                              {device.domain(), device.pair_attributes(), device.reads(), device.is_infiniband_link()});
+  auto pair = make_ready_pair(*parts_.id, {device.domain(), wanted, reads_, device.capabilities().infiniband_link});
   if (!pair) return std::unexpected(pair.error());
   parts_.pair = std::move(*pair);
   const auto status = bind_window(*parts_.pair, device.status(), IBV_ACCESS_REMOTE_READ, parts_.windows[0]);
@@ -55,7 +55,8 @@ std::expected<void, std::string> Inbound::answer_when_bound() {
   if (parts_.pair) parameters.qp_num = parts_.pair->qp_num;
   parameters.private_data = answer.data();
   parameters.private_data_len = answer.size();
-  parameters.responder_resources = parameters.initiator_depth = device.reads();
+  parameters.responder_resources = reads_.partners;
+  parameters.initiator_depth = reads_.own;
   parameters.retry_count = parameters.rnr_retry_count = 6;
   if (::rdma_accept(parts_.id.get(), &parameters) != 0) return std::unexpected(errno_text("rdma_accept"));
   answered_ = true;

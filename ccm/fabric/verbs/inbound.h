@@ -19,7 +19,7 @@ namespace hapair::ccm::verbs {
 class Inbound {
  public:
   // `id` is the partner's request. The error is a sentence; for take_apart() there is something even then.
-  Inbound(std::shared_ptr<Device> device, Handle<rdma_cm_id> id, Instant now);
+  Inbound(std::shared_ptr<Device> device, Handle<rdma_cm_id> id, ReadDepth requested, Instant now);
   std::expected<void, std::string> begin();
   // Answers the request once the windows are bound, because the partner's first read may follow the answer at once. The
   // keys go in the answer's private data.
@@ -27,6 +27,7 @@ class Inbound {
 
   [[nodiscard]] const rdma_cm_id* id() const { return parts_.id.get(); }
   [[nodiscard]] Instant since() const { return since_; }
+  [[nodiscard]] bool answered() const { return answered_; }
   // True: the completion was that of one of its windows.
   bool take_bound(const ibv_wc& completion);
   // For SlowCalls; nothing is left here.
@@ -37,6 +38,7 @@ class Inbound {
 
  private:
   std::shared_ptr<Device> device_;
+  ReadDepth reads_;
   std::uint32_t status_key_ = 0;
   std::uint32_t mailbox_key_ = 0;
   int to_bind_ = 0;

@@ -8,6 +8,7 @@
 #include <expected>
 #include <string>
 
+#include "ccm/fabric/verbs/cm.h"
 #include "ccm/fabric/verbs/handles.h"
 
 namespace hapair::ccm::verbs {
@@ -18,7 +19,7 @@ inline constexpr std::uint64_t kBindWork = ~std::uint64_t{0};
 struct PairNeeds {
   ibv_pd* domain = nullptr;
   ibv_qp_init_attr attributes{};
-  std::uint8_t reads = 1;  // of the partner's, outstanding
+  ReadDepth reads;
   bool infiniband_link = false;
 };
 

@@ -83,9 +83,10 @@ void PortEnd::take_own_event(Instant now, const CmEvent& event, const Way& way) 
   take_completions(now);
   if (!owns(event.id)) return;
   if (event.type == RDMA_CM_EVENT_ADDR_RESOLVED) {
-    const auto begun = own_->verbs == memory_->device().context()
-                           ? resolve_route(*own_, way.ack_timeout_exponent, way.retry_timeout * kConnectPatience)
-                           : std::unexpected(ENODEV);
+    const auto begun =
+        own_->verbs == memory_->device().context()
+            ? resolve_route(*own_, way.ack_timeout_exponent, way.traffic_class, way.retry_timeout * kConnectPatience)
+            : std::unexpected(ENODEV);
     if (!begun) fail_own(error_of_errno(begun.error()));
     return;
   }
@@ -330,7 +331,7 @@ bool PortEnd::post_receive(OperationId id, std::span<std::byte> into) {
   return true;
 }
 
-bool PortEnd::take_partner(Instant now, Handle<rdma_cm_id> request) {
+bool PortEnd::take_partner(Instant now, Handle<rdma_cm_id> request, ReadDepth requested) {
   if (memory_) take_completions(now);  // what the connection of before still brought
   bury_partners();
   if (!memory_ || request->verbs != memory_->device().context()) {
@@ -339,6 +340,7 @@ bool PortEnd::take_partner(Instant now, Handle<rdma_cm_id> request) {
   }
   partners_.device = memory_;
   partners_.id = std::move(request);
+  partners_reads_ = requested.at_most(memory_->device().reads);
   if (!make_partners_pair() || !answer_when_bound()) {
     bury_partners();
     return false;
@@ -351,7 +353,7 @@ std::expected<void, std::string> PortEnd::make_partners_pair() {
   ibv_qp_init_attr wanted = memory_->pair_attributes();
   partners_key_ = memory_->exposed() != nullptr ? memory_->exposed()->rkey : 0;
   if (device.windows) {
-    auto pair = make_ready_pair(*partners_.id, {memory_->domain(), wanted, device.reads, device.infiniband_link});
+    auto pair = make_ready_pair(*partners_.id, {memory_->domain(), wanted, partners_reads_, device.infiniband_link});
     if (!pair) return std::unexpected(pair.error());
     partners_.pair = std::move(*pair);
     if (memory_->exposed() != nullptr && memory_->partners_rights() != 0) {
@@ -383,7 +385,8 @@ bool PortEnd::answer_when_bound() {
   if (partners_.pair) parameters.qp_num = partners_.pair->qp_num;
   parameters.private_data = answer.data();
   parameters.private_data_len = answer.size();
-  parameters.responder_resources = parameters.initiator_depth = memory_->device().reads;
+  parameters.responder_resources = partners_reads_.partners;
+  parameters.initiator_depth = partners_reads_.own;
   parameters.retry_count = parameters.rnr_retry_count = kRnrRetries;
   answered_ = ::rdma_accept(partners_.id.get(), &parameters) == 0;
   return answered_;
@@ -401,7 +404,8 @@ bool PortEnd::take_partner_event(Instant now, const CmEvent& event) {
   // It is still in order where the partner left; where the partner reached for what it may not, the device stopped it.
   ibv_qp_attr attributes{};
   ibv_qp_init_attr made{};
-  const bool stopped = partners_.pair && ::ibv_query_qp(partners_.pair.get(), &attributes, IBV_QP_STATE, &made) == 0 &&
+  ibv_qp* const pair = partners_.pair ? partners_.pair.get() : partners_.id->qp;
+  const bool stopped = !memory_->device().iwarp && ::ibv_query_qp(pair, &attributes, IBV_QP_STATE, &made) == 0 &&
                        attributes.qp_state == IBV_QPS_ERR;
   bury_partners();
   return stopped;

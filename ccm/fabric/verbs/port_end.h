@@ -50,6 +50,7 @@ class PortEnd {
     Duration retry_timeout;
     std::uint8_t ack_timeout_exponent;
     std::uint8_t retry_count;
+    std::uint8_t traffic_class;
     bool link_up;
   };
   void connect(Instant now, const PortToken& partner_token, const Way& way);
@@ -66,7 +67,7 @@ class PortEnd {
   // False: too much of earlier ones was not polled yet; the request has to be turned away.
   [[nodiscard]] bool takes_partner() const { return partner_events_ + 2 <= kPartnerEvents; }
   // In exchange for the connection of before. False: the device could not make it.
-  bool take_partner(Instant now, Handle<rdma_cm_id> request);
+  bool take_partner(Instant now, Handle<rdma_cm_id> request, ReadDepth requested);
   [[nodiscard]] bool is_partners(const rdma_cm_id* id) const { return partners_.id && partners_.id.get() == id; }
   // True: it ended because the partner reached for what it has no right to.
   bool take_partner_event(Instant now, const CmEvent& event);
@@ -150,6 +151,7 @@ class PortEnd {
 
   Remains partners_;
   std::uint64_t partners_generation_ = 0;
+  ReadDepth partners_reads_;
   std::uint32_t partners_key_ = 0;
   bool to_bind_ = false;
   bool answered_ = false;

@@ -1,19 +1,17 @@
 #include "ccm/fabric/verbs/port_memory.h"
 
-#include <fcntl.h>
-
 #include <algorithm>
 #include <cstdlib>
 #include <utility>
 
 #include "ccm/base/check.h"
 #include "ccm/base/fd.h"
+#include "ccm/fabric/verbs/cm.h"
 #include "ccm/wire/status_page.h"
 
 namespace hapair::ccm::verbs {
 namespace {
 
-constexpr int kReads = 16;
 constexpr std::size_t kPiecesBytes = PortMemory::kPieces * PortMemory::kPieceBytes;
 constexpr std::size_t kReceivesBytes = PortMemory::kReceives * PortFabric::kMaxMessage;
 constexpr std::size_t kControlBytes = kPageBytes;  // zeros, which a partner may always read: a page of their own
@@ -33,19 +31,12 @@ std::expected<std::shared_ptr<PortDevice>, std::string> PortDevice::open(Handle<
   auto device = std::make_shared<PortDevice>();
   ibv_context* const context = anchor->verbs;
   device->anchor = std::move(anchor);
-  ibv_device_attr attributes{};
-  ibv_port_attr port{};
-  if (::ibv_query_device(context, &attributes) != 0 ||
-      ::ibv_query_port(context, device->anchor->port_num, &port) != 0) {
-    return std::unexpected(errno_text("ibv_query_device or ibv_query_port"));
-  }
-  device->reads = static_cast<std::uint8_t>(std::clamp(attributes.max_qp_rd_atom, 1, kReads));
-  device->windows = (attributes.device_cap_flags & IBV_DEVICE_MEM_WINDOW_TYPE_2B) != 0 && attributes.max_mw > 0;
-  device->iwarp = context->device->transport_type == IBV_TRANSPORT_IWARP;
-  device->infiniband_link = port.link_layer == IBV_LINK_LAYER_INFINIBAND;
+  const auto capabilities = capabilities_of(*device->anchor);
+  if (!capabilities) return std::unexpected(capabilities.error());
+  static_cast<Capabilities&>(*device) = *capabilities;
   device->channel.reset(::ibv_create_comp_channel(context));
   if (!device->channel) return std::unexpected(errno_text("ibv_create_comp_channel"));
-  (void)::fcntl(device->channel->fd, F_SETFL, ::fcntl(device->channel->fd, F_GETFL) | O_NONBLOCK);
+  set_nonblocking(device->channel->fd);
   return device;
 }
 

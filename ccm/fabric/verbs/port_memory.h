@@ -12,12 +12,13 @@
 #include <string>
 
 #include "ccm/fabric/port_fabric.h"
+#include "ccm/fabric/verbs/capabilities.h"
 #include "ccm/fabric/verbs/handles.h"
 
 namespace hapair::ccm::verbs {
 
 // The device as all ports of a fabric use it.
-struct PortDevice {
+struct PortDevice : Capabilities {
   // `anchor` is bound to the device and keeps it (see device.h). The error is a sentence.
   static std::expected<std::shared_ptr<PortDevice>, std::string> open(Handle<rdma_cm_id> anchor);
 
@@ -25,10 +26,6 @@ struct PortDevice {
 
   Handle<rdma_cm_id> anchor;
   Handle<ibv_comp_channel> channel;
-  std::uint8_t reads = 1;  // of a queue pair, outstanding in each direction
-  bool windows = false;
-  bool iwarp = false;
-  bool infiniband_link = false;
 };
 
 class PortMemory {

@@ -5,19 +5,10 @@
 #include <utility>
 
 #include "ccm/base/check.h"
+#include "ccm/fabric/verbs/worker_thread.h"
 
 namespace hapair::ccm::verbs {
 namespace {
-
-constexpr std::size_t kStackBytes = std::size_t{256} * 1024;  // ccmd locks its memory, and a default stack is 8 MiB
-constexpr int kInterrupt = SIGUSR2;
-
-// A call that waits in the kernel returns when its thread gets a signal that has a handler.
-void catch_interrupts() {
-  struct sigaction action{};
-  action.sa_handler = [](int) {};
-  (void)::sigaction(kInterrupt, &action, nullptr);
-}
 
 // The connection manager compares its devices with the machine's only when it is asked for them.
 void let_go_of_removed_devices() {
@@ -32,22 +23,7 @@ void disable(ibv_qp& pair) {
   (void)::ibv_modify_qp(&pair, &attributes, IBV_QP_STATE);
 }
 
-SlowCalls::SlowCalls() {
-  pthread_attr_t attributes;
-  HAPAIR_CHECK(::pthread_attr_init(&attributes) == 0, "attributes of a thread");
-  (void)::pthread_attr_setstacksize(&attributes, kStackBytes);
-  catch_interrupts();
-  // All other signals are for the loop's thread.
-  sigset_t all;
-  sigset_t before;
-  ::sigfillset(&all);
-  ::sigdelset(&all, kInterrupt);
-  ::pthread_sigmask(SIG_SETMASK, &all, &before);
-  const int error = ::pthread_create(&thread_, &attributes, &SlowCalls::run, this);
-  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  ::pthread_attr_destroy(&attributes);
-  HAPAIR_CHECK(error == 0, "a thread for calls that may block");
-}
+SlowCalls::SlowCalls() : thread_(start_worker_thread(&SlowCalls::run, this)) {}
 
 SlowCalls::~SlowCalls() {
   while (connecting()) {
@@ -84,6 +60,18 @@ void SlowCalls::hold(bool without_link) {
 bool SlowCalls::has_room() {
   const std::scoped_lock lock(mutex_);
   return waiting_.size() < kMostWaiting;
+}
+
+bool SlowCalls::next_event(rdma_event_channel& channel, CmEvent& event) {
+  if (!has_room()) return false;
+  const std::scoped_lock lock(fetching_);
+  return verbs::next_event(channel, event);
+}
+
+void SlowCalls::separate_pair(Remains& remains) {
+  if (!remains.id || remains.id->qp == nullptr) return;
+  const std::scoped_lock lock(fetching_);
+  remains.pair.reset(std::exchange(remains.id->qp, nullptr));
 }
 
 void SlowCalls::connect(rdma_cm_id* id, const rdma_conn_param& parameters, const ConnectBytes& data) {
@@ -156,10 +144,11 @@ void SlowCalls::work_until_closed() {
     bool removed = false;
     {
       // Its destructor releases in the right order; an assignment would not.
-      const Remains next = std::move(waiting_.front());
+      Remains next = std::move(waiting_.front());
       waiting_.pop_front();
       removed = next.removed;
       lock.unlock();
+      separate_pair(next);
     }
     if (removed) let_go_of_removed_devices();
     lock.lock();

@@ -16,6 +16,7 @@
 #include <mutex>
 #include <optional>
 
+#include "ccm/fabric/verbs/cm.h"
 #include "ccm/fabric/verbs/handles.h"
 #include "ccm/wire/connect_data.h"
 
@@ -52,8 +53,11 @@ class SlowCalls {
   // Without a link nothing is released until there is one again: the connection manager's farewell cannot leave the
   // machine then, and where that happens soft-RoCE (6.1) never sends another of its messages, of anybody.
   void hold(bool without_link);
-  // Nobody may add to it faster than it works off: who takes requests from the network asks first.
+  // False while too much waits to be released. Requests from the network then have to wait too.
   [[nodiscard]] bool has_room();
+  // The next event, if there is one and has_room(). librdmacm modifies an identifier's queue pair while it fetches an
+  // event, so that must not coincide with the queue pair's release.
+  bool next_event(rdma_event_channel& channel, CmEvent& event);
 
   // rdma_connect(). `id` stays valid until it is given to release(), which waits for this call. One at a time.
   void connect(rdma_cm_id* id, const rdma_conn_param& parameters, const ConnectBytes& data);
@@ -75,7 +79,9 @@ class SlowCalls {
   static void* run(void* self);
   void work_until_closed();
   void make_connect(std::unique_lock<std::mutex>& lock);
+  void separate_pair(Remains& remains);
 
+  std::mutex fetching_;  // held while an event is fetched
   std::mutex mutex_;
   std::condition_variable changed_;
   std::deque<Remains> waiting_;
@@ -85,7 +91,7 @@ class SlowCalls {
   std::optional<int> connect_error_;
   bool held_ = false;
   bool closed_ = false;
-  pthread_t thread_{};
+  pthread_t thread_;  // last, because it uses the other members at once
 };
 
 }  // namespace hapair::ccm::verbs

@@ -1,10 +1,8 @@
 #include "ccm/fabric/verbs/verbs_port_fabric.h"
 
-#include <fcntl.h>
 #include <sys/epoll.h>
 
 #include <algorithm>
-#include <cstring>
 #include <limits>
 #include <utility>
 
@@ -49,7 +47,6 @@ std::expected<void, std::string> VerbsPortFabric::open() {
 // ---- the device --------------------------------------------------------------------------------------------------
 
 void VerbsPortFabric::watch(int fd) const {
-  (void)::fcntl(fd, F_SETFL, ::fcntl(fd, F_GETFL) | O_NONBLOCK);
   epoll_event event{};
   event.events = EPOLLIN;
   event.data.fd = fd;
@@ -58,12 +55,9 @@ void VerbsPortFabric::watch(int fd) const {
 
 std::expected<void, std::string> VerbsPortFabric::take_up_device() {
   if (!channel_) {
-    channel_.reset(::rdma_create_event_channel());
-    if (!channel_) {
-      return std::unexpected(
-          errno_text("there is no RDMA device yet, or the module rdma_ucm is not loaded (rdma_create_event_channel") +
-          ")");
-    }
+    auto channel = verbs::open_channel();
+    if (!channel) return std::unexpected(channel.error());
+    channel_ = std::move(*channel);
     watch(channel_->fd);
   }
   auto anchor = verbs::make_bound(*channel_, *local_, verbs::Port::any, settings_.address);
@@ -77,7 +71,8 @@ std::expected<void, std::string> VerbsPortFabric::take_up_device() {
     if (!port || port->removed()) continue;
     if (auto attached = port->attach(*device); !attached) return std::unexpected(attached.error());
   }
-  if (::rdma_listen(listener->get(), kBacklog) != 0) return std::unexpected(errno_text("rdma_listen"));
+  if (auto listening = verbs::listen(**listener, kBacklog, settings_.traffic_class); !listening) return listening;
+  if ((*device)->iwarp) tcp_port_ = verbs::reserve_tcp_port(*local_);
   device_ = std::move(*device);
   listener_ = std::move(*listener);
   watch(device_->channel->fd);
@@ -91,6 +86,7 @@ void VerbsPortFabric::lose_device(const std::string& why) {
     if (port) port->detach();
   }
   if (listener_) slow_.release({.id = std::move(listener_)});
+  tcp_port_.reset();
   if (device_) {
     (void)::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, device_->channel->fd, nullptr);
     slow_.release({.device = std::move(device_), .removed = true});
@@ -125,6 +121,7 @@ PortEnd::Way VerbsPortFabric::way() {
           settings_.retry_timeout,
           settings_.ack_timeout_exponent,
           settings_.retry_count,
+          settings_.traffic_class,
           link_up_};
 }
 
@@ -186,9 +183,12 @@ bool VerbsPortFabric::post_receive(PortId port, OperationId id, std::span<std::b
 
 void VerbsPortFabric::take_cm_events(Instant now) {
   CmEvent event;
-  while (slow_.has_room() && verbs::next_event(*channel_, event)) {
+  while (slow_.next_event(*channel_, event)) {
     if (event.type == RDMA_CM_EVENT_DEVICE_REMOVAL) {
       return lose_device("the RDMA device of " + settings_.address + " was removed");
+    }
+    if (event.type == RDMA_CM_EVENT_ADDR_CHANGE && event.id == listener_.get()) {
+      return lose_device(settings_.address + " has moved to another interface");
     }
     if (event.type == RDMA_CM_EVENT_CONNECT_REQUEST) {
       take_request(now, event);
@@ -207,12 +207,9 @@ void VerbsPortFabric::take_cm_events(Instant now) {
 
 void VerbsPortFabric::take_request(Instant now, const CmEvent& event) {
   verbs::Handle<rdma_cm_id> id(event.id);
-  sockaddr_storage from{};
-  const sockaddr* const peer = ::rdma_get_peer_addr(event.id);
-  std::memcpy(&from, peer, peer->sa_family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6));
   const auto request = parse_connect_request(event.private_data());
   PortEnd* wanted = nullptr;
-  if (!partner_->same_host(from)) {
+  if (!verbs::comes_from(*id, *partner_)) {
     ++counters_.refused_strangers;
   } else if (!request) {
     ++counters_.refused_malformed;
@@ -227,7 +224,7 @@ void VerbsPortFabric::take_request(Instant now, const CmEvent& event) {
     }
   }
   if (wanted != nullptr) {
-    (void)wanted->take_partner(now, std::move(id));
+    (void)wanted->take_partner(now, std::move(id), event.requested);
     return;
   }
   (void)::rdma_reject(id.get(), nullptr, 0);

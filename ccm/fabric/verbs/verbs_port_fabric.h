@@ -25,7 +25,7 @@
 #include "ccm/fabric/verbs/handles.h"
 #include "ccm/fabric/verbs/port_end.h"
 #include "ccm/fabric/verbs/slow_calls.h"
-#include "ccm/fabric/verbs/verbs_fabric.h"
+#include "ccm/fabric/verbs/verbs_settings.h"
 
 namespace hapair::ccm {
 
@@ -83,6 +83,7 @@ class VerbsPortFabric final : public PortFabric {
   verbs::SlowCalls slow_;
   std::shared_ptr<verbs::PortDevice> device_;
   verbs::Handle<rdma_cm_id> listener_;
+  Fd tcp_port_;
   std::array<std::unique_ptr<verbs::PortEnd>, kMaxPorts> ports_;
   std::size_t first_to_deliver_ = 0;
   PortFabricCounters counters_;

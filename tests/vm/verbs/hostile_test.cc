@@ -1,6 +1,7 @@
 // What a peer that keeps to no rule can do to the partner's pages, and to the pair's own connection: nothing.
 #include <algorithm>
 #include <string>
+#include <vector>
 
 #include "tests/vm/verbs/raw_peer.h"
 #include "tests/vm/verbs/verbs_rig.h"
@@ -105,7 +106,8 @@ TEST_P(HostilePeer, CannotUseTheKeyOfOnePageForTheOther) {
 }
 
 TEST_P(HostilePeer, CannotUseTheKeysOfAnotherConnection) {
-  if (is_siw()) GTEST_SKIP() << "without memory windows a key is for every connection of the partner";
+  if (is_siw() || given("ADAPTER") == "no-windows")
+    GTEST_SKIP() << "without memory windows a key is for every connection of the partner";
   const auto peer = accepted();
   const auto other = accepted();
   ASSERT_TRUE(peer && other);
@@ -134,6 +136,19 @@ TEST_P(HostilePeer, IsRefusedFromAnotherAddress) {
   ASSERT_TRUE(do_command("/usr/bin/ip addr add 10.9.0.77/24 dev eth0"));
   EXPECT_FALSE(connect_raw(encode(ConnectRequest{ConnectService::early_channel, {}}), "10.9.0.77"));
   EXPECT_TRUE(do_command("/usr/bin/ip addr del 10.9.0.77/24 dev eth0"));
+}
+
+TEST_P(HostilePeer, CannotDisplaceThePartnerDuringASession) {
+  auto& rig = static_cast<VerbsRig&>(*rig_);
+  rig.set_partners_session(true);
+  const ConnectBytes request = encode(ConnectRequest{ConnectService::early_channel, {}});
+  std::vector<std::unique_ptr<RawPeer>> admitted;
+  for (int i = 0; i < 4; ++i) {
+    if (auto peer = connect_raw(request)) admitted.push_back(std::move(*peer));
+  }
+  EXPECT_TRUE(admitted.empty());
+  rig.set_partners_session(false);
+  EXPECT_TRUE(connect_raw(request));
 }
 
 TEST_P(HostilePeer, FloodsInVain) {

@@ -18,6 +18,7 @@ enum class PartnerCommand : char {
   link_up = 'u',
   device_away = 'a',  // the RDMA device of the first link
   device_back = 'b',
+  session = 'e',  // argument: whether one stands
 };
 
 }  // namespace hapair::ccm

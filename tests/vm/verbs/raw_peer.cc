@@ -33,7 +33,7 @@ std::expected<void, std::string> RawPeer::make(const Addresses& addresses, std::
   wanted.qp_type = IBV_QPT_RC;
   wanted.cap = {.max_send_wr = 4, .max_recv_wr = 1, .max_send_sge = 1, .max_recv_sge = 1, .max_inline_data = 0};
   if (::rdma_create_qp(id, nullptr, &wanted) != 0) return std::unexpected(errno_text("rdma_create_qp"));
-  region_.reset(::ibv_reg_mr(id->pd, buffer_.data(), buffer_.size(), IBV_ACCESS_LOCAL_WRITE));
+  region_.reset(::ibv_reg_mr(id->pd, buffer_.data(), buffer_.size(), IBV_ACCESS_LOCAL_WRITE | IBV_ACCESS_REMOTE_WRITE));
   if (!region_) return std::unexpected(errno_text("ibv_reg_mr"));
   rdma_conn_param parameters{};
   parameters.private_data = request.data();

@@ -70,7 +70,7 @@ TEST_P(VerbsDevice, ADeviceThatIsRemovedIsLetGoAndTakenUpWhenItIsBack) {
   EXPECT_TRUE(polls_until([&] { return !device_is_there(given("FABRIC")); })) << "this end holds it";
   ASSERT_TRUE(add_device(given("FABRIC")));
   EXPECT_TRUE(polls_until([&] { return verbs().trouble().empty(); })) << verbs().trouble();
-  EXPECT_EQ(verbs().counters().devices, 2U);
+  EXPECT_EQ(verbs().devices(), 2U);
   EXPECT_EQ(connect(), FabricError::none);
   std::array<std::byte, kPageBytes> page{};
   EXPECT_EQ(read(page), FabricError::none);
@@ -101,6 +101,20 @@ TEST_P(VerbsDevice, ThePartnersDeviceMayGoAndComeToo) {
   EXPECT_TRUE(connects_at_last());
   EXPECT_EQ(read(page), FabricError::none);
   EXPECT_EQ(page[0], kMark);
+}
+
+TEST_P(VerbsDevice, ABondThatFailsOverIsBoundAgain) {
+  if (given("ADAPTER") != "bond") GTEST_SKIP() << "needs the bond that tests/vm/run adapters makes";
+  VerbsFabric bonded({.address = "10.9.5.1", .partner_address = "10.9.5.2", .rail = 1});
+  ASSERT_TRUE(bonded.open());
+  ASSERT_EQ(bonded.trouble(), "");
+  ASSERT_TRUE(do_command("echo port1 > /sys/class/net/bond5/bonding/active_slave"));
+  EXPECT_TRUE(polls_until([&] {
+    std::array<FabricEvent, 2> events;
+    (void)bonded.poll(clock_.now(), events);
+    return bonded.devices() == 2;
+  })) << bonded.trouble();
+  EXPECT_EQ(bonded.trouble(), "");
 }
 
 std::unique_ptr<FabricRig> make_verbs_rig() { return std::make_unique<VerbsRig>(); }

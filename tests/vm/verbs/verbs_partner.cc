@@ -58,6 +58,10 @@ class PartnerProcess {
     pid_ = -1;
     return true;
   }
+  bool set_session(bool stands) {
+    std::array<std::byte, kPageBytes> page{};
+    return ::write(channel_.get(), stands ? "+" : "-", 1) == 1 && mailbox(page);
+  }
   bool mailbox(std::array<std::byte, kPageBytes>& page) {
     return ::write(channel_.get(), "m", 1) == 1 &&
            ::recv(channel_.get(), page.data(), page.size(), MSG_WAITALL) == static_cast<ssize_t>(page.size());
@@ -89,6 +93,9 @@ bool carry_out(PartnerProcess& process, PartnerCommand command, std::byte argume
       std::array<std::byte, kPageBytes> page{};
       return process.mailbox(page) && ::write(link, page.data(), page.size()) == static_cast<ssize_t>(page.size());
     }
+    case PartnerCommand::session:
+      done = process.set_session(argument != std::byte{0});
+      break;
     case PartnerCommand::link_down:
       done = set_link(false);
       break;

@@ -71,6 +71,7 @@ class VerbsRig final : public FabricRig {
     tell(PartnerCommand::link_up);
     EXPECT_TRUE(set_link(true));
   }
+  void set_partners_session(bool stands) { tell(PartnerCommand::session, std::byte{stands}); }
   // The partner's RDMA device, as `rdma link delete` and `add` do.
   void remove_partners_device() { tell(PartnerCommand::device_away); }
   void add_partners_device() { tell(PartnerCommand::device_back); }

@@ -20,6 +20,10 @@ void serve_pages(Fabric& fabric, std::byte mark, int channel) {
     (void)fabric.poll(clock.now(), events);
     if (fds[1].revents == 0) continue;
     if (::read(channel, &question, 1) != 1) return;
+    if (question == '+' || question == '-') {
+      fabric.set_session(question == '+');
+      continue;
+    }
     const auto mailbox = fabric.mailbox_memory();
     if (::write(channel, mailbox.data(), mailbox.size()) != static_cast<ssize_t>(mailbox.size())) return;
   }

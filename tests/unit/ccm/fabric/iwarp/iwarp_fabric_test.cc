@@ -160,6 +160,23 @@ class TwoIwarpFabrics : public ::testing::Test {
   int read_ = 0;
 };
 
+TEST_F(TwoIwarpFabrics, AConnectionMadeDuringASessionReachesTheMailboxOnlyAfterIt) {
+  alpha_->set_session(true);
+  beta_->drop(clock_.now());
+  connected_ = false;
+  beta_->connect(clock_.now());
+  ASSERT_TRUE(turns_until([this] { return connected_; }));
+  const std::array record{std::byte{7}};
+  const auto mailbox_after_write = [&] {
+    EXPECT_TRUE(beta_->post_write(clock_.now(), OperationId(2), RemotePage::mailbox, 0, record));
+    expect_own_connection_serves();
+    return alpha_->mailbox_memory()[0];
+  };
+  EXPECT_EQ(mailbox_after_write(), std::byte{0});
+  alpha_->set_session(false);
+  EXPECT_EQ(mailbox_after_write(), std::byte{7});
+}
+
 TEST_F(TwoIwarpFabrics, RestUntilSomethingUnusualComes) {
   const auto wakes = [](const Fabric& fabric) {
     pollfd one{fabric.poll_fd(), POLLIN, 0};

@@ -1,0 +1,73 @@
+// Listens for the partner's connections and admits them. Its calls may wait for firmware.
+//
+// A request proves nothing but its source address. While a session stands, the partner needs no new connection, so a
+// request gets no memory and displaces nobody. It waits briefly, because a partner that reconnects ends the session
+// within a heartbeat, and is then rejected.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <deque>
+#include <expected>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "ccm/base/fd.h"
+#include "ccm/fabric/ip/endpoint.h"
+#include "ccm/fabric/verbs/cm.h"
+#include "ccm/fabric/verbs/exchange.h"
+#include "ccm/fabric/verbs/inbound.h"
+#include "ccm/fabric/verbs/slow_calls.h"
+#include "ccm/fabric/verbs/verbs_settings.h"
+
+namespace hapair::ccm::verbs {
+
+class Acceptor {
+ public:
+  Acceptor(const VerbsSettings& settings, const Endpoint& local, const Endpoint& partner, SlowCalls& slow,
+           Exchange& exchange)
+      : settings_(settings), local_(local), partner_(partner), slow_(slow), exchange_(exchange) {}
+
+  std::expected<void, std::string> listen(std::shared_ptr<Device> device, Handle<rdma_cm_id> listener);
+  // Ends the listener and every connection.
+  void close();
+  [[nodiscard]] bool listens_on(const rdma_cm_id* id) const { return id == listener_.get(); }
+
+  void take(Instant now, const CmEvent& event);
+  void take_completions();
+  // Admits or rejects waiting requests. Call it often while has_waiting().
+  void decide(Instant now);
+  [[nodiscard]] bool has_waiting() const { return !waiting_.empty(); }
+  // Whether the last request that was admitted could be accepted. Each result is returned once.
+  std::optional<std::expected<void, std::string>> take_result() { return std::exchange(result_, std::nullopt); }
+
+ private:
+  static constexpr std::size_t kConnections = 4;
+  struct Request {
+    Handle<rdma_cm_id> id;
+    ReadDepth reads;
+    Instant since;
+  };
+
+  void take_request(Instant now, const CmEvent& event);
+  void reject(Handle<rdma_cm_id> id);
+  void admit(Instant now, Request request);
+  void note(std::optional<Inbound>& inbound, std::expected<void, std::string> step);
+  void end(std::optional<Inbound>& inbound);
+
+  const VerbsSettings& settings_;
+  Endpoint local_;
+  Endpoint partner_;
+  SlowCalls& slow_;
+  Exchange& exchange_;
+  std::shared_ptr<Device> device_;
+  Handle<rdma_cm_id> listener_;
+  Fd tcp_port_;
+  std::deque<Request> waiting_;
+  std::array<std::optional<Inbound>, kConnections> connections_;
+  std::optional<std::expected<void, std::string>> result_;
+};
+
+}  // namespace hapair::ccm::verbs
