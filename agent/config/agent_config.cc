@@ -322,6 +322,7 @@ AgentPlaces AgentPlaces::from_environment() {
   places.reserve_program = own_program("hapair-reserve", "reservation");
   places.daemon_program = own_program("hapaird", "daemon");
   places.agent_program = own_program("hapaird", "daemon");
+  places.ccm_program = own_program("ccmd", "../ccm/daemon");
   return places;
 }
 

@@ -20,6 +20,7 @@ struct AgentPlaces {
   std::string reserve_program;                                // hapair-reserve; empty: it was not found
   std::string daemon_program;                                 // hapaird, likewise
   std::string agent_program;                                  // hapaird, likewise
+  std::string ccm_program;                                    // ccmd, likewise
   std::string ping_program = "/bin/ping";
 
   // Honours $OCF_ROOT. hapair's own programs are looked for beside the running one first.

@@ -64,6 +64,14 @@ class Flags(Start):
         modes = [stat.S_IMODE(os.stat(os.path.join(self.to, name)).st_mode) for name in ("hapair.json", "hapair.beta.json")]
         self.assertEqual(modes, [0o644, 0o600])
 
+    def test_snmp_secrets_hide_a_file_too(self):
+        self.files.run("init", "--dir", self.to, "--node", "alpha", "--partner", "beta", "--link", "10.11.0.1=10.11.0.2",
+                       "--fence", "fence_apc_snmp ip=10.0.0.12 community=c",
+                       "--partner-fence", "fence_apc_snmp ip=10.0.0.11 snmp_priv_passwd=p",
+                       "--pool", "name=pool-a,home=alpha,device=/dev/null,directory=/srv/a")
+        for name in ("hapair.json", "hapair.beta.json"):
+            self.assertEqual(stat.S_IMODE(os.stat(os.path.join(self.to, name)).st_mode), 0o600)
+
     def test_without_a_fence_a_mailbox_disk_decides(self):
         done = self.init("--mailbox", "/dev/disk/by-id/wwn-3-part1", without=("--fence", "--partner-fence"))
         self.assertEqual(done.returncode, 0, done.stderr)

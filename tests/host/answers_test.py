@@ -20,7 +20,8 @@ from iwarp_pair import Pair, run_tests
 
 BUILD_FOLDER = ""
 TIMES = 21
-COMMANDS = ("status", "rails", "clients", "fleet", "why", "events", "fsm", "version", "check", "reload", "mailbox show", "mailbox check",
+COMMANDS = ("status", "rails", "rails test",
+            "clients", "fleet", "why", "events", "fsm", "version", "check", "reload", "mailbox show", "mailbox check",
             "maintenance on --reason cables --for 1h", "maintenance off", "disable takeover --reason cables", "enable takeover",
             "takeover pool-a", "giveback pool-a", "confirm-down beta", "phase storage-active", "cluster epoch pool-a", "cluster power",
             "cluster monitor pool-a")

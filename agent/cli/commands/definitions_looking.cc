@@ -5,6 +5,7 @@
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/commands/history_commands.h"
 #include "agent/cli/commands/top_command.h"
+#include "agent/cli/rails/rails_test_command.h"
 #include "agent/render/answer.h"
 #include "agent/render/fsm_text.h"
 
@@ -33,6 +34,24 @@ void add_records(CommandLine& line) {
   command.add_option("--pool", events->pool, "show only this pool's events").type_name("POOL");
 }
 
+Exit run_rails(const Common& common, const std::string& action) {
+  if (action.empty()) return show_rails(common);
+  if (action == "test") return test_rails(common);
+  return complain(common, {Exit::usage, "found \"" + action + "\"; allowed: test"});
+}
+
+void add_rails(CommandLine& line) {
+  const auto action = std::make_shared<std::string>();
+  line.add("rails",
+           {.what = "show each link's state, round-trip times and errors, or test the rails",
+            .example = "hapair rails test",
+            .notes = "The test checks each rail's device, handshake and latency for three seconds, and names a remedy\n"
+                     "for each failure. It changes nothing, and exits with 1 if a rail fails."},
+           [&line, action] { return run_rails(line.common(), *action); })
+      .add_option("action", *action, "run the acceptance test")
+      .type_name("test");
+}
+
 Exit show_fsm(const Common& common, const std::string& format) {
   if (format != "text" && format != "dot" && format != "mermaid") {
     return complain(common, {Exit::usage, "--format: found \"" + format + "\"; allowed: text, dot, mermaid"});
@@ -50,8 +69,7 @@ Exit show_fsm(const Common& common, const std::string& format) {
 void add_looking(CommandLine& line) {
   line.add("status", {.what = "show the state of this node, its partner and the pools", .example = "hapair status"},
            [&line] { return show_status(line.common()); });
-  line.add("rails", {.what = "show each link's state, round-trip times and errors", .example = "hapair rails"},
-           [&line] { return show_rails(line.common()); });
+  add_rails(line);
   line.add("clients",
            {.what = "show the local CCM consumers on both nodes, with heartbeats, I/O and ports",
             .example = "hapair clients",

@@ -15,6 +15,8 @@
 #include <span>
 
 #include "agent/cli/commands/definitions.h"
+#include "agent/cli/report/redaction.h"
+#include "agent/cli/setup/early_boot_survey.h"
 #include "agent/cli/setup/node_survey.h"
 #include "agent/cli/setup/pair_check.h"
 #include "agent/cli/setup/pair_plan.h"
@@ -106,6 +108,14 @@ std::expected<void, std::string> take_link(const std::string& given, const NodeS
     link.name = found->name;
     link.rdma = !found->rdma.empty();
     link.default_route = found->default_route;
+    if (!found->early_boot) {
+      link.starts_later = found->early_boot.error();
+    } else if (found->default_route) {
+      // ifupdown skips the gateway of an interface that already has its address.
+      link.starts_later = found->name + " has the default route";
+    } else {
+      link.early_boot = early_boot_json(*found->early_boot, link.rdma);
+    }
   }
   plan.links.push_back(std::move(link));
   return {};
@@ -308,7 +318,7 @@ struct PlannedFile {
 // An option that looks like a password makes the file its owner's alone.
 mode_t mode_for(const std::optional<PlannedFence>& fence) {
   const auto secret = [](const auto& option) {
-    return option.first.starts_with("pass") && !option.first.ends_with("_script") && !option.first.ends_with("_file");
+    return names_secret(option.first) && !option.first.ends_with("_script");
   };
   return fence && std::ranges::any_of(fence->options, secret) ? 0600 : 0644;
 }
@@ -365,6 +375,8 @@ std::vector<std::string> next_of(const PairPlan& plan) {
     next.emplace_back("hapair prepare                      # on both nodes");
   next.emplace_back("hapair check                        # on both nodes");
   next.emplace_back("systemctl enable --now ccmd hapaird # on both nodes");
+  if (std::ranges::any_of(plan.links, [](const PlannedLink& link) { return !link.early_boot.empty(); }))
+    next.emplace_back("update-initramfs -u                 # optional, with hapair-initramfs: early boot");
   next.emplace_back("hapair status");
   return next;
 }

@@ -9,14 +9,6 @@ namespace {
 
 constexpr std::string_view kRedacted = "(redacted)";
 
-bool names_secret(std::string key) {
-  std::ranges::transform(key, key.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  if (key.ends_with("_file")) return false;
-  constexpr std::array kWords{"pass",       "pwd",  "secret", "token",     "key",  "community",
-                              "credential", "auth", "chap",   "recipient", "users"};
-  return std::ranges::any_of(kWords, [&key](const char* word) { return key.contains(word); });
-}
-
 // "password=x" in a list of options, or "//user:password@" in a URL.
 bool holds_secret(const std::string& value) {
   const std::size_t equals = value.rfind('=');
@@ -42,6 +34,14 @@ void redact_below(nlohmann::json& value, bool secret, bool in_alert, std::vector
 }
 
 }  // namespace
+
+bool names_secret(std::string key) {
+  std::ranges::transform(key, key.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  if (key.ends_with("_file")) return false;
+  constexpr std::array kWords{"pass",       "pwd",  "secret", "token",     "key",  "community",
+                              "credential", "auth", "chap",   "recipient", "users"};
+  return std::ranges::any_of(kWords, [&key](const char* word) { return key.contains(word); });
+}
 
 std::vector<std::string> redact(nlohmann::json& config) {
   std::vector<std::string> secrets;

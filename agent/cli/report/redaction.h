@@ -7,6 +7,8 @@
 
 namespace hapair::cli {
 
+// Whether a key or option with this name may hold a secret.
+bool names_secret(std::string key);
 // Replaces secret values, and returns them. Everything that an alert agent or a listed program is given counts as
 // secret, because its meaning is unknown.
 std::vector<std::string> redact(nlohmann::json& config);

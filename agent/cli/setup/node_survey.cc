@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <charconv>
 #include <filesystem>
 #include <fstream>
@@ -15,6 +16,8 @@
 #include <memory>
 #include <set>
 #include <string_view>
+
+#include "agent/cli/setup/early_boot_survey.h"
 
 namespace hapair::cli {
 namespace {
@@ -74,6 +77,16 @@ std::string address_of(const sockaddr& address) {
   return ::inet_ntop(AF_INET6, &ip, text.data(), text.size());
 }
 
+std::uint8_t prefix_length_of(const sockaddr& mask) {
+  if (mask.sa_family == AF_INET) {
+    return static_cast<std::uint8_t>(std::popcount(reinterpret_cast<const sockaddr_in&>(mask).sin_addr.s_addr));
+  }
+  int bits = 0;
+  for (const std::uint8_t byte : reinterpret_cast<const sockaddr_in6&>(mask).sin6_addr.s6_addr)
+    bits += std::popcount(byte);
+  return static_cast<std::uint8_t>(bits);
+}
+
 std::vector<FoundInterface> interfaces_of(const fs::path& root) {
   const auto rdma = rdma_devices(root / "sys");
   const auto default_routes = with_default_route(root / "proc");
@@ -88,8 +101,10 @@ std::vector<FoundInterface> interfaces_of(const fs::path& root) {
       const std::string name = each->ifa_name;
       const std::string address = usable ? address_of(*each->ifa_addr) : "";
       if (address.empty() || std::ranges::find(found, name, &FoundInterface::name) != found.end()) continue;
-      const auto device = rdma.find(name);
-      found.push_back({name, address, device == rdma.end() ? "" : device->second, default_routes.contains(name)});
+      const auto on_port = rdma.find(port_of(root, name));
+      const std::string device = on_port == rdma.end() ? "" : on_port->second;
+      found.push_back({name, address, device, default_routes.contains(name),
+                       survey_early_boot(root, name, prefix_length_of(*each->ifa_netmask), device)});
     }
   }
   return found;

@@ -3,8 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <vector>
+
+#include "ccm/config/early_boot_config.h"
 
 namespace hapair::cli {
 
@@ -13,6 +16,7 @@ struct FoundInterface {
   std::string address;  // the first one, IPv4 before IPv6; never a link-local one
   std::string rdma;     // the RDMA device on it; empty: none
   bool default_route = false;
+  std::expected<ccm::EarlyBootConfig, std::string> early_boot{};  // or why a rail on it starts later
 };
 
 // Neither ATA, USB nor NVMe, which one node has for itself, nor used here.

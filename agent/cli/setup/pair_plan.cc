@@ -32,6 +32,19 @@ bool is_rail(const PairPlan& plan, const PlannedLink& link) {
   return fit(link);
 }
 
+// Only this node's hardware is known.
+std::string early_boot_text(const PlannedLink& link, Side side) {
+  if (side == Side::partner) {
+    return link.early_boot.empty()
+               ? ""
+               : "\n       // To start it in the initramfs, add the early_boot that hapair rails test prints\n      ";
+  }
+  if (!link.early_boot.empty()) return ",\n       \"early_boot\": " + link.early_boot;
+  if (link.starts_later.empty()) return "";
+  return "\n       // It starts with the system's network, not in the initramfs, because " + link.starts_later +
+         "\n      ";
+}
+
 std::string links_text(const PairPlan& plan, Side side, bool rails) {
   std::vector<std::string> lines;
   // A rail gets UDP heartbeats too, as far as the other links and the mailbox disks leave room.
@@ -42,8 +55,9 @@ std::string links_text(const PairPlan& plan, Side side, bool rails) {
     const auto& [own, other] = side == Side::node ? std::tie(link.address, link.partner_address)
                                                   : std::tie(link.partner_address, link.address);
     const std::string fabric = rails ? fmt::format("\"fabric\": \"{}\", ", link.rdma ? "verbs" : "iwarp") : "";
-    lines.push_back(fmt::format("      {{\"name\": {}, {}\"address\": {}, \"partner_address\": {}}}",
-                                in_json(link.name), fabric, in_json(own), in_json(other)));
+    lines.push_back(fmt::format("      {{\"name\": {}, {}\"address\": {}, \"partner_address\": {}{}}}",
+                                in_json(link.name), fabric, in_json(own), in_json(other),
+                                rails ? early_boot_text(link, side) : ""));
   }
   return comma_lines(lines);
 }

@@ -19,6 +19,8 @@ struct PlannedLink {
   std::string partner_address;
   bool rdma = false;
   bool default_route = false;
+  std::string early_boot{};    // this node's, as JSON; empty: none
+  std::string starts_later{};  // why it has none; may be empty
 };
 
 struct PlannedFence {

@@ -183,7 +183,7 @@ TEST_F(TheHapairCommand, SaysWhatWasWrongWithItsArguments) {
   for (const char* command : {"maintenance", "cluster"}) EXPECT_THAT(wrong({command}), Not(HasSubstr("show")));
   EXPECT_THAT(wrong({"volumes"}), HasSubstr("unknown command \"volumes\"\n"));
   EXPECT_THAT(wrong({"--now", "status"}), HasSubstr("--now"));
-  EXPECT_THAT(wrong({"rails", "--older", "3"}), HasSubstr("unexpected argument: --older 3\n"));
+  EXPECT_THAT(wrong({"clients", "--older", "3"}), HasSubstr("unexpected argument: --older 3\n"));
   EXPECT_THAT(wrong({"maintenance", "on"}), HasSubstr("--reason TEXT"));
   EXPECT_THAT(wrong({"disable", "takeover"}), HasSubstr("--reason TEXT"));
   EXPECT_THAT(wrong({"disable"}), HasSubstr("found nothing to disable or enable; allowed: takeover, giveback"));
