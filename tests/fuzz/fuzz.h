@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <span>
+#include <string_view>
 
 #define FUZZ_CHECK(condition)                                                           \
   do {                                                                                  \
@@ -38,6 +39,15 @@ class Input {
     const auto taken = rest_.first(std::min(count, rest_.size()));
     rest_ = rest_.subspan(taken.size());
     return taken;
+  }
+  std::string_view text(std::size_t count) {
+    const auto taken = bytes(count);
+    return {reinterpret_cast<const char*>(taken.data()), taken.size()};
+  }
+  // Fills as much of `layout` as there is.
+  template <class Layout>
+  void fill(Layout& layout) {
+    std::ranges::copy(bytes(sizeof layout), reinterpret_cast<std::byte*>(&layout));
   }
   std::span<const std::byte> rest() { return bytes(rest_.size()); }
 

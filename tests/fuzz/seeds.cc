@@ -7,13 +7,17 @@
 #include <string>
 #include <vector>
 
+#include "agent/core/model/partner_view.h"
+#include "agent/state/state_format.h"
 #include "ccm/fabric/iwarp/mpa.h"
 #include "ccm/wire/beat_datagram.h"
 #include "ccm/wire/connect_data.h"
+#include "ccm/wire/mailbox_disk.h"
 #include "ccm/wire/mailbox_page.h"
 #include "ccm/wire/notice.h"
 #include "ccm/wire/observation.h"
 #include "ccm/wire/ownership_slot.h"
+#include "ccm/wire/port_channel.h"
 #include "tests/unit/agent/corosync/fleet_reports.h"
 #include "tests/unit/ccm/fabric/iwarp/frames.h"
 #include "tests/unit/ccm/wire/golden.h"
@@ -174,6 +178,50 @@ void fleet_messages() {
   seed("fleet_message", "sealed", join({1}, bytes));
 }
 
+void stored_data() {
+  const DiskPair pair{*PairName::parse("pair"), *NodeName::parse("alpha"), *NodeName::parse("beta")};
+  const auto header = encode_disk_header(pair, {1, 2, 3});
+  seed("disk_header", "right", join({1}, std::span(header).first(sizeof(DiskHeaderLayout))));
+  agent::DurableState state;
+  state.pools.emplace_back().pool = *PoolName::parse("pool-a");
+  seed("state_file", "right", join({1}, agent::encode_state({pair.pair, pair.node}, state)));
+  seed("scsi_answers", "keys", from_hex("00000001 00000010 0102030405060708 1112131415161718"));
+  seed("scsi_answers", "sense", from_hex("70 00 05 00000000 0a 00000000 2000 00000000"));
+}
+
+void blocks_and_rings() {
+  agent::PublishedView view;
+  view.pools.emplace_back().name = *PoolName::parse("pool-a");
+  seed("agent_block", "right", raw(agent::write_block(view, 1, 1, 1, 0, 0)));
+  StatusPageLayout page{};
+  page.session.protocol_min = page.session.protocol_max = 1;
+  page.session.rails = 3;
+  page.session.port_count = 1;
+  page.session.serial = 1;
+  page.session.ports[0].rights = kPartnerWrites;
+  page.session.ports[0].exposure = 1;
+  page.session.ports[0].memory_bytes = 4096;
+  put_name(page.clients[0].name, "mirror");
+  page.clients[0].life = 1;
+  page.clients[0].state = static_cast<std::uint8_t>(ClientState::registered);
+  Bytes step = join({0}, raw(page.session));
+  step.insert(step.end(), raw(page.clients[0]).begin(), raw(page.clients[0]).end());
+  seed("session_block", "right", step);
+  const PortSubmission write{
+      .id = 1, .operation = 1, .slot = 0, .local = 0, .remote = 0, .bytes = 64, .standing = 1, .zero = 0};
+  seed("port_rings", "write", join({0}, raw(write)));
+}
+
+void texts() {
+  seed("control_frames", "two", from_hex("02 03000000 616263 00000000"));
+  seed("config_text", "commented",
+       bytes_of("{ // a\n# b\n\"pools\": [{\"name\": \"a\\n\", /* c */ \"x\": [1, 2.5e3,],},],}"));
+  seed("config_text", "duration", bytes_of("1.5 min"));
+  seed("dashboard_access", "login", join({14}, bytes_of("localhost:7480Basic YW5uYTpzZWNyZXQ=")));
+  seed("dashboard_access", "origin", join({10}, bytes_of("[::1]:7480https://[::1]:7480")));
+  seed("dashboard_access", "body", join({12}, bytes_of(R"(node.example{"pools": ["pool-a"]})")));
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -184,5 +232,8 @@ int main(int argc, char** argv) {
   pages();
   client_packets();
   fleet_messages();
+  stored_data();
+  blocks_and_rings();
+  texts();
   return 0;
 }

@@ -1,0 +1,14 @@
+// What the partner's hapaird publishes about its pools.
+#include "agent/core/model/partner_view.h"
+#include "tests/fuzz/fuzz.h"
+
+using namespace hapair;
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  static const std::vector pools{*PoolName::parse("pool-a"), *PoolName::parse("pool-b")};
+  ccm::AgentBlockLayout block{};
+  fuzz::Input(data, size).fill(block);
+  const auto view = agent::read_block(block, pools);
+  if (view) FUZZ_CHECK(view->pools.size() == pools.size());
+  return 0;
+}
