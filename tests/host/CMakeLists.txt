@@ -36,6 +36,7 @@ hapair_host_test(host.iwarp.strangers iwarp_strangers_test.py)
 hapair_host_test(host.networks networks_test.py)
 hapair_host_test(host.container container_test.py)
 hapair_host_test(host.ports ports_test.py)
+hapair_host_test(host.endurance endurance_test.py)
 
 # The command line: what it says of itself, which starts no node, and what it answers about two real ones.
 hapair_host_test(host.command-words command_words_test.py)
@@ -50,5 +51,6 @@ set_tests_properties(host.command-lines PROPERTIES LABELS host TIMEOUT 120)
 set_tests_properties(host.TheWatcher host.PowerOff PROPERTIES RUN_SERIAL ON)
 
 set_tests_properties(host.drills.EveryFault PROPERTIES LABELS long-host)
+set_tests_properties(host.endurance PROPERTIES LABELS long-host TIMEOUT 1200)
 # The longest tests start first.
 set_tests_properties(host.drills.Drills host.soak host.split host.operations.TheManual PROPERTIES COST 50)

@@ -18,7 +18,7 @@ ANSWER_S = 30
 # Of the disk and of the shell's port: what any machine's initramfs has.
 DISK_MODULES = "virtio_pci virtio_blk ext4".split()
 SYSTEM_MODULES = ("autofs4 nfsd dm_mod configfs loop virtio_pci virtio_console virtio_rng virtio_net ib_uverbs rdma_ucm rdma_rxe "
-                  "crc32_generic").split()
+                  "crc32_generic 8021q").split()
 UNITS = "ccmd hapaird hapair-storage-stopping hapair-shutting-down".split()
 # Dracut's modules for both of its kinds of init.
 DRACUT_BASE = "base fs-lib rootfs-block udev-rules kernel-modules usrmount hapair"

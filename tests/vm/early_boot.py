@@ -21,6 +21,7 @@ _ADDRESS = ("modprobe virtio_net; until [ -e /sys/class/net/eth0 ]; do sleep 0.1
             "ip addr add 10.9.0.2/24 dev eth0")
 BRING_UP = {"iwarp": _ADDRESS, "verbs": f"{_ADDRESS}; modprobe ib_uverbs; modprobe rdma_ucm; modprobe rdma_rxe; "
                                         "rdma link add rxe_eth0 type rxe netdev eth0"}
+PREDICTABLE = "enp0s3"  # udev's name for the first port
 STORAGE = """[Unit]
 Description=storage software of its own
 Wants=hapair-phase@storage-starting.service
@@ -48,15 +49,17 @@ class EarlyBootLab(Lab):
         alpha = self.machines["alpha"]
         overlay = image.overlay(os.path.join(self.folder, "overlay.cpio"), programs, {})
         kind = "rxe" if fabric == "verbs" else "none"
-        alpha.start(self.kernel.image, image.compressed([image.base(self.kernel, kind), overlay], alpha.path("initramfs")), kind, True)
+        alpha.start(self.kernel.image, image.compressed([image.base(self.kernel, kind, ["8021q"]), overlay], alpha.path("initramfs")), kind, True)
 
 
 class EarlyBootPair(Pair):
     patience_s = 180  # its system may still be starting
 
-    def __init__(self, lab, fabric):
+    def __init__(self, lab, fabric, settings=None):
+        """`settings`: more of beta's early_boot."""
         super().__init__(lab, {node: fabric for node in NODES})
         self.fabric = fabric
+        self.settings = settings or {}
 
     def configuration(self, node):
         config = super().configuration(node)
@@ -66,7 +69,7 @@ class EarlyBootPair(Pair):
             early = {"interface": "mac:52:54:00:00:00:02", "modules": ["virtio_pci", "virtio_net"]}
             if self.fabric == "verbs":
                 early["soft_rdma"] = "rxe"
-            config["ccm"]["rails"][0]["early_boot"] = early
+            config["ccm"]["rails"][0]["early_boot"] = early | self.settings
         return config
 
     def logs(self):
@@ -220,6 +223,24 @@ def check_storage_unit(pair):
     return [] if said == ("active", "0", "active") else [f"{unit} and the unit that wants it: {said}"]
 
 
+def check_interface(pair):
+    """The interface has udev's name, and hapair init would write the settings that it was given."""
+    beta = pair.machines["beta"]
+    vlan = pair.settings["vlan"]
+    name = f"{PREDICTABLE}.{vlan}" if vlan else PREDICTABLE
+    shown = beta.must("ip -oneline address; ip -oneline link")
+    problems = [f"no \"{text}\" in:\n{shown}" for text in (rf"{name} +inet 10.9.0.2/24", rf"{name}\S*: .* mtu 1400") if not re.search(text, shown)]
+    if complaints := beta.run("journalctl -b --no-pager | grep -i 'failed to rename'")[1]:
+        problems.append(f"udev could not rename an interface: {complaints}")
+    # It exits with 1, because this machine lacks the pool's agents.
+    beta.run("hapair init --node beta --partner alpha --link 10.9.0.2=10.9.0.1 --fence /usr/bin/fence_lab --partner-fence /usr/bin/fence_lab "
+              "--pool name=a,home=beta,device=/dev/null,directory=/srv/a --dir /tmp/init </dev/null", 120)
+    written = json.loads(re.search(r'"early_boot": (.*\])', beta.must("cat /tmp/init/hapair.json"))[1] + "}")
+    show(f"hapair init writes early_boot {written}")
+    wanted = pair.configuration("beta")["ccm"]["rails"][0]["early_boot"]
+    return problems + [f"hapair init writes {key} = {written.get(key)}" for key, value in wanted.items() if written.get(key, 0) != value]
+
+
 def with_storage_unit(root):
     root.write("/etc/systemd/system/lab-storage.service", STORAGE)
     # Emulated on a slow host, a program takes seconds to start; the unit's own bound is for real machines.
@@ -246,10 +267,10 @@ def reboot(pair, lab):
     return ordered, beta.boot(lab.kernel)
 
 
-def start_pair(lab, built, given, more=lambda root: None, words=""):
+def start_pair(lab, built, given, more=lambda root: None, words="", settings=None):
     """Both run and each pool is at home. `more`: with beta's root before its disk is made of it."""
     began = time.monotonic()
-    pair = EarlyBootPair(lab, given.fabric)
+    pair = EarlyBootPair(lab, given.fabric, settings)
     lab.start_alpha(given.fabric, built(given.preset, *PROGRAMS, "hapair_ports")[:-1])
     beta = lab.machines["beta"]
     root = make_root(beta, lab.kernel, given.preset, pair.configuration("beta"), pair.key)
@@ -260,6 +281,9 @@ def start_pair(lab, built, given, more=lambda root: None, words=""):
     shutil.rmtree(root.folder)
     lab.machines["alpha"].wait_ready()
     show(f"alpha is up, beta's disk and its initramfs by {given.initramfs} are made, {time.monotonic() - began:.0f} s")
+    if vlan := pair.settings.get("vlan"):
+        lab.machines["alpha"].must(f"modprobe 8021q; ip addr flush dev eth0; /usr/bin/ip link add link eth0 name rail type vlan id {vlan}; "
+                                   "ip link set rail up; ip addr add 10.9.0.1/24 dev rail")
     pair.configure("alpha")
     pair.start("alpha")
     beta.boot(lab.kernel, words=words)
@@ -271,15 +295,18 @@ def start_pair(lab, built, given, more=lambda root: None, words=""):
 
 def scenario(lab, built, given):
     began = time.monotonic()
-    pair = start_pair(lab, built, given, with_storage_unit)
     beta = lab.machines["beta"]
+    beta.naming = ""
+    settings = {"mtu": 1400, "vlan": given.vlan} | ({} if given.unnamed else {"name": PREDICTABLE})
+    pair = start_pair(lab, built, given, with_storage_unit, settings=settings)
     ordered, powered = reboot(pair, lab)
     beta.wait_multi_user()
     pair.wait_well()
     boot = observe(pair, powered, ordered)
     show(f"beta was rebooted ({given.fabric}, {given.initramfs}); seconds since power-on, which was {powered - ordered:.1f} s after the order:")
     table(boot)
-    problems = check_order(boot, given.hurried) + check_kernel_log(boot) + check_adoption(pair) + check_storage_unit(pair) + check_restart(pair)
+    problems = check_order(boot, given.hurried) + check_kernel_log(boot) + check_adoption(pair) + check_storage_unit(pair)
+    problems += check_interface(pair) + check_restart(pair)
     for problem in problems:
         show(f"NOT AS EXPECTED: {problem}")
     show(f"{len(problems)} surprises, {time.monotonic() - began:.0f} s")

@@ -41,6 +41,7 @@ class Machine:
     # ---- what a machine of another kind has otherwise
 
     memory_mb = 512
+    naming = "net.ifnames=0"
     processor = "max"
 
     def boot_words(self, fabric):
@@ -66,7 +67,7 @@ class Machine:
             "-machine", "q35", "-cpu", self.processor, *self.clock(), "-m", str(self.memory_mb), "-smp", "1", "-nodefaults",
             "-no-user-config", "-display", "none", "-kernel", kernel_image, "-initrd", initramfs,
             "-append", "console=ttyS0 quiet panic=0 nokaslr mitigations=off tsc=reliable no_timer_check random.trust_cpu=on "
-                       f"net.ifnames=0 {self.boot_words(fabric)}",
+                       f"{self.naming} {self.boot_words(fabric)}",
             "-chardev", f"file,id=console,path={self.path('console')}", "-serial", "chardev:console",
             "-chardev", f"socket,id=control,path={self.path('control')},server=on,wait=off",
             "-device", "virtio-serial-pci", "-device", "virtserialport,chardev=control,name=control,nr=1",
