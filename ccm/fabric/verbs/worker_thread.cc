@@ -1,5 +1,7 @@
 #include "ccm/fabric/verbs/worker_thread.h"
 
+#include <malloc.h>
+
 #include <cstddef>
 
 #include "ccm/base/check.h"
@@ -16,6 +18,10 @@ void catch_interrupts() {
   (void)::sigaction(kInterrupt, &action, nullptr);
 }
 
+// librdmacm 44 sorts its devices by the difference of their addresses, cut to an int. With devices from the arenas of
+// different threads, it then loses one that is still there, or deadlocks.
+void share_one_heap() { (void)::mallopt(M_ARENA_MAX, 1); }
+
 }  // namespace
 
 pthread_t start_worker_thread(void* (*run)(void*), void* argument) {
@@ -23,6 +29,7 @@ pthread_t start_worker_thread(void* (*run)(void*), void* argument) {
   HAPAIR_CHECK(::pthread_attr_init(&attributes) == 0, "attributes of a thread");
   (void)::pthread_attr_setstacksize(&attributes, kStackBytes);
   catch_interrupts();
+  share_one_heap();
   sigset_t all;
   sigset_t before;
   ::sigfillset(&all);

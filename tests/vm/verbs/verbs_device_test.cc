@@ -89,6 +89,19 @@ TEST_P(VerbsDevice, ADeviceThatAppearsLateIsTakenUp) {
   expect_connected();
 }
 
+TEST_P(VerbsDevice, ADeviceThatAppearsLateLiesNearTheOthersInMemory) {
+  ASSERT_TRUE(begin_to_remove_device(given("FABRIC")));
+  ASSERT_TRUE(polls_until([&] { return !device_is_there(given("FABRIC")); }));
+  ASSERT_TRUE(add_device(given("FABRIC")));
+  ASSERT_TRUE(polls_until([&] { return verbs().devices() == 2; }));
+  int count = 0;
+  ibv_device** const devices = ::ibv_get_device_list(&count);
+  ASSERT_EQ(count, 2);
+  const auto distance = reinterpret_cast<std::intptr_t>(devices[0]) - reinterpret_cast<std::intptr_t>(devices[1]);
+  EXPECT_EQ(distance, static_cast<int>(distance)) << "librdmacm would sort them wrongly";
+  ::ibv_free_device_list(devices);
+}
+
 TEST_P(VerbsDevice, ThePartnersDeviceMayGoAndComeToo) {
   expect_connected();
   auto& rig = static_cast<VerbsRig&>(*rig_);
