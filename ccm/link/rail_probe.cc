@@ -41,7 +41,9 @@ std::string probe_rails(const PairConfig& config) {
   std::string lines;
   for (const RailConfig& rail : config.rails) {
     if (rail.fabric != FabricKind::verbs) continue;
-    for (const auto& [key, value] : facts_of(rail)) lines += rail.name.text() + " " + key + " " + value + "\n";
+    for (const auto& [key, value] : facts_of(rail)) {
+      lines.append(rail.name.text()).append(" ").append(key).append(" ").append(value).append("\n");
+    }
   }
   return lines;
 }

@@ -133,7 +133,7 @@ class Strangers(unittest.TestCase):
             one.close()
         self.assert_own_connection_untouched()
 
-    def test_the_status_page_shows_itself_and_an_unauthenticated_record_changes_a_counter_only(self):
+    def test_the_status_page_shows_itself_and_a_write_does_not_reach_the_mailbox(self):
         one = self.dial().enter()
         one.send(stranger.read(STATUS_STAG, STATUS_AT, PAGE))
         heard = b""
@@ -149,8 +149,10 @@ class Strangers(unittest.TestCase):
         self.assertEqual(len(record), 256)
         one.send(stranger.write(MAILBOX_STAG, MAILBOX_AT, record))
         one.send(stranger.write(MAILBOX_STAG, MAILBOX_AT + 256, os.urandom(256)))
-        self.pair.wait_until(lambda: self.refused_as_malformed() > before, "the record is counted as refused")
+        one.send(stranger.read(STATUS_STAG, STATUS_AT, 8, message=2))
+        one.next_frame()  # the writes before it have been placed
         self.assert_own_connection_untouched()
+        self.assertEqual(self.refused_as_malformed(), before, "ccmd would have counted these records")
 
     def refused_as_malformed(self):
         return int(json.loads(self.pair.hapair("alpha", "status", "--json").stdout)["ccm"]["refused_malformed"])

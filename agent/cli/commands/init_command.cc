@@ -15,7 +15,7 @@
 #include <span>
 
 #include "agent/cli/commands/definitions.h"
-#include "agent/cli/report/redaction.h"
+#include "agent/cli/secrets/redaction.h"
 #include "agent/cli/setup/early_boot_survey.h"
 #include "agent/cli/setup/node_survey.h"
 #include "agent/cli/setup/pair_check.h"

@@ -1,4 +1,4 @@
-#include "agent/cli/report/redaction.h"
+#include "agent/cli/secrets/redaction.h"
 
 #include <algorithm>
 #include <array>

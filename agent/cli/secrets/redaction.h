@@ -1,4 +1,4 @@
-// Keeps the configuration's secrets out of a support archive.
+// Recognizes the configuration's secrets, and keeps them out of a support archive.
 #pragma once
 
 #include <nlohmann/json.hpp>
