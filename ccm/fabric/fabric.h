@@ -62,8 +62,9 @@ class Fabric {
   // Ends the connection or the attempt. Outstanding operations complete as disconnected, an attempt is answered by
   // `not_connected`; a `lost` that was not polled yet is never seen. Harmless without one.
   virtual void drop(Instant now) = 0;
-  // While an authenticated session stands, a new inbound connection must not displace an older one or reach the
-  // mailbox.
+  // While an authenticated session stands, only one inbound connection reaches the mailbox, and none can displace it.
+  // That is the newest one when the session begins; the others are closed. If the partner's is among them, it
+  // reconnects and a new session begins.
   virtual void set_session(bool /*stands*/) {}
 
   // One-sided operations on the partner's page at `offset`. Only while connected; false means that the send queue is

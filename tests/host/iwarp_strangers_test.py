@@ -5,6 +5,7 @@ usage: iwarp_strangers_test.py BUILD_FOLDER [TEST...]"""
 
 import json
 import os
+import signal
 import struct
 import sys
 import time
@@ -153,6 +154,17 @@ class Strangers(unittest.TestCase):
         one.next_frame()  # the writes before it have been placed
         self.assert_own_connection_untouched()
         self.assertEqual(self.refused_as_malformed(), before, "ccmd would have counted these records")
+
+    def test_a_stranger_that_waits_for_the_next_session_is_closed(self):
+        one = self.dial().enter()
+        one.send(stranger.write(MAILBOX_STAG, MAILBOX_AT + PAGE - 64, bytes(64)))
+        self.pair.signal("beta", "ccmd", signal.SIGKILL)
+        self.pair.start("beta", "ccmd")
+        self.assertEqual(one.until_closed(), b"")
+        self.pair.wait_connected("one", "two")
+        self.pair.wait_verdict("alpha", "alive")
+        self.sessions = self.sessions_now()
+        self.assert_own_connection_untouched()
 
     def refused_as_malformed(self):
         return int(json.loads(self.pair.hapair("alpha", "status", "--json").stdout)["ccm"]["refused_malformed"])

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <tuple>
 #include <utility>
 
 #include "ccm/base/check.h"
@@ -162,8 +163,21 @@ void IwarpFabric::end_outbound(FabricError why) {
 // ---- the partner's connections -----------------------------------------------------------------------------------
 
 void IwarpFabric::set_session(bool stands) {
-  if (!std::exchange(session_, stands) || stands) return;
+  if (std::exchange(session_, stands) == stands) return;
+  if (stands) return keep_newest_writer();
   for (Inbound& inbound : inbound_) set_probation(inbound, false);
+}
+
+// The partner has written its handshake records.
+void IwarpFabric::keep_newest_writer() {
+  const Inbound& kept = *std::ranges::max_element(inbound_, {}, [](Inbound& one) {
+    const bool open = one.connection.phase() != Connection::Phase::idle;
+    const bool wrote = open && one.connection.stream().counters().writes_placed > 0;
+    return std::tuple(wrote, open, one.connection.since(), one.active);
+  });
+  for (Inbound& inbound : inbound_) {
+    if (&inbound != &kept) close_inbound(inbound);
+  }
 }
 
 void IwarpFabric::set_probation(Inbound& inbound, bool on_probation) {

@@ -104,6 +104,7 @@ class IwarpFabric final : public Fabric {
   void take_ready(Instant now);
   void accept_all(Instant now);
   Inbound* place_for_newcomer(Instant now);
+  void keep_newest_writer();
   void set_probation(Inbound& inbound, bool on_probation);
   void work_inbound(Inbound& inbound, Instant now);
   void close_inbound(Inbound& inbound);

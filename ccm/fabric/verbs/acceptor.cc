@@ -9,6 +9,8 @@ constexpr int kBacklog = 16;
 constexpr std::size_t kMostWaiting = 16;
 constexpr int kRetryTimeoutsToWait = 4;
 
+std::uint64_t number_of(const std::optional<Inbound>& place) { return place ? place->number() : 0; }
+
 }  // namespace
 
 std::expected<void, std::string> Acceptor::listen(std::shared_ptr<Device> device, Handle<rdma_cm_id> listener) {
@@ -51,10 +53,12 @@ void Acceptor::take_request(Instant now, const CmEvent& event) {
 }
 
 void Acceptor::decide(Instant now) {
+  const bool session = exchange_.session;
+  if (session) keep_newest();
   for (; !waiting_.empty(); waiting_.pop_front()) {
     Request& oldest = waiting_.front();
-    if (!exchange_.session) {
-      admit(now, std::move(oldest));
+    if (!session) {
+      admit(std::move(oldest));
     } else if (now - oldest.since >= kRetryTimeoutsToWait * settings_.retry_timeout) {
       reject(std::move(oldest.id));
     } else {
@@ -70,13 +74,18 @@ void Acceptor::reject(Handle<rdma_cm_id> id) {
 }
 
 // It takes a free place, or that of the oldest connection: the partner uses one at a time.
-void Acceptor::admit(Instant now, Request request) {
-  auto& place = *std::ranges::min_element(connections_, {}, [](const std::optional<Inbound>& connection) {
-    return std::pair(connection.has_value(), connection ? connection->since() : Instant());
-  });
+void Acceptor::admit(Request request) {
+  auto& place = *std::ranges::min_element(connections_, {}, number_of);
   end(place);
-  place.emplace(device_, std::move(request.id), request.reads, now);
+  place.emplace(device_, std::move(request.id), request.reads, ++admitted_);
   note(place, place->begin());
+}
+
+void Acceptor::keep_newest() {
+  const auto& newest = *std::ranges::max_element(connections_, {}, number_of);
+  for (auto& connection : connections_) {
+    if (&connection != &newest) end(connection);
+  }
 }
 
 void Acceptor::take_completions() {

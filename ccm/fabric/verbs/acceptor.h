@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <expected>
 #include <memory>
@@ -37,7 +38,7 @@ class Acceptor {
 
   void take(Instant now, const CmEvent& event);
   void take_completions();
-  // Admits or rejects waiting requests. Call it often while has_waiting().
+  // Admits or rejects waiting requests. Call it when a session begins, and often while has_waiting().
   void decide(Instant now);
   [[nodiscard]] bool has_waiting() const { return !waiting_.empty(); }
   // Whether the last request that was admitted could be accepted. Each result is returned once.
@@ -53,7 +54,8 @@ class Acceptor {
 
   void take_request(Instant now, const CmEvent& event);
   void reject(Handle<rdma_cm_id> id);
-  void admit(Instant now, Request request);
+  void admit(Request request);
+  void keep_newest();
   void note(std::optional<Inbound>& inbound, std::expected<void, std::string> step);
   void end(std::optional<Inbound>& inbound);
 
@@ -67,6 +69,7 @@ class Acceptor {
   Fd tcp_port_;
   std::deque<Request> waiting_;
   std::array<std::optional<Inbound>, kConnections> connections_;
+  std::uint64_t admitted_ = 0;
   std::optional<std::expected<void, std::string>> result_;
 };
 

@@ -7,8 +7,8 @@
 
 namespace hapair::ccm::verbs {
 
-Inbound::Inbound(std::shared_ptr<Device> device, Handle<rdma_cm_id> id, ReadDepth requested, Instant now)
-    : reads_(requested.at_most(device->capabilities().reads)), since_(now) {
+Inbound::Inbound(std::shared_ptr<Device> device, Handle<rdma_cm_id> id, ReadDepth requested, std::uint64_t number)
+    : reads_(requested.at_most(device->capabilities().reads)), number_(number) {
   parts_.device = device;
   device_ = std::move(device);
   parts_.id = std::move(id);

@@ -8,7 +8,6 @@
 #include <string>
 #include <utility>
 
-#include "ccm/base/time.h"
 #include "ccm/fabric/verbs/device.h"
 #include "ccm/fabric/verbs/pair.h"
 #include "ccm/fabric/verbs/slow_calls.h"
@@ -19,14 +18,15 @@ namespace hapair::ccm::verbs {
 class Inbound {
  public:
   // `id` is the partner's request. The error is a sentence; for take_apart() there is something even then.
-  Inbound(std::shared_ptr<Device> device, Handle<rdma_cm_id> id, ReadDepth requested, Instant now);
+  Inbound(std::shared_ptr<Device> device, Handle<rdma_cm_id> id, ReadDepth requested, std::uint64_t number);
   std::expected<void, std::string> begin();
   // Answers the request once the windows are bound, because the partner's first read may follow the answer at once. The
   // keys go in the answer's private data.
   std::expected<void, std::string> answer_when_bound();
 
   [[nodiscard]] const rdma_cm_id* id() const { return parts_.id.get(); }
-  [[nodiscard]] Instant since() const { return since_; }
+  // A later connection has a higher number.
+  [[nodiscard]] std::uint64_t number() const { return number_; }
   [[nodiscard]] bool answered() const { return answered_; }
   // True: the completion was that of one of its windows.
   bool take_bound(const ibv_wc& completion);
@@ -45,7 +45,7 @@ class Inbound {
   bool answered_ = false;
   // The queue pair is of our own making where windows are bound, else the id's.
   Remains parts_;
-  Instant since_;
+  std::uint64_t number_;
 };
 
 }  // namespace hapair::ccm::verbs

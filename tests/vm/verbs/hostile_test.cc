@@ -1,4 +1,6 @@
 // What a peer that keeps to no rule can do to the partner's pages, and to the pair's own connection: nothing.
+#include <unistd.h>
+
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -149,6 +151,17 @@ TEST_P(HostilePeer, CannotDisplaceThePartnerDuringASession) {
   EXPECT_TRUE(admitted.empty());
   rig.set_partners_session(false);
   EXPECT_TRUE(connect_raw(request));
+}
+
+TEST_P(HostilePeer, LosesItsConnectionWhenASessionBegins) {
+  const auto peer = accepted();
+  ASSERT_TRUE(peer);
+  rig_->fabric().drop(clock_.now());
+  expect_connected();
+  static_cast<VerbsRig&>(*rig_).set_partners_session(true);
+  const auto reads = [&] { return peer->read(kStatusAddress, peer->answer().regions[0].key, 64) == IBV_WC_SUCCESS; };
+  for (int i = 0; i < 500 && reads(); ++i) ::usleep(10'000);  // another thread closes it
+  EXPECT_NE(peer->write(kMailboxAddress, peer->answer().regions[1].key, 64), IBV_WC_SUCCESS);
 }
 
 TEST_P(HostilePeer, FloodsInVain) {
