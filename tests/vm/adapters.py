@@ -18,7 +18,6 @@ CASES = {
     "bond": ("rxe", "bond", "none", "*ABond*"),
     "iwarp-access": ("siw", "iwarp-access", "iwarp-access", "*Contract*"),
 }
-NAMES = (*CASES, "stall")
 # The kernel reports a failover only if it changes the bond's hardware address, as it always does on InfiniBand.
 BOND = ("modprobe -a bonding dummy && ip link add bond5 type bond mode active-backup fail_over_mac active && "
         "for port in port0 port1; do ip link add $port type dummy && ip link set $port master bond5; done && "
@@ -71,6 +70,9 @@ def stall(lab):
     for node in NODES:
         pair.start_ccmd(node)
     pair.wait_connected("one", "two")
+    for node, machine in lab.machines.items():
+        classes = machine.must("cd /tmp; ls class.*").split()
+        expect(classes == ["class.rxe0.106", "class.rxe1.0"], f"{node} uses each rail's traffic class: {classes}")
     alpha.must("touch /tmp/stall /tmp/guard-main-thread")
     beta.must("kill $(cat /tmp/ccmd.pid); while kill -0 $(cat /tmp/ccmd.pid) 2>/dev/null; do sleep 0.1; done")
     pair.start_ccmd("beta")
@@ -92,6 +94,22 @@ def stall(lab):
     return 0
 
 
+def port_clash(lab):
+    """An iWARP adapter takes its ports from the host's TCP, where the dashboard has the same default."""
+    pair = TwoRails(lab)
+    pair.configure("alpha")
+    lab.machines["alpha"].must("nc -l -p 7480 > /dev/null 2>&1 < /dev/zero & "
+                               "until netstat -ltn | grep -q :7480; do sleep 0.1; done", 20)
+    _, rail = pair.acceptance_test("alpha", environment("iwarp-access"))
+    expect("listens on TCP port 7480" in json.dumps(rail["problems"]), f"rails test reports {rail['problems']}")
+    return 0
+
+
+# The soft device and the test of each case that runs hapair's programs.
+PAIR_CASES = {"stall": ("rxe", stall), "port-clash": ("siw", port_clash)}
+NAMES = (*CASES, *PAIR_CASES)
+
+
 def contracts(lab, name):
     fabric, *profiles, tests = CASES[name]
     if name == "bond":
@@ -108,9 +126,9 @@ def scenario(lab, built, given):
     failed = []
     for name in names:
         print(f"adapter: {name}", flush=True)
-        fabric = CASES[name][0] if name in CASES else "rxe"
+        fabric = (CASES | PAIR_CASES)[name][0]
         lab.up((fabric, fabric), programs)
-        if stall(lab) if name == "stall" else contracts(lab, name):
+        if contracts(lab, name) if name in CASES else PAIR_CASES[name][1](lab):
             failed.append(name)
         lab.down()
     print(f"{len(names) - len(failed)} of {len(names)} passed", *failed)

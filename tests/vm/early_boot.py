@@ -9,7 +9,7 @@ import time
 from dataclasses import dataclass, field
 
 import image
-from debian_machine import DebianMachine, make_initramfs, make_root
+from debian_machine import DebianMachine, holds, make_initramfs, make_root
 from kernel import Kernel
 from laboratory import Lab
 from machine import NODES, MachineError
@@ -293,12 +293,28 @@ def start_pair(lab, built, given, more=lambda root: None, words="", settings=Non
     return pair
 
 
+def check_lib64(root, archive, how):
+    """Other distributions keep the providers of libibverbs in /usr/lib64."""
+    usual = root.run("sh", "-c", "echo /usr/lib/*/libibverbs").strip()
+    root.run("mv", usual, "/usr/lib64/libibverbs")
+    make_initramfs(root, archive, how)
+    root.run("mv", "/usr/lib64/libibverbs", usual)
+    if not any(name.startswith("usr/lib64/libibverbs/librxe-") for name in holds(archive)):
+        raise MachineError(f"{how} made an initramfs without the provider in /usr/lib64")
+
+
 def scenario(lab, built, given):
     began = time.monotonic()
     beta = lab.machines["beta"]
     beta.naming = ""
     settings = {"mtu": 1400, "vlan": given.vlan} | ({} if given.unnamed else {"name": PREDICTABLE})
-    pair = start_pair(lab, built, given, with_storage_unit, settings=settings)
+
+    def more(root):
+        with_storage_unit(root)
+        if given.fabric == "verbs":
+            check_lib64(root, beta.path("initramfs-lib64"), given.initramfs)
+
+    pair = start_pair(lab, built, given, more, settings=settings)
     ordered, powered = reboot(pair, lab)
     beta.wait_multi_user()
     pair.wait_well()

@@ -1,13 +1,15 @@
 // A library for LD_PRELOAD that makes a soft device behave as real adapters are documented to. ADAPTER selects how:
 //
 //   no-windows     It advertises memory windows, and its provider cannot allocate one (bnxt_re).
-//   iwarp-access   The target of a read needs the right to be written remotely (RFC 5040; cxgb4, irdma).
+//   iwarp-access   The target of a read needs the right to be written remotely (RFC 5040; cxgb4, irdma). The
+//                  vendor is Chelsio.
 //   slow-firmware  Each control call waits for firmware, and the process aborts if its main thread makes one while
 //                  /tmp/guard-main-thread exists. Creating a queue pair on rxe0 also waits while /tmp/stall exists.
 //   small-depth    A queue pair has one outstanding read in each direction.
 //   long-ack       The ACK timeout is at least 4.3 s, whatever is asked for.
 //
 // Under every profile, rdma_accept refuses an initiator depth above the one in the request, as its manual allows.
+// The file /tmp/class.DEVICE.N shows that a queue pair was given the traffic class N.
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <infiniband/verbs.h>
@@ -19,6 +21,7 @@
 #include <cstdlib>
 #include <map>
 #include <mutex>
+#include <string>
 #include <string_view>
 
 #undef ibv_reg_mr
@@ -27,6 +30,7 @@ namespace {
 
 constexpr useconds_t kFirmwareUs = 40'000;
 constexpr std::uint8_t kLongAckExponent = 20;
+constexpr std::uint32_t kChelsio = 0x1425;
 
 bool profile_is(std::string_view name) {
   const char* const profile = std::getenv("ADAPTER");  // NOLINT(concurrency-mt-unsafe)
@@ -40,6 +44,7 @@ Function* real(Function* /*own*/, const char* name, const char* version) {
 #define REAL(function, version) real(function, #function, version)
 
 bool exists(const char* path) { return ::access(path, F_OK) == 0; }
+void touch(const std::string& path) { ::close(::open(path.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600)); }
 
 void wait_for_firmware() {
   if (!profile_is("slow-firmware")) return;
@@ -106,6 +111,7 @@ ibv_mr* ibv_reg_mr_iova2(ibv_pd* domain, void* address, size_t length, uint64_t 
 int ibv_query_device(ibv_context* context, ibv_device_attr* attributes) {
   const int error = REAL(ibv_query_device, "IBVERBS_1.1")(context, attributes);
   if (profile_is("small-depth")) attributes->max_qp_rd_atom = attributes->max_qp_init_rd_atom = 1;
+  if (profile_is("iwarp-access")) attributes->vendor_id = kChelsio;
   return error;
 }
 
@@ -114,7 +120,7 @@ ibv_qp* ibv_create_qp(ibv_pd* domain, ibv_qp_init_attr* attributes) {
   const bool stalls =
       profile_is("slow-firmware") && ::ibv_get_device_name(domain->context->device) == std::string_view("rxe0");
   while (stalls && exists("/tmp/stall")) {
-    ::close(::open("/tmp/stalled", O_CREAT | O_WRONLY | O_CLOEXEC, 0600));
+    touch("/tmp/stalled");
     ::usleep(kFirmwareUs);
   }
   return REAL(ibv_create_qp, "IBVERBS_1.1")(domain, attributes);
@@ -126,6 +132,10 @@ int ibv_modify_qp(ibv_qp* pair, ibv_qp_attr* attributes, int mask) {
                     ((mask & IBV_QP_MAX_DEST_RD_ATOMIC) != 0 && attributes->max_dest_rd_atomic > 1);
   if (deep && profile_is("small-depth")) return EINVAL;
   if (profile_is("long-ack")) attributes->timeout = std::max(attributes->timeout, kLongAckExponent);
+  if ((mask & IBV_QP_AV) != 0) {
+    const std::string device = ::ibv_get_device_name(pair->context->device);
+    touch("/tmp/class." + device + "." + std::to_string(attributes->ah_attr.grh.traffic_class));
+  }
   return REAL(ibv_modify_qp, "IBVERBS_1.1")(pair, attributes, mask);
 }
 
