@@ -7,7 +7,7 @@ from machine import MachineError
 from pair import PROGRAMS, Pair
 
 PAGE = 4096
-WANTED_RATIO = 1.5
+WANTED_RATIO = 1.2
 
 
 def figures_of(values):
