@@ -5,8 +5,21 @@
 
 #include "agent/alerts/pair_alerts.h"
 #include "agent/os/process_table.h"
+#include "agent/os/secrets.h"
 
 namespace hapair::agent {
+namespace {
+
+// The URL of a webhook contains its token.
+bool recipient_is_secret(const AlertAgentConfig& config) { return config.recipient.contains("://"); }
+
+std::vector<std::string> secrets_of(const AlertAgentConfig& config) {
+  std::vector<std::string> secrets = secrets_among(config.options);
+  if (recipient_is_secret(config)) secrets.push_back(config.recipient);
+  return secrets;
+}
+
+}  // namespace
 
 AlertAgents::AlertAgents(sd_event* loop, ProcessRunner& runner, std::vector<AlertAgentConfig> configs,
                          std::string version, Trouble trouble)
@@ -78,7 +91,7 @@ void AlertAgents::ended(std::size_t index, const ProcessResult& result) {
   if (result.end == ProcessResult::End::exited && result.code == 0) {
     agent.told = false;
   } else {
-    fail(index, objection_of(result, "it"));
+    fail(index, objection_of(without_secrets(result, secrets_of(configs_[index])), "it"));
   }
   start_soon();
 }
@@ -86,8 +99,9 @@ void AlertAgents::ended(std::size_t index, const ProcessResult& result) {
 void AlertAgents::fail(std::size_t index, const std::string& why) {
   if (std::exchange(agents_[index].told, true)) return;
   const AlertAgentConfig& config = configs_[index];
-  trouble_("the alert agent " + config.path +
-           (config.recipient.empty() ? "" : " (recipient " + config.recipient + ")") + " failed: " + why +
+  std::string which = config.recipient.empty() ? "" : " (recipient " + config.recipient + ")";
+  if (recipient_is_secret(config)) which = " (alerts[" + std::to_string(index) + "])";
+  trouble_("the alert agent " + config.path + which + " failed: " + why +
            ". The alert is in hapair events. Further failures are not logged until it succeeds once. Test it manually, "
            "or correct \"alerts\" in the configuration");
 }

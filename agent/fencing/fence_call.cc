@@ -10,6 +10,7 @@
 
 #include "agent/config/fence_config.h"
 #include "agent/os/printable.h"
+#include "agent/os/secrets.h"
 
 namespace hapair::agent {
 namespace {
@@ -50,13 +51,6 @@ bool may_be_secret(std::string_view name, std::string_view value) {
   if (value.empty() || std::ranges::count(kPublic, name) != 0) return false;
   if (name.ends_with("_path") || name.ends_with("_file") || name.ends_with("_timeout")) return false;
   return value.size() > 3 || name.contains("pas") || name.contains("secret") || name.contains("community");
-}
-
-void hide(std::string& text, const std::string& secret) {
-  constexpr std::string_view kMask = "[redacted]";
-  for (std::size_t at = text.find(secret); at != std::string::npos; at = text.find(secret, at + kMask.size())) {
-    text.replace(at, secret.size(), kMask);
-  }
 }
 
 }  // namespace
@@ -114,13 +108,7 @@ ProcessResult redacted(const FenceDeviceConfig& device, ProcessResult result) {
   for (const auto& [name, value] : device.options) {
     if (may_be_secret(name, value)) secrets.push_back(value);
   }
-  // One value may be part of another.
-  std::ranges::sort(secrets, std::greater{}, &std::string::size);
-  for (const std::string& secret : secrets) {
-    hide(result.out, secret);
-    hide(result.err, secret);
-  }
-  return result;
+  return without_secrets(std::move(result), std::move(secrets));
 }
 
 std::string failure_of(const FenceDeviceConfig& device, const ProcessResult& result) {

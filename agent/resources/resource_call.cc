@@ -10,6 +10,7 @@
 
 #include "agent/config/ocf_program.h"
 #include "agent/os/printable.h"
+#include "agent/os/secrets.h"
 #include "agent/resources/io_check.h"
 #include "agent/resources/systemd_unit.h"
 
@@ -243,11 +244,14 @@ ProcessSpec io_check_call(const std::string& directory, Duration timeout, const 
 }
 
 ActionResult meaning_of(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result) {
-  ActionResult out = meaning_without_output(resource, action, result);
+  // Agents print the commands that failed, with their passwords. The output of other kinds is parsed.
+  const ProcessResult safe =
+      resource.kind == ResourceKind::ocf ? without_secrets(result, secrets_among(resource.parameters)) : result;
+  ActionResult out = meaning_without_output(resource, action, safe);
   if (out.outcome != ActionOutcome::failed && out.outcome != ActionOutcome::timed_out) return out;
-  out.output = last_lines(result.err);
+  out.output = last_lines(safe.err);
   // A single line is in the reason already.
-  if (out.output == printable_line(last_line(result.err))) out.output.clear();
+  if (out.output == printable_line(last_line(safe.err))) out.output.clear();
   return out;
 }
 

@@ -15,7 +15,6 @@
 #include <span>
 
 #include "agent/cli/commands/definitions.h"
-#include "agent/cli/secrets/redaction.h"
 #include "agent/cli/setup/early_boot_survey.h"
 #include "agent/cli/setup/node_survey.h"
 #include "agent/cli/setup/pair_check.h"
@@ -24,6 +23,7 @@
 #include "agent/cli/setup/pool_recipe.h"
 #include "agent/cli/setup/stack_check.h"
 #include "agent/config/pair_comparison.h"
+#include "agent/os/secrets.h"
 #include "agent/render/answer.h"
 #include "ccm/base/fd.h"
 #include "ccm/wire/mac.h"
@@ -318,7 +318,7 @@ struct PlannedFile {
 // An option that looks like a password makes the file its owner's alone.
 mode_t mode_for(const std::optional<PlannedFence>& fence) {
   const auto secret = [](const auto& option) {
-    return names_secret(option.first) && !option.first.ends_with("_script");
+    return agent::names_secret(option.first) && !option.first.ends_with("_script");
   };
   return fence && std::ranges::any_of(fence->options, secret) ? 0600 : 0644;
 }

@@ -11,7 +11,7 @@
 #include <memory>
 
 #include "agent/cli/commands/definitions.h"
-#include "agent/cli/secrets/redaction.h"
+#include "agent/cli/report/redaction.h"
 #include "agent/config/agent_config.h"
 #include "agent/drills/run_to_end.h"
 #include "agent/render/answer.h"

@@ -120,6 +120,15 @@ TEST_F(TheAlertAgents, AreComplainedAboutOnceUntilTheySucceedAgain) {
   EXPECT_TRUE(until([&] { return troubles_.size() == 2; })) << "a failure after a success is news";
 }
 
+TEST_F(TheAlertAgents, FailWithoutShowingTheirSecrets) {
+  auto& config = add("hook", "echo \"$sender: no answer from $CRM_alert_recipient to $snmp_community\" >&2; exit 1");
+  config.recipient = "https://chat.example/hooks/t0ken";
+  config.options = {{"sender", "storage"}, {"snmp_community", "hunter2"}};
+  agents().send(lost());
+  ASSERT_TRUE(until([&] { return !troubles_.empty(); }));
+  EXPECT_THAT(troubles_[0], HasSubstr("hook (alerts[0]) failed: storage: no answer from [redacted] to [redacted]. "));
+}
+
 TEST_F(TheAlertAgents, AreEndedAtTheirTimeoutAndBoundedInNumber) {
   add("hangs", "echo x >>$CRM_alert_recipient; exec sleep 600").timeout = std::chrono::milliseconds(300);
   for (std::size_t i = 0; i < kAlertsWaiting + 100; ++i) agents().send(lost());

@@ -276,6 +276,16 @@ TEST_F(AResource, ThatFailsKeepsTheEndOfItsErrorOutput) {
   EXPECT_THAT(result.output, testing::EndsWith("1000 | mount: bad  [2J superblock | ocf-exit-reason:no"));
 }
 
+TEST_F(AResource, ThatFailsDoesNotShowItsPassword) {
+  ResourceConfig resource = scripted(
+      "for i in 1 2; do echo \"failed: $OCF_RESKEY_iqn password=$OCF_RESKEY_incoming_password\" >&2; done; exit 1");
+  resource.parameters = {{"iqn", "iqn.2026-01.example:a"}, {"incoming_password", "twelve-letters"}};
+  const auto result = run(resource, ResourceAction::start);
+  const std::string line = "failed: iqn.2026-01.example:a password=[redacted]";
+  EXPECT_THAT(result.reason, testing::EndsWith(line));
+  EXPECT_EQ(result.output, line + " | " + line);
+}
+
 TEST_F(AResource, IsUnusableOnlyByTheCodesThatSaySo) {
   for (int code = 1; code <= 9; ++code) {
     EXPECT_EQ(run(scripted("exit " + std::to_string(code)), ResourceAction::monitor).unusable, code >= 2 && code <= 6)

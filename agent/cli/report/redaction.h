@@ -1,4 +1,4 @@
-// Recognizes the configuration's secrets, and keeps them out of a support archive.
+// Keeps the configuration's secrets out of a support archive.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -7,8 +7,6 @@
 
 namespace hapair::cli {
 
-// Whether a key or option with this name may hold a secret.
-bool names_secret(std::string key);
 // Replaces secret values, and returns them. Everything that an alert agent or a listed program is given counts as
 // secret, because its meaning is unknown.
 std::vector<std::string> redact(nlohmann::json& config);

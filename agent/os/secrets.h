@@ -1,0 +1,22 @@
+// Recognizes secrets among a program's options, and keeps them out of its output.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "agent/os/process.h"
+
+namespace hapair::agent {
+
+// Whether a key or option with this name may hold a secret.
+bool names_secret(std::string_view name);
+// "password=x" in a list of options, or "//user:password@" in a URL.
+bool holds_secret(std::string_view value);
+// The values that are secret by their name or form, except those so short that they would match ordinary text.
+std::vector<std::string> secrets_among(const std::vector<std::pair<std::string, std::string>>& options);
+
+ProcessResult without_secrets(ProcessResult result, std::vector<std::string> secrets);
+
+}  // namespace hapair::agent
