@@ -157,9 +157,10 @@ TEST_P(HostilePeer, LosesItsConnectionWhenASessionBegins) {
   const auto peer = accepted();
   ASSERT_TRUE(peer);
   rig_->fabric().drop(clock_.now());
-  expect_connected();
-  static_cast<VerbsRig&>(*rig_).set_partners_session(true);
+  ASSERT_EQ(connect(), FabricError::none);
   const auto reads = [&] { return peer->read(kStatusAddress, peer->answer().regions[0].key, 64) == IBV_WC_SUCCESS; };
+  ASSERT_TRUE(reads());
+  static_cast<VerbsRig&>(*rig_).set_partners_session(true);
   for (int i = 0; i < 500 && reads(); ++i) ::usleep(10'000);  // another thread closes it
   EXPECT_NE(peer->write(kMailboxAddress, peer->answer().regions[1].key, 64), IBV_WC_SUCCESS);
 }
