@@ -230,7 +230,7 @@ def check_interface(pair):
     name = f"{PREDICTABLE}.{vlan}" if vlan else PREDICTABLE
     shown = beta.must("ip -oneline address; ip -oneline link")
     problems = [f"no \"{text}\" in:\n{shown}" for text in (rf"{name} +inet 10.9.0.2/24", rf"{name}\S*: .* mtu 1400") if not re.search(text, shown)]
-    if complaints := beta.run("journalctl -b --no-pager | grep -i 'failed to rename'")[1]:
+    if complaints := beta.run("journalctl -b --no-pager | grep -iE '(cannot|failed to) rename'")[1]:
         problems.append(f"udev could not rename an interface: {complaints}")
     # It exits with 1, because this machine lacks the pool's agents.
     beta.run("hapair init --node beta --partner alpha --link 10.9.0.2=10.9.0.1 --fence /usr/bin/fence_lab --partner-fence /usr/bin/fence_lab "
