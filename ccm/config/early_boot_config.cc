@@ -15,14 +15,6 @@ namespace {
 
 constexpr std::uint16_t kFullMember = 0x8000;
 
-// What is said here becomes words of a shell's plan.
-bool is_word(std::string_view text, std::string_view others) {
-  return !text.empty() && std::ranges::all_of(text, [others](char c) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-    return plain || others.contains(c);
-  });
-}
-
 bool is_interface(std::string_view text) {
   for (const std::string_view way : {"name:", "mac:", "path:"}) {
     if (text.starts_with(way)) return is_word(text.substr(way.size()), ":._-@");
@@ -69,6 +61,13 @@ void read_child(ConfigObject& early, EarlyBootConfig& read) {
 }
 
 }  // namespace
+
+bool is_word(std::string_view text, std::string_view others) {
+  return !text.empty() && std::ranges::all_of(text, [others](char c) {
+    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+    return plain || others.contains(c);
+  });
+}
 
 EarlyBootConfig read_early_boot_config(ConfigObject& early, bool ipv6, bool verbs) {
   static constexpr std::array<std::string_view, 3> kSoft{"none", "rxe", "siw"};

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace hapair::ccm {
@@ -23,6 +24,8 @@ struct EarlyBootConfig {
 };
 
 EarlyBootConfig read_early_boot_config(ConfigObject& early, bool ipv6, bool verbs);
+// Not empty, and only letters, digits and `others`: safe as a word of the boot plan.
+bool is_word(std::string_view text, std::string_view others);
 // "8001".
 std::string pkey_digits(std::uint16_t pkey);
 
