@@ -349,7 +349,7 @@ def scenario(lab, built, preset):
     pair.join_disks()
     for node in NODES:
         pair.configure(node)
-        status, shown = pair.machines[node].run("hapair check | head -n 3")
+        status, shown = pair.machines[node].run("hapair check")
         show(f"hapair check on {node}: {shown.strip()}")
         story.expect(status == 0 and "2 reserved disks: this node can reserve them" in shown, f"hapair check on {node}: {shown}")
     for node in NODES:
