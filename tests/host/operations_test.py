@@ -218,11 +218,13 @@ class Commands(Local):
         self.assertLess(max(i for i, each in enumerate(order) if each == ("alpha", "resource-stopped")),
                         order.index(("beta", "resource-started")))
         self.assertIn("pool-a/one stopped", self.run_on("beta", "why"))
+        self.run_on("alpha", "disable giveback --reason hunter2-hunter2")
         self.run_on("alpha", f"report --output {self.pair.folder}/report.tar.gz")
         with tarfile.open(self.pair.folder / "report.tar.gz") as archive:
             files = {Path(each.name).name: archive.extractfile(each).read() for each in archive if each.isfile()}
         self.assertIn(b"pool-serving", files["partner-events.jsonl"])
-        self.assertIn(b"(redacted)", files["events.jsonl"])
+        self.assertIn(b"(1): [redacted]", files["events.jsonl"], "hapaird hides it in the agent's output")
+        self.assertIn(b"(redacted)", files["events.jsonl"], "the report hides it in other text")
         key = Path(json.loads(self.pair.config("alpha").read_text())["key_file"]).read_bytes()
         self.assertEqual([name for name, data in files.items() if b"hunter2" in data or key in data], [])
         self.pair.stop("alpha", "ccmd")
