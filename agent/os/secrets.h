@@ -16,6 +16,8 @@ bool names_secret(std::string_view name);
 bool holds_secret(std::string_view value);
 // The values that are secret by their name or form, except those so short that they would match ordinary text.
 std::vector<std::string> secrets_among(const std::vector<std::pair<std::string, std::string>>& options);
+// The same for "--password x" and "--password=x".
+std::vector<std::string> secrets_in_command(const std::vector<std::string>& argv);
 
 ProcessResult without_secrets(ProcessResult result, std::vector<std::string> secrets);
 

@@ -4,15 +4,16 @@
 
 #include "agent/os/printable.h"
 #include "agent/os/process_table.h"
+#include "agent/os/secrets.h"
 #include "ccm/base/check.h"
 
 namespace hapair::agent {
 namespace {
 
 // Why it is a veto; empty where it is none.
-std::string objection(const ProcessResult& result) {
+std::string objection(const VetoConfig& veto, const ProcessResult& result) {
   const bool none = result.end == ProcessResult::End::exited && result.code == 0;
-  return none ? "" : objection_of(result, "it");
+  return none ? "" : objection_of(without_secrets(result, secrets_in_command(veto.program)), "it");
 }
 
 }  // namespace
@@ -80,7 +81,7 @@ void Vetoes::answered(PoolIndex pool, const ProcessResult& result) {
   const auto ended = std::move(round.running);  // lives until its callback, this one, is over
   const auto& vetoes = (*pools_)[pool].vetoes;
   if (result.left_behind != 0) left_behind_[vetoes[round.next].program.front()] = result.left_behind;
-  if (const std::string why = objection(result); !why.empty()) {
+  if (const std::string why = objection(vetoes[round.next], result); !why.empty()) {
     round.said.push_back(vetoes[round.next].name + " says: " + why);
   }
   ++round.next;

@@ -3,6 +3,7 @@
 usage: agents_test.py BUILD_FOLDER [TEST...]"""
 
 import json
+import os
 import shutil
 import sys
 import unittest
@@ -85,6 +86,18 @@ class Agents(Check):
         self.assertIn("use the form nqn.", said)
         self.assertEqual("hapair prepare, to load the kernel module nvmet" in said,
                          not Path("/sys/module/nvmet").exists())
+
+    @unittest.skipUnless(os.geteuid() == 0, "only root's check runs validate-all")
+    def test_a_failed_validation_hides_the_password(self):
+        root = Path(self.files.folder, "ocf")
+        root.unlink()
+        shutil.copytree("/usr/lib/ocf", root)
+        (root / "resource.d/heartbeat/iSCSITarget").write_text(
+            '#!/bin/sh\n[ "$1" = validate-all ] || exec /usr/lib/ocf/resource.d/heartbeat/iSCSITarget "$1"\n'
+            'echo "$OCF_RESKEY_incoming_password is too short" >&2; exit 6\n')
+        parameters = {"implementation": "tgt", "iqn": "iqn.2026-01.org.example:tank", "incoming_password": "hunter2"}
+        said = self.check(0, self.with_resource({"type": "ocf:heartbeat:iSCSITarget", "parameters": parameters}))
+        self.assertIn("[redacted] is too short", said)
 
     def test_an_fsid_in_two_pools(self):
         def export(pool, directory, fsid):

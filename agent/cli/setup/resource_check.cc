@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "agent/drills/run_to_end.h"
+#include "agent/os/secrets.h"
 #include "agent/resources/agent_advice.h"
 #include "agent/resources/agent_parameters.h"
 #include "agent/resources/resource_call.h"
@@ -117,7 +118,8 @@ class ResourceChecker {
     agent::ProcessSpec call = agent::call_of(pool, resource, ResourceAction::monitor, Duration{}, places_);
     call.argv.back() = "validate-all";
     call.timeout = std::chrono::seconds(20);
-    const agent::ProcessResult result = drills::run_to_end(std::move(call));
+    const agent::ProcessResult result =
+        agent::without_secrets(drills::run_to_end(std::move(call)), agent::secrets_among(resource.parameters));
     if (result.end != agent::ProcessResult::End::exited || result.code != 0)
       warn("parameters", fmt::format("{} could not start on this node now: {}", resource.type,
                                      agent::objection_of(result, "validate-all")));

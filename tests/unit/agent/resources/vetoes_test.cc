@@ -67,6 +67,12 @@ TEST_F(TheVetoesOfAPool, KnowWhichPoolAndWhichNodesItIsAbout) {
   EXPECT_THAT(ask(), ElementsAre("mirror says: pool-a alpha beta an argument"));
 }
 
+TEST_F(TheVetoesOfAPool, DoNotShowASecretArgument) {
+  auto& program = add("mirror", "echo \"$1 refused $3\"; exit 1").program;
+  program.insert(program.end(), {"--token", "twelve-letters"});
+  EXPECT_THAT(ask(), ElementsAre("mirror says: an argument refused [redacted]"));
+}
+
 TEST_F(TheVetoesOfAPool, AreAgainstItWhereAProgramGivesNoAnswer) {
   add("slow", "sleep 60").timeout = std::chrono::milliseconds(200);
   add("killed", "kill -SEGV $$");
