@@ -22,6 +22,11 @@ class Pool:
     def directory(self):
         return f"/{self.name}/data" if self.storage == "zfs" else f"/srv/{self.name}"
 
+    @property
+    def inside(self):
+        """Runs a command in the namespaces of the pool's NFS server."""
+        return f"nsenter --net=/run/netns/nfs-{self.name} --mount=/run/hapair-nfs/nfs-{self.name}.mnt"
+
     def creation(self):
         """What an administrator runs once, on one node."""
         disk = f"/dev/disk/by-id/virtio-{self.name}"

@@ -1,6 +1,7 @@
 """The recipes of `hapair init` at a stock client: a planned move, a reboot and a power-off under fsync load."""
 
 import json
+from contextlib import contextmanager
 
 from early_boot import show
 from install import expect
@@ -57,8 +58,34 @@ class Story:
     def move(self):
         self.for_moving("move {} beta")
         self.wait_on(self.beta, "a planned move")
-        self.for_moving("clear {}")
+        with self.blocked_stop():
+            self.for_moving("clear {}")
         self.wait_on(self.alpha, "the giveback")
+
+    def ends_within(self, seconds, command):
+        """Whether it succeeds on beta. timeout(1) would wait for a process that is blocked in the kernel."""
+        return self.beta.run(f"mark=$(mktemp); ({command} && rm $mark) >/dev/null 2>&1 & "
+                             f"for _ in $(seq {seconds}); do sleep 1; test -e $mark || break; done; "
+                             "test ! -e $mark", LONG_S)[0] == 0
+
+    @contextmanager
+    def blocked_stop(self):
+        """An nfsd that stops holds a lock of the whole kernel until its threads have left the file system."""
+        leaving = [pool for pool in self.moving if pool.service == "nfs"]
+        if not leaving or not self.staying:
+            yield
+            return
+        self.beta.must(f"fsfreeze --freeze {leaving[0].directory}")
+        yield
+        pool = self.staying[0]
+        wait("the stop is blocked", lambda: self.beta.run("ps -eo stat,comm | grep -q '^D.*nfs-server'")[0] == 0, 40)
+        # The agent may be blocked one step before this one.
+        self.beta.must(f"{leaving[0].inside} sh -c 'echo 0 >/proc/fs/nfsd/threads' >/dev/null 2>&1 & true")
+        wait("nfsd's lock is held", lambda: not self.ends_within(3, f"{pool.inside} cat /proc/fs/nfsd/threads"), 20)
+        monitor = (f"OCF_RESKEY_directory={pool.directory} OCF_RESKEY_ip={pool.address} OCF_RESKEY_clients=any "
+                   f"OCF_RESKEY_netns=nfs-{pool.name} /usr/lib/ocf/resource.d/hapair/nfs-server monitor")
+        expect(self.ends_within(20, monitor), f"{pool.name} is healthy beside a blocked stop")
+        self.beta.must(f"fsfreeze --unfreeze {leaving[0].directory}")
 
     def reboot(self):
         self.alpha.send("systemctl reboot")
@@ -93,9 +120,13 @@ class Story:
             expect(all(connections) and self.staying_connections() == connections,
                    "the client kept its connections to beta's own pool throughout")
         self.pair.verify()
-        failures = [event["text"] for server in self.lab.servers for event in server.events()
-                    if event["kind"].startswith("resource-") and event["severity"] not in ("info", "notice")]
-        expect(not failures, f"no resource has failed {failures or ''}".strip())
+        for server in self.lab.servers:
+            events = server.events()
+            for number, event in enumerate(events):
+                if event["kind"].startswith("resource-") and event["severity"] not in ("info", "notice"):
+                    around = "\n".join(json.dumps(each) for each in events[max(0, number - 20):number + 10])
+                    raise MachineError(f"a resource of {server.node} has failed: {event['text']}\n{around}")
+        show("no resource has failed")
 
 
 def run_in_lab(lab, preset, pools, work):
