@@ -55,6 +55,18 @@ class Story:
                 wait(f"{server.node} gets an answer from {url}", lambda: last_try(server, url)["ok"], 60)
             expect(not last_try(self.beta, f"nfs://{pool.address}/missing")["ok"], "the probe fails on a wrong path")
 
+    def unnamed_volume(self):
+        """As if udev had failed to open it."""
+        for pool in [pool for pool in self.moving if pool.storage == "zfs" and pool.service != "nfs"]:
+            path = f"/dev/zvol/{pool.name}/spare"
+            self.alpha.must(f"zfs create -V 8M {pool.name}/spare", LONG_S)
+            wait("udev names the volume", lambda: self.alpha.run(f"udevadm settle && rm {path}", LONG_S)[0] == 0)
+            agent = f"HA_RSCTMP=/tmp OCF_RESKEY_device={path} /usr/lib/ocf/resource.d/hapair/block-device"
+            self.alpha.must(f"{agent} start && {agent} start && udevadm settle", LONG_S)
+            destroy = f"zfs destroy {pool.name}/spare"
+            expect("busy" in self.alpha.run(destroy, LONG_S)[1], "a start names a volume and keeps it open")
+            self.alpha.must(f"udevadm settle && {agent} stop && {destroy}", LONG_S)
+
     def move(self):
         self.for_moving("move {} beta")
         self.wait_on(self.beta, "a planned move")
@@ -112,6 +124,7 @@ class Story:
         self.pair.set_up()
         self.pair.connect()
         self.probe()
+        self.unnamed_volume()
         connections = self.staying_connections()
         self.move()
         self.reboot()
