@@ -1,6 +1,7 @@
 // What the address actions need from libnl.
 #pragma once
 
+#include <netlink/addr.h>
 #include <netlink/netlink.h>
 
 #include <expected>
