@@ -247,9 +247,10 @@ class Slow(Pair):
 class Released(Pair):
     """Beta runs the first release, which tests/released-build builds."""
     old_programs = ["ccmd", "hapaird"]
+    release = "e7fd02a"
 
     def install_release(self):
-        folder = subprocess.check_output([ROOT / "tests/released-build"], text=True).strip()
+        folder = subprocess.check_output([ROOT / "tests/released-build", self.release], text=True).strip()
         for name, path in programs_below(folder, self.old_programs).items():
             programs = Path(self.world.layout.programs)
             (programs / name).rename(programs / f"{name}.alpha")
@@ -262,7 +263,8 @@ class Released(Pair):
                 configuration["takeover"] = {"hold_ms": 4000}  # as docs/installation.md advises for an upgrade
         self.start("fence_ipmilan", patient, self.install_release)
         self.wait_health("ok", "alpha")
-        self.assertEqual(self.status("beta")["fence_health"] == [], "hapaird" in self.old_programs)
+        self.assertEqual(self.status("beta")["fence_health"] == [],
+                         "hapaird" in self.old_programs and self.release == Released.release)
         self.assertFalse(self.status("alpha")["configuration_differs"])
         for pool in POOLS:
             self.nodes[pool.home].cut_power()
@@ -278,6 +280,10 @@ class ReleasedCcmd(Released):
 
 class ReleasedHapaird(Released):
     old_programs = ["hapaird"]
+
+
+class SecondRelease(Released):
+    release = "8934805"
 
 
 def main():

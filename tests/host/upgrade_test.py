@@ -29,8 +29,8 @@ from world.layout import NODES, partner_of  # noqa: E402
 FIXTURES = ROOT / "tests/host/first-release.tar.gz"
 
 
-def released_build():
-    return Path(subprocess.check_output([ROOT / "tests/released-build"], text=True).strip())
+def released_build(release="e7fd02a"):
+    return Path(subprocess.check_output([ROOT / "tests/released-build", release], text=True).strip())
 
 
 class Local(unittest.TestCase):
@@ -331,6 +331,25 @@ class FirstRelease(Local):
         players = [subprocess.Popen([program, self.pair.folder / f"run-{node}/ccm.sock", role, "100"], env=env)
                    for node, role, env in (("beta", "pong", None), ("alpha", "ping", library))]
         self.assertEqual([player.wait(60) for player in players], [0, 0])
+
+
+class SecondRelease(Local):
+    def test_a_rolling_upgrade_and_a_downgrade_stop_no_pool(self):
+        new, old = self.pair.commands, commands_in(released_build("8934805"))
+        self.pair.use_network()
+        self.pair.commands = old
+        self.start()
+        self.assertEqual(self.pair.hapair("alpha", "pool", "move", "pool-a", "alpha", "--wait").returncode, 0)
+        for node, commands in (("beta", new), ("alpha", new), ("beta", old)):
+            self.pair.commands = commands
+            for program in ("hapaird", "ccmd"):
+                self.pair.stop(node, program, signal.SIGUSR2 if program == "hapaird" else signal.SIGTERM)
+                self.pair.start(program, nodes=[node])
+                self.wait_healthy()
+            self.assertEqual(self.pair.pool(node)["pinned_to"], "alpha")
+        self.assert_never_stopped()
+        self.assertEqual(self.pair.hapair("alpha", "pool", "clear", "pool-a", "--wait").returncode, 0)
+        self.move_there_and_back()
 
 
 if __name__ == "__main__":
