@@ -5,7 +5,8 @@ hapair_library(hapair_agent_core OPTIMISED
           commands/inhibition_commands.cc commands/resource_commands.cc commands/takeover_command.cc
           fencing/fence_coordinator.cc fencing/fence_history.cc fencing/fence_limit.cc fencing/power_poll.cc
           fencing/tie_break.cc flow/claim_driver.cc flow/fence_driver.cc flow/fence_rules.cc flow/partner_follower.cc
-          flow/poison_handler.cc flow/pool_changer.cc flow/pool_driver.cc flow/reconciler.cc flow/record_driver.cc
+          flow/poison_handler.cc flow/pool_changer.cc flow/pool_driver.cc flow/pool_overlap.cc flow/reconciler.cc
+          flow/record_driver.cc
           flow/shutdown.cc flow/stop_recovery.cc lease/lease_basis.cc lease/lease_manager.cc lease/mailbox_source.cc
           lease/partner_leases.cc lease/quorum_source.cc messages/cluster_messages.cc messages/command_messages.cc
           messages/directive_messages.cc messages/fence_messages.cc messages/inhibition_messages.cc
@@ -13,11 +14,12 @@ hapair_library(hapair_agent_core OPTIMISED
           messages/outbox.cc messages/partner_messages.cc messages/pool_messages.cc messages/proof_text.cc
           messages/recovery_messages.cc model/model.cc model/partner_view.cc model/pool_change.cc model/transitions.cc
           node/directive_set.cc node/inhibition_set.cc ownership/ownership_store.cc ownership/permit.cc
+          ownership/record_merge.cc
           partner/disk_contact.cc partner/partner_blocks.cc partner/partner_ownership.cc partner/partner_status.cc
           partner/partner_tracker.cc partner/publisher.cc partner/running_evidence.cc partner/silence.cc
           placement/client_network.cc placement/cluster_notifier.cc placement/pacemaker_placement.cc
           placement/pair_placement.cc placement/planned_moves.cc pool/pool_failures.cc pool/pool_machine.cc
-          pool/pool_sequence.cc pool/standby_probe.cc status/advisor.cc status/node_status.cc
+          pool/pool_sequence.cc pool/standby_probe.cc pool/storage_watch.cc status/advisor.cc status/node_status.cc
           status/trouble_advisor.cc status/verdict_explainer.cc
   LINKS fmt::fmt
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire hapair_heartbeat)

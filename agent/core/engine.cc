@@ -28,6 +28,7 @@ Engine::Engine(EngineConfig config)
       publisher_(config_, out_, lifecycle_, store_, partner_, contact_),
       pools_(make_pools(config_, out_, store_)),
       standby_(config_, inhibitions_, pools_),
+      storage_(config_, inhibitions_, partner_, pools_),
       basis_(config_, out_, store_, arbitration_of(config_.policy).uses_leases),
       partner_leases_(config_, store_, poison_, partner_, pools_, basis_),
       source_(make_lease_source(config_, out_, lifecycle_, store_, partner_, pools_, basis_, partner_leases_)),
@@ -82,7 +83,9 @@ EngineOutput Engine::step(Instant now, const Event& event) {
   lifecycle_.begin_step(now);
   route(now, event);
   if (lifecycle_.active()) settle(now);
-  publisher_.update(now, status_.published(now));
+  PublishedView view = status_.published(now);
+  view.reloading = changer_.unpublished();
+  publisher_.update(now, std::move(view));
   return out_.take();
 }
 
@@ -107,6 +110,7 @@ void Engine::route(Instant now, const Event& event) {
                    const PoolIndex pool = e.resource.pool;
                    if (pool < pools_.size()) driver_.fire(now, pool, pools_[pool].on_action_done(now, e));
                  },
+                 [&](const StorageChecked& e) { driver_.fire(now, e.pool, pools_[e.pool].on_storage_checked(now, e)); },
                  [&](const VetoDone& e) {
                    if (auto move = moves_.on_vetoes(now, e)) driver_.fire(now, e.pool, std::move(move));
                  },
@@ -184,6 +188,7 @@ void Engine::settle(Instant now) {
   fencing_.settle(now);
   reconciler_.poll_leases(now);
   if (!lifecycle_.shutting_down()) standby_.run(now);
+  storage_.run(now);
   placement_->notify_cluster(now);
   leases_.log_left_under_lease(now);
   advisor_.log_isolation(now);
@@ -201,6 +206,7 @@ std::optional<Instant> Engine::next_wakeup() const {
   fencing_.add_wakeups(wakeup);
   reconciler_.add_wakeups(wakeup);
   if (!lifecycle_.shutting_down()) standby_.add_wakeups(wakeup);
+  storage_.add_wakeups(wakeup);
   return wakeup.earliest();
 }
 

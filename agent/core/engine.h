@@ -37,6 +37,7 @@
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/core/pool/standby_probe.h"
+#include "agent/core/pool/storage_watch.h"
 #include "agent/core/status/advisor.h"
 #include "agent/core/status/node_status.h"
 #include "agent/core/status/verdict_explainer.h"
@@ -118,6 +119,7 @@ class Engine {
   Publisher publisher_;
   Pools pools_;
   StandbyProbe standby_;
+  StorageWatch storage_;
 
   // Leases, fencing and placement.
   LeaseBasis basis_;

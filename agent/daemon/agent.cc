@@ -34,6 +34,15 @@ control::v1::Tally begin_tally(const AgentConfig& config, const RecordLog& log, 
   return tally;
 }
 
+std::vector<PoolName> held_pools(const Started& started) {
+  std::vector<PoolName> held;
+  if (!started.durable || started.durable->boot_id != started.boot_id) return held;
+  for (const PoolDurable& pool : started.durable->pools) {
+    if (pool.held) held.push_back(pool.pool);
+  }
+  return held;
+}
+
 AlertScope alert_scope(const AgentConfig& config) {
   AlertScope scope{.self = {config.pair.node, name_in_cluster(config, config.pair.node)},
                    .partner = {config.pair.partner, name_in_cluster(config, config.pair.partner)},
@@ -65,7 +74,8 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
               .timeouts_changed = [this] { engine_.take_timeouts(clock_->now(), engine_config(config_)); },
               .tell = std::bind_front(&Agent::tell, this),
               .send_connections =
-                  [this](std::optional<std::string> encoded) { return relay_.send_connections(std::move(encoded)); }}),
+                  [this](std::optional<std::string> encoded) { return relay_.send_connections(std::move(encoded)); },
+              .may_run_on_partner = [this](PoolIndex pool) { return engine_.pool_report(pool).may_run_on_partner; }}),
       vetoes_(loop, runner_, config_.pools, config_.pair.node, config_.pair.partner,
               [this](PoolIndex pool, std::vector<std::string> said) { step(VetoDone{pool, std::move(said)}); }),
       link_(loop, clock, config_.pair.ccm_socket(), watch_limits(config_), *this),
@@ -140,10 +150,11 @@ void Agent::tell_quorum(const std::string& sentence) {
   }
 }
 
-std::expected<void, std::string> Agent::start(const std::expected<std::optional<DurableState>, StateProblem>& state,
-                                              const StartNotes& notes) {
+std::expected<void, std::string> Agent::start(const CurrentState& current, const StartNotes& notes) {
+  const auto& state = current.state;
   writer_ = std::make_unique<StateWriter>(
-      loop_, state_file_in(config_.state_dir), StateIdentity{config_.pair.pair, config_.pair.node},
+      loop_, with_witness(state_file_in(config_.state_dir), config_.pair.run_dir),
+      StateIdentity{config_.pair.pair, config_.pair.node},
       [this](const StateWriter::Answer& answer) {
         link_.look();  // a claim that is durable now may be fenced for at once
         if (answer.error.empty()) {
@@ -179,6 +190,13 @@ std::expected<void, std::string> Agent::start(const std::expected<std::optional<
     started.record_problem = state.error().what;
     if (!state.error().kept_at.empty()) *started.record_problem += "; a copy is kept at " + state.error().kept_at;
   }
+  if (current.repaired) {
+    tell(Severity::error, "record-went-back",
+         fmt::format("{}/state is not the ownership record that hapaird last wrote, so it was repaired from the copy "
+                     "in {}. Do not restore that file from a backup",
+                     config_.state_dir, config_.pair.run_dir));
+  }
+  pools_.storage().start(held_pools(started));
   step(started);
   pools_.start();
   fencing_->test({});
@@ -245,6 +263,7 @@ void Agent::run(const Command& command) {
   std::visit(Overloaded{
                  [this](const RunResource& c) { run_resource(c); },
                  [this](const HurryMonitor& c) { pools_.resources().hurry(c.resource); },
+                 [this](const CheckStorage& c) { reloader_.check_storage(c); },
                  [this](const StartFence& c) { fencing_->start_round(c); },
                  [this](const AbandonFence&) { fencing_->abandon_round(); },
                  [this](const CancelFence& c) { fencing_->cancel_round(c); },
@@ -291,8 +310,7 @@ void Agent::run_resource(const RunResource& command) {
   const ResourceConfig& resource = config_.pools[command.resource.pool].resources[command.resource.resource];
   const bool recurring = command.action == ResourceAction::monitor &&
                          engine_.pool_report(command.resource.pool).state == PoolState::serving;
-  pools_.resources().run(command.resource, command.action, recurring ? resource.monitor_interval : Duration::zero(),
-                         command.resumed);
+  pools_.run(command, recurring ? resource.monitor_interval : Duration::zero());
 }
 
 void Agent::set_phase(ccm::BootPhase phase) {
@@ -383,6 +401,8 @@ void Agent::look_for_faults() {
       if (engine_.sequence(i).status(r).stray) faults.node |= NodeFaults::kStrayResource;
     }
   }
+  if (!pools_.storage().conflicts().empty()) faults.node |= NodeFaults::kConflict;
+  if (!pools_.storage().volatile_caches().empty()) faults.node |= NodeFaults::kVolatileCache;
   if (engine_.fences_left(clock_->now()) == 0U) faults.node |= NodeFaults::kFenceLimit;
   const auto self = link_.own_ccm();
   if (config_.pair.watchdog && self &&
@@ -469,10 +489,13 @@ void Agent::look_at_self() {
   tell_fleet();
   look_at_partner();
   if (next_self_look_) {
+    pools_.storage().poll();
     look_for_faults();
     bool settled = true;
-    for (PoolIndex i = 0; i < config_.pools.size(); ++i)
-      settled &= engine_.pool_report(i).state != PoolState::probing || engine_.sequence(i).idle();
+    for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
+      const PoolReport report = engine_.pool_report(i);
+      settled &= report.state != PoolState::probing || (engine_.sequence(i).idle() && !report.checking_storage);
+    }
     reloader_.poll(settled);
   }
   if (restarting_) exit_if_due();

@@ -34,6 +34,7 @@
 #include "agent/relay/relay.h"
 #include "agent/resources/vetoes.h"
 #include "agent/state/state_store.h"
+#include "agent/state/state_witness.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/time.h"
 #include "ccm/wire/mac.h"
@@ -63,8 +64,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   Agent& operator=(const Agent&) = delete;
 
   // Serves the control socket, registers with the CCM and begins with what the disk said. The error is a sentence.
-  std::expected<void, std::string> start(const std::expected<std::optional<DurableState>, StateProblem>& state,
-                                         const StartNotes& notes);
+  std::expected<void, std::string> start(const CurrentState& current, const StartNotes& notes);
   // As asked by the service manager: hands over as configured, then ends the loop.
   void shut_down();
   // Ends the loop as soon as nothing is under way, and leaves the pools running for the next hapaird.

@@ -189,8 +189,10 @@ control::v1::StatusReply Agent::status() {
   }
   if (server_) *reply.mutable_control() = server_->counters();
   *reply.mutable_tally() = tally_;
-  *reply.mutable_health() =
-      assess_health(reply, {faults_, files_.problem(), config_.takeover.automatic, engine_.partner()});
+  HealthFacts facts{faults_, files_.problem(), config_.takeover.automatic, engine_.partner()};
+  for (const Conflict& conflict : pools_.storage().conflicts()) facts.conflicts.push_back(conflict.text);
+  for (const VolatileCache& cache : pools_.storage().volatile_caches()) facts.volatile_caches.push_back(cache.text);
+  *reply.mutable_health() = assess_health(reply, facts);
   return reply;
 }
 
@@ -337,6 +339,10 @@ void Agent::describe_pools(control::v1::StatusReply& reply) const {
     pool.set_settings_stored(report.directive_stored);
     pool.set_configuration_differs(report.differs);
     pool.set_failed_on_partner(report.partner_state && engine_.partner()->pools[i].failed_there);
+    pool.set_storage_holder(report.holder);
+    pool.set_checking_storage(report.checking_storage);
+    pool.set_in_use_on_partner(report.in_use_on_partner);
+    pool.set_may_run_on_partner(report.may_run_on_partner);
     for (std::size_t r = 0; r < config.resources.size(); ++r) {
       const ResourceStatus& status = engine_.sequence(i).status(r);
       control::v1::ResourceStatus& resource = *pool.add_resources();

@@ -22,6 +22,7 @@
 #include "agent/daemon/agent.h"
 #include "agent/daemon/startup.h"
 #include "agent/resources/io_check.h"
+#include "agent/storage/holders.h"
 #include "ccm/arguments/arguments.h"
 #include "ccm/base/escape.h"
 #include "ccm/config/accepted_config.h"
@@ -101,7 +102,8 @@ int run(AgentConfig config, const StartNotes& notes) {
     complain(log.error());
     return 1;
   }
-  const auto state = load_state(config.state_dir, {config.pair.pair, config.pair.node});
+  const auto state =
+      load_current_state(config.state_dir, config.pair.run_dir, {config.pair.pair, config.pair.node}, *boot_id);
 
   sd_event* raw_loop = nullptr;
   if (sd_event_default(&raw_loop) < 0) {
@@ -161,7 +163,8 @@ void ask_corosync(const QuorumSides& sides) {
 int main(int argc, char** argv) {
   hapair::arguments::Parser parser{
       "hapaird: the failover daemon for one node of a storage pair\n"
-      "exit status: 0 stopped on request, 1 failed, 2 usage error, 3 already running, 4 I/O check failed, 78 "
+      "exit status: 0 stopped on request, 1 failed, 2 usage error, 3 already running, 4 I/O or storage check failed, "
+      "78 "
       "configuration error"};
   hapair::arguments::Command app = parser.root();
   std::string file = hapair::agent::kDefaultConfigFile;
@@ -179,11 +182,20 @@ int main(int argc, char** argv) {
   app.add_option("--address", address,
                  "start, stop or monitor a service address, then exit (used for address resources)")
       .type_name("ACTION IP PREFIX_LENGTH INTERFACE NAMESPACE");
+  std::vector<std::string> storage;
+  app.add_option("--check-storage", storage,
+                 "check that nothing on this node can write to this storage, then exit (used before a release)")
+      .type_name("KIND:NAME ...");
   parser.version(hapair::version_line("hapaird"));
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   if (!address.empty()) {
     address.resize(5);
     return hapair::agent::run_address_action({address[0], address[1], address[2], address[3], address[4]});
+  }
+  if (!storage.empty()) {
+    const auto holder = hapair::agent::find_holder(storage);
+    if (holder) std::fprintf(stderr, "%s\n", hapair::escaped(*holder).c_str());
+    return holder ? hapair::agent::kStorageInUse : 0;
   }
   if (!mount_point.empty()) {
     const auto works = hapair::agent::check_io(mount_point);

@@ -33,8 +33,10 @@ PoolServices::PoolServices(sd_event* loop, const Clock& clock, ProcessRunner& ru
       outputs_(std::move(outputs)),
       connections_(loop, outputs_.send_connections),
       places_(resource_places(config, connections_)),
+      storage_(loop, clock, runner, config, {outputs_.step, outputs_.tell, outputs_.may_run_on_partner}),
       resources_(loop, runner, config.pools, places_,
                  [this](ResourceId id, ResourceAction action, ActionResult result) {
+                   storage_.after_action(id, action, result);
                    outputs_.step(ActionDone{id, action, std::move(result)});
                  }) {}
 
@@ -46,6 +48,13 @@ void PoolServices::start() {
   });
   watch_network();
   if (!places_.own_unit.empty()) order_units();
+}
+
+void PoolServices::run(const RunResource& command, Duration interval) {
+  if (auto result = storage_.before_action(command.resource, command.action))
+    return resources_.skip(command.resource, command.action, std::move(*result));
+  resources_.run(command.resource, command.action, interval, command.resumed,
+                 storage_.corrections(command.resource, command.action));
 }
 
 void PoolServices::reconfigure(bool pools_changed) {
@@ -63,6 +72,7 @@ void PoolServices::resources_replaced(const std::vector<PoolConfig>& before) {
   }
   advice_->apply(config_.pools);
   advice_->learn(config_.pools, places_);
+  storage_.resources_replaced();
 }
 
 // The first release accepted these, so they do not keep a pool from starting.

@@ -1,5 +1,5 @@
-// What hapaird runs for its pools: resource actions, the agents' metadata, the client network watch, and systemd's
-// ordering.
+// What hapaird runs for its pools: resource actions, storage checks, the agents' metadata, the client network watch,
+// and systemd's ordering.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -14,6 +14,7 @@
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
 #include "agent/daemon/connection_mirror.h"
+#include "agent/daemon/pool_storage.h"
 #include "agent/os/process.h"
 #include "agent/reachability/network_watch.h"
 #include "agent/resources/agent_advice.h"
@@ -30,6 +31,7 @@ class PoolServices {
     std::function<void()> timeouts_changed;  // in the configuration
     std::function<void(Severity, const std::string& kind, const std::string& text)> tell;
     ConnectionMirror::Send send_connections;
+    ConflictGuard::MayRunOnPartner may_run_on_partner;
   };
 
   // The references outlive this.
@@ -40,7 +42,11 @@ class PoolServices {
   void reconfigure(bool pools_changed);
   // After their lists of resources were exchanged for those in `before`.
   void resources_replaced(const std::vector<PoolConfig>& before);
+  // `interval`: see call_of().
+  void run(const RunResource& command, Duration interval);
   Resources& resources() { return resources_; }
+  PoolStorage& storage() { return storage_; }
+  [[nodiscard]] const PoolStorage& storage() const { return storage_; }
   ConnectionMirror& connections() { return connections_; }
   [[nodiscard]] const ConnectionMirror& connections() const { return connections_; }
 
@@ -56,6 +62,7 @@ class PoolServices {
   Outputs outputs_;
   ConnectionMirror connections_;
   ResourcePlaces places_;
+  PoolStorage storage_;
   Resources resources_;
   std::optional<AgentAdvice> advice_;
   std::set<std::string> warned_;

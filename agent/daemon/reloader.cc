@@ -69,6 +69,9 @@ std::expected<Reloader::Pending, std::string> Reloader::prepare(const std::strin
   }
   ConfigChange change = change_between(config_, *next);
   if (!change.by_restart.empty()) return std::unexpected(some_of(change.by_restart));
+  std::vector<std::string> conflicts;
+  for (const Conflict& conflict : pools_.storage().conflicts_in(*next)) conflicts.push_back(conflict.text);
+  if (!conflicts.empty()) return std::unexpected(some_of(conflicts, " (hapair check)"));
   std::vector<std::string> steps = reload_steps(config_, *next);
   const bool restarts = needs_new_engine(config_, *next);
   return Pending{std::move(*next), std::move(change), by, std::move(steps), restarts};
@@ -100,8 +103,13 @@ CommandReply Reloader::reload(const std::string& by) {
   log(Severity::notice, "reloading", fmt::format("{} began a reload of {}: {}", by, config_.source.file(), steps), by);
   std::ignore = reload_marker(config_).save(*config_.document);  // without it, the next hapaird finishes the reload
   EngineConfig next = engine_config(pending_->next);
-  hooks_.step(ChangePools{std::move(next.pools), next.shared_config_hash});
+  hooks_.step(ChangePools{std::move(next.pools), next.shared_config_hash, pools_.storage().moves_in(pending_->next)});
   return {.accepted = true, .text = "applying: " + steps};
+}
+
+void Reloader::check_storage(const CheckStorage& command) {
+  if (command.for_reload) return pools_.storage().check(command, pending_->next.pools);
+  pools_.storage().check(command, {});
 }
 
 // The next hapaird must know the resources that may be running.

@@ -39,6 +39,7 @@ class Reloader {
   [[nodiscard]] CommandReply plan() const;
   // The engine's commands.
   void swap_resources();
+  void check_storage(const CheckStorage& command);
   void on_pools_changed(const std::string& problem);
   // Called every second. `settled`: no pool is being probed.
   void poll(bool settled);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <set>
 #include <vector>
 
@@ -158,12 +159,30 @@ void check_partner(const StatusReply& status, const HealthFacts& facts, Findings
   }
   if (!partner.problem().empty())
     findings.warn("partner", status.partner(), status.partner() + ": " + partner.problem());
-  if (partner.verdict() == "alive" && facts.partner && (facts.partner->faults & NodeFaults::kStrayResource) != 0)
+  if (partner.verdict() == "alive" && facts.partner && (facts.partner->faults & NodeFaults::kStrayResource) != 0 &&
+      std::ranges::none_of(status.pools(), &PoolStatus::in_use_on_partner))
     findings.alarm("stray", status.partner(),
                    status.partner() + " runs a resource without hapair; run hapair health there");
   if (has_inhibition(status, "maintenance")) findings.block("policy", "", status.node() + " is in maintenance");
   if (has_inhibition(status, "partner-maintenance"))
     findings.block("policy", "", status.partner() + " is in maintenance");
+}
+
+void check_storage(const StatusReply& status, const HealthFacts& facts, Findings& findings) {
+  constexpr std::size_t kShown = 10;
+  for (const std::string& conflict : facts.conflicts | std::views::take(kShown))
+    findings.block("conflict", "", conflict);
+  for (const std::string& cache : facts.volatile_caches | std::views::take(kShown))
+    findings.warn("write-cache", status.node(), cache);
+  // Only the node that has a volume active may be able to tell.
+  const unsigned theirs = status.partner_status().verdict() == "alive" && facts.partner ? facts.partner->faults : 0;
+  if ((theirs & NodeFaults::kConflict) != 0 && facts.conflicts.empty())
+    findings.block("conflict", "",
+                   fmt::format("{} reports a disk, mount point or address with two users; run hapair health there",
+                               status.partner()));
+  if ((theirs & NodeFaults::kVolatileCache) != 0 && facts.volatile_caches.empty())
+    findings.warn("write-cache", status.partner(),
+                  fmt::format("a pool on {} can lose acknowledged writes; run hapair health there", status.partner()));
 }
 
 void check_links(const StatusReply& status, Findings& findings) {
@@ -193,12 +212,23 @@ void check_service(const StatusReply& status, const PoolStatus& pool, Findings& 
       findings.alarm("stray", status.node(),
                      fmt::format("{}/{} runs on {} without hapair; stop it", name, resource.name(), status.node()));
   }
+  // An operator stops a pool in order to work on its storage.
+  const auto in_use = pool.stopped() ? &Findings::warn : &Findings::alarm;
+  if (!pool.storage_holder().empty() && pool.state() != "failed" && pool.state() != "stopping")
+    (findings.*in_use)(
+        "stray", status.node(),
+        fmt::format("{} is in use on {} without hapair: {}", name, status.node(), pool.storage_holder()));
+  if (pool.in_use_on_partner())
+    (findings.*in_use)(
+        "stray", status.partner(),
+        fmt::format("{} is in use on {} without hapair; run hapair health there", name, status.partner()));
   if (pool.configuration_differs())
     findings.warn("configuration", "",
                   fmt::format("{} is configured differently on the two nodes, so planned moves are blocked", name));
   if (in_state("failed"))
-    return findings.alarm("pool", pool.state() == "failed" ? status.node() : status.partner(),
-                          name + " failed to stop");
+    return findings.alarm(
+        "pool", pool.state() == "failed" ? status.node() : status.partner(),
+        name + " failed to stop" + (pool.storage_holder().empty() ? "" : ": " + pool.storage_holder()));
   if (pool.stopped()) return findings.warn("pool", "", name + " was stopped by an operator");
   if (pool.maintenance()) return findings.block("policy", "", name + " is in maintenance");
   if (in_state("serving")) return;
@@ -276,6 +306,7 @@ control::v1::Health assess_health(const StatusReply& status, const HealthFacts& 
   Findings findings(status);
   check_partner(status, facts, findings);
   for (const PoolStatus& pool : status.pools()) check_service(status, pool, findings);
+  check_storage(status, facts, findings);
   if (status.state_disk() == "unwritable")
     findings.block("state-disk", status.node(),
                    fmt::format("{} cannot take over: its state disk is unwritable", status.node()));

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
@@ -15,6 +16,8 @@ struct HealthFacts {
   std::string file_problem{};  // for NodeFaults::kFileInvalid
   bool automatic_takeover = true;
   std::optional<PartnerView> partner{};
+  std::vector<std::string> conflicts{};
+  std::vector<std::string> volatile_caches{};
 };
 
 control::v1::Health assess_health(const control::v1::StatusReply& status, const HealthFacts& facts);

@@ -22,7 +22,8 @@ Resources::Resources(sd_event* loop, ProcessRunner& runner, const std::vector<Po
                      Done done)
     : loop_(loop), runner_(&runner), pools_(&pools), places_(std::move(places)), done_(std::move(done)) {}
 
-void Resources::run(ResourceId id, ResourceAction action, Duration interval, bool resumed) {
+void Resources::run(ResourceId id, ResourceAction action, Duration interval, bool resumed,
+                    const ParameterList& corrections) {
   HAPAIR_CHECK(id.pool < pools_->size() && id.resource < (*pools_)[id.pool].resources.size(), "a configured resource");
   HAPAIR_CHECK(idle(id), "one action a resource at a time");
   // systemd-tmpfiles makes it where there is one; an agent that finds it missing says something else. Its absence shows
@@ -32,8 +33,19 @@ void Resources::run(ResourceId id, ResourceAction action, Duration interval, boo
   const ResourceConfig& resource = config_of(id);
   if (resource.kind == ResourceKind::systemd && action == ResourceAction::stop && !places_.own_unit.empty())
     return stop_unit(id);
-  enqueue(id, call_of((*pools_)[id.pool], resource, action, interval, places_, resumed),
+  ResourceConfig corrected = resource;
+  for (const auto& correction : corrections) {
+    std::erase_if(corrected.parameters, [&correction](const auto& each) { return each.first == correction.first; });
+    corrected.parameters.push_back(correction);
+  }
+  enqueue(id, call_of((*pools_)[id.pool], corrected, action, interval, places_, resumed),
           [this, id](const ProcessResult& result) { on_result(id, result); });
+}
+
+void Resources::skip(ResourceId id, ResourceAction action, ActionResult result) {
+  HAPAIR_CHECK(idle(id), "one action a resource at a time");
+  running_[id] = {.action = action, .skipped = std::move(result)};
+  enqueue(id, {}, {});
 }
 
 void Resources::hurry(ResourceId id) {
@@ -83,6 +95,7 @@ int Resources::on_turn(sd_event_source* /*source*/, void* context) {
 
 void Resources::launch(ResourceId id) {
   Action& action = running_.at(id);
+  if (action.skipped) return finish(id, *action.skipped);
   action.process = runner_->run(std::move(action.spec), [this, id](const ProcessResult& result) {
     const Next next = std::move(running_.at(id).next);
     running_.at(id).process.reset();

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,8 +29,12 @@ class Resources {
   Resources(sd_event* loop, ProcessRunner& runner, const std::vector<PoolConfig>& pools, ResourcePlaces places,
             Done done);
 
-  // Only while the resource is idle. `interval`: see call_of(). `resumed`: see RunResource.
-  void run(ResourceId id, ResourceAction action, Duration interval = Duration::zero(), bool resumed = false);
+  // Only while the resource is idle. `interval`: see call_of(). `resumed`: see RunResource. `corrections` replace an
+  // OCF agent's parameters.
+  void run(ResourceId id, ResourceAction action, Duration interval = Duration::zero(), bool resumed = false,
+           const ParameterList& corrections = {});
+  // Answers the action with this result, and runs nothing.
+  void skip(ResourceId id, ResourceAction action, ActionResult result);
   // Gives the resource's monitor one more second.
   void hurry(ResourceId id);
   [[nodiscard]] bool idle(ResourceId id) const { return !running_.contains(id); }
@@ -51,6 +56,7 @@ class Resources {
     bool hurried = false;
     ProcessSpec spec{};  // of the program that waits for its turn
     Next next{};
+    std::optional<ActionResult> skipped{};
     std::unique_ptr<RunningProcess> process{};
   };
 

@@ -1,12 +1,12 @@
 # The thinking of both nodes in a world that is simulated: scenarios (one ctest entry a file), a takeover that is
 # interrupted at every step, and random schedules.
 hapair_library(hapair_test_world OPTIMISED
-  SOURCES world.cc world_disk_beats.cc world_fence.cc world_leap.cc world_mailbox.cc world_node.cc world_poison.cc world_quorum.cc world_rails.cc world_troubles.cc
+  SOURCES world.cc world_disk_beats.cc world_disks.cc world_fence.cc world_leap.cc world_mailbox.cc world_node.cc world_poison.cc world_quorum.cc world_rails.cc world_troubles.cc
           world_truth.cc configuration.cc
           pacemaker_model.cc schedule.cc schedule_bad_writes.cc schedule_cluster.cc schedule_draw.cc schedule_notices.cc schedule_quorum.cc schedule_rails.cc
-          schedule_operations.cc schedule_rare.cc schedule_tolerance.cc schedule_troubles.cc
+          schedule_disks.cc schedule_operations.cc schedule_rare.cc schedule_tolerance.cc schedule_troubles.cc
           checker_block_order.cc checker_one_owner.cc checker_epochs.cc checker_faults.cc checker_fences.cc checker_ports.cc
-          checker_operations.cc checker_resource_order.cc checker_sessions.cc checker_tolerance.cc
+          checker_one_writer.cc checker_operations.cc checker_resource_order.cc checker_sessions.cc checker_tolerance.cc
   LINKS fmt::fmt
   PUBLIC_LINKS hapair_test_sim hapair_agent_core hapair_heartbeat hapair_ccm_daemon hapair_ccm_handshake hapair_ccm_network
     hapair_ccm_session hapair_ccm_poison hapair_ccm_wire hapair_ccm_base)

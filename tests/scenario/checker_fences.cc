@@ -45,7 +45,7 @@ class Fences final : public Checker {
   void on_fence(World& world, NodeIndex asker) override {
     const agent::Engine* engine = world.engine(asker);
     if (engine == nullptr) return;
-    for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
+    for (agent::PoolIndex pool = 0; pool < engine->config().pools.size(); ++pool) {
       fenced_for_[asker][pool] = claim_on_disk(world, asker, pool);
       if (engine->pool_report(pool).state != agent::PoolState::fencing || fenced_for_[asker][pool].value() != 0)
         continue;
@@ -80,7 +80,7 @@ class Fences final : public Checker {
   }
 
   void on_power_query(World& world, NodeIndex asker) override {
-    for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool)
+    for (agent::PoolIndex pool = 0; pool < kAllPools; ++pool)
       queried_for_[asker][pool] = claim_on_disk(world, asker, pool);
   }
 
@@ -112,7 +112,7 @@ class Fences final : public Checker {
   }
 
   static bool stopped_at_partner(const World& world, const Told& told) {
-    for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
+    for (agent::PoolIndex pool = 0; pool < kAllPools; ++pool) {
       if (world.plan(pool).name == told.record.pool && world.has_any(1 - told.node, pool)) return false;
     }
     return true;
@@ -137,15 +137,16 @@ class Fences final : public Checker {
                                   text_of(engine->assessment().verdict)));
     }
     const auto& claims = engine->last_fence()->by_query ? queried_for_ : fenced_for_;
-    for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
+    for (agent::PoolIndex pool = 0; pool < kAllPools; ++pool) {
       if (world.plan(pool).name != told.record.pool || claims[told.node][pool].value() != 0) continue;
       world.violation(
           fmt::format("{} takes {} by a fence that began before its claim was on disk", name, told.record.pool.view()));
     }
   }
 
-  std::array<std::array<Epoch, 2>, World::kNodes> fenced_for_{};   // the claims on disk when the last fence began
-  std::array<std::array<Epoch, 2>, World::kNodes> queried_for_{};  // likewise of the last power query
+  std::array<std::array<Epoch, kAllPools>, World::kNodes>
+      fenced_for_{};  // the claims on disk when the last fence began
+  std::array<std::array<Epoch, kAllPools>, World::kNodes> queried_for_{};  // likewise of the last power query
   std::optional<Instant> in_touch_since_;
   std::array<std::optional<Instant>, World::kNodes> withheld_since_{};
   std::array<bool, World::kNodes> asked_{};

@@ -12,7 +12,7 @@ class OneOwner final : public Checker {
   void after_event(World& world) override {
     // A fence device that says "confirmed" and is wrong takes away what the promise rests on.
     if (world.fence_lied()) return;
-    for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
+    for (agent::PoolIndex pool = 0; pool < kAllPools; ++pool) {
       if (world.has_any(0, pool) && world.has_any(1, pool)) {
         world.violation(fmt::format("two owners: resources of {} are there on both nodes\n{}",
                                     world.plan(pool).name.view(), world.describe()));

@@ -17,7 +17,7 @@ class Operations final : public Checker {
   }
 
   void on_swap(World& world, NodeIndex node, const Configuration& before) override {
-    for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
+    for (agent::PoolIndex pool = 0; pool < kAllPools; ++pool) {
       for (std::size_t slot = 0; slot <= kLunSlot; ++slot) {
         const agent::ResourceId id{pool, slot};
         if (world.real(node, id) == RealState::stopped) continue;

@@ -44,6 +44,8 @@ void add_tolerance(Plan& plan, std::uint64_t seed);
 void add_troubles(Plan& plan, std::uint64_t seed);
 // Likewise: pool, resource and standby commands and reloads, between the faults.
 void add_operations(Plan& plan, std::uint64_t seed);
+// Likewise: disks that stay in use, restored records, and disks that move between pools.
+void add_disks(Plan& plan, std::uint64_t seed);
 // The same, and where hours would pass it goes on as soon as all is well: many times as fast.
 Plan without_quiet(Plan plan);
 // What the seed drew besides the acts, in one line.

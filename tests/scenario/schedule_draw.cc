@@ -550,6 +550,7 @@ Plan draw_plan(std::uint64_t seed) {
   add_tolerance(plan, seed);
   add_troubles(plan, seed);
   add_operations(plan, seed);
+  add_disks(plan, seed);
   return plan;
 }
 

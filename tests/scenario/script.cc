@@ -216,6 +216,11 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"disk-fails", [](World& w, NodeIndex n) { w.set_disk_fails(n, true); }},
       {"disk-works", [](World& w, NodeIndex n) { w.set_disk_fails(n, false); }},
       {"disk-read-only", [](World& w, NodeIndex n) { w.set_disk_read_only(n); }},
+      {"back-up-record", [](World& w, NodeIndex n) { w.back_up_record(n); }},
+      {"restore-record", [](World& w, NodeIndex n) { w.restore_record(n); }},
+      {"agents-lie", [](World& w, NodeIndex n) { w.set_agent_lies(n, true); }},
+      {"hold-spare-disk", [](World& w, NodeIndex n) { w.hold_disk(n, kSpareDisk); }},
+      {"free-disks", [](World& w, NodeIndex n) { w.free_disks(n); }},
       {"wipe-record", [](World& w, NodeIndex n) { w.wipe_record(n); }},
       {"carrier-lost", [](World& w, NodeIndex n) { w.set_carrier(n, false); }},
       {"carrier-back", [](World& w, NodeIndex n) { w.set_carrier(n, true); }},
@@ -549,6 +554,13 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
   }
   if (what == "promote" || what == "demote") return give_command(*world_, *node, words);
   if (what == "takeover" || what == "giveback" || what == "reset-state") return give_command(*world_, *node, words);
+  if (what == "hold-disk" || what == "mount-by-hand") {
+    const auto pool = pool_of(*world_, words.size() > 2 ? words[2] : "");
+    if (!pool) return std::unexpected(pool.error());
+    if (what == "hold-disk") world_->hold_disk(*node, *pool);
+    if (what == "mount-by-hand") world_->mount_by_hand(*node, *pool);
+    return {};
+  }
   if (what == "veto") {
     // veto b pool-a 312 records behind: from now on; without words: nothing is against it.
     const auto pool = pool_of(*world_, words.size() > 2 ? words[2] : "");

@@ -17,11 +17,15 @@ std::expected<void, std::string> run_reload(World& world, NodeIndex node, const 
   const auto slot = std::ranges::find(slots, words[4], &agent::ResourcePlan::name);
   if (words[3] == "add-lun" || words[3] == "remove-lun") {
     edition.has_lun = words[3] == "add-lun";
+  } else if (words[3] == "take-spare-disk" || words[3] == "drop-spare-disk") {
+    const agent::PoolIndex pool = words[2] == "pool-c" ? kThirdPool : pool_named(words[2]);
+    next = with_spare_disk_in(next, words[3] == "take-spare-disk" ? pool : kAllPools);
   } else if (words[3] == "change" && slot != slots.end()) {
     ++edition.definitions.at(static_cast<std::size_t>(slot - slots.begin()));
   } else {
-    return std::unexpected("add-lun, remove-lun or change RESOURCE");
+    return std::unexpected("add-lun, remove-lun, take-spare-disk, drop-spare-disk or change RESOURCE");
   }
+  world.edit_configuration(node, next);
   world.reload(node, next);
   return {};
 }

@@ -31,6 +31,7 @@ agent::PoolPlan pool(const char* name, const char* home) {
   agent::PoolPlan plan;
   plan.name = *PoolName::parse(name);
   plan.home = *NodeName::parse(home);
+  plan.has_storage = true;
   plan.resources = {resource("disk", {}), resource("fs", {0}), resource("target", {1}), resource("address", {1}),
                     resource("lun", {2})};
   return plan;
@@ -53,7 +54,7 @@ agent::EnginePolicy scenario_policy() {
 World::World(const WorldOptions& options)
     : options_(options), random_(options_.seed), rails_(make_rails()), of_writes_(~options_.seed) {
   HAPAIR_CHECK(ccm::start_crypto(), "without it libsodium takes its slowest code");
-  plans_ = {pool("pool-a", "a"), pool("pool-b", "b")};
+  plans_ = {pool("pool-a", "a"), pool("pool-b", "b"), pool("pool-c", "b")};
   for (agent::PoolPlan& plan : plans_) {
     plan.limits = options_.limits;
     plan.on_stop_failure = options_.on_stop_failure;
@@ -64,6 +65,7 @@ World::World(const WorldOptions& options)
     for (const agent::PoolPlan& plan : plans_) node.pools.emplace_back(plan.resources.size());
   }
   checkers_.push_back(one_owner_checker());
+  checkers_.push_back(one_writer_checker());
   checkers_.push_back(epoch_checker());
   checkers_.push_back(block_order_checker());
   checkers_.push_back(fault_checker());
@@ -228,6 +230,7 @@ void World::power_off(NodeIndex index) {
   node.deferred.clear();
   node.fed_until.reset();
   node.watchdog_runs = node.starved = false;
+  node.held_disks = {};
   for (auto& resources : node.pools) {
     for (Resource& each : resources) {
       each.state = RealState::stopped;
@@ -528,6 +531,8 @@ void World::repair_everything() {
     node.disk_fails = node.disk_read_only = node.wrong_key = false;
     if (!node.carrier) set_carrier(i, true);
     node.mailbox_lost = {};
+    node.agents_lie = false;
+    free_disks(i);
     go_on_booting(i);
     start_client(i);
     if (node.ccm && node.ccm->storage) set_storage(i, false);
@@ -573,7 +578,7 @@ bool World::served_once(agent::PoolIndex pool) const {
 bool World::settled() const {
   for (const Node& node : nodes_) {
     if (!node.agent || node.agent_hung || node.paused || !link_up_) return false;
-    for (agent::PoolIndex p = 0; p < plans_.size(); ++p) {
+    for (agent::PoolIndex p = 0; p < pools(); ++p) {
       const agent::PoolState state = node.agent->engine.pool_report(p).state;
       if (state != agent::PoolState::serving && state != agent::PoolState::elsewhere) return false;
     }
@@ -596,7 +601,7 @@ std::string World::describe() const {
     out += fmt::format(", {}, sees {} {}{}\n", text_of(engine.node_state()), name(1 - i),
                        heartbeat::text_of(engine.assessment().verdict), node.agent_hung ? ", agent hung" : "");
     if (!engine.node_reason().empty()) out += fmt::format("     because: {}\n", engine.node_reason().text());
-    for (agent::PoolIndex p = 0; p < plans_.size(); ++p) {
+    for (agent::PoolIndex p = 0; p < engine.config().pools.size(); ++p) {
       const agent::PoolReport report = engine.pool_report(p);
       const std::string owner = report.owner.empty() ? "nobody's" : "owner " + report.owner.text();
       out += fmt::format("     {}: {}, {}, epoch {}{}\n", plans_[p].name.view(), text_of(report.state), owner,

@@ -151,6 +151,18 @@ class World {
   std::optional<agent::CommandReply> command(NodeIndex node, const agent::OperatorCommand& command);
   // Ignored while its hapaird does not answer or is reloading.
   void reload(NodeIndex node, const Editions& next);
+  // The file of a node that is off.
+  void edit_configuration(NodeIndex node, const Editions& next);
+  // Something keeps the disk in use on that node, where hapair has started it, until free_disks().
+  void hold_disk(NodeIndex node, DiskIndex disk);
+  // Ignored unless the pool is stopped on both nodes.
+  void mount_by_hand(NodeIndex node, agent::PoolIndex pool);
+  // Its stops report success, but leave the disks in use.
+  void set_agent_lies(NodeIndex node, bool lies);
+  void free_disks(NodeIndex node);
+  void back_up_record(NodeIndex node);
+  // Ignored while its hapaird runs.
+  void restore_record(NodeIndex node);
   // What the fence device says when `asker` asks; the last one holds for all that follow.
   void set_fence(NodeIndex asker, std::deque<FenceBehaviour> answers);
   void set_action_fails(NodeIndex node, agent::ResourceId resource, agent::ResourceAction action, bool fails);
@@ -216,10 +228,11 @@ class World {
   [[nodiscard]] std::optional<agent::ResourceAction> under_way(NodeIndex node, agent::ResourceId resource) const;
   [[nodiscard]] bool has_any(NodeIndex node, agent::PoolIndex pool) const;  // of its resources, as they really are
   [[nodiscard]] bool has_all(NodeIndex node, agent::PoolIndex pool) const;
+  [[nodiscard]] bool writes_to(NodeIndex node, DiskIndex disk) const;
   [[nodiscard]] bool served_once(agent::PoolIndex pool) const;
   // Both agents run and agree who serves what, and nothing is on the way.
   [[nodiscard]] bool settled() const;
-  [[nodiscard]] std::size_t pools() const { return plans_.size(); }
+  [[nodiscard]] std::size_t pools() const { return kThirdPool; }
   [[nodiscard]] const agent::PoolPlan& plan(agent::PoolIndex pool) const { return plans_[pool]; }
   [[nodiscard]] const Configuration& configuration(NodeIndex node) const { return nodes_[node].configuration; }
   [[nodiscard]] std::string name(NodeIndex node) const { return node == 0 ? "a" : "b"; }
@@ -439,6 +452,9 @@ class World {
     bool disk_fails = false;
     bool disk_read_only = false;
     bool carrier = true;
+    bool agents_lie = false;
+    std::array<bool, kSpareDisk + 1> held_disks{};
+    std::optional<agent::DurableState> backup;
     std::deque<FenceBehaviour> fence{FenceBehaviour::confirmed};
     std::vector<std::vector<Resource>> pools;
     Configuration configuration;
@@ -505,7 +521,14 @@ class World {
   void ask_vetoes(NodeIndex node, agent::PoolIndex pool);
   [[nodiscard]] agent::WallTime wall(NodeIndex node) const;
 
+  // world_disks.cc
+  void check_storage(NodeIndex node, const agent::CheckStorage& check);
+  [[nodiscard]] bool gives_disk_twice_unseen(NodeIndex node, const Editions& next) const;
+  [[nodiscard]] bool started_on(NodeIndex node, DiskIndex disk) const;
+  [[nodiscard]] bool has_holder(NodeIndex node, agent::PoolIndex pool) const;
+
   // world_troubles.cc
+  void restart_in_place(NodeIndex node);
   void tell_carrier(NodeIndex node);
 
   void swap_configuration(NodeIndex node);
@@ -517,6 +540,7 @@ class World {
   [[nodiscard]] bool can_fence(NodeIndex node) const;
   [[nodiscard]] bool can_stop(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool holds(NodeIndex node, agent::PoolIndex pool) const;
+  [[nodiscard]] bool may_overlap(agent::PoolIndex pool) const;
 
   // world_fence.cc
   void fence(NodeIndex asker);

@@ -27,7 +27,7 @@ constexpr Duration kWatchdogBound = kWatchdogTime * 2 + seconds(1);
 std::unique_ptr<World::Mailbox> World::mailbox_of(NodeIndex index, std::uint64_t life) const {
   auto mailbox = std::make_unique<Mailbox>();
   const ccm::PairSide own = index == 0 ? ccm::PairSide::lower : ccm::PairSide::upper;
-  for (std::size_t pool = 0; pool < plans_.size(); ++pool) {
+  for (std::size_t pool = 0; pool < pools(); ++pool) {
     mailbox->ballots.emplace_back(agent::BallotSettings{
         .own = own, .disks = options_.mailbox_disks, .life = life, .patience = kPatience, .backoff = kBackoff});
     mailbox->looks.emplace_back(options_.mailbox_disks, own);

@@ -336,6 +336,8 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
   for (const agent::Command& command : output.commands) {
     if (const auto* action = std::get_if<agent::RunResource>(&command)) {
       act(index, *action);
+    } else if (const auto* check = std::get_if<agent::CheckStorage>(&command)) {
+      check_storage(index, *check);
     } else if (std::holds_alternative<agent::HurryMonitor>(command)) {
       continue;  // the simulated monitors time out as soon as a hurried one would
     } else if (std::holds_alternative<agent::StartFence>(command)) {
@@ -477,6 +479,8 @@ void World::finish_action(NodeIndex index, const agent::RunResource& asked, bool
     result.code = resource.state == RealState::running ? 0 : resource.state == RealState::stopped ? 7 : 1;
   } else {
     result.outcome = ActionOutcome::succeeded;
+    if (node.agents_lie && action.action == ResourceAction::stop && resource.state != RealState::stopped)
+      node.held_disks.at(configuration(index).disk_of(action.resource)) = true;
     resource.state = action.action == ResourceAction::start ? RealState::running : RealState::stopped;
     resource.stray = false;
   }

@@ -50,6 +50,8 @@ void World::wipe_record(NodeIndex node) {
 void World::reload(NodeIndex index, const Editions& next) {
   Node& node = nodes_[index];
   if (!node.agent || node.paused || node.agent_hung || node.configuration.reloading()) return;
+  if (node.configuration.listed_pools() != node.agent->engine.config().pools.size()) return;
+  if (gives_disk_twice_unseen(index, next)) return;
   step(index, node.configuration.begin_reload(plans_, next));
   check();
 }
@@ -60,9 +62,26 @@ void World::swap_configuration(NodeIndex node) {
   for (const auto& checker : checkers_) checker->on_swap(*this, node, before);
 }
 
+void World::edit_configuration(NodeIndex node, const Editions& next) {
+  if (!nodes_[node].powered) nodes_[node].configuration.replace(next);
+}
+
+// As hapaird does after a reload that has changed the list of pools.
+void World::restart_in_place(NodeIndex node) {
+  schedule(milliseconds(20), Scope::agent, node, [this, node] {
+    const Agent& own = *nodes_[node].agent;
+    if (own.leaves) return;
+    if (!own.engine.under_way().empty()) return restart_in_place(node);
+    fault();
+    agent_gone(node, ccm::ClientState::left);
+    start_agent(node);
+  });
+}
+
 // hapaird logs the outcome, not the engine.
 void World::end_reload(NodeIndex node, const std::string& problem) {
   nodes_[node].configuration.end_reload();
+  if (configuration(node).listed_pools() != engine(node)->config().pools.size()) restart_in_place(node);
   told_.push_back({node,
                    {now_,
                     agent::Severity::notice,

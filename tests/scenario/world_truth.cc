@@ -1,5 +1,6 @@
 // What really is so in the world, whatever its nodes see of it: what checkers hold the nodes' deeds against.
 #include <algorithm>
+#include <ranges>
 
 #include "tests/scenario/world.h"
 
@@ -26,7 +27,7 @@ bool World::fit(NodeIndex index, agent::PoolIndex pool) const {
   const bool works = std::ranges::none_of(node.pools[pool], [](const Resource& resource) {
     return resource.missing || resource.fails != std::array<bool, 3>{} || resource.hangs != std::array<bool, 3>{};
   });
-  return works && cooperates(index) && !barred(index, pool);
+  return works && !node.agents_lie && !has_holder(index, pool) && cooperates(index) && !barred(index, pool);
 }
 
 // By a directive that either node knows of.
@@ -69,6 +70,7 @@ bool World::can_fence(NodeIndex index) const {
 
 bool World::can_stop(NodeIndex index, agent::PoolIndex pool) const {
   constexpr auto kStop = static_cast<std::size_t>(agent::ResourceAction::stop);
+  if (nodes_[index].agents_lie || has_holder(index, pool)) return false;
   return std::ranges::none_of(nodes_[index].pools[pool],
                               [](const Resource& resource) { return resource.fails[kStop] || resource.hangs[kStop]; });
 }
@@ -77,6 +79,15 @@ bool World::can_stop(NodeIndex index, agent::PoolIndex pool) const {
 bool World::holds(NodeIndex index, agent::PoolIndex pool) const {
   const auto& record = nodes_[index].relied_on;
   return record && record->boot_id == nodes_[index].boot_id && record->pools[pool].held && !record->pools[pool].leased;
+}
+
+// The nodes configure this pool and another one differently, so a disk could be in both.
+bool World::may_overlap(agent::PoolIndex pool) const {
+  const Editions& one = configuration(0).editions();
+  const Editions& other = configuration(1).editions();
+  const auto differing = std::ranges::count_if(std::views::iota(agent::PoolIndex{0}, kAllPools),
+                                               [&](agent::PoolIndex each) { return one.at(each) != other.at(each); });
+  return one.at(pool) != other.at(pool) && differing > 1;
 }
 
 // These are sufficient conditions, not necessary ones.
@@ -91,8 +102,12 @@ bool World::could_serve(NodeIndex index, agent::PoolIndex pool) const {
       })) {
     return false;
   }
+  if (partner.powered && may_overlap(pool)) return false;
   if (holds(index, pool) && !has_any(other, pool)) return true;
   if (cooperates(other) && rail_works()) {
+    // What hapair did not start is not worth a fence.
+    const bool stray = std::ranges::any_of(partner.pools[pool], &Resource::stray);
+    if (stray || partner.agents_lie || has_holder(other, pool)) return false;
     return can_stop(other, pool) || (!blocks && can_fence(index) && fit(index, 1 - pool));
   }
   // A node that has lost its lease may be the one that is cut off, and does not fence for that.

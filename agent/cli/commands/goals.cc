@@ -47,6 +47,9 @@ Judgement judge_pool(const StatusReply& status, const PoolStatus& pool, const st
   if (!server.empty() && (node.empty() || server == node)) return Outcome{true, pool_standing(status, pool)};
   std::string obstacle = obstacle_on(status, pool, node.empty() ? status.node() : node);
   if (node.empty() && obstacle_on(status, pool, status.partner()).empty()) obstacle.clear();
+  if (pool.state() == "asking" && pool.in_use_on_partner()) obstacle = "run hapair health on " + status.partner();
+  if (pool.partner_state() == "asking" && !pool.storage_holder().empty() && !pool.checking_storage())
+    obstacle = "its storage is in use here: " + pool.storage_holder();
   if (pool.stopped() || pool.maintenance()) obstacle = pool.stopped() ? "it is stopped" : "it is in maintenance";
   if (obstacle.empty()) return std::nullopt;
   return Outcome{false, pool_standing(status, pool) + "; " + obstacle};
@@ -77,14 +80,18 @@ Judgement judge_stopped(const StatusReply& status, const std::string& pool) {
   if (found == nullptr || !found->stopped()) return Outcome{false, pool + " was started or removed meanwhile"};
   if (found->state() == "failed" || found->partner_state() == "failed")
     return Outcome{false, pool + " failed to stop; hapair keeps trying. See hapair why"};
-  if (!found->settings_stored() || !is_idle(found->state())) return std::nullopt;
+  if (!found->settings_stored() || !is_idle(found->state()) || found->checking_storage()) return std::nullopt;
   for (const auto& finding : status.health().findings()) {
-    if (finding.check() == "stray") return Outcome{false, "hapair has stopped " + pool + ", but " + finding.text()};
+    const bool of_another_pool = std::ranges::any_of(status.pools(), [&](const PoolStatus& other) {
+      return &other != found && finding.text().starts_with(other.name() + " ");
+    });
+    if (finding.check() == "stray" && !of_another_pool)
+      return Outcome{false, "hapair has stopped " + pool + ", but " + finding.text()};
   }
   if (found->has_partner_state())
     return is_idle(found->partner_state()) ? Judgement({true, pool + " is stopped on both nodes"}) : std::nullopt;
-  // Without the partner, only the owner knows that nothing runs there. With leases, the partner may take it unseen.
-  const bool certain = found->owner() == status.node() && status.arbiter() == "none";
+  // An earlier hapaird does not say.
+  const bool certain = found->has_may_run_on_partner() && !found->may_run_on_partner();
   return Outcome{certain, fmt::format("{} is stopped here, but {} is {} and {}", pool, status.partner(),
                                       status.partner_status().verdict(),
                                       certain ? "learns of it when it returns" : "may be running it")};

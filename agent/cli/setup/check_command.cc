@@ -13,6 +13,7 @@
 #include "agent/cli/setup/reservation_look.h"
 #include "agent/cli/setup/resource_check.h"
 #include "agent/cli/setup/stack_check.h"
+#include "agent/cli/setup/storage_check.h"
 #include "agent/config/dashboard_config.h"
 #include "agent/config/drill_config.h"
 #include "agent/config/programs_missing.h"
@@ -119,7 +120,8 @@ Exit check(const Common& common, const std::string& file) {
     found = check_fence_devices(*config);
     std::ranges::move(found.problems, std::back_inserter(problems));
     std::ranges::move(agent::programs_missing(*config), std::back_inserter(problems));
-    for (CheckFindings more : {check_resources(*config), check_stacks(*config), compare_sections(*config)}) {
+    for (CheckFindings more :
+         {check_resources(*config), check_stacks(*config), check_storage(*config), compare_sections(*config)}) {
       std::ranges::move(more.problems, std::back_inserter(problems));
       std::ranges::move(more.warnings, std::back_inserter(found.warnings));
     }

@@ -10,7 +10,9 @@
 #include <set>
 
 #include "agent/cli/setup/plan_text.h"
+#include "agent/cli/setup/storage_check.h"
 #include "agent/drills/run_to_end.h"
+#include "agent/storage/write_caches.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::cli {
@@ -115,6 +117,17 @@ void plan_volume_group(const std::string& group, const std::string& own_id, Step
                    .urgent = true});
 }
 
+// `hapair check` has its own warning for these.
+void plan_write_caches(const agent::AgentConfig& config, Steps& steps) {
+  const agent::ToolReports reports = ask_tools(agent::zfs_queries(config.pools));
+  for (const agent::VolatileCache& cache : agent::find_volatile_caches(config.pools, reports)) {
+    if (cache.command.empty()) continue;
+    steps.push_back(
+        {.what = fmt::format("make {} acknowledge only durable writes ({})", cache.command.back(), cache.command.at(2)),
+         .command = cache.command});
+  }
+}
+
 // The agent imports a pool without a cache file, so one that has a cache file was imported by hand.
 void plan_zfs_pool(const std::string& pool, Steps& steps) {
   if (::access("/sys/module/zfs", F_OK) != 0) return;
@@ -170,6 +183,7 @@ std::vector<PreparationStep> pending_preparation(const agent::AgentConfig& confi
     const std::string own_id = plan_system_id(steps);
     for (const std::string& group : needs.volume_groups) plan_volume_group(group, own_id, steps);
   }
+  if (!needs.zfs_pools.empty()) plan_write_caches(config, steps);
   for (const std::string& pool : needs.zfs_pools) plan_zfs_pool(pool, steps);
   if (!needs.zfs_pools.empty()) plan_zfs_partitions(steps);
   if (!needs.lio_targets.empty()) plan_lio(needs.lio_targets, steps);

@@ -32,11 +32,8 @@ constexpr std::array<StackProgram, 7> kStackPrograms{{
 }};
 
 // By agent: the parameter that names something that only one pool can have.
-const std::map<std::string_view, const char*> kPoolWideNames{{"LVM-activate", "vgname"},
-                                                             {"ZFS", "pool"},
-                                                             {"iSCSITarget", "iqn"},
-                                                             {"nvmet-subsystem", "nqn"},
-                                                             {"nvmet-port", "port_id"}};
+const std::map<std::string_view, const char*> kPoolWideNames{
+    {"iSCSITarget", "iqn"}, {"nvmet-subsystem", "nqn"}, {"nvmet-port", "port_id"}};
 
 bool is_lacking(const StackProgram& need, const agent::ResourceConfig& resource) {
   return need.agent == resource.agent &&
@@ -80,7 +77,7 @@ class StackChecker {
 
   void check_single_pool(const agent::PoolConfig& pool, const agent::ResourceConfig& resource) {
     const auto named = kPoolWideNames.find(resource.agent);
-    if (named == kPoolWideNames.end() || resource.parameter("vg_access_mode") == "lvmlockd") return;
+    if (named == kPoolWideNames.end()) return;
     const PoolName& first =
         users_.try_emplace({resource.agent, resource.parameter(named->second)}, pool.name).first->second;
     if (first != pool.name)

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "agent/core/messages/node_messages.h"
+#include "agent/core/messages/pool_messages.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/transitions.h"
 
@@ -24,6 +25,9 @@ void PoisonHandler::on_order(Instant now, const ccm::PoisonOrder& order) {
   decision_ = out_.new_decision();
   failure_reported_ = false;
   stop_retried_.assign(pools_.size(), false);
+  for (PoolMachine& pool : pools_) {
+    if (!pool.may_run()) pool.check_storage(StorageCheck::Purpose::consent);
+  }
   partner_.forget_status();
   out_.log(now, decision_, msg::PoisonReceived{order.serial});
   if (lifecycle_.offline()) answer(now);
@@ -71,6 +75,7 @@ void PoisonHandler::answer(Instant now) {
 
 bool PoisonHandler::given_up(PoolIndex pool) const {
   if (!pools_[pool].in(PoolState::unsettled, PoolState::elsewhere)) return false;
+  if (pools_[pool].storage().pending(StorageCheck::Purpose::consent)) return false;
   const PoolDurable& record = store_.durable(pool);
   return !record.held && !store_.wanted(pool).held && record.claim.value() == 0 && record.armed.value() == 0;
 }
@@ -79,8 +84,10 @@ std::string PoisonHandler::obstacle() const {
   if (lifecycle_.offline()) return lifecycle_.offline_reason();
   if (!store_.unlisted_pool().empty()) return out_.render(msg::StartedPoolMissing{store_.unlisted_pool().view()});
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (pools_[i].in(PoolState::failed) && stop_retried_[i])
-      return out_.render(i, msg::StopFailed{pools_[i].sequence().failure()});
+    const PoolMachine& pool = pools_[i];
+    if (pool.in(PoolState::failed) && stop_retried_[i]) return out_.render(i, msg::StopFailed{pool.failure()});
+    if (pool.idle() && pool.storage().in_use() && !pool.storage().pending(StorageCheck::Purpose::consent))
+      return out_.render(i, msg::StopFailed{out_.render(msg::StorageNotFreed{pool.storage().holder()})});
   }
   return {};
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/core/flow/pool_overlap.h"
+#include "agent/core/messages/pool_messages.h"
 #include "ccm/base/check.h"
 
 namespace hapair::agent {
@@ -25,6 +27,7 @@ PoolChanger::PoolChanger(EngineConfig& config, Outbox& out, const Lifecycle& lif
 
 void PoolChanger::begin(Instant now, const ChangePools& request) {
   HAPAIR_CHECK(!active(), "one change at a time");
+  request_ = request;
   targets_.clear();
   removed_.clear();
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
@@ -38,7 +41,6 @@ void PoolChanger::begin(Instant now, const ChangePools& request) {
   if (std::string problem = obstacle(); !problem.empty()) return out_.send(PoolsChanged{std::move(problem)});
   phase_ = Phase::stopping;
   swapped_ = false;
-  other_hash_ = request.shared_config_hash;
   for (const PoolIndex pool : removed_) inhibitions_.set_removing(pool, true);
   retire(now);
 }
@@ -54,6 +56,27 @@ std::string PoolChanger::obstacle() const {
     if (!placement_.decides_takeovers() &&
         !pools_[pool].in(PoolState::unsettled, PoolState::elsewhere, PoolState::released))
       return text(pool, ChangeObstacle::still_served);
+  }
+  return storage_obstacle();
+}
+
+// Nothing may leave a pool while it is in use here, and nothing may start that the partner could still have.
+std::string PoolChanger::storage_obstacle() const {
+  const auto in_use = [this](PoolIndex pool) {
+    return text(pool, ChangeObstacle::action_failed,
+                out_.render(msg::StorageNotFreed{pools_[pool].storage().holder()}));
+  };
+  for (const Target& target : targets_) {
+    const PoolMachine& pool = pools_[target.pool];
+    const bool serving = pool.in(PoolState::serving);
+    if (pool.storage().awaited()) return text(target.pool, ChangeObstacle::busy, text_of(pool.state()));
+    if (target.change.drops() && pool.storage().in_use() && !serving) return in_use(target.pool);
+    if (!serving || (target.change.added.empty() && target.change.changed.empty())) continue;
+    if (const auto other = PoolOverlap{config_, partner_, pools_}.against_reload(target.pool, request_))
+      return out_.render(target.pool, msg::MayOverlap{*other});
+  }
+  for (const PoolIndex pool : removed_) {
+    if (pools_[pool].idle() && pools_[pool].storage().in_use()) return in_use(pool);
   }
   return {};
 }
@@ -81,27 +104,40 @@ std::string PoolChanger::interruption() const {
     if (pool.sequence().stop_refused())
       return text(target.pool, ChangeObstacle::action_failed, pool.sequence().request_failure());
     if (!pool.sequence().retiring()) return text(target.pool, ChangeObstacle::interrupted, pool.reason());
+    if (target.checked && !pool.storage().pending() && pool.storage().in_use())
+      return text(target.pool, ChangeObstacle::action_failed,
+                  out_.render(msg::StorageNotFreed{pool.storage().holder()}));
   }
   if (phase_ == Phase::undoing) return {};
   if (lifecycle_.shutting_down()) return text(0, ChangeObstacle::shutdown);
   for (const PoolIndex pool : removed_) {
     if (store_.failing()) return text(pool, ChangeObstacle::record_unwritable);
-    if (pools_[pool].in(PoolState::failed))
-      return text(pool, ChangeObstacle::action_failed, pools_[pool].sequence().failure());
+    if (pools_[pool].in(PoolState::failed)) return text(pool, ChangeObstacle::action_failed, pools_[pool].failure());
   }
-  return {};
+  return storage_obstacle();
 }
 
 bool PoolChanger::ready_to_swap() {
   const bool retired =
       std::ranges::all_of(targets_, [this](const Target& target) { return pools_[target.pool].sequence().retired(); });
-  return retired &&
+  // The partner's digests decide whether this change is safe, so they must be current.
+  const bool partner_reloads = partner_.responds() && partner_.view() && partner_.view()->reloading;
+  if (!retired || (phase_ == Phase::stopping && partner_reloads)) return false;
+  bool freed = true;
+  for (Target& target : targets_) {
+    PoolMachine& pool = pools_[target.pool];
+    if (!pool.in(PoolState::serving) || !target.change.drops()) continue;
+    if (!std::exchange(target.checked, true)) pool.check_storage(StorageCheck::Purpose::reload);
+    freed &= !pool.storage().pending();
+  }
+  return freed &&
          (phase_ == Phase::undoing || std::ranges::all_of(removed_, [this](PoolIndex pool) { return has_left(pool); }));
 }
 
 // The next hapaird does not know the pool, so the record must not show it as running or leased.
 bool PoolChanger::has_left(PoolIndex pool) {
   if (!pools_[pool].in(PoolState::unsettled, PoolState::elsewhere)) return false;
+  if (pools_[pool].storage().pending(StorageCheck::Purpose::consent)) return false;
   if (store_.wanted(pool).leased) store_.edit(pool).leased = false;
   return !store_.in_any_version(pool, [](const PoolDurable& record) { return record.held || record.leased; });
 }
@@ -140,11 +176,10 @@ void PoolChanger::retire(Instant now) {
 void PoolChanger::swap(Instant now) {
   out_.send(SwapResources{});
   swapped_ = !swapped_;
-  std::swap(config_.shared_config_hash, other_hash_);
   for (Target& target : targets_) {
     PoolPlan& plan = config_.pools[target.pool];
     std::swap(plan.resources, target.other.resources);
-    std::swap(plan.digest, target.other.digest);
+    std::swap(plan.has_storage, target.other.has_storage);
     std::swap(plan.reserves_disks, target.other.reserves_disks);
     PoolMachine& pool = pools_[target.pool];
     if (!pool.in(PoolState::serving) && !pool.disk_refused()) pool.clear_failure();
@@ -153,8 +188,8 @@ void PoolChanger::swap(Instant now) {
       return sequence.replace(now, plan.resources, target.change, phase_ == Phase::stopping);
     }));
     target.change = plan_change(plan.resources, target.other.resources);
+    target.checked = false;
   }
-  if (partner_.view()) partner_.compare_configuration(now, false);
 }
 
 // The removed pools stay stopped if the new configuration is in force, because the daemon then restarts without them.
@@ -165,8 +200,16 @@ void PoolChanger::finish(Instant now, std::string problem) {
     }));
   }
   for (const PoolIndex pool : removed_) inhibitions_.set_removing(pool, swapped_);
+  if (swapped_) publish_digests(now);
   phase_ = Phase::idle;
   out_.send(PoolsChanged{std::move(problem)});
+}
+
+// Not before the end: the partner may start what a pool has lost, and undoing the change would start it here again.
+void PoolChanger::publish_digests(Instant now) {
+  config_.shared_config_hash = request_.shared_config_hash;
+  for (const Target& target : targets_) config_.pools[target.pool].digest = target.other.digest;
+  if (partner_.view()) partner_.compare_configuration(now, false);
 }
 
 std::string PoolChanger::text(PoolIndex pool, ChangeObstacle obstacle, std::string_view detail) const {

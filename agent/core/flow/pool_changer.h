@@ -32,16 +32,20 @@ class PoolChanger {
   // Called after the pools are reconciled. Returns true if they must be reconciled again.
   bool advance(Instant now);
   [[nodiscard]] bool active() const { return phase_ != Phase::idle; }
+  // Resources may run that the published digests do not describe.
+  [[nodiscard]] bool unpublished() const { return phase_ == Phase::starting || phase_ == Phase::undoing; }
 
  private:
   enum class Phase : std::uint8_t { idle, stopping, starting, undoing };
   struct Target {
     PoolIndex pool = 0;
-    PoolPlan other;     // the plan that is not in force
-    PoolChange change;  // leads to it
+    PoolPlan other;        // the plan that is not in force
+    PoolChange change;     // leads to it
+    bool checked = false;  // the kernel was asked about what the change takes out
   };
 
   [[nodiscard]] std::string obstacle() const;
+  [[nodiscard]] std::string storage_obstacle() const;
   [[nodiscard]] std::string interruption() const;
   [[nodiscard]] bool ready_to_swap();
   [[nodiscard]] bool has_left(PoolIndex pool);
@@ -49,6 +53,7 @@ class PoolChanger {
   void retire(Instant now);
   void swap(Instant now);
   void finish(Instant now, std::string problem);
+  void publish_digests(Instant now);
   [[nodiscard]] std::string text(PoolIndex pool, msg::ChangeObstacle obstacle, std::string_view detail = {}) const;
 
   EngineConfig& config_;
@@ -65,7 +70,7 @@ class PoolChanger {
   std::vector<Target> targets_;
   std::vector<PoolIndex> removed_;
   bool swapped_ = false;
-  std::uint64_t other_hash_ = 0;
+  ChangePools request_;
   std::string problem_;  // why the change is being undone
 };
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "agent/core/flow/pool_overlap.h"
 #include "agent/core/partner/silence.h"
 
 namespace hapair::agent {
@@ -44,8 +45,17 @@ bool PoolDriver::fire(Instant now, PoolIndex pool, std::optional<Trigger> trigge
   // A superseded pool is recorded as the partner's before it stops, so that a restarted hapaird does not start it.
   if (row->to == PoolState::elsewhere || (row->to == PoolState::stopping && supersedes(*row)))
     ownership_.follow(pool, row->to);
-  fire(now, pool, machine.run_entry_actions(now));
+  fire(now, pool, enter(now, pool));
   return true;
+}
+
+std::optional<PoolEvent> PoolDriver::enter(Instant now, PoolIndex pool) {
+  PoolMachine& machine = pools_[pool];
+  if (machine.in(PoolState::starting) && !machine.has_running_resources()) {
+    if (const auto other = PoolOverlap{machine.config(), partner_, pools_}.against_start(pool))
+      return machine.refuse_start(*other);
+  }
+  return machine.run_entry_actions(now);
 }
 
 bool PoolDriver::fire(Instant now, PoolIndex pool, std::optional<PoolEvent> event) {

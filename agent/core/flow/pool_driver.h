@@ -51,6 +51,7 @@ class PoolDriver {
   [[nodiscard]] const std::vector<std::uint64_t>& rows_taken() const { return rows_taken_; }
 
  private:
+  std::optional<PoolEvent> enter(Instant now, PoolIndex pool);
   [[nodiscard]] PoolFacts facts(Instant now, PoolIndex pool) const;
 
   const Lifecycle& lifecycle_;

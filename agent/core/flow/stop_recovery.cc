@@ -77,6 +77,7 @@ bool StopRecovery::needs_reset(PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
   if (!exhausted(pool) || config_.pools[pool].on_stop_failure == OnStopFailure::block) return false;
   if (inhibitions_.stopped(pool)) return false;  // a reset would bring nothing back
+  if (machine.blocked_by_stranger()) return false;
   if (planned(pool) && !evacuation_.active() && driver_.holds(pool, Guard::held_here)) return false;
   // A reset would not remove what hapair did not start, and the pool is served.
   if (!machine.has_permit() && may_run(*partner_.pool(pool))) return false;

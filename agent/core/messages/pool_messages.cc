@@ -155,6 +155,28 @@ Message ResourceChanged::render(const Names& names) const {
   return message;
 }
 
+std::string StorageNotFreed::render(const Names& /*names*/) const {
+  return fmt::format("its storage is still in use: {}", holder);
+}
+
+Message StorageUse::render(const Names& names) const {
+  if (holder.empty())
+    return {Severity::notice, "storage-free", fmt::format("{}: its storage is no longer in use here", names.pool)};
+  return {Severity::error,
+          "storage-in-use",
+          fmt::format("{}: its storage is in use here without hapair: {}. {} gets no consent to start the pool until "
+                      "that ends",
+                      names.pool, holder, names.partner),
+          {{"holder", std::string(holder)}}};
+}
+
+std::string MayOverlap::render(const Names& names) const {
+  return fmt::format(
+      "the configurations differ, and {0} may still have a disk or address of {1} in {2}; reload the "
+      "same file on {0} first",
+      names.partner, names.pool, other_pool);
+}
+
 Message FailureExpired::render(const Names& names) const {
   return {Severity::notice, "failure-expired",
           fmt::format("{}: its failure on this node has expired, so it may be moved here again", names.pool)};

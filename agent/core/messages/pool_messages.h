@@ -70,6 +70,22 @@ struct ResourceChanged {
   [[nodiscard]] Message render(const Names& names) const;
 };
 
+struct StorageNotFreed {
+  std::string_view holder{};
+  [[nodiscard]] std::string render(const Names& names) const;
+};
+
+// Of a pool that does not run here. `holder` is empty when the use has ended.
+struct StorageUse {
+  std::string_view holder{};
+  [[nodiscard]] Message render(const Names& names) const;
+};
+
+struct MayOverlap {
+  std::string_view other_pool{};
+  [[nodiscard]] std::string render(const Names& names) const;
+};
+
 struct FailureExpired {
   [[nodiscard]] Message render(const Names& names) const;
 };

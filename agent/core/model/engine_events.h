@@ -38,6 +38,7 @@ struct PoolPlan {
   OnStopFailure on_stop_failure = OnStopFailure::fence;
   bool reserves_disks = false;  // a failure may then mean that the partner has preempted this node
   std::uint16_t digest = 0;     // of what both nodes must agree on
+  bool has_storage = false;     // CheckStorage applies to it
 };
 
 // What ends a lease, and shows its claimant that it must have ended (lease.h).
@@ -74,6 +75,7 @@ struct EnginePolicy {
   Duration longest_retry = std::chrono::seconds(60);
   Duration network_debounce = std::chrono::seconds(5);  // how long the partner's client network must be better
   Duration standby_probe = std::chrono::seconds(60);    // between two probes of a pool that is served elsewhere
+  Duration stray_probe = std::chrono::seconds(5);       // the same, once something of it was found in use here
   Duration fence_wait = std::chrono::seconds(30);       // after a failed stop, before this node resets itself instead
   bool fences = true;                                   // a fence device is there
   // The cluster says which node serves a pool (arbiter pacemaker): nothing of the above but giveback_bound is in force.
@@ -178,6 +180,11 @@ struct ActionDone {
   ResourceAction action = ResourceAction::monitor;
   ActionResult result;
 };
+struct StorageChecked {  // answers CheckStorage
+  PoolIndex pool = 0;
+  std::uint64_t serial = 0;
+  std::string holder{};  // a sentence that names what can still write to the storage; empty: it is free
+};
 struct OperatorCommand {
   // promote and demote are the cluster's, of one pool.
   enum class Kind : std::uint8_t {
@@ -217,8 +224,14 @@ struct OperatorCommand {
 // A reload. Pools that the engine does not have are ignored, and those that are not listed are stopped. Answered with
 // PoolsChanged; one at a time.
 struct ChangePools {
+  struct Move {  // of a disk, an address or a resource
+    PoolName from;
+    PoolName to;
+    bool operator==(const Move&) const = default;
+  };
   std::vector<PoolPlan> pools;
   std::uint64_t shared_config_hash = 0;
+  std::vector<Move> moves{};
 };
 struct FaultsSeen {  // told when it changes
   NodeFaults faults;
@@ -272,7 +285,7 @@ using Event = std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained,
                            NotDurable, FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, ActionDone,
                            OperatorCommand, VetoDone, LeaseGround, OwnershipSeen, QuorumSeen, BallotDone, Poisoned,
                            PoisonOver, ClusterTold, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ResourceSuspect,
-                           ChangePools, FaultsSeen, ShutdownAsked, Tick>;
+                           ChangePools, FaultsSeen, StorageChecked, ShutdownAsked, Tick>;
 
 // Commands.
 struct RunResource {
@@ -283,6 +296,13 @@ struct RunResource {
 };
 struct HurryMonitor {  // a start or stop waits for it, so it may end before its timeout; it is still answered
   ResourceId resource;
+};
+// Asks the kernel whether the pool's storage is free. It need not be answered once another check of the pool, or a
+// start of one of its resources, has followed.
+struct CheckStorage {
+  PoolIndex pool = 0;
+  std::uint64_t serial = 0;
+  bool for_reload = false;  // only what the other configuration of ChangePools does not have in this pool
 };
 // Of the partner; one round through the configured devices.
 struct StartFence {
@@ -329,7 +349,7 @@ struct PoolsChanged {
 };
 using Command = std::variant<RunResource, HurryMonitor, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower,
                              AskVetoes, SetPhase, DiscardRecord, RunBallot, LookAtDisks, LookAtQuorum, FeedUntil,
-                             AnswerPoison, TellCluster, SwapResources, PoolsChanged>;
+                             AnswerPoison, TellCluster, SwapResources, PoolsChanged, CheckStorage>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;
@@ -387,6 +407,10 @@ struct PoolReport {
   NodeName pinned_to{};
   bool directive_stored = false;  // on this node's disk, and on the partner's if that responds
   bool differs = false;           // the partner's configuration of the pool
+  std::string holder{};           // what uses its storage here although its resources are stopped
+  bool checking_storage = false;
+  bool in_use_on_partner = false;   // the partner reports a holder or a stray resource
+  bool may_run_on_partner = false;  // nothing that is known now rules that out
 };
 
 }  // namespace hapair::agent

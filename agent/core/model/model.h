@@ -61,6 +61,8 @@ struct NodeFaults {
   static constexpr std::uint16_t kKeyRotation = 64;
   static constexpr std::uint16_t kWatchdog = 128;
   static constexpr std::uint16_t kStrayResource = 256;
+  static constexpr std::uint16_t kConflict = 512;  // two pools, or a pool and a mailbox disk, use the same thing
+  static constexpr std::uint16_t kVolatileCache = 1024;
 
   std::uint16_t node = 0;
   std::uint16_t missing_disks = 0;  // a bit for each pool, in the publisher's order

@@ -1,5 +1,6 @@
 #include "agent/core/model/partner_view.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "agent/core/arbiter/lease.h"
@@ -50,6 +51,7 @@ void read_node_words(const ccm::AgentBlockLayout& block, PartnerView& view) {
                                   std::chrono::milliseconds(node_word(block, NodeWord::fence_acting_ms))};
   view.standby = {{node_word(block, NodeWord::own_standby)}, {node_word(block, NodeWord::partner_standby)}};
   view.faults = static_cast<std::uint16_t>(node_word(block, NodeWord::faults));
+  view.reloading = node_word(block, NodeWord::reloading) != 0;
 }
 
 void write_node_words(const PublishedView& view, ccm::AgentBlockLayout& block) {
@@ -59,6 +61,10 @@ void write_node_words(const PublishedView& view, ccm::AgentBlockLayout& block) {
   set_node_word(block, NodeWord::own_standby, view.standby.own.bits);
   set_node_word(block, NodeWord::partner_standby, view.standby.partner.bits);
   set_node_word(block, NodeWord::faults, std::uint32_t{view.faults.missing_disks} << 16U | view.faults.node);
+  std::uint32_t in_use = 0;
+  for (std::size_t i = 0; i < view.pools.size(); ++i) in_use |= view.pools[i].in_use ? 1U << i : 0;
+  set_node_word(block, NodeWord::pools_in_use, in_use);
+  set_node_word(block, NodeWord::reloading, view.reloading ? 1 : 0);
 }
 
 }  // namespace
@@ -163,9 +169,14 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
       entry->directive = {block.pools[i].directive};
       entry->digest = block.pools[i].digest;
       entry->disk_missing = (node_word(block, NodeWord::faults) >> (16 + i) & 1U) != 0;
+      entry->in_use = (node_word(block, NodeWord::pools_in_use) >> i & 1U) != 0;
     }
-    for (std::size_t p = 0; p < pools.size(); ++p) {
-      if (pools[p].view() == ccm::name_in(block.pools[i].name)) view.pools[p] = *entry;
+    const std::string_view name = ccm::name_in(block.pools[i].name);
+    const auto known = std::ranges::find(pools, name, &PoolName::view);
+    if (known != pools.end()) {
+      view.pools[static_cast<std::size_t>(known - pools.begin())] = *entry;
+    } else if (may_run(*entry) || entry->claim.value() != 0) {
+      view.unknown_pool = PoolName::parse(name) ? name : "a pool";
     }
   }
   return view;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -58,6 +59,7 @@ struct PartnerPool {
   Directive directive{};
   std::optional<std::uint16_t> digest{};  // nothing if the partner is older, or does not have the pool
   bool disk_missing = false;
+  bool in_use = false;  // there, although hapair has not started it
 };
 
 // True where the partner asks this node to hand it over.
@@ -84,11 +86,13 @@ struct PartnerView {
   std::chrono::milliseconds lease_over{};  // from a decided claim until a lease of its is over; 0: it has no leases
   std::uint64_t mailbox = 0;               // mailbox_digest(); 0: it looks at none
   std::vector<PartnerPool> pools;          // in this node's order; a pool that the partner does not list is `probing`
+  std::string unknown_pool{};              // one that may run there, and that this node does not have
   // The first release publishes none of the rest.
   bool extended = false;
   std::optional<FenceTiming> fence_timing;
   StandbyDirectives standby{};  // `own` is the partner's
   std::uint16_t faults = 0;     // NodeFaults::node
+  bool reloading = false;       // it is starting resources that its digests do not show yet
 
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };
@@ -113,6 +117,7 @@ struct PublishedPool {
   std::optional<NetworkFaults> network{};
   Directive directive{};
   std::uint16_t digest = 0;
+  bool in_use = false;
   bool operator==(const PublishedPool&) const = default;
 };
 
@@ -130,6 +135,7 @@ struct PublishedView {
   FenceTiming fence_timing{};
   StandbyDirectives standby{};
   NodeFaults faults{};
+  bool reloading = false;
   bool operator==(const PublishedView&) const = default;
 };
 
@@ -141,6 +147,8 @@ enum class NodeWord : std::uint8_t {
   partner_standby = 3,
   faults = 4,        // NodeFaults: `node` in the lower half
   relay_wanted = 5,  // set by the daemon; see agent/relay/relay.h
+  pools_in_use = 6,  // a bit for each entry: PartnerPool::in_use
+  reloading = 7,     // 0 or 1
 };
 std::uint32_t node_word(const ccm::AgentBlockLayout& block, NodeWord word);
 void set_node_word(ccm::AgentBlockLayout& block, NodeWord word, std::uint32_t value);

@@ -17,6 +17,7 @@ struct PoolChange {
   std::vector<std::optional<std::size_t>> kept;  // for each place in the new list: the unchanged resource's old place
   bool reordered = false;
 
+  [[nodiscard]] bool drops() const { return !removed.empty() || !changed.empty(); }
   [[nodiscard]] bool empty() const { return removed.empty() && changed.empty() && added.empty() && !reordered; }
 };
 

@@ -201,6 +201,7 @@ StopCause PoolMachine::stop_cause_of(const Transition& row) {
 void PoolMachine::change_state(Instant now, const Transition& row, const PoolFacts& facts) {
   timeout_at_.reset();
   awaited_generation_ = asked_serial_ = 0;
+  if (may_run()) storage_.cancel();
   held_back_ = awaits_lease_ = awaits_retry_ = false;
   // It was served a moment ago, so maintenance does not hold it back.
   start_wanted_ = row.guard == Guard::taker_is_deaf || row.event == PoolEvent::roll_back;
@@ -210,7 +211,7 @@ void PoolMachine::change_state(Instant now, const Transition& row, const PoolFac
   state_ = row.to;
   since_ = now;
   reason_ = row.sentence;
-  out_.log(now, index_, decision_, msg::StateChanged{row, store_.wanted(index_).epoch, sequence_.failure()});
+  out_.log(now, index_, decision_, msg::StateChanged{row, store_.wanted(index_).epoch, failure()});
   const bool reported = row.event == PoolEvent::partner_wants || row.event == PoolEvent::partner_vetoes ||
                         row.event == PoolEvent::partner_holds || row.event == PoolEvent::superseded;
   if (reported && !facts.channel.empty()) out_.log(now, index_, decision_, msg::ReportedOverDisk{facts.channel});
@@ -222,7 +223,7 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
       write_failed_ = false;
       return;
     case PoolState::unsettled:
-      permit_.reset();
+      drop_permit();
       if (row.guard == Guard::was_stopped || row.guard == Guard::stop_wanted) store_.edit(index_).held = false;
       return;
     case PoolState::asking:
@@ -230,7 +231,7 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
       asked_serial_ = facts.next_serial;
       return;
     case PoolState::elsewhere:
-      permit_.reset();
+      drop_permit();
       if (store_.wanted(index_).claim.value() != 0) store_.edit(index_).claim = Epoch();
       return;
     case PoolState::requesting:
@@ -253,6 +254,8 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
       return;
     case PoolState::serving:
       failures_.unmark();
+      storage_.forget();
+      served_ = true;
       out_.log(now, index_, decision_,
                msg::PoolServing{text_of(permit_->kind()), store_.wanted(index_).epoch, now - decided_at_,
                                 permit_->kind() == PermitKind::held});
@@ -263,7 +266,8 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
         failures_.record(now, config_.policy, config_.pools[index_].limits.failure_timeout);
       return;
     case PoolState::releasing:
-      permit_.reset();
+      drop_permit();
+      if (row.from != PoolState::stopping) check_storage(StorageCheck::Purpose::consent);
       store_.release(index_);
       awaited_generation_ = store_.next_generation();
       return;
@@ -278,16 +282,23 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
 
 std::optional<PoolEvent> PoolMachine::run_entry_actions(Instant now) {
   if (state_ == PoolState::probing) return probe(now);
-  if (state_ == PoolState::stopping) return apply(now, sequence_.stop(now));
+  if (state_ == PoolState::stopping) {
+    storage_.cancel();
+    return apply(now, sequence_.stop(now));
+  }
   if (!in(PoolState::starting, PoolState::serving)) return std::nullopt;
   HAPAIR_CHECK(permit_.has_value(), "no way into this state without a permit");
-  if (state_ == PoolState::starting) return apply(now, sequence_.start(now, *permit_));
+  if (state_ == PoolState::starting) {
+    storage_.forget();
+    return apply(now, sequence_.start(now, *permit_));
+  }
   if (permit_->kind() == PermitKind::held) return apply(now, sequence_.adopt(now, *permit_));
   return std::nullopt;
 }
 
 std::optional<PoolEvent> PoolMachine::probe(Instant now) {
   held_back_ = awaits_lease_ = awaits_retry_ = false;
+  storage_.cancel();
   return apply(now, sequence_.probe(now, !store_.wanted(index_).held && !permit_));
 }
 
@@ -307,7 +318,51 @@ std::optional<PoolEvent> PoolMachine::apply(Instant now, const PoolSequence::Out
                                   sequence_.status(note.resource).restarts_used});
   }
   if (!output.outcome) return std::nullopt;
+  const bool stopped = output.outcome == SequenceOutcome::all_stopped;
+  if ((stopped || output.outcome == SequenceOutcome::none_running) && config_.pools[index_].has_storage) {
+    check_storage(stopped ? StorageCheck::Purpose::stop : StorageCheck::Purpose::probe);
+    return std::nullopt;
+  }
+  if (!stopped && output.outcome != SequenceOutcome::none_running) failure_.clear();
   return event_of(*output.outcome);
+}
+
+void PoolMachine::check_storage(StorageCheck::Purpose purpose) {
+  if (!config_.pools[index_].has_storage) return;
+  out_.send(CheckStorage{index_, storage_.begin(purpose), purpose == StorageCheck::Purpose::reload});
+}
+
+std::optional<PoolEvent> PoolMachine::on_storage_checked(Instant now, const StorageChecked& result) {
+  const bool was_in_use = storage_.in_use();
+  const std::optional<StorageCheck::Purpose> purpose = storage_.finish(now, result);
+  if (!purpose || purpose == StorageCheck::Purpose::reload) return std::nullopt;
+  if (purpose == StorageCheck::Purpose::stop) {
+    if (!storage_.in_use()) return PoolEvent::all_stopped;
+    failure_ = out_.render(msg::StorageNotFreed{storage_.holder()});
+    return PoolEvent::stop_failed;
+  }
+  const bool probed = purpose == StorageCheck::Purpose::probe;
+  if (probed && storage_.in_use() && may_have_started()) return PoolEvent::some_running;
+  if (was_in_use != storage_.in_use()) out_.log(now, index_, 0, msg::StorageUse{storage_.holder()});
+  return probed ? std::optional(PoolEvent::none_running) : std::nullopt;
+}
+
+// Then a holder is a part of the pool that still runs, and a lease must go on covering it. A lost record may have
+// promised a lease.
+bool PoolMachine::may_have_started() const {
+  const PoolDurable& record = store_.wanted(index_);
+  return record.held || store_.leased(index_) ||
+         (record.owner.empty() && config_.policy.lease_arbiter != LeaseArbiter::none);
+}
+
+PoolEvent PoolMachine::refuse_start(std::string_view overlapping_pool) {
+  failure_ = out_.render(index_, msg::MayOverlap{overlapping_pool});
+  return PoolEvent::start_failed;
+}
+
+void PoolMachine::drop_permit() {
+  permit_.reset();
+  served_ = false;
 }
 
 bool PoolMachine::take_write(std::uint64_t generation) {
@@ -368,7 +423,9 @@ void PoolMachine::stop_for_poison() {
   if (state_ == PoolState::stopping && stop_cause_ != StopCause::superseded) stop_cause_ = StopCause::poison;
 }
 
-bool PoolMachine::anything_runs() const {
+bool PoolMachine::anything_runs() const { return storage_.in_use() || storage_.awaited() || has_running_resources(); }
+
+bool PoolMachine::has_running_resources() const {
   for (std::size_t i = 0; i < sequence_.plan().size(); ++i) {
     if (sequence_.status(i).state != ResourceState::stopped) return true;
   }

@@ -19,6 +19,7 @@
 #include "agent/core/ownership/permit.h"
 #include "agent/core/pool/pool_failures.h"
 #include "agent/core/pool/pool_sequence.h"
+#include "agent/core/pool/storage_check.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
@@ -114,6 +115,10 @@ class PoolMachine {
   std::optional<PoolEvent> probe(Instant now);
   std::optional<PoolEvent> tick(Instant now) { return apply(now, sequence_.tick(now)); }
   std::optional<PoolEvent> on_action_done(Instant now, const ActionDone& done);
+  std::optional<PoolEvent> on_storage_checked(Instant now, const StorageChecked& result);
+  void check_storage(StorageCheck::Purpose purpose);
+  // In place of run_entry_actions() for the state `starting`.
+  PoolEvent refuse_start(std::string_view overlapping_pool);
   void inspect(Instant now, std::size_t resource) { apply(now, sequence_.inspect(now, resource)); }
   // For an operator's request or a reload. `call` runs one of PoolSequence's actions.
   template <class Call>
@@ -150,6 +155,7 @@ class PoolMachine {
   void set_overrides_vetoes(bool overrides) { overrides_vetoes_ = overrides; }
   Claim& claim() { return claim_; }
 
+  [[nodiscard]] const EngineConfig& config() const { return config_; }
   [[nodiscard]] PoolState state() const { return state_; }
   template <class... States>
   [[nodiscard]] bool in(States... states) const {
@@ -164,13 +170,30 @@ class PoolMachine {
     return in(PoolState::unsettled, PoolState::elsewhere, PoolState::serving, PoolState::failed);
   }
   [[nodiscard]] bool claims() const { return in(PoolState::claiming, PoolState::fencing); }
+  // The partner may start the pool, or ask for consent to, in this state.
+  [[nodiscard]] bool idle() const {
+    return in(PoolState::unsettled, PoolState::elsewhere, PoolState::requesting, PoolState::released);
+  }
   // Resources may run in this state.
   [[nodiscard]] bool may_run() const {
     return in(PoolState::probing, PoolState::starting, PoolState::serving, PoolState::stopping, PoolState::failed);
   }
   // The record names this node as the owner, and a release could be written.
   [[nodiscard]] bool can_offer() const { return store_.wanted(index_).owner == config_.self && !store_.failing(); }
+  // The partner cannot have the pool now.
+  [[nodiscard]] bool held_here() const { return store_.wanted(index_).held; }
+  [[nodiscard]] bool has_running_resources() const;
+  // A resource is not stopped, or the storage is not known to be free.
   [[nodiscard]] bool anything_runs() const;
+  // Something that hapair did not start was found using the pool here.
+  [[nodiscard]] bool used_by_others() const { return idle() && (storage_.in_use() || sequence_.any_stray()); }
+  // What holds the storage may be older than this node's attempt to start the pool, such as an operator's fsck.
+  [[nodiscard]] bool blocked_by_stranger() const { return storage_.in_use() && !served_; }
+  // It is held here, or was until an operator stopped it under this hapaird.
+  [[nodiscard]] bool stopped_as_owner() const { return held_here() || stop_cause_ == StopCause::operator_stop; }
+  [[nodiscard]] const StorageCheck& storage() const { return storage_; }
+  // Why the last start or stop failed, or a resource was lost.
+  [[nodiscard]] std::string failure() const { return failure_.empty() ? sequence_.failure() : failure_; }
   [[nodiscard]] const PoolSequence& sequence() const { return sequence_; }
   [[nodiscard]] const Claim& claim() const { return claim_; }
   // The publication that carries this node's question or request.
@@ -208,6 +231,8 @@ class PoolMachine {
   void enter(Instant now, const Transition& row, const PoolFacts& facts);
   std::optional<PoolEvent> apply(Instant now, const PoolSequence::Output& output);
   bool take_write(std::uint64_t generation);
+  [[nodiscard]] bool may_have_started() const;
+  void drop_permit();
 
   const EngineConfig& config_;
   Outbox& out_;
@@ -221,6 +246,9 @@ class PoolMachine {
   std::uint64_t decision_ = 0;
   Instant decided_at_;
   std::optional<TakeoverPermit> permit_;
+  bool served_ = false;  // since this node last acquired the pool
+  StorageCheck storage_;
+  std::string failure_;  // if it is no resource's
   Claim claim_;
   StopCause stop_cause_ = StopCause::none;
   std::optional<Instant> timeout_at_;

@@ -548,6 +548,10 @@ bool PoolSequence::all(ResourceState state) const {
                              [state](const Entry& entry) { return !entry.must_stop && entry.status.state == state; });
 }
 
+bool PoolSequence::any_stray() const {
+  return std::ranges::any_of(entries_, [](const Entry& entry) { return entry.status.stray; });
+}
+
 bool PoolSequence::steady() const {
   return all(ResourceState::running) && std::ranges::all_of(entries_, [](const Entry& entry) {
            return !entry.status.busy || entry.status.busy == ResourceAction::monitor;

@@ -105,6 +105,7 @@ class PoolSequence {
   [[nodiscard]] bool watched() const { return watched_; }
   [[nodiscard]] bool idle() const { return monitors_ == 0 && changes_ == 0; }
   [[nodiscard]] bool any_unusable() const { return unusable_ > 0; }
+  [[nodiscard]] bool any_stray() const;
   // The resource whose failure led to the last start_failed, stop_failed or resource_lost, and what it said.
   [[nodiscard]] std::string failure() const { return failure_; }
 

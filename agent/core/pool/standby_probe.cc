@@ -9,19 +9,26 @@ namespace hapair::agent {
 StandbyProbe::StandbyProbe(const EngineConfig& config, const InhibitionSet& inhibitions, Pools& pools)
     : config_(config), inhibitions_(inhibitions), pools_(pools) {}
 
+// A stray resource keeps the partner from starting the pool, so its end must be noticed in any state.
+bool StandbyProbe::applies(PoolIndex pool) const {
+  const PoolMachine& machine = pools_[pool];
+  return machine.in(PoolState::elsewhere) || (machine.idle() && machine.sequence().any_stray());
+}
+
 std::optional<Instant> StandbyProbe::due_at(PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
-  if (!machine.in(PoolState::elsewhere) || !machine.sequence().idle() || machine.sequence().retiring() ||
+  if (!applies(pool) || !machine.sequence().idle() || machine.sequence().retiring() ||
       inhibitions_.in_maintenance(pool))
     return std::nullopt;
   if (rounds_[pool].next > 0 || rounds_[pool].hurried) return machine.since();
-  return std::max(rounds_[pool].ended_at, machine.since()) + config_.policy.standby_probe;
+  return std::max(rounds_[pool].ended_at, machine.since()) +
+         (machine.sequence().any_stray() ? config_.policy.stray_probe : config_.policy.standby_probe);
 }
 
 void StandbyProbe::run(Instant now) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     Round& round = rounds_[i];
-    if (!pools_[i].in(PoolState::elsewhere)) round.next = 0;
+    if (!applies(i)) round.next = 0;
     if (inhibitions_.in_maintenance(i)) hurry(i);  // when it ends
     if (const auto due = due_at(i); !due || now < *due) continue;
     const PoolSequence& sequence = pools_[i].sequence();

@@ -32,6 +32,7 @@ class StandbyProbe {
     bool hurried = false;
   };
 
+  [[nodiscard]] bool applies(PoolIndex pool) const;
   [[nodiscard]] std::optional<Instant> due_at(PoolIndex pool) const;
 
   const EngineConfig& config_;

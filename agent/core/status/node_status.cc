@@ -125,9 +125,33 @@ PublishedView NodeStatus::published(Instant now) const {
     entry.digest = config_.pools[i].digest;
     entry.leased = leases_.offered(i) && record.leased && store_.wanted(i).leased;
     entry.unleased = leases_.cancelling(i);
+    entry.in_use = pool.used_by_others();
+    if (entry.in_use || pool.storage().pending(StorageCheck::Purpose::consent)) withhold_consent(i, entry);
     entry.armed = store_.in_any_version(i, [](const PoolDurable& version) { return version.armed.value() != 0; });
   }
   return view;
+}
+
+// No release takes `probing` as consent. A partner that runs the pool needs none, and must still be able to cancel its
+// lease and to move the pool here.
+void NodeStatus::withhold_consent(PoolIndex pool, PublishedPool& entry) const {
+  entry.released = false;
+  const PartnerPool* theirs = partner_.pool(pool);
+  if (theirs != nullptr && may_run(*theirs) && !inhibitions_.stopped(pool)) return;
+  if (holds_nothing({.epoch = entry.epoch, .claim = entry.claim, .owner = entry.owner, .state = entry.state}))
+    entry.state = PoolState::probing;
+}
+
+// Without the partner's status, only an owner that has never given the pool up knows. Even it does not if the partner
+// can take a pool from a running node: by lease, by the cluster's order or by its reserved disks.
+bool NodeStatus::may_run_on_partner(PoolIndex pool) const {
+  if (partner_.proven_down()) return false;
+  if (partner_.responds() && partner_.view()) return may_run(*partner_.pool(pool));
+  const PoolDurable& record = store_.wanted(pool);
+  const bool can_be_taken = config_.policy.lease_arbiter != LeaseArbiter::none || config_.policy.cluster_decides ||
+                            config_.pools[pool].reserves_disks;
+  return can_be_taken || record.owner != config_.self || record.released || record.earlier_life ||
+         !pools_[pool].stopped_as_owner();
 }
 
 PoolReport NodeStatus::pool_report(PoolIndex index) const {
@@ -161,7 +185,11 @@ PoolReport NodeStatus::pool_report(PoolIndex index) const {
           .pinned_to = inhibitions_.pinned_to(index),
           .directive_stored = record.directive == store_.wanted(index).directive &&
                               (theirs == nullptr || !theirs->digest || theirs->directive == record.directive),
-          .differs = theirs != nullptr && partner_.configuration_differs(index)};
+          .differs = theirs != nullptr && partner_.configuration_differs(index),
+          .holder = pool.in(PoolState::serving) ? "" : pool.storage().holder(),
+          .checking_storage = pool.storage().pending() && !pool.storage().pending(StorageCheck::Purpose::routine),
+          .in_use_on_partner = theirs != nullptr && theirs->in_use,
+          .may_run_on_partner = may_run_on_partner(index)};
 }
 
 // The last transition says what was true then. The partner may have lost the pool since.
@@ -171,6 +199,8 @@ std::string NodeStatus::reason_of(PoolIndex index) const {
   if (inhibitions_.stopped(index) && pool.in(PoolState::unsettled, PoolState::elsewhere) &&
       (reported == nullptr || !may_run(*reported)))
     return "stopped by an operator";
+  if (pool.in(PoolState::asking) && reported != nullptr && reported->in_use)
+    return fmt::format("{} has it in use without hapair", config_.partner.view());
   if (!pool.in(PoolState::elsewhere) || pool.takeover_refused()) return pool.reason();
   const std::string_view partner = config_.partner.view();
   const PartnerPool* theirs = partner_.responds() ? partner_.pool(index) : nullptr;

@@ -45,6 +45,8 @@ class NodeStatus {
   [[nodiscard]] std::string under_way() const;
 
  private:
+  void withhold_consent(PoolIndex pool, PublishedPool& entry) const;
+  [[nodiscard]] bool may_run_on_partner(PoolIndex pool) const;
   [[nodiscard]] std::string reason_of(PoolIndex index) const;
 
   const EngineConfig& config_;

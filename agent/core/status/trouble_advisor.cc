@@ -26,7 +26,7 @@ NodeReason TroubleAdvisor::failure() const {
     const PoolMachine& pool = pools_[i];
     if (NodeReason reason = resource_trouble(i); !reason.empty()) return reason;
     if (!pool.in(PoolState::failed) && !pool.failed_here()) continue;
-    const std::string failure = pool.sequence().failure();
+    const std::string failure = pool.failure();
     return {
         fmt::format("{} failed here{} and is now in state {}: {}", config_.pools[i].name.view(),
                     failure.empty() ? "" : " (" + failure + ")", text_of(pool.state()), status_.pool_report(i).reason),
@@ -36,7 +36,18 @@ NodeReason TroubleAdvisor::failure() const {
 }
 
 NodeReason TroubleAdvisor::resource_trouble(PoolIndex pool) const {
-  const PoolSequence& sequence = pools_[pool].sequence();
+  const PoolMachine& machine = pools_[pool];
+  const std::string_view pool_name = config_.pools[pool].name.view();
+  if (machine.idle() && machine.storage().in_use()) {
+    return {fmt::format("the storage of {} is in use here without hapair: {}", pool_name, machine.storage().holder()),
+            "end that use; writing on both nodes corrupts data"};
+  }
+  if (machine.in(PoolState::asking) && partner_.view() && partner_.pool(pool)->in_use) {
+    return {
+        fmt::format("{} is not started, because {} has it in use without hapair", pool_name, config_.partner.view()),
+        fmt::format("run hapair status on {} to see what uses it, and end that", config_.partner.view())};
+  }
+  const PoolSequence& sequence = machine.sequence();
   for (std::size_t i = 0; i < sequence.plan().size(); ++i) {
     const ResourceStatus& status = sequence.status(i);
     if (!status.stray && !status.unusable) continue;

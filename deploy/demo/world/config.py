@@ -23,7 +23,7 @@ def resources_of(pool):
          "parameters": {"implementation": "tgt", "iqn": pool.iqn, "tid": str(pool.tid), "allowed_initiators": "ALL"}},
         {"name": "lun", "type": "ocf:heartbeat:iSCSILogicalUnit", "after": ["fs", "target"],
          "parameters": {"implementation": "tgt", "target_iqn": pool.iqn, "lun": "1", "path": pool.backing,
-                        "scsi_id": pool.name, "scsi_sn": pool.name, "tgt_bstype": "rdwr"}},
+                        "scsi_id": pool.name, "scsi_sn": pool.name, "tgt_bstype": "rdwr", "tgt_bsoflags": "sync"}},
         {"name": "address", "type": "ocf:heartbeat:IPaddr2", "after": ["lun"],
          "parameters": {"ip": pool.address, "cidr_netmask": str(NETWORK_BITS), "nic": "eth0", "arp_interval": "200",
                         "arp_count": "5", "arp_bg": "true"}},

@@ -73,6 +73,8 @@ class Machine:
                 shutil.copy2(source, target)
         with open(self.layout.node(self.node, "etc/hostname"), "w", encoding="utf-8") as file:
             file.write(self.node + "\n")
+        with contextlib.suppress(FileExistsError):
+            os.symlink("/proc/self/mounts", self.layout.node(self.node, "etc/mtab"))
         for folder in VAR_FOLDERS:
             os.makedirs(self.layout.node(self.node, "var", folder), exist_ok=True)
         for name, target in (("run", "/run"), ("lock", "/run/lock")):

@@ -1,0 +1,160 @@
+#include "agent/daemon/pool_storage.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "agent/storage/filesystem_agent.h"
+
+namespace hapair::agent {
+namespace {
+
+constexpr Duration kSurveyInterval = std::chrono::seconds(30);
+constexpr std::size_t kMaxStorageEvents = 100;
+
+Locations locations_in(const std::vector<PoolConfig>& pools, const PoolName& name, Resolver& resolver) {
+  Locations locations;
+  const auto pool = std::ranges::find(pools, name, &PoolConfig::name);
+  if (pool == pools.end()) return locations;
+  for (const ResourceConfig& resource : pool->resources) {
+    for (const Usage& usage : usages_of(resource)) locations.merge(resolver.locations_of(usage));
+  }
+  return locations;
+}
+
+}  // namespace
+
+PoolStorage::PoolStorage(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config,
+                         Outputs outputs)
+    : clock_(clock),
+      config_(config),
+      outputs_(std::move(outputs)),
+      records_(config.pair.run_dir + "/storage"),
+      checker_(loop, runner, "/proc/self/exe"),
+      survey_(runner, [this] { review(); }),
+      guard_(config, survey_.reports().members, records_, outputs_.may_run_on_partner) {}
+
+void PoolStorage::start(const std::vector<PoolName>& held) {
+  Resolver resolver(config_.pools);
+  for (const PoolConfig& pool : config_.pools) {
+    if (std::ranges::count(held, pool.name) > 0) records_.adopt(pool, resolver);
+  }
+  resources_replaced();
+}
+
+void PoolStorage::resources_replaced() {
+  for (const PoolConfig& pool : config_.pools) records_.prune(pool);
+  review();
+  survey_.ask(lvm_queries(config_.pools));
+  surveyed_at_ = Instant::min();
+}
+
+// LVM is not asked again, because its programs read every disk.
+void PoolStorage::poll() {
+  if (clock_.now() < surveyed_at_ + kSurveyInterval || !survey_.idle()) return;
+  surveyed_at_ = clock_.now();
+  survey_.forget_zfs_settings();
+  survey_.ask(zfs_queries(config_.pools));
+  if (survey_.idle()) review();
+}
+
+void PoolStorage::review() {
+  guard_.refresh(clock_.now());
+  caches_ = find_volatile_caches(config_.pools, survey_.reports());
+  for (const Conflict& conflict : conflicts()) tell_once(Severity::error, "storage-conflict", conflict.text);
+  for (const VolatileCache& cache : caches_) tell_once(Severity::warning, "volatile-cache", cache.text);
+}
+
+void PoolStorage::tell_once(Severity severity, const std::string& kind, const std::string& text) {
+  if (told_.size() < kMaxStorageEvents && told_.insert(text).second) outputs_.tell(severity, kind, text);
+}
+
+// A reserved disk may carry maps or an array that the pool does not stop, so it stands in only for unknown storage.
+std::vector<Usage> PoolStorage::usages_to_check(PoolIndex pool) {
+  std::vector<Usage> usages;
+  for (const ResourceConfig& resource : config_.pools[pool].resources) {
+    for (Usage& usage : usages_of(resource)) {
+      if (usage.checkable() && !guard_.is_foreign(pool, usage)) usages.push_back(std::move(usage));
+    }
+  }
+  const auto reserved = [](const Usage& usage) { return usage.kind == Usage::Kind::reserved_disk; };
+  if (!std::ranges::all_of(usages, reserved)) std::erase_if(usages, reserved);
+  return usages;
+}
+
+void PoolStorage::check(const CheckStorage& command, const std::vector<PoolConfig>& next) {
+  const PoolName name = config_.pools[command.pool].name;
+  Resolver resolver(config_.pools, survey_.reports().members);
+  const Locations kept = command.for_reload ? locations_in(next, name, resolver) : Locations();
+  std::vector<std::string> items;
+  for (const Usage& usage : usages_to_check(command.pool)) {
+    const std::set<std::string> recorded = records_.devices(name, usage);
+    // The check must not look into the pool's own file systems for a file.
+    const bool by_name = usage.kind != Usage::Kind::device || resolver.device_of(usage);
+    Locations locations = command.for_reload ? resolver.locations_of(usage) : Locations();
+    for (const std::string& id : command.for_reload ? recorded : std::set<std::string>()) {
+      if (const auto device = BlockDevice::with_id(id)) locations.merge(Locations(resolver.locations_of(*device)));
+    }
+    if (overlap(locations, kept)) continue;
+    if (by_name) items.push_back(usage.text());
+    for (const std::string& id : recorded) items.push_back("id:" + id);
+  }
+  checker_.check(name, items, [this, name, command](std::string holder) {
+    if (holder.empty() && !command.for_reload) records_.clear(name);
+    outputs_.step(StorageChecked{command.pool, command.serial, std::move(holder)});
+  });
+}
+
+std::optional<ActionResult> PoolStorage::before_action(ResourceId id, ResourceAction action) {
+  const PoolConfig& pool = config_.pools[id.pool];
+  // The check's exclusive open could make a mount fail, and its result would erase the new record.
+  if (action == ResourceAction::start) checker_.cancel(pool.name);
+  std::optional<ActionResult> refusal = guard_.intercept(clock_.now(), id, action);
+  if (!refusal && action == ResourceAction::start && !usages_of(pool.resources[id.resource]).empty()) {
+    Resolver resolver(config_.pools);
+    records_.add(pool.name, pool.resources[id.resource], resolver);
+  }
+  return refusal;
+}
+
+ParameterList PoolStorage::corrections(ResourceId id, ResourceAction action) {
+  const PoolConfig& pool = config_.pools[id.pool];
+  const ResourceConfig& resource = pool.resources[id.resource];
+  const std::vector<Usage> usages = usages_of(resource);
+  if (usages.empty()) return {};
+  return filesystem_corrections(resource, action, records_.devices(pool.name, usages.front()), config_.pools);
+}
+
+void PoolStorage::after_action(ResourceId id, ResourceAction action, const ActionResult& result) {
+  const PoolConfig& pool = config_.pools[id.pool];
+  if (action == ResourceAction::stop || result.outcome != ActionOutcome::succeeded) return;
+  if (std::ranges::none_of(usages_of(pool.resources[id.resource]), &Usage::checkable)) return;
+  Resolver resolver(config_.pools);
+  records_.add(pool.name, pool.resources[id.resource], resolver);
+}
+
+std::vector<Conflict> PoolStorage::conflicts_in(const AgentConfig& next) const {
+  return find_conflicts(next, survey_.reports().members);
+}
+
+std::vector<ChangePools::Move> PoolStorage::moves_in(const AgentConfig& next) const {
+  Resolver resolver(config_.pools, survey_.reports().members);
+  std::vector<Locations> before;
+  before.reserve(config_.pools.size());
+  for (const PoolConfig& pool : config_.pools) before.push_back(pair_wide_locations(pool, resolver));
+  std::vector<ChangePools::Move> moves;
+  for (const PoolConfig& to : next.pools) {
+    Locations gained = pair_wide_locations(to, resolver);
+    for (PoolIndex i = 0; i < before.size(); ++i) {
+      if (config_.pools[i].name == to.name)
+        std::erase_if(gained, [&](const std::string& location) { return before[i].contains(location); });
+    }
+    for (PoolIndex i = 0; i < before.size(); ++i) {
+      if (config_.pools[i].name != to.name && overlap(gained, before[i]))
+        moves.push_back({config_.pools[i].name, to.name});
+    }
+  }
+  return moves;
+}
+
+}  // namespace hapair::agent

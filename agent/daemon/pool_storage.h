@@ -1,0 +1,72 @@
+// Connects the engine and the resource actions to what the kernel says about the pools' storage.
+#pragma once
+
+#include <systemd/sd-event.h>
+
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agent/config/agent_config.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/os/process.h"
+#include "agent/storage/conflict_guard.h"
+#include "agent/storage/storage_checker.h"
+#include "agent/storage/storage_survey.h"
+#include "agent/storage/usage_records.h"
+#include "agent/storage/write_caches.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+class PoolStorage {
+ public:
+  struct Outputs {
+    std::function<void(const Event&)> step;
+    std::function<void(Severity, const std::string& kind, const std::string& text)> tell;
+    ConflictGuard::MayRunOnPartner may_run_on_partner;
+  };
+
+  // The references outlive this.
+  PoolStorage(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config, Outputs outputs);
+
+  // Before the first probe. `held` has the pools that may be running from before.
+  void start(const std::vector<PoolName>& held);
+  void resources_replaced();
+  // Called every second.
+  void poll();
+
+  // `next` has the pools of the reload that is under way, if the check is for it.
+  void check(const CheckStorage& command, const std::vector<PoolConfig>& next);
+  // Returns the result of an action that must not run.
+  std::optional<ActionResult> before_action(ResourceId id, ResourceAction action);
+  [[nodiscard]] ParameterList corrections(ResourceId id, ResourceAction action);
+  void after_action(ResourceId id, ResourceAction action, const ActionResult& result);
+
+  // For a reload.
+  [[nodiscard]] std::vector<Conflict> conflicts_in(const AgentConfig& next) const;
+  [[nodiscard]] std::vector<ChangePools::Move> moves_in(const AgentConfig& next) const;
+
+  [[nodiscard]] const std::vector<Conflict>& conflicts() const { return guard_.conflicts(); }
+  [[nodiscard]] const std::vector<VolatileCache>& volatile_caches() const { return caches_; }
+
+ private:
+  [[nodiscard]] std::vector<Usage> usages_to_check(PoolIndex pool);
+  void review();
+  void tell_once(Severity severity, const std::string& kind, const std::string& text);
+
+  const Clock& clock_;
+  const AgentConfig& config_;
+  Outputs outputs_;
+  UsageRecords records_;
+  StorageChecker checker_;
+  StorageSurvey survey_;
+  ConflictGuard guard_;
+  std::vector<VolatileCache> caches_;
+  Instant surveyed_at_;
+  std::set<std::string> told_;
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,33 @@
+// Finds disks, volume groups, mount points, addresses and namespaces that two pools, or a pool and a mailbox disk, both
+// use, under any names.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/config/agent_config.h"
+#include "agent/core/model/model.h"
+#include "agent/storage/resolver.h"
+#include "agent/storage/usage.h"
+
+namespace hapair::agent {
+
+struct Conflict {
+  struct User {
+    std::optional<ResourceId> resource;  // nothing for a mailbox disk
+    Usage usage;
+  };
+  User earlier;             // in the configuration; a mailbox disk is before all pools
+  User later;               // always a resource
+  bool node_local = false;  // it matters only while one node has both pools
+  std::string text;         // a sentence with the remedy
+};
+
+// In the order of the configuration.
+std::vector<Conflict> find_conflicts(const AgentConfig& config, const MemberDisks& members = {});
+
+// Everything that `pool` uses and that only one node may have, including the definitions of its resources.
+Locations pair_wide_locations(const PoolConfig& pool, Resolver& resolver);
+
+}  // namespace hapair::agent

@@ -1,0 +1,137 @@
+#include "agent/storage/holders.h"
+
+#include <fcntl.h>
+#include <fmt/core.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <thread>
+
+#include "agent/storage/holder_names.h"
+#include "agent/storage/resolver.h"
+#include "ccm/base/fd.h"
+
+namespace hapair::agent {
+namespace {
+
+constexpr std::chrono::milliseconds kFirstPause(4);
+constexpr int kPauses = 9;  // each twice as long as the one before: two seconds in all
+
+using Holder = std::optional<std::string>;
+
+bool is_assembled_array(const BlockDevice& device) {
+  const std::string state = device.attribute("md/array_state");
+  return !state.empty() && state != "clear" && state != "inactive";
+}
+
+// A multipath map, a partition map or a plain volume writes only for whoever opens it. These write on their own.
+bool writes_unopened(const BlockDevice& device) {
+  if (is_assembled_array(device)) return !device.attribute("md/array_state").starts_with("read");
+  const std::string volume = device.volume_name();
+  const std::string group = volume.substr(0, volume.find('/') + 1);
+  // Thin pools, RAID volumes, caches and snapshots stand on hidden volumes of their group.
+  return !volume.empty() && std::ranges::any_of(device.members(), [&group](const BlockDevice& member) {
+    return member.volume_name().starts_with(group);
+  });
+}
+
+// The kernel refuses an exclusive open while the device is mounted in any namespace, or claimed in another way. A
+// device that is gone or offline takes no writes.
+Holder exclusive_holder(const BlockDevice& device) {
+  std::string node = "/dev/" + device.kernel_name();
+  if (BlockDevice::at(node) != device) node = device.display_name();
+  if (BlockDevice::at(node) != device) return mounted_anywhere(device);
+  const Fd fd(::open(node.c_str(), O_RDONLY | O_EXCL | O_NONBLOCK | O_CLOEXEC));
+  if (fd.valid()) return std::nullopt;
+  if (errno == EBUSY) return name_exclusive_holder(device);
+  const bool unknown = errno == EACCES || errno == EPERM || errno == ENOMEM || errno == EMFILE || errno == ENFILE;
+  return unknown ? Holder(errno_text(node + " cannot be checked")) : std::nullopt;
+}
+
+class HolderSearch {
+ public:
+  Holder run(const std::vector<std::string>& items) {
+    for (const std::string& item : items) {
+      if (Holder holder = add(item)) return holder;
+    }
+    if (wanted_.empty()) return std::nullopt;
+    for (const BlockDevice& device : resolver_.devices()) {
+      if (is_wanted(device, true)) related_.push_back(device);
+    }
+    for (const BlockDevice& device : related_) {
+      if (!is_wanted(device, false) && writes_unopened(device))
+        return device.display_name() + " is active on one of its disks";
+      if (Holder holder = is_claimed_by_map(device) ? std::nullopt : exclusive_holder(device)) return holder;
+    }
+    return find_unclaiming_writer(related_);
+  }
+
+ private:
+  Holder add(const std::string& item) {
+    if (item.starts_with("id:")) return add_device(BlockDevice::with_id(item.substr(3)));
+    const std::optional<Usage> usage = Usage::parse(item);
+    if (!usage) return fmt::format("\"{}\" cannot be checked", item);
+    if (usage->kind == Usage::Kind::active_volumes) return active_volume(usage->name);
+    if (usage->kind == Usage::Kind::zfs_pool && ::access(("/proc/spl/kstat/zfs/" + usage->name).c_str(), F_OK) == 0)
+      return "the ZFS pool " + usage->name + " is imported";
+    const std::optional<BlockDevice> device = resolver_.device_of(*usage);
+    if (usage->kind == Usage::Kind::md_array && device && is_assembled_array(*device))
+      return "the array " + usage->name + " is assembled";
+    return add_device(device);
+  }
+
+  Holder add_device(const std::optional<BlockDevice>& device) {
+    if (!device) return std::nullopt;
+    const Locations& locations = resolver_.locations_of(*device);
+    wanted_.insert(locations.begin(), locations.end());
+    return std::nullopt;
+  }
+
+  Holder active_volume(const std::string& name) {
+    for (const BlockDevice& device : resolver_.devices()) {
+      if (contains_location(name, device.volume_name())) return "the volume " + device.volume_name() + " is active";
+    }
+    return std::nullopt;
+  }
+
+  // It is a wanted device or another path to one. `or_above`: or it lies on one.
+  bool is_wanted(const BlockDevice& device, bool or_above) {
+    for (std::string location : resolver_.locations_of(device)) {
+      if (wanted_.contains(location)) return true;
+      while (or_above && location.contains('/')) {
+        location.erase(location.rfind('/'));
+        if (wanted_.contains(location)) return true;
+      }
+    }
+    return false;
+  }
+
+  // An exclusive open would fail because of a map, which is checked in its place.
+  [[nodiscard]] bool is_claimed_by_map(const BlockDevice& device) const {
+    const std::optional<BlockDevice> disk = device.whole_disk();
+    if (!device.holders().empty() || (disk && !disk->holders().empty())) return true;
+    return std::ranges::any_of(related_, [&device](const BlockDevice& other) {
+      return other.kernel_name().starts_with(device.kernel_name()) && other.whole_disk() == device &&
+             !other.holders().empty();
+    });
+  }
+
+  Resolver resolver_;
+  Locations wanted_;
+  std::vector<BlockDevice> related_;  // the wanted devices, their other paths, and all that lies on them
+};
+
+}  // namespace
+
+std::optional<std::string> find_holder(const std::vector<std::string>& items) {
+  for (int pauses = 0;; ++pauses) {
+    Holder holder = HolderSearch().run(items);
+    if (!holder || pauses == kPauses) return holder;
+    std::this_thread::sleep_for(kFirstPause * (1 << pauses));
+  }
+}
+
+}  // namespace hapair::agent

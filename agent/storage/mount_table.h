@@ -1,0 +1,24 @@
+// The mounts of one mount namespace.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/storage/block_device.h"
+
+namespace hapair::agent {
+
+struct MountEntry {
+  std::string number;  // "8:16"; Btrfs and ZFS have numbers of their own
+  std::string point;
+  std::string type;
+  std::string source;
+
+  [[nodiscard]] std::optional<BlockDevice> device() const;
+};
+
+// Oldest first. `process` is a name in /proc.
+std::vector<MountEntry> read_mount_table(const std::string& process = "self");
+
+}  // namespace hapair::agent

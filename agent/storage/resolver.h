@@ -1,0 +1,70 @@
+// Resolves names to locations, so that two names for one thing compare equal. A location is like a path:
+//
+//   disk/ID                     a disk, over any of its paths and through its multipath map
+//   disk/ID/part2               a partition
+//   disk/ID/lvm/GROUP/VOLUME    a logical volume, once for each of its disks, and also as lvm/GROUP/VOLUME
+//   zfs/POOL/VOLUME, path/srv/a, address/192.0.2.1, netns/NAME
+//
+// Two things overlap if a location of one contains a location of the other. A Resolver caches what it reads, so it is
+// made for one question. It opens no device and does not look into a file system that may hang.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "agent/config/pool_config.h"
+#include "agent/storage/block_device.h"
+#include "agent/storage/mount_table.h"
+#include "agent/storage/usage.h"
+
+namespace hapair::agent {
+
+using Locations = std::set<std::string>;
+// The disks of volume groups and ZFS pools, by the group's or pool's location. The kernel does not show all of them.
+using MemberDisks = std::map<std::string, Locations>;
+
+// Also if they are equal.
+bool contains_location(std::string_view outer, std::string_view inner);
+bool overlap(const Locations& one, const Locations& other);
+
+class Resolver {
+ public:
+  // Paths are not followed below the mount points of `pools`.
+  explicit Resolver(const std::vector<PoolConfig>& pools = {}, MemberDisks members = {});
+
+  Locations locations_of(const Usage& usage);
+  const Locations& locations_of(const BlockDevice& device);
+  // The block device that a device's name leads to, or that is mounted at a mount point and nowhere before.
+  std::optional<BlockDevice> device_of(const Usage& usage);
+  // The uppermost mount at exactly this directory.
+  const MountEntry* mount_at(const std::string& directory);
+  // The mount that has this file or directory.
+  const MountEntry* mount_of(const std::string& path);
+  const std::vector<MountEntry>& mounts();
+  const std::vector<BlockDevice>& devices();
+
+ private:
+  struct Followed {
+    std::string path;
+    bool complete = true;  // false: it enters a file system that may hang
+  };
+
+  Followed follow(const std::string& path);
+  bool may_hang(const std::string& directory);
+  Locations device_locations(const Usage& usage);
+  Locations volume_locations(const std::string& name);
+  Locations locate(const BlockDevice& device);
+  void add_members(const std::string& location, Locations& locations) const;
+
+  MemberDisks members_;
+  std::set<std::string> pool_mount_points_;
+  std::optional<std::vector<MountEntry>> mounts_;
+  std::optional<std::vector<BlockDevice>> devices_;
+  std::map<std::string, Locations> located_;  // by kernel name
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,50 @@
+// Runs `hapaird --check-storage` for the engine, one check for each pool at a time.
+#pragma once
+
+#include <systemd/sd-event.h>
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "agent/core/model/model.h"
+#include "agent/os/event_source.h"
+#include "agent/os/process.h"
+
+namespace hapair::agent {
+
+class StorageChecker {
+ public:
+  // `holder` is empty if the storage is free. A check that cannot tell counts as a holder.
+  using Done = std::function<void(std::string holder)>;
+
+  // `loop` and `runner` outlive this.
+  StorageChecker(sd_event* loop, ProcessRunner& runner, std::string daemon_program);
+
+  // See find_holder() for `items`. It replaces the pool's check that is under way. `done` is called from the loop.
+  void check(const PoolName& pool, const std::vector<std::string>& items, Done done);
+  // The check is not answered.
+  void cancel(const PoolName& pool) { checks_.erase(pool.text()); }
+
+ private:
+  struct Check {
+    StorageChecker* owner = nullptr;
+    std::string pool;
+    Done done;
+    std::string holder{};  // of a check that needs no process
+    EventSource answer{};
+    std::unique_ptr<RunningProcess> process{};
+  };
+
+  void finish(const std::string& pool, std::string holder);
+
+  sd_event* loop_;
+  ProcessRunner& runner_;
+  std::string daemon_program_;
+  std::map<std::string, Check> checks_;  // by pool
+  std::map<std::string, int> blocked_;   // by pool: the process group of a check that hangs in the kernel
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,36 @@
+// Keeps the reports of LVM and ZFS up to date in the background, one program at a time.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "agent/os/process.h"
+#include "agent/storage/tool_reports.h"
+
+namespace hapair::agent {
+
+class StorageSurvey {
+ public:
+  // `runner` outlives this. `on_reports` is called from the loop when all queries have ended.
+  StorageSurvey(ProcessRunner& runner, std::function<void()> on_reports);
+
+  void ask(const std::vector<ToolQuery>& queries);
+  // Drops what a pool that is no longer imported here reported about its caches.
+  void forget_zfs_settings() { reports_.zfs_sync.clear(); }
+  [[nodiscard]] bool idle() const { return !process_; }
+  [[nodiscard]] const ToolReports& reports() const { return reports_; }
+
+ private:
+  void run_next();
+
+  ProcessRunner& runner_;
+  std::function<void()> on_reports_;
+  ToolReports reports_;
+  std::deque<ToolQuery> waiting_;
+  std::unique_ptr<RunningProcess> process_;
+  int blocked_group_ = 0;  // of a query that hangs in the kernel
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,85 @@
+#include "agent/storage/usage_records.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <fstream>
+#include <sstream>
+
+#include "ccm/base/escape.h"
+
+namespace hapair::agent {
+namespace {
+
+std::string record_key(const Usage& usage) { return escaped(usage.text()); }
+
+}  // namespace
+
+UsageRecords::Entries& UsageRecords::entries_of(const PoolName& pool) {
+  const auto [known, fresh] = pools_.try_emplace(pool.text());
+  if (!fresh) return known->second;
+  std::ifstream file(file_of(pool));
+  for (std::string ids, key; std::getline(file, ids, ' ') && std::getline(file, key);) {
+    std::set<std::string>& devices = known->second[key];
+    std::istringstream list(ids == "-" ? "" : ids);
+    for (std::string id; std::getline(list, id, ',');) devices.insert(id);
+  }
+  return known->second;
+}
+
+// If this fails, only a restart of hapaird loses the record, and the next monitors make it again.
+void UsageRecords::save(const PoolName& pool) {
+  const std::string fresh = folder_ + "/.new";
+  ::mkdir(folder_.c_str(), S_IRWXU);
+  std::ofstream file(fresh);
+  for (const auto& [key, devices] : entries_of(pool)) {
+    std::string ids;
+    for (const std::string& id : devices) ids += (ids.empty() ? "" : ",") + id;
+    file << (ids.empty() ? "-" : ids) << ' ' << key << '\n';
+  }
+  if (file.flush()) std::rename(fresh.c_str(), file_of(pool).c_str());
+}
+
+void UsageRecords::add(const PoolName& pool, const ResourceConfig& resource, Resolver& resolver) {
+  bool changed = false;
+  for (const Usage& usage : usages_of(resource)) {
+    const auto [entry, fresh] = entries_of(pool).try_emplace(record_key(usage));
+    changed |= fresh;
+    const std::optional<BlockDevice> device = resolver.device_of(usage);
+    if (!device || !entry->second.insert(device->id()).second) continue;
+    std::erase_if(entry->second, [](const std::string& id) { return !BlockDevice::with_id(id); });
+    changed = true;
+  }
+  if (changed) save(pool);
+}
+
+void UsageRecords::adopt(const PoolConfig& pool, Resolver& resolver) {
+  if (!entries_of(pool.name).empty()) return;
+  for (const ResourceConfig& resource : pool.resources) add(pool.name, resource, resolver);
+}
+
+void UsageRecords::clear(const PoolName& pool) {
+  pools_[pool.text()].clear();
+  ::unlink(file_of(pool).c_str());
+}
+
+void UsageRecords::prune(const PoolConfig& pool) {
+  std::set<std::string> configured;
+  for (const ResourceConfig& resource : pool.resources) {
+    for (const Usage& usage : usages_of(resource)) configured.insert(record_key(usage));
+  }
+  const auto dropped = [&configured](const Entries::value_type& entry) { return !configured.contains(entry.first); };
+  if (std::erase_if(entries_of(pool.name), dropped) > 0) save(pool.name);
+}
+
+bool UsageRecords::has(const PoolName& pool, const Usage& usage) {
+  return entries_of(pool).contains(record_key(usage));
+}
+
+std::set<std::string> UsageRecords::devices(const PoolName& pool, const Usage& usage) {
+  const auto entry = entries_of(pool).find(record_key(usage));
+  return entry == entries_of(pool).end() ? std::set<std::string>() : entry->second;
+}
+
+}  // namespace hapair::agent
