@@ -15,10 +15,11 @@ from zfs_module import build_zfs
 PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps psmisc initramfs-tools busybox zstd "
             "libibverbs1 librdmacm1 libsodium23 libfmt9 libprotobuf32 libprometheus-cpp-core1.0 libcpg4 libcmap4 "
             "libvotequorum8 libiscsi7 libnfs13 libpugixml1v5 resource-agents "
-            "lvm2 xfsprogs zfsutils-linux nfs-kernel-server targetcli-fb "
+            "lvm2 thin-provisioning-tools mdadm xfsprogs zfsutils-linux nfs-kernel-server targetcli-fb "
             "open-iscsi nvme-cli python3 pacemaker pacemaker-cli-utils corosync").split()
 MODULES = ("nfsv3 nfsv4 xfs crc32c_generic ipvlan veth bridge tcp_diag nvmet_tcp nvme_tcp iscsi_tcp sd_mod "
-           "iscsi_target_mod target_core_iblock target_core_file").split()
+           "iscsi_target_mod target_core_iblock target_core_file "
+           "dm_thin_pool dm_multipath dm_service_time raid1 scsi_debug loop").split()
 NAMES = ("alpha", "beta", "client")
 DISK_BYTES = 400 << 20
 LONG_S = 400

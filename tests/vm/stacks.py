@@ -1,4 +1,4 @@
-"""The recipes of `hapair init` at a stock client: a planned move, a reboot and a power-off under fsync load."""
+"""The recipes of `hapair init` at a stock client: a planned move, a reboot and a power-off under load."""
 
 import json
 from contextlib import contextmanager
@@ -7,6 +7,7 @@ from early_boot import show
 from install import expect
 from machine import MachineError
 from stack_lab import LONG_S, Server, StackLab, wait
+from stack_layers import check_layers
 from stack_pair import Pool, StackPair
 
 STACKS = {
@@ -122,6 +123,8 @@ class Story:
 
     def run(self):
         self.pair.set_up()
+        if self.staying:
+            check_layers(self.beta)
         self.pair.connect()
         self.probe()
         self.unnamed_volume()
