@@ -12,7 +12,7 @@ import time
 import unittest
 
 import command_line
-from by_hand import start_pool, stop_pool
+from by_hand import resources_of, run_agent, start_pool, stop_pool
 
 from world import disks, processes, sweep
 from world.layout import BLOCK_BYTES, POOLS, Layout, WorldError, now_ns, pool_named
@@ -305,6 +305,16 @@ class TheClient(WorldTest):
     def test_catches_acknowledgements_that_the_power_failure_made_worthless(self):
         """The same without FUA: the target acknowledges what only its page cache has. This must be seen as lost, or
         the test above proves nothing."""
+        lun = next(resource for resource in resources_of(self.pool) if resource["name"] == "lun")
+        del lun["parameters"]["tgt_bsoflags"]
+        for action in ("stop", "start"):
+            self.assertEqual(run_agent(self.alpha, self.pool, lun, action).returncode, 0)
+        self.assertGreater(self.lost_without_fua(), 100)
+
+    def test_loses_nothing_without_fua_on_a_lun_as_the_manual_has_it(self):
+        self.assertEqual(self.lost_without_fua(), 0)
+
+    def lost_without_fua(self):
         self.client.start("--without-fua")
 
         def writes():
@@ -316,7 +326,7 @@ class TheClient(WorldTest):
         self.client.ask_to_finish()
         result = self.client.result()
         self.assertTrue(result["verified"])
-        self.assertGreater(result["writes_lost"], 100)
+        return result["writes_lost"]
 
 
 class Cleanup(unittest.TestCase):

@@ -167,6 +167,10 @@ class Nodes(fencing_test.Pair):
         def change(node, configuration):
             # Only the file system's own monitor may notice, and the rail must survive the cut.
             set_resources("lun", monitor_interval_ms=0)(node, configuration)
+            # The LUN's agent takes a file on a dead XFS for a stopped LUN, so the unmount has to kill tgtd. Without
+            # fast_stop it first counts 30 attempts, which a busy machine does not finish within the stop timeout.
+            for pool in configuration["pools"]:
+                pool["resources"][0]["parameters"]["fast_stop"] = "yes"
             configuration["ccm"] = {"rails": [{"name": "rail", "fabric": "iwarp", "address": RAIL_ADDRESSES[node],
                                                "partner_address": RAIL_ADDRESSES[partner_of(node)]}]}
         self.start(change=change, rail=True)
