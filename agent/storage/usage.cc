@@ -36,7 +36,7 @@ constexpr std::array<NamedBy, 10> kNamedBy{{
 
 // A link-local address names something else on each interface.
 std::string canonical_address(const std::string& text, const std::string& interface) {
-  const std::string plain = text.substr(0, text.find_first_of("/%"));
+  std::string plain = text.substr(0, text.find_first_of("/%"));
   const int family = plain.contains(':') ? AF_INET6 : AF_INET;
   in6_addr bytes{};
   std::array<char, INET6_ADDRSTRLEN> canonical{};
