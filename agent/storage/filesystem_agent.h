@@ -3,7 +3,7 @@
 //  - Debian 13's agent compares the mounted device with the one that `device` leads to now. If a link has moved to
 //    another path of the disk, a monitor fails, and a stop succeeds without unmounting. It is given the mounted device.
 //  - A stop also unmounts everything whose line in the mount table matches the device's name, such as /dev/sdb10 for
-//    /dev/sdb1, and kills its users. The agent skips that search for a bind mount, so it is told that this is one.
+//    /dev/sdb1, and kills its users. The agent skips that search for a bind mount, so hapair passes options=bind.
 #pragma once
 
 #include <set>
