@@ -35,6 +35,7 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t life, std::u
     PoolPlan plan{pool.name, pool.home, {}, {}, {}};
     plan.limits = pool.limits;
     plan.digest = pool_digest(pool);
+    plan.usage_digest = usage_digest(pool);
     plan.has_storage = has_usages(pool);
     plan.on_stop_failure = pool.on_stop_failure;
     plan.reserves_disks = std::ranges::count(pool.resources, ResourceKind::reservation, &ResourceConfig::kind) > 0;

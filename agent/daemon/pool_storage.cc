@@ -49,12 +49,13 @@ void PoolStorage::resources_replaced() {
   surveyed_at_ = Instant::min();
 }
 
-// LVM is not asked again, because its programs read every disk.
+// LVM is asked again only until it answers, because its programs read every disk.
 void PoolStorage::poll() {
   if (clock_.now() < surveyed_at_ + kSurveyInterval || !survey_.idle()) return;
   surveyed_at_ = clock_.now();
   survey_.forget_zfs_settings();
   survey_.ask(zfs_queries(config_.pools));
+  if (survey_.reports().unanswered.contains("lvm/")) survey_.ask(lvm_queries(config_.pools));
   if (survey_.idle()) review();
 }
 

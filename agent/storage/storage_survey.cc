@@ -16,6 +16,11 @@ void StorageSurvey::ask(const std::vector<ToolQuery>& queries) {
   if (idle() && !waiting_.empty()) run_next();
 }
 
+void StorageSurvey::forget_zfs_settings() {
+  reports_.zfs_sync.clear();
+  std::erase_if(reports_.unanswered, [](const std::string& subject) { return subject.starts_with("zfs/"); });
+}
+
 void StorageSurvey::run_next() {
   const ToolQuery query = std::move(waiting_.front());
   waiting_.pop_front();

@@ -18,7 +18,7 @@ class StorageSurvey {
 
   void ask(const std::vector<ToolQuery>& queries);
   // Drops what a pool that is no longer imported here reported about its caches.
-  void forget_zfs_settings() { reports_.zfs_sync.clear(); }
+  void forget_zfs_settings();
   [[nodiscard]] bool idle() const { return !process_; }
   [[nodiscard]] const ToolReports& reports() const { return reports_; }
 

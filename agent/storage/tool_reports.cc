@@ -73,7 +73,13 @@ ProcessSpec ToolQuery::call() const {
 }
 
 void ToolQuery::take(const ProcessResult& result, ToolReports& reports) const {
-  if (result.end != ProcessResult::End::exited || result.code != 0) return;
+  const bool answered = result.end == ProcessResult::End::exited && result.code == 0;
+  if (kind == Kind::lvm_volumes || kind == Kind::zfs_sync) {
+    const std::string subject = kind == Kind::lvm_volumes ? "lvm/" : "zfs/" + zfs_pool;
+    reports.unanswered.erase(subject);
+    if (!answered) reports.unanswered.insert(subject);
+  }
+  if (!answered) return;
   Resolver resolver;
   switch (kind) {
     case Kind::lvm_disks:

@@ -17,6 +17,7 @@ struct ToolReports {
   MemberDisks members;
   std::set<std::string> thin_volumes;           // "GROUP/VOLUME"
   std::map<std::string, std::string> zfs_sync;  // the property, by dataset or volume
+  std::set<std::string> unanswered;             // "lvm/" and "zfs/POOL", if the last query of their caches failed
 };
 
 struct ToolQuery {
@@ -26,7 +27,7 @@ struct ToolQuery {
 
   // It changes nothing and takes no LVM lock.
   [[nodiscard]] ProcessSpec call() const;
-  // A query that failed leaves `reports` as it is.
+  // A query that failed leaves the earlier answers as they are.
   void take(const ProcessResult& result, ToolReports& reports) const;
 };
 

@@ -8,6 +8,8 @@
 #include <sstream>
 #include <utility>
 
+#include "agent/config/config_hash.h"
+
 namespace hapair::agent {
 namespace {
 
@@ -143,6 +145,16 @@ std::vector<Usage> usages_of(const ResourceConfig& resource) {
 
 bool has_usages(const PoolConfig& pool) {
   return std::ranges::any_of(pool.resources, [](const ResourceConfig& each) { return !usages_of(each).empty(); });
+}
+
+std::uint16_t usage_digest(const PoolConfig& pool) {
+  std::set<std::string> names;
+  for (const ResourceConfig& resource : pool.resources) {
+    const std::vector<Usage> usages = usages_of(resource);
+    for (const Usage& usage : usages) names.insert(usage.text());
+    if (usages.empty()) names.insert(std::to_string(definition_hash(resource)));
+  }
+  return names_digest(names);
 }
 
 }  // namespace hapair::agent

@@ -38,5 +38,7 @@ struct Usage {
 // Empty for an agent that hapair does not know.
 std::vector<Usage> usages_of(const ResourceConfig& resource);
 bool has_usages(const PoolConfig& pool);
+// Changes when the pool gains or loses a disk or an address. An unknown agent may use one through any parameter.
+std::uint16_t usage_digest(const PoolConfig& pool);
 
 }  // namespace hapair::agent

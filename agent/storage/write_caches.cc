@@ -12,6 +12,7 @@ namespace {
 struct CacheFinding {
   std::string cause;  // with the remedy
   std::vector<std::string> command{};
+  bool certain = true;
 };
 using MaybeCache = std::optional<CacheFinding>;
 
@@ -23,6 +24,11 @@ MaybeCache set_sync(const std::string& dataset, const char* value, const char* c
   return CacheFinding{
       fmt::format("{} {}; run on the node that has it: zfs set sync={} {}", dataset, cause, value, dataset),
       {"zfs", "set", fmt::format("sync={}", value), dataset}};
+}
+
+MaybeCache unknown(const std::string& name, const char* program) {
+  return CacheFinding{
+      fmt::format("hapair cannot tell how {} caches writes, because `{}` failed", name, program), {}, false};
 }
 
 // Without `implementation`, the agent prefers tgt.
@@ -64,6 +70,10 @@ class CacheSearch {
     return path.starts_with("/dev/") || resolver_.device_of({Usage::Kind::device, path});
   }
 
+  [[nodiscard]] bool zfs_unanswered(const std::string& dataset) const {
+    return reports_.unanswered.contains("zfs/" + dataset.substr(0, dataset.find('/')));
+  }
+
   MaybeCache of_tgt(const ResourceConfig& lun) {
     const std::string path = lun.parameter("path");
     const std::string type = lun.parameter("tgt_bstype");
@@ -88,6 +98,8 @@ class CacheSearch {
         return set_sync(name, "always", "keeps writes in memory");
       if (location.starts_with("lvm/") && reports_.thin_volumes.contains(name))
         return CacheFinding{name + " is a thin or VDO volume, which saves its block map late; use a plain volume"};
+      if (location.starts_with("lvm/") && reports_.unanswered.contains("lvm/")) return unknown(name, "lvm lvs");
+      if (location.starts_with("zfs/") && zfs_unanswered(name)) return unknown(name, "zfs get sync");
     }
     return std::nullopt;
   }
@@ -99,6 +111,7 @@ class CacheSearch {
     const std::string dataset = path.starts_with(kVolumes)                 ? path.substr(kVolumes.size())
                                 : mount != nullptr && mount->type == "zfs" ? mount->source
                                                                            : "";
+    if (zfs_unanswered(dataset)) return unknown(dataset, "zfs get sync");
     const auto sync = reports_.zfs_sync.find(dataset);
     if (sync == reports_.zfs_sync.end() || sync->second != "disabled") return std::nullopt;
     return set_sync(dataset, "standard", "ignores flushes");
@@ -118,8 +131,8 @@ std::vector<VolatileCache> find_volatile_caches(const std::vector<PoolConfig>& p
       MaybeCache found = search.of(pools[p].resources[r]);
       if (!found) continue;
       caches.push_back({{p, r},
-                        fmt::format("{}/{} can lose acknowledged writes when its node fails: {}", pools[p].name.view(),
-                                    pools[p].resources[r].name, found->cause),
+                        fmt::format("{}/{} {} lose acknowledged writes when its node fails: {}", pools[p].name.view(),
+                                    pools[p].resources[r].name, found->certain ? "can" : "might", found->cause),
                         std::move(found->command)});
     }
   }

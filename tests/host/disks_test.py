@@ -225,14 +225,14 @@ class Checks(unittest.TestCase):
         self.device = disks.attach(str(self.folder / "image"))
         self.addCleanup(disks.detach, self.device)
 
-    def check(self, first, second, mailbox=None):
+    def check(self, first, *second, mailbox=None):
         pair = LocalPair(fencing_test.BUILD_FOLDER, [first])
         self.addCleanup(pair.end)
         (pair.folder / "alpha/ocf/resource.d/heartbeat").symlink_to("/usr/lib/ocf/resource.d/heartbeat")
         (pair.folder / "alpha/ocf/lib").symlink_to("/usr/lib/ocf/lib")
 
         def change(config):
-            config["pools"].append({"name": "pool-b", "home": "beta", "resources": [second]})
+            config["pools"].append({"name": "pool-b", "home": "beta", "resources": second})
             if mailbox:
                 config["ccm"]["mailbox_disks"] = [{"name": "box", "device": mailbox}]
         pair.change_config("alpha", change)
@@ -255,13 +255,21 @@ class Checks(unittest.TestCase):
                 (self.lun(self.device), self.lun(str(self.folder / "disk")), None),
                 (scripted("one"), self.lun(str(self.folder / "disk")), self.device)):
             with self.subTest(second):
-                self.assertIn("give each its own", " ".join(self.check(first, second, mailbox)["problems"]))
+                self.assertIn("give each its own", " ".join(self.check(first, second, mailbox=mailbox)["problems"]))
         self.assertEqual(self.check(volume("fs", "one", "/srv/a"), volume("fs", "two", "/srv/a2"))["problems"], [])
 
     def test_a_lun_that_caches_writes_is_flagged(self):
         for more, flagged in (({}, True), ({"tgt_bsoflags": "direct"}, True), ({"tgt_bsoflags": "sync"}, False)):
             warnings = " ".join(self.check(scripted("one"), self.lun("/srv/lun.img", **more))["warnings"])
             self.assertEqual("can lose acknowledged writes" in warnings, flagged, more)
+
+    @unittest.skipIf(shutil.which("lvm"), "the query must fail")
+    def test_a_cache_is_unknown_if_lvm_does_not_answer(self):
+        group = {"name": "group", "type": "ocf:heartbeat:LVM-activate",
+                 "parameters": {"vgname": "data", "vg_access_mode": "system_id"}}
+        lun = self.lun("/dev/data/one", tgt_bsoflags="direct")
+        warnings = " ".join(self.check(scripted("one"), group, lun)["warnings"])
+        self.assertIn("cannot tell how data/one caches writes", warnings)
 
     def test_the_kernel_check_names_a_writer_and_ignores_a_reader(self):
         def holder():

@@ -28,6 +28,8 @@ struct PoolEdition {
   bool lun_on_spare = false;
 
   [[nodiscard]] bool uses_spare() const { return has_lun && lun_on_spare; }
+  // The definitions stand for parameters that name no disk.
+  [[nodiscard]] std::uint16_t usage_digest() const { return uses_spare() ? 2 : 1; }
   bool operator==(const PoolEdition&) const = default;
 };
 using Editions = std::array<PoolEdition, kAllPools>;  // by pool; the third one is listed while it uses the spare disk

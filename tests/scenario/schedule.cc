@@ -171,11 +171,9 @@ void Schedule::stay_quiet(Duration time) {
 }
 
 void Schedule::heal() {
-  say("repair everything, crash both, give both the same file, boot both");
+  say("repair everything, crash both, boot both");
   world_.repair_everything();
   for (const NodeIndex n : {0UL, 1UL}) world_.power_off(n);
-  // Pools that differ between the nodes cannot always run on different ones.
-  world_.edit_configuration(1, world_.configuration(0).editions());
   for (const NodeIndex n : {0UL, 1UL}) world_.boot(n);
   advance(seconds(4));
   for (const NodeIndex n : {0UL, 1UL}) {

@@ -81,13 +81,14 @@ bool World::holds(NodeIndex index, agent::PoolIndex pool) const {
   return record && record->boot_id == nodes_[index].boot_id && record->pools[pool].held && !record->pools[pool].leased;
 }
 
-// The nodes configure this pool and another one differently, so a disk could be in both.
+// This pool and another one have different disks on the two nodes, so a disk could be in both.
 bool World::may_overlap(agent::PoolIndex pool) const {
   const Editions& one = configuration(0).editions();
   const Editions& other = configuration(1).editions();
-  const auto differing = std::ranges::count_if(std::views::iota(agent::PoolIndex{0}, kAllPools),
-                                               [&](agent::PoolIndex each) { return one.at(each) != other.at(each); });
-  return one.at(pool) != other.at(pool) && differing > 1;
+  const auto differs = [&](agent::PoolIndex each) {
+    return one.at(each).usage_digest() != other.at(each).usage_digest();
+  };
+  return differs(pool) && std::ranges::count_if(std::views::iota(agent::PoolIndex{0}, kAllPools), differs) > 1;
 }
 
 // These are sufficient conditions, not necessary ones.

@@ -1,6 +1,7 @@
 """The kernel check and `hapair check` on multipath, md and LVM, over a disk with two paths."""
 
 import json
+import uuid
 
 from install import expect
 from stack_lab import LONG_S
@@ -15,7 +16,7 @@ def check_layers(server):
         expect(status == (4 if words else 0) and words in said, f"{what} {said}".strip())
 
     def check(*resources):
-        config = {"pair": "layers", "node": "alpha", "partner": "beta",
+        config = {"pair": "layers", "node": "alpha", "partner": "beta", "takeover": {"automatic": False},
                   "ccm": {"rails": [{"name": "shm", "fabric": "shm"}]},
                   "pools": [{"name": f"p{number}", "home": "alpha", "resources": [
                       {"name": "r", "type": f"ocf:heartbeat:{agent}", "parameters": parameters}]}
@@ -24,7 +25,7 @@ def check_layers(server):
         return server.run("hapair --config /tmp/layers.json check --json 2>/dev/null", LONG_S)[1]
 
     def namespace(path):
-        return "nvmet-namespace", {"nqn": "nqn.2026-01.org.example:a", "backing_path": path}
+        return "nvmet-namespace", {"nqn": "nqn.2026-01.org.example:a", "backing_path": path, "uuid": str(uuid.uuid4())}
 
     must("modprobe -a dm_multipath dm_service_time raid1 dm_thin_pool && "
          "modprobe scsi_debug add_host=2 vpd_use_hostno=0 dev_size_mb=64 && sleep 3")

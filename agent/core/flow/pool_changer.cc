@@ -208,7 +208,10 @@ void PoolChanger::finish(Instant now, std::string problem) {
 // Not before the end: the partner may start what a pool has lost, and undoing the change would start it here again.
 void PoolChanger::publish_digests(Instant now) {
   config_.shared_config_hash = request_.shared_config_hash;
-  for (const Target& target : targets_) config_.pools[target.pool].digest = target.other.digest;
+  for (const Target& target : targets_) {
+    config_.pools[target.pool].digest = target.other.digest;
+    config_.pools[target.pool].usage_digest = target.other.usage_digest;
+  }
   if (partner_.view()) partner_.compare_configuration(now, false);
 }
 

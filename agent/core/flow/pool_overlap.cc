@@ -5,8 +5,10 @@
 namespace hapair::agent {
 namespace {
 
-// The first release publishes only a hash of all pools.
+// Whether the pool has the same disks and addresses on the partner. 0.2.0 publishes only a digest of the whole pool,
+// and 0.1.0 only a hash of all pools.
 bool partner_has(const PartnerView& view, PoolIndex pool, const PoolPlan& plan, std::uint64_t config_hash) {
+  if (view.pools[pool].usage_digest != 0) return view.pools[pool].usage_digest == plan.usage_digest;
   return view.extended ? view.pools[pool].digest == plan.digest : view.config_hash == config_hash;
 }
 

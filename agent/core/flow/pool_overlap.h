@@ -1,8 +1,9 @@
 // While the nodes' configurations differ, a disk or address can be in one pool here and in another pool on the partner.
 // A permit covers only its own pool, so these rules keep such a thing from being started on both nodes.
 //
-// Each node's own configuration has no conflict. So an overlap needs two pools that both differ between the nodes, and
-// the published digests show that. A node publishes a new digest only when it has freed what the pool lost.
+// Each node's own configuration has no conflict. So an overlap needs two pools whose disks or addresses both differ
+// between the nodes, and the published digests show that. A node publishes a new digest only when it has freed what the
+// pool lost.
 #pragma once
 
 #include <optional>

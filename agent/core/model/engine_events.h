@@ -36,9 +36,10 @@ struct PoolPlan {
   Duration vetoes_time{};             // the longest that all of them may take
   SequenceLimits limits{};
   OnStopFailure on_stop_failure = OnStopFailure::fence;
-  bool reserves_disks = false;  // a failure may then mean that the partner has preempted this node
-  std::uint16_t digest = 0;     // of what both nodes must agree on
-  bool has_storage = false;     // CheckStorage applies to it
+  bool reserves_disks = false;     // a failure may then mean that the partner has preempted this node
+  std::uint16_t digest = 0;        // of what both nodes must agree on
+  std::uint16_t usage_digest = 0;  // of its disks and addresses; never 0 in a daemon
+  bool has_storage = false;        // CheckStorage applies to it
 };
 
 // What ends a lease, and shows its claimant that it must have ended (lease.h).

@@ -46,6 +46,10 @@ std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry) {
   return pool;
 }
 
+NodeWord usage_word(std::size_t entry) {
+  return static_cast<NodeWord>(std::to_underlying(NodeWord::usage_digests) + entry / 2);
+}
+
 void read_node_words(const ccm::AgentBlockLayout& block, PartnerView& view) {
   view.fence_timing = FenceTiming{std::chrono::milliseconds(node_word(block, NodeWord::fence_wait_ms)),
                                   std::chrono::milliseconds(node_word(block, NodeWord::fence_acting_ms))};
@@ -65,6 +69,10 @@ void write_node_words(const PublishedView& view, ccm::AgentBlockLayout& block) {
   for (std::size_t i = 0; i < view.pools.size(); ++i) in_use |= view.pools[i].in_use ? 1U << i : 0;
   set_node_word(block, NodeWord::pools_in_use, in_use);
   set_node_word(block, NodeWord::reloading, view.reloading ? 1 : 0);
+  for (std::size_t i = 0; i < view.pools.size(); ++i) {
+    const std::uint32_t half = std::uint32_t{view.pools[i].usage_digest} << (i % 2 * 16);
+    set_node_word(block, usage_word(i), node_word(block, usage_word(i)) | half);
+  }
 }
 
 }  // namespace
@@ -168,6 +176,7 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
     if (view.extended) {
       entry->directive = {block.pools[i].directive};
       entry->digest = block.pools[i].digest;
+      entry->usage_digest = static_cast<std::uint16_t>(node_word(block, usage_word(i)) >> (i % 2 * 16));
       entry->disk_missing = (node_word(block, NodeWord::faults) >> (16 + i) & 1U) != 0;
       entry->in_use = (node_word(block, NodeWord::pools_in_use) >> i & 1U) != 0;
     }

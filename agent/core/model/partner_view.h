@@ -58,6 +58,7 @@ struct PartnerPool {
   std::optional<NetworkFaults> network{};  // older nodes publish none
   Directive directive{};
   std::optional<std::uint16_t> digest{};  // nothing if the partner is older, or does not have the pool
+  std::uint16_t usage_digest = 0;         // 0 in the same cases
   bool disk_missing = false;
   bool in_use = false;  // there, although hapair has not started it
 };
@@ -117,6 +118,7 @@ struct PublishedPool {
   std::optional<NetworkFaults> network{};
   Directive directive{};
   std::uint16_t digest = 0;
+  std::uint16_t usage_digest = 0;
   bool in_use = false;
   bool operator==(const PublishedPool&) const = default;
 };
@@ -145,10 +147,11 @@ enum class NodeWord : std::uint8_t {
   fence_acting_ms = 1,
   own_standby = 2,
   partner_standby = 3,
-  faults = 4,        // NodeFaults: `node` in the lower half
-  relay_wanted = 5,  // set by the daemon; see agent/relay/relay.h
-  pools_in_use = 6,  // a bit for each entry: PartnerPool::in_use
-  reloading = 7,     // 0 or 1
+  faults = 4,         // NodeFaults: `node` in the lower half
+  relay_wanted = 5,   // set by the daemon; see agent/relay/relay.h
+  pools_in_use = 6,   // a bit for each entry: PartnerPool::in_use
+  reloading = 7,      // 0 or 1
+  usage_digests = 8,  // up to word 15: PoolPlan::usage_digest of two entries each, the first in the lower half
 };
 std::uint32_t node_word(const ccm::AgentBlockLayout& block, NodeWord word);
 void set_node_word(ccm::AgentBlockLayout& block, NodeWord word, std::uint32_t value);

@@ -123,6 +123,7 @@ PublishedView NodeStatus::published(Instant now) const {
     entry.network = network_.faults(i);
     entry.directive = directives.pools[i].directive;
     entry.digest = config_.pools[i].digest;
+    entry.usage_digest = config_.pools[i].usage_digest;
     entry.leased = leases_.offered(i) && record.leased && store_.wanted(i).leased;
     entry.unleased = leases_.cancelling(i);
     entry.in_use = pool.used_by_others();

@@ -154,5 +154,19 @@ TEST(RecoveryFlags, HaveFixedBytesAndAreAbsentFromAnOlderBlock) {
   EXPECT_EQ(read.pools[0].network, view.pools[0].network);
 }
 
+TEST(UsageDigests, FillTheLastEightNodeWords) {
+  PublishedView view;
+  std::vector<PoolName> names;
+  for (std::size_t i = 0; i < ccm::kMaxPools; ++i) {
+    names.push_back(*PoolName::parse("pool-" + std::to_string(i)));
+    view.pools.emplace_back().name = names.back();
+    view.pools.back().usage_digest = static_cast<std::uint16_t>(0xa100 + i);
+  }
+  const ccm::AgentBlockLayout block = write_block(view, 1, 1, 0, 0, 0);
+  EXPECT_EQ(block.pools[8].node_word, 0xa101a100U);
+  EXPECT_EQ(block.pools[15].node_word, 0xa10fa10eU);
+  EXPECT_EQ(read_block(block, {names[15]}).value().pools[0].usage_digest, 0xa10f);
+}
+
 }  // namespace
 }  // namespace hapair::agent
