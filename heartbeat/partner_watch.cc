@@ -15,6 +15,10 @@ namespace {
 constexpr int kNetworkBeats = 2;
 constexpr int kDiskBeats = 3;
 constexpr int kAgentBeats = 3;
+// A beat is unanswered if it names none of this node's that is younger than the first. A partner is deaf when its beats
+// have been so for the second; after an outage, one direction often returns before the other.
+constexpr Duration kOldAnswer = std::chrono::seconds(1);
+constexpr Duration kDeafAfter = std::chrono::seconds(2);
 
 const ccm::ClientView* agent_of(const ccm::StatusView& page) {
   for (const ccm::ClientView& client : page.clients) {
@@ -292,7 +296,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_silence(const Observati
   if (const Rail* rail = answering_host()) {
     const Network* const network = beating_network();
     if (network != nullptr && outlived_rails(*network)) {
-      return Finding{Verdict::interconnect_lost, {beats_of(*network)}, false};
+      return heard_elsewhere(*network, {});
     }
     const auto number = static_cast<std::uint64_t>(rail - rails_.data());
     return Finding{
@@ -315,8 +319,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_silence(const Observati
     // Its last beat may have been on its way when the rails fell silent: one that is clearly younger, or the network's
     // own silence, decides.
     if (!outlived_rails(*network)) return std::nullopt;
-    because.push_back(beats_of(*network));
-    return Finding{Verdict::interconnect_lost, std::move(because), false};
+    return heard_elsewhere(*network, std::move(because));
   }
   for (const Network& network : networks_) {
     if (network.last) {
@@ -480,6 +483,11 @@ std::optional<Assessment> PartnerWatch::take_beat(const Observation& seen) {
   if (!seen.beat || seen.network.value() >= networks_.size()) return std::nullopt;
   Network& network = networks_[seen.network.value()];
   if (!network.last) network.detector.reset();  // what was waited for until now is no pace of the partner's
+  if (seen.beat->held < kOldAnswer + 2 * network.lag) {
+    network.unanswered_since.reset();
+  } else if (!network.unanswered_since || seen.when - network.heard > kOldAnswer) {
+    network.unanswered_since = seen.when;
+  }
   network.detector.look(seen.when, true, network.lost_before(*seen.beat));
   network.last = seen.beat;
   network.heard = seen.when;
@@ -508,6 +516,23 @@ const PartnerWatch::Network* PartnerWatch::beating_network() const {
   return found;
 }
 
+PartnerWatch::Finding PartnerWatch::heard_elsewhere(const Network& network, std::vector<Evidence> because) const {
+  Finding finding{Verdict::interconnect_lost, std::move(because)};
+  finding.because.push_back(beats_of(network));
+  Instant last_heard;
+  for (const Network& each : networks_) {
+    if (!each.last) continue;
+    const bool deaf = each.unanswered_since && each.heard - *each.unanswered_since >= kDeafAfter;
+    if (!deaf && !each.detector.silent()) return finding;
+    last_heard = std::max(last_heard, each.heard - each.last->held);
+  }
+  finding.deaf_since = std::max(last_heard, rail_.last_moved());
+  finding.because.push_back(
+      {network.heard, network_name(network.last->network),
+       fmt::format("the partner has not heard this node for {:.0f} ms", ms_of(network.heard - *finding.deaf_since))});
+  return finding;
+}
+
 Evidence PartnerWatch::beats_of(const Network& network) const {
   const ccm::BeatView& beat = *network.last;
   return {network.heard, network_name(beat.network),
@@ -531,7 +556,8 @@ std::optional<Assessment> PartnerWatch::own_ccm_lost(Instant now, std::string wh
 
 bool PartnerWatch::stands(const Finding& finding) const {
   return finding.verdict == current_.verdict && finding.agent_left == current_.agent_left &&
-         finding.own_link_down == current_.own_link_down;
+         finding.own_link_down == current_.own_link_down &&
+         finding.deaf_since.has_value() == current_.deaf_since.has_value();
 }
 
 // A partner that is not seen at work says nothing of its clients, neither that they hang nor that they are back.
@@ -557,8 +583,14 @@ std::optional<Assessment> PartnerWatch::conclude(Instant now, Finding finding) {
   // A verdict that stands goes on from when it was reached.
   const Instant since = stands(finding) ? current_.since : now;
   std::string hung = hung_client(finding);
-  current_ = {finding.verdict, since,          std::move(finding.because), finding.agent_left, finding.own_link_down,
-              stalled_,        std::move(hung)};
+  current_ = {finding.verdict,
+              since,
+              std::move(finding.because),
+              finding.agent_left,
+              finding.own_link_down,
+              finding.deaf_since,
+              stalled_,
+              std::move(hung)};
   return current_;
 }
 

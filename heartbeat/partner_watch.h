@@ -114,6 +114,7 @@ class PartnerWatch {
     Duration lag;
     std::optional<ccm::BeatView> last;
     Instant heard;
+    std::optional<Instant> unanswered_since{};  // the first beat in a row that answers only an old one of this node
 
     // It was made no earlier than this, where the way takes no longer than the lag.
     [[nodiscard]] Instant made() const { return heard - lag; }
@@ -125,6 +126,7 @@ class PartnerWatch {
     std::vector<Evidence> because;
     bool agent_left = false;
     bool own_link_down = false;
+    std::optional<Instant> deaf_since{};
   };
 
   void take_page(const Observation& seen);
@@ -138,6 +140,7 @@ class PartnerWatch {
   [[nodiscard]] std::string network_name(std::uint8_t network) const;
   [[nodiscard]] const Network* beating_network() const;
   [[nodiscard]] bool outlived_rails(const Network& network) const;
+  [[nodiscard]] Finding heard_elsewhere(const Network& network, std::vector<Evidence> because) const;
   [[nodiscard]] Evidence beats_of(const Network& network) const;
   void note_rail(const Observation& seen);
   void note_phase(const Observation& seen);

@@ -58,6 +58,8 @@ struct Assessment {
   bool agent_left = false;        // of agent_hung: it said goodbye, so an operator stopped it on purpose
   bool own_link_down =
       false;  // of unreachable: this node's own link is down, so it may well be the one that is cut off
+  // Of interconnect_lost: its heartbeats arrive, and say that it has heard none of this node's since then.
+  std::optional<Instant> deaf_since{};
   std::optional<PhaseStall> stalled;  // as its last page with the session's MAC showed it
   std::string hung_client;            // a client of its CCM besides the agent whose beat stands; changes no verdict
 };

@@ -152,7 +152,7 @@ void check_policy(const AgentConfig& config, std::vector<TimeRelation>& out) {
 void check_poison(const AgentConfig& config, std::vector<TimeRelation>& out) {
   for (std::size_t i = 0; i < config.fencing.devices.size(); ++i) {
     const FenceDeviceConfig& device = config.fencing.devices[i];
-    if (device.kind != FenceKind::poison) continue;
+    if (!is_poison(device)) continue;
     out.push_back({"fencing.devices[" + std::to_string(i) + "].timeout_ms", device.timeout,
                    "ccm.poison.bound_ms (" + ms_text(config.pair.poison.bound) + ")", config.pair.poison.bound,
                    "this node would give up before the partner has had time to stop its pools"});
@@ -204,7 +204,7 @@ void check_watchdog(ConfigObject& root, const AgentConfig& config) {
 // says nothing of the node that has taken it since.
 void check_fences_end_nodes(ConfigObject& root, const AgentConfig& config) {
   for (const FenceDeviceConfig& device : config.fencing.devices) {
-    if (device.kind == FenceKind::poison || switches_power(device)) continue;
+    if (is_poison(device) || switches_power(device)) continue;
     root.problems().add_sentence(root.path("fencing.devices"),
                                  "arbiter is \"" + std::string(text_of(config.arbiter)) + "\", but " + device.name +
                                      " only blocks the partner's disk access and leaves it running, which makes leases "
@@ -278,16 +278,6 @@ std::string_view text_of(ArbiterKind arbiter) {
       return "corosync";
   }
   return "unknown";
-}
-
-bool switches_power(const FenceDeviceConfig& device) {
-  // Of the package fence-agents.
-  constexpr std::array<std::string_view, 6> kTakeOnlyTheWay{"fence_scsi",      "fence_mpath",   "fence_brocade",
-                                                            "fence_cisco_mds", "fence_sanbox2", "fence_ifmib"};
-  const std::string_view program = device.program;
-  if (device.kind == FenceKind::ipmi) return true;
-  return device.kind == FenceKind::agent &&
-         std::ranges::find(kTakeOnlyTheWay, program.substr(program.rfind('/') + 1)) == kTakeOnlyTheWay.end();
 }
 
 std::string_view text_of(FenceAction action) {

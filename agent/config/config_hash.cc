@@ -22,10 +22,6 @@ class FieldHash {
     for (unsigned shift = 0; shift < 64; shift += 8) add_byte(static_cast<std::uint8_t>(number >> shift));
   }
   [[nodiscard]] std::uint64_t value() const { return value_; }
-  [[nodiscard]] std::uint16_t short_value() const {
-    const std::uint64_t folded = value_ ^ value_ >> 32U;
-    return static_cast<std::uint16_t>(folded ^ folded >> 16U);
-  }
 
  private:
   void add_byte(std::uint8_t byte) { value_ = (value_ ^ byte) * 0x100000001b3ULL; }
@@ -93,13 +89,14 @@ std::uint64_t shared_config_hash(const AgentConfig& config) {
 std::uint16_t pool_digest(const PoolConfig& pool) {
   FieldHash hash;
   hash_pool(pool, hash);
-  return hash.short_value();
+  const std::uint64_t folded = hash.value() ^ hash.value() >> 32U;
+  return static_cast<std::uint16_t>(folded ^ folded >> 16U);
 }
 
-std::uint16_t names_digest(const std::set<std::string>& names) {
+std::uint32_t names_digest(const std::set<std::string>& names, unsigned bits) {
   FieldHash hash;
   for (const std::string& name : names) hash.add(name);
-  return std::max<std::uint16_t>(hash.short_value(), 1);
+  return static_cast<std::uint32_t>(hash.value() % ((1U << bits) - 1)) + 1;
 }
 
 std::uint64_t definition_hash(const ResourceConfig& resource) {

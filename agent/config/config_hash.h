@@ -16,8 +16,8 @@ std::uint64_t shared_config_hash(const AgentConfig& config);
 
 // The same for one pool. It is short, because it only says which pool differs.
 std::uint16_t pool_digest(const PoolConfig& pool);
-// Of a set of names. Never 0.
-std::uint16_t names_digest(const std::set<std::string>& names);
+// Of a set of names, in so many bits. Never 0.
+std::uint32_t names_digest(const std::set<std::string>& names, unsigned bits);
 // Of a resource's type and parameters.
 std::uint64_t definition_hash(const ResourceConfig& resource);
 

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "agent/config/agent_config.h"
+#include "agent/config/fence_types/fence_type.h"
 #include "ccm/config/document.h"
 
 namespace hapair::agent {
@@ -16,11 +17,7 @@ std::optional<std::string> fence_option(const FenceDeviceConfig& device, std::st
 // The error for a name that no device has.
 std::string no_such_device(const FencingConfig& fencing, const std::string& name);
 
-// The parts of FenceTiming. Poison does not count, because it needs a working rail.
-struct SplitTimes {
-  Duration delay{};
-  Duration acting{};
-};
+// Before any device has been measured.
 SplitTimes split_times(const FencingConfig& fencing);
 
 }  // namespace hapair::agent

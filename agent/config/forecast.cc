@@ -26,7 +26,7 @@ std::string time_text(Duration time) {
 enum class PartnersCcm : std::uint8_t { answers, gone };
 
 bool reaches(const FenceDeviceConfig& device, PartnersCcm ccm) {
-  return device.kind != FenceKind::poison || ccm == PartnersCcm::answers;
+  return !is_poison(device) || ccm == PartnersCcm::answers;
 }
 
 // By an operator, and where a node shuts down.
@@ -159,7 +159,7 @@ Forecast all_links_lost(const AgentConfig& config) {
   return {FailureKind::all_links_lost, failure,
           fmt::format(
               "after {} the node with the shorter delay_ms fences the other. With equal delays {} fences first, and "
-              "its partner waits {} longer",
+              "its partner waits {} longer until the devices have been measured",
               time_text(silence_timeout(config)), std::min(config.pair.node.view(), config.pair.partner.view()),
               time_text(losers_delay(config))),
           true};
@@ -274,7 +274,7 @@ Forecast stalled(const AgentConfig& config) {
 
 // A fence by reservations stops writes and nothing else.
 std::optional<Forecast> storage_fenced(const AgentConfig& config) {
-  const auto device = std::ranges::find(config.fencing.devices, FenceKind::scsi, &FenceDeviceConfig::kind);
+  const auto device = std::ranges::find_if(config.fencing.devices, preempts_disks);
   if (device == config.fencing.devices.end()) return std::nullopt;
   Duration longest{};
   for (const PoolConfig& pool : config.pools) {
@@ -293,7 +293,7 @@ std::optional<Forecast> storage_fenced(const AgentConfig& config) {
 
 // What the partner does that is poisoned, where it is configured like this node.
 std::optional<Forecast> poisoned(const AgentConfig& config) {
-  const auto device = std::ranges::find(config.fencing.devices, FenceKind::poison, &FenceDeviceConfig::kind);
+  const auto device = std::ranges::find_if(config.fencing.devices, is_poison);
   if (device == config.fencing.devices.end()) return std::nullopt;
   const ccm::PoisonConfig& poison = config.pair.poison;
   const std::string partner = config.pair.partner.text();
@@ -356,12 +356,12 @@ void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
       {"without proof: it stays silent for takeover.silence_ms", silence_timeout(config) - config.takeover.hold});
   Duration round{};
   for (const FenceDeviceConfig& device : config.fencing.devices) {
-    if (device.kind == FenceKind::poison) {
+    if (is_poison(device)) {
       // Of one that died no rail is connected as soon as its unanswered read is given up.
       round += device.delay + config.pair.operation_deadline;
       continue;
     }
-    round += device.delay + (device.kind == FenceKind::scsi ? 2 : 3) * device.timeout;  // status, off, status
+    round += device.delay + (preempts_disks(device) ? 2 : 3) * device.timeout;  // status, off, status
   }
   const std::string devices = device_names(config);
   const auto wait = lease_wait(config);
@@ -407,7 +407,7 @@ std::vector<Forecast> forecast(const AgentConfig& config) {
       taken(config, FailureKind::partner_down, partner + " is down or hung",
             fmt::format("detected {} after its last heartbeat; after {} of silence",
                         time_text(silent_after(config) + takeover.hold), time_text(silence_timeout(config)))));
-  if (takeover.automatic && std::ranges::any_of(config.fencing.devices, switches_power)) {
+  if (takeover.automatic && std::ranges::count(config.fencing.devices, StatusMeaning::power, proof_of) > 0) {
     all.push_back({FailureKind::partner_powered_off, partner + " is powered off",
                    "takeover starts at once if every device of one level is verified and reports power off", true});
   }

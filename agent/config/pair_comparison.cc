@@ -184,7 +184,7 @@ class Comparison {
   void poison(const AgentConfig& giver, const AgentConfig& taker) {
     for (std::size_t i = 0; i < giver.fencing.devices.size(); ++i) {
       const FenceDeviceConfig& device = giver.fencing.devices[i];
-      if (device.kind != FenceKind::poison || device.timeout >= taker.pair.poison.bound) continue;
+      if (!is_poison(device) || device.timeout >= taker.pair.poison.bound) continue;
       found_.problems.push_back(giver.source.remark(
           "fencing.devices",
           fmt::format("the timeout_ms of {} ({:g}) is shorter than ccm.poison.bound_ms of {} ({:g}, {}): this node "
@@ -212,27 +212,11 @@ class Comparison {
     }
   }
 
-  // What a device switches: its address and outlet. Empty if the options do not say.
-  static std::string target_of(const FenceDeviceConfig& device) {
-    std::string target;
-    for (const char* name : {"ip", "ipaddr"}) target += fence_option(device, name).value_or("");
-    if (target.empty() || !switches_power(device)) return {};
-    for (const char* name : {"ipport", "plug", "port", "uuid", "target", "systems_uri", "nodename"}) {
-      if (const auto value = fence_option(device, name)) target += " " + *value;
-    }
-    return target;
-  }
-
-  // An agent that is given no outlet may choose it by the partner's name, unless it talks to a BMC.
   void fence_targets() {
     for (const FenceDeviceConfig& one : one_->fencing.devices) {
-      const std::string target = target_of(one);
-      const bool bmc = one.kind == FenceKind::ipmi ||
-                       std::ranges::any_of(std::array{"ipmi", "redfish", "ilo", "drac"},
-                                           [&one](const char* word) { return one.program.contains(word); });
-      const bool exact = !target.empty() && (bmc || fence_option(one, "plug") || fence_option(one, "port"));
+      const std::string target = type_of(one).target(one);
       for (const FenceDeviceConfig& other : other_->fencing.devices) {
-        if (!exact || target != target_of(other)) continue;
+        if (target.empty() || target != type_of(other).target(other)) continue;
         found_.problems.push_back(other_->source.remark(
             at("fencing.devices", other.position), fmt::format("both nodes fence {}, so one of them would power itself "
                                                                "off; each node needs its partner's BMC or outlet",

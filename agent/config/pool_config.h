@@ -73,6 +73,7 @@ enum class FenceAction : std::uint8_t {
 };
 std::string_view text_of(FenceAction action);
 
+// Selects the driver in agent/config/fence_types. Other code asks the driver.
 enum class FenceKind : std::uint8_t {
   agent,   // of the fence-agents package, or of the same form
   scsi,    // hapair-reserve: takes the disks of all pools, and stops nothing but writes to them
@@ -94,8 +95,6 @@ struct FenceDeviceConfig {
   std::size_t position = 0;  // in the configuration file
   std::string home{};        // of ipmitool: a folder below run_dir
 };
-// A fence agent that ends the node, and not only its way to the disks (fence_scsi) or out of it (fence_ifmib).
-bool switches_power(const FenceDeviceConfig& device);
 
 struct FencingConfig {
   std::vector<FenceDeviceConfig> devices;       // against the partner, in the order in which they are tried

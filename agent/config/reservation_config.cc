@@ -1,5 +1,7 @@
 #include "agent/config/reservation_config.h"
 
+#include "agent/config/fence_types/fence_type.h"
+
 #include <unistd.h>
 
 #include <algorithm>
@@ -102,8 +104,7 @@ std::vector<std::string> reserve_identity(const ccm::PairConfig& pair) {
 }
 
 void complete_scsi_fencing(ConfigObject& root, AgentConfig& config) {
-  const auto is_scsi = [](const FenceDeviceConfig& device) { return device.kind == FenceKind::scsi; };
-  if (std::ranges::none_of(config.fencing.devices, is_scsi)) return;
+  if (std::ranges::none_of(config.fencing.devices, preempts_disks)) return;
   for (const PoolConfig& pool : config.pools) {
     if (std::ranges::any_of(pool.resources, is_reservation)) continue;
     root.problems().add_sentence(root.path("fencing.devices"),
@@ -120,7 +121,7 @@ void complete_scsi_fencing(ConfigObject& root, AgentConfig& config) {
     }
   }
   for (FenceDeviceConfig& device : config.fencing.devices) {
-    if (!is_scsi(device)) continue;
+    if (!preempts_disks(device)) continue;
     const auto add = [&device](const std::vector<std::string>& words) {
       device.arguments.insert(device.arguments.end(), words.begin(), words.end());
     };

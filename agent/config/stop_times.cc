@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "agent/config/fence_types/fence_type.h"
 #include "agent/config/limits.h"
 
 namespace hapair::agent {
@@ -54,8 +55,7 @@ std::vector<std::string> short_stop_bounds(const AgentConfig& config) {
             "to the real stop time, or shorten the resources' timeouts; raising it delays a takeover by lease expiry");
   }
   const ccm::PoisonConfig& poison = config.pair.poison;
-  const bool poisons = std::ranges::any_of(
-      config.fencing.devices, [](const FenceDeviceConfig& device) { return device.kind == FenceKind::poison; });
+  const bool poisons = std::ranges::any_of(config.fencing.devices, is_poison);
   if (poisons) {
     compare("ccm.poison.bound_ms", poison.bound,
             fmt::format("a node that takes longer to obey a poison order {}. Raise it to the real stop time, and raise "

@@ -26,6 +26,12 @@ void tell(const CommandReply& answer, control::v1::Reply& reply) {
   reply.mutable_command()->set_decision(answer.decision);
 }
 
+CommandReply test_fence(ControlHandler& handler, const control::v1::FenceTestRequest& request) {
+  if (!request.power_off_follows()) return handler.test_fence(printable_line(request.device(), 64));
+  handler.expect_power_off();
+  return {.accepted = true, .text = "the next power-off is measured"};
+}
+
 using control::v1::Error;
 using control::v1::Reply;
 using control::v1::Request;
@@ -344,8 +350,7 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
       pass_on(connection, request.partner(), reply);
       break;
     case Request::kFenceTest:
-      if (may_act(connection, reply))
-        tell(handler_->test_fence(printable_line(request.fence_test().device(), 64)), reply);
+      if (may_act(connection, reply)) tell(test_fence(*handler_, request.fence_test()), reply);
       break;
     case Request::kDrill:
       if (may_act(connection, reply)) {

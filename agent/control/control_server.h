@@ -55,6 +55,7 @@ class ControlHandler {
   // The request is permitted. Never waits.
   virtual control::v1::PartnerReply ask_partner(const control::v1::PartnerRequest& /*request*/) { return {}; }
   // Starts the queries; status() has the results.
+  virtual void expect_power_off() {}
   virtual CommandReply test_fence(const std::string& /*device*/) { return {}; }
   // How a drill goes, for the records; likewise.
   virtual CommandReply drill(const DrillNote& note) = 0;

@@ -35,14 +35,15 @@ Engine::Engine(EngineConfig config)
       leases_(config_, out_, lifecycle_, store_, inhibitions_, partner_, contact_, ownership_, publisher_, pools_,
               basis_, partner_leases_, *source_),
       limit_(config_, lifecycle_, store_),
+      resets_(config_, store_, partner_, pools_),
       history_(config_, out_, inhibitions_, partner_),
       placement_(make_placement(config_, out_, lifecycle_, strain_, store_, inhibitions_, poison_, partner_, ownership_,
                                 pools_, *source_, power_)),
       network_(config_, out_, partner_),
-      moves_(config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_, network_),
+      moves_(config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_, limit_, network_),
       driver_(lifecycle_, inhibitions_, poison_, evacuation_, partner_, ownership_, publisher_, pools_, basis_,
               *source_, leases_, fence_, power_, history_, *placement_, moves_),
-      rules_(config_, lifecycle_, partner_, ownership_, pools_, partner_leases_, *source_, *placement_),
+      rules_(config_, lifecycle_, partner_, ownership_, pools_, partner_leases_, *source_, *placement_, network_),
       fencing_(config_, out_, partner_, contact_, ownership_, pools_, partner_leases_, fence_, power_, limit_, history_,
                *placement_, driver_, rules_),
       claims_(out_, lifecycle_, store_, partner_, ownership_, pools_, basis_, *source_, fence_, *placement_, driver_,
@@ -50,7 +51,7 @@ Engine::Engine(EngineConfig config)
       follower_(out_, store_, inhibitions_, poison_, partner_, ownership_, pools_, leases_, *placement_, moves_,
                 driver_),
       stops_(config_, out_, lifecycle_, inhibitions_, poison_, evacuation_, partner_, pools_, basis_, *placement_,
-             driver_),
+             driver_, resets_),
       reconciler_(out_, lifecycle_, inhibitions_, partner_, ownership_, pools_, leases_, fence_, *placement_, moves_,
                   driver_, claims_, follower_, stops_),
       poisoning_(out_, lifecycle_, store_, poison_, partner_, pools_, fence_, driver_),
@@ -71,7 +72,7 @@ Engine::Engine(EngineConfig config)
       cluster_commands_(out_, poison_, ownership_, pools_, *placement_, driver_),
       directive_commands_(config_, out_, store_, inhibitions_, directives_, partner_, pools_, driver_, takeover_,
                           giveback_),
-      resource_commands_(config_, out_, inhibitions_, pools_, standby_, moves_, driver_, changer_),
+      resource_commands_(config_, out_, inhibitions_, pools_, standby_, moves_, driver_, changer_, resets_),
       commands_(config_, out_, lifecycle_, pools_, *placement_, record_, advisor_, takeover_, giveback_, confirm_down_,
                 inhibition_commands_, cluster_commands_, directive_commands_, resource_commands_) {
   HAPAIR_CHECK(config_.life != 0, "a life is drawn before the engine is made");
@@ -106,6 +107,7 @@ void Engine::route(Instant now, const Event& event) {
                  [&](const FenceDone& e) { fencing_.on_result(now, e.report); },
                  [&](const PowerQueried& e) { fencing_.on_power_state(now, e); },
                  [&](const FenceDeviceBack&) { fencing_.on_device_back(now); },
+                 [&](const FenceTurnMeasured& e) { config_.policy.measured_acting = e.acting; },
                  [&](const ActionDone& e) {
                    const PoolIndex pool = e.resource.pool;
                    if (pool < pools_.size()) driver_.fire(now, pool, pools_[pool].on_action_done(now, e));
@@ -129,8 +131,12 @@ void Engine::route(Instant now, const Event& event) {
                  [&](const ResourceSuspect& e) { driver_.hurry_monitor(now, e); },
                  [&](const OperatorCommand& e) { commands_.run(now, e); },
                  [&](const ChangePools& e) { changer_.begin(now, e); },
-                 [&](const FaultsSeen& e) { publisher_.set_faults(e.faults); },
-                 [&](const ShutdownAsked&) { shutdown_.begin(now); },
+                 [&](const FaultsSeen& e) {
+                   constexpr std::uint16_t kBroken = NodeFaults::kCannotFence | NodeFaults::kFenceDevice;
+                   fence_.set_devices_broken((e.faults.node & kBroken) == kBroken);
+                   publisher_.set_faults(e.faults);
+                 },
+                 [&](const ShutdownAsked& e) { shutdown_.begin(now, e); },
                  [&](const Tick&) { on_tick(now); },
              },
              event);
@@ -179,6 +185,7 @@ void Engine::settle(Instant now) {
   if (partner_.view() && placement_->decides_takeovers() && directives_.follow_partner(now, *partner_.view()))
     driver_.apply_maintenance(now);
   contact_.update(now);
+  partner_.watch_shutdown(now);
   network_.compare(now);
   fencing_.resume(now);
   poisoning_.obey(now);
@@ -187,6 +194,7 @@ void Engine::settle(Instant now) {
   poisoning_.obey(now);
   fencing_.settle(now);
   reconciler_.poll_leases(now);
+  resets_.update(now);
   if (!lifecycle_.shutting_down()) standby_.run(now);
   storage_.run(now);
   placement_->notify_cluster(now);
@@ -203,7 +211,9 @@ std::optional<Instant> Engine::next_wakeup() const {
   inhibitions_.add_wakeups(wakeup);
   contact_.add_wakeups(wakeup);
   placement_->add_wakeups(wakeup);
-  fencing_.add_wakeups(wakeup);
+  partner_.shutdown().add_wakeups(wakeup);
+  resets_.add_wakeups(wakeup);
+  fencing_.add_wakeups(wakeup, lifecycle_.last_step());
   reconciler_.add_wakeups(wakeup);
   if (!lifecycle_.shutting_down()) standby_.add_wakeups(wakeup);
   storage_.add_wakeups(wakeup);
@@ -218,7 +228,9 @@ void Engine::take_policy(Instant now, const EngineConfig& next, bool anew) {
   HAPAIR_CHECK(under_way().empty(), "what is under way is ended by the policy that began it");
   HAPAIR_CHECK(next.pools.size() == pools_.size() && next.shared_config_hash == config_.shared_config_hash,
                "resources change through ChangePools only");
+  const std::optional<Duration> measured = config_.policy.measured_acting;
   config_.policy = next.policy;
+  config_.policy.measured_acting = measured;
   config_.pools = next.pools;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].take_times(now);

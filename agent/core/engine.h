@@ -83,6 +83,7 @@ class Engine {
   [[nodiscard]] const heartbeat::Assessment& assessment() const { return partner_.assessment(); }
   [[nodiscard]] const std::optional<PartnerView>& partner() const { return partner_.view(); }
   [[nodiscard]] bool hears_partner() const { return partner_.responds(); }
+  [[nodiscard]] bool partner_wants_fence() const { return partner_.wants_fence(); }
   [[nodiscard]] bool record_unwritable() const { return store_.failing(); }
   [[nodiscard]] const StandbyDirectives& standby() const { return store_.wanted().standby; }
   [[nodiscard]] bool standby_stored() const { return status_.standby_stored(); }
@@ -129,6 +130,7 @@ class Engine {
   FenceCoordinator fence_;
   PowerPoll power_;
   FenceLimit limit_;
+  ResetLimit resets_;
   FenceHistory history_;
   std::unique_ptr<Placement> placement_;
   ClientNetwork network_;

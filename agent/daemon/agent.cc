@@ -110,7 +110,8 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
   open_alert_agents();
   fencing_.emplace(loop, clock, runner_, config_, link_,
                    FenceService::Outputs{.step = [this](const Event& event) { step(event); },
-                                         .log = [this](Record record) { log(std::move(record)); }});
+                                         .log = [this](Record record) { log(std::move(record)); },
+                                         .sync_events = [this] { return log_->sync(); }});
   start_arbiter(parts.life, parts.pair_key, std::move(parts.lock));
 }
 
@@ -337,10 +338,12 @@ void Agent::arm_wakeup() {
       this);
 }
 
-void Agent::shut_down() {
+void Agent::shut_down(bool stays_stopped) {
   stopping_ = true;
   restarting_ = false;
-  step(ShutdownAsked{});
+  const auto self = link_.own_ccm();
+  const bool node_stays_up = self && static_cast<ccm::BootPhase>(self->phase) < ccm::BootPhase::storage_stopping;
+  step(ShutdownAsked{.may_restart = node_stays_up && !stays_stopped});
 }
 
 void Agent::restart() {
@@ -370,8 +373,7 @@ void Agent::take_settings(AgentConfig next, const ConfigChange& change) {
   };
   // A SCSI fence device lists the pools' disks.
   const bool fences =
-      concerns("fencing") ||
-      (concerns("pools") && std::ranges::count(next.fencing.devices, FenceKind::scsi, &FenceDeviceConfig::kind) > 0);
+      concerns("fencing") || (concerns("pools") && std::ranges::any_of(next.fencing.devices, preempts_disks));
   config_.source = std::move(next.source);
   config_.document = std::move(next.document);
   if (!change.at_once.empty()) {
@@ -386,6 +388,7 @@ void Agent::take_settings(AgentConfig next, const ConfigChange& change) {
     engine_.take_policy(clock_->now(), engine_config(config_), concerns("fencing") || concerns("takeover"));
     if (concerns("alerts")) open_alert_agents();
     if (fences) fencing_->reconfigure();
+    compare_fence_targets();
     for (const std::string& sentence : programs_missing(config_)) tell(Severity::warning, "program-missing", sentence);
   }
   fencing_->test({});
@@ -438,7 +441,13 @@ void Agent::partner_published(const ccm::AgentBlockLayout& block, const BootId& 
   if (const auto& view = engine_.partner(); view && view->life == block.agent_life && view->serial == block.serial)
     relay_.on_partner_status(view->life, node_word(block, NodeWord::relay_wanted) != 0);
   forget_reservations();
+  compare_fence_targets();
 }
+
+void Agent::compare_fence_targets() {
+  if (const auto& view = engine_.partner()) fencing_->compare_targets(view->fence_targets);
+}
+
 void Agent::partner_heard(bool heard, const std::string& channel) { step(PartnerHeard{heard, channel}); }
 
 // A node that was preempted preempts nobody. It may again once it has heard from its partner that the pool is there.

@@ -66,7 +66,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   // Serves the control socket, registers with the CCM and begins with what the disk said. The error is a sentence.
   std::expected<void, std::string> start(const CurrentState& current, const StartNotes& notes);
   // As asked by the service manager: hands over as configured, then ends the loop.
-  void shut_down();
+  void shut_down(bool stays_stopped);
   // Ends the loop as soon as nothing is under way, and leaves the pools running for the next hapaird.
   void restart();
   // The loop has ended for a reload, and this process must run hapaird again.
@@ -97,6 +97,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   CommandReply reload(const std::string& by) override { return reloader_.reload(by); }
   CommandReply plan_reload() override { return reloader_.plan(); }
   control::v1::PartnerReply ask_partner(const control::v1::PartnerRequest& request) override;
+  void expect_power_off() override { fencing_->expect_power_off(); }
   CommandReply test_fence(const std::string& device) override { return fencing_->test(device); }
   CommandReply drill(const DrillNote& note) override;
 
@@ -109,6 +110,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void run_resource(const RunResource& command);
   void set_phase(ccm::BootPhase phase);
   void forget_reservations() const;
+  void compare_fence_targets();
   void tell(Severity severity, const std::string& kind, const std::string& text);
   void log(Record record);
   void alert_agents_of(const LoggedRecord& record);

@@ -25,6 +25,16 @@ LeaseArbiter lease_arbiter_of(ArbiterKind arbiter) {
   return LeaseArbiter::none;
 }
 
+FenceTargets fence_targets_of(const FencingConfig& fencing) {
+  FenceTargets targets{};
+  std::size_t count = 0;
+  for (const FenceDeviceConfig& device : fencing.devices) {
+    if (const std::uint32_t digest = target_digest(device); digest != 0 && count < targets.size())
+      targets.at(count++) = digest;
+  }
+  return targets;
+}
+
 }  // namespace
 
 EngineConfig engine_config(const AgentConfig& config, std::uint64_t life, std::uint64_t first_decision) {
@@ -82,7 +92,8 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t life, std::u
                 .silence = config.takeover.silence,
                 .fence_delay = split_times(config.fencing).delay,
                 .fence_acting = split_times(config.fencing).acting,
-                .queries_power = std::ranges::any_of(config.fencing.devices, switches_power)};
+                .queries_power = std::ranges::count(config.fencing.devices, StatusMeaning::power, proof_of) > 0,
+                .fence_targets = fence_targets_of(config.fencing)};
   if (out.policy.cluster_decides) {
     out.policy.automatic_takeover = out.policy.automatic_giveback = out.policy.hand_over_at_shutdown = false;
     out.policy.fences = false;

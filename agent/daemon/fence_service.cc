@@ -25,7 +25,7 @@ FenceService::FenceService(sd_event* loop, const Clock& clock, ProcessRunner& ru
                 .partner = [this] { return presence(); },
                 .step = outputs_.step,
                 .health_changed = [this](const FenceDevice& device) { log_health(device); }}),
-      fencer_(runner, loop, clock, config.fencing, link, monitor_) {
+      fencer_(runner, loop, clock, config.fencing, link, monitor_, outputs_.sync_events) {
   reconfigure();
 }
 
@@ -59,16 +59,7 @@ CommandReply FenceService::test(const std::string& device) {
   return {.accepted = false, .text = no_such_device(config_->fencing, device)};
 }
 
-Presence FenceService::presence() const {
-  using heartbeat::Verdict;
-  const heartbeat::Assessment& seen = link_->watch().assessment();
-  const auto& sighting = link_->watch().sighting();
-  // Boot IDs are read over the rails.
-  const bool rails_lost = seen.verdict == Verdict::interconnect_lost;
-  return {.alive = heartbeat::answers(seen.verdict) || seen.verdict == Verdict::agent_hung || rails_lost,
-          .since = seen.since,
-          .boot = sighting && !rails_lost ? sighting->boot_id : BootId()};
-}
+Presence FenceService::presence() const { return presence_of(link_->watch().assessment(), link_->watch().sighting()); }
 
 void FenceService::log(Severity severity, std::string kind, std::string text, ParameterList fields) const {
   outputs_.log({clock_->now(), severity, std::move(kind), {}, 0, std::move(text), std::move(fields)});
@@ -92,7 +83,7 @@ std::uint16_t FenceService::faults() const {
   for (std::size_t i = 0; i < monitor_.size(); ++i) {
     const FenceDevice& device = monitor_.device(i);
     if (needs_repair(device.health())) faults |= NodeFaults::kFenceDevice;
-    level_broken[device.config().level] |= needs_repair(device.health()) || device.config().kind == FenceKind::poison;
+    level_broken[device.config().level] |= needs_repair(device.health()) || is_poison(device.config());
   }
   if (std::ranges::all_of(level_broken, [](const auto& level) { return level.second; }))
     faults |= NodeFaults::kCannotFence;

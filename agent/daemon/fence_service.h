@@ -16,6 +16,7 @@ class FenceService {
   struct Outputs {
     std::function<void(const Event&)> step;
     std::function<void(Record)> log;
+    Fencer::SyncEvents sync_events;
   };
 
   // Everything passed by pointer or reference outlives this.
@@ -31,6 +32,8 @@ class FenceService {
   void reconfigure() { monitor_.configure(config_->fencing.devices); }
   CommandReply test(const std::string& device);
   void partner_changed();
+  void compare_targets(const FenceTargets& partner) { monitor_.compare_targets(partner); }
+  void expect_power_off() { monitor_.expect_power_off(); }
 
   [[nodiscard]] bool at_rest() const { return fencer_.at_rest(); }
   // Of NodeFaults::node.

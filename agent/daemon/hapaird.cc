@@ -47,8 +47,8 @@ using Loop = std::unique_ptr<sd_event, LoopRelease>;
 
 void complain(const std::string& line) { std::fprintf(stderr, "<3>hapaird: %s\n", escaped(line).c_str()); }
 
-int on_signal(sd_event_source* /*source*/, const signalfd_siginfo* /*info*/, void* agent) {
-  static_cast<Agent*>(agent)->shut_down();
+int on_signal(sd_event_source* /*source*/, const signalfd_siginfo* info, void* agent) {
+  static_cast<Agent*>(agent)->shut_down(info->ssi_signo == SIGINT);
   return 0;
 }
 

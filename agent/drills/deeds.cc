@@ -17,6 +17,7 @@
 #include <filesystem>
 #include <optional>
 #include <thread>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -230,6 +231,9 @@ class PowerDeed final : public Deed {
   Done inject() override {
     due_ = true;
     if (loss_ == Loss::none) return {};
+    control::v1::Request request;
+    request.mutable_fence_test()->set_power_off_follows(true);
+    std::ignore = cli::ask(common_, request);  // without it, the device only stays unmeasured
     if (Done done = power_.all("off"); !done || loss_ == Loss::off) return done;
     std::this_thread::sleep_for(off_time_);  // a power supply bridges less
     return switch_on();

@@ -161,10 +161,16 @@ const LoggedRecord& RecordLog::append(Record record) {
   return memory_.back();
 }
 
+std::function<bool()> RecordLog::sync() {
+  const std::lock_guard lock(mutex_);
+  changed_.notify_one();
+  return [this, number = ++syncs_asked_] { return syncs_done_ >= number; };
+}
+
 void RecordLog::work() {
   std::unique_lock lock(mutex_);
   while (true) {
-    const auto woken = [this] { return stopping_ || !waiting_.empty(); };
+    const auto woken = [this] { return stopping_ || !waiting_.empty() || syncs_done_ < syncs_asked_; };
     if (unwritten_.empty()) {
       changed_.wait(lock, woken);
     } else if (!changed_.wait_for(lock, kTryAgain, woken)) {
@@ -173,7 +179,8 @@ void RecordLog::work() {
       lock.lock();
       continue;
     }
-    if (waiting_.empty()) return write_lines();
+    const std::uint64_t sync = syncs_asked_;
+    if (waiting_.empty() && syncs_done_ == sync) return write_lines();
     std::deque<LoggedRecord> batch;
     batch.swap(waiting_);
     const std::uint64_t dropped = std::exchange(dropped_, 0);
@@ -199,6 +206,8 @@ void RecordLog::work() {
       ++left_out_;
     }
     if (in_trouble_) write_lines();
+    if (syncs_done_ < sync && file_.valid()) ::fdatasync(file_.get());
+    syncs_done_ = sync;
     lock.lock();
   }
 }

@@ -6,13 +6,15 @@
 //
 // The files survive a crash of the agent. Where the disk is full, what it does not take waits in memory, as many
 // records as are kept there anyway, and is written when there is space again; that is told once, and its end. They are
-// not synced: a record is worth less than the disk's time during a takeover, and the journal has it too.
+// synced only before a fence, which could hit this node.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
 #include <expected>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -59,6 +61,8 @@ class RecordLog {
 
   // Never blocks: a thread writes. Returns the record as it is kept, valid until the next append.
   const LoggedRecord& append(Record record);
+  // Never blocks. Returns a test for whether the disk has been asked to keep everything appended so far.
+  std::function<bool()> sync();
 
   // The last kRecordsInMemory, of Pacemaker's alerts the last kAlertsInMemory, oldest first.
   [[nodiscard]] const std::deque<LoggedRecord>& records() const { return memory_; }
@@ -100,6 +104,8 @@ class RecordLog {
   std::deque<LoggedRecord> waiting_;
   std::uint64_t dropped_ = 0;  // of `waiting_`, because the disk or the journal stalled
   bool stopping_ = false;
+  std::uint64_t syncs_asked_ = 0;
+  std::atomic<std::uint64_t> syncs_done_ = 0;
 
   std::thread thread_;
 };

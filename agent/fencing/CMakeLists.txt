@@ -1,5 +1,5 @@
 hapair_library(hapair_agent_fencing UNITY
-  SOURCES contract.cc device_trust.cc fence_call.cc fence_device.cc fence_monitor.cc fencer.cc ipmitool_home.cc partner_fence.cc
+  SOURCES contract.cc fence_call.cc fence_device.cc fence_monitor.cc fencer.cc partner_fence.cc
           trust_store.cc
   LINKS PkgConfig::PUGIXML fmt::fmt hapair_ccm_config
   PUBLIC_LINKS PkgConfig::SYSTEMD hapair_agent_config hapair_agent_core hapair_agent_os hapair_agent_state

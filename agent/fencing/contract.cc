@@ -7,6 +7,7 @@
 #include <pugixml.hpp>
 
 #include "agent/config/fence_config.h"
+#include "agent/config/fence_types/fence_programs.h"
 #include "ccm/config/document.h"
 
 namespace hapair::agent {
@@ -64,7 +65,10 @@ FenceContract agent_contract(const FenceDeviceConfig& device, std::string_view m
   const auto is = [&](const std::string& name) {
     return device.program.ends_with("/" + name) || name == agent.attribute("name").value();
   };
-  FenceContract contract;
+  // A wrapper has another file name.
+  const StatusMeaning by_file = proof_of(device);
+  FenceContract contract{.status = by_file != StatusMeaning::power ? by_file
+                                                                   : proof_of_agent(agent.attribute("name").value())};
   if (on.attribute("on_target").as_bool() || is("fence_scsi") || is("fence_mpath")) {
     contract.status = StatusMeaning::unusable;
     contract.findings.push_back(
@@ -72,10 +76,13 @@ FenceContract agent_contract(const FenceDeviceConfig& device, std::string_view m
          .text = fmt::format("{} needs unfencing, which hapair does not do, so it proves nothing and is NOT USED; use "
                              "a device of \"type\": \"scsi\"",
                              device.program)});
-  } else if (is("fence_sbd")) {
-    contract.status = StatusMeaning::message;
-  } else if (on.attribute("automatic").as_bool() || !switches_power(device)) {
+  } else if (on.attribute("automatic").as_bool() && contract.status == StatusMeaning::power) {
     contract.status = StatusMeaning::access;
+  }
+  if (is("fence_redfish") && !fence_option(device, "systems_uri") && !fence_option(device, "systems-uri")) {
+    contract.findings.push_back({.key = "options",
+                                 .text = "without \"systems_uri\", fence_redfish switches the last system that the BMC "
+                                         "lists; set it, for example to /redfish/v1/Systems/1"});
   }
   check_actions(device, agent.child("actions"), contract);
   check_options(device, agent, contract);
@@ -85,17 +92,11 @@ FenceContract agent_contract(const FenceDeviceConfig& device, std::string_view m
 }  // namespace
 
 FenceContract contract_of(const FenceDeviceConfig& device, std::string_view metadata) {
-  switch (device.kind) {
-    case FenceKind::ipmi:
-      return {.status = StatusMeaning::power, .helpers = {device.program}};
-    case FenceKind::scsi:
-      return {.status = StatusMeaning::reservation};
-    case FenceKind::poison:
-      return {.status = StatusMeaning::none};
-    case FenceKind::agent:
-      break;
-  }
-  return agent_contract(device, metadata);
+  const FenceTraits traits = type_of(device).traits(device);
+  if (traits.has_metadata) return agent_contract(device, metadata);
+  FenceContract contract{.status = traits.proves};
+  if (needs_trust(traits.proves)) contract.helpers = {device.program};
+  return contract;
 }
 
 std::optional<Duration> msgwait_in(std::string_view dump) {

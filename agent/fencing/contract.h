@@ -8,17 +8,9 @@
 #include <vector>
 
 #include "agent/config/pool_config.h"
+#include "agent/core/devices/device_plan.h"
 
 namespace hapair::agent {
-
-enum class StatusMeaning : std::uint8_t {
-  power,        // the partner's power
-  access,       // a switch port: the partner may keep running
-  message,      // fence_sbd: a poison pill is on the disk, and may not have been read yet
-  reservation,  // type scsi: this node holds the disks
-  none,         // type poison has no status
-  unusable,     // the agent needs unfencing, or has no "off" or "status"
-};
 
 struct FenceFinding {
   bool error = false;  // hapair check fails; the daemon still starts
@@ -27,7 +19,7 @@ struct FenceFinding {
 };
 
 struct FenceContract {
-  StatusMeaning status = StatusMeaning::power;
+  StatusMeaning status = StatusMeaning::unusable;
   std::vector<FenceFinding> findings{};
   std::vector<std::string> helpers{};  // programs that the device cannot work without
 };

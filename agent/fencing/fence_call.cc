@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/config/fence_config.h"
+#include "agent/config/fence_types/fence_programs.h"
 #include "agent/os/printable.h"
 #include "agent/os/secrets.h"
 
@@ -17,31 +18,27 @@ namespace {
 
 constexpr std::size_t kKeptOutputBytes = 1000;
 
-ProcessSpec plain_call(const FenceDeviceConfig& device, std::string program, std::string_view action) {
-  return {.argv = {std::move(program)},
-          .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
-          .input = "",
-          .timeout = device.timeout,
-          .what = fmt::format("fence by {}: {}", device.name, action)};
+std::string last_words(const ProcessResult& result) {
+  constexpr std::size_t kKeptBytes = 400;
+  const std::string_view errors = result.err;
+  std::string line = printable_line(errors.substr(errors.size() - std::min(errors.size(), kKeptBytes)));
+  if (line.empty()) line = printable_line(last_line(result.out));
+  return line.empty() ? "" : ": " + line;
 }
 
-void add_ipmi_arguments(const FenceDeviceConfig& device, std::string_view action, ProcessSpec& spec) {
-  static constexpr std::array<std::pair<const char*, const char*>, 6> kFlags{{{"ip", "-H"},
-                                                                              {"ipport", "-p"},
-                                                                              {"username", "-U"},
-                                                                              {"password_file", "-f"},
-                                                                              {"cipher", "-C"},
-                                                                              {"privlvl", "-L"}}};
-  spec.argv.insert(spec.argv.end(), {"-I", "lanplus"});
-  if (!device.home.empty()) spec.environment.push_back("HOME=" + device.home);
-  for (const auto& [name, flag] : kFlags) {
-    if (const auto value = fence_option(device, name)) spec.argv.insert(spec.argv.end(), {flag, *value});
+std::string objection_to(DeviceAction action, const ProcessResult& result) {
+  switch (result.end) {
+    case ProcessResult::End::could_not_start:
+      return result.reason;
+    case ProcessResult::End::timed_out:
+      return fmt::format("\"{}\" gave no answer ({}){}", text_of(action), result.reason, last_words(result));
+    case ProcessResult::End::signalled:
+      return fmt::format("\"{}\" was killed by {}{}", text_of(action), signal_name(result.code), last_words(result));
+    case ProcessResult::End::exited:
+      break;
   }
-  if (const auto password = fence_option(device, "password")) {
-    spec.argv.emplace_back("-E");
-    spec.environment.push_back("IPMI_PASSWORD=" + *password);
-  }
-  spec.argv.insert(spec.argv.end(), {"chassis", "power", std::string(action)});
+  if (result.code == 0) return {};
+  return fmt::format("\"{}\" exited with code {}{}", text_of(action), result.code, last_words(result));
 }
 
 // Agents print the options that they do not know, so a misspelled "password" must be hidden as well.
@@ -55,36 +52,8 @@ bool may_be_secret(std::string_view name, std::string_view value) {
 
 }  // namespace
 
-std::string_view text_of(PowerState state) {
-  switch (state) {
-    case PowerState::on:
-      return "on";
-    case PowerState::off:
-      return "off";
-    case PowerState::unknown:
-      break;
-  }
-  return "unknown";
-}
-
-ProcessSpec fence_call(const FenceDeviceConfig& device, std::string_view action) {
-  ProcessSpec spec = plain_call(device, device.program, action);
-  if (device.kind == FenceKind::ipmi) {
-    add_ipmi_arguments(device, action, spec);
-    return spec;
-  }
-  spec.input = fmt::format("action={}\n", action);
-  if (action == "metadata") {
-    spec.argv.insert(spec.argv.end(), {"-o", "metadata"});
-    return spec;
-  }
-  spec.argv.insert(spec.argv.end(), device.arguments.begin(), device.arguments.end());
-  for (const auto& [name, value] : device.options) spec.input += fmt::format("{}={}\n", name, value);
-  return spec;
-}
-
 ProcessSpec sbd_dump_call(const FenceDeviceConfig& device) {
-  ProcessSpec spec = plain_call(device, fence_option(device, "sbd_path").value_or("/usr/sbin/sbd"), "dump");
+  ProcessSpec spec = plain_fence_call(device, fence_option(device, "sbd_path").value_or("/usr/sbin/sbd"), "dump");
   std::string disks = fence_option(device, "devices").value_or("");
   std::ranges::replace(disks, ',', ' ');
   std::istringstream words(disks);
@@ -94,13 +63,7 @@ ProcessSpec sbd_dump_call(const FenceDeviceConfig& device) {
 }
 
 PowerState power_state_of(const FenceDeviceConfig& device, const ProcessResult& status) {
-  if (status.end != ProcessResult::End::exited) return PowerState::unknown;
-  if (device.kind != FenceKind::ipmi) {
-    return status.code == 0 ? PowerState::on : status.code == 2 ? PowerState::off : PowerState::unknown;
-  }
-  if (status.code != 0) return PowerState::unknown;
-  if (status.out.contains("Chassis Power is on")) return PowerState::on;
-  return status.out.contains("Chassis Power is off") ? PowerState::off : PowerState::unknown;
+  return status.end == ProcessResult::End::exited ? type_of(device).state_in(status) : PowerState::unknown;
 }
 
 ProcessResult redacted(const FenceDeviceConfig& device, ProcessResult result) {
@@ -120,6 +83,14 @@ std::string failure_of(const FenceDeviceConfig& device, const ProcessResult& res
   output.remove_prefix(output.size() - std::min(output.size(), kKeptOutputBytes));
   const std::string line = printable_line(output, kKeptOutputBytes);
   return line.empty() ? end : end + ": " + line;
+}
+
+CallResult result_of(const FenceDeviceConfig& device, DeviceAction action, const ProcessResult& result) {
+  return {.started = result.end != ProcessResult::End::could_not_start,
+          .exit_code = result.end == ProcessResult::End::exited ? std::optional(result.code) : std::nullopt,
+          .state = action == DeviceAction::status ? power_state_of(device, result) : PowerState::unknown,
+          .objection = objection_to(action, redacted(device, result)),
+          .failure = failure_of(device, result)};
 }
 
 }  // namespace hapair::agent

@@ -1,20 +1,18 @@
-// How a fence device's program is called, and how its answer is read.
+// Calls a fence device's program through its driver, and reads the result without leaking secrets.
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 
-#include "agent/config/pool_config.h"
+#include "agent/config/fence_types/fence_type.h"
+#include "agent/core/devices/fence_steps.h"
 #include "agent/os/process.h"
 
 namespace hapair::agent {
 
-enum class PowerState : std::uint8_t { unknown, on, off };
-std::string_view text_of(PowerState state);
-
-// `action` is "status", "off" or "on"; for a fence agent also "metadata". No password is on the command line.
-ProcessSpec fence_call(const FenceDeviceConfig& device, std::string_view action);
+inline ProcessSpec fence_call(const FenceDeviceConfig& device, std::string_view action) {
+  return type_of(device).call(device, action);
+}
 // Prints the headers of the disks of a fence_sbd device.
 ProcessSpec sbd_dump_call(const FenceDeviceConfig& device);
 
@@ -23,5 +21,6 @@ PowerState power_state_of(const FenceDeviceConfig& device, const ProcessResult& 
 ProcessResult redacted(const FenceDeviceConfig& device, ProcessResult result);
 // How the call ended and what it printed, on one line, without secrets.
 std::string failure_of(const FenceDeviceConfig& device, const ProcessResult& result);
+CallResult result_of(const FenceDeviceConfig& device, DeviceAction action, const ProcessResult& result);
 
 }  // namespace hapair::agent

@@ -35,8 +35,19 @@ FenceDevice::FenceDevice(Context context, const FenceDeviceConfig& config, Trust
     : context_(std::move(context)),
       config_(config),
       contract_(contract_of(config, "")),
-      trust_(stored, context_.settle),
-      inspected_(config.kind != FenceKind::agent) {}
+      state_(plan_of(config), DeviceTrust(stored, context_.settle)),
+      inspected_(!type_of(config).traits(config).has_metadata) {
+  update_plan();
+}
+
+void FenceDevice::update_plan() {
+  DevicePlan& plan = state_.plan();
+  plan.status = contract_.status;
+  plan.timeout = config_.timeout;
+  plan.unusable_because.clear();
+  for (const FenceFinding& finding : contract_.findings)
+    plan.unusable_because += (plan.unusable_because.empty() ? "" : " | ") + finding.text;
+}
 
 void FenceDevice::run(ProcessSpec spec, std::function<void(const ProcessResult&)> next) {
   running_ = context_.runner->run(std::move(spec), [this, next = std::move(next)](const ProcessResult& result) {
@@ -47,12 +58,13 @@ void FenceDevice::run(ProcessSpec spec, std::function<void(const ProcessResult&)
 }
 
 void FenceDevice::inspect() {
-  if (running_ || reserved_ || config_.kind != FenceKind::agent) return;
+  if (running_ || state_.reserved() || !type_of(config_).traits(config_).has_metadata) return;
   run(fence_call(config_, "metadata"), [this](const ProcessResult& result) {
     if (!inspected_ || !result.out.empty()) contract_ = contract_of(config_, result.out);
     inspected_ = true;
+    update_plan();
     if (contract_.status == StatusMeaning::message) return read_msgwait();
-    if (!has_status()) context_.on_reading(false);
+    if (!has_status(contract_.status)) context_.on_reading(false);
   });
 }
 
@@ -61,50 +73,41 @@ void FenceDevice::read_msgwait() {
     const auto msgwait = msgwait_in(result.out);
     if (!msgwait) return;
     if (auto finding = fit_to_msgwait(config_, *msgwait)) short_timeout_ = std::move(finding);
+    update_plan();
   });
 }
 
 void FenceDevice::query() {
-  query_wanted_ = has_status() && !reserved_;
+  query_wanted_ = has_status(contract_.status) && !state_.reserved();
   if (!query_wanted_ || running_) return;
   if (!inspected_) return inspect();
   query_wanted_ = false;
   begin_reading();
-  run(fence_call(config_, "status"), [this](const ProcessResult& result) { take_reading(result); });
+  run(call("status"), [this](const ProcessResult& result) { take_reading(result); });
 }
 
-void FenceDevice::reserve() {
-  reserved_ = true;
+void FenceDevice::end_query() {
   query_wanted_ = false;
   running_.reset();
 }
 
-void FenceDevice::begin_reading() {
-  const Presence partner = context_.partner();
-  next_ = {.began = context_.clock->now(), .ended = {}, .partner_alive = partner.alive};
-  trust_.begin_query(next_.began, partner);
+ProcessSpec FenceDevice::call(std::string_view action) const {
+  return fence_call(uses_fallback_ ? type_of(config_).fallback(config_).value_or(config_) : config_, action);
 }
 
-PowerState FenceDevice::take_reading(const ProcessResult& status) {
-  const Presence partner = context_.partner();
+void FenceDevice::begin_reading() { state_.begin_reading(context_.clock->now(), context_.partner()); }
+
+void FenceDevice::take_reading(const ProcessResult& status) {
   const PowerState state = power_state_of(config_, status);
-  const bool recovered = reading_ && reading_->state == PowerState::unknown && state == PowerState::on;
-  reading_ = {.began = next_.began,
-              .ended = context_.clock->now(),
-              .state = state,
-              .partner_alive = next_.partner_alive && partner.alive,
-              .failure = state == PowerState::unknown ? failure_of(config_, status) : ""};
-  if (needs_trust()) trust_.on_reading(reading_->ended, state, partner);
-  context_.on_reading(recovered);
-  return state;
-}
-
-bool FenceDevice::has_status() const {
-  return contract_.status != StatusMeaning::none && contract_.status != StatusMeaning::unusable;
-}
-
-bool FenceDevice::needs_trust() const {
-  return contract_.status == StatusMeaning::power || contract_.status == StatusMeaning::access;
+  answered_ |= state != PowerState::unknown;
+  if (!answered_) {
+    const bool timed_out = status.end == ProcessResult::End::timed_out;
+    uses_fallback_ = !uses_fallback_ && timed_out && type_of(config_).fallback(config_);
+    query_wanted_ |= uses_fallback_;
+    if (uses_fallback_) return;
+  }
+  context_.on_reading(state_.take_reading(context_.clock->now(), state, context_.partner(),
+                                          state == PowerState::unknown ? failure_of(config_, status) : ""));
 }
 
 std::vector<FenceFinding> FenceDevice::findings() const {
@@ -114,7 +117,7 @@ std::vector<FenceFinding> FenceDevice::findings() const {
     const std::string why = why_not_runnable(helper);
     if (why.empty()) continue;
     all.push_back({.error = true,
-                   .key = config_.kind == FenceKind::agent ? "agent" : "type",
+                   .key = type_of(config_).traits(config_).has_metadata ? "agent" : "type",
                    .text = fmt::format("{} {}; install {}", helper, why, helper.substr(helper.rfind('/') + 1))});
   }
   return all;
@@ -123,22 +126,23 @@ std::vector<FenceFinding> FenceDevice::findings() const {
 DeviceHealth FenceDevice::health() const {
   if (contract_.status == StatusMeaning::none) return DeviceHealth::unmonitored;
   if (contract_.status == StatusMeaning::unusable) return DeviceHealth::unusable;
-  if (std::ranges::any_of(findings(), &FenceFinding::error)) return DeviceHealth::misconfigured;
-  if (needs_trust() && trust_.trust() == Trust::untrusted) return DeviceHealth::untrusted;
-  if (!reading_) return DeviceHealth::unknown;
-  if (reading_->state == PowerState::unknown) return DeviceHealth::failed;
-  return needs_trust() && trust_.trust() == Trust::unverified ? DeviceHealth::unverified : DeviceHealth::ok;
+  if (std::ranges::any_of(findings(), &FenceFinding::error) || state_.shared()) return DeviceHealth::misconfigured;
+  if (state_.untrusted()) return DeviceHealth::untrusted;
+  const auto& last = reading();
+  if (!last) return DeviceHealth::unknown;
+  if (last->state == PowerState::unknown) return DeviceHealth::failed;
+  return needs_trust(contract_.status) && state_.trust().trust() == Trust::unverified ? DeviceHealth::unverified
+                                                                                      : DeviceHealth::ok;
 }
 
 std::string FenceDevice::problem() const {
   std::string text;
   const auto add = [&text](const std::string& sentence) { text += (text.empty() ? "" : " | ") + sentence; };
   for (const FenceFinding& finding : findings()) add(finding.text);
-  if (needs_trust() && trust_.trust() == Trust::untrusted) {
-    add("it read \"off\" while the partner was alive, and is not used until it reads \"on\"; check its address and "
-        "outlet");
-  }
-  if (reading_ && reading_->state == PowerState::unknown) add("the status query failed: " + reading_->failure);
+  if (contract_.status != StatusMeaning::unusable && !state_.refusal().empty()) add(state_.refusal());
+  if (state_.trust().off_beside_others()) add("it reads \"off\", and the partner runs on another power supply");
+  if (const auto& last = reading(); last && last->state == PowerState::unknown)
+    add("the status query failed: " + last->failure);
   if (health() == DeviceHealth::unverified) {
     add("it has not yet read \"on\" for a live partner, so \"already off\" is no proof");
   }

@@ -8,8 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "agent/core/devices/device_state.h"
 #include "agent/fencing/contract.h"
-#include "agent/fencing/device_trust.h"
+#include "agent/fencing/fence_call.h"
 
 namespace hapair::agent {
 
@@ -36,13 +37,6 @@ class FenceDevice {
     // After each reading. `recovered`: it reads on, and the query before it failed.
     std::function<void(bool recovered)> on_reading = [](bool) {};
   };
-  struct Reading {
-    Instant began;
-    Instant ended;
-    PowerState state = PowerState::unknown;
-    bool partner_alive = false;  // at both ends of the query
-    std::string failure{};
-  };
 
   FenceDevice(Context context, const FenceDeviceConfig& config, Trust stored);
   FenceDevice(const FenceDevice&) = delete;
@@ -52,21 +46,19 @@ class FenceDevice {
   void inspect();
   // Starts a status query now, or after the call in flight.
   void query();
-  // Gives the device to a fence round, because some devices allow only one session. Ends the query in flight.
-  void reserve();
-  void release() { reserved_ = false; }
-  // For the status calls of a fence round.
+  // A fence round has reserved the device.
+  void end_query();
+  // For the calls of a fence round.
+  [[nodiscard]] ProcessSpec call(std::string_view action) const;
   void begin_reading();
-  PowerState take_reading(const ProcessResult& status);
+  void take_reading(const ProcessResult& status);
 
   [[nodiscard]] const FenceDeviceConfig& config() const { return config_; }  // with timeouts fitted to the contract
   [[nodiscard]] const FenceContract& contract() const { return contract_; }
-  [[nodiscard]] DeviceTrust& trust() { return trust_; }
-  [[nodiscard]] const std::optional<Reading>& reading() const { return reading_; }
+  [[nodiscard]] DeviceState& state() { return state_; }
+  [[nodiscard]] const DeviceState& state() const { return state_; }
+  [[nodiscard]] const std::optional<DeviceState::Reading>& reading() const { return state_.reading(); }
   [[nodiscard]] bool busy() const { return running_ != nullptr; }
-  [[nodiscard]] bool reserved() const { return reserved_; }
-  [[nodiscard]] bool has_status() const;
-  [[nodiscard]] bool needs_trust() const;
   [[nodiscard]] DeviceHealth health() const;
   // The contract's findings and missing programs.
   [[nodiscard]] std::vector<FenceFinding> findings() const;
@@ -76,18 +68,18 @@ class FenceDevice {
  private:
   void run(ProcessSpec spec, std::function<void(const ProcessResult&)> next);
   void read_msgwait();
+  void update_plan();
 
   Context context_;
   FenceDeviceConfig config_;
   FenceContract contract_;
-  DeviceTrust trust_;
+  DeviceState state_;
   std::unique_ptr<RunningProcess> running_;
-  std::optional<Reading> reading_;
-  Reading next_;  // in flight
   std::optional<FenceFinding> short_timeout_;
   bool inspected_ = false;
   bool query_wanted_ = false;
-  bool reserved_ = false;
+  bool answered_ = false;       // in time, at least once
+  bool uses_fallback_ = false;  // FenceType::fallback()
 };
 
 }  // namespace hapair::agent

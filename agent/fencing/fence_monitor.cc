@@ -1,10 +1,7 @@
 #include "agent/fencing/fence_monitor.h"
 
 #include <algorithm>
-#include <map>
 #include <utility>
-
-#include "agent/fencing/ipmitool_home.h"
 
 namespace hapair::agent {
 namespace {
@@ -31,11 +28,37 @@ FenceMonitor::FenceMonitor(sd_event* loop, ProcessRunner& runner, const Clock& c
 
 void FenceMonitor::configure(const std::vector<FenceDeviceConfig>& devices) {
   devices_.clear();
+  states_.clear();
+  announced_turn_.reset();
   for (const FenceDeviceConfig& config : devices) {
-    prepare_ipmitool_home(config);
-    devices_.push_back({.device = std::make_unique<FenceDevice>(context_, config, store_->get(config))});
+    type_of(config).prepare(config);
+    const TrustEntry stored = store_->get(config);
+    devices_.push_back({.device = std::make_unique<FenceDevice>(context_, config, stored.trust)});
+    DeviceState& state = *states_.emplace_back(&devices_.back().device->state());
+    state.set_shared(stored.shared != 0);
+    if (stored.off_10ms != 0) state.plan().measured_off = stored.off_10ms * kStoredOffUnit;
   }
   wake();
+}
+
+void FenceMonitor::compare_targets(const FenceTargets& partner) {
+  for (const Entry& entry : devices_) {
+    const std::uint32_t digest = target_digest(entry.device->config());
+    const bool shared = digest != 0 && std::ranges::count(partner, digest) > 0;
+    if (shared == entry.device->state().shared()) continue;
+    entry.device->state().set_shared(shared);
+    wake();
+  }
+}
+
+void FenceMonitor::expect_power_off() {
+  std::optional<int> level;
+  for (DeviceState* state : states_) {
+    if (ends_node(state->plan().status) && level.value_or(state->plan().level) == state->plan().level) {
+      level = state->plan().level;
+      state->on_off_sent(context_.clock->now());
+    }
+  }
 }
 
 bool FenceMonitor::test(std::string_view name) {
@@ -52,7 +75,7 @@ bool FenceMonitor::test(std::string_view name) {
 }
 
 bool FenceMonitor::testing(std::size_t index) const {
-  return device(index).busy() || (device(index).trust().review_at() && hooks_.partner().alive);
+  return device(index).busy() || (device(index).state().trust().review_at() && hooks_.partner().alive);
 }
 
 void FenceMonitor::query_power() {
@@ -76,7 +99,8 @@ void FenceMonitor::wake() {
 
 std::optional<Instant> FenceMonitor::due_at(const Entry& entry, const Presence& partner) {
   const FenceDevice& device = *entry.device;
-  if (!entry.tested_at || !device.has_status() || device.busy() || device.reserved()) return std::nullopt;
+  if (!entry.tested_at || !has_status(device.contract().status) || device.busy() || device.state().reserved())
+    return std::nullopt;
   const auto& reading = device.reading();
   if (!reading) return *entry.tested_at + kVerifyInterval;
   const bool healthy = device.health() == DeviceHealth::ok;
@@ -90,10 +114,10 @@ void FenceMonitor::turn() {
   const Instant now = context_.clock->now();
   const Presence partner = hooks_.partner();
   Instant next = now + kHealthyInterval;
+  review_trust(states_, now, partner);
   for (Entry& entry : devices_) {
     FenceDevice& device = *entry.device;
-    device.trust().review(now, partner);
-    if (device.needs_trust()) store_->set(device.config(), device.trust().trust());
+    if (needs_trust(device.contract().status)) store_->set(device.config(), device.state());
     report_health(entry);
     if (const auto due = due_at(entry, partner); due && now >= *due) {
       if (device.contract().status == StatusMeaning::message) device.inspect();  // msgwait may have changed
@@ -101,10 +125,19 @@ void FenceMonitor::turn() {
     } else if (due) {
       next = std::min(next, *due);
     }
-    if (partner.alive) next = std::min(next, device.trust().review_at().value_or(next));
+    if (partner.alive) next = std::min(next, device.state().trust().review_at().value_or(next));
   }
   call_again_at(timer_, next);
+  announce_turn(partner);
   if (power_asked_) answer_power(now);
+}
+
+// Both nodes must count with the same turns, so these change only while the partner can learn of it.
+void FenceMonitor::announce_turn(const Presence& partner) {
+  const Duration acting = split_times(states_).acting;
+  if (announced_turn_ == acting || (announced_turn_ && !reads_status(partner))) return;
+  announced_turn_ = acting;
+  hooks_.step(FenceTurnMeasured{acting});
 }
 
 // Logs each problem once, and its end.
@@ -112,30 +145,24 @@ void FenceMonitor::report_health(Entry& entry) const {
   const DeviceHealth health = entry.device->health();
   if (health == DeviceHealth::unknown) return;
   std::optional<DeviceHealth> problem;
-  if (needs_repair(health) || !entry.device->findings().empty()) problem = health;
+  if (needs_repair(health) || !entry.device->findings().empty() || entry.device->state().trust().off_beside_others())
+    problem = health;
   if (std::exchange(entry.reported, problem) != problem) hooks_.health_changed(*entry.device);
 }
 
 // As soon as one level proves it, so that an unreachable device of another level causes no delay.
 void FenceMonitor::answer_power(Instant now) {
-  std::map<int, PowerQueried> levels;
-  bool pending = false;
-  for (const Entry& entry : devices_) {
-    FenceDevice& device = *entry.device;
-    const bool power = device.contract().status == StatusMeaning::power;
+  const DeviceState* const proof = proof_of_power_off(states_, *power_asked_);
+  const auto pending = [this](const Entry& entry) {
+    const FenceDevice& device = *entry.device;
     const bool fresh = device.reading() && device.reading()->began >= *power_asked_;
-    pending |= power && !fresh && device.busy();
-    PowerQueried& level = levels.try_emplace(device.config().level, PowerQueried{.off = true}).first->second;
-    level.off &= power && fresh && !device.reserved() && device.reading()->state == PowerState::off &&
-                 device.trust().off_is_proof();
-    level.device = device.config().name;
-  }
-  const auto proven = std::ranges::find_if(levels, [](const auto& level) { return level.second.off; });
-  if (proven == levels.end() && pending) return;
+    return device.contract().status == StatusMeaning::power && !fresh && device.busy();
+  };
+  if (proof == nullptr && std::ranges::any_of(devices_, pending)) return;
   PowerQueried answer;
-  if (proven != levels.end()) {
-    proven_level_ = proven->first;
-    answer = proven->second;
+  if (proof != nullptr) {
+    proven_level_ = proof->plan().level;
+    answer = {.off = true, .device = proof->plan().name};
   }
   answer.took = now - *std::exchange(power_asked_, std::nullopt);
   hooks_.step(answer);

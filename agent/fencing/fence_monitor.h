@@ -19,7 +19,7 @@ class FenceMonitor {
   struct Hooks {
     std::function<void()> refresh;  // takes in pending heartbeats
     std::function<Presence()> partner;
-    std::function<void(const Event&)> step;  // PowerQueried and FenceDeviceBack
+    std::function<void(const Event&)> step;  // PowerQueried, FenceDeviceBack and FenceTurnMeasured
     std::function<void(const FenceDevice&)> health_changed;
   };
 
@@ -33,10 +33,15 @@ class FenceMonitor {
   bool test(std::string_view name = {});
   // Answered once, from the loop, with PowerQueried. Only queries that begin after this call count.
   void query_power();
+  // Refuses the devices that the partner also names.
+  void compare_targets(const FenceTargets& partner);
+  // A drill is about to switch the first level of power devices off, which measures them.
+  void expect_power_off();
   // The partner's presence changed, or a fence round took or released a device.
   void wake();
   void refresh_partner() const { hooks_.refresh(); }
 
+  [[nodiscard]] const DeviceStates& states() const { return states_; }
   [[nodiscard]] std::size_t size() const { return devices_.size(); }
   [[nodiscard]] FenceDevice& device(std::size_t index) const { return *devices_[index].device; }
   // A query or its comparison with the heartbeats is still pending.
@@ -54,12 +59,15 @@ class FenceMonitor {
   [[nodiscard]] static std::optional<Instant> due_at(const Entry& entry, const Presence& partner);
   void report_health(Entry& entry) const;
   void answer_power(Instant now);
+  void announce_turn(const Presence& partner);
 
   sd_event* loop_;
   TrustStore* store_;
   Hooks hooks_;
   FenceDevice::Context context_;
   std::vector<Entry> devices_;
+  DeviceStates states_;
+  std::optional<Duration> announced_turn_;
   std::optional<Instant> power_asked_;
   int proven_level_ = 0;
   EventSource timer_;

@@ -3,16 +3,9 @@
 
 #include <functional>
 
-#include "ccm/wire/poison.h"
+#include "agent/core/devices/fence_steps.h"
 
 namespace hapair::agent {
-
-struct PoisonNews {
-  ccm::PoisonProgress progress = ccm::PoisonProgress::none;
-  ccm::PoisonReason reason = ccm::PoisonReason::none;  // of `cannot`, as the partner says
-  int error = 0;                                       // likewise
-  bool own_ccm_lost = false;                           // nothing more will be heard of it
-};
 
 class Poisoner {
  public:

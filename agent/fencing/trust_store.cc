@@ -81,17 +81,22 @@ ccm::Digest TrustStore::identity_of(const FenceDeviceConfig& device) const {
   return ccm::digest_of(std::as_bytes(std::span(text)));
 }
 
-Trust TrustStore::get(const FenceDeviceConfig& device) const {
-  const auto entry = std::ranges::find(entries_, identity_of(device), &TrustEntry::device);
-  return entry == entries_.end() ? Trust::unverified : entry->trust;
+TrustEntry TrustStore::get(const FenceDeviceConfig& device) const {
+  const ccm::Digest identity = identity_of(device);
+  const auto entry = std::ranges::find(entries_, identity, &TrustEntry::device);
+  return entry == entries_.end() ? TrustEntry{.device = identity} : *entry;
 }
 
-void TrustStore::set(const FenceDeviceConfig& device, Trust trust) {
-  if (get(device) == trust && !write_failed_) return;
-  const ccm::Digest identity = identity_of(device);
-  std::erase_if(entries_, [&](const TrustEntry& entry) { return entry.device == identity; });
+void TrustStore::set(const FenceDeviceConfig& device, const DeviceState& state) {
+  const TrustEntry stored = get(device);
+  TrustEntry next{.device = stored.device, .trust = state.trust().trust(), .shared = state.shared()};
+  if (const auto& off = state.plan().measured_off)
+    next.off_10ms =
+        static_cast<std::uint16_t>(std::max<std::int64_t>((*off + kStoredOffUnit - Duration(1)) / kStoredOffUnit, 1));
+  if (next == stored && !write_failed_) return;
+  std::erase_if(entries_, [&](const TrustEntry& entry) { return entry.device == next.device; });
   if (entries_.size() == kMaxTrustEntries) entries_.erase(entries_.begin());
-  entries_.push_back({.device = identity, .trust = trust});
+  entries_.push_back(next);
   writer_.write_bytes(++generation_, encode_trust(entries_));
 }
 

@@ -3,7 +3,9 @@
 //   8 bytes   "HAPFENCE"
 //   4         version, 1
 //   4         number of entries, at most 64
-//   36 each   digest of the device's program and options (32), Trust (1), zero (3)
+//   36 each   digest of the device's program and options (32), Trust (1), whether the partner names the same device
+//             (1), and the measured time of a power-off in units of 10 ms (2). 0.2.0 writes zeros for the last two, and
+//             ignores them.
 //   4         CRC32C of everything before it
 //
 // Losing the file is safe: every device is then unverified until it is read for a live partner.
@@ -15,7 +17,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/fencing/device_trust.h"
+#include "agent/config/pool_config.h"
+#include "agent/core/devices/device_state.h"
 #include "agent/state/state_store.h"
 #include "ccm/wire/mac.h"
 
@@ -24,10 +27,12 @@ namespace hapair::agent {
 struct TrustEntry {
   ccm::Digest device{};
   Trust trust = Trust::unverified;
-  std::array<std::uint8_t, 3> zero{};
+  std::uint8_t shared = 0;
+  std::uint16_t off_10ms = 0;
   bool operator==(const TrustEntry&) const = default;
 };
 static_assert(sizeof(TrustEntry) == 36);
+inline constexpr Duration kStoredOffUnit = std::chrono::milliseconds(10);
 
 std::vector<std::byte> encode_trust(const std::vector<TrustEntry>& entries);
 std::expected<std::vector<TrustEntry>, std::string> decode_trust(std::span<const std::byte> bytes);
@@ -37,9 +42,9 @@ class TrustStore {
   using OnProblem = std::function<void(const std::string&)>;
   TrustStore(sd_event* loop, const std::string& state_dir, const NodeName& partner, OnProblem on_problem);
 
-  [[nodiscard]] Trust get(const FenceDeviceConfig& device) const;
+  [[nodiscard]] TrustEntry get(const FenceDeviceConfig& device) const;
   // Never blocks. Also repeats a write that failed.
-  void set(const FenceDeviceConfig& device, Trust trust);
+  void set(const FenceDeviceConfig& device, const DeviceState& state);
 
  private:
   [[nodiscard]] ccm::Digest identity_of(const FenceDeviceConfig& device) const;

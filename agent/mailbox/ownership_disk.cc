@@ -124,7 +124,7 @@ int OwnershipDisk::Shared::read(const DiskJob& job, DiskSight& into) {
 int OwnershipDisk::Shared::read_slot(const DiskJob& job, ccm::PairSide of, SlotSight& into) {
   const ccm::SlotPlace place = place_of(job, of);
   if (const int failed = read_block(disk, place.block(), block); failed != 0) return failed;
-  into = sight_of(ccm::decode_slot(block.bytes(), place, settings.key));
+  into = sight_of(ccm::decode_slot(block.bytes(), place, settings.key, settings.pools));
   return 0;
 }
 

@@ -141,7 +141,7 @@ class SystemProcess final : public RunningProcess {
 
   ~SystemProcess() override {
     if (pid_ == 0) return;
-    signal_group(pid_, SIGKILL);
+    signal_group(pid_, spec_.interrupt && stage_ == Stage::running ? SIGINT : SIGKILL);
     ended_.reset();
     runner_->linger(pid_, std::move(pidfd_));
   }
@@ -233,6 +233,8 @@ class SystemProcess final : public RunningProcess {
     return 0;
   }
 
+  [[nodiscard]] const char* stop_signal_name() const { return spec_.interrupt ? "SIGINT" : "SIGTERM"; }
+
   static int on_timer(sd_event_source*, std::uint64_t, void* context) {
     auto* self = static_cast<SystemProcess*>(context);
     const Instant now = self->runner_->clock_->now();
@@ -242,13 +244,13 @@ class SystemProcess final : public RunningProcess {
       case Stage::running:
         self->stage_ = Stage::terminated;
         self->result_.end = ProcessResult::End::timed_out;
-        self->result_.reason = ran + " and was stopped with SIGTERM";
-        signal_group(self->pid_, SIGTERM);
+        self->result_.reason = ran + " and was stopped with " + self->stop_signal_name();
+        signal_group(self->pid_, self->spec_.interrupt ? SIGINT : SIGTERM);
         self->timer_ = call_at(self->runner_->loop_, now + kKillAfter, on_timer, self);
         return 0;
       case Stage::terminated:
         self->stage_ = Stage::killed;
-        self->result_.reason = ran + ", ignored SIGTERM and was killed with SIGKILL";
+        self->result_.reason = ran + ", ignored " + self->stop_signal_name() + " and was killed with SIGKILL";
         signal_group(self->pid_, SIGKILL);
         self->timer_ = call_at(self->runner_->loop_, now + kGiveUpAfter, on_timer, self);
         return 0;

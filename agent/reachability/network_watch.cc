@@ -36,6 +36,8 @@ void NetworkWatch::report() {
       ++seen.faults.targets_lost;
       add(target + " does not answer ping");
     }
+    const std::size_t targets = pools_[i].targets.size();
+    seen.cut_off = pools_[i].links.all_down() || (targets > 0 && seen.faults.targets_lost == targets);
     if (std::exchange(pools_[i].told, seen.detail) != seen.detail) tell_(seen);
   }
 }

@@ -53,7 +53,8 @@ ServiceLinks::ServiceLinks(const PoolConfig& pool) {
     if (!is_address || !resource.builtin_check) continue;
     const std::string nic = resource.parameter("nic");  // may end in ":label"
     addresses_.push_back({parse_address(resource.parameter(ipv6addr ? "ipv6addr" : "ip")), !nic.empty(),
-                          nic.substr(0, nic.find(':')), resource.name});
+                          nic.substr(0, nic.find(':')), resource.name,
+                          resource.parameter(ipv6addr ? "ipv6addr" : "ip")});
   }
 }
 
@@ -62,12 +63,14 @@ std::set<std::string> ServiceLinks::down(const std::vector<Interface>& interface
   for (Address& address : addresses_) {
     if (const Interface* found = address.configured ? nullptr : subnet_of(address.bytes, interfaces).first)
       address.interface = found->name;
-    if (address.interface.empty()) continue;
     const auto interface = std::ranges::find(interfaces, address.interface, &Interface::name);
-    if (interface == interfaces.end() || !interface->has_link) names.insert(address.interface);
+    address.down = !address.bytes.empty() && (interface == interfaces.end() || !interface->has_link);
+    if (address.down) names.insert(address.interface.empty() ? "the subnet of " + address.text : address.interface);
   }
   return names;
 }
+
+bool ServiceLinks::all_down() const { return !addresses_.empty() && std::ranges::all_of(addresses_, &Address::down); }
 
 std::vector<std::string> ServiceLinks::vanished(const std::vector<Interface>& interfaces) {
   std::vector<std::string> resources;

@@ -41,8 +41,10 @@ class ServiceLinks {
  public:
   explicit ServiceLinks(const PoolConfig& pool);
 
-  // The pool's interfaces that are missing or have no link. An address without a known interface does not count.
+  // The pool's interfaces that are missing or have no link. An address that never had one is listed itself.
   std::set<std::string> down(const std::vector<Interface>& interfaces);
+  // Every address was down at the last call of down().
+  [[nodiscard]] bool all_down() const;
   // The resources whose addresses were on this node at the previous call, and are not now.
   std::vector<std::string> vanished(const std::vector<Interface>& interfaces);
 
@@ -52,7 +54,9 @@ class ServiceLinks {
     bool configured = false;
     std::string interface;  // or the last one that had its subnet, which it may lose with its link
     std::string resource;
+    std::string text;
     bool present = false;
+    bool down = false;
   };
 
   std::vector<Address> addresses_;

@@ -70,6 +70,32 @@ std::size_t directives_bytes(const StateHeaderLayout& header) {
   return header.version <= kVersionWithoutDirectives ? 0 : sizeof(StateDirectivesLayout);
 }
 
+std::size_t notes_bytes(const StateHeaderLayout& header) {
+  return header.version <= kVersionWithoutNotes ? 0 : sizeof(StateNotesLayout);
+}
+
+StateNotesLayout notes_of(const DurableState& state) {
+  StateNotesLayout layout{};
+  for (std::size_t i = 0; i < state.pools.size(); ++i) {
+    const PoolDurable& pool = state.pools[i];
+    layout.at(i) = {pool.unsynced, pool.resets.count, pool.resets.served, pool.resets.requested};
+  }
+  return layout;
+}
+
+bool take_notes(std::span<const std::byte> bytes, DurableState& state) {
+  StateNotesLayout layout{};
+  std::ranges::copy(bytes, std::as_writable_bytes(std::span(layout)).begin());
+  for (std::size_t i = 0; i < state.pools.size(); ++i) {
+    const StatePoolNotesLayout& notes = layout.at(i);
+    if (notes.unsynced > kAllSettings || notes.resets > ResetRecord::kLimit || notes.served > 1 || notes.requested > 1)
+      return false;
+    state.pools[i].unsynced = notes.unsynced;
+    state.pools[i].resets = {notes.resets, notes.served == 1, notes.requested == 1};
+  }
+  return true;
+}
+
 StateDirectivesLayout directives_of(const DurableState& state) {
   StateDirectivesLayout layout{state.standby.own.bits, state.standby.partner.bits, {}};
   for (std::size_t i = 0; i < state.pools.size(); ++i) layout.pools.at(i) = state.pools[i].directive.bits;
@@ -170,7 +196,8 @@ std::expected<void, std::string> check_header(const StateIdentity& identity, con
   if (header.crc != crc_of(bytes))
     return wrong("its checksum (CRC32C) does not match: it is damaged or partly written");
   if (header.pool_count > ccm::kMaxPools || bytes.size() != sizeof header + header.pool_count * pool_bytes(header) +
-                                                                orders_bytes(header) + directives_bytes(header)) {
+                                                                orders_bytes(header) + directives_bytes(header) +
+                                                                notes_bytes(header)) {
     return wrong("its number of pools does not match its length");
   }
   const auto pair = name_from<PairName>(header.pair, false);
@@ -190,10 +217,12 @@ std::vector<std::byte> encode_state(const StateIdentity& identity, const Durable
   StateHeaderLayout header{};
   header.magic = kStateMagic;
   const StateDirectivesLayout directives = directives_of(state);
-  header.version = directives == StateDirectivesLayout{} ? kVersionWithoutDirectives : kStateVersion;
+  header.version = directives == StateDirectivesLayout{} ? kVersionWithoutDirectives : kVersionWithoutNotes;
+  const StateNotesLayout notes = notes_of(state);
+  if (notes != StateNotesLayout{}) header.version = kStateVersion;
   header.pool_count = static_cast<std::uint32_t>(state.pools.size());
   header.bytes = static_cast<std::uint32_t>(sizeof header + state.pools.size() * sizeof(StatePoolLayout) +
-                                            sizeof(StateOrdersLayout) + directives_bytes(header));
+                                            sizeof(StateOrdersLayout) + directives_bytes(header) + notes_bytes(header));
   ccm::put_name(header.pair, identity.pair.view());
   ccm::put_name(header.node, identity.node.view());
   header.boot_id = state.boot_id.bytes;
@@ -219,6 +248,7 @@ std::vector<std::byte> encode_state(const StateIdentity& identity, const Durable
   const StateOrdersLayout orders = orders_of(state);
   std::memcpy(bytes.data() + at, &orders, sizeof orders);
   std::memcpy(bytes.data() + at + sizeof orders, &directives, directives_bytes(header));
+  std::memcpy(bytes.data() + bytes.size() - notes_bytes(header), &notes, notes_bytes(header));
   std::memcpy(bytes.data(), &header, sizeof header);
   header.crc = crc_of(bytes);
   std::memcpy(bytes.data(), &header, sizeof header);
@@ -245,6 +275,8 @@ std::expected<DurableState, std::string> decode_state(const StateIdentity& ident
     state.pools.push_back(*pool);
   }
   if (orders_bytes(header) == 0) return state;
+  if (!take_notes(bytes.last(notes_bytes(header)), state)) return wrong("its count of resets has invalid values");
+  bytes = bytes.first(bytes.size() - notes_bytes(header));
   StateOrdersLayout orders{};
   take_directives(bytes.last(directives_bytes(header)), state);
   std::memcpy(&orders, bytes.last(sizeof orders + directives_bytes(header)).data(), sizeof orders);

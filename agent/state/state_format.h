@@ -9,6 +9,7 @@
 //    104  pool_count pools of 120 bytes; of versions 2 and 3, which are read too, their first 112, of version 1 96
 //   then  what operators have forbidden, and when fences began (StateOrdersLayout); not in versions 1 and 2
 //   then  the directives (StateDirectivesLayout), from version 6
+//   then  unsynced settings and resets (StateNotesLayout), from version 7
 #pragma once
 
 #include <array>
@@ -26,8 +27,9 @@
 namespace hapair::agent {
 
 inline constexpr std::uint64_t kStateMagic = 0x3145544154535048;  // "HPSTATE1"
-inline constexpr std::uint32_t kStateVersion = 6;
-// Written until an operator gives a directive, so that the first release can still read the file.
+inline constexpr std::uint32_t kStateVersion = 7;
+// The lowest version that can hold the record is written, so that earlier releases can usually read the file.
+inline constexpr std::uint32_t kVersionWithoutNotes = 6;
 inline constexpr std::uint32_t kVersionWithoutDirectives = 5;
 // Had no partner_boot: not known, so a takeover after an upgrade takes a fence or a release until the partner is seen.
 inline constexpr std::uint32_t kOldestStateVersion = 1;
@@ -113,8 +115,19 @@ struct StateDirectivesLayout {
 };
 static_assert(sizeof(StateDirectivesLayout) == 72);
 
+struct StatePoolNotesLayout {
+  std::uint8_t unsynced;  // Settings
+  std::uint8_t resets;    // the rest is the ResetRecord
+  std::uint8_t served;
+  std::uint8_t requested;
+  bool operator==(const StatePoolNotesLayout&) const = default;
+};
+using StateNotesLayout = std::array<StatePoolNotesLayout, ccm::kMaxPools>;  // in the order of the entries
+static_assert(sizeof(StateNotesLayout) == 64);
+
 inline constexpr std::size_t kMaxStateBytes = sizeof(StateHeaderLayout) + ccm::kMaxPools * sizeof(StatePoolLayout) +
-                                              sizeof(StateOrdersLayout) + sizeof(StateDirectivesLayout);
+                                              sizeof(StateOrdersLayout) + sizeof(StateDirectivesLayout) +
+                                              sizeof(StateNotesLayout);
 
 // Whose state it is.
 struct StateIdentity {

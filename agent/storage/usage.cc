@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "agent/config/config_hash.h"
+#include "agent/core/model/partner_view.h"
 
 namespace hapair::agent {
 namespace {
@@ -154,7 +155,7 @@ std::uint16_t usage_digest(const PoolConfig& pool) {
     for (const Usage& usage : usages) names.insert(usage.text());
     if (usages.empty()) names.insert(std::to_string(definition_hash(resource)));
   }
-  return names_digest(names);
+  return static_cast<std::uint16_t>(names_digest(names, kUsageDigestBits));
 }
 
 }  // namespace hapair::agent

@@ -123,4 +123,17 @@ std::expected<OwnershipSlot, SlotError> decode_slot(std::span<const std::byte> b
       .decided = {in.decided_instance, {Epoch(in.decided_epoch), static_cast<PairSide>(in.decided_owner)}}};
 }
 
+std::expected<OwnershipSlot, SlotError> decode_slot(std::span<const std::byte> block, const SlotPlace& place,
+                                                    const Key& key, std::span<const PoolName> pools) {
+  const auto slot = decode_slot(block, place, key);
+  if (slot || slot.error() != SlotError::foreign_pool) return slot;
+  OwnershipSlotLayout in{};
+  std::memcpy(&in, block.data(), sizeof in);
+  const auto name = PoolName::parse(name_in(in.pool_name));
+  if (!name || std::ranges::count(pools, *name) > 0) return slot;
+  SlotPlace earlier = place;
+  earlier.pool = *name;
+  return decode_slot(block, earlier, key) ? std::unexpected(SlotError::blank) : slot;
+}
+
 }  // namespace hapair::ccm

@@ -161,6 +161,8 @@ void plan_fences(const InitOptions& options, const NodeSurvey& survey, Dialog& d
         fmt::format("\n"
                     "How can each node be powered off? Enter \"ipmi\" or a fence agent, with options:\n"
                     "  ipmi ip=10.0.0.12 username=hapair password_file=/etc/hapair/ipmi\n"
+                    "  fence_redfish ip=10.0.0.12 username=hapair password_script=/etc/hapair/bmc-password "
+                    "systems_uri=/redfish/v1/Systems/1\n"
                     "Installed fence agents: {}.",
                     agents.empty() ? "none (Debian: package fence-agents)" : agents));
   }

@@ -130,7 +130,7 @@ PoolsOnDisk look_at_pools(const std::string& device, const ccm::DiskPair& of, co
                                  .disks = static_cast<std::uint8_t>(disks)};
       sight.error = read_block(fd, place.block(), block);
       if (sight.error != 0) return sight;
-      pool.slots.at(side == PairSide::lower ? 0 : 1).slot = ccm::decode_slot(block.bytes(), place, slots_key);
+      pool.slots.at(side == PairSide::lower ? 0 : 1).slot = ccm::decode_slot(block.bytes(), place, slots_key, pools);
     }
   }
   return sight;

@@ -185,6 +185,12 @@ Taken<PlannedFence> take_fence(std::string_view text) {
       return std::unexpected(not_allowed(word, "options as NAME=VALUE; see " + fence.agent + " --help"));
     fence.options.emplace_back(word.substr(0, equals), word.substr(equals + 1));
   }
+  const auto names_system = [](const auto& option) {
+    return option.first == "systems_uri" || option.first == "systems-uri";
+  };
+  if (program.ends_with("/fence_redfish") && std::ranges::none_of(fence.options, names_system))
+    return std::unexpected(
+        not_allowed(fence.agent, "fence_redfish with an option such as systems_uri=/redfish/v1/Systems/1"));
   return fence;
 }
 

@@ -10,7 +10,7 @@ namespace hapair::agent {
 
 ResourceCommands::ResourceCommands(const EngineConfig& config, Outbox& out, const InhibitionSet& inhibitions,
                                    Pools& pools, StandbyProbe& standby, PlannedMoves& moves, PoolDriver& driver,
-                                   const PoolChanger& changer)
+                                   const PoolChanger& changer, ResetLimit& resets)
     : config_(config),
       out_(out),
       inhibitions_(inhibitions),
@@ -18,7 +18,8 @@ ResourceCommands::ResourceCommands(const EngineConfig& config, Outbox& out, cons
       standby_(standby),
       moves_(moves),
       driver_(driver),
-      changer_(changer) {}
+      changer_(changer),
+      resets_(resets) {}
 
 CommandResult ResourceCommands::run(Instant now, const OperatorCommand& command) {
   if (command.pools.size() != 1 || command.pools.front() >= pools_.size())
@@ -56,6 +57,7 @@ void ResourceCommands::clean_up(Instant now, ResourceId id) {
   machine.with_sequence(now, [id](PoolSequence& sequence) { return sequence.clear_restarts(id.resource); });
   if (!machine.disk_refused()) machine.clear_failure();
   moves_.forget_failed_moves(id.pool);
+  resets_.clear(id.pool);
   standby_.hurry(id.pool);
   if (machine.in(PoolState::failed)) driver_.fire(now, id.pool, PoolEvent::retry_stop);
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "agent/core/commands/command_result.h"
+#include "agent/core/fencing/reset_limit.h"
 #include "agent/core/flow/pool_changer.h"
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/messages/outbox.h"
@@ -16,7 +17,8 @@ namespace hapair::agent {
 class ResourceCommands {
  public:
   ResourceCommands(const EngineConfig& config, Outbox& out, const InhibitionSet& inhibitions, Pools& pools,
-                   StandbyProbe& standby, PlannedMoves& moves, PoolDriver& driver, const PoolChanger& changer);
+                   StandbyProbe& standby, PlannedMoves& moves, PoolDriver& driver, const PoolChanger& changer,
+                   ResetLimit& resets);
 
   CommandResult run(Instant now, const OperatorCommand& command);
 
@@ -31,6 +33,7 @@ class ResourceCommands {
   PlannedMoves& moves_;
   PoolDriver& driver_;
   const PoolChanger& changer_;
+  ResetLimit& resets_;
 };
 
 }  // namespace hapair::agent

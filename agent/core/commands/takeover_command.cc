@@ -115,8 +115,8 @@ std::optional<std::string> TakeoverCommand::refusal(Instant now, PoolIndex pool,
                                              PoolState::asking, PoolState::requesting);
   if (!idle) {
     // An operator may hurry a fence, or order one that this node would not start itself.
-    if ((!fence_.in_flight() && rules_.needs_fence(now, pool)) || source_.withholds_fence(now, pool))
-      return std::nullopt;
+    const bool withheld = source_.withholds_fence(now, pool) || rules_.waits_for_proof(pool);
+    if ((!fence_.in_flight() && rules_.needs_fence(now, pool)) || withheld) return std::nullopt;
     return refuse(msg::PoolBusy{machine.state(), machine.reason()});
   }
   if ((force || !partner_.responds()) && !rules_.provable(pool) && !ownership_.reboot_awaited(pool)) {

@@ -44,6 +44,7 @@ class FenceCoordinator {
   void back_off_until(Instant until);
   // Ends a retry pause or a backoff at the next tick().
   void hurry(Instant now);
+  void set_devices_broken(bool broken) { devices_broken_ = broken; }
   // Returns true when a backoff ends, or the round that interrupted it.
   bool tick(Instant now);
 
@@ -54,6 +55,8 @@ class FenceCoordinator {
   [[nodiscard]] bool may_start() const { return phase_ == Phase::idle || phase_ == Phase::backing_off; }
   // A whole series has failed in this outage.
   [[nodiscard]] bool failing() const { return backoff_ > Duration{}; }
+  // No level of devices works now.
+  [[nodiscard]] bool devices_broken() const { return devices_broken_; }
   [[nodiscard]] bool counted() const { return counted_; }
   [[nodiscard]] std::uint64_t round() const { return round_; }
   [[nodiscard]] int attempt() const { return failures_ + 1; }
@@ -71,6 +74,7 @@ class FenceCoordinator {
   bool cancelled_ = false;
   bool poison_withdrawn_ = false;
   bool counted_ = false;
+  bool devices_broken_ = false;
   bool may_have_acted_ = false;  // in this outage
   FenceReport unverified_;
 };

@@ -15,20 +15,30 @@ Duration losers_turn(const TieBreak& tie) {
   return std::max<Duration>(loser(tie).wait, winner(tie).wait + winner(tie).acting + kSplitMargin);
 }
 
-}  // namespace
-
 Duration split_cycle(const TieBreak& tie) {
-  if (tie.partner.acting.count() == 0) return {};
   return losers_turn(tie) + loser(tie).acting + kSplitMargin - winner(tie).wait;
 }
+
+// An operator who configured the loser's delay has chosen the gap between the two nodes.
+bool starts_at_own_wait(const TieBreak& tie) {
+  return wins(tie) || (tie.delay_configured && tie.own.wait > tie.partner.wait);
+}
+
+}  // namespace
 
 // The turns are: the winner, the loser, and last a winner whose own link is down.
 Duration split_delay(const TieBreak& tie) {
   if (tie.partner.acting.count() == 0) return {};  // the partner has no device that works in a split
-  // An operator who configured the loser's delay has chosen the gap between the two nodes.
-  const bool configured = tie.delay_configured && tie.own.wait > tie.partner.wait;
-  if (wins(tie) || configured) return tie.own_link_down ? split_cycle(tie) : Duration{};
+  if (starts_at_own_wait(tie)) return tie.own_link_down ? split_cycle(tie) : Duration{};
   return losers_turn(tie) - tie.own.wait;
+}
+
+std::optional<Turns> turns_in(const TieBreak& tie, Instant silence_began) {
+  if (tie.partner.acting.count() == 0 || tie.own.acting.count() == 0) return std::nullopt;
+  const Duration skipped = starts_at_own_wait(tie) && tie.own_link_down ? split_cycle(tie) : Duration{};
+  return Turns{.first = silence_began + (wins(tie) ? Duration(tie.own.wait) : losers_turn(tie)) + skipped,
+               .length = tie.own.acting,
+               .period = split_cycle(tie)};
 }
 
 }  // namespace hapair::agent

@@ -1,8 +1,9 @@
-// Decides which node fences first when both are healthy and cannot hear each other. Each node publishes its timing
+// Decides when each node may fence while both are healthy and cannot hear each other. Each node publishes its timing
 // while the links work, so both derive the same order.
 #pragma once
 
 #include <chrono>
+#include <optional>
 
 #include "agent/core/model/fence_timing.h"
 #include "ccm/base/time.h"
@@ -22,7 +23,7 @@ inline constexpr Duration kSplitMargin = std::chrono::seconds(1);
 
 // How much longer than own.wait this node waits.
 Duration split_delay(const TieBreak& tie);
-// How long the turns of the winner and the loser take together.
-Duration split_cycle(const TieBreak& tie);
+// The nodes alternate for as long as the silence lasts. Nothing if the partner cannot fence in a split.
+std::optional<Turns> turns_in(const TieBreak& tie, Instant silence_began);
 
 }  // namespace hapair::agent

@@ -32,6 +32,7 @@ class ClaimDriver {
   bool claim_if_down(Instant now, PoolIndex pool);
   bool claim_if_stuck(Instant now, PoolIndex pool);
   bool review_claim(Instant now, PoolIndex pool);
+  [[nodiscard]] bool waits_for_proof(PoolIndex pool) const { return rules_.waits_for_proof(pool); }
   void add_wakeups(Wakeup& wakeup, PoolIndex pool) const;
 
  private:

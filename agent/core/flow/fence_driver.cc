@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstdint>
 
-#include "agent/core/fencing/tie_break.h"
 #include "agent/core/messages/fence_messages.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/partner/running_evidence.h"
@@ -79,15 +78,15 @@ void FenceDriver::start_if_due(Instant now) {
   if (power_.reads_off() && wants_power_state()) return;  // the next query is about to prove the claims
   if (contact_.pending()) return;                         // the partner may soon be asked instead
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (!rules_.needs_fence(now, i) || now < rules_.fence_at(i)) continue;
+    if (!rules_.needs_fence(now, i) || now < rules_.fence_at(now, i)) continue;
     const bool counts = pools_[i].claim().cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
-    if (!counts || !limit_.reached(now)) return start_round(now);
+    if (!counts || !limit_.reached(now)) return start_round(now, i);
     fence_.back_off_until(std::max(limit_.lifts_at(), now + std::chrono::seconds(1)));
     refuse_at_limit(now, i);
   }
 }
 
-void FenceDriver::start_round(Instant now) {
+void FenceDriver::start_round(Instant now, PoolIndex due) {
   std::uint64_t decision = partner_.decision();
   bool automatic = false;
   for (const PoolMachine& pool : pools_) {
@@ -97,8 +96,7 @@ void FenceDriver::start_round(Instant now) {
   }
   if (fence_.start(automatic && !partner_.proven_down())) limit_.count(now);
   out_.log(now, decision, msg::FenceStarted{fence_.attempt(), config_.policy.fence_attempts});
-  const bool first = fence_.attempt() == 1 && !fence_.failing();
-  out_.send(StartFence{.in_turn = first && partner_.verdict() == Verdict::unreachable});
+  out_.send(StartFence{rules_.turns(due)});
 }
 
 void FenceDriver::refuse_at_limit(Instant now, PoolIndex pool) {
@@ -135,12 +133,10 @@ void FenceDriver::on_power_state(Instant now, const PowerQueried& answer) {
   out_.send(RestorePower{});
 }
 
-// The outage that hid the device may have hidden the partner too. Its heartbeats get time to return, and in a lasting
-// split both nodes take turns again. A turn that is still to come stays where the partner expects it.
+// The outage that hid the device may have hidden the partner too, so its heartbeats get time to return.
 void FenceDriver::on_device_back(Instant now) {
   if (now < rules_.automatic_fence_at() + config_.policy.fence_delay) return;
-  const bool mutual = partner_.verdict() == Verdict::unreachable;
-  if (!partner_.silence().restart(now, mutual ? split_cycle(rules_.tie_break()) : Duration{})) return;
+  if (!partner_.silence().restart(now)) return;
   fence_.hurry(now);
   if (fence_.cancel()) out_.send(CancelFence{});
 }
@@ -148,7 +144,8 @@ void FenceDriver::on_device_back(Instant now) {
 // An adapter can keep answering reads after its host has panicked. That speaks against a power switch, but not against
 // a fence that has only taken the disks.
 bool FenceDriver::contradicted(Instant now, const FenceReport& report) const {
-  return partner_.runs(now) && !(report.by_disks && partner_.verdict() == Verdict::hung);
+  return partner_.runs(now) && !(report.by_disks && (partner_.verdict() == Verdict::hung || partner_.deaf() ||
+                                                     partner_.verdict() == Verdict::leaving));
 }
 
 void FenceDriver::on_result(Instant now, const FenceReport& report) {
@@ -226,12 +223,12 @@ void FenceDriver::conclude(Instant now, const FenceReport& report, const std::ve
   }
 }
 
-void FenceDriver::add_wakeups(Wakeup& wakeup) const {
+void FenceDriver::add_wakeups(Wakeup& wakeup, Instant last_step) const {
   wakeup.at(fence_.deadline());
   wakeup.at(power_.next_wakeup());
   wakeup.if_ahead(partner_.silence().recovered_at());
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (pools_[i].in(PoolState::fencing)) wakeup.if_ahead(rules_.fence_at(i));
+    if (pools_[i].in(PoolState::fencing)) wakeup.if_ahead(rules_.fence_at(last_step, i));
   }
 }
 

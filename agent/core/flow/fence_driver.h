@@ -39,11 +39,11 @@ class FenceDriver {
   // Called before and after the pools are reconciled.
   void resume(Instant now);
   void settle(Instant now);
-  void add_wakeups(Wakeup& wakeup) const;
+  void add_wakeups(Wakeup& wakeup, Instant last_step) const;
 
  private:
   void start_if_due(Instant now);
-  void start_round(Instant now);
+  void start_round(Instant now, PoolIndex due);
   void refuse_at_limit(Instant now, PoolIndex pool);
   [[nodiscard]] bool contradicted(Instant now, const FenceReport& report) const;
   void end_round(Instant now, const FenceReport& report);

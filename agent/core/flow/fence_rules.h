@@ -9,6 +9,7 @@
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/partner/partner_ownership.h"
 #include "agent/core/partner/partner_tracker.h"
+#include "agent/core/placement/client_network.h"
 #include "agent/core/placement/placement.h"
 #include "agent/core/pool/pool_machine.h"
 #include "ccm/base/time.h"
@@ -19,10 +20,15 @@ class FenceRules {
  public:
   FenceRules(const EngineConfig& config, const Lifecycle& lifecycle, const PartnerTracker& partner,
              const PartnerOwnership& ownership, const Pools& pools, const PartnerLeases& partner_leases,
-             const LeaseSource& source, const Placement& placement);
+             const LeaseSource& source, const Placement& placement, const ClientNetwork& network);
 
   [[nodiscard]] bool needs_fence(Instant now, PoolIndex pool) const;
-  [[nodiscard]] Instant fence_at(PoolIndex pool) const;
+  // Stopping a partner that may be serving clients would gain nothing, because none can reach this node.
+  [[nodiscard]] bool waits_for_proof(PoolIndex pool) const;
+  // The earliest start of a round for this claim, from `now` on.
+  [[nodiscard]] Instant fence_at(Instant now, PoolIndex pool) const;
+  // Nothing unless the claim is automatic and the partner may be about to fence this node.
+  [[nodiscard]] std::optional<Turns> turns(PoolIndex pool) const;
   [[nodiscard]] Instant automatic_fence_at() const;
   [[nodiscard]] TieBreak tie_break() const;
   [[nodiscard]] bool has_devices() const { return config_.policy.fences; }
@@ -32,6 +38,9 @@ class FenceRules {
   [[nodiscard]] bool needs_confirmation(PoolIndex pool) const { return !partner_.responds() && !provable(pool); }
 
  private:
+  [[nodiscard]] bool automatic(PoolIndex pool) const;
+  [[nodiscard]] bool split() const;
+
   const EngineConfig& config_;
   const Lifecycle& lifecycle_;
   const PartnerTracker& partner_;
@@ -40,6 +49,7 @@ class FenceRules {
   const PartnerLeases& partner_leases_;
   const LeaseSource& source_;
   const Placement& placement_;
+  const ClientNetwork& network_;
 };
 
 }  // namespace hapair::agent

@@ -85,7 +85,7 @@ PoolFacts PoolDriver::facts(Instant now, PoolIndex pool) const {
   return {.now = now,
           .order = placement_.order(pool),
           .shutting_down = lifecycle_.shutting_down(),
-          .hands_over = inhibitions_.hands_over(),
+          .hands_over = inhibitions_.hands_over(pool),
           .in_maintenance = inhibitions_.in_maintenance(pool),
           .takeover_inhibited = inhibitions_.blocks_takeover(pool),
           .stop_wanted = inhibitions_.stopped(pool),

@@ -90,7 +90,7 @@ bool Reconciler::follow_shutdown(Instant now, PoolIndex pool) {
   // No pool goes to a partner that a power-off may still reach.
   const bool keeps =
       pools_[pool].in(PoolState::serving, PoolState::starting) && fence_.in_flight() && partner_.responds();
-  if (pools_[pool].awaits_retry() && !inhibitions_.hands_over()) return false;
+  if (pools_[pool].awaits_retry() && !inhibitions_.hands_over(pool)) return false;
   return !keeps && driver_.fire(now, pool, PoolEvent::shutdown);
 }
 
@@ -117,7 +117,8 @@ bool Reconciler::follow_retry(Instant now, PoolIndex pool) {
 }
 
 bool Reconciler::claim_holds(PoolIndex pool) const {
-  return pools_[pool].in(PoolState::fencing) && placement_.claim_holds(lifecycle_.last_step(), pool);
+  return pools_[pool].in(PoolState::fencing) && placement_.claim_holds(lifecycle_.last_step(), pool) &&
+         !claims_.waits_for_proof(pool);
 }
 
 void Reconciler::poll_leases(Instant now) {

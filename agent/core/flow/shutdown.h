@@ -20,7 +20,7 @@ class Shutdown {
            const PartnerTracker& partner, Pools& pools, const LeaseManager& leases, const PoisonHandler& poisoning,
            const StopRecovery& stops);
 
-  void begin(Instant now);
+  void begin(Instant now, const ShutdownAsked& asked);
   [[nodiscard]] bool may_exit() const;
 
  private:

@@ -21,7 +21,7 @@ constexpr Duration kFirstStopRetry = std::chrono::seconds(2);
 StopRecovery::StopRecovery(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
                            const InhibitionSet& inhibitions, const PoisonState& poison, Evacuation& evacuation,
                            const PartnerTracker& partner, const Pools& pools, LeaseBasis& basis,
-                           const Placement& placement, PoolDriver& driver)
+                           const Placement& placement, PoolDriver& driver, ResetLimit& resets)
     : config_(config),
       out_(out),
       lifecycle_(lifecycle),
@@ -32,7 +32,8 @@ StopRecovery::StopRecovery(const EngineConfig& config, Outbox& out, const Lifecy
       pools_(pools),
       basis_(basis),
       placement_(placement),
-      driver_(driver) {}
+      driver_(driver),
+      resets_(resets) {}
 
 // Pacemaker escalates a failed demotion itself.
 bool StopRecovery::enabled(PoolIndex pool) const {
@@ -44,7 +45,12 @@ bool StopRecovery::planned(PoolIndex pool) const {
   return is_planned(pools_[pool].stop_cause()) || pools_[pool].stop_cause() == StopCause::operator_stop;
 }
 
-bool StopRecovery::exhausted(PoolIndex pool) const { return pools_[pool].failed_stops() >= kStopAttempts; }
+// After a failure, clients are already waiting, and another timeout would outlast their patience.
+bool StopRecovery::exhausted(PoolIndex pool) const {
+  const PoolMachine& machine = pools_[pool];
+  const bool hung = machine.stop_cause() == StopCause::failure && machine.sequence().stop_hung();
+  return machine.failed_stops() >= (hung ? 1 : kStopAttempts);
+}
 
 std::optional<StopRecovery::Step> StopRecovery::next_step(PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
@@ -55,7 +61,7 @@ std::optional<StopRecovery::Step> StopRecovery::next_step(PoolIndex pool) const 
   if (may_serve && planned(pool)) return Step{PoolEvent::roll_back, machine.since()};
   if (config_.pools[pool].on_stop_failure == OnStopFailure::block) return std::nullopt;
   const Duration pause =
-      std::min(config_.policy.first_retry * (machine.failed_stops() - 1), config_.policy.longest_retry);
+      std::min(config_.policy.first_retry * std::max(machine.failed_stops() - 1, 1), config_.policy.longest_retry);
   // Nobody else can serve it, and what failed may work by now.
   const bool own_failure = machine.stop_cause() == StopCause::failure || machine.stop_cause() == StopCause::evacuation;
   if (may_serve && own_failure && !config_.pools[pool].reserves_disks)
@@ -73,15 +79,29 @@ bool StopRecovery::partner_fences(PoolIndex pool) const {
   return partner_.view()->fences_on_request && !may_run(*partner_.pool(pool));
 }
 
-bool StopRecovery::needs_reset(PoolIndex pool) const {
+bool StopRecovery::reset_would_help(PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
   if (!exhausted(pool) || config_.pools[pool].on_stop_failure == OnStopFailure::block) return false;
   if (inhibitions_.stopped(pool)) return false;  // a reset would bring nothing back
   if (machine.blocked_by_stranger()) return false;
-  if (planned(pool) && !evacuation_.active() && driver_.holds(pool, Guard::held_here)) return false;
   // A reset would not remove what hapair did not start, and the pool is served.
-  if (!machine.has_permit() && may_run(*partner_.pool(pool))) return false;
+  return machine.has_permit() || !partner_.view() || !may_run(*partner_.pool(pool));
+}
+
+bool StopRecovery::needs_reset(PoolIndex pool) const {
+  if (!reset_would_help(pool) || !resets_.allows(pool)) return false;
+  if (planned(pool) && !evacuation_.active() && driver_.holds(pool, Guard::held_here)) return false;
   return partner_fences(pool) || basis_.has_watchdog();
+}
+
+// Not while a fence would take down another pool.
+std::vector<PoolIndex> StopRecovery::abandoned() const {
+  std::vector<PoolIndex> left;
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (!inhibitions_.hands_over(i) || (pools_[i].may_run() && !exhausted(i))) return {};
+    if (reset_would_help(i)) left.push_back(i);
+  }
+  return left;
 }
 
 // Otherwise a reset would take pools down instead of bringing one back.
@@ -104,6 +124,12 @@ bool StopRecovery::handed_over(PoolIndex pool) const {
 }
 
 void StopRecovery::escalate(Instant now) {
+  // A poison order is part of the fence that this node asked for. The request must outlast it, or the partner would
+  // cancel its round before the next device.
+  const bool being_fenced =
+      evacuation_.complete && !lifecycle_.shutting_down() && (poison_.pending() || !partner_.view());
+  if (being_fenced && std::ranges::any_of(evacuation_.stuck, [this](PoolIndex pool) { return exhausted(pool); }))
+    return;
   std::vector<PoolIndex> stuck;
   const bool all_enabled = std::ranges::all_of(std::views::iota(PoolIndex{0}, pools_.size()),
                                                [this](PoolIndex pool) { return enabled(pool); });
@@ -112,8 +138,10 @@ void StopRecovery::escalate(Instant now) {
       if (needs_reset(i)) stuck.push_back(i);
     }
   }
+  const bool stored = resets_.request(stuck);
   if (stuck.empty()) {
     if (std::exchange(evacuation_, {}).active()) out_.log(now, decision_, msg::EvacuationCancelled{});
+    if (lifecycle_.shutting_down()) evacuation_.abandoned = abandoned();
     return basis_.reset_at(std::nullopt);
   }
   if (!evacuation_.active()) {
@@ -121,7 +149,7 @@ void StopRecovery::escalate(Instant now) {
     out_.log(now, decision_, msg::EvacuationStarted{msg::list_of(config_, stuck)});
   }
   evacuation_.stuck = std::move(stuck);
-  if (!evacuation_.complete) complete(now);
+  if (!evacuation_.complete && stored) complete(now);
 }
 
 void StopRecovery::complete(Instant now) {

@@ -5,6 +5,7 @@
 
 #include <optional>
 
+#include "agent/core/fencing/reset_limit.h"
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/lease/lease_basis.h"
 #include "agent/core/messages/outbox.h"
@@ -26,7 +27,7 @@ class StopRecovery {
  public:
   StopRecovery(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const InhibitionSet& inhibitions,
                const PoisonState& poison, Evacuation& evacuation, const PartnerTracker& partner, const Pools& pools,
-               LeaseBasis& basis, const Placement& placement, PoolDriver& driver);
+               LeaseBasis& basis, const Placement& placement, PoolDriver& driver, ResetLimit& resets);
 
   // Begins, completes or cancels the evacuation. Called before and after the pools are reconciled.
   void escalate(Instant now);
@@ -46,6 +47,8 @@ class StopRecovery {
   [[nodiscard]] bool planned(PoolIndex pool) const;
   [[nodiscard]] std::optional<Step> next_step(PoolIndex pool) const;
   [[nodiscard]] bool exhausted(PoolIndex pool) const;
+  [[nodiscard]] bool reset_would_help(PoolIndex pool) const;
+  [[nodiscard]] std::vector<PoolIndex> abandoned() const;
   [[nodiscard]] bool needs_reset(PoolIndex pool) const;
   [[nodiscard]] bool partner_fences(PoolIndex pool) const;
   [[nodiscard]] bool partner_takes_everything() const;
@@ -63,6 +66,7 @@ class StopRecovery {
   LeaseBasis& basis_;
   const Placement& placement_;
   PoolDriver& driver_;
+  ResetLimit& resets_;
   std::uint64_t decision_ = 0;
 };
 

@@ -110,6 +110,12 @@ void LeaseManager::give_up(Instant now, PoolIndex pool, const msg::LeaseProblem&
 
 void LeaseManager::review_offer(Instant now, PoolIndex pool) {
   if (left_running(pool)) return give_up(now, pool, {msg::LeaseCause::hapaird_stopping});
+  if (partner_leaves()) {
+    // No pause follows, because nothing is wrong with the arbiter.
+    leases_[pool].offered = false;
+    ask_to_cancel(pool);
+    return out_.log(now, pool, 0, msg::LeaseGivenUp{{msg::LeaseCause::partner_leaving}});
+  }
   if (partner_.view() && other_mailbox(basis_.digest(), partner_.view()->mailbox)) {
     return give_up(now, pool, {msg::LeaseCause::arbiter_changed});
   }
@@ -145,9 +151,12 @@ void LeaseManager::make_offer(Instant now, PoolIndex pool) {
   out_.log(now, pool, 0, msg::LeaseStarted{source_.takeover_wait()});
 }
 
+// A node that has left takes nothing over, so a lease could only harm the one that remains.
+bool LeaseManager::partner_leaves() const { return partner_.view() && partner_.view()->leaving; }
+
 bool LeaseManager::can_offer(Instant now, PoolIndex pool) const {
-  return pools_[pool].in(PoolState::serving) && partner_leases_.can_agree() && now >= leases_[pool].offer_from &&
-         now - source_.checked_at(pool) < basis_.duration();
+  return !partner_leaves() && pools_[pool].in(PoolState::serving) && partner_leases_.can_agree() &&
+         now >= leases_[pool].offer_from && now - source_.checked_at(pool) < basis_.duration();
 }
 
 // At least half of the lease is left.
@@ -156,14 +165,14 @@ bool LeaseManager::fresh(Instant now, PoolIndex pool) const {
 }
 
 bool LeaseManager::left_running(PoolIndex pool) const {
-  return lifecycle_.shutting_down() && (!inhibitions_.hands_over() || pools_[pool].in(PoolState::failed));
+  return lifecycle_.shutting_down() && (!inhibitions_.hands_over(pool) || pools_[pool].in(PoolState::failed));
 }
 
 // When a pool that is served beside a healthy partner should long have had a lease.
 std::optional<Instant> LeaseManager::absence_at(PoolIndex pool) const {
   const Lease& lease = leases_[pool];
   if (!basis_.enabled() || lease.offered || lease.absence_logged || !pools_[pool].in(PoolState::serving) ||
-      source_.loss_logged(pool) || !partner_.healthy()) {
+      source_.loss_logged(pool) || !partner_.healthy() || partner_leaves()) {
     return std::nullopt;
   }
   return std::max({pools_[pool].since(), partner_.assessment().since, contact_.changed_at(), lease.offer_from}) +
@@ -210,7 +219,7 @@ std::optional<msg::LeaseLost> LeaseManager::take_loss(Instant now, PoolIndex poo
   const std::optional<Instant> end = end_of(pool);
   const bool taken = claimed(pool);
   // A shutdown does not wait for a lease.
-  const bool leaves = machine.awaits_lease() && lifecycle_.shutting_down() && inhibitions_.hands_over();
+  const bool leaves = machine.awaits_lease() && lifecycle_.shutting_down() && inhibitions_.hands_over(pool);
   if (!taken && !leaves && (!end || now < *end)) return std::nullopt;
   if (machine.in(PoolState::probing) && !machine.awaits_lease() && !machine.awaits_retry()) return std::nullopt;
   leases_[pool].lost_to_claim = taken;
@@ -251,7 +260,12 @@ std::optional<Instant> LeaseManager::watchdog_deadline(PoolIndex pool) const {
 bool LeaseManager::delays_exit(Instant now) const {
   if (!lifecycle_.shutting_down() || now >= lifecycle_.shutdown_at() + kCancelTimeout || !partner_.responds())
     return false;
+  // Earlier releases keep their leases.
+  const auto partner_cancels = [](const PartnerPool* theirs) {
+    return theirs != nullptr && theirs->usage_digest != 0 && (theirs->leased || theirs->unleased);
+  };
   for (PoolIndex i = 0; i < leases_.size(); ++i) {
+    if (partner_cancels(partner_.pool(i))) return true;
     if (store_.leased(i) && pools_[i].may_run() && left_running(i)) return true;
   }
   return false;

@@ -60,6 +60,7 @@ class LeaseManager {
   // When the lease of what runs here ends without a renewal.
   [[nodiscard]] std::optional<Instant> end_of(PoolIndex pool) const;
   // A hapaird that leaves pools running first has their leases cancelled, or the watchdog would reset the node.
+  // It also stays until the partner has cancelled its own.
   [[nodiscard]] bool delays_exit(Instant now) const;
   void add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds) const;
 
@@ -83,6 +84,7 @@ class LeaseManager {
   void make_offer(Instant now, PoolIndex pool);
   void prepare(Instant now, PoolIndex pool);
   void log_absence(Instant now, PoolIndex pool);
+  [[nodiscard]] bool partner_leaves() const;
   [[nodiscard]] bool can_offer(Instant now, PoolIndex pool) const;
   [[nodiscard]] bool fresh(Instant now, PoolIndex pool) const;
   [[nodiscard]] bool lapsed(Instant now, PoolIndex pool) const;

@@ -173,7 +173,9 @@ MailboxSource::Ballot MailboxSource::next_ballot(PoolIndex pool, bool claim_hold
   // A claim that only waits for a fence to answer is withdrawn afterwards, and a committed one could not be.
   if (claim_holds && partner_leases_.expiry_possible(pool)) {
     if (slot.claim) return Ballot::none;
-    return known ? Ballot::claim : Ballot::learn;
+    if (!known) return Ballot::learn;
+    // Otherwise the owner reads other slots, and would not see the claim.
+    return slot.newest->value.epoch >= store_.durable(pool).armed ? Ballot::claim : Ballot::none;
   }
   return partner_leases_.may_arm(pool) ? Ballot::learn : Ballot::none;
 }

@@ -20,6 +20,8 @@ std::string LeaseProblem::render(const Names& names) const {
       return corosync ? "no quorum check has renewed it" : "no read of the mailbox disks has renewed it";
     case LeaseCause::hapaird_stopping:
       return "hapaird is stopping and leaves the pool running";
+    case LeaseCause::partner_leaving:
+      return "the partner's hapaird is stopping";
     case LeaseCause::epoch_behind:
       return "its epoch must be raised above the one that the partner has recorded";
     case LeaseCause::no_partner_status:

@@ -20,6 +20,7 @@ enum class LeaseCause : std::uint8_t {
   terms_changed,
   not_renewed,
   hapaird_stopping,
+  partner_leaving,
   epoch_behind,
   no_partner_status,
   partner_without_leases,

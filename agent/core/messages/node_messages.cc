@@ -79,6 +79,7 @@ Message ShuttingDown::render(const Names& names) const {
       Severity::notice, "shutdown",
       fmt::format("hapaird on {} is stopping and leaves its pools running, {}", names.self,
                   in_maintenance            ? "because the node is in maintenance"
+                  : alone                   ? "because its partner cannot take them"
                   : names.wording.pacemaker ? "and they cannot be stopped until it is back. Unless the cluster is in "
                                               "maintenance mode, it fences this node when the monitor fails"
                                             : "as configured (shutdown.hand_over false)")};

@@ -50,6 +50,7 @@ struct RecordWritable {
 struct ShuttingDown {
   bool hands_over = false;
   bool in_maintenance = false;
+  bool alone = false;
   [[nodiscard]] Message render(const Names& names) const;
 };
 

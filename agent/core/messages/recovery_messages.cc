@@ -35,6 +35,12 @@ Message EvacuationCancelled::render(const Names& /*names*/) const {
   return {Severity::notice, "evacuation-cancelled", "this node no longer asks to be fenced or reset"};
 }
 
+Message ShutdownOverdue::render(const Names& names) const {
+  return {Severity::error, "partner-stop-failed",
+          fmt::format("{}: the shutdown of {} hangs, and it has not released the pool; a takeover needs a fence",
+                      names.pool, names.partner)};
+}
+
 Message PartnerStopFailed::render(const Names& names) const {
   return {Severity::error, "partner-stop-failed",
           fmt::format("{0}: {1} failed to stop or release it, so it may not be served. See hapair why on {1}",

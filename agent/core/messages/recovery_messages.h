@@ -30,6 +30,10 @@ struct EvacuationCancelled {
   [[nodiscard]] Message render(const Names& names) const;
 };
 
+struct ShutdownOverdue {
+  [[nodiscard]] Message render(const Names& names) const;
+};
+
 struct PartnerStopFailed {
   [[nodiscard]] Message render(const Names& names) const;
 };

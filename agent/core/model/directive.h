@@ -1,5 +1,6 @@
 // An operator's standing instruction for a pool or a node. Both nodes store and publish it, and the greater one wins.
-// Its upper 28 bits are a timestamp that rises with each change, even if the wall clock does not.
+// Its upper 28 bits are a timestamp that rises with each change, even if the wall clock does not. If the nodes changed
+// different settings without contact, the node with the lesser directive merges its changes into a new one.
 #pragma once
 
 #include <algorithm>
@@ -10,6 +11,10 @@
 #include "agent/core/model/inhibition.h"
 
 namespace hapair::agent {
+
+// A set of a pool's settings: 1 for the pin, 2 for maintenance and 4 for stopped. Wire and disk format.
+using Settings = std::uint8_t;
+inline constexpr Settings kAllSettings = 7;
 
 struct Directive {
   // For a pool. A pin names the node whose name sorts first (lower) or second.
@@ -25,6 +30,9 @@ struct Directive {
 
   [[nodiscard]] std::uint32_t flags() const { return bits & 15U; }
   [[nodiscard]] bool has(std::uint32_t flag) const { return (bits & flag) != 0; }
+
+  static Settings settings_in(std::uint32_t mask) { return static_cast<Settings>(mask >> 1U); }
+  static std::uint32_t mask_of(Settings settings) { return std::uint32_t{settings} << 1U | (settings & 1U); }
 
   // The successor of this one, in which the flags in `mask` have `value`.
   [[nodiscard]] Directive changed(std::uint32_t mask, std::uint32_t value, WallTime wall) const {

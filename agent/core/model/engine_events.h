@@ -90,15 +90,17 @@ struct EnginePolicy {
   Duration lease_stop{};       // so long its stop may take after that, before the watchdog ends this node
   Duration silence{};          // without proof, nothing destructive starts before the partner has been silent this long
   Duration fence_delay{};      // the configured delay before the first device that works in a split
-  Duration fence_acting{};     // FenceTiming::acting
+  Duration fence_acting{};     // FenceTiming::acting, as long as no device has been measured
   bool queries_power = false;  // a device may be able to report the partner's power state
+  std::optional<Duration> measured_acting{};  // from FenceTurnMeasured
+  FenceTargets fence_targets{};
 };
 
 inline FenceTiming fence_timing(const EnginePolicy& policy) {
   using std::chrono::ceil;
   using std::chrono::milliseconds;
   return {ceil<milliseconds>(std::max(policy.silence, policy.takeover_hold) + policy.fence_delay),
-          ceil<milliseconds>(policy.fence_acting)};
+          ceil<milliseconds>(policy.measured_acting.value_or(policy.fence_acting))};
 }
 
 struct EngineConfig {
@@ -159,6 +161,7 @@ struct ClientNetworkSeen {  // told when it changes
   PoolIndex pool = 0;
   NetworkFaults faults;
   std::string detail{};  // "eth0 has no link"
+  bool cut_off = false;  // no client can reach the pool here
 };
 struct ResourceSuspect {  // it may have died, so its monitor should not wait for its turn
   PoolIndex pool = 0;
@@ -176,6 +179,10 @@ struct PowerQueried {  // answers QueryPower
   Duration took{};
 };
 struct FenceDeviceBack {};  // a device that did not answer does again, and reads on
+// Sent at the start, after a reload, and otherwise only while the partner can read the result.
+struct FenceTurnMeasured {
+  Duration acting{};
+};
 struct ActionDone {
   ResourceId resource;
   ResourceAction action = ResourceAction::monitor;
@@ -280,13 +287,15 @@ struct ClusterTold {  // answers TellCluster: for `look` where it was to look fi
   std::string said{};  // why not
   Duration took{};
 };
-struct ShutdownAsked {};
+struct ShutdownAsked {
+  bool may_restart = false;  // the node stays up, and nothing says that hapaird stays stopped
+};
 struct Tick {};
 using Event = std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable,
-                           NotDurable, FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, ActionDone,
-                           OperatorCommand, VetoDone, LeaseGround, OwnershipSeen, QuorumSeen, BallotDone, Poisoned,
-                           PoisonOver, ClusterTold, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ResourceSuspect,
-                           ChangePools, FaultsSeen, StorageChecked, ShutdownAsked, Tick>;
+                           NotDurable, FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, FenceTurnMeasured,
+                           ActionDone, OperatorCommand, VetoDone, LeaseGround, OwnershipSeen, QuorumSeen, BallotDone,
+                           Poisoned, PoisonOver, ClusterTold, StateDiskSuspect, OwnPhase, ClientNetworkSeen,
+                           ResourceSuspect, ChangePools, FaultsSeen, StorageChecked, ShutdownAsked, Tick>;
 
 // Commands.
 struct RunResource {
@@ -307,7 +316,7 @@ struct CheckStorage {
 };
 // Of the partner; one round through the configured devices.
 struct StartFence {
-  bool in_turn = false;  // the partner's turn may follow: all calls of a device share one timeout
+  std::optional<Turns> turns{};  // nothing if the partner cannot be fencing too, or an operator has decided
 };
 struct AbandonFence {};  // that is under way: its answer is not waited for, and no further device is tried
 // The round in flight starts no further destructive step. It still answers.
@@ -412,6 +421,7 @@ struct PoolReport {
   bool checking_storage = false;
   bool in_use_on_partner = false;   // the partner reports a holder or a stray resource
   bool may_run_on_partner = false;  // nothing that is known now rules that out
+  bool resets_used_up = false;      // a failed stop no longer has this node fenced or reset
 };
 
 }  // namespace hapair::agent

@@ -1,6 +1,11 @@
+// When a node may fence a partner that may be about to fence it too.
 #pragma once
 
+#include <array>
 #include <chrono>
+#include <cstdint>
+
+#include "ccm/base/time.h"
 
 namespace hapair::agent {
 
@@ -9,5 +14,29 @@ struct FenceTiming {
   std::chrono::milliseconds acting{};  // from then until the last device must have acted
   bool operator==(const FenceTiming&) const = default;
 };
+
+// Rounds start only this early in a turn. It has room for the default three attempts.
+inline constexpr Duration kRoundWindow = std::chrono::milliseconds(4500);
+
+// This node's turns in one silence. The partner's turns lie between them.
+struct Turns {
+  Instant first;
+  Duration length{};
+  Duration period{};
+
+  // The first time from `now` on that is at most `window` into a turn. A time before the first turn counts too.
+  [[nodiscard]] Instant next(Instant now, Duration window) const {
+    return now <= start(now) + window ? now : start(now) + period;
+  }
+  // Of the turn that `now` is in.
+  [[nodiscard]] Instant end(Instant now) const { return start(now) + length; }
+
+ private:
+  [[nodiscard]] Instant start(Instant now) const { return now < first ? first : now - (now - first) % period; }
+};
+
+// Digests of what a node's first devices switch. 0: there is none.
+inline constexpr unsigned kFenceTargetBits = 23;
+using FenceTargets = std::array<std::uint32_t, 2>;
 
 }  // namespace hapair::agent

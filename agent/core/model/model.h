@@ -88,6 +88,18 @@ inline constexpr std::uint64_t kHighestKeptEpoch = std::uint64_t{1} << 62;
 // A claim is at most so far above the highest epoch that its node knows of.
 inline constexpr std::uint64_t kClaimReach = 3;
 
+// How often this node was fenced or reset because it could not stop a pool (agent/core/fencing/reset_limit.h).
+struct ResetRecord {
+  static constexpr std::uint8_t kLimit = 3;
+
+  std::uint8_t count = 0;
+  bool served = false;     // by either node, since the last one
+  bool requested = false;  // in this boot, and not yet counted
+
+  [[nodiscard]] bool allows_another() const { return count == 0 || (served && count < kLimit); }
+  bool operator==(const ResetRecord&) const = default;
+};
+
 // What must survive a crash of this node, pool by pool. Written whole, before anything that rests on it is done.
 struct PoolDurable {
   PoolName pool;
@@ -112,6 +124,8 @@ struct PoolDurable {
   std::chrono::milliseconds lease_over{};
   std::uint64_t mailbox = 0;
   Directive directive{};
+  Settings unsynced = 0;  // changed here, and not yet seen in the partner's directive
+  ResetRecord resets{};
   bool operator==(const PoolDurable&) const = default;
 };
 inline constexpr std::size_t kFencesKept = 16;

@@ -46,8 +46,15 @@ std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry) {
   return pool;
 }
 
+constexpr unsigned kReloadingAt = 16;
+constexpr unsigned kTargetsAt = 17;
+
+std::uint64_t mixed_words(const ccm::AgentBlockLayout& block) {
+  return std::uint64_t{node_word(block, NodeWord::mixed_high)} << 32U | node_word(block, NodeWord::mixed_low);
+}
+
 NodeWord usage_word(std::size_t entry) {
-  return static_cast<NodeWord>(std::to_underlying(NodeWord::usage_digests) + entry / 2);
+  return static_cast<NodeWord>(std::to_underlying(NodeWord::pool_halves) + entry / 2);
 }
 
 void read_node_words(const ccm::AgentBlockLayout& block, PartnerView& view) {
@@ -55,7 +62,20 @@ void read_node_words(const ccm::AgentBlockLayout& block, PartnerView& view) {
                                   std::chrono::milliseconds(node_word(block, NodeWord::fence_acting_ms))};
   view.standby = {{node_word(block, NodeWord::own_standby)}, {node_word(block, NodeWord::partner_standby)}};
   view.faults = static_cast<std::uint16_t>(node_word(block, NodeWord::faults));
-  view.reloading = node_word(block, NodeWord::reloading) != 0;
+  view.reloading = (mixed_words(block) >> kReloadingAt & 1U) != 0;
+  for (std::size_t i = 0; i < view.fence_targets.size(); ++i)
+    view.fence_targets.at(i) =
+        mixed_words(block) >> (kTargetsAt + i * kFenceTargetBits) & ((1U << kFenceTargetBits) - 1);
+}
+
+void read_pool_words(const ccm::AgentBlockLayout& block, std::size_t entry, PartnerPool& pool) {
+  const auto half = static_cast<std::uint16_t>(node_word(block, usage_word(entry)) >> (entry % 2 * 16));
+  pool.directive = {block.pools[entry].directive};
+  pool.digest = block.pools[entry].digest;
+  pool.usage_digest = half & ((1U << kUsageDigestBits) - 1);
+  if (pool.usage_digest != 0) pool.unsynced = static_cast<Settings>(half >> kUsageDigestBits);
+  pool.disk_missing = (node_word(block, NodeWord::faults) >> (16 + entry) & 1U) != 0;
+  pool.in_use = (mixed_words(block) >> entry & 1U) != 0;
 }
 
 void write_node_words(const PublishedView& view, ccm::AgentBlockLayout& block) {
@@ -65,14 +85,17 @@ void write_node_words(const PublishedView& view, ccm::AgentBlockLayout& block) {
   set_node_word(block, NodeWord::own_standby, view.standby.own.bits);
   set_node_word(block, NodeWord::partner_standby, view.standby.partner.bits);
   set_node_word(block, NodeWord::faults, std::uint32_t{view.faults.missing_disks} << 16U | view.faults.node);
-  std::uint32_t in_use = 0;
-  for (std::size_t i = 0; i < view.pools.size(); ++i) in_use |= view.pools[i].in_use ? 1U << i : 0;
-  set_node_word(block, NodeWord::pools_in_use, in_use);
-  set_node_word(block, NodeWord::reloading, view.reloading ? 1 : 0);
+  std::uint64_t mixed = std::uint64_t{view.reloading ? 1U : 0U} << kReloadingAt;
+  for (std::size_t i = 0; i < view.fence_targets.size(); ++i)
+    mixed |= std::uint64_t{view.fence_targets.at(i)} << (kTargetsAt + i * kFenceTargetBits);
   for (std::size_t i = 0; i < view.pools.size(); ++i) {
-    const std::uint32_t half = std::uint32_t{view.pools[i].usage_digest} << (i % 2 * 16);
-    set_node_word(block, usage_word(i), node_word(block, usage_word(i)) | half);
+    const PublishedPool& pool = view.pools[i];
+    mixed |= pool.in_use ? 1U << i : 0;
+    const std::uint32_t half = std::uint32_t{pool.unsynced} << kUsageDigestBits | pool.usage_digest;
+    set_node_word(block, usage_word(i), node_word(block, usage_word(i)) | half << (i % 2 * 16));
   }
+  set_node_word(block, NodeWord::mixed_low, static_cast<std::uint32_t>(mixed));
+  set_node_word(block, NodeWord::mixed_high, static_cast<std::uint32_t>(mixed >> 32U));
 }
 
 }  // namespace
@@ -173,13 +196,7 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   for (std::size_t i = 0; i < block.pool_count; ++i) {
     auto entry = read_entry(block.pools[i]);
     if (!entry) return std::nullopt;
-    if (view.extended) {
-      entry->directive = {block.pools[i].directive};
-      entry->digest = block.pools[i].digest;
-      entry->usage_digest = static_cast<std::uint16_t>(node_word(block, usage_word(i)) >> (i % 2 * 16));
-      entry->disk_missing = (node_word(block, NodeWord::faults) >> (16 + i) & 1U) != 0;
-      entry->in_use = (node_word(block, NodeWord::pools_in_use) >> i & 1U) != 0;
-    }
+    if (view.extended) read_pool_words(block, i, *entry);
     const std::string_view name = ccm::name_in(block.pools[i].name);
     const auto known = std::ranges::find(pools, name, &PoolName::view);
     if (known != pools.end()) {

@@ -50,15 +50,18 @@ struct PartnerPool {
   PoolRequest request = PoolRequest::none;
   bool released = false;
   bool failed_there = false;  // it tried, and could not start or keep it
-  bool vetoes = false;        // it was asked to hand it over, and something there is against it
-  bool leased = false;        // it serves under a lease, and this node may take the pool when that runs out
-  bool unleased = false;      // it asks this node to give its arms up: it has no lease any more
-  bool armed = false;         // it takes the pool when this node's lease runs out
-  bool wants_fence = false;   // it cannot stop the pool, and asks to be fenced
+  // It was asked to hand the pool over, and something there is against it. If it does not hold the pool: it wants no
+  // automatic giveback.
+  bool vetoes = false;
+  bool leased = false;       // it serves under a lease, and this node may take the pool when that runs out
+  bool unleased = false;     // it asks this node to give its arms up: it has no lease any more
+  bool armed = false;        // it takes the pool when this node's lease runs out
+  bool wants_fence = false;  // it cannot stop the pool, and asks to be fenced
   std::optional<NetworkFaults> network{};  // older nodes publish none
   Directive directive{};
   std::optional<std::uint16_t> digest{};  // nothing if the partner is older, or does not have the pool
   std::uint16_t usage_digest = 0;         // 0 in the same cases
+  Settings unsynced = kAllSettings;
   bool disk_missing = false;
   bool in_use = false;  // there, although hapair has not started it
 };
@@ -94,6 +97,7 @@ struct PartnerView {
   StandbyDirectives standby{};  // `own` is the partner's
   std::uint16_t faults = 0;     // NodeFaults::node
   bool reloading = false;       // it is starting resources that its digests do not show yet
+  FenceTargets fence_targets{};
 
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };
@@ -119,6 +123,7 @@ struct PublishedPool {
   Directive directive{};
   std::uint16_t digest = 0;
   std::uint16_t usage_digest = 0;
+  Settings unsynced = 0;
   bool in_use = false;
   bool operator==(const PublishedPool&) const = default;
 };
@@ -138,6 +143,7 @@ struct PublishedView {
   StandbyDirectives standby{};
   NodeFaults faults{};
   bool reloading = false;
+  FenceTargets fence_targets{};
   bool operator==(const PublishedView&) const = default;
 };
 
@@ -147,12 +153,16 @@ enum class NodeWord : std::uint8_t {
   fence_acting_ms = 1,
   own_standby = 2,
   partner_standby = 3,
-  faults = 4,         // NodeFaults: `node` in the lower half
-  relay_wanted = 5,   // set by the daemon; see agent/relay/relay.h
-  pools_in_use = 6,   // a bit for each entry: PartnerPool::in_use
-  reloading = 7,      // 0 or 1
-  usage_digests = 8,  // up to word 15: PoolPlan::usage_digest of two entries each, the first in the lower half
+  faults = 4,        // NodeFaults: `node` in the lower half
+  relay_wanted = 5,  // set by the daemon; see agent/relay/relay.h
+  // Words 6 and 7 are one 64-bit number. From its lowest bit: PartnerPool::in_use of each entry (16 bits), `reloading`
+  // (1), and two FenceTargets (23 each).
+  mixed_low = 6,
+  mixed_high = 7,
+  // Up to word 15, 16 bits for each entry, the first in the lower half: `usage_digest` (13 bits), then `unsynced` (3).
+  pool_halves = 8,
 };
+inline constexpr unsigned kUsageDigestBits = 13;
 std::uint32_t node_word(const ccm::AgentBlockLayout& block, NodeWord word);
 void set_node_word(ccm::AgentBlockLayout& block, NodeWord word, std::uint32_t value);
 

@@ -11,6 +11,7 @@ DirectiveSet::DirectiveSet(const EngineConfig& config, Outbox& out, const Lifecy
 
 std::string DirectiveSet::set(Instant now, PoolIndex pool, std::uint32_t mask, std::uint32_t value,
                               std::string_view by) {
+  store_.edit(pool).unsynced |= Directive::settings_in(mask);
   return store(now, pool, store_.wanted(pool).directive.changed(mask, value, lifecycle_.wall(now)), by);
 }
 
@@ -23,19 +24,42 @@ std::string DirectiveSet::set_standby(Instant now, bool own, bool on, std::strin
 bool DirectiveSet::follow_partner(Instant now, const PartnerView& partner) {
   if (partner.standby.partner > store_.wanted().standby.own) store_standby(now, true, partner.standby.partner, {});
   if (partner.standby.own > store_.wanted().standby.partner) store_standby(now, false, partner.standby.own, {});
+  keep_one_node_serving(now);
   bool changed = false;
-  for (PoolIndex i = 0; i < partner.pools.size(); ++i) {
-    if (partner.pools[i].directive <= store_.wanted(i).directive) continue;
-    store(now, i, partner.pools[i].directive, {});
-    changed = true;
-  }
+  for (PoolIndex i = 0; i < partner.pools.size(); ++i) changed |= merge(now, i, partner.pools[i]);
   return changed;
+}
+
+// The later `standby on` would have been refused with contact. Both nodes derive the same correction.
+void DirectiveSet::keep_one_node_serving(Instant now) {
+  const StandbyDirectives standby = store_.wanted().standby;
+  if (!standby.own.has(Directive::kStandby) || !standby.partner.has(Directive::kStandby)) return;
+  const bool own =
+      standby.own == standby.partner ? config_.own_side() == ccm::PairSide::upper : standby.own > standby.partner;
+  store_standby(now, own, (own ? standby.own : standby.partner).changed(Directive::kStandby, 0, {}),
+                "hapaird, because both nodes were in standby");
+}
+
+// Of two changes to one setting, the later one stands.
+bool DirectiveSet::merge(Instant now, PoolIndex pool, const PartnerPool& theirs) {
+  const Directive own = store_.wanted(pool).directive;
+  const Settings unsynced = store_.wanted(pool).unsynced;
+  if (theirs.directive < own) return false;
+  const Settings kept = unsynced & ~theirs.unsynced;
+  const std::uint32_t mask = Directive::mask_of(kept);
+  const bool loses_nothing = ((theirs.directive.flags() ^ own.flags()) & mask) == 0;
+  if (unsynced != 0) store_.edit(pool).unsynced = loses_nothing ? 0 : kept;
+  if (theirs.directive == own) return false;
+  store(now, pool, loses_nothing ? theirs.directive : theirs.directive.changed(mask, own.flags(), {}), {});
+  return true;
 }
 
 void DirectiveSet::clear() {
   if (store_.wanted().standby != StandbyDirectives{}) store_.edit_standby() = {};
   for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
-    if (store_.wanted(i).directive != Directive{}) store_.edit(i).directive = {};
+    if (store_.wanted(i).directive == Directive{}) continue;
+    store_.edit(i).directive = {};
+    store_.edit(i).unsynced = 0;
   }
 }
 

@@ -26,6 +26,8 @@ class DirectiveSet {
   void clear();
 
  private:
+  void keep_one_node_serving(Instant now);
+  bool merge(Instant now, PoolIndex pool, const PartnerPool& theirs);
   std::string store(Instant now, PoolIndex pool, Directive directive, std::string_view by);
   std::string store_standby(Instant now, bool own, Directive directive, std::string_view by);
 

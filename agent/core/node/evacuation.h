@@ -8,8 +8,9 @@
 namespace hapair::agent {
 
 struct Evacuation {
-  std::vector<PoolIndex> stuck;  // the pools that it is for; empty if there is none
-  bool complete = false;         // the other pools are gone, so the partner is asked to fence
+  std::vector<PoolIndex> stuck;        // the pools that it is for; empty if there is none
+  bool complete = false;               // the other pools are gone, so the partner is asked to fence
+  std::vector<PoolIndex> abandoned{};  // by a shutdown; the partner fences this node if that does not end
 
   [[nodiscard]] bool active() const { return !stuck.empty(); }
 };

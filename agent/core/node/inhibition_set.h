@@ -61,7 +61,10 @@ class InhibitionSet {
   [[nodiscard]] NodeName pinned_to(PoolIndex pool) const;
   [[nodiscard]] bool prefers_here(PoolIndex pool) const;
   // A shutdown gives the pools to the partner.
-  [[nodiscard]] bool hands_over() const { return config_.policy.hand_over_at_shutdown && !in_maintenance(); }
+  [[nodiscard]] bool hands_over() const {
+    return config_.policy.hand_over_at_shutdown && !in_maintenance() && !lifecycle_.keeps_pools();
+  }
+  [[nodiscard]] bool hands_over(PoolIndex pool) const { return hands_over() && !in_maintenance(pool); }
   // Rounded up to minutes, so that it is not published at each step.
   [[nodiscard]] std::uint32_t maintenance_left_s(Instant now) const;
   [[nodiscard]] std::vector<InhibitionReport> report(Instant now) const;

@@ -31,13 +31,18 @@ class Lifecycle {
     offline_ = cause;
     offline_reason_ = std::move(reason);
   }
-  void shut_down(Instant now) { shutdown_at_ = now; }
+  void shut_down(Instant now, bool keeps_pools) {
+    shutdown_at_ = now;
+    keeps_pools_ = keeps_pools;
+  }
 
   [[nodiscard]] bool active() const { return started() && !offline(); }
   [[nodiscard]] bool started() const { return started_at_.has_value(); }
   [[nodiscard]] bool offline() const { return offline_ != Offline::no; }
   [[nodiscard]] bool pool_dropped() const { return offline_ == Offline::pool_dropped; }
   [[nodiscard]] bool shutting_down() const { return shutdown_at_.has_value(); }
+  // hapaird may be restarting, and no other node could serve the pools meanwhile.
+  [[nodiscard]] bool keeps_pools() const { return keeps_pools_; }
   [[nodiscard]] const std::string& offline_reason() const { return offline_reason_; }
   [[nodiscard]] Instant started_at() const { return started_at_.value_or(Instant()); }
   [[nodiscard]] Instant shutdown_at() const { return shutdown_at_.value_or(Instant()); }
@@ -49,6 +54,7 @@ class Lifecycle {
  private:
   std::optional<Instant> started_at_;
   std::optional<Instant> shutdown_at_;
+  bool keeps_pools_ = false;
   Offline offline_ = Offline::no;
   std::string offline_reason_;
   Instant last_step_;

@@ -25,6 +25,8 @@ std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableSt
     }
     *it = entry;
     it->held = entry.held && same_boot;
+    if (std::exchange(it->resets.requested, false) && !same_boot)
+      it->resets = {.count = std::min<std::uint8_t>(entry.resets.count + 1, ResetRecord::kLimit)};
     // While this node was down, the partner may have taken the pool without its consent.
     if (!same_boot) {
       it->earlier_life = true;
@@ -53,13 +55,17 @@ void OwnershipStore::acquire(PoolIndex pool, Epoch epoch) {
                 .claim = {},
                 .partner_boot = {},
                 .held = true,
-                .directive = wanted(pool).directive};
+                .directive = wanted(pool).directive,
+                .unsynced = wanted(pool).unsynced,
+                .resets = wanted(pool).resets};
 }
 
 void OwnershipStore::roll_back(PoolIndex pool) {
-  const Directive directive = wanted(pool).directive;
+  const PoolDurable before = wanted(pool);
   wanted_.pools[pool] = durable_.pools[pool];
-  wanted_.pools[pool].directive = directive;
+  wanted_.pools[pool].directive = before.directive;
+  wanted_.pools[pool].unsynced = before.unsynced;
+  wanted_.pools[pool].resets = before.resets;
   wanted_.pools[pool].held = false;  // the record of an earlier stop may be unwritten too
 }
 

@@ -15,6 +15,8 @@ PoolDurable merge_entries(const PoolDurable& found, const PoolDurable& written) 
   if (progress_of(found) != progress_of(written)) return progress_of(found) > progress_of(written) ? found : written;
   PoolDurable merged = found.leased && !written.leased ? found : written;
   merged.directive = written.directive;
+  merged.unsynced = written.unsynced;
+  merged.resets = written.resets;
   merged.earlier_life = found.earlier_life || written.earlier_life || found.owner != written.owner;
   if (found.armed != written.armed) merged.armed = Epoch();
   if (found.partner_boot != written.partner_boot) merged.partner_boot = BootId();

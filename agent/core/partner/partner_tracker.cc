@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "agent/core/messages/recovery_messages.h"
+
 namespace hapair::agent {
 
 using heartbeat::Verdict;
@@ -46,7 +48,7 @@ void PartnerTracker::open_decision(Instant now, Verdict before) {
   if (shows_life(verdict())) status_.on_signs_of_life(heartbeat::answers(verdict()));
   decision_ = out_.new_decision();
   note_going_down(before);
-  silence_.on_verdict(assessment_, sighting_ ? sighting_->boot_id : BootId());
+  silence_.on_verdict(assessment_, sighting_ ? sighting_->boot_id : BootId(), deaf());
   running_.on_verdict(now, before, verdict());
   for (const heartbeat::Evidence& evidence : assessment_.because)
     out_.log(evidence.when, decision_, msg::EvidenceSeen{evidence});
@@ -76,8 +78,8 @@ void PartnerTracker::note_going_down(Verdict before) {
     case Verdict::unproven:
     case Verdict::interconnect_lost:  // its interfaces go down one after the other
       if (before == Verdict::leaving) {
-        went_down_with_pools_ =
-            view() && view()->keeps_pools && sighting_ && sighting_->phase == ccm::BootPhase::shutting_down;
+        went_down_ = sighting_ && sighting_->phase == ccm::BootPhase::shutting_down;
+        went_down_with_pools_ = went_down_ && view() && view()->keeps_pools;
       }
       return;
     case Verdict::unknown:
@@ -89,9 +91,23 @@ void PartnerTracker::note_going_down(Verdict before) {
     case Verdict::ccm_restarted:
     case Verdict::leaving:
     case Verdict::panicked:
-      went_down_with_pools_ = false;
+      went_down_ = went_down_with_pools_ = false;
       return;
   }
+}
+
+void PartnerTracker::watch_shutdown(Instant now) {
+  const bool leaving = verdict() == Verdict::leaving && view() && !config_.policy.cluster_decides;
+  const bool last_phase = sighting_ && sighting_->phase == ccm::BootPhase::shutting_down;
+  for (const PoolIndex index : shutdown_.update(now, leaving ? &*view() : nullptr, last_phase))
+    out_.log(now, index, decision_, msg::ShutdownOverdue{});
+}
+
+bool PartnerTracker::wants_fence() const {
+  for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
+    if (wants_fence(i)) return true;
+  }
+  return false;
 }
 
 void PartnerTracker::on_sighting(const heartbeat::Sighting& sighting) {
@@ -173,12 +189,13 @@ std::optional<Instant> PartnerTracker::down_at() const {
     case Verdict::storage_stalled:
       if (!policy.storage_stalled) return std::nullopt;
       return assessment_.since + *policy.storage_stalled;
+    case Verdict::interconnect_lost:
+      return deaf() ? std::optional(assessment_.since) : std::nullopt;
     case Verdict::unknown:
     case Verdict::unproven:
     case Verdict::alive:
     case Verdict::rebooted:  // it boots: it is never fenced for that, and it asks before it serves
     case Verdict::leaving:   // it hands over, or goes dark and becomes unreachable
-    case Verdict::interconnect_lost:
       return std::nullopt;
   }
   return std::nullopt;

@@ -13,6 +13,7 @@
 #include "agent/core/model/partner_view.h"
 #include "agent/core/partner/partner_status.h"
 #include "agent/core/partner/running_evidence.h"
+#include "agent/core/partner/shutdown_watch.h"
 #include "agent/core/partner/silence.h"
 #include "ccm/base/time.h"
 #include "heartbeat/verdict.h"
@@ -44,6 +45,8 @@ class PartnerTracker {
   // An operator says that the partner is down. This holds until the verdict changes.
   void confirm_down(const std::string& by) { confirmed_by_ = by; }
   Silence& silence() { return silence_; }
+  // Called at every step.
+  void watch_shutdown(Instant now);
 
   [[nodiscard]] const heartbeat::Assessment& assessment() const { return assessment_; }
   [[nodiscard]] heartbeat::Verdict verdict() const { return assessment_.verdict; }
@@ -69,6 +72,15 @@ class PartnerTracker {
   [[nodiscard]] const std::string& confirmed_by() const { return *confirmed_by_; }
   // It announced a shutdown that keeps its pools, and has been silent since.
   [[nodiscard]] bool went_down_with_pools() const { return went_down_with_pools_; }
+  // It announced a shutdown without having this pool, and has been silent since.
+  [[nodiscard]] bool went_down_without(PoolIndex index) const { return went_down_ && view() && !may_run(*pool(index)); }
+  [[nodiscard]] const ShutdownWatch& shutdown() const { return shutdown_; }
+  // It sends heartbeats but hears none, so it takes this node for silent. Corosync and Pacemaker decide that
+  // themselves.
+  [[nodiscard]] bool deaf() const {
+    return assessment_.deaf_since && !config_.policy.cluster_decides &&
+           config_.policy.lease_arbiter != LeaseArbiter::quorum;
+  }
 
   [[nodiscard]] Hearing hearing() const;
   [[nodiscard]] msg::OneWay one_way() const;
@@ -81,10 +93,11 @@ class PartnerTracker {
   [[nodiscard]] bool ready() const;
   [[nodiscard]] bool can_take() const { return healthy() && ready(); }
   [[nodiscard]] bool can_take(PoolIndex index) const { return can_take() && pool(index)->state != PoolState::probing; }
-  [[nodiscard]] bool wants_fence(PoolIndex index) const { return responds() && view() && pool(index)->wants_fence; }
-  [[nodiscard]] bool wants_fence() const {
-    return responds() && view() && std::ranges::any_of(view()->pools, &PartnerPool::wants_fence);
+  // It cannot stop the pool and asks to be fenced, or its shutdown hangs while it has the pool.
+  [[nodiscard]] bool wants_fence(PoolIndex index) const {
+    return shutdown_.overdue(index) || (responds() && view() && pool(index)->wants_fence && !view()->leaving);
   }
+  [[nodiscard]] bool wants_fence() const;
   // Nothing that it publishes reaches this node.
   [[nodiscard]] bool unheard() const;
   // It has read this node's publication `serial`.
@@ -111,9 +124,11 @@ class PartnerTracker {
   std::optional<heartbeat::Sighting> sighting_;
   Silence silence_;
   RunningEvidence running_;
+  ShutdownWatch shutdown_{config_};
   std::optional<std::string> confirmed_by_;
   std::string disk_channel_;
   bool heard_on_disk_ = false;
+  bool went_down_ = false;
   bool went_down_with_pools_ = false;
   bool configuration_differs_ = false;
 };

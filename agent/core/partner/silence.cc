@@ -12,11 +12,11 @@ constexpr Duration kQueueDrain = std::chrono::milliseconds(10);
 
 }  // namespace
 
-void Silence::on_verdict(const heartbeat::Assessment& assessment, const BootId& boot) {
-  const bool was_silent = std::exchange(silent_, is_silent(assessment.verdict));
+void Silence::on_verdict(const heartbeat::Assessment& assessment, const BootId& boot, bool deaf) {
+  const bool was_silent = std::exchange(silent_, is_silent(assessment.verdict) || deaf);
   own_link_was_down_ = assessment.own_link_down || (was_silent && silent_ && own_link_was_down_);
   if (was_silent && silent_) return;
-  const Instant previous = std::exchange(since_, assessment.since);
+  const Instant previous = std::exchange(since_, assessment.deaf_since.value_or(assessment.since));
   turns_since_ = since_;
   restarted_ = false;
   if (silent_) {
@@ -40,9 +40,8 @@ void Silence::on_step(Instant now, std::optional<Instant> due) {
   if (due && now > *due && *due > queue_drained_at_) queue_drained_at_ = now + kQueueDrain;
 }
 
-bool Silence::restart(Instant now, Duration cycle) {
+bool Silence::restart(Instant now) {
   if (!silent_ || std::exchange(restarted_, true)) return false;
-  turns_since_ = std::max(now, since_ + cycle);
   since_ = now;
   return true;
 }

@@ -17,13 +17,12 @@ constexpr bool is_silent(heartbeat::Verdict verdict) {
 
 class Silence {
  public:
-  // `boot` is the partner's last known boot ID.
-  void on_verdict(const heartbeat::Assessment& assessment, const BootId& boot);
+  // `boot` is the partner's last known boot ID. A `deaf` partner measures a silence itself, and this one follows it.
+  void on_verdict(const heartbeat::Assessment& assessment, const BootId& boot, bool deaf = false);
   // `due` is the wakeup that was pending before this step.
   void on_step(Instant now, std::optional<Instant> due);
-  // Starts the wait again, at most once per silence. Returns whether it did. The new turns to fence begin only after
-  // the first ones, which take `cycle`, because the partner may not have restarted.
-  bool restart(Instant now, Duration cycle);
+  // Starts the wait again, at most once per silence. Returns whether it did. The turns to fence stay where they are.
+  bool restart(Instant now);
 
   // The start of the current silence, or of the current verdict if the partner is not silent.
   [[nodiscard]] Instant since() const { return since_; }

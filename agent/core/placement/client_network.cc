@@ -21,8 +21,15 @@ void ClientNetwork::on_seen(Instant now, const ClientNetworkSeen& seen) {
   if (seen.pool >= entries_.size()) return;
   Entry& entry = entries_[seen.pool];
   entry.own = seen.faults;
+  if (std::exchange(entry.cut_off, seen.cut_off) && !seen.cut_off) entry.reconnected_at = now;
   if (std::exchange(entry.detail, seen.detail) != seen.detail)
     out_.log(now, seen.pool, 0, msg::ClientNetworkChanged{seen.detail});
+}
+
+bool ClientNetwork::only_partner_reachable(PoolIndex pool) const {
+  const Entry& entry = entries_[pool];
+  const PartnerPool* theirs = partner_.pool(pool);
+  return entry.cut_off && (theirs == nullptr || theirs->network < entry.own);
 }
 
 void ClientNetwork::compare(Instant now) {

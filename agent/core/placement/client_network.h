@@ -31,11 +31,17 @@ class ClientNetwork {
   [[nodiscard]] std::optional<Instant> partner_no_worse_since(PoolIndex pool) const {
     return entries_[pool].no_worse_since;
   }
+  // No client can reach the pool here, and the partner's last report was better.
+  [[nodiscard]] bool only_partner_reachable(PoolIndex pool) const;
+  // When the pool was last cut off here.
+  [[nodiscard]] Instant reconnected_at(PoolIndex pool) const { return entries_[pool].reconnected_at; }
 
  private:
   struct Entry {
     std::optional<NetworkFaults> own;
     std::string detail;
+    bool cut_off = false;
+    Instant reconnected_at = Instant::min();
     std::optional<Instant> better_since;
     std::optional<Instant> no_worse_since = Instant();
   };

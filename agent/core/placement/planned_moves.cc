@@ -14,6 +14,8 @@ namespace {
 
 // The shortest pause before a vetoed automatic giveback is tried again.
 constexpr Duration kVetoRetry = std::chrono::seconds(10);
+// After an outage, the partner's old status is replaced a moment after its verdict. It may be in standby too.
+constexpr Duration kFreshStatus = std::chrono::milliseconds(200);
 
 bool is_automatic(PoolEvent move) { return move == PoolEvent::giveback_due || move == PoolEvent::standby; }
 
@@ -21,7 +23,7 @@ bool is_automatic(PoolEvent move) { return move == PoolEvent::giveback_due || mo
 
 PlannedMoves::PlannedMoves(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
                            const InhibitionSet& inhibitions, const PartnerTracker& partner, Pools& pools,
-                           const FenceCoordinator& fence, const ClientNetwork& network)
+                           const FenceCoordinator& fence, const FenceLimit& limit, const ClientNetwork& network)
     : config_(config),
       out_(out),
       lifecycle_(lifecycle),
@@ -29,6 +31,7 @@ PlannedMoves::PlannedMoves(const EngineConfig& config, Outbox& out, const Lifecy
       partner_(partner),
       pools_(pools),
       fence_(fence),
+      limit_(limit),
       network_(network) {}
 
 bool PlannedMoves::vet(PoolIndex pool, const Move& move) {
@@ -159,9 +162,24 @@ void PlannedMoves::on_transition(Instant now, PoolIndex pool, const Transition& 
     entry.rolled_back = true;
     entry.giveback_from = now + config_.pools[pool].limits.failure_timeout;
   }
+  if (row.to == PoolState::acquiring) count_failed_giveback(now, pool, row);
   entry.vetoes.clear();
   entry.retry_at.reset();
   entry.request_vetoed = false;
+}
+
+void PlannedMoves::count_failed_giveback(Instant now, PoolIndex pool, const Transition& row) {
+  constexpr int kMostDoublings = 12;
+  Entry& entry = entries_[pool];
+  const PartnerPool* theirs = partner_.pool(pool);
+  const bool failure =
+      row.from == PoolState::claiming || row.from == PoolState::fencing || (theirs != nullptr && theirs->failed_there);
+  const EnginePolicy& policy = config_.policy;
+  if (entry.givebacks.empty() || now - entry.givebacks.back() >= policy.giveback_window || policy.giveback_limit == 0) {
+    entry.failed_givebacks = 0;
+  } else if (failure) {
+    entry.failed_givebacks = std::min(entry.failed_givebacks + 1, kMostDoublings);
+  }
 }
 
 void PlannedMoves::forget_failed_moves(PoolIndex pool) {
@@ -169,6 +187,7 @@ void PlannedMoves::forget_failed_moves(PoolIndex pool) {
   entry.giveback_refused = false;
   entry.giveback_from = entry.network_move_from = Instant();
   entry.givebacks.clear();
+  entry.failed_givebacks = 0;
 }
 
 std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
@@ -187,9 +206,19 @@ std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
     return std::nullopt;
   const auto reachable_since = network_.partner_no_worse_since(pool);
   if (!reachable_since) return std::nullopt;
-  const Instant due = std::max({partner_.assessment().since, machine.since(), *reachable_since}) +
-                      (standby ? Duration{} : config_.policy.giveback_stable);
-  return std::max({due, entry.retry_at.value_or(due), entry.giveback_from});
+  const Instant stable_since = std::max({partner_.assessment().since, machine.since(), *reachable_since});
+  const std::optional<Instant> due =
+      standby ? std::max(stable_since, partner_.assessment().since + kFreshStatus) : home_safe_at(pool, stable_since);
+  if (!due) return std::nullopt;
+  return std::max({*due, entry.retry_at.value_or(*due), entry.giveback_from});
+}
+
+// If the home node failed again, this node must be able to take the pool back.
+std::optional<Instant> PlannedMoves::home_safe_at(PoolIndex pool, Instant stable_since) const {
+  const bool needs_fence = config_.policy.lease_arbiter == LeaseArbiter::none && config_.policy.automatic_takeover;
+  if (partner_.pool(pool)->vetoes || (needs_fence && fence_.devices_broken())) return std::nullopt;
+  const Instant due = stable_since + config_.policy.giveback_stable * (1 << entries_[pool].failed_givebacks);
+  return needs_fence && limit_.reached(lifecycle_.last_step()) ? std::max(due, limit_.lifts_at()) : due;
 }
 
 std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool, bool ignore_vetoes) const {

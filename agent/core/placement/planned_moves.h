@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/core/fencing/fence_coordinator.h"
+#include "agent/core/fencing/fence_limit.h"
 #include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
@@ -30,7 +31,7 @@ class PlannedMoves {
   };
 
   PlannedMoves(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const InhibitionSet& inhibitions,
-               const PartnerTracker& partner, Pools& pools, const FenceCoordinator& fence,
+               const PartnerTracker& partner, Pools& pools, const FenceCoordinator& fence, const FenceLimit& limit,
                const ClientNetwork& network);
 
   // Returns true if the pool has no vetoes. Otherwise on_vetoes() decides.
@@ -68,9 +69,12 @@ class PlannedMoves {
     Instant network_move_from;
     bool giveback_refused = false;
     std::vector<Instant> givebacks;  // automatic ones
+    int failed_givebacks = 0;        // in a row; each doubles the wait
   };
 
   void take_veto(Instant now, const VetoDone& done, const Move& move);
+  void count_failed_giveback(Instant now, PoolIndex pool, const Transition& row);
+  [[nodiscard]] std::optional<Instant> home_safe_at(PoolIndex pool, Instant stable_since) const;
   bool still_wanted(Instant now, PoolIndex pool, const Move& move);
 
   const EngineConfig& config_;
@@ -80,6 +84,7 @@ class PlannedMoves {
   const PartnerTracker& partner_;
   Pools& pools_;
   const FenceCoordinator& fence_;
+  const FenceLimit& limit_;
   const ClientNetwork& network_;
   std::vector<Entry> entries_ = std::vector<Entry>(pools_.size());
 };

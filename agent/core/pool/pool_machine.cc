@@ -284,7 +284,7 @@ std::optional<PoolEvent> PoolMachine::run_entry_actions(Instant now) {
   if (state_ == PoolState::probing) return probe(now);
   if (state_ == PoolState::stopping) {
     storage_.cancel();
-    return apply(now, sequence_.stop(now));
+    return apply(now, sequence_.stop(now, stop_cause_ == StopCause::failure && failed_stops_ == 0));
   }
   if (!in(PoolState::starting, PoolState::serving)) return std::nullopt;
   HAPAIR_CHECK(permit_.has_value(), "no way into this state without a permit");

@@ -1,6 +1,7 @@
 #include "agent/core/pool/pool_sequence.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "agent/core/messages/pool_messages.h"
@@ -75,6 +76,8 @@ PoolSequence::Output PoolSequence::start(Instant now, const TakeoverPermit& /*pe
     entry.must_stop = false;
     entry.doubt = Doubt::none;
     entry.timed_out = false;
+    entry.stop_hung = false;
+    entry.start_from.reset();
     entry.status.restarts_used = 0;
   }
   // What is there in part, was started by someone else, or runs without what it needs, is stopped before it is started.
@@ -96,12 +99,16 @@ PoolSequence::Output PoolSequence::adopt(Instant now, const TakeoverPermit& perm
   return out;
 }
 
-PoolSequence::Output PoolSequence::stop(Instant now) {
+PoolSequence::Output PoolSequence::stop(Instant now, bool after_loss) {
   Output out;
   goal_ = Goal::down;
   forget_requests();
-  failed_ = false;
-  for (Entry& entry : entries_) entry.must_stop = false;
+  failed_ = after_loss && stop_hung();
+  if (failed_) out.outcome = SequenceOutcome::stop_failed;
+  for (Entry& entry : entries_) {
+    entry.must_stop = false;
+    entry.start_from.reset();
+  }
   hurry_monitors(out);
   advance(out, now);
   return out;
@@ -275,6 +282,7 @@ void PoolSequence::stopped(Output& out, Instant now, std::size_t resource, const
   const bool never_ran = entry.untouched && result.unusable;
   entry.stop_failed =
       result.outcome != ActionOutcome::succeeded && result.outcome != ActionOutcome::not_running && !never_ran;
+  entry.stop_hung = result.outcome == ActionOutcome::timed_out && !entry.requested;
   if (!entry.stop_failed) {
     set_state(resource, ResourceState::stopped, now);
     if (never_ran) set_unusable(out, resource, ResourceAction::stop, result);
@@ -352,8 +360,12 @@ void PoolSequence::restart_or_lose(Output& out, Instant now, std::size_t resourc
                                    const ActionResult& result) {
   ResourceStatus& status = entries_[resource].status;
   if (plan_[resource].on_failure == OnFailure::restart && status.restarts_used < plan_[resource].restarts) {
+    // A cause that lasts a moment must not use up all attempts.
+    const Instant pause_ends =
+        entries_[resource].restarted_at + std::chrono::seconds(std::min(status.restarts_used, 5));
+    if (status.restarts_used > 0 && now < pause_ends) entries_[resource].start_from = pause_ends;
     ++status.restarts_used;
-    entries_[resource].restarted_at = now;
+    entries_[resource].restarted_at = entries_[resource].start_from.value_or(now);
     mark_for_stop(resource);
     doubt_what_it_stands_on(resource);
     out.notes.push_back({ResourceNote::Kind::restarting, resource, action, result});
@@ -438,7 +450,8 @@ void PoolSequence::advance_up(Output& out, Instant now) {
       if (entry.alone ? no_dependent_stops(i) : dependents_stopped(i)) run(out, now, i, ResourceAction::stop);
     } else if (entry.doubt == Doubt::open) {
       run(out, now, i, ResourceAction::monitor);
-    } else if (entry.status.state != ResourceState::running && !entry.parked && prerequisites_run(i)) {
+    } else if (entry.status.state != ResourceState::running && !entry.parked && !entry.start_from &&
+               prerequisites_run(i)) {
       run(out, now, i, ResourceAction::start);
     }
   }
@@ -476,6 +489,11 @@ void PoolSequence::take_times(Instant now, const std::vector<ResourcePlan>& plan
 
 PoolSequence::Output PoolSequence::tick(Instant now) {
   Output out;
+  for (Entry& entry : entries_) {
+    if (!entry.start_from || now < *entry.start_from) continue;
+    entry.start_from.reset();
+    advance(out, now);
+  }
   run_due_monitors(out, now);
   return out;
 }
@@ -509,7 +527,11 @@ std::optional<std::size_t> PoolSequence::next_monitor() const {
 
 std::optional<Instant> PoolSequence::next_due() const {
   const auto next = next_monitor();
-  return next ? std::optional(entries_[*next].monitor_due) : std::nullopt;
+  std::optional<Instant> due = next ? std::optional(entries_[*next].monitor_due) : std::nullopt;
+  for (const Entry& entry : entries_) {
+    if (entry.start_from && (!due || entry.start_from < due)) due = entry.start_from;
+  }
+  return due;
 }
 
 void PoolSequence::run(Output& out, Instant now, std::size_t resource, ResourceAction action) {
@@ -551,6 +573,8 @@ bool PoolSequence::all(ResourceState state) const {
 bool PoolSequence::any_stray() const {
   return std::ranges::any_of(entries_, [](const Entry& entry) { return entry.status.stray; });
 }
+
+bool PoolSequence::stop_hung() const { return std::ranges::any_of(entries_, &Entry::stop_hung); }
 
 bool PoolSequence::steady() const {
   return all(ResourceState::running) && std::ranges::all_of(entries_, [](const Entry& entry) {

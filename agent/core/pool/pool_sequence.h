@@ -70,7 +70,8 @@ class PoolSequence {
   Output start(Instant now, const TakeoverPermit& permit);
   // The resources were found running under a permit that this node never gave up: watch them from now on.
   Output adopt(Instant now, const TakeoverPermit& permit);
-  Output stop(Instant now);
+  // `after_loss`: a stop that has just timed out in a restart is not tried again, and fails this one.
+  Output stop(Instant now, bool after_loss = false);
   Output done(Instant now, std::size_t resource, ResourceAction action, const ActionResult& result);
 
   // An operator's requests. A stop that they cause never fails the pool: if it fails, everything is started again.
@@ -106,6 +107,7 @@ class PoolSequence {
   [[nodiscard]] bool idle() const { return monitors_ == 0 && changes_ == 0; }
   [[nodiscard]] bool any_unusable() const { return unusable_ > 0; }
   [[nodiscard]] bool any_stray() const;
+  [[nodiscard]] bool stop_hung() const;
   // The resource whose failure led to the last start_failed, stop_failed or resource_lost, and what it said.
   [[nodiscard]] std::string failure() const { return failure_; }
 
@@ -126,6 +128,8 @@ class PoolSequence {
     bool alone = false;        // it stops although its dependents keep running
     bool parked = false;       // it is not started
     bool trial = false;
+    bool stop_hung = false;             // its last stop timed out
+    std::optional<Instant> start_from;  // the pause between two restarts
     Instant restarted_at;
     Doubt doubt = Doubt::none;
     Instant monitor_due;

@@ -110,6 +110,17 @@ NodeReason Advisor::takeover_reason() const {
                                : "repair the cause (see hapair why), then " + way + way_without_a_fence()};
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (rules_.waits_for_proof(i)) {
+      return {fmt::format("{} is not taken over: no client can reach this node, and {} may still serve them",
+                          name_of(i), partner),
+              fmt::format("repair the client network; if you know that {} is down, run here: hapair takeover {}",
+                          partner, name_of(i))};
+    }
+    if (pools_[i].in(PoolState::fencing) && partner_.went_down_without(i) && !fence_.in_flight()) {
+      return {
+          fmt::format("{} is not taken over yet: {} has shut down cleanly and may be rebooting", name_of(i), partner),
+          fmt::format("wait for its boot, or run here: hapair takeover {} (this fences it)", name_of(i))};
+    }
     if (!source_.withholds_fence(lifecycle_.last_step(), i)) continue;
     return {fmt::format("{} is not taken over: {} is silent, but Corosync {}", name_of(i), partner,
                         source_.partner_is_member() ? "still lists it as a member" : "reports no quorum for this node"),

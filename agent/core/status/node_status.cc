@@ -95,6 +95,7 @@ PublishedView NodeStatus::published(Instant now) const {
   view.maintenance_left_s = view.node_state == NodeState::maintenance ? inhibitions_.maintenance_left_s(now) : 0;
   view.lease_over = basis_.lease_over();
   view.fence_timing = fence_timing(config_.policy);
+  view.fence_targets = config_.policy.fence_targets;
   view.mailbox = basis_.digest();
   // The partner takes a published directive as stored. If the disk fails, it must learn the directive anyway.
   const DurableState& directives = store_.failing() ? store_.wanted() : store_.durable();
@@ -119,9 +120,12 @@ PublishedView NodeStatus::published(Instant now) const {
     // A node that cannot write its record cannot take a pool either.
     entry.failed_here = pool.failed_here() || store_.failing();
     entry.wants_fence = evacuation_.complete && std::ranges::count(evacuation_.stuck, i) > 0;
-    entry.vetoes = moves_.request_vetoed(i) || entry.wants_fence;
+    entry.wants_fence |= std::ranges::count(evacuation_.abandoned, i) > 0;
+    entry.vetoes = moves_.request_vetoed(i) || entry.wants_fence ||
+                   (pool.in(PoolState::elsewhere) && store_.wanted(i).resets.count == ResetRecord::kLimit);
     entry.network = network_.faults(i);
     entry.directive = directives.pools[i].directive;
+    entry.unsynced = directives.pools[i].unsynced;
     entry.digest = config_.pools[i].digest;
     entry.usage_digest = config_.pools[i].usage_digest;
     entry.leased = leases_.offered(i) && record.leased && store_.wanted(i).leased;
@@ -190,7 +194,8 @@ PoolReport NodeStatus::pool_report(PoolIndex index) const {
           .holder = pool.in(PoolState::serving) ? "" : pool.storage().holder(),
           .checking_storage = pool.storage().pending() && !pool.storage().pending(StorageCheck::Purpose::routine),
           .in_use_on_partner = theirs != nullptr && theirs->in_use,
-          .may_run_on_partner = may_run_on_partner(index)};
+          .may_run_on_partner = may_run_on_partner(index),
+          .resets_used_up = !store_.wanted(index).resets.allows_another()};
 }
 
 // The last transition says what was true then. The partner may have lost the pool since.

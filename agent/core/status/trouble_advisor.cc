@@ -72,6 +72,12 @@ std::string TroubleAdvisor::next_step(PoolIndex pool) const {
     return "this node is about to be fenced or reset; to prevent that, run: hapair disable takeover on the partner";
   if (pools_[pool].in(PoolState::failed) && config_.pools[pool].on_stop_failure == OnStopFailure::block)
     return fmt::format("on_stop_failure is block; repair the cause, then run here: hapair takeover {}", name);
+  if (pools_[pool].in(PoolState::failed) && !store_.wanted(pool).resets.allows_another()) {
+    return fmt::format(
+        "this node was already reset for it, and is not reset again; repair the cause, or run on {}: "
+        "hapair takeover {} --force",
+        config_.partner.view(), name);
+  }
   return fmt::format("repair the cause; hapair retries automatically, or run here: hapair takeover {}", name);
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "agent/core/model/inhibition.h"
 #include "agent/core/model/transitions.h"
@@ -109,6 +110,11 @@ std::string VerdictExplainer::implication() const {
             "it shut down cleanly and kept its pools; they are taken over when it boots, or by fencing {}",
             after(policy.reboot_silent));
       }
+      if (automatic.empty() && std::ranges::all_of(std::views::iota(PoolIndex{0}, pools_.size()),
+                                                   [this](PoolIndex i) { return partner_.went_down_without(i); })) {
+        return fmt::format("it shut down cleanly; for a pool that is not served it is fenced only {}",
+                           after(policy.reboot_silent));
+      }
       if (automatic.empty() && policy.silence > policy.takeover_hold) {
         return fmt::format("takeover starts as soon as it is proven down; without proof it is fenced {}",
                            after(std::max(rules_.automatic_fence_at() - partner_.assessment().since, Duration{})));
@@ -122,6 +128,8 @@ std::string VerdictExplainer::implication() const {
     case Verdict::leaving:
       return "it is shutting down and may serve its pools until it releases them";
     case Verdict::interconnect_lost:
+      if (partner_.deaf())
+        return automatic.empty() ? "it sends heartbeats but hears none, so it is treated as silent" : automatic;
       return partner_.hearing() == Hearing::both
                  ? "it is alive on another link, so there is no automatic takeover; manual moves use the mailbox disk"
                  : "it is alive on another link, so there is no takeover";

@@ -160,12 +160,25 @@ TEST(UsageDigests, FillTheLastEightNodeWords) {
   for (std::size_t i = 0; i < ccm::kMaxPools; ++i) {
     names.push_back(*PoolName::parse("pool-" + std::to_string(i)));
     view.pools.emplace_back().name = names.back();
-    view.pools.back().usage_digest = static_cast<std::uint16_t>(0xa100 + i);
+    view.pools.back().usage_digest = static_cast<std::uint16_t>(0x100 + i);
+    view.pools.back().unsynced = 5;
   }
   const ccm::AgentBlockLayout block = write_block(view, 1, 1, 0, 0, 0);
   EXPECT_EQ(block.pools[8].node_word, 0xa101a100U);
   EXPECT_EQ(block.pools[15].node_word, 0xa10fa10eU);
-  EXPECT_EQ(read_block(block, {names[15]}).value().pools[0].usage_digest, 0xa10f);
+  EXPECT_EQ(read_block(block, {names[15]}).value().pools[0].usage_digest, 0x10f);
+  EXPECT_EQ(read_block(block, {names[15]}).value().pools[0].unsynced, 5);
+}
+
+TEST(FenceTargets, ShareTwoNodeWordsWithTheStorageFlags) {
+  PublishedView view;
+  view.pools.emplace_back().name = kPools[0];
+  view.pools[0].in_use = view.reloading = true;
+  view.fence_targets = {0x7fffff, 0x123456};
+  const ccm::AgentBlockLayout block = write_block(view, 1, 1, 0, 0, 0);
+  EXPECT_EQ(block.pools[6].node_word, 0xffff0001U);
+  EXPECT_EQ(block.pools[7].node_word, 0x123456ffU);
+  EXPECT_EQ(read_block(block, kPools).value().fence_targets, view.fence_targets);
 }
 
 }  // namespace

@@ -227,14 +227,78 @@ TEST_F(FenceDevices, AnOutletOfAnEarlierRoundIsRestoredUnlessItsLevelIsCompleted
   EXPECT_TRUE(fencer_.at_rest()) << "nothing is switched on for a fenced partner";
 }
 
-TEST_F(FenceDevices, DuringATurnThePowerOffGetsOnlyWhatTheStatusQueryLeftOfTheTimeout) {
-  add_agent("slow", "sleep 1; [ $ACTION = status ] || echo switched >>$CALLS").timeout =
-      std::chrono::milliseconds(1300);
+TEST_F(FenceDevices, APowerOffThatWouldOutlastItsTurnWaitsForTheNextOne) {
+  using std::chrono::hours;
+  outlet("a");
+  test_all();
+  const Turns turns{
+      .first = clock_.now() - std::chrono::seconds(6), .length = std::chrono::seconds(25), .period = hours(1)};
+  bool deferred = false;
+  fencer_.fence(
+      *NodeName::parse("beta"), [&](const FenceStep& step) { deferred |= step.kind == FenceStep::Kind::deferred; },
+      [this](const FenceReport& report) { report_ = report; }, {turns});
+  ASSERT_TRUE(loop_.run_until([&] { return deferred; }));
+  set("a", "off");
+  EXPECT_TRUE(power_is_off()) << "the device is polled meanwhile";
+  fencer_.cancel(false);
+  EXPECT_EQ(report().result, FenceResult::failed);
+  EXPECT_THAT(calls(), testing::Not(HasSubstr(" off")));
+}
+
+TEST_F(FenceDevices, AFenceMeasuresTheDeviceAndThatSurvivesARestart) {
+  outlet("a");
+  test_all();
+  EXPECT_GT(split_times(monitor_.states()).acting, kUnmeasuredOff);
+  EXPECT_EQ(fence().result, FenceResult::confirmed);
+  power_is_off();
   monitor_.configure(config_.devices);
-  fencer_.fence(*NodeName::parse("beta"), nullptr, [this](const FenceReport& report) { report_ = report; },
-                {.in_turn = true});
-  EXPECT_NE(report().result, FenceResult::confirmed);
-  EXPECT_EQ(calls(), "");
+  EXPECT_TRUE(monitor_.states().front()->plan().measured_off);
+}
+
+TEST_F(FenceDevices, AnOutletThatIsOffBesideAnotherKeepsItsTrustAndStaysOff) {
+  config_.off_time = std::chrono::milliseconds(1);
+  outlet("a").action = FenceAction::reboot;
+  outlet("b").level = 1;
+  test_all();
+  set("a", "off");
+  test_all();
+  EXPECT_THAT(monitor_.device(0).problem(), HasSubstr("another power supply"));
+  EXPECT_EQ(fence().result, FenceResult::confirmed);
+  EXPECT_TRUE(fencer_.at_rest()) << "nothing is switched on";
+  test_all();
+  EXPECT_EQ(fence().result, FenceResult::failed) << "both read off for a live partner";
+}
+
+TEST_F(FenceDevices, AHypervisorIsNotPolledForProof) {
+  outlet("fence_virsh");
+  test_all();
+  set("fence_virsh", "off");
+  EXPECT_FALSE(power_is_off());
+  EXPECT_EQ(fence().result, FenceResult::confirmed);
+}
+
+TEST_F(FenceDevices, OneThatThePartnerNamesTooIsNotUsedEvenAfterARestart) {
+  outlet("a");
+  test_all();
+  monitor_.compare_targets({0, target_digest(config_.devices[0])});
+  power_is_off();
+  monitor_.configure(config_.devices);
+  EXPECT_EQ(monitor_.device(0).health(), DeviceHealth::misconfigured);
+  EXPECT_THAT(fence().reason, HasSubstr("names the same BMC or outlet"));
+  monitor_.compare_targets({1, 2});
+  EXPECT_EQ(fence().result, FenceResult::confirmed);
+}
+
+TEST_F(FenceDevices, IpmitoolIsInterruptedAndTriesCipherThreeIfTheBmcIgnoresItsQuery) {
+  FenceDeviceConfig& bmc = add_agent("ipmitool", R"(
+    [[ $* = *"-C 3"* ]] && { echo 'Chassis Power is on'; exit 0; }
+    trap ': >$0.closed; exit 1' INT
+    sleep 600)");
+  bmc.kind = FenceKind::ipmi;
+  bmc.timeout = std::chrono::seconds(2);
+  test_all();
+  EXPECT_TRUE(std::filesystem::exists(bmc.program + ".closed"));
+  EXPECT_EQ(monitor_.device(0).health(), DeviceHealth::ok);
 }
 
 TEST_F(FenceDevices, IpmitoolFindsAShortVendorListInItsHome) {

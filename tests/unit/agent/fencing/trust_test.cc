@@ -61,11 +61,17 @@ TEST_F(TheTrustStore, OutlivesTheDaemonAndTrustsNothingAfterDamage) {
     return TrustStore(loop_.get(), folder_ / "", *NodeName::parse(partner),
                       [&](const std::string& text) { problem = text; });
   };
-  open("beta").set(device, Trust::trusted);
-  EXPECT_EQ(open("beta").get(device), Trust::trusted);
-  EXPECT_EQ(open("gamma").get(device), Trust::unverified);
+  DeviceState state({.name = "power", .measured_off = std::chrono::seconds(13)}, DeviceTrust(Trust::trusted, {}));
+  state.set_shared(true);
+  open("beta").set(device, state);
+  const TrustEntry stored = open("beta").get(device);
+  EXPECT_EQ(stored.trust, Trust::trusted);
+  const auto bytes = encode_trust({stored});
+  EXPECT_THAT(std::vector(bytes.begin() + 48, bytes.begin() + 52),
+              testing::ElementsAre(std::byte{1}, std::byte{1}, std::byte{0x14}, std::byte{5}));
+  EXPECT_EQ(open("gamma").get(device).trust, Trust::unverified);
   folder_.write("fence-trust", "short");
-  EXPECT_EQ(open("beta").get(device), Trust::unverified);
+  EXPECT_EQ(open("beta").get(device).trust, Trust::unverified);
   EXPECT_THAT(problem, testing::HasSubstr("is ignored: it is truncated"));
 }
 

@@ -31,7 +31,8 @@ TEST(ServiceLinks, ANamedInterfaceIsDownWithoutALinkOrWhenItIsMissing) {
 
 TEST(ServiceLinks, OtherwiseTheLongestPrefixCountsAndIsRemembered) {
   ServiceLinks links(pool_with({{"ip", "10.1.0.9"}}));
-  EXPECT_THAT(links.down({{"eth0", false}}), IsEmpty()) << "its interface is not known";
+  EXPECT_THAT(links.down({{"eth0", false}}), ElementsAre("the subnet of 10.1.0.9"));
+  EXPECT_TRUE(links.all_down());
   EXPECT_THAT(links.down({{"eth0", true, {kWide}}, {"eth1", false, {kNarrow}}}), ElementsAre("eth1"));
   EXPECT_THAT(links.down({{"eth1", false}}), ElementsAre("eth1"));
 }

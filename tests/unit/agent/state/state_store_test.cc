@@ -120,6 +120,17 @@ TEST_F(AState, WithDirectivesIsVersion6AndEndsWithThem) {
   EXPECT_EQ(decode_state(identity(), bytes), state);
 }
 
+TEST_F(AState, WithUnsyncedSettingsOrResetsIsVersion7AndEndsWithThem) {
+  DurableState state = some_state();
+  state.pools[0].unsynced = 4;
+  state.pools[1].resets = {.count = 2, .served = true, .requested = true};
+  const std::vector<std::byte> bytes = encode_state(identity(), state);
+  const std::string text = hex(as_text(bytes));
+  EXPECT_EQ(text.substr(16, 8), "07000000");
+  EXPECT_EQ(text.substr(2 * good_bytes().size()), std::string(144, '0') + "0400000000020101" + std::string(112, '0'));
+  EXPECT_EQ(decode_state(identity(), bytes), state);
+}
+
 TEST_F(AState, ThatIsMissingIsNoneYet) {
   const auto loaded = load();
   ASSERT_TRUE(loaded);
@@ -250,8 +261,8 @@ TEST_F(AState, OfAnotherNodeOrVersionIsRefusedWithItsName) {
   EXPECT_THAT(problem_with(as_text(encode_state(other, some_state()))),
               HasSubstr("it belongs to node beta of pair lab, but this is node alpha of pair lab"));
   std::string newer = good_bytes();
-  newer[8] = 7;
-  EXPECT_THAT(problem_with(newer), HasSubstr("it has version 7; this hapaird reads versions 1 to 6"));
+  newer[8] = 8;
+  EXPECT_THAT(problem_with(newer), HasSubstr("it has version 8; this hapaird reads versions 1 to 7"));
   EXPECT_THAT(problem_with(std::string(200, 'x')), HasSubstr("it is not a hapair state file"));
 }
 

@@ -8,8 +8,9 @@ class Moving : public LeaseRig<MailboxSource> {
  protected:
   Moving() { serve_here(); }
   FenceCoordinator fence_;
+  FenceLimit limit_{config_, lifecycle_, store_};
   ClientNetwork network_{config_, out_, partner_};
-  PlannedMoves moves_{config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_, network_};
+  PlannedMoves moves_{config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_, limit_, network_};
 };
 
 TEST_F(Moving, AutomaticGivebacksStopAtTheLimit) {

@@ -4,9 +4,11 @@
 #include <cstdint>
 #include <optional>
 
-#include "agent/fencing/fence_call.h"
+#include "agent/core/devices/device_plan.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
+#include "heartbeat/sighting.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::agent {
 
@@ -23,6 +25,10 @@ struct Presence {
   BootId boot{};       // the partner's last known boot ID; unknown if it may have changed unseen
 };
 
+Presence presence_of(const heartbeat::Assessment& seen, const std::optional<heartbeat::Sighting>& sighting);
+// The partner gets what this node publishes.
+inline bool reads_status(const Presence& partner) { return partner.alive && partner.boot.known(); }
+
 class DeviceTrust {
  public:
   // `settle` is the longest time that a partner still appears alive after it lost power.
@@ -31,14 +37,20 @@ class DeviceTrust {
   void begin_query(Instant now, const Presence& partner);
   void on_reading(Instant now, PowerState state, const Presence& partner);
   // hapair sends a power-off to a device that has just read on.
-  void on_switched_off() { switched_off_ = true; }
-  // Called when the partner's presence changes, and at review_at().
-  void review(Instant now, const Presence& partner);
+  void on_switched_off() {
+    switched_off_ = true;
+    off_beside_others_ = false;
+  }
+  // Called when the partner's presence changes, and at review_at(). `fed_otherwise`: another trusted device of the same
+  // level is on, which explains a live partner.
+  void review(Instant now, const Presence& partner, bool fed_otherwise = false);
 
   [[nodiscard]] Trust trust() const { return trust_; }
   [[nodiscard]] bool off_is_proof() const {
     return trust_ == Trust::trusted || (trust_ == Trust::unverified && switched_off_);
   }
+  // It is off, and the partner runs on another power supply.
+  [[nodiscard]] bool off_beside_others() const { return off_beside_others_; }
   [[nodiscard]] std::optional<Instant> review_at() const;
 
  private:
@@ -52,6 +64,7 @@ class DeviceTrust {
   std::optional<Query> read_off_;  // not yet compared with the heartbeats
   Instant review_at_;
   bool switched_off_ = false;
+  bool off_beside_others_ = false;
 };
 
 }  // namespace hapair::agent

@@ -1,0 +1,99 @@
+#include "agent/config/fence_types/fence_programs.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <utility>
+
+#include "agent/config/config_words.h"
+#include "agent/config/fence_config.h"
+
+namespace hapair::agent {
+namespace {
+
+using ccm::ConfigObject;
+
+// Of the package fence-agents.
+constexpr std::array<std::string_view, 6> kBlockAccess{"fence_scsi",      "fence_mpath",   "fence_brocade",
+                                                       "fence_cisco_mds", "fence_sanbox2", "fence_ifmib"};
+constexpr std::array<std::string_view, 19> kHypervisors{
+    "fence_aliyun",      "fence_aws",           "fence_azure_arm", "fence_compute", "fence_gce",
+    "fence_kubevirt",    "fence_openstack",     "fence_ovirt",     "fence_pve",     "fence_rhevm",
+    "fence_vbox",        "fence_virsh",         "fence_virt",      "fence_vmware",  "fence_vmware_rest",
+    "fence_vmware_soap", "fence_vmware_vcloud", "fence_xenapi",    "fence_xvm"};
+
+void check_fence_options(ConfigObject& device, const ParameterList& options, const ccm::PairConfig& pair) {
+  for (const auto& [name, value] : options) {
+    const std::string where = device.path("options") + "." + name;
+    if (name == "action" || name == "option") {
+      device.problems().add_sentence(where, "hapair sets this option itself; use the device's \"action\" key");
+    }
+    const bool names_target = name == "plug" || name == "port" || name == "nodename";
+    if (names_target && !pair.node.empty() && value == pair.node.view()) {
+      device.problems().add(where,
+                            in_quotes(value) + ", which is this node, so the device would power off the survivor",
+                            "the partner's plug; each node's devices fence its partner");
+    }
+    if (!letters_and(name, "_-"))
+      device.problems().add(where, "the name " + in_quotes(name), "letters, digits, '_', '-'");
+    if (value.find_first_of(std::string_view("\n\r\0", 3)) != std::string::npos) {
+      device.problems().add(where, "a value with several lines",
+                            "one line, because agents read their options line by line");
+    }
+  }
+}
+
+}  // namespace
+
+void read_switch_options(ConfigObject& object, const ccm::PairConfig& pair, FenceDeviceConfig& device) {
+  static constexpr std::array<std::string_view, 2> kActions{"off", "reboot"};
+  device.options = object.text_map("options");
+  check_fence_options(object, device.options, pair);
+  device.action = static_cast<FenceAction>(object.choice("action", 0, kActions));
+}
+
+std::string address_and_outlet(const FenceDeviceConfig& device) {
+  std::string target;
+  for (const char* name : {"ip", "ipaddr"}) target += fence_option(device, name).value_or("");
+  if (target.empty()) return {};
+  std::ranges::transform(target, target.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  for (const char* name : {"ipport", "plug", "port", "uuid", "target", "systems_uri", "nodename"}) {
+    if (const auto value = fence_option(device, name)) target += " " + *value;
+  }
+  return target;
+}
+
+ProcessSpec plain_fence_call(const FenceDeviceConfig& device, std::string program, std::string_view action) {
+  return {.argv = {std::move(program)},
+          .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
+          .input = "",
+          .timeout = device.timeout,
+          .what = fmt::format("fence by {}: {}", device.name, action)};
+}
+
+ProcessSpec fence_agent_call(const FenceDeviceConfig& device, std::string_view action) {
+  ProcessSpec spec = plain_fence_call(device, device.program, action);
+  spec.input = fmt::format("action={}\n", action);
+  if (action == "metadata") {
+    spec.argv.insert(spec.argv.end(), {"-o", "metadata"});
+    return spec;
+  }
+  spec.argv.insert(spec.argv.end(), device.arguments.begin(), device.arguments.end());
+  for (const auto& [name, value] : device.options) spec.input += fmt::format("{}={}\n", name, value);
+  return spec;
+}
+
+PowerState fence_agent_state(const ProcessResult& status) {
+  if (status.code == 0) return PowerState::on;
+  return status.code == 2 ? PowerState::off : PowerState::unknown;
+}
+
+StatusMeaning proof_of_agent(std::string_view name) {
+  if (std::ranges::count(kBlockAccess, name) != 0) return StatusMeaning::access;
+  if (std::ranges::count(kHypervisors, name) != 0) return StatusMeaning::machine;
+  return name == "fence_sbd" ? StatusMeaning::message : StatusMeaning::power;
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,48 @@
+#include "agent/config/fence_types/fence_type.h"
+
+#include <array>
+
+#include "agent/config/config_hash.h"
+#include "agent/core/model/fence_timing.h"
+
+namespace hapair::agent {
+
+const FenceType& read_fence_type(ccm::ConfigObject& object, FenceDeviceConfig& device) {
+  static constexpr std::array<std::string_view, 4> kKinds{"agent", "scsi", "poison", "ipmi"};
+  device.kind = static_cast<FenceKind>(object.choice("type", 0, kKinds));
+  return type_of(device);
+}
+
+const FenceType& type_of(const FenceDeviceConfig& device) {
+  switch (device.kind) {
+    case FenceKind::scsi:
+      return scsi_fence_type();
+    case FenceKind::poison:
+      return poison_fence_type();
+    case FenceKind::ipmi:
+      return ipmi_fence_type();
+    case FenceKind::agent:
+      break;
+  }
+  return agent_fence_type();
+}
+
+StatusMeaning proof_of(const FenceDeviceConfig& device) { return type_of(device).traits(device).proves; }
+
+DevicePlan plan_of(const FenceDeviceConfig& device) {
+  const FenceTraits traits = type_of(device).traits(device);
+  return {.name = device.name,
+          .level = device.level,
+          .status = traits.proves,
+          .answers_early = traits.answers_early,
+          .reboots = device.action == FenceAction::reboot,
+          .timeout = device.timeout,
+          .delay = device.delay};
+}
+
+std::uint32_t target_digest(const FenceDeviceConfig& device) {
+  const std::string target = type_of(device).target(device);
+  return target.empty() ? 0 : names_digest({target}, kFenceTargetBits);
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,73 @@
+// Runs fence rounds, one at a time. A round goes through the levels in order. A level ends it if all of its devices
+// confirm; otherwise the next level is tried.
+//
+// After each call, take() returns what to do, in order. Any member may be called between two outputs.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+
+#include "agent/core/devices/device_attempt.h"
+#include "agent/core/devices/device_state.h"
+#include "agent/core/devices/fence_steps.h"
+#include "agent/core/devices/power_restore.h"
+
+namespace hapair::agent {
+
+class FenceRounds {
+ public:
+  // Both outlive this, and change only while at_rest(). `off_time` passes before anything is switched on again.
+  FenceRounds(const DeviceStates& devices, const Duration& off_time) : devices_(devices), off_time_(off_time) {}
+  FenceRounds(const FenceRounds&) = delete;
+  FenceRounds& operator=(const FenceRounds&) = delete;
+
+  // Only while idle(). The round begins at the next tick(), and ends with a FenceReport.
+  void begin(Instant now, const std::string& partner, std::optional<Turns> turns);
+  // Starts no further destructive step. A power-off that was sent is awaited, and so is a poison order unless it is
+  // withdrawn. The round still reports, but not before the next tick().
+  void cancel(Instant now, bool withdraw_poison);
+  // Ends the round without a report.
+  void abandon(Instant now);
+  // The devices of this level were found off.
+  void restore(Instant now, int level);
+  // The partner is alive. Does nothing during a round.
+  void undo_incomplete_levels(Instant now);
+
+  void tick(Instant now);
+  void on_call_done(Instant now, const CallResult& result);
+  // Answers AboutToSwitch. Returns true if the destructive step begins.
+  bool proceed(Instant now);
+  void on_poison(Instant now, const PoisonNews& news);
+  std::optional<FenceOutput> take();
+
+  [[nodiscard]] bool idle() const { return !round_; }
+  [[nodiscard]] bool at_rest() const { return !round_ && restore_.at_rest(); }
+  [[nodiscard]] std::optional<Instant> next_wakeup() const;
+
+ private:
+  struct Round {
+    RoundContext context;
+    Instant began_at;
+    std::optional<Instant> due;  // of its beginning, or of its end after a cancellation
+    std::optional<DeviceAttempt> attempt{};
+    bool cancelled = false;
+    std::string confirmed{};  // the devices of this level so far
+    FenceReport report{.result = FenceResult::failed, .device = {}, .reason = {}};
+  };
+
+  void advance(Instant now, Round& round);
+  std::optional<std::size_t> take_answer(Instant now, Round& round, const DeviceAttempt& attempt,
+                                         const DeviceAttempt::Answer& answer);
+  void finish(Instant now, Round& round);
+  void release_devices();
+  void drop_pending_calls();
+
+  const DeviceStates& devices_;
+  const Duration& off_time_;
+  FenceOutputs out_;
+  PowerRestore restore_{devices_, out_};
+  std::optional<Round> round_;
+};
+
+}  // namespace hapair::agent

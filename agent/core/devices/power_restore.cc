@@ -1,0 +1,54 @@
+#include "agent/core/devices/power_restore.h"
+
+#include <algorithm>
+
+namespace hapair::agent {
+
+// An outlet that was off beside a running partner may be off for a repair.
+void PowerRestore::note_off(std::size_t device) {
+  if (devices_[device]->plan().reboots && !devices_[device]->trust().off_beside_others()) add(device);
+}
+
+void PowerRestore::add(std::size_t device) {
+  if (std::ranges::count(off_, device) == 0) off_.push_back(device);
+}
+
+void PowerRestore::on_confirmed() {
+  incomplete_.clear();
+  std::erase_if(off_, [this](std::size_t device) { return !devices_[device]->plan().reboots; });
+}
+
+bool PowerRestore::undo_incomplete_levels() {
+  if (incomplete_.empty()) return false;
+  for (std::size_t i = 0; i < devices_.size(); ++i) {
+    if (incomplete_.contains(devices_[i]->plan().name)) add(i);
+  }
+  incomplete_.clear();
+  return true;
+}
+
+void PowerRestore::begin_at(Instant when) {
+  if (!off_.empty() && !calling_) due_ = when;
+}
+
+void PowerRestore::tick(Instant now) {
+  if (!due_ || now < *due_) return;
+  due_.reset();
+  call_next();
+}
+
+void PowerRestore::call_next() {
+  calling_ = !off_.empty();
+  if (calling_) out_.emplace_back(RunCall{off_.front(), DeviceAction::on, devices_[off_.front()]->plan().timeout});
+}
+
+void PowerRestore::on_call_done(const CallResult& result, bool go_on) {
+  out_.emplace_back(FenceStep{.kind = result.exit_code == 0 ? FenceStep::Kind::on_again : FenceStep::Kind::left_off,
+                              .device = devices_[off_.front()]->plan().name,
+                              .reason = result.objection});
+  off_.erase(off_.begin());
+  calling_ = false;
+  if (go_on) call_next();
+}
+
+}  // namespace hapair::agent

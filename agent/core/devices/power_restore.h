@@ -1,0 +1,51 @@
+// Switches devices on again after a round: those with action reboot, and the outlets of a level that was not completed.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agent/core/devices/device_state.h"
+#include "agent/core/devices/fence_steps.h"
+
+namespace hapair::agent {
+
+class PowerRestore {
+ public:
+  PowerRestore(const DeviceStates& devices, FenceOutputs& out) : devices_(devices), out_(out) {}
+
+  // The device is off, or may be. It is switched on later if its action is reboot.
+  void note_off(std::size_t device);
+  void forget(std::size_t device) { std::erase(off_, device); }
+  // The device was switched off, but its level has more devices.
+  void note_incomplete(const std::string& name) { incomplete_.insert(name); }
+  // The partner is fenced, so only a reboot switches anything on.
+  void on_confirmed();
+  // Returns false if no level is incomplete.
+  bool undo_incomplete_levels();
+  // Not at once: a power supply bridges a short cut, and then nothing was off.
+  void begin_at(Instant when);
+  void pause() { due_.reset(); }
+  void tick(Instant now);
+  // `go_on` is false if a round waits.
+  void on_call_done(const CallResult& result, bool go_on);
+
+  [[nodiscard]] bool calling() const { return calling_; }
+  [[nodiscard]] bool at_rest() const { return off_.empty(); }
+  [[nodiscard]] std::optional<Instant> next_wakeup() const { return due_; }
+
+ private:
+  void add(std::size_t device);
+  void call_next();
+
+  const DeviceStates& devices_;
+  FenceOutputs& out_;
+  std::vector<std::size_t> off_;
+  std::set<std::string> incomplete_;  // by name, to survive a reload
+  std::optional<Instant> due_;
+  bool calling_ = false;
+};
+
+}  // namespace hapair::agent
