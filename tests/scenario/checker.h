@@ -24,7 +24,9 @@ class Checker {
   Checker& operator=(const Checker&) = delete;
 
   virtual void on_action(World& /*world*/, NodeIndex /*node*/, const agent::RunResource& /*action*/) {}
-  virtual void on_fence(World& /*world*/, NodeIndex /*asker*/) {}  // a destructive step starts
+  virtual void on_round(World& /*world*/, NodeIndex /*asker*/) {}
+  virtual void on_switched_off(World& /*world*/, NodeIndex /*victim*/) {}  // by a fence device
+  virtual void on_fence(World& /*world*/, NodeIndex /*asker*/) {}          // a destructive step starts
   virtual void on_power_query(World& /*world*/, NodeIndex /*asker*/) {}
   // What is on the node's disk changed, from what anyone relied on before.
   virtual void on_disk(World& /*world*/, NodeIndex /*node*/, const std::optional<agent::DurableState>& /*before*/) {}
@@ -47,6 +49,12 @@ class Checker {
 // The partner of `asker` cannot stop a pool, and `asker` has read its request to be fenced.
 bool fence_was_requested(const World& world, NodeIndex asker);
 
+struct LoopBounds {
+  int restarts = 0;  // of each node
+  int moves = 0;     // of each pool
+};
+std::unique_ptr<Checker> loop_checker(Instant until, LoopBounds bounds);  // for a fault that persists until then
+std::unique_ptr<Checker> survivor_checker();        // a split leaves a node on, and one that clients can reach
 std::unique_ptr<Checker> one_owner_checker();       // no pool has resources started on both nodes
 std::unique_ptr<Checker> one_writer_checker();      // no disk is in use on both nodes
 std::unique_ptr<Checker> block_order_checker();     // what an engine is told of its partner never goes back in time

@@ -42,7 +42,7 @@ bool shows_it_running(Verdict verdict) {
 
 class Fences final : public Checker {
  public:
-  void on_fence(World& world, NodeIndex asker) override {
+  void on_round(World& world, NodeIndex asker) override {
     const agent::Engine* engine = world.engine(asker);
     if (engine == nullptr) return;
     for (agent::PoolIndex pool = 0; pool < engine->config().pools.size(); ++pool) {
@@ -52,6 +52,10 @@ class Fences final : public Checker {
       world.violation(fmt::format("{} fences its partner for {} and its claim is not on disk", world.name(asker),
                                   world.plan(pool).name.view()));
     }
+  }
+
+  void on_fence(World& world, NodeIndex asker) override {
+    const agent::Engine* engine = world.engine(asker);
     // An operator who forces it, or decides without seeing the partner, answers for that.
     if (world.forced(asker) || world.taken_blindly() || fence_was_requested(world, asker)) return;
     if (engine->assessment().verdict == Verdict::alive) {
@@ -131,7 +135,9 @@ class Fences final : public Checker {
                                   told.record.pool.view()));
     }
     // A frozen partner cannot write to disks that were taken from it.
-    const bool harmless = engine->last_fence()->by_disks && engine->assessment().verdict == heartbeat::Verdict::hung;
+    const heartbeat::Assessment& seen = engine->assessment();
+    const bool harmless = engine->last_fence()->by_disks &&
+                          (seen.verdict == Verdict::hung || seen.verdict == Verdict::leaving || seen.deaf_since);
     if (!by_partner && !harmless && shows_it_running(engine->assessment().verdict)) {
       world.violation(fmt::format("{} takes {} by a fence while it sees its partner {}", name, told.record.pool.view(),
                                   text_of(engine->assessment().verdict)));
@@ -157,6 +163,7 @@ class Fences final : public Checker {
 
 bool fence_was_requested(const World& world, NodeIndex asker) {
   const auto& view = world.engine(asker)->partner();
+  if (world.engine(asker)->partner_wants_fence()) return true;
   return view && std::ranges::any_of(view->pools, &agent::PartnerPool::wants_fence);
 }
 

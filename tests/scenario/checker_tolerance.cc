@@ -22,7 +22,7 @@ class Tolerance final : public Checker {
     const Verdict verdict = engine.assessment().verdict;
     const bool back = verdict == Verdict::interconnect_lost || verdict == Verdict::leaving || verdict == Verdict::alive;
     if (world.taken_blindly() && !agent::is_silent(verdict)) return;  // an operator's decision
-    if (back) {
+    if (back && !engine.assessment().deaf_since) {
       world.violation(fmt::format("{} fences a partner that is back ({})", world.name(asker), text_of(verdict)));
     }
     // A round that began for stalled storage goes on if the partner then falls silent.

@@ -29,6 +29,7 @@ class LeapClock {
   }
   [[nodiscard]] heartbeat::Assessment world_time(heartbeat::Assessment assessment) const {
     assessment.since = world_time(assessment.since);
+    if (assessment.deaf_since) assessment.deaf_since = world_time(*assessment.deaf_since);
     for (heartbeat::Evidence& each : assessment.because) each.when = world_time(each.when);
     return assessment;
   }

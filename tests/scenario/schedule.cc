@@ -6,6 +6,8 @@
 #include <array>
 #include <optional>
 
+#include "tests/scenario/advice.h"
+
 namespace hapair::world {
 namespace {
 
@@ -58,8 +60,18 @@ void Schedule::run() {
     act.run(world_);
     advance(act.wait);
   }
+  // Not for every seed, because an operator's commands hide what the nodes do once all is repaired.
+  if (world_.violations().empty() && plan_.seed % 3 == 0) {
+    demand_service();
+    follow_advice();
+  }
   if (world_.violations().empty()) heal_gently();
+  follow_advice();
   if (world_.violations().empty()) heal();
+}
+
+void Schedule::follow_advice() {
+  if (world_.violations().empty()) demand_service_by_advice(world_, [this](const std::string& line) { say(line); });
 }
 
 // What an operator has forbidden there is over.
@@ -129,7 +141,7 @@ void Schedule::heal_gently() {
   };
   std::size_t told = world_.told().size();
   int still = 0;
-  for (int round = 0; round < 22; ++round) {  // a shutdown, or a dump of up to three minutes, may be under way
+  for (int round = 0; round < 30; ++round) {  // a shutdown, or a dump of up to three minutes, may be under way
     for (const NodeIndex n : {0UL, 1UL}) {
       world_.boot(n);
       world_.start_ccm(n);
@@ -145,7 +157,7 @@ void Schedule::heal_gently() {
     if (still >= kStillRounds && told_why()) return demand_service();
   }
   if (told_why()) return demand_service();
-  world_.violation("220 s after all is well not every pool is served once, and no operator is told why\n" +
+  world_.violation("300 s after all is well not every pool is served once, and no operator is told why\n" +
                    world_.describe());
 }
 

@@ -46,6 +46,8 @@ void add_troubles(Plan& plan, std::uint64_t seed);
 void add_operations(Plan& plan, std::uint64_t seed);
 // Likewise: disks that stay in use, restored records, and disks that move between pools.
 void add_disks(Plan& plan, std::uint64_t seed);
+// Likewise: several fence devices, slow BMCs and firmware, and stories about them.
+void add_room(Plan& plan, std::uint64_t seed);
 // The same, and where hours would pass it goes on as soon as all is well: many times as fast.
 Plan without_quiet(Plan plan);
 // What the seed drew besides the acts, in one line.
@@ -71,6 +73,7 @@ class Schedule {
   void advance(Duration time);
   void demand_service();
   void heal_gently();
+  void follow_advice();
   void stay_quiet(Duration time);
   void wait_for_ports();
   void heal();

@@ -443,6 +443,7 @@ class Drawer {
       case 10:
         return on_node(Act::Sort::repair, "start-agent", n, &World::start_agent);
       case 11:
+        if (seed_ % 4 < 2) return on_node(Act::Sort::command, "terminate-agent", n, &World::terminate_agent);
         return on_node(Act::Sort::command, "stop-agent", n, &World::stop_agent);
       case 12:
         return on_node(Act::Sort::fault, "hang-agent", n, &World::hang_agent);
@@ -551,6 +552,7 @@ Plan draw_plan(std::uint64_t seed) {
   add_troubles(plan, seed);
   add_operations(plan, seed);
   add_disks(plan, seed);
+  add_room(plan, seed);
   return plan;
 }
 
@@ -570,7 +572,8 @@ std::string describe(const WorldOptions& options) {
       "{}), giveback by itself {} (bound {:.0f} s), hands over at a shutdown {}, writes outlive their agent {}, failed "
       "writes "
       "land {}, rails {}, beats on the mailbox disks {}, leases on the quorum of a Corosync {} (slack {:.0f} ms), "
-      "Pacemaker decides {}, silence timeout {:.0f} ms, power queries {}",
+      "Pacemaker decides {}, silence timeout {:.0f} ms, power queries {}, wiring {}, power drop {:.0f} ms, firmware "
+      "{:.0f} s, reboots {}",
       ms_of(options.monitor_interval) / 1000, yes(options.network), yes(options.vetoes), yes(policy.automatic_takeover),
       ms_of(policy.takeover_hold),
       policy.storage_stalled ? fmt::format("{:.0f} ms", ms_of(*policy.storage_stalled)) : "no",
@@ -578,7 +581,8 @@ std::string describe(const WorldOptions& options) {
       yes(options.write_survives), yes(options.failed_write_lands),
       options.rails == 0 ? "stood in for" : std::to_string(options.rails), yes(options.mailbox_beats),
       yes(options.corosync), ms_of(options.device_slack), yes(options.pacemaker), ms_of(policy.silence),
-      yes(policy.queries_power));
+      yes(policy.queries_power), std::to_underlying(options.room.wiring), ms_of(options.room.power_drop),
+      ms_of(options.room.firmware) / 1000, yes(options.room.reboots));
 }
 
 }  // namespace hapair::world

@@ -1,4 +1,4 @@
-// Gives a share of the seeds a silence timeout, a tie-break and BMCs. Some begin with disturbances and a split of a
+// Gives most seeds the shipped timings, and some a short silence timeout. Some begin with disturbances and a split of a
 // healthy pair, where the right outcome is known.
 #include <fmt/core.h>
 
@@ -10,7 +10,6 @@
 namespace hapair::world {
 namespace {
 
-constexpr Duration kDeviceTimeout = seconds(1);  // the simulated BMC takes up to 660 ms
 constexpr Duration kResume = milliseconds(100);
 constexpr Duration kWatchdogPause = seconds(2);
 
@@ -41,10 +40,12 @@ Act split(Duration length, bool someone_fences) {
   return {Act::Sort::fault, "lasting split", "lasting split", [=](World& world) {
             if (!world.settled()) return;
             connect(world, false);
-            world.advance(length);
-            if (!world.powered(0) && !world.powered(1)) world.violation("a split powered off both nodes");
-            if (someone_fences && world.powered(0) && world.powered(1))
-              world.violation("a lasting split was not resolved");
+            const auto fenced = [&world] { return !world.powered(0) || !world.powered(1); };
+            const RoomOptions& room = world.options().room;
+            // A power-off may have to wait for the next turn.
+            const bool resolved = world.advance_until(fenced, someone_fences ? seconds(240) : length);
+            if (resolved && !room.reboots) world.advance(seconds(2));
+            if (someone_fences && !resolved) world.violation("a lasting split was not resolved");
             connect(world, true);
           }};
 }
@@ -54,13 +55,14 @@ Act split(Duration length, bool someone_fences) {
 void add_tolerance(Plan& plan, std::uint64_t seed) {
   std::mt19937_64 random(seed ^ 0x73696c656e6365ULL);
   const auto pick = [&random](int below) { return std::uniform_int_distribution<int>(0, below - 1)(random); };
-  if (pick(100) >= 40) return;
+  const int share = pick(100);
+  if (share >= 70) return;
   WorldOptions& options = plan.options;
   agent::EnginePolicy& policy = options.policy;
-  policy.silence = milliseconds(pick(2) == 0 ? 4000 : 300 + pick(700));
+  policy.silence = milliseconds(300 + pick(700));
+  if (share < 55) use_shipped_timings(options);
   options.bmc = true;
   policy.queries_power = (policy.fences || policy.cluster_decides) && pick(4) != 0;
-  if (policy.fences) policy.fence_acting = kDeviceTimeout;
   for (Duration& delay : options.fence_delays) delay = seconds(pick(4) == 0 ? 2 : 0);
   if (options.pacemaker || pick(2) == 0) return;
 

@@ -186,6 +186,24 @@ Done change_resource(World& world, NodeIndex node, const Words& words) {
   return {};
 }
 
+Done set_room(RoomOptions& room, const Words& words) {
+  static const std::map<std::string, Wiring> wirings{{"two-outlets", Wiring::two_outlets},
+                                                     {"bmc-then-outlets", Wiring::bmc_then_outlets},
+                                                     {"poison-then-bmc", Wiring::poison_then_bmc}};
+  const std::string value = words.size() > 1 ? words[1] : "";
+  if (words[0] == "fence-action") {
+    room.reboots = value == "reboot";
+  } else if (words[0] == "wiring") {
+    if (!wirings.contains(value)) return std::unexpected("two-outlets, bmc-then-outlets or poison-then-bmc?");
+    room.wiring = wirings.at(value);
+  } else {
+    const auto time = duration_of(value);
+    if (!time) return std::unexpected(time.error());
+    (words[0] == "firmware" ? room.firmware : room.power_drop) = *time;
+  }
+  return {};
+}
+
 using NodeCommand = void (*)(World&, NodeIndex);
 const std::map<std::string, NodeCommand>& node_commands() {
   static const std::map<std::string, NodeCommand> commands = {
@@ -196,6 +214,14 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"stall-boot", [](World& w, NodeIndex n) { w.stall_boot(n); }},
       {"go-on-booting", [](World& w, NodeIndex n) { w.go_on_booting(n); }},
       {"crash", [](World& w, NodeIndex n) { w.power_off(n); }},
+      {"lose-mains", [](World& w, NodeIndex n) { w.lose_mains(n); }},
+      {"outlet-off", [](World& w, NodeIndex n) { w.room().switch_off_first_outlet(n); }},
+      {"deaf", [](World& w, NodeIndex n) { w.set_deaf(n, true); }},
+      {"hears", [](World& w, NodeIndex n) { w.set_deaf(n, false); }},
+      {"devices-unreachable", [](World& w, NodeIndex n) { w.room().set_reachable(n, false); }},
+      {"devices-reachable", [](World& w, NodeIndex n) { w.room().set_reachable(n, true); }},
+      {"hanging-shutdown", [](World& w, NodeIndex n) { w.hang_in_shutdown(n); }},
+      {"terminate-agent", [](World& w, NodeIndex n) { w.terminate_agent(n); }},
       {"shutdown", [](World& w, NodeIndex n) { w.shut_down(n, false); }},
       {"reboot", [](World& w, NodeIndex n) { w.shut_down(n, true); }},
       {"pause", [](World& w, NodeIndex n) { w.pause(n); }},
@@ -295,7 +321,7 @@ std::string print_script(const std::vector<Step>& steps) {
 Script::Script()
     : policy_(scenario_policy()),
       hidden_({"evidence", "implication", "resource-probed", "resource-started", "resource-stopped", "epoch-durable",
-               "claim-durable"}) {
+               "claim-durable", "fence-device"}) {
   begin_anew();
 }
 
@@ -308,13 +334,15 @@ void Script::begin_anew() {
   options.watchdog = watchdog_;
   options.limits = limits_;
   options.on_stop_failure = on_stop_failure_;
-  options.bmc = bmc_;
   options.fence_delays = fence_delays_;
   options.mailbox_disks = mailbox_disks_;
   options.corosync = corosync_;
   options.device_slack = device_slack_;
   options.mailbox_beats = mailbox_beats_;
   options.poison_reset = poison_reset_;
+  options.room = room_;
+  if (shipped_) use_shipped_timings(options);
+  for (const auto& set : set_times_) set(options.policy);
   world_ = std::make_unique<World>(options);
   began_ = world_->now();
 }
@@ -377,29 +405,27 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     } else if (words[1] == "takeover-hold" || words[1] == "agent-silent" || words[1] == "storage-stalled") {
       const auto bound = duration_of(words[2]);
       if (!bound) return std::unexpected(bound.error());
-      if (words[1] == "takeover-hold") {
-        policy_.takeover_hold = *bound;
-      } else if (words[1] == "agent-silent") {
-        policy_.agent_silent = *bound;
-      } else {
-        policy_.storage_stalled = *bound;
-      }
+      set_times_.emplace_back([name = words[1], time = *bound](agent::EnginePolicy& policy) {
+        if (name == "takeover-hold") policy.takeover_hold = time;
+        if (name == "agent-silent") policy.agent_silent = time;
+        if (name == "storage-stalled") policy.storage_stalled = time;
+      });
     } else {
       return std::unexpected("no such policy");
     }
     begin_anew();
     return {};
   }
-  if (what == "with-defaults") {
-    // Before the first boot and after the arbiter: the shipped timings, with a device of type ipmi.
-    bmc_ = true;
-    policy_.takeover_hold = milliseconds(25);
-    policy_.silence = seconds(4);
-    policy_.fence_retry = seconds(2);
-    policy_.fence_acting = seconds(policy_.fences ? 10 : 0);
-    policy_.queries_power = policy_.fences || policy_.cluster_decides;
-    policy_.lease = seconds(corosync_ ? 20 : 5);
-    policy_.lease_stop = seconds(10);
+  if (what == "quick-timings") {
+    // Before the first boot: no silence timeout, no turns and no power queries, so that a story reaches its fence at
+    // once.
+    shipped_ = false;
+    begin_anew();
+    return {};
+  }
+  if (what == "wiring" || what == "power-drop" || what == "firmware" || what == "fence-action") {
+    // Before the first boot: wiring two-outlets, power-drop 13s, firmware 2m, fence-action reboot.
+    if (const Done set = set_room(room_, words); !set) return set;
     begin_anew();
     return {};
   }

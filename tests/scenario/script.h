@@ -3,6 +3,7 @@
 #pragma once
 
 #include <expected>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -44,7 +45,9 @@ class Script {
   bool watchdog_ = false;
   agent::SequenceLimits limits_;
   agent::OnStopFailure on_stop_failure_ = agent::OnStopFailure::fence;
-  bool bmc_ = false;
+  bool shipped_ = true;
+  RoomOptions room_;
+  std::vector<std::function<void(agent::EnginePolicy&)>> set_times_;  // these take precedence over the shipped ones
   std::array<Duration, 2> fence_delays_{};
   std::vector<std::string> hidden_;
   Instant began_;

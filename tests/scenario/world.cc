@@ -51,6 +51,20 @@ agent::EnginePolicy scenario_policy() {
   return policy;
 }
 
+void use_shipped_timings(WorldOptions& options) {
+  agent::EnginePolicy& policy = options.policy;
+  options.bmc = true;
+  policy.takeover_hold = milliseconds(25);
+  policy.silence = kShippedSilence;
+  policy.agent_silent = policy.ccm_silent = seconds(30);
+  policy.reboot_silent = seconds(180);
+  policy.fence_retry = seconds(2);
+  policy.giveback_stable = seconds(10);
+  policy.queries_power = policy.fences || policy.cluster_decides;
+  policy.lease = seconds(options.corosync ? 20 : 5);
+  policy.lease_stop = seconds(10);
+}
+
 World::World(const WorldOptions& options)
     : options_(options), random_(options_.seed), rails_(make_rails()), of_writes_(~options_.seed) {
   HAPAIR_CHECK(ccm::start_crypto(), "without it libsodium takes its slowest code");
@@ -73,6 +87,7 @@ World::World(const WorldOptions& options)
   checkers_.push_back(fence_checker());
   checkers_.push_back(tolerance_checker());
   checkers_.push_back(operations_checker());
+  checkers_.push_back(survivor_checker());
   if (options_.pacemaker) {
     pacemaker_.emplace(*this, options_.seed);
     schedule(PacemakerModel::kTurn, Scope::world, 0, [this] { pacemaker_turn(); });
@@ -186,6 +201,15 @@ void World::boot_kernel(NodeIndex index, ccm::BootPhase phase) {
 void World::boot(NodeIndex index, bool with_agent) {
   Node& node = nodes_[index];
   if (node.powered) return;
+  room_.on_boot(index);
+  if (node.boots == 0 || firmware_ == Duration{}) return start_system(index, with_agent);
+  node.powered = node.in_firmware = true;
+  schedule(firmware_, Scope::node, index, [this, index, with_agent] { start_system(index, with_agent); });
+}
+
+void World::start_system(NodeIndex index, bool with_agent) {
+  Node& node = nodes_[index];
+  node.in_firmware = false;
   boot_kernel(index, ccm::BootPhase::early);
   schedule(vary(milliseconds(20)), Scope::node, index, [this, index] { start_ccm(index); });
   if (node.boot_stalls) return fault();
@@ -195,7 +219,8 @@ void World::boot(NodeIndex index, bool with_agent) {
 void World::stall_boot(NodeIndex index) { nodes_[index].boot_stalls = true; }
 
 void World::go_on_booting(NodeIndex index) {
-  if (std::exchange(nodes_[index].boot_stalls, false) && nodes_[index].powered) finish_boot(index, true);
+  if (std::exchange(nodes_[index].boot_stalls, false) && nodes_[index].powered && !nodes_[index].in_firmware)
+    finish_boot(index, true);
 }
 
 void World::reset(NodeIndex index) {
@@ -229,7 +254,7 @@ void World::power_off(NodeIndex index) {
   end_agent(index);
   node.deferred.clear();
   node.fed_until.reset();
-  node.watchdog_runs = node.starved = false;
+  node.watchdog_runs = node.starved = node.in_firmware = node.shutdown_hangs = false;
   node.held_disks = {};
   for (auto& resources : node.pools) {
     for (Resource& each : resources) {
@@ -243,7 +268,7 @@ void World::power_off(NodeIndex index) {
 
 void World::shut_down(NodeIndex index, bool and_boot) {
   Node& node = nodes_[index];
-  if (!node.powered || node.paused || node.goes_down) return;
+  if (!node.powered || node.paused || node.goes_down || node.in_firmware) return;
   // Who is switched off while a pool changes hands leaves questions open that only a fence answers.
   if (!settled()) fault();
   node.goes_down = true;
@@ -261,8 +286,14 @@ void World::shut_down(NodeIndex index, bool and_boot) {
   });
 }
 
+void World::hang_in_shutdown(NodeIndex index) {
+  nodes_[index].shutdown_hangs = nodes_[index].powered;
+  shut_down(index, false);
+  fault();
+}
+
 void World::agent_left(NodeIndex index) {
-  if (!nodes_[index].goes_down) return;
+  if (!nodes_[index].goes_down || nodes_[index].shutdown_hangs) return;
   schedule(vary(milliseconds(100)), Scope::node, index, [this, index] {
     const bool back = nodes_[index].comes_back;
     const bool faulty = fault_injected_;
@@ -333,7 +364,7 @@ std::vector<std::uint64_t> World::rows_taken() const {
 
 void World::start_agent(NodeIndex index) {
   Node& node = nodes_[index];
-  if (!node.powered || node.paused || node.agent || node.goes_down) return;
+  if (!node.powered || node.paused || node.agent || node.goes_down || node.in_firmware) return;
   if (options_.write_survives && node.write_ends && now_ <= *node.write_ends) {
     schedule(*node.write_ends - now_ + std::chrono::microseconds(1), Scope::node, index,
              [this, index] { start_agent(index); });
@@ -348,6 +379,7 @@ void World::start_agent(NodeIndex index) {
   config.pools = std::move(active.pools);
   config.policy = options_.policy;
   config.policy.fence_delay = options_.fence_delays[index];
+  config.policy.fence_acting = room_.start_agent(index);
   config.shared_config_hash = active.shared_config_hash;
   config.life = next_life_++;
   const std::uint64_t config_life = config.life;
@@ -373,15 +405,19 @@ void World::start_agent(NodeIndex index) {
   }
   schedule(Duration{}, Scope::agent, index, [this, index, started] { step(index, started); });
   tell_carrier(index);
+  room_.on_partner_changed(index);
   schedule(milliseconds(1), Scope::agent, index, [this, index] { register_agent(index); });
 }
 
-void World::stop_agent(NodeIndex index) {
+void World::stop_agent(NodeIndex index) { ask_to_stop(index, false); }
+void World::terminate_agent(NodeIndex index) { ask_to_stop(index, true); }
+
+void World::ask_to_stop(NodeIndex index, bool may_restart) {
   Node& node = nodes_[index];
   if (!node.agent) return;
-  schedule(Duration{}, Scope::agent, index, [this, index] {
+  schedule(Duration{}, Scope::agent, index, [this, index, may_restart] {
     nodes_[index].agent->leaves = true;
-    step(index, agent::ShutdownAsked{});
+    step(index, agent::ShutdownAsked{.may_restart = may_restart && !nodes_[index].goes_down});
   });
 }
 
@@ -441,7 +477,7 @@ void World::kill_ccm(NodeIndex index) {
 
 void World::start_ccm(NodeIndex index) {
   Node& node = nodes_[index];
-  if (!node.powered || node.paused || node.ccm) return;
+  if (!node.powered || node.paused || node.ccm || node.in_firmware) return;
   node.host_up = true;
   node.ccm.emplace(Incarnation(next_incarnation_++), ccm::PoisonSettings{kPoisonBound, options_.poison_reset});
   begin_disk_beats(index);
@@ -469,7 +505,9 @@ std::optional<agent::CommandReply> World::command(NodeIndex index, const agent::
   return std::exchange(reply_, std::nullopt);
 }
 
-void World::set_fence(NodeIndex asker, std::deque<FenceBehaviour> answers) { nodes_[asker].fence = std::move(answers); }
+void World::set_fence(NodeIndex asker, std::deque<FenceBehaviour> answers) {
+  room_.set_behaviours(asker, std::move(answers));
+}
 
 void World::set_action_fails(NodeIndex node, ResourceId id, ResourceAction action, bool fails) {
   nodes_[node].pools[id.pool][id.resource].fails[static_cast<std::size_t>(action)] = fails;
@@ -520,6 +558,8 @@ void World::repair_everything() {
   ring_cut_ = false;
   for (Corosync& corosync : corosync_) corosync.stopped = corosync.cut_off = false;
   bad_writes_ = 0;
+  firmware_ = {};
+  room_.repair();
   for (MailboxDisk& disk : disks_) {
     disk.lost = false;
     disk.replays = {};
@@ -536,7 +576,8 @@ void World::repair_everything() {
     go_on_booting(i);
     start_client(i);
     if (node.ccm && node.ccm->storage) set_storage(i, false);
-    node.fence = {FenceBehaviour::confirmed};
+    node.deaf_since.reset();
+    if (std::exchange(node.shutdown_hangs, false) && !node.agent) agent_left(i);
     for (auto& resources : node.pools) {
       for (Resource& each : resources) {
         each.fails = each.hangs = {};

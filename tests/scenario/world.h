@@ -31,6 +31,7 @@
 #include "heartbeat/partner_watch.h"
 #include "tests/scenario/checker.h"
 #include "tests/scenario/configuration.h"
+#include "tests/scenario/fence_room.h"
 #include "tests/scenario/leap_clock.h"
 #include "tests/scenario/pacemaker_model.h"
 
@@ -41,16 +42,6 @@ using std::chrono::seconds;
 
 inline constexpr Duration kCcmPace = milliseconds(10);
 inline constexpr Duration kPoisonBound = seconds(5);
-
-enum class FenceBehaviour : std::uint8_t {
-  confirmed,
-  failed,
-  unknown,             // and the partner runs on
-  unknown_but_done,    // the partner is off, and the answer was lost
-  confirmed_but_lies,  // no fence device may do this: what then happens is only repaired, not prevented
-  poison,              // no device: the partner's CCM is told to stop its pools (world_poison.cc)
-  disks,               // it takes the partner's disks, which are not modelled, and leaves its power on
-};
 
 // What of a resource is really there. Broken: a part of it; it may use the pool's disk like a running one.
 enum class RealState : std::uint8_t { stopped, running, broken };
@@ -88,8 +79,13 @@ struct WorldOptions {
   // The fence device is queried before it acts, and completes a power-off even if the sender dies meanwhile.
   bool bmc = false;
   std::array<Duration, 2> fence_delays{};  // delay_ms on each node
+  RoomOptions room{};
 };
+// Without a silence timeout, so that a story reaches its fence at once.
 agent::EnginePolicy scenario_policy();
+inline constexpr Duration kShippedSilence = seconds(4);
+// After the arbiter and the devices have been chosen.
+void use_shipped_timings(WorldOptions& options);
 
 struct Told {
   NodeIndex node = 0;
@@ -123,6 +119,10 @@ class World {
   // Commands. Each is harmless where it does not apply.
   void boot(NodeIndex node, bool with_agent = true);  // without: its agent never comes up
   void power_off(NodeIndex node);
+  void lose_mains(NodeIndex node);           // its BMC goes off too
+  void hang_in_shutdown(NodeIndex node);     // after its agent has ended
+  void set_deaf(NodeIndex node, bool deaf);  // it still sends heartbeats over the network; the rails need both ways
+  FenceRoom& room() { return room_; }
   void reset(NodeIndex node);  // its power goes and comes back, without a warning
   void panic(NodeIndex node);  // its crash kernel comes up, publishes that, and reboots later
   void shut_down(NodeIndex node, bool and_boot);
@@ -130,7 +130,8 @@ class World {
   void resume(NodeIndex node);
   void kill_agent(NodeIndex node);
   void start_agent(NodeIndex node);
-  void stop_agent(NodeIndex node);  // politely: it hands over and says goodbye
+  void terminate_agent(NodeIndex node);  // as for a restart: it hands over only if its partner can take the pools
+  void stop_agent(NodeIndex node);       // politely: it hands over and says goodbye
   void hang_agent(NodeIndex node);
   void wake_agent(NodeIndex node);
   // Its storage software, a client of the CCM that tells its progress from the first time on: no work is completed, or
@@ -210,6 +211,8 @@ class World {
   // What there is to see.
   [[nodiscard]] Instant now() const { return now_; }
   [[nodiscard]] bool powered(NodeIndex node) const { return nodes_[node].powered; }
+  [[nodiscard]] const WorldOptions& options() const { return options_; }
+  [[nodiscard]] bool carrier(NodeIndex node) const { return nodes_[node].carrier; }
   [[nodiscard]] bool paused(NodeIndex node) const { return nodes_[node].paused; }
   [[nodiscard]] Instant resumed_at(NodeIndex node) const { return nodes_[node].resumed_at; }
   [[nodiscard]] bool panicked(NodeIndex node) const { return nodes_[node].phase == ccm::BootPhase::panicked; }
@@ -238,7 +241,7 @@ class World {
   [[nodiscard]] std::string name(NodeIndex node) const { return node == 0 ? "a" : "b"; }
   [[nodiscard]] std::uint64_t engine_steps(NodeIndex node) const { return nodes_[node].engine_steps; }
   [[nodiscard]] bool fault_injected() const { return fault_injected_; }
-  [[nodiscard]] bool fence_lied() const { return fence_lied_; }
+  [[nodiscard]] bool fence_lied() const { return fence_lied_ || room_.lied(); }
   // An operator had a pool taken by a node that had not seen its partner: it cannot know the partner's epoch.
   [[nodiscard]] bool taken_blindly() const { return taken_blindly_; }
   // Its partner's order is obeyed and answered, as its CCM has it.
@@ -263,6 +266,8 @@ class World {
   [[nodiscard]] bool in_touch() const;
   // With every fault left as it is, that node could safely serve the pool, and no operator forbids it.
   [[nodiscard]] bool could_serve(NodeIndex node, agent::PoolIndex pool) const;
+  // Some node could, if an operator told it to.
+  [[nodiscard]] bool operator_could_serve(agent::PoolIndex pool) const;
   // An operator has stopped the pool, and nothing keeps that node from obeying.
   [[nodiscard]] bool could_stop(NodeIndex node, agent::PoolIndex pool) const;
   // All of it runs on a node that is not paused, and no node with a better client network could take it.
@@ -370,8 +375,6 @@ class World {
     std::optional<ccm::BootPhase> phase;
     bool leaves = false;
     bool saw_partner = false;  // since it started or was poisoned
-    bool fence_waits = false;  // a round has started and has sent nothing yet
-    bool query_failed = false;
     Instant disk_free_at;
     LeapClock clock;
     LookNotes looks;
@@ -387,7 +390,6 @@ class World {
     ccm::PoisonOrder poison_order;   // that one
     Incarnation poison_ccm;          // by this CCM
     Instant poisoned_at = Instant::min();
-    Instant poison_asked_at;
   };
   struct Ccm {
     Ccm(Incarnation own, const ccm::PoisonSettings& poison);
@@ -455,11 +457,12 @@ class World {
     bool agents_lie = false;
     std::array<bool, kSpareDisk + 1> held_disks{};
     std::optional<agent::DurableState> backup;
-    std::deque<FenceBehaviour> fence{FenceBehaviour::confirmed};
+    bool in_firmware = false;
+    bool shutdown_hangs = false;
+    std::optional<Instant> deaf_since;
     std::vector<std::vector<Resource>> pools;
     Configuration configuration;
     std::map<agent::PoolIndex, std::string> vetoes;
-    std::uint64_t fence_rounds = 0;
     bool starved = false;  // its watchdog is never fed again in this life of the kernel
     agent::WallTime wall_error{};
     std::array<bool, ccm::kMaxOwnershipDisks> mailbox_lost{};
@@ -471,6 +474,8 @@ class World {
     std::uint64_t engine_steps = 0;
   };
 
+  void ask_to_stop(NodeIndex node, bool may_restart);
+  void start_system(NodeIndex node, bool with_agent);
   void boot_kernel(NodeIndex node, ccm::BootPhase phase);
   void finish_boot(NodeIndex node, bool with_agent);
   void schedule(Duration after, Scope scope, NodeIndex node, std::function<void()> run);
@@ -543,11 +548,7 @@ class World {
   [[nodiscard]] bool may_overlap(agent::PoolIndex pool) const;
 
   // world_fence.cc
-  void fence(NodeIndex asker);
-  void send_fence(NodeIndex asker);
-  void answer_fence(NodeIndex asker, const agent::FenceReport& report);
-  void cancel_fence(NodeIndex asker, const agent::CancelFence& cancel);
-  void query_power(NodeIndex asker);
+  FenceRoom::Host room_host();
 
   // world_mailbox.cc: the mailbox disks and the watchdog
   [[nodiscard]] std::unique_ptr<Mailbox> mailbox_of(NodeIndex node, std::uint64_t life) const;
@@ -582,13 +583,11 @@ class World {
   void put_on_disk(NodeIndex node, std::optional<agent::DurableState> state, bool reported);
 
   // world_poison.cc
-  void poison(NodeIndex asker);
   void poison_turn(NodeIndex node, bool sees_partner);
   void take_poison(NodeIndex node);
   void see_poisoned(NodeIndex node);
   void give_poison(NodeIndex node, const ccm::PoisonWrite& write);
   void answer_poison(NodeIndex node, const agent::AnswerPoison& answer);
-  void end_poison(NodeIndex asker, agent::FenceResult result, const std::string& reason);
   void tell_agent_of_poison(NodeIndex node);
   void reset_by(NodeIndex node, const std::string& what);
 
@@ -622,6 +621,8 @@ class World {
   std::vector<Scheduled> queue_;  // a heap, the next one in front; std::priority_queue gives out only copies
   std::unique_ptr<Rails> rails_;  // outlives what the nodes have of it
   std::array<Node, kNodes> nodes_;
+  FenceRoom room_{*this, room_host(), options_.room, options_.policy.fences, options_.bmc, options_.fence_delays};
+  Duration firmware_ = options_.room.firmware;
   std::array<MailboxDisk, ccm::kMaxOwnershipDisks> disks_;
   int bad_writes_ = 0;         // of a hundred
   std::mt19937_64 of_writes_;  // what becomes of them: what else is drawn stays as it is

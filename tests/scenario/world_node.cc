@@ -169,13 +169,13 @@ void World::look_at_self(NodeIndex index) {
   }
 }
 
-// The newest beat that came since this node's last one. Both ways of the network work or neither does, so a beat that
-// comes is an answer.
+// The newest beat that came since this node's last one. It is an answer, unless the partner is deaf.
 std::optional<heartbeat::Observation> World::hear(NodeIndex index) {
   Ccm& own = *nodes_[index].ccm;
   const Node& partner = nodes_[1 - index];
   const bool keys = !partner.wrong_key && !nodes_[index].wrong_key;
-  if (!options_.network || !network_up_ || !keys || !partner.powered || !partner.ccm) return std::nullopt;
+  if (!options_.network || !network_up_ || !keys || !partner.powered || !partner.ccm || nodes_[index].deaf_since)
+    return std::nullopt;
   const ccm::StatusView& page = partner.ccm->page;
   const bool same_life = own.network_met == page.incarnation;
   if (page.incarnation.value() == 0 || (same_life && own.network_met_beat == page.ccm_beat)) return std::nullopt;
@@ -196,6 +196,7 @@ std::optional<heartbeat::Observation> World::hear(NodeIndex index) {
   seen.beat->sender = page.node;
   seen.beat->incarnation = page.incarnation;
   seen.beat->boot_id = page.boot_id;
+  seen.beat->held = now_ - partner.deaf_since.value_or(now_);
   seen.beat->sequence = own.network_serial;
   seen.beat->news = {.phase = page.phase, .ccm_beat = page.ccm_beat};
   if (!page.clients.empty()) {
@@ -296,6 +297,7 @@ void World::step(NodeIndex index, const agent::Event& event) {
   const bool tick = std::holds_alternative<agent::Tick>(event);
   node.agent->engine.tell_wall(now_, wall(index));
   carry_out(index, node.agent->engine.step(now_, event));
+  if (std::holds_alternative<agent::PartnerAssessed>(event)) room_.on_partner_changed(index);
   if (std::holds_alternative<agent::Poisoned>(event)) node.agent->saw_partner = false;
   node.agent->saw_partner |= node.agent->engine.partner().has_value();
   const auto due = node.agent->engine.next_wakeup();
@@ -340,17 +342,18 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
       check_storage(index, *check);
     } else if (std::holds_alternative<agent::HurryMonitor>(command)) {
       continue;  // the simulated monitors time out as soon as a hurried one would
-    } else if (std::holds_alternative<agent::StartFence>(command)) {
-      fence(index);
+    } else if (const auto* round = std::get_if<agent::StartFence>(&command)) {
+      for (const auto& checker : checkers_) checker->on_round(*this, index);
+      room_.start_round(index, *round);
     } else if (std::holds_alternative<agent::AbandonFence>(command)) {
-      ++node.fence_rounds;
-      node.agent->poison_asked = 0;
+      room_.abandon_round(index);
     } else if (const auto* cancel = std::get_if<agent::CancelFence>(&command)) {
-      cancel_fence(index, *cancel);
+      room_.cancel_round(index, *cancel);
     } else if (std::holds_alternative<agent::QueryPower>(command)) {
-      query_power(index);
+      for (const auto& checker : checkers_) checker->on_power_query(*this, index);
+      room_.query_power(index);
     } else if (std::holds_alternative<agent::RestorePower>(command)) {
-      continue;  // the simulated devices have action off
+      room_.restore_power(index);
     } else if (const auto* answer = std::get_if<agent::AnswerPoison>(&command)) {
       answer_poison(index, *answer);
     } else if (const auto* vetoes = std::get_if<agent::AskVetoes>(&command)) {

@@ -9,36 +9,9 @@
 namespace hapair::world {
 namespace {
 
-using agent::FenceResult;
-using ccm::PoisonProgress;
-
-constexpr Duration kPoisonTimeout = seconds(12);  // of the agent: longer than what the partner's CCM gives its pools
 constexpr Duration kWatchdogTime = seconds(3);
-constexpr const char* kDevice = "poison";
 
 }  // namespace
-
-// The agent's round: it asks its CCM, and waits for so long.
-void World::poison(NodeIndex asker) {
-  Node& node = nodes_[asker];
-  Agent& own = *node.agent;
-  own.poison_asked = next_poison_++;
-  own.poison_asked_at = now_;
-  schedule(kPoisonTimeout, Scope::agent, asker, [this, asker, asked = own.poison_asked] {
-    if (nodes_[asker].agent->poison_asked != asked) return;
-    end_poison(asker, FenceResult::unknown, "no answer in time");
-  });
-}
-
-void World::end_poison(NodeIndex asker, FenceResult result, const std::string& reason) {
-  Agent& own = *nodes_[asker].agent;
-  own.poison_asked = 0;
-  step(asker, agent::FenceDone{{.result = result,
-                                .device = kDevice,
-                                .reason = reason,
-                                .took = now_ - own.poison_asked_at,
-                                .by_partner = result == FenceResult::confirmed}});
-}
 
 // With each round of a CCM, when it has published and looked at its partner.
 void World::poison_turn(NodeIndex index, bool sees_partner) {
@@ -154,27 +127,7 @@ void World::tell_agent_of_poison(NodeIndex index) {
   }
   const ccm::PoisonGiver& giver = ccm.poison_giver;
   if (own.poison_asked == 0 || giver.asked() != own.poison_asked || !is_final(giver.progress())) return;
-  switch (giver.progress()) {
-    case PoisonProgress::stopped:
-      return end_poison(index, FenceResult::confirmed, "");
-    case PoisonProgress::no_rail:
-      return end_poison(index, FenceResult::failed, "no rail is connected");
-    case PoisonProgress::not_known:
-      return end_poison(index, FenceResult::failed, "refused: the partner's ccmd does not know poison");
-    case PoisonProgress::cannot:
-      return end_poison(index, FenceResult::unknown, "it cannot stop its pools, nor reset itself");
-    case PoisonProgress::lost:
-      return end_poison(index, FenceResult::unknown, "every rail was lost before it answered");
-    case PoisonProgress::restarted:
-      return end_poison(index, FenceResult::unknown, "its ccmd restarted before it answered");
-    case PoisonProgress::rebooted:
-      return end_poison(index, FenceResult::unknown, "it was reset before it answered");
-    case PoisonProgress::none:
-    case PoisonProgress::written:
-    case PoisonProgress::accepted:
-    case PoisonProgress::resetting:
-      return;
-  }
+  room_.on_poison(index, {.progress = giver.progress()});
 }
 
 void World::answer_poison(NodeIndex index, const agent::AnswerPoison& answer) {

@@ -30,7 +30,7 @@ void World::tell_carrier(NodeIndex node) {
     const bool up = nodes_[node].carrier;
     const agent::NetworkFaults faults{.links_down = static_cast<std::uint8_t>(up ? 0 : 1)};
     for (agent::PoolIndex pool = 0; pool < pools(); ++pool)
-      step(node, agent::ClientNetworkSeen{pool, faults, up ? "" : "eth0 has no link"});
+      step(node, agent::ClientNetworkSeen{pool, faults, up ? "" : "eth0 has no link", !up});
   });
 }
 

@@ -19,7 +19,10 @@ bool World::poison_obeyed(NodeIndex index) const {
   return ccm && ccm->poison_taker.state() == ccm::PoisonState::stopped;
 }
 
-bool World::in_touch() const { return sound(0) && sound(1) && (rail_works() || (options_.network && network_up_)); }
+bool World::in_touch() const {
+  const bool both_ways = network_up_ && !nodes_[0].deaf_since && !nodes_[1].deaf_since;
+  return sound(0) && sound(1) && (rail_works() || (options_.network && both_ways));
+}
 
 // Nothing on the node itself stands against serving the pool.
 bool World::fit(NodeIndex index, agent::PoolIndex pool) const {
@@ -62,9 +65,8 @@ bool World::cooperates(NodeIndex index) const {
 
 bool World::can_fence(NodeIndex index) const {
   const Node& node = nodes_[index];
-  const bool works = std::ranges::all_of(node.fence, [](auto answer) { return answer == FenceBehaviour::confirmed; });
   // With Corosync, quorum decides who may fence.
-  return works && options_.policy.fences && options_.policy.automatic_takeover && !options_.corosync &&
+  return room_.can_fence(index) && options_.policy.automatic_takeover && !options_.corosync &&
          node.agent->engine.fences_left(now_) != 0U;
 }
 
@@ -96,7 +98,7 @@ bool World::could_serve(NodeIndex index, agent::PoolIndex pool) const {
   const NodeIndex other = 1 - index;
   const Node& partner = nodes_[other];
   // After a lying fence there may be two owners, and takeover is disabled.
-  if (options_.pacemaker || fence_lied_ || !fit(index, pool)) return false;
+  if (options_.pacemaker || fence_lied() || !fit(index, pool)) return false;
   const bool blocks = options_.on_stop_failure == agent::OnStopFailure::block;
   if (blocks && std::ranges::any_of(nodes_, [pool](const Node& node) {
         return node.agent && node.agent->engine.pool_report(pool).state == agent::PoolState::failed;
@@ -109,7 +111,8 @@ bool World::could_serve(NodeIndex index, agent::PoolIndex pool) const {
     // What hapair did not start is not worth a fence.
     const bool stray = std::ranges::any_of(partner.pools[pool], &Resource::stray);
     if (stray || partner.agents_lie || has_holder(other, pool)) return false;
-    return can_stop(other, pool) || (!blocks && can_fence(index) && fit(index, 1 - pool));
+    const bool may_reset = !blocks && !engine(other)->pool_report(pool).resets_used_up;
+    return can_stop(other, pool) || (may_reset && can_fence(index) && fit(index, 1 - pool));
   }
   // A node that has lost its lease may be the one that is cut off, and does not fence for that.
   const agent::PoolReport report = nodes_[index].agent->engine.pool_report(pool);
@@ -117,7 +120,16 @@ bool World::could_serve(NodeIndex index, agent::PoolIndex pool) const {
   // A node that has never seen its partner waits for it, and a partner that boots or was stopped is not fenced.
   const bool agent_hangs = partner.agent_hung && partner.phase < ccm::BootPhase::shutting_down && rail_works() &&
                            partner.phase > ccm::BootPhase::awaiting_giveback && partner.ccm && !partner.wrong_key;
-  return (!partner.powered || agent_hangs) && nodes_[index].agent->saw_partner && can_fence(index);
+  return (!partner.powered || agent_hangs) && nodes_[index].agent->saw_partner && can_fence(index) && carrier(index);
+}
+
+bool World::operator_could_serve(agent::PoolIndex pool) const {
+  if (options_.pacemaker || fence_lied()) return false;
+  for (NodeIndex n = 0; n < kNodes; ++n) {
+    const bool partner_yields = !powered(1 - n) || (fit(1 - n, pool) && rail_works() && !may_overlap(pool));
+    if (fit(n, pool) && fit(n, 1 - pool) && partner_yields) return true;
+  }
+  return false;
 }
 
 bool World::in_service(agent::PoolIndex pool) const {

@@ -1,0 +1,72 @@
+#include "tests/scenario/advice.h"
+
+#include <fmt/core.h>
+
+#include <optional>
+
+namespace hapair::world {
+namespace {
+
+using Kind = agent::OperatorCommand::Kind;
+
+constexpr Duration kPatience = seconds(300);
+constexpr Duration kBetweenCommands = seconds(20);
+
+struct Advice {
+  NodeIndex node = 0;
+  agent::OperatorCommand command;
+};
+
+// Advice that depends on a partner being down is followed only if it is.
+std::optional<Advice> advice_of(const World& world, NodeIndex node) {
+  if (world.engine(node) == nullptr) return std::nullopt;
+  const std::string text = world.engine(node)->node_reason().to_do;
+  const bool partner_off = !world.powered(1 - node);
+  Advice advice{node, {.by = "root"}};
+  agent::OperatorCommand& command = advice.command;
+  if (text.contains("hapair confirm-down") && partner_off) {
+    command.kind = Kind::confirm_down;
+    command.partner = world.name(1 - node);
+  } else if (text.contains("hapair reset-state")) {
+    command.kind = Kind::reset_record;
+  } else if (text.contains("hapair maintenance off")) {
+    command.kind = Kind::allow;
+    command.what = agent::Inhibited::maintenance;
+  } else if (text.contains("hapair takeover") && (partner_off || !text.contains(" down"))) {
+    command.force = text.contains("--force");
+    if (text.contains("run on " + world.name(1 - node) + ": hapair takeover")) advice.node = 1 - node;
+    for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
+      if (text.contains("takeover " + world.plan(pool).name.text())) command.pools = {pool};
+    }
+  } else {
+    return std::nullopt;
+  }
+  return advice;
+}
+
+}  // namespace
+
+void demand_service_by_advice(World& world, const std::function<void(const std::string&)>& say) {
+  std::string neglected;
+  const auto served = [&] {
+    for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
+      if (world.has_all(0, pool) || world.has_all(1, pool) || !world.operator_could_serve(pool)) continue;
+      neglected = world.plan(pool).name.text();
+      return !world.violations().empty();
+    }
+    return true;
+  };
+  for (const Instant end = world.now() + kPatience; world.now() < end;) {
+    if (world.advance_until(served, kBetweenCommands)) return;
+    for (NodeIndex node = 0; node < World::kNodes; ++node) {
+      const std::optional<Advice> advice = advice_of(world, node);
+      if (!advice) continue;
+      say(fmt::format("as {} advises: {}", world.name(node), world.engine(node)->node_reason().to_do));
+      world.command(advice->node, advice->command);
+      break;
+    }
+  }
+  world.violation(fmt::format("{} stays unserved, and no advice has helped\n{}", neglected, world.describe()));
+}
+
+}  // namespace hapair::world
