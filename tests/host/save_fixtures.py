@@ -1,15 +1,16 @@
-"""Runs a pair of the first release, and saves what it stored in first-release.tar.gz.
+"""Runs a pair of a release, and saves what it stored in first-release.tar.gz or second-release.tar.gz.
 
-usage: python3 tests/host/save_fixtures.py"""
+usage: python3 tests/host/save_fixtures.py e7fd02a|8934805"""
 
 import io
 import signal
+import sys
 import tarfile
 
 from upgrade_test import FIXTURES, NODES, LocalPair, released_build, scripted
 
 
-def exercise(pair):
+def exercise(pair, release):
     pair.use_network()
     reach = pair.folder / "reach"
     reach.write_text(f'shift; exec {pair.commands["hapair"][0]} --config {pair.config("alpha")} "$@"')
@@ -20,6 +21,8 @@ def exercise(pair):
                               "watchdog": {"device": str(pair.folder / "no-watchdog"), "timeout_ms": 10000}}
             config |= {"arbiter": "mailbox",
                        "drills": {"partner_command": ["/bin/sh", str(reach)], "allow": ["planned"]}}
+            if release != "e7fd02a":
+                config["fencing"] = {"devices": [{"name": "power", "agent": "/bin/true"}]}
         pair.change_config(node, change)
     pair.start()
     pair.wait_served("alpha")
@@ -31,17 +34,21 @@ def exercise(pair):
     pair.hapair("beta", "takeover")
     pair.wait_served("beta")
     pair.hapair("beta", "disable", "giveback", "--reason", "fixture").check_returncode()
+    if release != "e7fd02a":
+        pair.hapair("beta", "pool", "move", "pool-a", "beta", "--wait").check_returncode()
+        pair.wait("the device is trusted", lambda: (pair.folder / "beta/state/fence-trust").exists())
     for node, program in list(pair.processes):
         pair.stop(node, program, signal.SIGKILL)
 
 
 def main():
-    pair = LocalPair(released_build(), [scripted("one")])
+    release, = sys.argv[1:]
+    pair = LocalPair(released_build(release), [scripted("one")])
     try:
-        exercise(pair)
+        exercise(pair, release)
         patterns = ("key", "mailbox", "*/hapair.json", "*/state/state", "*/state/records.jsonl",
-                    "*/state/drills/*/report.json")
-        with tarfile.open(FIXTURES, "w:gz") as archive:
+                    "*/state/fence-trust", "*/state/drills/*/report.json")
+        with tarfile.open(FIXTURES[release], "w:gz") as archive:
             for path in (path for pattern in patterns for path in sorted(pair.folder.glob(pattern))):
                 content = path.read_bytes().replace(bytes(pair.folder), b"@FOLDER@")
                 member = tarfile.TarInfo(str(path.relative_to(pair.folder)))

@@ -26,7 +26,7 @@ from harness.local_pair import LocalPair, commands_in, scripted  # noqa: E402
 from json_answers import Schemas  # noqa: E402
 from world.layout import NODES, partner_of  # noqa: E402
 
-FIXTURES = ROOT / "tests/host/first-release.tar.gz"
+FIXTURES = {"e7fd02a": ROOT / "tests/host/first-release.tar.gz", "8934805": ROOT / "tests/host/second-release.tar.gz"}
 
 
 def released_build(release="e7fd02a"):
@@ -222,9 +222,11 @@ class KeyRotation(Local):
 class StoredData(Local):
     """The fixtures are written by tests/host/save_fixtures.py."""
 
+    release = "e7fd02a"
+
     def setUp(self):
         super().setUp()
-        with tarfile.open(FIXTURES) as archive:
+        with tarfile.open(FIXTURES[self.release]) as archive:
             for member in archive:
                 path = self.pair.folder / member.name
                 path.parent.mkdir(parents=True, exist_ok=True)
@@ -239,7 +241,7 @@ class StoredData(Local):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return [json.loads(line) for line in done.stdout.splitlines()]
 
-    def test_all_that_the_first_release_stored_is_read(self):
+    def test_all_that_the_release_stored_is_read(self):
         stored = [json.loads(line) for line in (self.pair.folder / "beta/state/records.jsonl").read_text().splitlines()]
         report, = (self.pair.folder / "beta/state/drills").glob("*/report.json")
         self.assertEqual(self.json_of("beta", "drill", "report"), [json.loads(report.read_text())])
@@ -273,6 +275,17 @@ class StoredData(Local):
         self.pair.start()
         self.pair.wait("beta refuses its state", lambda: "version 99" in self.pair.status("beta").get("reason", ""))
         self.assertEqual({path: path.read_bytes() for path in files}, files)
+
+
+class SecondStoredData(StoredData):
+    release = "8934805"
+
+    def test_its_directives_and_its_trust_are_kept(self):
+        self.pair.start(nodes=["beta"])
+        self.pair.wait("the device is read", lambda: self.pair.status("beta")["fence_health"][0].get("reading")
+                       if self.pair.status("beta") else False)
+        self.assertEqual(self.pair.status("beta")["fence_health"][0]["health"], "ok")
+        self.assertEqual(self.pair.pool("beta")["pinned_to"], "beta")
 
 
 class SourceInstallation(Local):

@@ -1,0 +1,105 @@
+"""Fencing rules that need real daemons. tests/scenario has the others.
+
+usage: fence_rules_test.py BUILD_FOLDER [TEST...]"""
+
+import json
+import signal
+import sys
+import threading
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "deploy/demo"), str(ROOT / "tests")]
+import bmc  # noqa: E402
+import disturbances  # noqa: E402
+import fencing_test  # noqa: E402
+from harness.local_pair import LocalPair, scripted  # noqa: E402
+from world.layout import NODES, now_ns  # noqa: E402
+
+
+class Local(unittest.TestCase):
+    def setUp(self):
+        self.pair = LocalPair(fencing_test.BUILD_FOLDER, [scripted("one")])
+        self.addCleanup(self.pair.end)
+
+    def test_without_a_partner_a_restart_keeps_the_pool_running_and_a_stop_does_not(self):
+        self.pair.start()
+        self.pair.wait_served("alpha")
+        self.pair.stop("beta", "hapaird")
+        self.pair.wait_partner("alpha", verdict="agent-hung")
+        self.pair.stop("alpha", "hapaird", signal.SIGTERM)
+        self.pair.start("hapaird", nodes=["alpha"])
+        self.pair.wait_served("alpha")
+        self.assertEqual(self.pair.events("alpha", "resource-stopped"), [])
+        self.pair.stop("alpha", "hapaird", signal.SIGINT)
+        self.assertEqual(list((self.pair.folder / "alpha/running").iterdir()), [])
+
+    def test_a_new_pool_can_use_the_mailbox_slot_of_a_removed_one(self):
+        def rename_pool(name):
+            for node in NODES:
+                self.pair.change_config(node, lambda config: (
+                    config["ccm"].update(watchdog={"device": str(self.pair.folder / "none"), "timeout_ms": 10000}),
+                    config.update(arbiter="mailbox"), config["pools"][0].update(name=name)))
+        self.pair.use_network()
+        for name in ("old", "new"):
+            rename_pool(name)
+            self.pair.start()
+            self.pair.wait(f"the disk names the owner of {name}", lambda: any(
+                f"{name}: committed to alpha" in line
+                for line in self.pair.hapair("alpha", "mailbox", "show").stdout.splitlines()))
+            self.assertEqual(self.pair.hapair("alpha", "mailbox", "check").returncode, 0)
+            for node, program in list(self.pair.processes):
+                self.pair.stop(node, program)
+
+
+class Nodes(fencing_test.Pair):
+    def test_a_bmc_that_both_files_name_is_not_used(self):
+        def same(_node, configuration):
+            configuration["fencing"]["devices"][0]["options"]["ipport"] = bmc.PORTS["alpha"]
+        self.start(change=same)
+        self.wait_health("misconfigured")
+        self.assertIn("names the same BMC", " ".join(self.hapair("alpha", "health").stdout.split()))
+        since_ns = self.nodes["beta"].freeze()
+        self.wait_event("alpha", "fence-failed", since_ns)
+        self.assertEqual(disturbances.fenced(self.world, since_ns), [])
+        self.wait("the round ends", lambda: "fencing was not confirmed" in self.status("alpha").get("reason", ""))
+        self.set_device("alpha", {"type": "ipmi", "options": bmc.options_for("beta", "ipmi")})
+        self.wait_served("pool-b", "alpha")
+        self.assert_safe()
+
+    def test_a_slow_bmc_is_measured_and_the_event_is_on_disk_first(self):
+        self.start()
+        self.wait_health("ok")
+        self.assertGreater(self.status("beta")["tie_break_delay_ns"], 20e9)
+        at_once, logged = self.world.power.handle, []
+
+        def late(action, node):
+            if action != "off":
+                return at_once(action, node)
+            logged.append(Path(self.world.layout.node("alpha", "var/lib/hapair/records.jsonl")).read_text())
+            threading.Timer(13, at_once, [action, node]).start()
+            return "ok off"
+        self.world.power.handle = late
+        since_ns = now_ns()
+        self.world.network.part()
+        self.wait_served("pool-b", "alpha")
+        self.assertEqual(disturbances.fenced(self.world, since_ns), ["beta"])
+        self.assertIn("power: running", [json.loads(line)["text"] for line in logged[0].splitlines()])
+        stored = Path(self.world.layout.node("alpha", "var/lib/hapair/fence-trust"))
+        self.wait("the time is stored", lambda: int.from_bytes(stored.read_bytes()[50:52], "little") >= 1300)
+        self.assert_safe()
+
+    def test_a_node_that_hears_nothing_is_fenced(self):
+        self.start()
+        self.wait_health("ok")
+        since_ns = now_ns()
+        self.nodes["alpha"].execute("nft", "add table inet fw; add chain inet fw in { type filter hook input "
+                                    "priority 0; policy drop; }; add rule inet fw in iif lo accept").check_returncode()
+        self.wait_served("pool-a", "beta")
+        self.assertEqual(disturbances.fenced(self.world, since_ns), ["alpha"])
+        self.assert_safe()
+
+
+if __name__ == "__main__":
+    sys.exit(fencing_test.main())
