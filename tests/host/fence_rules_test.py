@@ -36,21 +36,26 @@ class Local(unittest.TestCase):
         self.assertEqual(list((self.pair.folder / "alpha/running").iterdir()), [])
 
     def test_a_new_pool_can_use_the_mailbox_slot_of_a_removed_one(self):
-        def rename_pool(name):
+        def reload(change):
             for node in NODES:
-                self.pair.change_config(node, lambda config: (
-                    config["ccm"].update(watchdog={"device": str(self.pair.folder / "none"), "timeout_ms": 10000}),
-                    config.update(arbiter="mailbox"), config["pools"][0].update(name=name)))
+                self.pair.change_config(node, change)
+                self.assertEqual(self.pair.hapair(node, "reload").returncode, 0)
+
         self.pair.use_network()
+        for node in NODES:
+            self.pair.change_config(node, lambda config: (
+                config["ccm"].update(watchdog={"device": str(self.pair.folder / "none"), "timeout_ms": 10000}),
+                config.update(arbiter="mailbox")))
+        self.pair.start()
+        self.pair.wait_served("alpha")
         for name in ("old", "new"):
-            rename_pool(name)
-            self.pair.start()
-            self.pair.wait(f"the disk names the owner of {name}", lambda: any(
-                f"{name}: committed to alpha" in line
-                for line in self.pair.hapair("alpha", "mailbox", "show").stdout.splitlines()))
+            pool = {"name": name, "home": "alpha", "resources": [scripted(name)]}
+            reload(lambda config: config["pools"].append(pool))
+            self.pair.wait(f"the disk names the owner of {name}", lambda: (
+                f"{name}: committed to alpha" in self.pair.hapair("alpha", "mailbox", "show").stdout))
             self.assertEqual(self.pair.hapair("alpha", "mailbox", "check").returncode, 0)
-            for node, program in list(self.pair.processes):
-                self.pair.stop(node, program)
+            reload(lambda config: config["pools"].pop())
+            self.pair.wait("the pool is gone", lambda: all(len(self.pair.status(n)["pools"]) == 1 for n in NODES))
 
 
 class Nodes(fencing_test.Pair):

@@ -27,9 +27,11 @@ Act disturbance(std::optional<NodeIndex> paused, Duration length) {
             world.advance(length);
             paused ? world.resume(*paused) : connect(world, true);
             world.advance(seconds(3));
+            bool giveback = false;  // one may have been due anyway
             for (std::size_t i = before; i < world.told().size(); ++i) {
               const agent::Record& record = world.told()[i].record;
-              const bool harm = record.kind == "fence-confirmed" || record.kind == "resource-stopped" ||
+              giveback = giveback || record.text.ends_with("giving it back");
+              const bool harm = record.kind == "fence-confirmed" || (record.kind == "resource-stopped" && !giveback) ||
                                 record.kind == "claim-decided" || record.kind == "lease-given-up";
               if (harm) world.violation(fmt::format("a {} led to: {}", kind, record.text));
             }
