@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "agent/config/agent_config.h"
-#include "agent/config/fence_types/fence_type.h"
+#include "agent/config/fence_type.h"
 #include "ccm/config/document.h"
 
 namespace hapair::agent {

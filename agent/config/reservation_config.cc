@@ -1,6 +1,6 @@
 #include "agent/config/reservation_config.h"
 
-#include "agent/config/fence_types/fence_type.h"
+#include "agent/config/fence_type.h"
 
 #include <unistd.h>
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "agent/config/fence_types/fence_type.h"
+#include "agent/config/fence_type.h"
 #include "agent/config/limits.h"
 
 namespace hapair::agent {

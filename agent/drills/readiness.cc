@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "agent/config/fence_types/fence_type.h"
+#include "agent/config/fence_type.h"
 #include "agent/config/limits.h"
 #include "agent/drills/json_fields.h"
 #include "agent/resources/resource_call.h"

@@ -7,7 +7,7 @@
 #include <pugixml.hpp>
 
 #include "agent/config/fence_config.h"
-#include "agent/config/fence_types/fence_programs.h"
+#include "agent/config/fence_programs.h"
 #include "ccm/config/document.h"
 
 namespace hapair::agent {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "agent/config/fence_config.h"
-#include "agent/config/fence_types/fence_programs.h"
+#include "agent/config/fence_programs.h"
 #include "agent/os/printable.h"
 #include "agent/os/secrets.h"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "agent/config/fence_types/fence_type.h"
+#include "agent/config/fence_type.h"
 #include "agent/core/devices/fence_steps.h"
 #include "agent/os/process.h"
 

@@ -81,7 +81,7 @@ bool StopRecovery::partner_fences(PoolIndex pool) const {
 
 bool StopRecovery::reset_would_help(PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
-  if (!exhausted(pool) || config_.pools[pool].on_stop_failure == OnStopFailure::block) return false;
+  if (config_.pools[pool].on_stop_failure == OnStopFailure::block) return false;
   if (inhibitions_.stopped(pool)) return false;  // a reset would bring nothing back
   if (machine.blocked_by_stranger()) return false;
   // A reset would not remove what hapair did not start, and the pool is served.
@@ -89,17 +89,19 @@ bool StopRecovery::reset_would_help(PoolIndex pool) const {
 }
 
 bool StopRecovery::needs_reset(PoolIndex pool) const {
-  if (!reset_would_help(pool) || !resets_.allows(pool)) return false;
+  if (!exhausted(pool) || !reset_would_help(pool) || !resets_.allows(pool)) return false;
   if (planned(pool) && !evacuation_.active() && driver_.holds(pool, Guard::held_here)) return false;
   return partner_fences(pool) || basis_.has_watchdog();
 }
 
-// Not while a fence would take down another pool.
+// Not while a fence would take down another pool. The first failed stop counts, because the partner may miss the
+// status that hapaird publishes as it exits after the last one.
 std::vector<PoolIndex> StopRecovery::abandoned() const {
   std::vector<PoolIndex> left;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (!inhibitions_.hands_over(i) || (pools_[i].may_run() && !exhausted(i))) return {};
-    if (reset_would_help(i)) left.push_back(i);
+    const bool stuck = pools_[i].may_run() && pools_[i].failed_stops() > 0;
+    if (!inhibitions_.hands_over(i) || (pools_[i].may_run() && !stuck)) return {};
+    if (stuck && reset_would_help(i)) left.push_back(i);
   }
   return left;
 }

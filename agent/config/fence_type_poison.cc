@@ -1,27 +1,29 @@
-// Preempts the partner's reservations with hapair-reserve. complete_scsi_fencing() sets the program and its arguments.
+// An order to the partner's ccmd. It has no program and no status.
 #include <chrono>
 
-#include "agent/config/fence_types/fence_programs.h"
+#include "agent/config/fence_programs.h"
+#include "ccm/base/check.h"
 
 namespace hapair::agent {
 namespace {
 
 using ccm::ConfigObject;
 
-class ScsiType final : public FenceType {
+class PoisonType final : public FenceType {
  public:
   [[nodiscard]] FenceTraits traits(const FenceDeviceConfig& /*device*/) const override {
-    return {StatusMeaning::reservation, /*answers_before_off=*/false, /*describes_itself=*/false};
+    return {StatusMeaning::none, /*answers_before_off=*/false, /*describes_itself=*/false};
   }
   void read(ConfigObject& /*object*/, const Surroundings& /*around*/, FenceDeviceConfig& device) const override {
     device.timeout = std::chrono::seconds(20);
   }
   [[nodiscard]] std::string target(const FenceDeviceConfig& /*device*/) const override { return {}; }
   void prepare(const FenceDeviceConfig& /*device*/) const override {}
-  [[nodiscard]] ProcessSpec call(const FenceDeviceConfig& device, std::string_view action) const override {
-    return fence_agent_call(device, action);
+  [[nodiscard]] ProcessSpec call(const FenceDeviceConfig& /*device*/, std::string_view /*action*/) const override {
+    HAPAIR_CHECK(false, "poison has no program");
+    return {};
   }
-  [[nodiscard]] PowerState state_in(const ProcessResult& status) const override { return fence_agent_state(status); }
+  [[nodiscard]] PowerState state_in(const ProcessResult& /*status*/) const override { return PowerState::unknown; }
   [[nodiscard]] std::optional<FenceDeviceConfig> fallback(const FenceDeviceConfig& /*device*/) const override {
     return std::nullopt;
   }
@@ -29,8 +31,8 @@ class ScsiType final : public FenceType {
 
 }  // namespace
 
-const FenceType& scsi_fence_type() {
-  static const ScsiType type;
+const FenceType& poison_fence_type() {
+  static const PoisonType type;
   return type;
 }
 

@@ -1,4 +1,4 @@
-#include "agent/config/fence_types/fence_type.h"
+#include "agent/config/fence_type.h"
 
 #include <array>
 

@@ -10,7 +10,7 @@
 
 #include "agent/config/config_words.h"
 #include "agent/config/fence_config.h"
-#include "agent/config/fence_types/fence_programs.h"
+#include "agent/config/fence_programs.h"
 #include "ccm/base/replace_file.h"
 
 namespace hapair::agent {

@@ -1,29 +1,27 @@
-// An order to the partner's ccmd. It has no program and no status.
+// Preempts the partner's reservations with hapair-reserve. complete_scsi_fencing() sets the program and its arguments.
 #include <chrono>
 
-#include "agent/config/fence_types/fence_programs.h"
-#include "ccm/base/check.h"
+#include "agent/config/fence_programs.h"
 
 namespace hapair::agent {
 namespace {
 
 using ccm::ConfigObject;
 
-class PoisonType final : public FenceType {
+class ScsiType final : public FenceType {
  public:
   [[nodiscard]] FenceTraits traits(const FenceDeviceConfig& /*device*/) const override {
-    return {StatusMeaning::none, /*answers_before_off=*/false, /*describes_itself=*/false};
+    return {StatusMeaning::reservation, /*answers_before_off=*/false, /*describes_itself=*/false};
   }
   void read(ConfigObject& /*object*/, const Surroundings& /*around*/, FenceDeviceConfig& device) const override {
     device.timeout = std::chrono::seconds(20);
   }
   [[nodiscard]] std::string target(const FenceDeviceConfig& /*device*/) const override { return {}; }
   void prepare(const FenceDeviceConfig& /*device*/) const override {}
-  [[nodiscard]] ProcessSpec call(const FenceDeviceConfig& /*device*/, std::string_view /*action*/) const override {
-    HAPAIR_CHECK(false, "poison has no program");
-    return {};
+  [[nodiscard]] ProcessSpec call(const FenceDeviceConfig& device, std::string_view action) const override {
+    return fence_agent_call(device, action);
   }
-  [[nodiscard]] PowerState state_in(const ProcessResult& /*status*/) const override { return PowerState::unknown; }
+  [[nodiscard]] PowerState state_in(const ProcessResult& status) const override { return fence_agent_state(status); }
   [[nodiscard]] std::optional<FenceDeviceConfig> fallback(const FenceDeviceConfig& /*device*/) const override {
     return std::nullopt;
   }
@@ -31,8 +29,8 @@ class PoisonType final : public FenceType {
 
 }  // namespace
 
-const FenceType& poison_fence_type() {
-  static const PoisonType type;
+const FenceType& scsi_fence_type() {
+  static const ScsiType type;
   return type;
 }
 

@@ -1,4 +1,4 @@
-#include "agent/config/fence_types/fence_programs.h"
+#include "agent/config/fence_programs.h"
 
 #include <fmt/core.h>
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "agent/config/fence_types/fence_type.h"
+#include "agent/config/fence_type.h"
 
 namespace hapair::agent {
 

@@ -5,7 +5,7 @@
 
 #include "agent/config/config_words.h"
 #include "agent/config/fence_config.h"
-#include "agent/config/fence_types/fence_programs.h"
+#include "agent/config/fence_programs.h"
 #include "agent/config/resource_config.h"
 
 namespace hapair::agent {
