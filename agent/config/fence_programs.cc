@@ -1,6 +1,9 @@
 #include "agent/config/fence_programs.h"
 
+#include <arpa/inet.h>
 #include <fmt/core.h>
+#include <netdb.h>
+#include <strings.h>
 
 #include <algorithm>
 #include <array>
@@ -45,22 +48,57 @@ void check_fence_options(ConfigObject& device, const ParameterList& options, con
   }
 }
 
+std::string address_text(int family, const void* address) {
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  return ::inet_ntop(family, address, text.data(), text.size()) != nullptr ? text.data() : "";
+}
+
+// DNS is not asked, because a name server that is down would stall hapaird.
+std::optional<std::string> address_in_hosts_file(const std::string& name) {
+  constexpr std::size_t kLineBytes = 4096;
+  std::array<char, kLineBytes> buffer{};
+  hostent entry{};
+  hostent* host = nullptr;
+  int error = 0;
+  std::optional<std::string> address;
+  ::sethostent(0);  // NOLINT(concurrency-mt-unsafe): only one thread reads the configuration
+  while (!address && ::gethostent_r(&entry, buffer.data(), buffer.size(), &host, &error) == 0 && host != nullptr) {
+    bool named = ::strcasecmp(host->h_name, name.c_str()) == 0;
+    for (char** alias = host->h_aliases; *alias != nullptr; ++alias) named |= ::strcasecmp(*alias, name.c_str()) == 0;
+    if (named) address = address_text(host->h_addrtype, *host->h_addr_list);
+  }
+  ::endhostent();  // NOLINT(concurrency-mt-unsafe): likewise
+  return address;
+}
+
+std::string comparable_address(std::string host) {
+  in6_addr binary{};
+  for (const int family : {AF_INET, AF_INET6}) {
+    if (::inet_pton(family, host.c_str(), &binary) == 1) return address_text(family, &binary);
+  }
+  std::ranges::transform(host, host.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  return address_in_hosts_file(host).value_or(host);
+}
+
 }  // namespace
 
 void read_switch_options(ConfigObject& object, const ccm::PairConfig& pair, FenceDeviceConfig& device) {
   static constexpr std::array<std::string_view, 2> kActions{"off", "reboot"};
   device.options = object.text_map("options");
   check_fence_options(object, device.options, pair);
+  for (const char* name : {"ipaddr", "ip"}) {
+    if (const auto host = fence_option(device, name)) device.address = comparable_address(std::string(*host));
+  }
   device.action = static_cast<FenceAction>(object.choice("action", 0, kActions));
 }
 
 std::string address_and_outlet(const FenceDeviceConfig& device) {
-  std::string target;
-  for (const char* name : {"ip", "ipaddr"}) target += fence_option(device, name).value_or("");
+  constexpr std::string_view kIpmiPort = "623";
+  std::string target = device.address;
   if (target.empty()) return {};
-  std::ranges::transform(target, target.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   for (const char* name : {"ipport", "plug", "port", "uuid", "target", "systems_uri", "nodename"}) {
-    if (const auto value = fence_option(device, name)) target += " " + *value;
+    const auto value = fence_option(device, name);
+    if (value && (name != std::string_view("ipport") || *value != kIpmiPort)) target += " " + *value;
   }
   return target;
 }

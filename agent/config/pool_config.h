@@ -94,6 +94,7 @@ struct FenceDeviceConfig {
   int level = 0;
   std::size_t position = 0;  // in the configuration file
   std::string home{};        // of ipmitool: a folder below run_dir
+  std::string address{};     // its option ip, in a form that the two nodes can compare
 };
 
 struct FencingConfig {

@@ -189,6 +189,7 @@ void Engine::settle(Instant now) {
   network_.compare(now);
   fencing_.resume(now);
   poisoning_.obey(now);
+  storage_.run(now);
   reconciler_.reconcile(now);
   while (changer_.advance(now)) reconciler_.reconcile(now);
   poisoning_.obey(now);

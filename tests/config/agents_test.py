@@ -123,6 +123,17 @@ class Agents(Check):
         said = self.check(EX_CONFIG, ('"node": "alpha", "partner": "beta"', f'"nodes": {json.dumps(nodes)}'))
         self.assertIn("127.0.0.9", said)
 
+    def test_one_bmc_by_name_and_by_address(self):
+        def fence(**options):
+            options |= {"username": "hapair", "password": "x"}
+            return {"devices": [{"name": "bmc", "type": "ipmi", "options": options}]}
+        rail = {"name": "r0", "fabric": "iwarp", "address": "127.0.0.2", "partner_address": "127.0.0.1"}
+        nodes = {"alpha": {"fencing": fence(ip="LocalHost")},
+                 "beta": {"ccm": {"rails": [rail]}, "fencing": fence(ip="127.0.0.1", ipport=623)}}
+        self.files.write("node", "alpha\n")
+        said = self.check(EX_CONFIG, ('"node": "alpha", "partner": "beta"', f'"nodes": {json.dumps(nodes)}'))
+        self.assertIn("both nodes fence 127.0.0.1", said)
+
 
 class Forms(Check):
     def test_that_are_accepted(self):

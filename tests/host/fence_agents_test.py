@@ -27,7 +27,8 @@ def redfish(node, **more):
 def proxmox(node):
     return {"agent": "fence_pve", "options": {
         "ip": ADDRESSES["client"], "ipport": PORT, "username": power_api.USER, "password": power_api.PASSWORD,
-        "plug": {name: number for number, name in power_api.MACHINES.items()}[node], "ssl_insecure": 1}}
+        "plug": {name: number for number, name in power_api.MACHINES.items()}[node], "pve_node_auto": 1,
+        "ssl_insecure": 1}}
 
 
 class Agents(fencing_test.Pair):

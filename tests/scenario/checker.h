@@ -53,7 +53,7 @@ struct LoopBounds {
   int restarts = 0;  // of each node
   int moves = 0;     // of each pool
 };
-std::unique_ptr<Checker> loop_checker(Instant until, LoopBounds bounds);  // for a fault that persists until then
+std::unique_ptr<Checker> loop_checker(std::weak_ptr<LoopBounds> bounds);  // until the bounds are destroyed
 std::unique_ptr<Checker> survivor_checker();        // a split leaves a node on, and one that clients can reach
 std::unique_ptr<Checker> one_owner_checker();       // no pool has resources started on both nodes
 std::unique_ptr<Checker> one_writer_checker();      // no disk is in use on both nodes

@@ -11,26 +11,27 @@ namespace {
 
 class Loops final : public Checker {
  public:
-  Loops(Instant until, LoopBounds bounds) : until_(until), bounds_(bounds) {}
+  explicit Loops(std::weak_ptr<LoopBounds> bounds) : bounds_(std::move(bounds)) {}
 
   void after_event(World& world) override {
-    if (world.now() > until_) return;
+    const std::shared_ptr<LoopBounds> bounds = bounds_.lock();
+    if (!bounds) return;
     for (NodeIndex n = 0; n < World::kNodes; ++n) {
-      const bool booted = boots_.at(n) != 0 && world.boots(n) != boots_.at(n);
-      boots_.at(n) = world.boots(n);
-      if (booted && ++restarts_.at(n) == bounds_.restarts + 1)
-        world.violation(fmt::format("{} was fenced or reset more than {} times", world.name(n), bounds_.restarts));
+      // One fence may reset a node and then switch it off, so only boots that reach hapaird count.
+      const bool booted = world.engine(n) != nullptr && boots_.at(n) != 0 && world.boots(n) != boots_.at(n);
+      if (world.engine(n) != nullptr) boots_.at(n) = world.boots(n);
+      if (booted && ++restarts_.at(n) == bounds->restarts + 1)
+        world.violation(fmt::format("{} was fenced or reset more than {} times", world.name(n), bounds->restarts));
       for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
         if (!world.has_all(n, pool) || std::exchange(server_.at(pool), n).value_or(n) == n) continue;
-        if (++moves_.at(pool) == bounds_.moves + 1)
-          world.violation(fmt::format("{} has moved more than {} times", world.plan(pool).name.view(), bounds_.moves));
+        if (++moves_.at(pool) == bounds->moves + 1)
+          world.violation(fmt::format("{} has moved more than {} times", world.plan(pool).name.view(), bounds->moves));
       }
     }
   }
 
  private:
-  Instant until_;
-  LoopBounds bounds_;
+  std::weak_ptr<LoopBounds> bounds_;
   std::array<std::uint64_t, 2> boots_{};
   std::array<int, 2> restarts_{};
   std::array<std::optional<NodeIndex>, kAllPools> server_{};
@@ -39,8 +40,8 @@ class Loops final : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> loop_checker(Instant until, LoopBounds bounds) {
-  return std::make_unique<Loops>(until, bounds);
+std::unique_ptr<Checker> loop_checker(std::weak_ptr<LoopBounds> bounds) {
+  return std::make_unique<Loops>(std::move(bounds));
 }
 
 }  // namespace hapair::world

@@ -38,6 +38,9 @@ class Survivor final : public Checker {
       // A node that has restarted or stalled counts the turns from another time.
       if (!world.sound(n) && !switched_off_.at(n)) clean_split_ = false;
     }
+    // A quorum device that changes sides lets both nodes fence.
+    if (world.vote() && vote_ && world.vote() != vote_) clean_split_ = false;
+    if (world.vote()) vote_ = world.vote();
     if (!world.in_touch()) {
       out_of_touch_at_ = world.now();
       return;
@@ -45,12 +48,14 @@ class Survivor final : public Checker {
     in_touch_at_ = world.now();
     clean_split_ = world.now() - out_of_touch_at_ >= kInformed;
     sent_ = switched_off_ = {};
+    vote_.reset();
   }
 
  private:
   Instant in_touch_at_;
   Instant out_of_touch_at_;
   bool clean_split_ = false;  // it began between healthy nodes, and they still are
+  std::optional<NodeIndex> vote_;
   std::array<bool, 2> sent_{};
   std::array<bool, 2> switched_off_{};
   std::array<Instant, 2> carrier_at_{};

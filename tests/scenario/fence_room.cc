@@ -196,7 +196,10 @@ void FenceRoom::run_call(NodeIndex node, const agent::RunCall& call) {
   if (call.action == DeviceAction::off && reads_power_ && answers(node, device) &&
       driver.behaviour == FenceBehaviour::confirmed) {
     host_.in_world(device.state.plan().answers_early ? options_.power_drop : time,
-                   [this, node, outlet = device.outlet] { cut(1 - node, outlet); });
+                   [this, node, outlet = device.outlet, losses = world_.power_losses(1 - node)] {
+                     // A BMC is done with the command once the power has dropped, for whatever reason.
+                     if (outlet || world_.power_losses(1 - node) == losses) cut(1 - node, outlet);
+                   });
   }
   host_.in_agent(node, time, [this, node, &driver, &device, action = call.action, number = ++driver.call] {
     if (driver.call != number) return;

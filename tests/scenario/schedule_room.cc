@@ -32,7 +32,7 @@ void demand_all_on(World& world, NodeIndex node, Duration within) {
 }
 
 void demand_one_survivor(World& world) {
-  demand(world, kTurns, "the split is not resolved", [&] { return !world.powered(0) || !world.powered(1); });
+  demand(world, kTurns, "the split is not resolved", [&] { return world.power_losses(0) + world.power_losses(1) > 0; });
   world.advance(world.options().room.power_drop + seconds(1));
 }
 
@@ -117,7 +117,8 @@ void hanging_shutdown(World& world, NodeIndex /*node*/, int /*percent*/) {
 
 void reset_loop(World& world, NodeIndex /*node*/, int /*percent*/) {
   constexpr Duration kLength = seconds(400);
-  world.add_checker(loop_checker(world.now() + kLength, {.restarts = 1, .moves = 4}));
+  const auto bounds = std::make_shared<LoopBounds>(LoopBounds{.restarts = 1, .moves = 4});
+  world.add_checker(loop_checker(bounds));
   for (const NodeIndex each : {0UL, 1UL}) break_pool(world, each, true);
   for (const Instant end = world.now() + kLength; world.now() < end && world.violations().empty();) {
     world.advance(seconds(10));
@@ -127,7 +128,8 @@ void reset_loop(World& world, NodeIndex /*node*/, int /*percent*/) {
 
 // The node hangs whenever it gets load.
 void hang_loop(World& world, NodeIndex node, int /*percent*/) {
-  world.add_checker(loop_checker(world.now() + seconds(600), {.restarts = 3, .moves = 5}));
+  const auto bounds = std::make_shared<LoopBounds>(LoopBounds{.restarts = 3, .moves = 5});
+  world.add_checker(loop_checker(bounds));
   const auto loaded = [&] { return world.has_all(node, node) || !world.violations().empty(); };
   while (world.advance_until(loaded, seconds(150)) && world.violations().empty()) {
     world.advance(seconds(1));

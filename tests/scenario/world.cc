@@ -247,6 +247,7 @@ void World::power_off(NodeIndex index) {
   Node& node = nodes_[index];
   if (!node.powered) return;
   node.powered = node.paused = node.agent_hung = node.goes_down = node.comes_back = node.host_up = false;
+  ++node.power_losses;
   ++node.power_life;
   ++node.agent_life;
   apply_rails();

@@ -218,6 +218,9 @@ class World {
   [[nodiscard]] bool panicked(NodeIndex node) const { return nodes_[node].phase == ccm::BootPhase::panicked; }
   [[nodiscard]] bool agent_hung(NodeIndex node) const { return nodes_[node].agent_hung; }
   [[nodiscard]] std::uint64_t boots(NodeIndex node) const { return nodes_[node].boots; }  // of its power or a reset
+  [[nodiscard]] std::uint64_t power_losses(NodeIndex node) const { return nodes_[node].power_losses; }
+  // The node that the quorum device votes for in a split.
+  [[nodiscard]] std::optional<NodeIndex> vote() const { return vote_; }
   [[nodiscard]] bool wrong_key(NodeIndex node) const { return nodes_[node].wrong_key; }
   [[nodiscard]] const agent::Engine* engine(NodeIndex node) const;
   [[nodiscard]] const heartbeat::PartnerWatch* watch(NodeIndex node) const;
@@ -437,6 +440,7 @@ class World {
     bool goes_down = false;   // an orderly shutdown is under way
     bool comes_back = false;  // and boots again after it
     std::uint64_t power_life = 0;
+    std::uint64_t power_losses = 0;
     std::uint64_t agent_life = 0;
     std::uint64_t boots = 0;
     BootId boot_id;

@@ -61,6 +61,9 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
     case ClaimCause::force:
       return {};
     case ClaimCause::operator_:
+      // Just after the start, the partner has not had time to be heard.
+      if (partner_.verdict() == Verdict::unknown)
+        return std::max(partner_.silence_over_at(), lifecycle_.started_at() + partner_.silence_timeout());
       return is_silent(partner_.verdict()) ? automatic_fence_at() : partner_.silence_over_at();
     case ClaimCause::request:
     case ClaimCause::verdict:

@@ -114,7 +114,7 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
   const bool by_cluster = facts.order != ClusterOrder::none;
   const bool paused = backs_off(facts.now) || (failed_here() && facts.in_maintenance);
   const bool may_take = !facts.shutting_down && !paused && !facts.poisoned && !facts.evacuating && !facts.barred &&
-                        facts.order != ClusterOrder::demoted;
+                        facts.order != ClusterOrder::demoted && (by_cluster || !has_other_writer());
   const bool automatic = config_.policy.automatic_takeover && may_take && !facts.takeover_inhibited;
   switch (guard) {
     case Guard::always:
@@ -130,7 +130,7 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
     case Guard::home_or_owner_here:
       return (facts.pinned_here.value_or(at_home_) || owner_here || by_cluster || facts.partner_failed ||
               facts.partner_in_standby) &&
-             may_take;
+             may_take && !(in(PoolState::elsewhere) && storage_.pending(StorageCheck::Purpose::consent));
     case Guard::owner_here:
       return owner_here;
     case Guard::may_take:

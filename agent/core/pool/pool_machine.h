@@ -187,6 +187,8 @@ class PoolMachine {
   [[nodiscard]] bool anything_runs() const;
   // Something that hapair did not start was found using the pool here.
   [[nodiscard]] bool used_by_others() const { return idle() && (storage_.in_use() || sequence_.any_stray()); }
+  // A start would add a second writer. A stray resource is different: the start stops it first.
+  [[nodiscard]] bool has_other_writer() const { return idle() && storage_.in_use() && !sequence_.any_stray(); }
   // What holds the storage may be older than this node's attempt to start the pool, such as an operator's fsck.
   [[nodiscard]] bool blocked_by_stranger() const { return storage_.in_use() && !served_; }
   // It is held here, or was until an operator stopped it under this hapaird.

@@ -34,7 +34,7 @@ bool StorageWatch::take_news(Instant now, PoolIndex pool) {
   const bool asks = theirs != nullptr && theirs->request == PoolRequest::answer;
   const Seen current{asks ? std::optional(partner_.view()->serial) : std::nullopt, inhibitions_.stopped(pool)};
   const Seen before = std::exchange(seen_[pool], current);
-  if ((asks && !before.question) || (current.stopped && !before.stopped)) return true;
+  if ((asks && !before.question) || current.stopped != before.stopped) return true;
   return asks && current.question != before.question && !storage.pending(StorageCheck::Purpose::consent) &&
          now - storage.checked_at() >= kAnswerStaysValid;
 }

@@ -1,5 +1,5 @@
 // Checks the storage of the pools that this node does not serve: before the partner gets consent to start one, when an
-// operator stops one, and at intervals. NodeStatus withholds the consent until the kernel has answered.
+// operator stops or starts one, and at intervals. NodeStatus withholds the consent until the kernel has answered.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ class StorageWatch {
   StorageWatch(const EngineConfig& config, const InhibitionSet& inhibitions, const PartnerTracker& partner,
                Pools& pools);
 
-  // Called after each event, before the status is published.
+  // Called before a pool may start, and again before the status is published.
   void run(Instant now);
   void add_wakeups(Wakeup& wakeup) const;
 

@@ -154,7 +154,34 @@ NodeReason Advisor::contact_reason() const {
                 ? fmt::format("if {} will stay down, run: hapair takeover", partner)
                 : fmt::format("if {0} is powered off and will stay down, run: hapair confirm-down {0}", partner)};
   }
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (NodeReason reason = unserved_reason(i); !reason.empty()) return reason;
+  }
   return {};
+}
+
+// The partner cannot give the pool up, and this node will not take it by itself.
+NodeReason Advisor::unserved_reason(PoolIndex pool) const {
+  if (!pools_[pool].in(PoolState::elsewhere, PoolState::released) ||
+      inhibitions_.directed(pool, Directive::kStopped | Directive::kMaintenance)) {
+    return {};
+  }
+  const std::string_view partner = config_.partner.view();
+  const std::optional<PartnerView>& view = partner_.view();
+  if (partner_.verdict() == Verdict::leaving) {
+    const bool left_in_use = view && view->pools[pool].in_use;
+    if (!left_in_use) return {};
+    return {fmt::format("{} is not started, because it was in use on {} when hapaird stopped there", name_of(pool),
+                        partner),
+            fmt::format("end that use, then run on {}: systemctl start hapaird", partner)};
+  }
+  if (partner_.responds() || !partner_.down_at() || driver_.may_take_automatically(pool)) return {};
+  const std::string way = inhibitions_.in_standby()
+                              ? "run here: hapair standby off"
+                              : out_.render(pool, msg::HowToTakeOver{rules_.needs_confirmation(pool)});
+  return {fmt::format("{} is not taken over automatically, and {} is {}", name_of(pool), partner,
+                      heartbeat::text_of(partner_.verdict())),
+          fmt::format("if {} will stay down, {}", partner, way)};
 }
 
 void Advisor::log_isolation(Instant now) {

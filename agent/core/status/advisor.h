@@ -42,6 +42,7 @@ class Advisor {
   [[nodiscard]] NodeReason promotion_reason() const;
   [[nodiscard]] NodeReason takeover_reason() const;
   [[nodiscard]] NodeReason contact_reason() const;
+  [[nodiscard]] NodeReason unserved_reason(PoolIndex pool) const;
   [[nodiscard]] std::string way_without_a_fence() const;
   [[nodiscard]] std::string_view name_of(PoolIndex pool) const { return config_.pools[pool].name.view(); }
 
