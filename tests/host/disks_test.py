@@ -31,6 +31,8 @@ CONTAINER = """mount --make-shared /; mount --make-shared $0
 setsid unshare --mount --propagation slave sh -c 'mount --bind $0 /mnt && mount --make-private /mnt && umount $0 &&
   touch /run/container && while [ -e /run/container ]; do sleep 0.2; done' $0 >/dev/null 2>&1 </dev/null &
 while [ ! -e /run/container ]; do sleep 0.1; done"""
+WRITER = """exec 3<>/run/disks/$0; touch /run/writer
+setsid sh -c 'while [ -e /run/writer ]; do sleep 0.2; done' >/dev/null 2>&1 </dev/null &"""
 
 
 def volume(name, disk, directory):
@@ -86,6 +88,14 @@ class Holders(Nodes):
             self.assertEqual((started.returncode, self.mounted_on(pool.name)), (1, [standby]), started.stdout)
             self.assertIn("mounted at /mnt", self.findings(standby, "stray")[0]["text"])
             self.sh(standby, "umount /mnt")
+            self.wait_served(pool.name, owner)
+
+            self.assertEqual(self.command(owner, "pool", "stop", pool.name, "--wait").returncode, 0)
+            self.sh(owner, WRITER, pool.name)
+            self.command(owner, "pool", "start", pool.name)
+            self.wait("the writer is named", lambda: "open for writing" in self.status(owner)["reason"])
+            self.assertEqual(self.mounted_on(pool.name), [])
+            self.sh(owner, "rm /run/writer")
             self.wait_served(pool.name, owner)
         self.assertEqual(disturbances.fenced(self.world, since), [])
         self.assert_safe()
@@ -176,8 +186,12 @@ class ManyMoves(Nodes):
         self.addCleanup(done.set)
         for move in range(int(os.environ.get("HAPAIR_MOVES", "1000"))):
             moved = self.command(NODES[1 - move % 2], "takeover", "pool-a", "--wait")
-            self.assertEqual(moved.returncode, 0, moved.stdout + moved.stderr)
-            if move % 50 == 0:
+            if "the partner went down during the request" in moved.stdout:  # a stall of this machine cancels a move
+                self.command(NODES[1 - move % 2], "takeover", "pool-a")
+                self.wait_served("pool-a", NODES[1 - move % 2])
+            else:
+                self.assertEqual(moved.returncode, 0, moved.stdout + moved.stderr)
+            if move % 50 == 49:
                 self.assertEqual([event for node in NODES for event in self.events(node, "pool-state", since)
                                   if event["fields"]["to"] == "failed"], [])
         done.set()

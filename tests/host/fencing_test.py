@@ -285,6 +285,27 @@ class ReleasedHapaird(Released):
 class SecondRelease(Released):
     release = "8934805"
 
+    def test_a_split_leaves_one_survivor(self):
+        self.start(prepare=self.install_release)
+        self.wait_health("ok")
+        since_ns = now_ns()
+        self.world.network.part()
+        self.wait_served("pool-b", "alpha")
+        self.assertEqual(disturbances.fenced(self.world, since_ns), ["beta"])
+        self.assert_safe()
+
+    def test_a_split_leaves_one_survivor_if_the_old_node_goes_first(self):
+        def patient(node, configuration):
+            if node == "alpha":
+                configuration["takeover"] = {"silence_ms": 4500}
+        self.start(change=patient, prepare=self.install_release)
+        self.wait_health("ok")
+        since_ns = now_ns()
+        self.world.network.part()
+        self.wait_served("pool-a", "beta")
+        self.assertEqual(disturbances.fenced(self.world, since_ns), ["alpha"])
+        self.assert_safe()
+
 
 def main():
     global BUILD_FOLDER
