@@ -83,6 +83,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
      "the partner sent a poison order; its earlier answers no longer count"},
     {S::asking, E::shutdown, G::always, S::unsettled, "this node is shutting down"},
     {S::asking, E::operator_stop, G::always, S::unsettled, kStopWanted},
+    {S::asking, E::evacuate, G::always, S::unsettled, "another pool cannot be stopped, so this node starts nothing"},
 
     {S::elsewhere, E::partner_released, G::may_take, S::acquiring, "the partner stopped and released it"},
     {S::elsewhere, E::partner_down, G::automatic_may_take, S::claiming, "the partner appears to be down; claiming it"},
