@@ -279,6 +279,8 @@ TEST_F(FenceDevices, AHypervisorIsNotPolledForProof) {
 
 TEST_F(FenceDevices, OneThatThePartnerNamesTooIsNotUsedEvenAfterARestart) {
   outlet("a");
+  config_.devices[0].address = "10.0.0.9";
+  monitor_.configure(config_.devices);
   test_all();
   monitor_.compare_targets({0, target_digest(config_.devices[0])});
   power_is_off();
