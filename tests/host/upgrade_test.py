@@ -282,8 +282,8 @@ class SecondStoredData(StoredData):
 
     def test_its_directives_and_its_trust_are_kept(self):
         self.pair.start(nodes=["beta"])
-        self.pair.wait("the device is read", lambda: self.pair.status("beta")["fence_health"][0].get("reading")
-                       if self.pair.status("beta") else False)
+        self.pair.wait("the device is read", lambda: any(
+            device.get("reading") for device in self.pair.status("beta").get("fence_health", [])))
         self.assertEqual(self.pair.status("beta")["fence_health"][0]["health"], "ok")
         self.assertEqual(self.pair.pool("beta")["pinned_to"], "beta")
 
