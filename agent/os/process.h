@@ -42,7 +42,7 @@ struct ProcessSpec {
   // The program may lie on a file system that does not answer: a shell of its own waits for it, and not the loop. Where
   // it cannot be started the shell says so, and exits 126 or 127.
   bool may_hang = false;
-  // It gets SIGINT in place of SIGTERM, and in place of SIGKILL when it is abandoned. It must end by itself then.
+  // Send SIGINT instead of SIGTERM, and instead of SIGKILL if the program is abandoned. The program must then exit.
   bool interrupt = false;
 };
 

@@ -133,8 +133,8 @@ std::array<std::byte, kSlotBytes> encode_slot(const OwnershipSlot& slot, const S
 // `block` is the slot's, whole. No input is trusted.
 std::expected<OwnershipSlot, SlotError> decode_slot(std::span<const std::byte> block, const SlotPlace& place,
                                                     const Key& key);
-// The same, but an authentic slot of a pool that is not among `pools` is blank: that pool was removed, and its
-// successor at this place starts anew.
+// The same, but an authentic slot of a pool that is not among `pools` is blank: that pool was removed, and the
+// next pool at this position reuses the slot.
 std::expected<OwnershipSlot, SlotError> decode_slot(std::span<const std::byte> block, const SlotPlace& place,
                                                     const Key& key, std::span<const PoolName> pools);
 

@@ -8,8 +8,8 @@
 
 namespace hapair::world {
 
-// A pool that some node is fit to serve must come back by itself, or by the commands that the nodes advise. Reports a
-// violation otherwise. `say` is told each command.
+// If a node can serve a pool, service must return automatically or after the commands that the nodes advise. Reports a
+// violation otherwise. `say` logs each command.
 void demand_service_by_advice(World& world, const std::function<void(const std::string&)>& say);
 
 }  // namespace hapair::world

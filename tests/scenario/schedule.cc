@@ -157,7 +157,7 @@ void Schedule::heal_gently() {
     if (still >= kStillRounds && told_why()) return demand_service();
   }
   if (told_why()) return demand_service();
-  world_.violation("300 s after all is well not every pool is served once, and no operator is told why\n" +
+  world_.violation("a pool is not served exactly once 300 s after the repair, and no status says why\n" +
                    world_.describe());
 }
 

@@ -1,4 +1,4 @@
-// What the fencing logic asks of its caller, and what it is told in return.
+// The requests that the fencing logic makes of its caller, and their results.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@ std::string_view text_of(DeviceAction action);
 
 struct CallResult {
   bool started = true;
-  std::optional<int> exit_code{};          // nothing if the program did not exit by itself
+  std::optional<int> exit_code{};          // empty unless the program exited normally
   PowerState state = PowerState::unknown;  // of a status call
   std::string objection{};                 // a sentence about the call, unless it exited with 0
   std::string failure{};                   // how it ended and what it printed

@@ -160,7 +160,7 @@ NodeReason Advisor::contact_reason() const {
   return {};
 }
 
-// The partner cannot give the pool up, and this node will not take it by itself.
+// The partner cannot release the pool, and this node will not take it over automatically.
 NodeReason Advisor::unserved_reason(PoolIndex pool) const {
   if (!pools_[pool].in(PoolState::elsewhere, PoolState::released) ||
       inhibitions_.directed(pool, Directive::kStopped | Directive::kMaintenance)) {
