@@ -78,7 +78,7 @@ StateNotesLayout notes_of(const DurableState& state) {
   StateNotesLayout layout{};
   for (std::size_t i = 0; i < state.pools.size(); ++i) {
     const PoolDurable& pool = state.pools[i];
-    layout.at(i) = {pool.unsynced, pool.resets.count, pool.resets.served, pool.resets.requested};
+    layout.at(i) = {pool.unsynced, pool.resets.count, pool.resets.served, pool.resets.requested, pool.agreed_usage};
   }
   return layout;
 }
@@ -92,6 +92,7 @@ bool take_notes(std::span<const std::byte> bytes, DurableState& state) {
       return false;
     state.pools[i].unsynced = notes.unsynced;
     state.pools[i].resets = {notes.resets, notes.served == 1, notes.requested == 1};
+    state.pools[i].agreed_usage = notes.agreed_usage;
   }
   return true;
 }

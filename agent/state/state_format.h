@@ -9,7 +9,7 @@
 //    104  pool_count pools of 120 bytes; of versions 2 and 3, which are read too, their first 112, of version 1 96
 //   then  what operators have forbidden, and when fences began (StateOrdersLayout); not in versions 1 and 2
 //   then  the directives (StateDirectivesLayout), from version 6
-//   then  unsynced settings and resets (StateNotesLayout), from version 7
+//   then  unsynced settings, resets and agreed disks (StateNotesLayout), from version 7
 #pragma once
 
 #include <array>
@@ -117,13 +117,14 @@ static_assert(sizeof(StateDirectivesLayout) == 72);
 
 struct StatePoolNotesLayout {
   std::uint8_t unsynced;  // Settings
-  std::uint8_t resets;    // the rest is the ResetRecord
+  std::uint8_t resets;    // these three are the ResetRecord
   std::uint8_t served;
   std::uint8_t requested;
+  std::uint16_t agreed_usage;
   bool operator==(const StatePoolNotesLayout&) const = default;
 };
 using StateNotesLayout = std::array<StatePoolNotesLayout, ccm::kMaxPools>;  // in the order of the entries
-static_assert(sizeof(StateNotesLayout) == 64);
+static_assert(sizeof(StateNotesLayout) == 96);
 
 inline constexpr std::size_t kMaxStateBytes = sizeof(StateHeaderLayout) + ccm::kMaxPools * sizeof(StatePoolLayout) +
                                               sizeof(StateOrdersLayout) + sizeof(StateDirectivesLayout) +

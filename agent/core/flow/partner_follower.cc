@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "agent/core/flow/pool_overlap.h"
 #include "agent/core/messages/lease_messages.h"
 #include "agent/core/messages/recovery_messages.h"
 #include "agent/core/model/partner_view.h"
@@ -39,6 +40,7 @@ bool PartnerFollower::follow(Instant now, PoolIndex pool) {
   if (!partner_.view()) return false;
   const PoolMachine& machine = pools_[pool];
   log_failed_stop(now, pool);
+  if (!placement_.decides_takeovers()) note_agreed_usage(pool);
   if (ownership_.partner_runs_above(pool)) {
     if (yield_to_newer_owner(now, pool)) return true;
   } else if (machine.in(PoolState::serving)) {
@@ -46,6 +48,12 @@ bool PartnerFollower::follow(Instant now, PoolIndex pool) {
   }
   if (machine.in(PoolState::elsewhere, PoolState::unsettled)) ownership_.follow(pool, machine.state());
   return negotiate(now, pool);
+}
+
+// The cluster may promote the pool after a restart of hapaird, when no status of the partner is left to compare with.
+void PartnerFollower::note_agreed_usage(PoolIndex pool) {
+  const std::uint16_t agreed = PoolOverlap{pools_[pool].config(), partner_, pools_}.agreed_usage(pool);
+  if (store_.wanted(pool).agreed_usage != agreed) store_.edit(pool).agreed_usage = agreed;
 }
 
 // Once, however often the partner retries.

@@ -31,6 +31,7 @@ class PartnerFollower {
   void add_wakeups(Wakeup& wakeup, PoolIndex pool) const;
 
  private:
+  void note_agreed_usage(PoolIndex pool);
   void log_failed_stop(Instant now, PoolIndex pool);
   bool yield_to_newer_owner(Instant now, PoolIndex pool);
   void raise_epoch(Instant now, PoolIndex pool);

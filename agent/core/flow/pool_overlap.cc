@@ -20,6 +20,11 @@ bool partner_will_have(const PartnerView& view, PoolIndex pool, const PoolName& 
 
 }  // namespace
 
+std::uint16_t PoolOverlap::agreed_usage(PoolIndex pool) const {
+  const PoolPlan& plan = config.pools[pool];
+  return partner_has(*partner.view(), pool, plan, config.shared_config_hash) ? plan.usage_digest : kUsageDiffers;
+}
+
 std::optional<std::string> PoolOverlap::against_start(PoolIndex pool) const {
   const std::optional<PartnerView>& view = partner.view();
   if (!view || partner_has(*view, pool, config.pools[pool], config.shared_config_hash)) return std::nullopt;

@@ -20,6 +20,8 @@ struct PoolOverlap {
   const PartnerTracker& partner;
   const Pools& pools;
 
+  // What PoolDurable::agreed_usage should be, given the partner's status.
+  [[nodiscard]] std::uint16_t agreed_usage(PoolIndex pool) const;
   // Each returns the name of a pool under which the partner may hold what this node would start.
   [[nodiscard]] std::optional<std::string> against_start(PoolIndex pool) const;
   // For a reload that starts resources in a pool that is served here.

@@ -126,8 +126,12 @@ struct PoolDurable {
   Directive directive{};
   Settings unsynced = 0;  // changed here, and not yet seen in the partner's directive
   ResetRecord resets{};
+  // Under Pacemaker: the digest of the pool's disks and addresses when the partner last had the same, or
+  // kUsageDiffers. 0: never compared.
+  std::uint16_t agreed_usage = 0;
   bool operator==(const PoolDurable&) const = default;
 };
+inline constexpr std::uint16_t kUsageDiffers = 0xffff;
 inline constexpr std::size_t kFencesKept = 16;
 struct DurableState {
   BootId boot_id;  // of the life of the kernel in which this was written; in another life nothing is held

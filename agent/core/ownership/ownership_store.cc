@@ -57,7 +57,8 @@ void OwnershipStore::acquire(PoolIndex pool, Epoch epoch) {
                 .held = true,
                 .directive = wanted(pool).directive,
                 .unsynced = wanted(pool).unsynced,
-                .resets = wanted(pool).resets};
+                .resets = wanted(pool).resets,
+                .agreed_usage = wanted(pool).agreed_usage};
 }
 
 void OwnershipStore::roll_back(PoolIndex pool) {
@@ -66,6 +67,7 @@ void OwnershipStore::roll_back(PoolIndex pool) {
   wanted_.pools[pool].directive = before.directive;
   wanted_.pools[pool].unsynced = before.unsynced;
   wanted_.pools[pool].resets = before.resets;
+  wanted_.pools[pool].agreed_usage = before.agreed_usage;
   wanted_.pools[pool].held = false;  // the record of an earlier stop may be unwritten too
 }
 

@@ -17,6 +17,7 @@ PoolDurable merge_entries(const PoolDurable& found, const PoolDurable& written) 
   merged.directive = written.directive;
   merged.unsynced = written.unsynced;
   merged.resets = written.resets;
+  merged.agreed_usage = written.agreed_usage;
   merged.earlier_life = found.earlier_life || written.earlier_life || found.owner != written.owner;
   if (found.armed != written.armed) merged.armed = Epoch();
   if (found.partner_boot != written.partner_boot) merged.partner_boot = BootId();

@@ -1,6 +1,10 @@
 #include "agent/core/placement/pacemaker_placement.h"
 
+#include <algorithm>
+#include <string>
+
 #include "agent/core/messages/cluster_messages.h"
+#include "agent/core/messages/pool_messages.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/core/ownership/permit.h"
 #include "heartbeat/verdict.h"
@@ -60,7 +64,7 @@ bool PacemakerPlacement::heeds(PoolIndex pool, PoolEvent event) const {
 // Evidence that the partner's kernel still runs and may have the pool outweighs the promotion. This node then waits
 // until it sees the cluster's fence, or the partner's hapaird responds.
 bool PacemakerPlacement::order_is_proof(PoolIndex pool) const {
-  if (partner_.responds()) return false;
+  if (partner_.responds() || overlapping_pool(pool)) return false;
   switch (partner_.verdict()) {
     case Verdict::unreachable:
     case Verdict::interconnect_lost:  // the cluster has links of its own
@@ -80,6 +84,22 @@ bool PacemakerPlacement::order_is_proof(PoolIndex pool) const {
       return partner_was_idle(pool);
   }
   return false;
+}
+
+// A pool that was never compared is new, unless no pool was.
+bool PacemakerPlacement::usage_differs(PoolIndex pool) const {
+  const bool compared = std::ranges::any_of(store_.wanted().pools, &PoolDurable::agreed_usage);
+  return compared && store_.wanted(pool).agreed_usage != pools_[pool].config().pools[pool].usage_digest;
+}
+
+// A promotion covers only its own pool. If two pools differ between the nodes, a disk may have moved from one to the
+// other (pool_overlap.h), so the cluster must promote both here.
+std::optional<PoolIndex> PacemakerPlacement::overlapping_pool(PoolIndex pool) const {
+  if (!usage_differs(pool)) return std::nullopt;
+  for (PoolIndex other = 0; other < pools_.size(); ++other) {
+    if (other != pool && usage_differs(other) && !orders_[other].promoted && !pools_[other].held_here()) return other;
+  }
+  return std::nullopt;
 }
 
 // A node publishes `acquiring` before it starts anything, so one whose last status was idle has started nothing since.
@@ -113,7 +133,10 @@ std::optional<Trigger> PacemakerPlacement::follow_order(Instant now, PoolIndex p
   if (order.timeout_at && now >= *order.timeout_at) {
     order.timeout_at.reset();
     order.promoted = false;
-    out_.log(now, pool, machine.decision(), msg::PromotionTimedOut{machine.state(), machine.reason()});
+    const std::optional<PoolIndex> other = partner_.responds() ? std::nullopt : overlapping_pool(pool);
+    const std::string reason =
+        other ? out_.render(pool, msg::MayOverlap{machine.config().pools[*other].name.view()}) : machine.reason();
+    out_.log(now, pool, machine.decision(), msg::PromotionTimedOut{machine.state(), reason});
   }
   if (!order.promoted) {
     if (!machine.in(PoolState::asking, PoolState::requesting, PoolState::starting, PoolState::serving))

@@ -40,6 +40,7 @@ class PacemakerPlacement final : public Placement {
     return orders_[pool].promoted ? ClusterOrder::promoted : ClusterOrder::demoted;
   }
   [[nodiscard]] bool order_is_proof(PoolIndex pool) const override;
+  [[nodiscard]] std::optional<PoolIndex> overlapping_pool(PoolIndex pool) const override;
   [[nodiscard]] bool wants_power_state() const override { return notifier_.wants_power_state(); }
   void promote(PoolIndex pool, std::optional<Instant> timeout_at) override {
     orders_[pool] = {.promoted = true, .timeout_at = timeout_at};
@@ -59,6 +60,7 @@ class PacemakerPlacement final : public Placement {
 
   [[nodiscard]] bool should_request(PoolIndex pool) const;
   [[nodiscard]] bool partner_was_idle(PoolIndex pool) const;
+  [[nodiscard]] bool usage_differs(PoolIndex pool) const;
 
   Outbox& out_;
   const Lifecycle& lifecycle_;

@@ -33,6 +33,8 @@ class Placement {
   [[nodiscard]] virtual ClusterOrder order(PoolIndex) const { return ClusterOrder::none; }
   // A promotion proves that the partner, which cannot be asked, has stopped the pool.
   [[nodiscard]] virtual bool order_is_proof(PoolIndex) const { return false; }
+  // A pool under which that partner may have a disk or address of this one. The promotion is then no proof.
+  [[nodiscard]] virtual std::optional<PoolIndex> overlapping_pool(PoolIndex) const { return std::nullopt; }
   [[nodiscard]] virtual bool wants_power_state() const { return false; }
   // The order is dropped at `timeout_at` unless the pool has been acquired.
   virtual void promote(PoolIndex, std::optional<Instant> /*timeout_at*/) {}

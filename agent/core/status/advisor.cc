@@ -81,6 +81,12 @@ NodeReason Advisor::promotion_reason() const {
     }
     const bool idle = pool.state() == PoolState::unsettled || pool.state() == PoolState::elsewhere ||
                       pool.state() == PoolState::released || pool.state() == PoolState::fencing;
+    if (const auto other = placement_.overlapping_pool(i); other && idle && !partner_.responds()) {
+      return {fmt::format("{} cannot be promoted here yet: {} does not answer, and may have one of its disks or "
+                          "addresses in {}, because the configurations differ",
+                          name, partner, name_of(*other)),
+              fmt::format("restore the links to {}, or let the cluster promote {} here too", partner, name_of(*other))};
+    }
     if (idle && !partner_.responds() && !placement_.order_is_proof(i)) {
       return {fmt::format("{} cannot be promoted here yet: {} is {}, does not answer, and may still be running it",
                           name, partner, heartbeat::text_of(partner_.verdict())),

@@ -124,10 +124,12 @@ TEST_F(AState, WithUnsyncedSettingsOrResetsIsVersion7AndEndsWithThem) {
   DurableState state = some_state();
   state.pools[0].unsynced = 4;
   state.pools[1].resets = {.count = 2, .served = true, .requested = true};
+  state.pools[1].agreed_usage = 0x1234;
   const std::vector<std::byte> bytes = encode_state(identity(), state);
   const std::string text = hex(as_text(bytes));
   EXPECT_EQ(text.substr(16, 8), "07000000");
-  EXPECT_EQ(text.substr(2 * good_bytes().size()), std::string(144, '0') + "0400000000020101" + std::string(112, '0'));
+  EXPECT_EQ(text.substr(2 * good_bytes().size()),
+            std::string(144, '0') + "040000000000000201013412" + std::string(168, '0'));
   EXPECT_EQ(decode_state(identity(), bytes), state);
 }
 
