@@ -186,6 +186,12 @@ void Schedule::heal() {
   say("repair everything, crash both, boot both");
   world_.repair_everything();
   for (const NodeIndex n : {0UL, 1UL}) world_.power_off(n);
+  // Two pools with one disk cannot both be served. hapair's advice is to use the same file on both nodes.
+  const Editions file = world_.configuration(0).editions();
+  const auto has_other_disks = [&](agent::PoolIndex pool) {
+    return file.at(pool).usage_digest() != world_.configuration(1).editions().at(pool).usage_digest();
+  };
+  if (has_other_disks(0) && has_other_disks(1)) world_.edit_configuration(1, file);
   for (const NodeIndex n : {0UL, 1UL}) world_.boot(n);
   advance(seconds(4));
   for (const NodeIndex n : {0UL, 1UL}) {
