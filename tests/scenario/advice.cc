@@ -44,6 +44,18 @@ std::optional<Advice> advice_of(const World& world, NodeIndex node) {
   return advice;
 }
 
+void stop_named_stray(World& world, NodeIndex node) {
+  if (world.engine(node) == nullptr) return;
+  const std::string why = world.engine(node)->node_reason().why;
+  for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
+    const agent::PoolPlan& plan = world.plan(pool);
+    for (std::size_t i = 0; i < plan.resources.size(); ++i) {
+      if (why.starts_with(fmt::format("{}/{} is running here", plan.name.view(), plan.resources[i].name)))
+        world.set_stray(node, {pool, i}, false);
+    }
+  }
+}
+
 }  // namespace
 
 void demand_service_by_advice(World& world, const std::function<void(const std::string&)>& say) {
@@ -56,9 +68,11 @@ void demand_service_by_advice(World& world, const std::function<void(const std::
     }
     return true;
   };
-  for (const Instant end = world.now() + kPatience; world.now() < end;) {
+  NodeIndex first = 0;  // alternates, because one node's advice may concern a pool that nothing can help
+  for (const Instant end = world.now() + kPatience; world.now() < end; first = 1 - first) {
     if (world.advance_until(served, kBetweenCommands)) return;
-    for (NodeIndex node = 0; node < World::kNodes; ++node) {
+    for (const NodeIndex node : {first, 1 - first}) {
+      stop_named_stray(world, node);
       const std::optional<Advice> advice = advice_of(world, node);
       if (!advice) continue;
       say(fmt::format("as {} advises: {}", world.name(node), world.engine(node)->node_reason().to_do));

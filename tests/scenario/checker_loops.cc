@@ -17,8 +17,9 @@ class Loops final : public Checker {
     const std::shared_ptr<LoopBounds> bounds = bounds_.lock();
     if (!bounds) return;
     for (NodeIndex n = 0; n < World::kNodes; ++n) {
-      // One fence may reset a node and then switch it off, so only boots that reach hapaird count.
-      const bool booted = world.engine(n) != nullptr && boots_.at(n) != 0 && world.boots(n) != boots_.at(n);
+      // One fence may reset a node and then switch it off, so only boots that reach hapaird after the round count.
+      const bool booted = world.engine(n) != nullptr && boots_.at(n) != 0 && world.boots(n) != boots_.at(n) &&
+                          !power_off_follows(world, n);
       if (world.engine(n) != nullptr) boots_.at(n) = world.boots(n);
       if (booted && ++restarts_.at(n) == bounds->restarts + 1)
         world.violation(fmt::format("{} was fenced or reset more than {} times", world.name(n), bounds->restarts));
@@ -31,6 +32,12 @@ class Loops final : public Checker {
   }
 
  private:
+  static bool power_off_follows(World& world, NodeIndex node) {
+    const RoomOptions& room = world.options().room;
+    return room.wiring == Wiring::poison_then_bmc && room.power_drop > Duration{} &&
+           world.engine(1 - node) != nullptr && world.engine(1 - node)->under_way().contains("fenc");
+  }
+
   std::weak_ptr<LoopBounds> bounds_;
   std::array<std::uint64_t, 2> boots_{};
   std::array<int, 2> restarts_{};
