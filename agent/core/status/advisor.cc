@@ -127,6 +127,7 @@ NodeReason Advisor::takeover_reason() const {
           fmt::format("{} is not taken over yet: {} has shut down cleanly and may be rebooting", name_of(i), partner),
           fmt::format("wait for its boot, or run here: hapair takeover {} (this fences it)", name_of(i))};
     }
+    if (NodeReason reason = uncommitted_claim_reason(i); !reason.empty()) return reason;
     if (!source_.withholds_fence(lifecycle_.last_step(), i)) continue;
     return {fmt::format("{} is not taken over: {} is silent, but Corosync {}", name_of(i), partner,
                         source_.partner_is_member() ? "still lists it as a member" : "reports no quorum for this node"),
@@ -134,6 +135,21 @@ NodeReason Advisor::takeover_reason() const {
                         partner, name_of(i))};
   }
   return {};
+}
+
+// Only the expiry of the partner's lease could prove the claim, and the wait for it has not begun.
+NodeReason Advisor::uncommitted_claim_reason(PoolIndex pool) const {
+  const Instant now = lifecycle_.last_step();
+  const bool stuck = pools_[pool].in(PoolState::fencing) && partner_.verdict() == Verdict::unreachable &&
+                     now >= partner_.silence_over_at() && partner_leases_.expiry_possible(pool) &&
+                     !source_.expiry_at(pool) && !source_.withholds_fence(now, pool) && !rules_.needs_fence(now, pool);
+  if (!stuck) return {};
+  const bool mailbox = config_.policy.lease_arbiter == LeaseArbiter::mailbox;
+  return {
+      fmt::format("{} is not taken over yet: {}", name_of(pool),
+                  mailbox ? "its claim is not on the mailbox disks" : "this node has no quorum without its partner"),
+      fmt::format("if this lasts, run {0}; or verify that {1} is powered off, then run here: hapair confirm-down {1}",
+                  mailbox ? "hapair mailbox check" : "corosync-quorumtool", config_.partner.view())};
 }
 
 // Every fence device may have died with the partner.
