@@ -12,6 +12,7 @@
 #include "agent/config/limits.h"
 #include "agent/core/arbiter/lease.h"
 #include "agent/core/fencing/tie_break.h"
+#include "agent/core/node/lifecycle.h"
 #include "ccm/wire/watchdog_layout.h"
 
 namespace hapair::agent {
@@ -455,9 +456,14 @@ std::vector<Forecast> forecast(const AgentConfig& config) {
                    "hapair status reports it; the disk carries only heartbeats and notices, so service is not affected",
                    true});
   }
+  const bool proves_power_off =
+      config.takeover.automatic && std::ranges::count(config.fencing.devices, StatusMeaning::power, proof_of) > 0;
+  const std::string wait = proves_power_off
+                               ? fmt::format("waits {} for the other, then takes over if that reads off; otherwise",
+                                             time_text(Lifecycle::kPartnerWait))
+                               : "serves nothing until the other answers; if the other stays down";
   all.push_back({FailureKind::both_lose_power, fmt::format("{} and {} lose power together", node, partner),
-                 fmt::format("the first node to boot serves nothing until the other answers; if the other stays down, "
-                             "run {}hapair confirm-down {}",
+                 fmt::format("the first node to boot {}, run {}hapair confirm-down {}", wait,
                              device_names(config).empty() ? "" : "hapair takeover here, which fences it, or ", partner),
                  true});
   return all;

@@ -95,6 +95,25 @@ class Nodes(fencing_test.Pair):
         self.wait("the time is stored", lambda: int.from_bytes(stored.read_bytes()[50:52], "little") >= 1300)
         self.assert_safe()
 
+    def test_a_node_that_boots_alone_serves_and_leaves_its_partner_off(self):
+        def reboots(_node, configuration):
+            configuration["fencing"]["devices"][0]["action"] = "reboot"
+        self.start(change=reboots)
+        for survivor, other in (NODES, NODES[::-1]):
+            self.wait_health("ok")
+            for machine in self.nodes.values():
+                since_ns = machine.cut_power()
+            self.nodes[survivor].power_on()
+            self.wait_event(survivor, "taken-alone", since_ns, count=2)
+            for pool in ("pool-a", "pool-b"):
+                self.wait_served(pool, survivor)
+            self.pair.pause(8)  # longer than fencing.off_ms
+            self.assertEqual(self.status(survivor)["partner_status"]["verdict"], "unreachable")
+            self.assertEqual(self.events(survivor, "fence-started", since_ns), [])
+            self.nodes[other].power_on()
+            self.wait_home()
+        self.assert_safe()
+
     def test_a_node_that_hears_nothing_is_fenced(self):
         self.start()
         self.wait_health("ok")

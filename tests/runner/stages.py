@@ -104,7 +104,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         Stage("split", Tier.FULL, "every split-brain case", [["tests/host/run", "split"]],
               packages=("tests", "demo"), root=True),
         fencing("fence-devices", "fence_ipmilan with an unreachable BMC, fence_sbd, and action reboot", "Slow"),
-        Stage("fence-rules", Tier.FULL, "a slow BMC, one BMC in both files, and a node that hears nothing",
+        Stage("fence-rules", Tier.FULL, "a slow BMC, one BMC in both files, a deaf node, and one that boots alone",
               [["/usr/bin/python3", "-B", "tests/host/fence_rules_test.py", "build/dev", "Nodes"]],
               packages=("tests", "demo"), root=True),
         Stage("fence-agents", Tier.FULL, "fence_redfish, fence_pve and fence_virsh against mocks, and a witness",

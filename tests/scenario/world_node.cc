@@ -333,7 +333,10 @@ void World::leave_if_done(NodeIndex index) {
 
 void World::carry_out(NodeIndex index, agent::EngineOutput output) {
   Node& node = nodes_[index];
-  for (agent::Record& record : output.records) told_.push_back({index, std::move(record)});
+  for (agent::Record& record : output.records) {
+    taken_blindly_ |= record.kind == "taken-alone";  // it cannot know its partner's epoch either
+    told_.push_back({index, std::move(record)});
+  }
   if (output.reply) reply_ = std::move(output.reply);
   for (const agent::Command& command : output.commands) {
     if (const auto* action = std::get_if<agent::RunResource>(&command)) {

@@ -39,6 +39,8 @@ CommandResult DirectiveCommands::set(Instant now, const OperatorCommand& command
     return std::unexpected(out_.render(*pool, msg::PoolMoving{machine.state(), machine.reason()}));
   if (command.kind == OperatorCommand::Kind::start_pool && !machine.disk_refused()) machine.clear_failure();
   std::string text = directives_.set(now, *pool, mask, value, command.by);
+  if (value != 0 && config_.policy.queries_power && !partner_.responds())
+    text += ". " + out_.render(*pool, msg::UnknownToPartner{});
   driver_.apply_maintenance(now);
   return CommandReply{true, std::move(text), 0};
 }

@@ -93,6 +93,7 @@ void TakeoverCommand::take(Instant now, PoolIndex pool, const OperatorCommand& c
   machine.set_overrides_vetoes(command.ignore_vetoes);
   if (machine.in(PoolState::fencing)) {
     machine.claim().cause = command.force ? ClaimCause::force : ClaimCause::operator_;
+    machine.claim().alone = false;
     machine.join_decision(decision);
     return fence_.hurry(now);
   }

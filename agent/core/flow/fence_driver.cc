@@ -70,13 +70,13 @@ void FenceDriver::settle(Instant now) {
   const FenceCoordinator::Actions actions = fence_.set_claims(claims);
   if (actions.cancel) out_.send(*actions.cancel);
   if (actions.refund) limit_.refund();
-  if (power_.update(now, wants_power_state())) out_.send(QueryPower{});
+  if (power_.update(now, wants_power_state(now))) out_.send(QueryPower{});
 }
 
 void FenceDriver::start_if_due(Instant now) {
   if (!fence_.may_start()) return;
-  if (power_.reads_off() && wants_power_state()) return;  // the next query is about to prove the claims
-  if (contact_.pending()) return;                         // the partner may soon be asked instead
+  if (power_.reads_off() && wants_power_state(now)) return;  // the next query is about to prove the claims
+  if (contact_.pending()) return;                            // the partner may soon be asked instead
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (!rules_.needs_fence(now, i) || now < rules_.fence_at(now, i)) continue;
     const bool counts = pools_[i].claim().cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
@@ -112,9 +112,13 @@ void FenceDriver::refuse_at_limit(Instant now, PoolIndex pool) {
   out_.log(now, pool, partner_.decision(), msg::FenceLimitReached{cause, partner_.verdict()});
 }
 
-bool FenceDriver::wants_power_state() const {
+bool FenceDriver::wants_power_state(Instant now) const {
   if (!config_.policy.queries_power || partner_.verdict() != Verdict::unreachable) return false;
   if (!placement_.decides_takeovers()) return placement_.wants_power_state();
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    const std::optional<Instant> due = rules_.query_alone_at(i);
+    if (due && now >= *due && driver_.may_take_automatically(i)) return true;
+  }
   return fence_.phase() == FenceCoordinator::Phase::backing_off || any_in(pools_, PoolState::fencing) ||
          (power_.reads_off() && any_in(pools_, PoolState::claiming));
 }
@@ -126,11 +130,13 @@ void FenceDriver::on_power_state(Instant now, const PowerQueried& answer) {
   const auto proven =
       claims_awaiting_proof(pools_, [this](const Claim& claim) { return claim.first_query <= power_.number(); });
   if (proven.empty()) return;
+  const bool alone = std::ranges::all_of(proven, [this](PoolIndex pool) { return pools_[pool].claim().alone; });
   conclude(
       now,
       {.result = FenceResult::confirmed, .device = answer.device, .reason = "", .took = answer.took, .by_query = true},
       proven);
-  out_.send(RestorePower{});
+  // This node did not see the partner fail, and an operator may have switched it off.
+  if (!alone) out_.send(RestorePower{});
 }
 
 // The outage that hid the device may have hidden the partner too, so its heartbeats get time to return.
@@ -220,6 +226,7 @@ void FenceDriver::conclude(Instant now, const FenceReport& report, const std::ve
     const bool taken = driver_.fire(
         now, pool, Trigger{PoolEvent::fence_confirmed, pools_[pool].decision(), ownership_.fence_permit(pool, report)});
     if (taken && !report.by_partner) history_.note_takeover(pool);
+    if (taken && pools_[pool].claim().alone) out_.log(now, pool, pools_[pool].decision(), msg::TakenAlone{});
   }
 }
 
@@ -229,6 +236,7 @@ void FenceDriver::add_wakeups(Wakeup& wakeup, Instant last_step) const {
   wakeup.if_ahead(partner_.silence().recovered_at());
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (pools_[i].in(PoolState::fencing)) wakeup.if_ahead(rules_.fence_at(last_step, i));
+    wakeup.if_ahead(rules_.query_alone_at(i));
   }
 }
 

@@ -49,7 +49,7 @@ class FenceDriver {
   void end_round(Instant now, const FenceReport& report);
   void give_up(Instant now, PoolIndex pool);
   void conclude(Instant now, const FenceReport& report, const std::vector<PoolIndex>& claims);
-  [[nodiscard]] bool wants_power_state() const;
+  [[nodiscard]] bool wants_power_state(Instant now) const;
 
   const EngineConfig& config_;
   Outbox& out_;

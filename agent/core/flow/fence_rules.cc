@@ -46,8 +46,14 @@ bool FenceRules::waits_for_proof(PoolIndex pool) const {
   const Verdict verdict = partner_.verdict();
   const bool serves_nothing =
       verdict == Verdict::hung || verdict == Verdict::panicked || verdict == Verdict::storage_stalled;
-  return pools_[pool].in(PoolState::fencing) && automatic(pool) && !serves_nothing &&
-         network_.only_partner_reachable(pool);
+  return pools_[pool].in(PoolState::fencing) && automatic(pool) &&
+         (pools_[pool].claim().alone || (!serves_nothing && network_.only_partner_reachable(pool)));
+}
+
+std::optional<Instant> FenceRules::query_alone_at(PoolIndex pool) const {
+  const bool waits =
+      config_.policy.queries_power && pools_[pool].in(PoolState::unsettled) && !partner_.status().heard();
+  return waits ? std::optional(lifecycle_.partner_wait_ends()) : std::nullopt;
 }
 
 std::optional<Turns> FenceRules::turns(PoolIndex pool) const {

@@ -23,8 +23,11 @@ class FenceRules {
              const LeaseSource& source, const Placement& placement, const ClientNetwork& network);
 
   [[nodiscard]] bool needs_fence(Instant now, PoolIndex pool) const;
-  // Stopping a partner that may be serving clients would gain nothing, because none can reach this node.
+  // The claim starts no fence: this node has never heard its partner, or no client can reach this node.
   [[nodiscard]] bool waits_for_proof(PoolIndex pool) const;
+  // When this node begins to query the power of a partner that it has not heard. Nothing if the pool does not need
+  // that.
+  [[nodiscard]] std::optional<Instant> query_alone_at(PoolIndex pool) const;
   // The earliest start of a round for this claim, from `now` on.
   [[nodiscard]] Instant fence_at(Instant now, PoolIndex pool) const;
   // Nothing unless the claim is automatic and the partner may be about to fence this node.

@@ -100,6 +100,7 @@ PoolFacts PoolDriver::facts(Instant now, PoolIndex pool) const {
           .partner_heard = partner_.status().heard(),
           .partner_failed = theirs != nullptr && theirs->failed_there && holds_nothing(*theirs),
           .partner_silent = is_silent(partner_.verdict()),
+          .partner_reads_off = power_.reads_off() && now >= lifecycle_.partner_wait_ends(),
           .partner_runs_above = ownership_.partner_runs_above(pool),
           .partner_obeyed_poison = history_.last() && history_.last()->by_partner,
           .lease_expired = leases_.expired(now, pool),

@@ -59,6 +59,11 @@ std::string Obstructed::render(const Names& names) const {
   return {};
 }
 
+std::string UnknownToPartner::render(const Names& names) const {
+  return fmt::format("{0} does not know this yet, and would start {1} if it booted while this node is off",
+                     names.partner, names.pool);
+}
+
 std::string NoSuchNode::render(const Names& names) const {
   return fmt::format("unknown node {}; this pair's nodes are: {}, {}", typed, names.self, names.partner);
 }

@@ -42,6 +42,10 @@ struct Obstructed {
   [[nodiscard]] std::string render(const Names& names) const;
 };
 
+struct UnknownToPartner {
+  [[nodiscard]] std::string render(const Names& names) const;
+};
+
 struct NoSuchNode {
   std::string_view typed{};
   [[nodiscard]] std::string render(const Names& names) const;

@@ -37,6 +37,13 @@ std::string StoppedOtherPools::render(const Names& names) const {
                      names.partner);
 }
 
+Message TakenAlone::render(const Names& names) const {
+  return {Severity::warning, "taken-alone",
+          fmt::format("{0}: taken over without having heard {1}. If it was stopped, put in maintenance or reconfigured "
+                      "on {1} while this node was down, repeat that here",
+                      names.pool, names.partner)};
+}
+
 Message FenceCancelled::render(const Names& names) const {
   return {Severity::notice, "fence-cancelled",
           fmt::format("fencing of {} was cancelled before it took effect", names.partner)};

@@ -39,6 +39,10 @@ struct StoppedOtherPools {
   [[nodiscard]] std::string render(const Names& names) const;
 };
 
+struct TakenAlone {
+  [[nodiscard]] Message render(const Names& names) const;
+};
+
 struct FenceCancelled {
   [[nodiscard]] Message render(const Names& names) const;
 };

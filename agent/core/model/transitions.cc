@@ -63,6 +63,8 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::unsettled, E::partner_vacant, G::always, S::elsewhere, "no node holds it, and this node is not to start it"},
     {S::unsettled, E::partner_down, G::heard_may_take, S::claiming,
      "the partner went down before the owner was agreed; claiming it"},
+    {S::unsettled, E::partner_down, G::alone_may_take, S::claiming,
+     "the partner has not been heard, and its power reads off; claiming it"},
     {S::unsettled, E::operator_takeover, G::always, S::claiming,
      "takeover requested by an operator, without contact with the partner"},
     {S::unsettled, E::operator_force, G::always, S::claiming, "forced takeover requested by an operator"},
@@ -685,6 +687,8 @@ std::string_view text_of(Guard guard) {
       return "the cluster wants it there";
     case G::heard_may_take:
       return "partner was heard, and may take";
+    case G::alone_may_take:
+      return "partner reads off, and may take";
     case G::retries_here:
       return "retries here";
     case G::retry_awaited:

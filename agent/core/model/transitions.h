@@ -104,6 +104,7 @@ enum class Guard : std::uint8_t {
   cluster_decides,   // a cluster says which node serves it
   clusters_to_give,  // the cluster decides, wants it elsewhere, and it is this node's by the record only
   heard_may_take,  // as automatic_may_take, and the partner's status was seen: this node did not just boot into a split
+  alone_may_take,  // as automatic_may_take, and the partner reads off after this node has waited for it
   retries_here,    // it failed here, and the partner cannot take it
   retry_awaited,   // nothing of it runs here, and it is started again after a pause
   stop_wanted,     // see PoolEvent::operator_stop

@@ -17,6 +17,8 @@ class Lifecycle {
  public:
   // Why the node takes no action.
   enum class Offline : std::uint8_t { no, record_unusable, pool_dropped };
+  // After a power failure, one server may take longer to switch itself on than the other.
+  static constexpr Duration kPartnerWait = std::chrono::seconds(30);
 
   void begin_step(Instant now) { last_step_ = now; }
   void set_wall(Instant now, WallTime wall) {
@@ -45,6 +47,8 @@ class Lifecycle {
   [[nodiscard]] bool keeps_pools() const { return keeps_pools_; }
   [[nodiscard]] const std::string& offline_reason() const { return offline_reason_; }
   [[nodiscard]] Instant started_at() const { return started_at_.value_or(Instant()); }
+  // From then on, a partner that has not been heard is taken over if its power reads off.
+  [[nodiscard]] Instant partner_wait_ends() const { return started_at() + kPartnerWait; }
   [[nodiscard]] Instant shutdown_at() const { return shutdown_at_.value_or(Instant()); }
   [[nodiscard]] Instant last_step() const { return last_step_; }
   [[nodiscard]] WallTime wall(Instant now) const {

@@ -140,6 +140,8 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
       return automatic;
     case Guard::heard_may_take:
       return automatic && facts.partner_heard;
+    case Guard::alone_may_take:
+      return automatic && facts.partner_reads_off;
     case Guard::retries_here:
       return stop_cause_ == StopCause::failure && held_here && !facts.partner_can_take && !by_cluster &&
              !facts.shutting_down && !facts.lease_claimed && !config_.pools[index_].reserves_disks;
@@ -241,6 +243,9 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
     case PoolState::claiming:
       claim_.cause = claim_cause_of(row);
       claim_.made_in_silence = facts.partner_silent;
+      // A withdrawn claim leaves the pool in `elsewhere`, and the next one must not fence either.
+      claim_.alone = row.guard == Guard::alone_may_take ||
+                     (claim_.alone && claim_.cause == ClaimCause::verdict && !facts.partner_heard);
       store_.edit(index_).claim = facts.epoch_to_claim;
       awaited_generation_ = store_.next_generation();
       return;

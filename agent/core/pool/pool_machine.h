@@ -35,6 +35,7 @@ enum class ClaimCause : std::uint8_t {
 struct Claim {
   ClaimCause cause = ClaimCause::verdict;
   bool made_in_silence = false;
+  bool alone = false;         // automatic, and the partner was never heard, so it must not lead to a fence
   bool fence_failed = false;  // it waits for the partner's lease to expire instead
   Instant written_at;
   // A fence round or power query that began before the claim was on disk proves nothing for it.
@@ -63,6 +64,7 @@ struct PoolFacts {
   bool partner_heard = false;   // its status was seen since hapaird started or was poisoned
   bool partner_failed = false;  // it reports that the pool failed there
   bool partner_silent = false;
+  bool partner_reads_off = false;  // and the wait for it after the start has ended
   bool partner_runs_above = false;
   bool partner_obeyed_poison = false;  // the last fence was confirmed that way
   bool lease_expired = false;          // it runs only under a lease, and has none now

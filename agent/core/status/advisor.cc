@@ -116,6 +116,11 @@ NodeReason Advisor::takeover_reason() const {
                                : "repair the cause (see hapair why), then " + way + way_without_a_fence()};
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (rules_.waits_for_proof(i) && pools_[i].claim().alone) {
+      return {
+          fmt::format("{} is not taken over: {} has not been heard, and is not proven to be off", name_of(i), partner),
+          fmt::format("if {} will stay down, run here: hapair takeover {} (this fences it)", partner, name_of(i))};
+    }
     if (rules_.waits_for_proof(i)) {
       return {fmt::format("{} is not taken over: no client can reach this node, and {} may still serve them",
                           name_of(i), partner),
