@@ -31,15 +31,19 @@ def use_built_in_addresses(_node, configuration):
 
 
 class Address(fencing_test.Pair):
+    def wait_listed(self, count):
+        self.wait(f"both nodes list {count} connections", lambda: all(
+            count == sum(resource["connections"] for resource in self.status(node)["pools"][0]["resources"])
+            for node in ("alpha", "beta")))
+
     def connect(self):
         """Idle connections, which notice nothing unless they get a packet. Returns once the partner knows them."""
+        self.wait_listed(1)  # only the writer's, so that an old list is not taken for the new one
         connections = in_namespace(self.world.layout.netns_path("client"),
                                    lambda: [socket.create_connection((ip, 3260), 60) for ip in (POOL_A.address, IPV6)])
         for connection in connections:
             self.addCleanup(connection.close)
-        self.wait("the standby has the list", lambda: len(connections) + 1 == min(
-            sum(resource["connections"] for resource in self.status(node)["pools"][0]["resources"])
-            for node in ("alpha", "beta")))
+        self.wait_listed(len(connections) + 1)
         return connections
 
     def assert_reset(self, connections):
