@@ -32,13 +32,16 @@ class DiskDrawer {
         return {settled(command(Kind::stop_pool, "pool stop", pool)),
                 fault("mount-by-hand", node, [=](World& world) { world.mount_by_hand(node, pool); }),
                 command(Kind::start_pool, "pool start", pool), free(node)};
-      case 3:
+      case 3:  // with contact, the partner's higher epoch would hide a record that went back
         return {fault("back-up-record", node, [=](World& world) { world.back_up_record(node); }), settled(move(pool)),
-                fault("restore-record", node, [=](World& world) {
-                  world.kill_agent(node);
-                  world.restore_record(node);
-                  world.start_agent(node);
-                })};
+                fault("cut, restore-record", node,
+                      [=](World& world) {
+                        world.set_link(false);
+                        world.kill_agent(node);
+                        world.restore_record(node);
+                        world.start_agent(node);
+                      }),
+                heal()};
       default:
         return move_spare_disk(node);
     }
@@ -63,6 +66,10 @@ class DiskDrawer {
     });
     act.sort = Act::Sort::repair;
     return act;
+  }
+
+  Act heal() {
+    return {Act::Sort::repair, "heal", "heal", [](World& world) { world.set_link(true); }, pause()};
   }
 
   Act command(Kind kind, const char* text, agent::PoolIndex pool) {
