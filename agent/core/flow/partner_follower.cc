@@ -40,7 +40,7 @@ bool PartnerFollower::follow(Instant now, PoolIndex pool) {
   if (!partner_.view()) return false;
   const PoolMachine& machine = pools_[pool];
   log_failed_stop(now, pool);
-  if (!placement_.decides_takeovers()) note_agreed_usage(pool);
+  note_agreed_usage(pool);
   if (ownership_.partner_runs_above(pool)) {
     if (yield_to_newer_owner(now, pool)) return true;
   } else if (machine.in(PoolState::serving)) {
@@ -51,8 +51,10 @@ bool PartnerFollower::follow(Instant now, PoolIndex pool) {
 }
 
 // The cluster may promote the pool after a restart of hapaird, when no status of the partner is left to compare with.
+// A pair that has left the cluster drops the note, so that 0.2.0 can read its record again.
 void PartnerFollower::note_agreed_usage(PoolIndex pool) {
-  const std::uint16_t agreed = PoolOverlap{pools_[pool].config(), partner_, pools_}.agreed_usage(pool);
+  const std::uint16_t agreed =
+      placement_.decides_takeovers() ? 0 : PoolOverlap{pools_[pool].config(), partner_, pools_}.agreed_usage(pool);
   if (store_.wanted(pool).agreed_usage != agreed) store_.edit(pool).agreed_usage = agreed;
 }
 
