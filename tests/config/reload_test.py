@@ -75,8 +75,9 @@ class Reload(unittest.TestCase):
     def status(self):
         return json.loads(self.hapair("status", "--json").stdout)
 
-    def kinds(self):
-        return [json.loads(line)["kind"] for line in self.hapair("events", "--last", "1000", "--json").stdout.splitlines()]
+    def events(self, kind):
+        records = map(json.loads, self.hapair("events", "--last", "1000", "--json").stdout.splitlines())
+        return [record for record in records if record["kind"] == kind]
 
     def refused(self, *said):
         before = self.status()
@@ -89,7 +90,7 @@ class Reload(unittest.TestCase):
         self.assertEqual(after["configuration"]["read_wall_us"], before["configuration"]["read_wall_us"])
         for each in said:
             self.assertIn(each, after["configuration"]["refused"])
-        self.assertIn("reload-refused", self.kinds())
+        self.assertTrue(self.events("reload-refused"))
         shown = " ".join(self.hapair("status").stdout.split())
         self.assertIn(f"{self.config} was rejected at ", shown)
         self.assertIn(said[0], shown[shown.index("is still active: "):])
@@ -102,8 +103,7 @@ class Reload(unittest.TestCase):
         self.assertEqual((done.returncode, done.stdout),
                          (0, "applied: alerts; fencing.devices[0].name; giveback.stable_ms; pools[0].resources[0].restarts; and 1 more\n"))
         self.assertEqual(self.status()["fence_devices"], ["pdu"])
-        record = json.loads(self.hapair("events", "--last", "1", "--json").stdout.splitlines()[-1])
-        self.assertEqual(record["kind"], "reloaded")
+        record, = self.events("reloaded")
         self.assertRegex(record["fields"]["by"], r"^root.* \(pid \d+\)$")
 
     def test_a_wrong_file_leaves_the_old_one_in_force(self):
@@ -139,7 +139,8 @@ class Reload(unittest.TestCase):
         self.change(('"name": "power"', '"name": "pdu"'))
         self.agent.send_signal(signal.SIGHUP)
         self.until(lambda: self.status()["fence_devices"] == ["pdu"])
-        self.assertIn("SIGHUP", self.hapair("events", "--last", "1").stdout)
+        record, = self.events("reloaded")
+        self.assertIn("SIGHUP", record["fields"]["by"])
 
 
 if __name__ == "__main__":
