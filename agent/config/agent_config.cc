@@ -286,6 +286,8 @@ std::string_view text_of(FenceAction action) {
       return "off";
     case FenceAction::reboot:
       return "reboot";
+    case FenceAction::cycle:
+      return "cycle";
   }
   return "unknown";
 }

@@ -29,6 +29,8 @@ enum class FailureKind : std::uint8_t {
   promotion_conflict,
   no_promotion,
   both_lose_power,
+  mains_lost,
+  returns_alone,
 };
 
 constexpr std::string_view text_of(FailureKind kind) {
@@ -77,6 +79,10 @@ constexpr std::string_view text_of(FailureKind kind) {
       return "no-promotion";
     case FailureKind::both_lose_power:
       return "both-lose-power";
+    case FailureKind::mains_lost:
+      return "mains-lost";
+    case FailureKind::returns_alone:
+      return "returns-alone";
   }
   return "unknown";
 }

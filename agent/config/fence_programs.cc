@@ -83,7 +83,7 @@ std::string comparable_address(std::string host) {
 }  // namespace
 
 void read_switch_options(ConfigObject& object, const ccm::PairConfig& pair, FenceDeviceConfig& device) {
-  static constexpr std::array<std::string_view, 2> kActions{"off", "reboot"};
+  static constexpr std::array<std::string_view, 3> kActions{"off", "reboot", "cycle"};
   device.options = object.text_map("options");
   check_fence_options(object, device.options, pair);
   for (const char* name : {"ipaddr", "ip"}) {

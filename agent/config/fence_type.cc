@@ -35,7 +35,8 @@ DevicePlan plan_of(const FenceDeviceConfig& device) {
           .level = device.level,
           .status = traits.proves,
           .answers_early = traits.answers_early,
-          .reboots = device.action == FenceAction::reboot,
+          .reboots = device.action != FenceAction::off,
+          .stays_off_if_found_off = device.action == FenceAction::cycle,
           .timeout = device.timeout,
           .delay = device.delay};
 }

@@ -12,6 +12,7 @@
 #include "agent/config/limits.h"
 #include "agent/core/arbiter/lease.h"
 #include "agent/core/fencing/tie_break.h"
+#include "agent/core/flow/disk_signs.h"
 #include "agent/core/node/lifecycle.h"
 #include "ccm/wire/watchdog_layout.h"
 
@@ -23,11 +24,24 @@ std::string time_text(Duration time) {
   return ms < 10'000 ? fmt::format("{:.0f} ms", ms) : fmt::format("{:.0f} s", ms / 1000);
 }
 
-// Whether the partner's ccmd runs and a rail to it is connected: poison needs both.
-enum class PartnersCcm : std::uint8_t { answers, gone };
+// Poison needs the partner's ccmd and a rail. The disks are not taken from a partner that has only lost a daemon.
+enum class PartnersCcm : std::uint8_t { answers, gone, answers_alone, gone_alone };
 
 bool reaches(const FenceDeviceConfig& device, PartnersCcm ccm) {
-  return !is_poison(device) || ccm == PartnersCcm::answers;
+  if (preempts_disks(device)) return ccm == PartnersCcm::answers || ccm == PartnersCcm::gone;
+  return !is_poison(device) || ccm == PartnersCcm::answers || ccm == PartnersCcm::answers_alone;
+}
+
+// An outlet or a virtual machine. A BMC has no such option.
+bool names_outlet(const FenceDeviceConfig& device) {
+  return device.kind == FenceKind::agent && (fence_option(device, "plug") || fence_option(device, "port"));
+}
+
+bool shows_life_on_disks(const AgentConfig& config) {
+  return config.takeover.silence >= DiskSigns::kShortestSilence &&
+         std::ranges::all_of(config.pools, [](const PoolConfig& pool) {
+           return std::ranges::count(pool.resources, ResourceKind::reservation, &ResourceConfig::kind) > 0;
+         });
 }
 
 // By an operator, and where a node shuts down.
@@ -106,9 +120,13 @@ Forecast taken(const AgentConfig& config, FailureKind kind, std::string failure,
   }
   if (!devices) {
     return {kind, std::move(failure),
-            fmt::format("{} there is no takeover, because poison needs its ccmd and a working rail, and no other fence "
+            fmt::format("{} there is no takeover, because {}, and no other fence "
                         "device is configured; verify that it is powered off, then run here: hapair confirm-down {}",
-                        known, partner),
+                        known,
+                        std::ranges::any_of(config.fencing.devices, preempts_disks)
+                            ? "taking its disks does not stop it"
+                            : "poison needs its ccmd and a working rail",
+                        partner),
             false};
   }
   return {kind, std::move(failure),
@@ -157,6 +175,10 @@ Forecast all_links_lost(const AgentConfig& config) {
     return {FailureKind::all_links_lost, failure,
             "each node sees the other as unreachable and takes no automatic action; both keep serving", false};
   }
+  if (shows_life_on_disks(config)) {
+    return {FailureKind::all_links_lost, failure,
+            "each owner shows life on its reserved disks; both nodes keep serving and neither is fenced", true};
+  }
   return {FailureKind::all_links_lost, failure,
           fmt::format(
               "after {} the node with the shorter delay_ms fences the other. With equal delays {} fences first, and "
@@ -177,6 +199,25 @@ Forecast fence_fails(const AgentConfig& config) {
                       "answers. If you know that {} is powered off, run here: hapair confirm-down {}",
                       config.fencing.attempts, time_text(config.fencing.retry), partner, partner),
           false};
+}
+
+Forecast mains_lost(const AgentConfig& config) {
+  const std::string partner = config.pair.partner.text();
+  Forecast row{FailureKind::mains_lost, partner + " loses mains power, and its BMC with it",
+               fmt::format("there is no takeover until you run here: hapair confirm-down {}", partner), false};
+  if (!config.takeover.automatic) return row;
+  const auto device = std::ranges::find_if(config.fencing.devices, [](const FenceDeviceConfig& each) {
+    return !is_poison(each) && (proof_of(each) != StatusMeaning::power || names_outlet(each));
+  });
+  const auto wait = lease_wait(config);
+  row.by_itself = device != config.fencing.devices.end() || wait;
+  if (device != config.fencing.devices.end()) {
+    row.outcome =
+        fmt::format("after {} of silence it is fenced by {}", time_text(silence_timeout(config)), device->name);
+  } else if (wait) {
+    row.outcome = fmt::format("this node takes over when its lease expires, {}", wait_text(config, *wait));
+  }
+  return row;
 }
 
 // What becomes of the pools of a node that stopped them because it saw neither its partner nor the arbiter.
@@ -286,8 +327,8 @@ std::optional<Forecast> storage_fenced(const AgentConfig& config) {
   const std::string partner = config.pair.partner.text();
   return Forecast{FailureKind::storage_fenced,
                   fmt::format("{} is still running after being fenced by {}", partner, device->name),
-                  fmt::format("the reserved disks reject its writes, but its addresses and cached data stay available "
-                              "until its monitor (every {}) detects the lost reservation and stops the pool",
+                  fmt::format("the reserved disks reject its writes. It drops its addresses and stops the pool as soon "
+                              "as it runs again, or at its next monitor (every {})",
                               time_text(longest)),
                   true};
 }
@@ -368,7 +409,9 @@ void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
   const auto wait = lease_wait(config);
   if (!devices.empty()) {
     const int rounds = config.fencing.attempts;
-    if (!wins_ties(config) && split_times(config.fencing).delay == Duration{} && losers_delay(config) > Duration{}) {
+    const bool skips_turn = has_disk(config) || shows_life_on_disks(config);
+    if (!skips_turn && !wins_ties(config) && split_times(config.fencing).delay == Duration{} &&
+        losers_delay(config) > Duration{}) {
       steps.push_back({"without proof: the tie-break delay, unless the partner has a delay_ms", losers_delay(config)});
     }
     steps.push_back({fmt::format("{} confirms the fence (retried with backoff after {} rounds)", devices, rounds),
@@ -412,6 +455,7 @@ std::vector<Forecast> forecast(const AgentConfig& config) {
     all.push_back({FailureKind::partner_powered_off, partner + " is powered off",
                    "takeover starts at once if every device of one level is verified and reports power off", true});
   }
+  all.push_back(mains_lost(config));
   if (!device_names(config).empty()) all.push_back(fence_fails(config));
   if (auto poison = poisoned(config)) all.push_back(std::move(*poison));
   if (auto fenced = storage_fenced(config)) all.push_back(std::move(*fenced));
@@ -440,10 +484,11 @@ std::vector<Forecast> forecast(const AgentConfig& config) {
     all.push_back(taken(config, FailureKind::daemon_lost,
                         fmt::format("{}'s hapaird crashes or hangs while its pools keep running", partner),
                         fmt::format("it has {} to restart; then", time_text(takeover.agent_silent)),
-                        "hapair takeover --force", PartnersCcm::answers));
-    all.push_back(
-        taken(config, FailureKind::ccmd_lost, fmt::format("{}'s ccmd crashes while its pools keep running", partner),
-              fmt::format("it has {} to restart; then", time_text(takeover.ccm_silent)), "hapair takeover --force"));
+                        "hapair takeover --force", PartnersCcm::answers_alone));
+    all.push_back(taken(config, FailureKind::ccmd_lost,
+                        fmt::format("{}'s ccmd crashes while its pools keep running", partner),
+                        fmt::format("it has {} to restart; then", time_text(takeover.ccm_silent)),
+                        "hapair takeover --force", PartnersCcm::gone_alone));
   }
   all.push_back(stalled(config));
   all.push_back(links_lost(config));
@@ -466,6 +511,15 @@ std::vector<Forecast> forecast(const AgentConfig& config) {
                  fmt::format("the first node to boot {}, run {}hapair confirm-down {}", wait,
                              device_names(config).empty() ? "" : "hapair takeover here, which fences it, or ", partner),
                  true});
+  const auto reads_outlet = [](const FenceDeviceConfig& each) {
+    return proof_of(each) == StatusMeaning::power && names_outlet(each);
+  };
+  if (!proves_power_off || std::ranges::none_of(config.fencing.devices, reads_outlet)) {
+    all.push_back(
+        {FailureKind::returns_alone,
+         fmt::format("{} boots while {} stays down{}", node, partner, proves_power_off ? ", and its BMC too" : ""),
+         "nothing is served, because this node cannot tell that from a split", false});
+  }
   return all;
 }
 

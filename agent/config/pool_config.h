@@ -31,9 +31,12 @@ struct ResourceConfig {
   std::string unit;      // of systemd: "nfs-server.service"
   ParameterList parameters;
   std::vector<std::string> devices{};  // of a reservation: the disks, each as a whole
-  Duration command_timeout{};          // of a reservation: of each SCSI command
-  int max_missing_disks = 0;           // of a reservation
-  std::vector<std::size_t> after;      // places in the pool's list; started after these and stopped before them
+  // Of a reservation without `devices`: the pool's storage, whose disks it follows. Each is "device:PATH", "lvm:GROUP",
+  // "zfs:POOL" or "md:ARRAY MDADM_CONF".
+  std::vector<std::string> storage{};
+  Duration command_timeout{};      // of a reservation: of each SCSI command
+  int max_missing_disks = 0;       // of a reservation
+  std::vector<std::size_t> after;  // places in the pool's list; started after these and stopped before them
   Duration start_timeout{};
   Duration stop_timeout{};
   Duration monitor_timeout{};
@@ -70,6 +73,7 @@ struct PoolConfig {
 enum class FenceAction : std::uint8_t {
   off,
   reboot,  // off, and when the round is over on again
+  cycle,   // the same, but a partner that was found off stays off
 };
 std::string_view text_of(FenceAction action);
 

@@ -1,11 +1,12 @@
 #include "agent/config/reservation_config.h"
 
 #include "agent/config/fence_type.h"
+#include "agent/config/usage.h"
 
 #include <unistd.h>
 
 #include <algorithm>
-#include <map>
+#include <iterator>
 
 namespace hapair::agent {
 namespace {
@@ -30,15 +31,74 @@ void check_time(ConfigObject& object, const ResourceConfig& resource, const char
                             "): the action would be killed before an unresponsive disk has timed out");
 }
 
+// Empty for what has no disk of its own.
+std::string storage_item(const ResourceConfig& resource, const Usage& usage) {
+  using Kind = Usage::Kind;
+  if (usage.kind == Kind::device && usage.name.starts_with("/dev/")) return "device:" + usage.name;
+  if (usage.kind == Kind::volume_group || (usage.kind == Kind::active_volumes && !usage.name.contains('/')))
+    return "lvm:" + usage.name;
+  if (usage.kind == Kind::zfs_pool) return "zfs:" + usage.name;
+  if (usage.kind != Kind::md_array) return {};
+  return "md:" + usage.name + " " + resource.parameter(resource.agent == "Raid1" ? "raidconf" : "mdadm_conf");
+}
+
 }  // namespace
 
+void follow_pool_storage(ConfigObject& pool, std::vector<ResourceConfig>& resources) {
+  const auto follower = std::ranges::find_if(
+      resources, [](const ResourceConfig& resource) { return is_reservation(resource) && resource.devices.empty(); });
+  // An empty "devices" has been reported already.
+  if (follower == resources.end() || !pool.problems().empty()) return;
+  for (const ResourceConfig& resource : resources) {
+    for (const Usage& usage : usages_of(resource)) {
+      const std::string item = storage_item(resource, usage);
+      if (!item.empty() && std::ranges::count(follower->storage, item) == 0) follower->storage.push_back(item);
+    }
+  }
+  const bool alone = std::ranges::count_if(resources, is_reservation) == 1;
+  if (alone && !follower->storage.empty()) return;
+  pool.problems().add_sentence(
+      pool.path("resources"),
+      follower->name + " has no \"devices\", so it would reserve all disks of the pool, but " +
+          (alone ? "no other resource names a device, volume group, ZFS pool or md array; list the disks"
+                 : "the pool has another reservation; remove one, or list the disks of each"));
+}
+
+std::vector<std::string> follow_arguments(const PoolConfig& pool, const ResourceConfig& resource) {
+  std::vector<std::string> arguments;
+  for (const std::string& item : resource.storage)
+    arguments.insert(arguments.end(), {"--follow", pool.name.text() + "/" + resource.name + "=" + item});
+  return arguments;
+}
+
+std::vector<std::string> arguments_for_all_disks(const AgentConfig& config) {
+  std::vector<std::string> arguments = reserve_identity(config.pair);
+  Duration longest{};
+  int missing = static_cast<int>(kMaxDisks);
+  for (const PoolConfig& pool : config.pools) {
+    for (const ResourceConfig& resource : pool.resources) {
+      if (!is_reservation(resource)) continue;
+      longest = std::max(longest, resource.command_timeout);
+      missing = std::min(missing, resource.max_missing_disks);
+      std::ranges::move(follow_arguments(pool, resource), std::back_inserter(arguments));
+    }
+  }
+  if (missing > 0) arguments.insert(arguments.end(), {"--max-missing", std::to_string(missing)});
+  arguments.insert(arguments.end(), {"--command-timeout-ms", whole_ms(longest), "--"});
+  std::ranges::move(reserved_disks(config), std::back_inserter(arguments));
+  return arguments;
+}
+
 void read_reservation(ConfigObject& object, const AgentPlaces& places, ResourceConfig& into) {
-  into.devices = object.texts("devices");
+  const bool listed = object.has("devices");
+  object.leave("devices");
+  if (listed) into.devices = object.texts("devices");
   into.command_timeout = object.milliseconds("command_timeout_ms", 3000, 100, 60'000);
-  if (into.devices.empty() || into.devices.size() > kMaxDisks) {
-    object.problems().add(
-        object.path("devices"), std::to_string(into.devices.size()) + " disks",
-        "1 to " + std::to_string(kMaxDisks) + " disks that both nodes can reach under the same names");
+  if (listed && (into.devices.empty() || into.devices.size() > kMaxDisks)) {
+    object.problems().add(object.path("devices"), std::to_string(into.devices.size()) + " disks",
+                          "1 to " + std::to_string(kMaxDisks) +
+                              " disks that both nodes can reach under the same names; without this key, the pool's "
+                              "disks are found automatically");
   }
   const auto disks = static_cast<std::int64_t>(std::max<std::size_t>(into.devices.size(), 1));
   into.max_missing_disks = static_cast<int>(object.integer("max_missing_disks", 0, 0, disks - 1));
@@ -112,25 +172,11 @@ void complete_scsi_fencing(ConfigObject& root, AgentConfig& config) {
                                      pool.name.text() + " has none, so fencing would not protect it; give " +
                                      pool.name.text() + " a resource of type \"scsi:reservation\"");
   }
-  Duration longest{};
-  int missing = static_cast<int>(kMaxDisks);
-  for (const PoolConfig& pool : config.pools) {
-    for (const ResourceConfig& resource : pool.resources) {
-      longest = std::max(longest, resource.command_timeout);
-      if (is_reservation(resource)) missing = std::min(missing, resource.max_missing_disks);
-    }
-  }
   for (FenceDeviceConfig& device : config.fencing.devices) {
     if (!preempts_disks(device)) continue;
-    const auto add = [&device](const std::vector<std::string>& words) {
-      device.arguments.insert(device.arguments.end(), words.begin(), words.end());
-    };
     device.program = config.places.reserve_program;
-    add({"fence"});
-    add(reserve_identity(config.pair));
-    if (missing > 0) add({"--max-missing", std::to_string(missing)});
-    add({"--command-timeout-ms", whole_ms(longest), "--"});
-    add(reserved_disks(config));
+    device.arguments = arguments_for_all_disks(config);
+    device.arguments.insert(device.arguments.begin(), "fence");
   }
 }
 

@@ -176,6 +176,7 @@ std::vector<ResourceConfig> read_resources(ConfigObject& pool, const AgentPlaces
     }
   }
   read_after(objects, resources);
+  follow_pool_storage(pool, resources);
   for (ConfigObject& object : objects) object.finish();
   if (const std::string circle = circle_in(resources); !circle.empty()) {
     pool.problems().add_sentence(pool.path("resources"), "\"after\" forms a cycle (" + circle +

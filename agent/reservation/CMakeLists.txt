@@ -1,8 +1,9 @@
 # SCSI-3 persistent reservations, in a program of their own: a disk that hangs keeps that waiting, and nobody else.
 hapair_library(hapair_agent_reservation
-  SOURCES held_record.cc key.cc multipath_pause.cc orders.cc persistent_reserve.cc returning_paths.cc scsi_disk.cc
-          storage_key.cc taking.cc
-  LINKS hapair_ccm_config
-  PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire Threads::Threads)
+  SOURCES disk_layers.cc held_record.cc key.cc life_signs.cc member_search.cc multipath_pause.cc orders.cc
+          persistent_reserve.cc pool_disks.cc pool_reservations.cc returning_paths.cc scsi_disk.cc storage_key.cc
+          taking.cc tool_output.cc
+  LINKS hapair_agent_os hapair_ccm_config
+  PUBLIC_LINKS hapair_agent_storage hapair_ccm_base hapair_ccm_wire Threads::Threads)
 
 hapair_program(hapair-reserve SOURCES main.cc LINKS hapair_ccm_version hapair_agent_reservation hapair_ccm_config hapair_arguments)

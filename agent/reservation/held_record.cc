@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <filesystem>
 #include <sstream>
 #include <utility>
@@ -19,6 +20,13 @@ constexpr std::size_t kMaxBytes = std::size_t{1} << 20;
 // Characters that no name has: a pool or a resource may be called "new", and both may have dots.
 constexpr char kBetween = '+';
 constexpr char kUnfinished = '~';
+
+std::vector<std::string> lines_of(const std::string& text) {
+  std::vector<std::string> lines;
+  std::istringstream stream(text);
+  for (std::string line; std::getline(stream, line);) lines.push_back(line);
+  return lines;
+}
 
 }  // namespace
 
@@ -43,20 +51,38 @@ std::expected<void, std::string> HeldRecord::write(const std::string& title,
 
 void HeldRecord::remove(const std::string& title) const { ::unlink(path_of(title).c_str()); }
 
-std::expected<std::vector<std::string>, std::string> HeldRecord::devices() const {
-  std::vector<std::string> devices;
+std::expected<std::vector<std::vector<std::string>>, std::string> HeldRecord::all() const {
+  std::vector<std::vector<std::string>> records;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(folder_, error)) {
     if (entry.path().native().back() == kUnfinished) continue;
     const auto text = read_file(entry.path().string(), kMaxBytes);
     if (!text) return std::unexpected(text.error());
-    std::istringstream lines(*text);
-    for (std::string line; std::getline(lines, line);) devices.push_back(line);
+    records.push_back(lines_of(*text));
   }
   if (error && error != std::errc::no_such_file_or_directory) {
     return std::unexpected(folder_ + ": " + error.message());
   }
+  return records;
+}
+
+std::expected<std::vector<std::string>, std::string> HeldRecord::devices() const {
+  const auto records = all();
+  if (!records) return std::unexpected(records.error());
+  std::vector<std::string> devices;
+  for (const std::vector<std::string>& record : *records) devices.insert(devices.end(), record.begin(), record.end());
   return devices;
+}
+
+std::vector<std::string> HeldRecord::devices_of(const std::string& title) const {
+  return lines_of(read_file(path_of(title), kMaxBytes).value_or(""));
+}
+
+// The wall clock may have been set back since.
+Duration HeldRecord::age_of(const std::string& title) const {
+  std::error_code error;
+  const auto written = std::filesystem::last_write_time(path_of(title), error);
+  return error ? Duration::max() : std::chrono::abs(std::chrono::file_clock::now() - written);
 }
 
 }  // namespace hapair::agent

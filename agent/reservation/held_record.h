@@ -11,17 +11,25 @@
 #include <string>
 #include <vector>
 
+#include "ccm/base/time.h"
+
 namespace hapair::agent {
 
 class HeldRecord {
  public:
-  explicit HeldRecord(const std::string& run_dir) : folder_(run_dir + "/reservations") {}
+  explicit HeldRecord(const std::string& run_dir, const std::string& name = "reservations")
+      : folder_(run_dir + "/" + name) {}
 
   // `title`: "pool-a/disks". The error is a sentence.
   std::expected<void, std::string> write(const std::string& title, const std::vector<std::string>& devices) const;
   void remove(const std::string& title) const;
   // Of all titles.
   [[nodiscard]] std::expected<std::vector<std::string>, std::string> devices() const;
+  [[nodiscard]] std::expected<std::vector<std::vector<std::string>>, std::string> all() const;
+  // Empty if there is no record.
+  [[nodiscard]] std::vector<std::string> devices_of(const std::string& title) const;
+  // Since it was written.
+  [[nodiscard]] Duration age_of(const std::string& title) const;
 
  private:
   [[nodiscard]] std::string path_of(std::string title) const;

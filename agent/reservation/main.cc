@@ -12,8 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/reservation/held_record.h"
-#include "agent/reservation/orders.h"
+#include "agent/reservation/pool_reservations.h"
 #include "agent/reservation/scsi_disk.h"
 #include "agent/reservation/storage_key.h"
 #include "ccm/arguments/arguments.h"
@@ -22,6 +21,9 @@
 
 namespace hapair::agent {
 namespace {
+
+constexpr Duration kSearchPatience = std::chrono::seconds(30);
+constexpr Duration kMonitorSearchPatience = std::chrono::seconds(5);
 
 struct Arguments {
   std::string pair;
@@ -36,15 +38,11 @@ struct Arguments {
   bool no_preempt = false;
   bool reserving = false;
   bool register_paths = false;
+  std::vector<std::string> follow;
   std::vector<std::string> devices;
-
-  // At least one disk must be held.
-  [[nodiscard]] ReserveRules rules() const {
-    return {std::min(static_cast<std::size_t>(max_missing), devices.size() - 1), !no_preempt, register_paths};
-  }
 };
 
-using Order = std::function<ReserveAnswer(const Arguments&, const Keyring&)>;
+using Order = std::function<ReserveAnswer(PoolReservations&, const std::string& title)>;
 
 std::expected<Keyring, std::string> keyring_of(const Arguments& given) {
   const auto pair = PairName::parse(given.pair);
@@ -61,91 +59,65 @@ std::expected<Keyring, std::string> keyring_of(const Arguments& given) {
   return Keyring(*key, {*pair, *node, *partner}, *boot_id);
 }
 
-Disks disks_of(const Arguments& given, const std::function<bool(const std::string&)>& wanted) {
-  Disks disks;
-  for (const std::string& device : given.devices) {
-    if (wanted(device)) {
-      disks.push_back(
-          std::make_unique<ScsiDisk>(device, std::chrono::milliseconds(given.command_timeout_ms), given.run_dir));
-    }
+PoolReservations::Subject subject_of(const Arguments& given) {
+  PoolReservations::Subject subject{.listed = given.devices};
+  for (const std::string& item : given.follow) {
+    const std::size_t equals = item.find('=');
+    subject.followed[item.substr(0, equals)].push_back(item.substr(equals + 1));
   }
-  return disks;
-}
-
-Disks all_disks_of(const Arguments& given) {
-  return disks_of(given, [](const std::string&) { return true; });
-}
-
-ReserveAnswer start(const Arguments& given, const Keyring& keys) {
-  // Before the first disk is touched: a start that is killed half-way counts as one.
-  if (const auto written = HeldRecord(given.run_dir).write(given.title, given.devices); !written) {
-    return {kReserveFailed, written.error()};
-  }
-  Disks disks = all_disks_of(given);
-  return start_reservation(disks, keys, given.rules());
-}
-
-ReserveAnswer stop(const Arguments& given, const Keyring& keys) {
-  Disks disks = all_disks_of(given);
-  StopAnswer stopped = stop_reservation(disks, keys, given.rules());
-  if (stopped.all_were_held) HeldRecord(given.run_dir).remove(given.title);
-  return stopped.answer;
-}
-
-ReserveAnswer monitor(const Arguments& given, const Keyring& keys) {
-  Disks disks = all_disks_of(given);
-  return monitor_reservation(disks, keys, given.rules());
-}
-
-ReserveAnswer check(const Arguments& given, const Keyring& keys) {
-  Disks disks;
-  std::string read_only;
-  for (const std::string& device : given.devices) {
-    auto disk = std::make_unique<ScsiDisk>(device, std::chrono::milliseconds(given.command_timeout_ms), given.run_dir);
-    if (disk->read_only()) {
-      if (!read_only.empty()) read_only += "; ";
-      read_only.append(device).append(": is read-only on this node (blockdev --setrw ").append(device);
-      read_only += ", or check the target's permissions)";
-    }
-    disks.push_back(std::move(disk));
-  }
-  ReserveAnswer answer = check_reservation(disks, keys, given.rules());
-  if (read_only.empty()) return answer;
-  return {kReserveFailed, answer.words.empty() ? read_only : answer.words + "; " + read_only};
+  return subject;
 }
 
 // As a fence agent is asked: "action=off" or "action=status" on standard input.
-ReserveAnswer fence(const Arguments& given, const Keyring& keys) {
+ReserveAnswer fence(PoolReservations& reservations, const std::string& /*title*/) {
   std::string action;
   for (std::string line; std::getline(std::cin, line);) {
     constexpr std::string_view kAction = "action=";
     if (line.starts_with(kAction)) action = line.substr(kAction.size());
   }
-  const auto taken = HeldRecord(given.run_dir).devices();
-  if (!taken) return {kReserveFailed, taken.error()};
-  const auto is_held = [&taken](const std::string& device) {
-    return std::ranges::find(*taken, device) != taken->end();
-  };
-  Disks held = disks_of(given, is_held);
-  Disks others = disks_of(given, [&](const std::string& device) { return !is_held(device); });
-  if (action == "off") return fence_by_reservation(held, others, keys, given.rules());
-  if (action == "status") return status_of_fence(held, others, keys, given.rules());
+  if (action == "off") return reservations.fence();
+  if (action == "status") return reservations.fence_status();
   return {kReserveUsage, "action \"" + action + "\" is unknown; use off or status"};
 }
 
-int answer(const Arguments& given, const Order& order) {
-  if (!ccm::start_crypto()) {
-    std::fputs("cannot get random data; nothing was done\n", stderr);
-    return kReserveFailed;
+// It needs no key, because it runs before the pair has one.
+ReserveAnswer probe(const Arguments& given) {
+  const PoolDisks found = find_pool_disks(given.follow, kSearchPatience);
+  if (!found.gap.empty()) return {kReserveFailed, found.gap};
+  for (const std::string& name : found.disks) {
+    ScsiDisk disk(name, std::chrono::milliseconds(given.command_timeout_ms));
+    const auto said = disk.read();
+    if (!said) return {kReserveFailed, said.error().text};
+    if (!said->keys.empty()) return {kReserveFailed, name + " already has a registration (sg_persist --read-keys)"};
+    // tgt is such a target. It also forgets a registration at each login, and cannot abort commands.
+    const auto persists = disk.persists();
+    if (!persists) return {kReserveFailed, persists.error().text};
+    if (!*persists) return {kReserveFailed, name + " does not keep reservations through a power loss"};
   }
+  return {kReserveDone, ""};
+}
+
+ReserveAnswer run(const Arguments& given, const Order& order) {
+  if (given.devices.empty() && given.follow.empty()) return {kReserveUsage, "name the disks, or use --follow"};
+  if (!ccm::start_crypto()) return {kReserveFailed, "cannot get random data; nothing was done"};
   const auto keys = keyring_of(given);
-  if (!keys) {
-    std::fprintf(stderr, "%s\n", keys.error().c_str());
-    return kReserveFailed;
-  }
-  const ReserveAnswer answered = order(given, *keys);
-  if (!answered.words.empty()) std::fprintf(stderr, "%s\n", answered.words.c_str());
-  return answered.code;
+  if (!keys) return {kReserveFailed, keys.error()};
+  // A monitor must end in time even if the search does not.
+  const Duration patience = given.register_paths ? kMonitorSearchPatience : kSearchPatience;
+  PoolReservations reservations(
+      {.open =
+           [&given](const std::string& name) {
+             return std::make_unique<ScsiDisk>(name, std::chrono::milliseconds(given.command_timeout_ms),
+                                               given.run_dir);
+           },
+       .find = [patience](const std::vector<std::string>& storage) { return find_pool_disks(storage, patience); }},
+      subject_of(given), given.run_dir, *keys,
+      {static_cast<std::size_t>(given.max_missing), !given.no_preempt, given.register_paths});
+  return order(reservations, given.title);
+}
+
+Order for_all_pools(ReserveAnswer (PoolReservations::*action)()) {
+  return [action](PoolReservations& reservations, const std::string&) { return (reservations.*action)(); };
 }
 
 void add_options(arguments::Command app, Arguments& given) {
@@ -162,9 +134,12 @@ void add_options(arguments::Command app, Arguments& given) {
       .show_default()
       .range(100, 3'600'000);
   app.add_option("--max-missing", given.max_missing, "how many of this node's disks may be unavailable").range(0, 63);
-  app.add_flag("--no-preempt", given.no_preempt, "start: leave disks alone on which the partner is registered");
+  app.add_flag("--no-preempt", given.no_preempt,
+               "start: leave disks alone on which the partner is registered; stop with --follow: keep them reserved");
   app.add_flag("--register-paths", given.register_paths, "monitor: register multipath paths that have returned");
-  app.add_option("devices", given.devices, "the whole disks").required();
+  app.add_option("--follow", given.follow,
+                 "TITLE=STORAGE: the disks below device:PATH, lvm:GROUP, zfs:POOL or md:ARRAY");
+  app.add_option("devices", given.devices, "the whole disks");
 }
 
 }  // namespace
@@ -183,10 +158,12 @@ int main(int argc, char** argv) {
   Arguments given;
   Order chosen;
   const std::vector<std::tuple<const char*, const char*, Order>> orders{
-      {"start", "register, reserve, preempt the partner if it is registered, and verify", start},
-      {"stop", "release and unregister", stop},
-      {"monitor", "check that this node still holds the disks", monitor},
-      {"check", "check that the disks can be reserved; changes nothing", check},
+      {"start", "register, reserve, preempt the partner if it is registered, and verify", &PoolReservations::start},
+      {"stop", "release and unregister", &PoolReservations::stop},
+      {"monitor", "check that this node still holds the disks", &PoolReservations::monitor},
+      {"check", "check that the disks can be reserved; changes nothing", for_all_pools(&PoolReservations::check)},
+      {"pulse", "show life on this node's disks", for_all_pools(&PoolReservations::pulse)},
+      {"listen", "print the partner's count of signs of life", for_all_pools(&PoolReservations::listen)},
       {"fence", "preempt the partner to block its writes (action=off on standard input)", fence}};
   for (const auto& [name, what, order] : orders) {
     hapair::arguments::Command command = app.add_subcommand(name, what);
@@ -196,6 +173,11 @@ int main(int argc, char** argv) {
       given.reserving = reserving;
     });
   }
+  app.add_subcommand("probe", "check that unused storage suits reservations; changes nothing")
+      .add_option("storage", given.follow, "device:PATH, lvm:GROUP or zfs:POOL")
+      .required();
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : kReserveUsage;
-  return answer(given, chosen);
+  const ReserveAnswer answer = chosen ? run(given, chosen) : probe(given);
+  if (!answer.words.empty()) std::fprintf(stderr, "%s\n", answer.words.c_str());
+  return answer.code;
 }

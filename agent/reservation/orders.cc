@@ -1,7 +1,6 @@
 #include "agent/reservation/orders.h"
 
 #include <algorithm>
-#include <future>
 #include <map>
 #include <set>
 
@@ -10,20 +9,6 @@
 
 namespace hapair::agent {
 namespace {
-
-// A disk that does not answer keeps only its own thread waiting.
-template <class Ask>
-auto on_each(Disks& disks, const Ask& ask) {
-  using Result = decltype(ask(*disks.front()));
-  std::vector<std::future<Result>> under_way;
-  under_way.reserve(disks.size());
-  for (const auto& disk : disks)
-    under_way.push_back(std::async(std::launch::async, [&ask, &disk] { return ask(*disk); }));
-  std::vector<Result> results;
-  results.reserve(disks.size());
-  for (auto& one : under_way) results.push_back(one.get());
-  return results;
-}
 
 void append(std::string& text, const std::string& sentence) {
   if (sentence.empty()) return;
@@ -42,8 +27,12 @@ Survey survey(Disks& disks, const Keyring& keys, const ReserveRules& rules) {
   for (std::size_t i = 0; i < disks.size(); ++i) {
     const auto& said = answers[i];
     std::string why = said ? refusal(disks[i]->name(), *said, keys) : said.error().text;
-    found.refused |= said ? !why.empty() : said.error().kind == DiskProblem::Kind::wrong;
-    if (said && why.empty() && !rules.preempt) why = used_by_partner(disks[i]->name(), *said, keys);
+    if (said && why.empty() && !rules.preempt) {
+      why = used_by_partner(disks[i]->name(), *said, keys);
+      found.refused |= rules.follows && !why.empty();
+    } else {
+      found.refused |= said ? !why.empty() : said.error().kind == DiskProblem::Kind::wrong && !rules.follows;
+    }
     if (!why.empty()) found.missing.insert(disks[i].get());
     append(found.why, why);
   }
@@ -74,7 +63,7 @@ std::string lost_of(Disks& held, const Keyring& keys, const ReserveRules& rules)
   for (const Standing& standing : on_each(held, [&keys](ReservableDisk& disk) { return look(disk, keys); })) {
     if (standing.state == Standing::State::held) continue;
     append(lost, standing.words);
-    ++missing;
+    missing += rules.follows && standing.preempted ? held.size() : 1;
   }
   return missing > rules.max_missing ? lost : "";
 }
@@ -112,11 +101,13 @@ ReserveAnswer monitor_reservation(Disks& disks, const Keyring& keys, const Reser
   std::string words;
   std::string lost;
   std::map<Standing::State, std::size_t> counts;
+  bool preempted = false;
   for (const Standing& standing : on_each(disks, monitor_one)) {
     append(standing.state == Standing::State::held ? words : lost, standing.words);
     ++counts[standing.state];
+    preempted |= rules.follows && standing.preempted;
   }
-  if (counts[Standing::State::held] + rules.max_missing >= disks.size()) {
+  if (!preempted && counts[Standing::State::held] + rules.max_missing >= disks.size()) {
     append(words, lost);
     return {words.empty() ? kReserveDone : kReserveDegraded, words};
   }
@@ -125,7 +116,13 @@ ReserveAnswer monitor_reservation(Disks& disks, const Keyring& keys, const Reser
 }
 
 ReserveAnswer check_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules) {
-  const Survey found = survey(disks, keys, rules);
+  Survey found = survey(disks, keys, rules);
+  for (const auto& disk : disks) {
+    if (!disk->read_only()) continue;
+    found.refused = true;
+    append(found.why, disk->name() + ": is read-only on this node (blockdev --setrw " + disk->name() +
+                          ", or check the target's permissions)");
+  }
   return {found.refused ? kReserveFailed : kReserveDone, found.why};
 }
 

@@ -2,21 +2,18 @@
 // and to look before anything runs. The disks are asked beside each other.
 #pragma once
 
-#include <memory>
 #include <string>
-#include <vector>
 
+#include "agent/reservation/each_disk.h"
 #include "agent/reservation/key.h"
-#include "agent/reservation/reservable_disk.h"
 
 namespace hapair::agent {
-
-using Disks = std::vector<std::unique_ptr<ReservableDisk>>;
 
 // Exit codes: of a resource as of an OCF agent, of a fence as of a fence agent.
 inline constexpr int kReserveDone = 0;
 inline constexpr int kReserveFailed = 1;      // of a fence: nothing was done to any disk
 inline constexpr int kReserveUnclear = 3;     // of a fence: some of it may have been done
+inline constexpr int kReservePreempted = 4;   // of a sign of life
 inline constexpr int kReserveNotHeld = 7;     // of a monitor
 inline constexpr int kReserveDegraded = 190;  // of a monitor: held, and something is amiss
 inline constexpr int kFenceStatusOff = 2;
@@ -30,8 +27,11 @@ struct ReserveAnswer {
 
 struct ReserveRules {
   std::size_t max_missing = 0;  // disks that this node may be without
-  bool preempt = true;          // of a start: false if the node has no new proof that the partner has stopped
+  bool preempt = true;          // false if the partner may serve the pool
   bool register_paths = false;  // of a monitor
+  // The disks were found below the pool's storage. One that cannot be reserved counts as missing, and one that the
+  // partner has taken means that all are lost.
+  bool follows = false;
 };
 
 // Changes nothing on any disk where one of them is refused. A disk that was missing is not taken before the next start.

@@ -84,6 +84,10 @@ std::expected<std::vector<ReservationKey>, std::string> parse_keys(std::span<con
   return keys;
 }
 
+std::uint32_t parse_generation(std::span<const std::uint8_t> answer) {
+  return static_cast<std::uint32_t>(number_at(answer, 0, 4));
+}
+
 std::expected<std::optional<Reservation>, std::string> parse_reservation(std::span<const std::uint8_t> answer) {
   const auto body = body_of(answer);
   if (!body) return std::unexpected(body.error());

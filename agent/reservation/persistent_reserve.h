@@ -28,6 +28,7 @@ struct Reservation {
 struct DiskReservations {
   std::vector<ReservationKey> keys;  // one for each path that is registered, of whichever node
   std::optional<Reservation> reservation;
+  std::uint32_t generation = 0;  // counts registrations and preemptions
 
   [[nodiscard]] std::size_t count(ReservationKey key) const;
 };
@@ -56,6 +57,8 @@ ReserveOutParameters parameters_of(const ReserveOut& command, bool through_power
 
 // The errors are sentences without the disk's name.
 std::expected<std::vector<ReservationKey>, std::string> parse_keys(std::span<const std::uint8_t> answer);
+// Of an answer that parse_keys() has accepted.
+std::uint32_t parse_generation(std::span<const std::uint8_t> answer);
 std::expected<std::optional<Reservation>, std::string> parse_reservation(std::span<const std::uint8_t> answer);
 
 struct ReserveCapabilities {

@@ -38,6 +38,8 @@ class ReservableDisk {
   virtual std::expected<void, DiskProblem> set_paused(bool paused) = 0;
   // By set_paused(), possibly in an earlier process.
   [[nodiscard]] virtual bool paused() const = 0;
+  // It refuses writes on this node, whoever holds it.
+  [[nodiscard]] virtual bool read_only() const { return false; }
 
  protected:
   ReservableDisk() = default;

@@ -175,6 +175,7 @@ std::expected<DiskReservations, DiskProblem> ScsiDisk::read_over(const Path& pat
   auto keys = parse_keys(*key_bytes);
   if (!keys) return wrong(keys.error());
   said.keys = std::move(*keys);
+  said.generation = parse_generation(*key_bytes);
   const auto reservation_bytes = ask(ReserveInAction::read_reservation);
   if (!reservation_bytes) return std::unexpected(reservation_bytes.error());
   const auto reservation = parse_reservation(*reservation_bytes);
@@ -210,6 +211,12 @@ std::expected<bool, DiskProblem> ScsiDisk::keeps_through_power_loss(const Path& 
   }
   through_power_loss_ = capabilities->through_power_loss;
   return *through_power_loss_;
+}
+
+std::expected<bool, DiskProblem> ScsiDisk::persists() {
+  auto keeps = keeps_through_power_loss(paths_.front());
+  for (std::size_t path = 1; !keeps && path < paths_.size(); ++path) keeps = keeps_through_power_loss(paths_[path]);
+  return keeps;
 }
 
 std::expected<void, DiskProblem> ScsiDisk::send(std::size_t path, const ReserveOut& command) {

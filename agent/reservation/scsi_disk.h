@@ -26,9 +26,10 @@ class ScsiDisk final : public ReservableDisk {
   std::expected<void, DiskProblem> send(std::size_t path, const ReserveOut& command) override;
   std::expected<void, DiskProblem> set_paused(bool paused) override;
   [[nodiscard]] bool paused() const override { return pause_ && pause_->active(); }
+  [[nodiscard]] bool read_only() const override { return read_only_; }
 
-  // Refuses writes on this node, whoever holds it.
-  [[nodiscard]] bool read_only() const { return read_only_; }
+  // Whether it keeps reservations through a loss of its power.
+  std::expected<bool, DiskProblem> persists();
 
  private:
   struct Path {

@@ -130,11 +130,14 @@ Standing look(ReservableDisk& disk, const Keyring& keys) {
     return {absent ? State::not_held : State::unclear, said.error().text};
   }
   const std::size_t registered = said->count(keys.own());
+  const bool preempted = said->reservation && keys.owner_of(said->reservation->holder) == KeyOwner::partner;
   if (registered == 0) {
-    return {State::not_held, disk.name() + ": this node is not registered; the disk is " + holder_words(*said, keys)};
+    return {State::not_held, disk.name() + ": this node is not registered; the disk is " + holder_words(*said, keys),
+            preempted};
   }
   if (!held_by(*said, keys.own())) {
-    return {State::shared, disk.name() + ": this node is registered, but the disk is " + holder_words(*said, keys)};
+    return {State::shared, disk.name() + ": this node is registered, but the disk is " + holder_words(*said, keys),
+            preempted};
   }
   Standing standing{State::held, ""};
   const auto other = std::ranges::find_if(said->keys, [&keys](ReservationKey key) { return key != keys.own(); });

@@ -44,6 +44,7 @@ struct Standing {
   };
   State state = State::unclear;
   std::string words;
+  bool preempted = false;  // the partner has the reservation
 };
 Standing look(ReservableDisk& disk, const Keyring& keys);
 

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "agent/config/agent_config.h"
+#include "agent/config/usage.h"
 #include "agent/core/model/model.h"
 #include "agent/storage/resolver.h"
-#include "agent/storage/usage.h"
 
 namespace hapair::agent {
 

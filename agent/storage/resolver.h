@@ -17,9 +17,9 @@
 #include <vector>
 
 #include "agent/config/pool_config.h"
+#include "agent/config/usage.h"
 #include "agent/storage/block_device.h"
 #include "agent/storage/mount_table.h"
-#include "agent/storage/usage.h"
 
 namespace hapair::agent {
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "agent/config/pool_config.h"
+#include "agent/config/usage.h"
 #include "agent/storage/resolver.h"
-#include "agent/storage/usage.h"
 
 namespace hapair::agent {
 

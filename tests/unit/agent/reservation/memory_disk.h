@@ -24,6 +24,8 @@ class MemoryDisk {
   std::map<Nexus, ReservationKey> registered;
   std::optional<Nexus> holder;
   std::uint8_t type = kWriteExclusiveRegistrantsOnly;
+  std::uint32_t generation = 0;
+  bool counts = true;
   std::vector<std::string> log;  // "alpha:0 preempt_and_abort"
   // Called before each command is carried out: another node's, in between.
   std::function<void(const ReserveOut&)> before_command = [](const ReserveOut&) {};
@@ -37,6 +39,7 @@ class MemoryDisk {
     DiskReservations said;
     for (const auto& [nexus, key] : registered) said.keys.push_back(key);
     if (holder) said.reservation = Reservation{registered.at(*holder), type};
+    said.generation = generation;
     return said;
   }
 
@@ -52,6 +55,7 @@ class MemoryDisk {
     if (own == registered.end() || own->second != command.key) return false;
     switch (command.action) {
       case ReserveOutAction::change_key:
+        if (counts) ++generation;
         if (command.subject != ReservationKey{}) {
           own->second = command.subject;
         } else {

@@ -1,4 +1,4 @@
-#include "agent/storage/usage.h"
+#include "agent/config/usage.h"
 
 #include <arpa/inet.h>
 

@@ -1,0 +1,65 @@
+#include "agent/config/uncovered.h"
+
+#include <string_view>
+#include <utility>
+
+#include "agent/config/forecast.h"
+
+namespace hapair::agent {
+namespace {
+
+// Empty for what is no failure of this pair, or is listed in another entry.
+std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
+  constexpr std::string_view kAutomatic = "add a fence device or leases, and set takeover.automatic to true";
+  const bool manual = !config.takeover.automatic && config.arbiter != ArbiterKind::pacemaker;
+  switch (kind) {
+    case FailureKind::partner_down:
+      return manual ? kAutomatic : "add a power switch, reserved disks, or a mailbox disk with watchdogs";
+    case FailureKind::mains_lost:
+      return manual ? "" : "add reserved disks as a fence level, switched outlets, or a mailbox disk with watchdogs";
+    case FailureKind::partner_reboots:
+      return kAutomatic;
+    case FailureKind::daemon_lost:
+    case FailureKind::ccmd_lost:
+      return manual ? kAutomatic : "add a power switch";
+    case FailureKind::storage_stalled:
+      return config.takeover.storage_stalled ? "add a power switch" : "set takeover.storage_stalled_ms";
+    case FailureKind::poisoned:
+      return "set ccm.poison.reset";
+    case FailureKind::partner_and_mailbox_lost:
+      return manual ? kAutomatic : "add a power switch, or use three mailbox disks";
+    case FailureKind::all_links_lost:
+      return config.arbiter == ArbiterKind::pacemaker ? "set pacemaker.request_fence to false" : "";
+    case FailureKind::returns_alone:
+      return "add switched outlets; otherwise run hapair takeover or hapair confirm-down then";
+    case FailureKind::partner_powered_off:
+    case FailureKind::partner_shuts_down:
+    case FailureKind::fence_device_lost:
+    case FailureKind::storage_fenced:
+    case FailureKind::rails_lost:
+    case FailureKind::isolated:
+    case FailureKind::mailbox_minority_lost:
+    case FailureKind::mailbox_lost:
+    case FailureKind::quorum_unsafe:
+    case FailureKind::corosync_stopped:
+    case FailureKind::quorum_device_lost:
+    case FailureKind::promotion_conflict:
+    case FailureKind::no_promotion:
+    case FailureKind::both_lose_power:
+      break;
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<Uncovered> uncovered_failures(const AgentConfig& config) {
+  std::vector<Uncovered> all;
+  for (Forecast& row : forecast(config)) {
+    const std::string_view remedy = row.by_itself ? "" : remedy_for(row.kind, config);
+    if (!remedy.empty()) all.push_back({row.kind, std::move(row.failure), std::string(remedy)});
+  }
+  return all;
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,61 @@
+#include "agent/reservation/life_signs.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "agent/reservation/each_disk.h"
+
+namespace hapair::agent {
+namespace {
+
+// A persistent registration is a write to the disk's own storage, so few disks get one. Two allow for a failed disk.
+constexpr int kDisksPerPool = 2;
+
+bool partner_holds(const DiskReservations& said, const Keyring& keys) {
+  return said.reservation && keys.owner_of(said.reservation->holder) == KeyOwner::partner;
+}
+
+bool raise_counter(ReservableDisk& disk, const DiskReservations& before, const Keyring& keys) {
+  for (std::size_t path = 0; path < disk.paths(); ++path) {
+    if (!disk.send(path, {ReserveOutAction::change_key, keys.own(), keys.own()})) continue;
+    const auto after = disk.read();
+    return after && after->generation != before.generation;
+  }
+  return false;
+}
+
+int give_sign_for(Disks& pool, const Keyring& keys) {
+  int given = 0;
+  for (const auto& disk : pool) {
+    const auto said = disk->read();
+    if (said && partner_holds(*said, keys)) return kReservePreempted;
+    if (said && said->count(keys.own()) > 0 && raise_counter(*disk, *said, keys) && ++given == kDisksPerPool) break;
+  }
+  return given > 0 ? kReserveDone : kReserveFailed;
+}
+
+}  // namespace
+
+ReserveAnswer give_sign(std::vector<Disks>& pools, const Keyring& keys) {
+  if (pools.empty()) return {kReserveNotHeld, ""};
+  int code = kReserveDone;
+  for (Disks& pool : pools) code = std::max(code, give_sign_for(pool, keys));
+  return {code, ""};
+}
+
+ReserveAnswer read_signs(Disks& disks, const Keyring& keys) {
+  std::optional<std::uint64_t> sum;
+  std::size_t answers = 0;
+  for (const auto& said : on_each(disks, [](ReservableDisk& disk) { return disk.read(); })) {
+    if (said) ++answers;
+    if (said && partner_holds(*said, keys)) sum = sum.value_or(0) + said->generation;
+  }
+  return {answers == disks.size() ? kReserveDone
+          : answers > 0           ? kReserveDegraded
+                                  : kReserveFailed,
+          sum ? std::to_string(*sum) : ""};
+}
+
+}  // namespace hapair::agent

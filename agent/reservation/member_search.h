@@ -1,0 +1,24 @@
+// Finds the block devices that hold a volume group, a ZFS pool or an md array, whether it is active on this node or
+// not. It runs those tools, which read the disks and may wait for them. Nothing is written to a disk.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "agent/storage/block_device.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+struct Members {
+  std::vector<BlockDevice> devices{};
+  std::string gap{};  // why the partner may write to a member that is not listed; empty if it cannot
+};
+
+// `patience` applies to each program.
+Members members_of_volume_group(const std::string& group, Duration patience);
+Members members_of_zfs_pool(const std::string& pool, Duration patience);
+// `configuration` is the mdadm.conf that has the array's UUID.
+Members members_of_array(const std::string& array, const std::string& configuration, Duration patience);
+
+}  // namespace hapair::agent

@@ -1,0 +1,199 @@
+#include "agent/reservation/pool_reservations.h"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <utility>
+
+#include "agent/reservation/life_signs.h"
+#include "agent/reservation/returning_paths.h"
+#include "agent/reservation/taking.h"
+
+namespace hapair::agent {
+namespace {
+
+// A search reads every disk of the node.
+constexpr Duration kSearchInterval = std::chrono::seconds(25);
+// The status that confirms a fence uses the fence's own search.
+constexpr Duration kStatusAfterFence = std::chrono::seconds(2);
+
+bool contains(const PoolReservations::Names& names, const std::string& name) {
+  return std::ranges::count(names, name) > 0;
+}
+
+std::string joined(const std::string& one, const std::string& other) {
+  return one.empty() || other.empty() ? one + other : one + "; " + other;
+}
+
+}  // namespace
+
+PoolReservations::PoolReservations(Hardware hardware, Subject subject, const std::string& run_dir, const Keyring& keys,
+                                   const ReserveRules& rules)
+    : hardware_(std::move(hardware)),
+      subject_(std::move(subject)),
+      held_(run_dir),
+      seen_(run_dir, "partner-disks"),
+      keys_(keys),
+      rules_(rules) {}
+
+Disks PoolReservations::open(const Names& names) const {
+  Disks disks;
+  std::ranges::transform(names, std::back_inserter(disks), hardware_.open);
+  return disks;
+}
+
+// At least one disk must be held. Whether a pool can do without the others is for ZFS, LVM or md to say.
+ReserveRules PoolReservations::rules_for(const Names& names) const {
+  ReserveRules rules = rules_;
+  rules.follows = !subject_.followed.empty();
+  const std::size_t most = std::max<std::size_t>(names.size(), 1) - 1;
+  rules.max_missing = rules.follows ? most : std::min(rules.max_missing, most);
+  return rules;
+}
+
+PoolReservations::Names PoolReservations::own_disks(const std::string& title) const {
+  return subject_.followed.empty() ? subject_.listed : held_.devices_of(title);
+}
+
+ReserveAnswer PoolReservations::start(const std::string& title) {
+  const PoolDisks found =
+      subject_.followed.empty() ? PoolDisks{subject_.listed} : hardware_.find(subject_.followed.begin()->second);
+  if (found.disks.empty()) return {kReserveFailed, "there is no disk to reserve: " + found.gap};
+  // Before the first disk is touched: a start that is killed half-way counts as one.
+  if (const auto written = held_.write(title, found.disks); !written) return {kReserveFailed, written.error()};
+  Disks disks = open(found.disks);
+  const ReserveAnswer answer = start_reservation(disks, keys_, rules_for(found.disks));
+  return {answer.code, joined(answer.words, found.gap)};
+}
+
+ReserveAnswer PoolReservations::stop(const std::string& title) {
+  const Names names = own_disks(title);
+  Disks disks = open(names);
+  if (!rules_.preempt && !subject_.followed.empty()) {
+    std::string words;
+    for (const auto& disk : disks) words = joined(words, end_pause(*disk, keys_));
+    held_.remove(title);
+    return {kReserveDone, words};
+  }
+  const StopAnswer stopped = stop_reservation(disks, keys_, rules_for(names));
+  if (stopped.all_were_held) held_.remove(title);
+  return stopped.answer;
+}
+
+ReserveAnswer PoolReservations::monitor(const std::string& title) {
+  const auto look = [&]() -> ReserveAnswer {
+    const Names names = own_disks(title);
+    if (names.empty()) return {kReserveNotHeld, ""};
+    Disks disks = open(names);
+    return monitor_reservation(disks, keys_, rules_for(names));
+  };
+  ReserveAnswer answer = look();
+  const bool holds = answer.code == kReserveDone || answer.code == kReserveDegraded;
+  if (!holds || subject_.followed.empty() || !rules_.register_paths || held_.age_of(title) < kSearchInterval)
+    return answer;
+  const std::string trouble = follow_changes(title, own_disks(title));
+  answer = look();
+  if (answer.code == kReserveDone && !trouble.empty()) answer.code = kReserveDegraded;
+  return {answer.code, joined(answer.words, trouble)};
+}
+
+// New disks come last in the record, because signs of life go to the first ones, which the partner already knows.
+std::string PoolReservations::follow_changes(const std::string& title, Names held) {
+  const PoolDisks found = hardware_.find(subject_.followed.begin()->second);
+  std::ranges::copy_if(found.disks, std::back_inserter(held),
+                       [known = held](const std::string& name) { return !contains(known, name); });
+  if (const auto written = held_.write(title, held); !written) return written.error();
+  Disks disks = open(found.disks);
+  std::string trouble = found.gap;
+  const auto results = on_each(disks, [this](ReservableDisk& disk) -> std::expected<std::string, std::string> {
+    if (look(disk, keys_).state == Standing::State::held) return {};
+    return take(disk, keys_, /*preempt=*/false);
+  });
+  for (const auto& result : results) trouble = joined(trouble, result ? "" : result.error());
+  if (!trouble.empty()) return trouble;
+  // The same disk may have had another name.
+  const auto is_gone = [&found](const std::string& name) {
+    return std::ranges::none_of(found.disks, [&name](const std::string& each) { return same_device(each, name); });
+  };
+  for (const std::string& name : held) {
+    if (is_gone(name)) give_up(*hardware_.open(name), keys_);
+  }
+  std::erase_if(held, [&found](const std::string& name) { return !contains(found.disks, name); });
+  const auto written = held_.write(title, held);
+  return written ? "" : written.error();
+}
+
+ReserveAnswer PoolReservations::check() {
+  Disks listed = open(subject_.listed);
+  ReserveRules rules = rules_;
+  rules.max_missing = std::min(rules.max_missing, std::max<std::size_t>(listed.size(), 1) - 1);
+  ReserveAnswer answer = check_reservation(listed, keys_, rules);
+  for (const auto& [title, storage] : subject_.followed) {
+    const PoolDisks found = hardware_.find(storage);
+    Disks disks = open(found.disks);
+    const ReserveAnswer own = check_reservation(disks, keys_, rules_for(found.disks));
+    const std::string words = joined(own.words, found.gap);
+    if (found.disks.empty() || own.code != kReserveDone) answer.code = kReserveFailed;
+    if (!words.empty()) answer.words = joined(answer.words, std::string(title).append(": ").append(words));
+  }
+  return answer;
+}
+
+std::expected<PoolReservations::Sides, std::string> PoolReservations::sides(Duration max_age) {
+  const auto taken = held_.devices();
+  if (!taken) return std::unexpected(taken.error());
+  Sides sides;
+  for (const std::string& name : subject_.listed) (contains(*taken, name) ? sides.held : sides.others).push_back(name);
+  for (const auto& [title, storage] : subject_.followed) {
+    if (const Names own = held_.devices_of(title); !own.empty()) {
+      std::ranges::copy(own, std::back_inserter(sides.held));
+      continue;
+    }
+    PoolDisks found{seen_.devices_of(title)};
+    if (found.disks.empty() || seen_.age_of(title) >= max_age) {
+      found = hardware_.find(storage);
+      (void)seen_.write(title, found.gap.empty() ? found.disks : Names());  // without it, the next call searches again
+    }
+    std::ranges::copy(found.disks, std::back_inserter(sides.others));
+    if (!found.gap.empty()) sides.gap = joined(sides.gap, std::string(title).append(": ").append(found.gap));
+  }
+  return sides;
+}
+
+// With half of a mirror each, both nodes would take over.
+ReserveAnswer PoolReservations::fence() {
+  const auto found = sides(Duration{});
+  if (!found || !found->gap.empty()) return {kReserveFailed, found ? found->gap : found.error()};
+  Disks held = open(found->held);
+  Disks others = open(found->others);
+  return fence_by_reservation(held, others, keys_, rules_for(found->held));
+}
+
+ReserveAnswer PoolReservations::fence_status() {
+  const auto found = sides(kStatusAfterFence);
+  if (!found || !found->gap.empty()) return {kReserveFailed, found ? found->gap : found.error()};
+  Disks held = open(found->held);
+  Disks others = open(found->others);
+  if (!subject_.followed.empty()) {
+    if (ReserveAnswer checked = check_reservation(others, keys_); checked.code != kReserveDone) return checked;
+  }
+  return status_of_fence(held, others, keys_, rules_for(found->held));
+}
+
+ReserveAnswer PoolReservations::pulse() {
+  const auto records = held_.all();
+  if (!records) return {kReserveFailed, records.error()};
+  std::vector<Disks> pools;
+  for (const Names& names : *records) pools.push_back(open(names));
+  return give_sign(pools, keys_);
+}
+
+ReserveAnswer PoolReservations::listen() {
+  const auto found = sides(Duration::max());
+  if (!found || (found->others.empty() && !found->gap.empty())) return {kReserveFailed, ""};
+  Disks others = open(found->others);
+  const ReserveAnswer answer = read_signs(others, keys_);
+  return {answer.code == kReserveDone && !found->gap.empty() ? kReserveDegraded : answer.code, answer.words};
+}
+
+}  // namespace hapair::agent
