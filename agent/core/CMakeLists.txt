@@ -5,7 +5,7 @@ hapair_library(hapair_agent_core OPTIMISED
           commands/inhibition_commands.cc commands/resource_commands.cc commands/takeover_command.cc
           devices/device_attempt.cc devices/device_plan.cc devices/device_state.cc devices/device_trust.cc
           devices/fence_rounds.cc devices/fence_steps.cc devices/power_restore.cc
-          fencing/reset_limit.cc partner/shutdown_watch.cc
+          flow/disk_signs.cc fencing/reset_limit.cc partner/shutdown_watch.cc
           fencing/fence_coordinator.cc fencing/fence_history.cc fencing/fence_limit.cc fencing/power_poll.cc
           fencing/tie_break.cc flow/claim_driver.cc flow/fence_driver.cc flow/fence_rules.cc flow/partner_follower.cc
           flow/poison_handler.cc flow/pool_changer.cc flow/pool_driver.cc flow/pool_overlap.cc flow/reconciler.cc

@@ -40,10 +40,12 @@ Engine::Engine(EngineConfig config)
       placement_(make_placement(config_, out_, lifecycle_, strain_, store_, inhibitions_, poison_, partner_, ownership_,
                                 pools_, *source_, power_)),
       network_(config_, out_, partner_),
+      signs_(config_, out_, partner_, pools_, network_),
       moves_(config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_, limit_, network_),
       driver_(lifecycle_, inhibitions_, poison_, evacuation_, partner_, ownership_, publisher_, pools_, basis_,
               *source_, leases_, fence_, power_, history_, *placement_, moves_),
-      rules_(config_, lifecycle_, partner_, ownership_, pools_, partner_leases_, *source_, *placement_, network_),
+      rules_(config_, lifecycle_, partner_, ownership_, pools_, partner_leases_, *source_, *placement_, network_,
+             signs_),
       fencing_(config_, out_, partner_, contact_, ownership_, pools_, partner_leases_, fence_, power_, limit_, history_,
                *placement_, driver_, rules_),
       claims_(out_, lifecycle_, store_, partner_, ownership_, pools_, basis_, *source_, fence_, *placement_, driver_,
@@ -86,6 +88,7 @@ EngineOutput Engine::step(Instant now, const Event& event) {
   if (lifecycle_.active()) settle(now);
   PublishedView view = status_.published(now);
   view.reloading = changer_.unpublished();
+  view.shows_life = signs_.offered();
   publisher_.update(now, std::move(view));
   return out_.take();
 }
@@ -108,6 +111,12 @@ void Engine::route(Instant now, const Event& event) {
                  [&](const PowerQueried& e) { fencing_.on_power_state(now, e); },
                  [&](const FenceDeviceBack&) { fencing_.on_device_back(now); },
                  [&](const FenceTurnMeasured& e) { config_.policy.measured_acting = e.acting; },
+                 [&](const SignGiven& e) {
+                   signs_.on_given(now, e);
+                   if (e.result == SignGiven::Result::preempted) driver_.check_reservations(now);
+                 },
+                 [&](const SignsRead& e) { signs_.on_read(now, e); },
+                 [&](const MailboxSeen& e) { signs_.on_mailbox(e); },
                  [&](const ActionDone& e) {
                    const PoolIndex pool = e.resource.pool;
                    if (pool < pools_.size()) driver_.fire(now, pool, pools_[pool].on_action_done(now, e));
@@ -154,6 +163,7 @@ void Engine::on_verdict(Instant now, const heartbeat::Assessment& assessment) {
   out_.log(now, partner_.decision(), msg::Implication{explainer_.implication()});
   partner_.log_stall(now, before->stalled);
   fencing_.on_verdict(now);
+  if (before->verdict != assessment.verdict) driver_.check_reservations(now);
 }
 
 void Engine::on_block(Instant now, const PartnerBlock& block) {
@@ -193,6 +203,7 @@ void Engine::settle(Instant now) {
   reconciler_.reconcile(now);
   while (changer_.advance(now)) reconciler_.reconcile(now);
   poisoning_.obey(now);
+  signs_.run(now);
   fencing_.settle(now);
   reconciler_.poll_leases(now);
   resets_.update(now);
@@ -211,6 +222,7 @@ std::optional<Instant> Engine::next_wakeup() const {
   wakeup.at(store_.next_wakeup());
   inhibitions_.add_wakeups(wakeup);
   contact_.add_wakeups(wakeup);
+  signs_.add_wakeups(wakeup);
   placement_->add_wakeups(wakeup);
   partner_.shutdown().add_wakeups(wakeup);
   resets_.add_wakeups(wakeup);

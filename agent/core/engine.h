@@ -92,8 +92,10 @@ class Engine {
   [[nodiscard]] Duration longest_silence() const { return partner_.silence().longest(); }
   [[nodiscard]] const std::optional<FenceReport>& last_fence() const { return history_.last(); }
   [[nodiscard]] std::optional<std::uint32_t> fences_left(Instant now) const { return limit_.left(now); }
-  // How much longer than the silence timeout this node would wait before fencing in a split.
-  [[nodiscard]] Duration tie_break_delay() const { return split_delay(rules_.tie_break()); }
+  // How much longer than the silence timeout this node would wait before it fences an unreachable partner.
+  [[nodiscard]] Duration tie_break_delay() const {
+    return signs_.agreed() ? Duration{} : split_delay(rules_.tie_break());
+  }
   [[nodiscard]] const std::vector<std::uint64_t>& rows_taken() const { return driver_.rows_taken(); }
 
  private:
@@ -134,6 +136,7 @@ class Engine {
   FenceHistory history_;
   std::unique_ptr<Placement> placement_;
   ClientNetwork network_;
+  DiskSigns signs_;
   PlannedMoves moves_;
 
   // These fire events at the pools.

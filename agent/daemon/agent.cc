@@ -4,6 +4,7 @@
 #include <systemd/sd-daemon.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <functional>
 #include <utility>
 #include <variant>
@@ -18,6 +19,7 @@
 #include "agent/reservation/held_record.h"
 #include "ccm/base/overloaded.h"
 #include "ccm/config/early_boot_note.h"
+#include "ccm/watchdog/sysrq.h"
 
 namespace hapair::agent {
 
@@ -79,6 +81,7 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
       vetoes_(loop, runner_, config_.pools, config_.pair.node, config_.pair.partner,
               [this](PoolIndex pool, std::vector<std::string> said) { step(VetoDone{pool, std::move(said)}); }),
       link_(loop, clock, config_.pair.ccm_socket(), watch_limits(config_), *this),
+      signs_(clock, runner_, config_, link_, [this](const Event& event) { step(event); }),
       cluster_(
           {.loop = loop, .clock = &clock, .runner = &runner_, .config = &config_.pacemaker}, config_.pair.partner,
           [this](const ClusterTold& told) { step(told); },
@@ -270,6 +273,9 @@ void Agent::run(const Command& command) {
                  [this](const CancelFence& c) { fencing_->cancel_round(c); },
                  [this](const QueryPower&) { fencing_->query_power(); },
                  [this](const RestorePower&) { fencing_->restore_power(); },
+                 [this](const GiveSign&) { signs_.give(); },
+                 [this](const ReadSigns&) { signs_.read(); },
+                 [this](const ResetNode&) { reset_node(); },
                  [this](const AskVetoes& c) { vetoes_.ask(c.pool); },
                  [this](const SetPhase& c) { set_phase(c.phase); },
                  [this](const DiscardRecord&) { discard_record(); },
@@ -307,6 +313,20 @@ void Agent::discard_record() {
   }
 }
 
+// The event log gets a moment to reach the disk.
+void Agent::reset_node() {
+  log_->sync();
+  reset_ = call_at(
+      loop_, clock_->now() + std::chrono::seconds(1),
+      [](sd_event_source*, std::uint64_t, void* self) {
+        errno = ccm::SysrqTrigger("/proc/sysrq-trigger", "/proc/self/ns/pid").reset();
+        static_cast<Agent*>(self)->tell(Severity::error, "reset-failed",
+                                        errno_text("this node cannot reset itself") + "; reset it manually");
+        return 0;
+      },
+      this);
+}
+
 void Agent::run_resource(const RunResource& command) {
   const ResourceConfig& resource = config_.pools[command.resource.pool].resources[command.resource.resource];
   const bool recurring = command.action == ResourceAction::monitor &&
@@ -332,6 +352,7 @@ void Agent::arm_wakeup() {
       loop_, *due,
       [](sd_event_source*, std::uint64_t, void* self) {
         static_cast<Agent*>(self)->link_.look();
+        static_cast<Agent*>(self)->signs_.poll_mailbox();
         static_cast<Agent*>(self)->step(Tick{});
         return 0;
       },
@@ -499,6 +520,7 @@ void Agent::look_at_self() {
   look_at_partner();
   if (next_self_look_) {
     pools_.storage().poll();
+    signs_.poll_mailbox();
     look_for_faults();
     bool settled = true;
     for (PoolIndex i = 0; i < config_.pools.size(); ++i) {

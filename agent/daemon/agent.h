@@ -22,6 +22,7 @@
 #include "agent/daemon/partner_link.h"
 #include "agent/daemon/pool_services.h"
 #include "agent/daemon/reloader.h"
+#include "agent/daemon/sign_service.h"
 #include "agent/events/record_log.h"
 #include "agent/events/record_tally.h"
 #include "agent/fencing/partner_fence.h"
@@ -106,6 +107,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void apply(EngineOutput output);
   void run(const Command& command);
   void discard_record();
+  void reset_node();
   void on_disk_health(DiskHealth health);
   void run_resource(const RunResource& command);
   void set_phase(ccm::BootPhase phase);
@@ -150,6 +152,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   PoolServices pools_;
   Vetoes vetoes_;
   PartnerLink link_;
+  SignService signs_;
   std::optional<FenceService> fencing_;  // made last, because it may log
   ClusterTeller cluster_;
   PartnerFence partner_fence_;  // that the cluster asked for
@@ -165,6 +168,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   // The last one is in force; one before it, of a configuration that was changed, ends what it was told.
   std::vector<std::unique_ptr<AlertAgents>> alert_agents_;
   EventSource wakeup_;
+  EventSource reset_;
   heartbeat::LocalHealth health_;
   heartbeat::ClockWatch clocks_;
   EventSource next_self_look_;

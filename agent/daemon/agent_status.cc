@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "agent/config/pacemaker_config.h"
+#include "agent/config/uncovered.h"
 #include "agent/daemon/agent.h"
 #include "agent/daemon/partner_problem.h"
 #include "agent/health/health.h"
@@ -193,6 +194,12 @@ control::v1::StatusReply Agent::status() {
   for (const Conflict& conflict : pools_.storage().conflicts()) facts.conflicts.push_back(conflict.text);
   for (const VolatileCache& cache : pools_.storage().volatile_caches()) facts.volatile_caches.push_back(cache.text);
   *reply.mutable_health() = assess_health(reply, facts);
+  for (const Uncovered& each : uncovered_failures(config_)) {
+    control::v1::UncoveredFailure& failure = *reply.mutable_health()->add_uncovered();
+    failure.set_kind(std::string(text_of(each.kind)));
+    failure.set_failure(each.failure);
+    failure.set_remedy(each.remedy);
+  }
   return reply;
 }
 

@@ -6,8 +6,8 @@
 #include "agent/config/config_hash.h"
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
+#include "agent/config/usage.h"
 #include "agent/os/process.h"
-#include "agent/storage/usage.h"
 
 namespace hapair::agent {
 namespace {
@@ -33,6 +33,12 @@ FenceTargets fence_targets_of(const FencingConfig& fencing) {
       targets.at(count++) = digest;
   }
   return targets;
+}
+
+ResourceRole role_of(const ResourceConfig& resource) {
+  if (resource.kind == ResourceKind::reservation) return ResourceRole::reservation;
+  const bool address = std::ranges::count(usages_of(resource), Usage::Kind::address, &Usage::kind) > 0;
+  return address ? ResourceRole::address : ResourceRole::other;
 }
 
 }  // namespace
@@ -63,7 +69,9 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t life, std::u
                                 .monitor_interval = resource.monitor_interval,
                                 .on_failure = resource.on_failure,
                                 .restarts = resource.restarts,
-                                .definition = definition_hash(resource)});
+                                .definition = definition_hash(resource),
+                                .role = role_of(resource)});
+      plan.may_reset_node |= !resource.storage.empty();
     }
     out.pools.push_back(std::move(plan));
   }
@@ -93,7 +101,8 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t life, std::u
                 .fence_delay = split_times(config.fencing).delay,
                 .fence_acting = split_times(config.fencing).acting,
                 .queries_power = std::ranges::count(config.fencing.devices, StatusMeaning::power, proof_of) > 0,
-                .fence_targets = fence_targets_of(config.fencing)};
+                .fence_targets = fence_targets_of(config.fencing),
+                .has_mailbox = !deciding_disks(config.pair).empty()};
   if (out.policy.cluster_decides) {
     out.policy.automatic_takeover = out.policy.automatic_giveback = out.policy.hand_over_at_shutdown = false;
     out.policy.fences = false;

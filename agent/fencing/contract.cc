@@ -46,7 +46,7 @@ void check_options(const FenceDeviceConfig& device, const pugi::xml_node& agent,
 void check_actions(const FenceDeviceConfig& device, const pugi::xml_node& actions, FenceContract& contract) {
   if (actions.child("action").empty()) return;
   for (const std::string needed : {"off", "status", "on"}) {
-    if (needed == "on" && device.action != FenceAction::reboot) continue;
+    if (needed == "on" && device.action == FenceAction::off) continue;
     if (!actions.find_child_by_attribute("action", "name", needed.c_str()).empty()) continue;
     if (needed != "on") contract.status = StatusMeaning::unusable;
     contract.findings.push_back(

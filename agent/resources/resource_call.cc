@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/config/ocf_program.h"
+#include "agent/config/reservation_config.h"
 #include "agent/os/printable.h"
 #include "agent/os/secrets.h"
 #include "agent/resources/io_check.h"
@@ -94,6 +95,8 @@ ProcessSpec reserve_call(const PoolConfig& pool, const ResourceConfig& resource,
                    .input = "",
                    .timeout = timeout_of(resource, action)};
   spec.argv.insert(spec.argv.end(), places.reserve_identity.begin(), places.reserve_identity.end());
+  const std::vector<std::string> followed = follow_arguments(pool, resource);
+  spec.argv.insert(spec.argv.end(), followed.begin(), followed.end());
   if (resource.max_missing_disks > 0)
     spec.argv.insert(spec.argv.end(), {"--max-missing", std::to_string(resource.max_missing_disks)});
   spec.argv.insert(spec.argv.end(), {"--title", title_of(pool, resource), "--command-timeout-ms",
@@ -205,7 +208,7 @@ std::string title_of(const PoolConfig& pool, const ResourceConfig& resource) {
 }
 
 ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, ResourceAction action, Duration interval,
-                    const ResourcePlaces& places, bool resumed) {
+                    const ResourcePlaces& places, bool partner_may_serve) {
   ProcessSpec spec;
   switch (resource.kind) {
     case ResourceKind::ocf:
@@ -219,7 +222,8 @@ ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, Reso
       break;
     case ResourceKind::reservation:
       spec = reserve_call(pool, resource, action, places);
-      if (resumed && action == ResourceAction::start) spec.argv.insert(spec.argv.begin() + 2, "--no-preempt");
+      if (partner_may_serve && action != ResourceAction::monitor)
+        spec.argv.insert(spec.argv.begin() + 2, "--no-preempt");
       if (interval > Duration::zero()) spec.argv.insert(spec.argv.begin() + 2, "--register-paths");
       break;
   }

@@ -29,7 +29,7 @@ std::string title_of(const PoolConfig& pool, const ResourceConfig& resource);
 
 // `interval` is zero for a probe (is it running at all?), else that of the recurring monitor.
 ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, ResourceAction action, Duration interval,
-                    const ResourcePlaces& places, bool resumed = false);
+                    const ResourcePlaces& places, bool partner_may_serve = false);
 // What an OCF agent is asked for its metadata with.
 ProcessSpec metadata_call(const ResourceConfig& resource, const ResourcePlaces& places);
 ProcessSpec io_check_call(const std::string& directory, Duration timeout, const ResourcePlaces& places);

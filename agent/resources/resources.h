@@ -29,9 +29,9 @@ class Resources {
   Resources(sd_event* loop, ProcessRunner& runner, const std::vector<PoolConfig>& pools, ResourcePlaces places,
             Done done);
 
-  // Only while the resource is idle. `interval`: see call_of(). `resumed`: see RunResource. `corrections` replace an
-  // OCF agent's parameters.
-  void run(ResourceId id, ResourceAction action, Duration interval = Duration::zero(), bool resumed = false,
+  // Only while the resource is idle. `interval`: see call_of(). `partner_may_serve`: see RunResource. `corrections`
+  // replace an OCF agent's parameters.
+  void run(ResourceId id, ResourceAction action, Duration interval = Duration::zero(), bool partner_may_serve = false,
            const ParameterList& corrections = {});
   // Answers the action with this result, and runs nothing.
   void skip(ResourceId id, ResourceAction action, ActionResult result);

@@ -47,8 +47,10 @@ def options_for(node, agent):
     return options if agent == "ipmi" else options | {"lanplus": 1}
 
 
-def init_shape(build_folder, agent="ipmi", change=lambda node, configuration: None, **more):
-    """Both nodes as hapair init configures them over one link. Only the paths and the pools are the demo's."""
+def init_shape(build_folder, agent="ipmi", change=lambda node, configuration: None, powers_on=False, **more):
+    """Both nodes as hapair init configures them over one link. Only the paths and the pools are the demo's.
+
+    Without `powers_on`, a fenced node stays off until the test has examined it."""
     def fence(node):
         return " ".join([agent, *(f"{name}={value}" for name, value in options_for(node, agent).items())])
 
@@ -60,7 +62,8 @@ def init_shape(build_folder, agent="ipmi", change=lambda node, configuration: No
             [hapair, "init", "--dir", folder, "--pair", "demo",
              "--node", "alpha", "--partner", "beta", "--link", f"{ADDRESSES['alpha']}={ADDRESSES['beta']}",
              "--fence", fence("beta"), "--partner-fence", fence("alpha"),
-             "--pool", "name=pool-a,home=alpha,device=/dev/null,directory=/srv/pool-a"],
+             "--pool", "name=pool-a,home=alpha,device=/dev/null,directory=/srv/pool-a",
+             *["--without", "power-on"] * (not powers_on)],
             stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
         if done.returncode != 0:
             raise WorldError(f"hapair init failed: {done.stdout}{done.stderr}")

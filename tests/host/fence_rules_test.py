@@ -15,6 +15,7 @@ import bmc  # noqa: E402
 import disturbances  # noqa: E402
 import fencing_test  # noqa: E402
 from harness.local_pair import LocalPair, scripted  # noqa: E402
+from world import disks  # noqa: E402
 from world.layout import NODES, now_ns  # noqa: E402
 
 
@@ -53,7 +54,8 @@ class Local(unittest.TestCase):
             reload(lambda config: config["pools"].append(pool))
             self.pair.wait(f"the disk names the owner of {name}", lambda: (
                 f"{name}: committed to alpha" in self.pair.hapair("alpha", "mailbox", "show").stdout))
-            self.assertEqual(self.pair.hapair("alpha", "mailbox", "check").returncode, 0)
+            # The reload has restarted hapaird, and the check also needs the partner's heartbeats.
+            self.pair.wait("the disk passes", lambda: self.pair.hapair("alpha", "mailbox", "check").returncode == 0)
             reload(lambda config: config["pools"].pop())
             self.pair.wait("the pool is gone", lambda: all(len(self.pair.status(n)["pools"]) == 1 for n in NODES))
 
@@ -112,6 +114,37 @@ class Nodes(fencing_test.Pair):
             self.assertEqual(self.events(survivor, "fence-started", since_ns), [])
             self.nodes[other].power_on()
             self.wait_home()
+        self.assert_safe()
+
+    def test_only_a_node_that_hapair_switched_off_comes_back(self):
+        self.start(powers_on=True)
+        for victim, survivor in (NODES, NODES[::-1]):
+            self.wait_health("ok")
+            since_ns = self.nodes[victim].freeze()
+            self.wait_event(survivor, "fence-confirmed", since_ns)
+            self.wait_served(f"pool-{victim[0]}", survivor)
+            self.wait_home()
+        self.wait_health("ok")
+        self.nodes["beta"].cut_power()
+        self.wait_served("pool-b", "alpha")
+        self.pair.pause(8)  # longer than fencing.off_ms
+        self.assertFalse(self.nodes["beta"].is_on)
+        self.assert_safe()
+
+    def test_with_a_mailbox_disk_a_node_that_has_lost_it_goes_last(self):
+        def add_disk(_node, configuration):
+            configuration["ccm"]["mailbox_disks"] = [{"name": "mailbox", "device": "/run/disks/mailbox"}]
+        self.start(change=add_disk, more_disks={"mailbox": 1 << 20})
+        self.assertEqual(self.hapair("alpha", "mailbox", "init", "/run/disks/mailbox").returncode, 0)
+        self.wait_health("ok")
+        self.wait("beta needs no turn", lambda: self.status("beta")["tie_break_delay_ns"] == 0)
+        self.pair.pause(2)  # until alpha knows that too
+        since_ns = now_ns()
+        self.world.network.part()
+        disks.set_reachable(self.nodes["alpha"].devices["mailbox"], False)
+        self.wait_served("pool-a", "beta")
+        self.assertEqual(disturbances.fenced(self.world, since_ns), ["alpha"])
+        self.assertEqual(self.events("alpha", "fence-started", since_ns), [])
         self.assert_safe()
 
     def test_a_node_that_hears_nothing_is_fenced(self):

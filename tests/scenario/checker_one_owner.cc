@@ -13,7 +13,10 @@ class OneOwner final : public Checker {
     // A fence device that says "confirmed" and is wrong takes away what the promise rests on.
     if (world.fence_lied()) return;
     for (agent::PoolIndex pool = 0; pool < kAllPools; ++pool) {
-      if (world.has_any(0, pool) && world.has_any(1, pool)) {
+      const auto writes = [&](NodeIndex n) {
+        return world.has_any(n, pool) && !world.reserved_disks().refuses_writes(n, pool);
+      };
+      if (writes(0) && writes(1)) {
         world.violation(fmt::format("two owners: resources of {} are there on both nodes\n{}",
                                     world.plan(pool).name.view(), world.describe()));
       }

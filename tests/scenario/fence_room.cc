@@ -77,14 +77,15 @@ Duration FenceRoom::start_agent(NodeIndex node) {
   std::vector<agent::DevicePlan> unmeasured;
   const auto add = [&](const char* name, int level, StatusMeaning status, std::optional<std::size_t> outlet) {
     const bool poison = status == StatusMeaning::none;
-    agent::DevicePlan plan =
-        unmeasured.emplace_back(agent::DevicePlan{.name = name,
-                                                  .level = level,
-                                                  .status = status,
-                                                  .answers_early = !outlet && options_.power_drop > Duration{},
-                                                  .reboots = options_.reboots && !poison,
-                                                  .timeout = poison ? kPoisonTimeout : kDeviceTimeout,
-                                                  .delay = driver.wired.empty() ? delays_.at(node) : Duration{}});
+    agent::DevicePlan plan = unmeasured.emplace_back(agent::DevicePlan{
+        .name = name,
+        .level = level,
+        .status = status,
+        .answers_early = status != StatusMeaning::reservation && !outlet && options_.power_drop > Duration{},
+        .reboots = options_.reboots && status == StatusMeaning::power,
+        .stays_off_if_found_off = options_.cycles,
+        .timeout = poison ? kPoisonTimeout : kDeviceTimeout,
+        .delay = driver.wired.empty() ? delays_.at(node) : Duration{}});
     const agent::DeviceState* stored = earlier ? &earlier->wired.at(driver.wired.size()).state : nullptr;
     if (stored != nullptr) plan.measured_off = stored->plan().measured_off;
     const agent::DeviceTrust trust(stored != nullptr ? stored->trust().trust() : agent::Trust::unverified,
@@ -97,6 +98,7 @@ Duration FenceRoom::start_agent(NodeIndex node) {
     add("feed-1", 3, StatusMeaning::power, 0);
     add("feed-2", 3, StatusMeaning::power, 1);
   }
+  if (options_.wiring == Wiring::bmc_then_disks) add("disks", 3, StatusMeaning::reservation, {});
   if (has_devices_) driver.in_round = driver.monitored;
   return reads_power_ && has_devices_ ? agent::split_times(unmeasured).acting : Duration{};
 }
@@ -119,7 +121,7 @@ void FenceRoom::start_round(NodeIndex node, const agent::StartFence& how) {
     }
     driver.in_round = driver.scripted ? agent::DeviceStates{&driver.scripted->state} : driver.monitored;
   }
-  driver.rounds.begin(world_.now(), world_.name(1 - node), how.turns);
+  driver.rounds.begin(world_.now(), world_.name(1 - node), how.turns, how.partner_runs);
   carry_out(node);
 }
 
@@ -193,7 +195,7 @@ void FenceRoom::run_call(NodeIndex node, const agent::RunCall& call) {
   Duration time = status && !reads_power_ ? Duration{} : host_.vary(quick ? 2 * kQueryTime : kSwitchTime);
   if (!answers(node, device)) time = call.timeout;
   // A real device completes a power-off even if its caller has gone.
-  if (call.action == DeviceAction::off && reads_power_ && answers(node, device) &&
+  if (call.action == DeviceAction::off && reads_power_ && !takes_disks(device) && answers(node, device) &&
       driver.behaviour == FenceBehaviour::confirmed) {
     host_.in_world(device.state.plan().answers_early ? options_.power_drop : time,
                    [this, node, outlet = device.outlet, losses = world_.power_losses(1 - node)] {
@@ -225,6 +227,8 @@ CallResult FenceRoom::status_in_round(NodeIndex node, const Device& device) {
 CallResult FenceRoom::switch_off(NodeIndex node, const Device& device) {
   Driver& driver = *drivers_.at(node);
   driver.switched = true;
+  if (takes_disks(device))
+    return world_.reserved_disks().fence(node) ? exited(0) : exited(1, "the disks were not taken");
   CallResult silence{.objection = "no answer from the device"};
   if (!answers(node, device)) return silence;
   switch (driver.behaviour) {
@@ -345,7 +349,12 @@ agent::Presence FenceRoom::presence(NodeIndex node) const {
 
 // ---- the hardware ----
 
+bool FenceRoom::takes_disks(const Device& device) const {
+  return options_.wiring == Wiring::bmc_then_disks && device.state.plan().status == StatusMeaning::reservation;
+}
+
 bool FenceRoom::answers(NodeIndex asker, const Device& device) const {
+  if (takes_disks(device)) return world_.reserved_disks().reached(asker);
   const Server& server = servers_.at(1 - asker);
   const bool fed = server.mains && (server.outlets[0] || server.outlets[1]);
   return servers_.at(asker).reaches_devices && (device.outlet || fed);
@@ -353,6 +362,7 @@ bool FenceRoom::answers(NodeIndex asker, const Device& device) const {
 
 PowerState FenceRoom::truth(NodeIndex asker, const Device& device) const {
   if (!answers(asker, device)) return PowerState::unknown;
+  if (takes_disks(device)) return world_.reserved_disks().holds_all(asker) ? PowerState::off : PowerState::on;
   const bool on = device.outlet ? servers_.at(1 - asker).outlets.at(*device.outlet) : world_.powered(1 - asker);
   return on ? PowerState::on : PowerState::off;
 }

@@ -27,13 +27,14 @@ enum class FenceBehaviour : std::uint8_t {
   disks,               // it takes the partner's disks, which are not modelled, and leaves its power on
 };
 
-enum class Wiring : std::uint8_t { bmc, two_outlets, bmc_then_outlets, poison_then_bmc };
+enum class Wiring : std::uint8_t { bmc, two_outlets, bmc_then_outlets, poison_then_bmc, bmc_then_disks };
 
 struct RoomOptions {
   Wiring wiring = Wiring::bmc;
   Duration power_drop{};  // a BMC accepts "off" at once and acts so much later, even if the caller is gone
   Duration firmware{};    // of every boot but the first
   bool reboots = false;   // the devices' action
+  bool cycles = false;    // with `reboots`: a node that was found off stays off
 };
 
 class FenceRoom {
@@ -103,6 +104,7 @@ class FenceRoom {
   void query(NodeIndex node, std::function<void()> then);
   void take_reading(NodeIndex node, Device& device, agent::PowerState state);
   void review(NodeIndex node);
+  [[nodiscard]] bool takes_disks(const Device& device) const;
   [[nodiscard]] bool answers(NodeIndex asker, const Device& device) const;
   [[nodiscard]] agent::PowerState truth(NodeIndex asker, const Device& device) const;
   [[nodiscard]] agent::Presence presence(NodeIndex node) const;

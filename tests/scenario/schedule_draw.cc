@@ -553,6 +553,7 @@ Plan draw_plan(std::uint64_t seed) {
   add_operations(plan, seed);
   add_disks(plan, seed);
   add_room(plan, seed);
+  add_signs(plan, seed);
   return plan;
 }
 

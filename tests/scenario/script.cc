@@ -189,12 +189,15 @@ Done change_resource(World& world, NodeIndex node, const Words& words) {
 Done set_room(RoomOptions& room, const Words& words) {
   static const std::map<std::string, Wiring> wirings{{"two-outlets", Wiring::two_outlets},
                                                      {"bmc-then-outlets", Wiring::bmc_then_outlets},
+                                                     {"bmc-then-disks", Wiring::bmc_then_disks},
                                                      {"poison-then-bmc", Wiring::poison_then_bmc}};
   const std::string value = words.size() > 1 ? words[1] : "";
   if (words[0] == "fence-action") {
-    room.reboots = value == "reboot";
+    room.reboots = value != "off";
+    room.cycles = value == "cycle";
   } else if (words[0] == "wiring") {
-    if (!wirings.contains(value)) return std::unexpected("two-outlets, bmc-then-outlets or poison-then-bmc?");
+    if (!wirings.contains(value))
+      return std::unexpected("two-outlets, bmc-then-outlets, bmc-then-disks or poison-then-bmc?");
     room.wiring = wirings.at(value);
   } else {
     const auto time = duration_of(value);
@@ -220,6 +223,8 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"hears", [](World& w, NodeIndex n) { w.set_deaf(n, false); }},
       {"devices-unreachable", [](World& w, NodeIndex n) { w.room().set_reachable(n, false); }},
       {"devices-reachable", [](World& w, NodeIndex n) { w.room().set_reachable(n, true); }},
+      {"disks-lost", [](World& w, NodeIndex n) { w.reserved_disks().set_reached(n, false); }},
+      {"disks-back", [](World& w, NodeIndex n) { w.reserved_disks().set_reached(n, true); }},
       {"hanging-shutdown", [](World& w, NodeIndex n) { w.hang_in_shutdown(n); }},
       {"terminate-agent", [](World& w, NodeIndex n) { w.terminate_agent(n); }},
       {"shutdown", [](World& w, NodeIndex n) { w.shut_down(n, false); }},
@@ -341,6 +346,7 @@ void Script::begin_anew() {
   options.mailbox_beats = mailbox_beats_;
   options.poison_reset = poison_reset_;
   options.room = room_;
+  options.without_signs = without_signs_;
   if (shipped_) use_shipped_timings(options);
   for (const auto& set : set_times_) set(options.policy);
   world_ = std::make_unique<World>(options);
@@ -435,6 +441,14 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     const auto delay = duration_of(words.size() > 2 ? words[2] : "");
     if (!node || !delay) return std::unexpected("fence-delay NODE TIME");
     fence_delays_.at(*node) = *delay;
+    begin_anew();
+    return {};
+  }
+  if (what == "earlier-release") {
+    // Before the first boot: that node gives no signs of life.
+    const auto node = node_of(words);
+    if (!node) return std::unexpected(node.error());
+    without_signs_ = *node;
     begin_anew();
     return {};
   }

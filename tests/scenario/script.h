@@ -47,6 +47,7 @@ class Script {
   agent::OnStopFailure on_stop_failure_ = agent::OnStopFailure::fence;
   bool shipped_ = true;
   RoomOptions room_;
+  std::optional<NodeIndex> without_signs_;
   std::vector<std::function<void(agent::EnginePolicy&)>> set_times_;  // these take precedence over the shipped ones
   std::array<Duration, 2> fence_delays_{};
   std::vector<std::string> hidden_;

@@ -74,7 +74,12 @@ World::World(const WorldOptions& options)
     plan.on_stop_failure = options_.on_stop_failure;
     if (options_.vetoes) plan.vetoes = {"mirror"};
     for (agent::ResourcePlan& each : plan.resources) each.monitor_interval = options_.monitor_interval;
+    if (options_.room.wiring != Wiring::bmc_then_disks) continue;
+    plan.resources[0].role = agent::ResourceRole::reservation;
+    plan.resources[0].on_failure = agent::OnFailure::give_away;
+    plan.resources[3].role = agent::ResourceRole::address;
   }
+  if (options_.frozen_counters) reserved_disks_.freeze_counters();
   for (Node& node : nodes_) {
     for (const agent::PoolPlan& plan : plans_) node.pools.emplace_back(plan.resources.size());
   }
@@ -257,6 +262,7 @@ void World::power_off(NodeIndex index) {
   node.fed_until.reset();
   node.watchdog_runs = node.starved = node.in_firmware = node.shutdown_hangs = false;
   node.held_disks = {};
+  reserved_disks_.on_power_off(index);
   for (auto& resources : node.pools) {
     for (Resource& each : resources) {
       each.state = RealState::stopped;
@@ -381,6 +387,7 @@ void World::start_agent(NodeIndex index) {
   config.policy = options_.policy;
   config.policy.fence_delay = options_.fence_delays[index];
   config.policy.fence_acting = room_.start_agent(index);
+  configure_signs(index, config);
   config.shared_config_hash = active.shared_config_hash;
   config.life = next_life_++;
   const std::uint64_t config_life = config.life;
@@ -561,6 +568,7 @@ void World::repair_everything() {
   bad_writes_ = 0;
   firmware_ = {};
   room_.repair();
+  for (const NodeIndex node : {0UL, 1UL}) reserved_disks_.set_reached(node, true);
   for (MailboxDisk& disk : disks_) {
     disk.lost = false;
     disk.replays = {};

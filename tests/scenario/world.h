@@ -34,6 +34,7 @@
 #include "tests/scenario/fence_room.h"
 #include "tests/scenario/leap_clock.h"
 #include "tests/scenario/pacemaker_model.h"
+#include "tests/scenario/reserved_disks.h"
 
 namespace hapair::world {
 
@@ -80,6 +81,8 @@ struct WorldOptions {
   bool bmc = false;
   std::array<Duration, 2> fence_delays{};  // delay_ms on each node
   RoomOptions room{};
+  std::optional<NodeIndex> without_signs{};  // it runs an earlier release
+  bool frozen_counters = false;              // of the reserved disks
 };
 // Without a silence timeout, so that a story reaches its fence at once.
 agent::EnginePolicy scenario_policy();
@@ -123,6 +126,8 @@ class World {
   void hang_in_shutdown(NodeIndex node);     // after its agent has ended
   void set_deaf(NodeIndex node, bool deaf);  // it still sends heartbeats over the network; the rails need both ways
   FenceRoom& room() { return room_; }
+  ReservedDisks& reserved_disks() { return reserved_disks_; }
+  [[nodiscard]] bool signs_agreed() const;
   void reset(NodeIndex node);  // its power goes and comes back, without a warning
   void panic(NodeIndex node);  // its crash kernel comes up, publishes that, and reboots later
   void shut_down(NodeIndex node, bool and_boot);
@@ -370,6 +375,7 @@ class World {
     heartbeat::LocalSample sample;
     agent::PartnerBlocks blocks;
     bool told_heard = false;
+    agent::MailboxSeen told_mailbox;
     std::string channel;     // of the last notice that counted
     std::deque<Seen> inbox;  // the CCM's ring
     std::optional<heartbeat::Sighting> told_sighting;
@@ -551,6 +557,13 @@ class World {
   [[nodiscard]] bool holds(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool may_overlap(agent::PoolIndex pool) const;
 
+  // world_signs.cc
+  void configure_signs(NodeIndex node, agent::EngineConfig& config) const;
+  void give_sign(NodeIndex node);
+  void read_signs(NodeIndex node);
+  void tell_mailbox(NodeIndex node);
+  bool act_on_reservation(NodeIndex node, const agent::RunResource& action);
+
   // world_fence.cc
   FenceRoom::Host room_host();
 
@@ -626,6 +639,7 @@ class World {
   std::unique_ptr<Rails> rails_;  // outlives what the nodes have of it
   std::array<Node, kNodes> nodes_;
   FenceRoom room_{*this, room_host(), options_.room, options_.policy.fences, options_.bmc, options_.fence_delays};
+  ReservedDisks reserved_disks_;
   Duration firmware_ = options_.room.firmware;
   std::array<MailboxDisk, ccm::kMaxOwnershipDisks> disks_;
   int bad_writes_ = 0;         // of a hundred

@@ -131,6 +131,7 @@ void World::hand_over(NodeIndex index, Seen&& seen) {
 void World::take_in(NodeIndex index) {
   Node& node = nodes_[index];
   tell_agent_of_poison(index);
+  if (node.agent && !node.agent_hung) tell_mailbox(index);
   if (node.agent && !node.agent_hung) drain(index);
 }
 
@@ -357,6 +358,12 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
       room_.query_power(index);
     } else if (std::holds_alternative<agent::RestorePower>(command)) {
       room_.restore_power(index);
+    } else if (std::holds_alternative<agent::GiveSign>(command)) {
+      give_sign(index);
+    } else if (std::holds_alternative<agent::ReadSigns>(command)) {
+      read_signs(index);
+    } else if (std::holds_alternative<agent::ResetNode>(command)) {
+      schedule(seconds(1), Scope::agent, index, [this, index] { reset_by(index, "hapaird"); });
     } else if (const auto* answer = std::get_if<agent::AnswerPoison>(&command)) {
       answer_poison(index, *answer);
     } else if (const auto* vetoes = std::get_if<agent::AskVetoes>(&command)) {
@@ -471,6 +478,10 @@ void World::finish_action(NodeIndex index, const agent::RunResource& asked, bool
     result.outcome = ActionOutcome::failed;
     result.code = 1;
     result.reason = "the agent says: generic error";
+  } else if (!act_on_reservation(index, action)) {
+    result.outcome = ActionOutcome::failed;
+    result.code = 1;
+    result.reason = "the disk is not reserved for this node";
   } else if (action.action == ResourceAction::start && !stands(index, action.resource)) {
     result.outcome = ActionOutcome::failed;
     result.code = 1;

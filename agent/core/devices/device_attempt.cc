@@ -70,8 +70,21 @@ void DeviceAttempt::tick(Instant now) {
   end(FenceResult::unknown, round_.partner + " did not answer within timeout_ms; its pools may still be running");
 }
 
+// A BMC that lost power with its server must not delay the disks.
+std::string DeviceAttempt::reason_to_skip(Instant now) const {
+  if (plan().status == StatusMeaning::reservation && round_.partner_runs)
+    return round_.partner + " is still running, so taking only its disks would prove nothing";
+  const auto takes_disks_later = [this](const DeviceState* other) {
+    return other->plan().status == StatusMeaning::reservation && other->plan().level > plan().level;
+  };
+  if (ends_node(plan().status) && !round_.partner_runs && state().unresponsive(now) &&
+      std::ranges::any_of(round_.devices, takes_disks_later))
+    return "it does not answer status queries";
+  return state().refusal();
+}
+
 void DeviceAttempt::prepare(Instant now) {
-  if (std::string why = state().refusal(); !why.empty()) return end(FenceResult::failed, std::move(why));
+  if (std::string why = reason_to_skip(now); !why.empty()) return end(FenceResult::failed, std::move(why));
   state().set_reserved(true);
   round_.out.emplace_back(EndQuery{device_});
   // After a wait for the turn, the earlier reading stands. A slow query must not cost the next turn too.

@@ -24,6 +24,7 @@ struct RoundContext {
   PowerRestore& restore;
   std::string partner;
   std::optional<Turns> turns;
+  bool partner_runs = false;  // see StartFence
 };
 
 class DeviceAttempt {
@@ -53,6 +54,7 @@ class DeviceAttempt {
   enum class Stage : std::uint8_t { delayed, querying, clearing, ready, switching, checking, poisoning };
 
   [[nodiscard]] DeviceState& state() const { return *round_.devices[device_]; }
+  [[nodiscard]] std::string reason_to_skip(Instant now) const;
   void prepare(Instant now);
   void on_first_status(Instant now, const CallResult& result);
   void announce(Instant now);

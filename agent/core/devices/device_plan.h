@@ -38,6 +38,7 @@ struct DevicePlan {
   StatusMeaning status = StatusMeaning::unusable;
   bool answers_early = false;  // "off" returns before the power has dropped
   bool reboots = false;
+  bool stays_off_if_found_off = false;  // although it reboots
   Duration timeout{};
   Duration delay{};
   std::string unusable_because{};

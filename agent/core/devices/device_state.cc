@@ -10,15 +10,30 @@ namespace {
 constexpr Duration kLongestPowerOff = std::chrono::seconds(60);
 // A reading after a longer gap says little about when the power dropped.
 constexpr Duration kLongestGap = std::chrono::seconds(3);
+constexpr Duration kUnanswered = std::chrono::seconds(2);
+// Longer than the pause between two queries during a silence, plus kUnanswered.
+constexpr Duration kRecentFailure = std::chrono::seconds(5);
 
 }  // namespace
 
+// A round ends the query in flight, both when it takes the device and when it is cancelled.
+void DeviceState::set_reserved(bool reserved) {
+  if (std::exchange(reserved_, reserved) != reserved) querying_ = false;
+}
+
+bool DeviceState::unresponsive(Instant now) const {
+  return (querying_ && now - next_.began >= kUnanswered) ||
+         (reading_ && reading_->state == PowerState::unknown && now - reading_->ended < kRecentFailure);
+}
+
 void DeviceState::begin_reading(Instant now, const Presence& partner) {
+  querying_ = true;
   next_ = {.began = now, .ended = {}, .partner_alive = partner.alive};
   trust_.begin_query(now, partner);
 }
 
 bool DeviceState::take_reading(Instant now, PowerState state, const Presence& partner, std::string failure) {
+  querying_ = false;
   const bool recovered = reading_ && reading_->state == PowerState::unknown && state == PowerState::on;
   reading_ = {.began = next_.began,
               .ended = now,

@@ -31,7 +31,7 @@ class DeviceState {
   void on_off_sent(Instant now);
   void on_off_returned(Instant now) { last_contact_ = now; }
   // A fence round has the device. Some devices allow only one session.
-  void set_reserved(bool reserved) { reserved_ = reserved; }
+  void set_reserved(bool reserved);
   // The partner's configuration names the same BMC or outlet, so one of the nodes would switch itself off.
   void set_shared(bool shared) { shared_ = shared; }
 
@@ -43,6 +43,8 @@ class DeviceState {
   [[nodiscard]] bool reserved() const { return reserved_; }
   [[nodiscard]] bool shared() const { return shared_; }
   [[nodiscard]] bool untrusted() const { return needs_trust(plan_.status) && trust_.trust() == Trust::untrusted; }
+  // Its query has just failed, or has waited for long.
+  [[nodiscard]] bool unresponsive(Instant now) const;
   // Why no round may use it; empty if one may.
   [[nodiscard]] std::string refusal() const;
 
@@ -53,6 +55,7 @@ class DeviceState {
   Reading next_;  // in flight
   std::optional<Instant> off_sent_at_;
   Instant last_contact_;
+  bool querying_ = false;
   bool reserved_ = false;
   bool shared_ = false;
 };

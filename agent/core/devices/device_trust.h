@@ -49,6 +49,8 @@ class DeviceTrust {
   [[nodiscard]] bool off_is_proof() const {
     return trust_ == Trust::trusted || (trust_ == Trust::unverified && switched_off_);
   }
+  // By this hapaird, since the partner was last alive.
+  [[nodiscard]] bool switched_off() const { return switched_off_; }
   // It is off, and the partner runs on another power supply.
   [[nodiscard]] bool off_beside_others() const { return off_beside_others_; }
   [[nodiscard]] std::optional<Instant> review_at() const;

@@ -7,9 +7,10 @@
 
 namespace hapair::agent {
 
-void FenceRounds::begin(Instant now, const std::string& partner, std::optional<Turns> turns) {
+void FenceRounds::begin(Instant now, const std::string& partner, std::optional<Turns> turns, bool partner_runs) {
   HAPAIR_CHECK(idle(), "one round of fencing at a time");
-  round_.emplace(Round{.context = {devices_, out_, restore_, partner, turns}, .began_at = now, .due = now});
+  round_.emplace(
+      Round{.context = {devices_, out_, restore_, partner, turns, partner_runs}, .began_at = now, .due = now});
   restore_.pause();
 }
 

@@ -23,7 +23,7 @@ class FenceRounds {
   FenceRounds& operator=(const FenceRounds&) = delete;
 
   // Only while idle(). The round begins at the next tick(), and ends with a FenceReport.
-  void begin(Instant now, const std::string& partner, std::optional<Turns> turns);
+  void begin(Instant now, const std::string& partner, std::optional<Turns> turns, bool partner_runs = false);
   // Starts no further destructive step. A power-off that was sent is awaited, and so is a poison order unless it is
   // withdrawn. The round still reports, but not before the next tick().
   void cancel(Instant now, bool withdraw_poison);

@@ -6,7 +6,9 @@ namespace hapair::agent {
 
 // An outlet that was off beside a running partner may be off for a repair.
 void PowerRestore::note_off(std::size_t device) {
-  if (devices_[device]->plan().reboots && !devices_[device]->trust().off_beside_others()) add(device);
+  const DeviceState& state = *devices_[device];
+  if (state.plan().stays_off_if_found_off && !state.trust().switched_off()) return;
+  if (state.plan().reboots && !state.trust().off_beside_others()) add(device);
 }
 
 void PowerRestore::add(std::size_t device) {

@@ -16,7 +16,7 @@ class PowerRestore {
  public:
   PowerRestore(const DeviceStates& devices, FenceOutputs& out) : devices_(devices), out_(out) {}
 
-  // The device is off, or may be. It is switched on later if its action is reboot.
+  // The device is off, or may be. It is switched on later if its action says so.
   void note_off(std::size_t device);
   void forget(std::size_t device) { std::erase(off_, device); }
   // The device was switched off, but its level has more devices.

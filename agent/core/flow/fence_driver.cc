@@ -96,7 +96,7 @@ void FenceDriver::start_round(Instant now, PoolIndex due) {
   }
   if (fence_.start(automatic && !partner_.proven_down())) limit_.count(now);
   out_.log(now, decision, msg::FenceStarted{fence_.attempt(), config_.policy.fence_attempts});
-  out_.send(StartFence{rules_.turns(due)});
+  out_.send(StartFence{rules_.turns(due), rules_.only_daemon_lost(due)});
 }
 
 void FenceDriver::refuse_at_limit(Instant now, PoolIndex pool) {

@@ -14,7 +14,8 @@ using heartbeat::Verdict;
 
 FenceRules::FenceRules(const EngineConfig& config, const Lifecycle& lifecycle, const PartnerTracker& partner,
                        const PartnerOwnership& ownership, const Pools& pools, const PartnerLeases& partner_leases,
-                       const LeaseSource& source, const Placement& placement, const ClientNetwork& network)
+                       const LeaseSource& source, const Placement& placement, const ClientNetwork& network,
+                       const DiskSigns& signs)
     : config_(config),
       lifecycle_(lifecycle),
       partner_(partner),
@@ -23,7 +24,8 @@ FenceRules::FenceRules(const EngineConfig& config, const Lifecycle& lifecycle, c
       partner_leases_(partner_leases),
       source_(source),
       placement_(placement),
-      network_(network) {}
+      network_(network),
+      signs_(signs) {}
 
 bool FenceRules::needs_fence(Instant now, PoolIndex pool) const {
   const PoolMachine& machine = pools_[pool];
@@ -31,6 +33,7 @@ bool FenceRules::needs_fence(Instant now, PoolIndex pool) const {
   if (!placement_.claim_holds(now, pool) || ownership_.reboot_awaited(pool)) return false;
   if (lifecycle_.shutting_down() && machine.claim().cause != ClaimCause::force) return false;
   if (source_.withholds_fence(now, pool) || waits_for_proof(pool)) return false;
+  if (automatic(pool) && split() && signs_.undecided()) return false;
   return !partner_leases_.expiry_possible(pool) || (config_.policy.fences && !machine.claim().fence_failed);
 }
 
@@ -42,12 +45,28 @@ bool FenceRules::automatic(PoolIndex pool) const {
 
 bool FenceRules::split() const { return partner_.verdict() == Verdict::unreachable || partner_.deaf(); }
 
-bool FenceRules::waits_for_proof(PoolIndex pool) const {
+FenceRules::Restraint FenceRules::restraint(PoolIndex pool) const {
+  if (!pools_[pool].in(PoolState::fencing) || !automatic(pool)) return Restraint::none;
+  if (pools_[pool].claim().alone) return Restraint::never_heard;
+  if (signs_.preempted()) return Restraint::preempted;
+  if (split() && signs_.partner_lives()) return Restraint::partner_lives;
   const Verdict verdict = partner_.verdict();
   const bool serves_nothing =
       verdict == Verdict::hung || verdict == Verdict::panicked || verdict == Verdict::storage_stalled;
-  return pools_[pool].in(PoolState::fencing) && automatic(pool) &&
-         (pools_[pool].claim().alone || (!serves_nothing && network_.only_partner_reachable(pool)));
+  return !serves_nothing && network_.only_partner_reachable(pool) ? Restraint::no_clients : Restraint::none;
+}
+
+bool FenceRules::only_daemon_lost(PoolIndex pool) const {
+  const Verdict verdict = partner_.verdict();
+  return automatic(pool) &&
+         (verdict == Verdict::agent_hung || verdict == Verdict::ccm_gone || verdict == Verdict::ccm_restarted);
+}
+
+std::optional<Instant> FenceRules::extra_turn_at() const {
+  const std::optional<Instant> quiet_since = split() ? signs_.quiet_since() : std::nullopt;
+  if (!quiet_since) return std::nullopt;
+  const Instant start = *quiet_since + partner_.silence_timeout();
+  return lifecycle_.last_step() <= start + kRoundWindow ? std::optional(start) : std::nullopt;
 }
 
 std::optional<Instant> FenceRules::query_alone_at(PoolIndex pool) const {
@@ -58,7 +77,12 @@ std::optional<Instant> FenceRules::query_alone_at(PoolIndex pool) const {
 
 std::optional<Turns> FenceRules::turns(PoolIndex pool) const {
   if (!automatic(pool) || !split()) return std::nullopt;
-  return turns_in(tie_break(), partner_.silence().turns_since());
+  const std::optional<Turns> regular = turns_in(tie_break(), partner_.silence().turns_since());
+  const std::optional<Instant> extra = extra_turn_at();
+  if (!regular || !extra) return regular;
+  const Instant first = *extra + config_.policy.fence_delay;
+  const Instant next = std::max(regular->first, regular->next(first + regular->length, Duration{}));
+  return Turns{.first = first, .length = regular->length, .period = next - first};
 }
 
 Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
@@ -79,6 +103,11 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
   if (!automatic(pool)) return due;
   // A link returns before its traffic does.
   due = std::max(due, network_.reconnected_at(pool) + partner_.silence_timeout());
+  // The partner may be using its extra turn.
+  if (const auto disturbed_at = signs_.disturbed_at(); disturbed_at && split()) {
+    const FenceTiming theirs = tie_break().partner;
+    due = std::max(due, *disturbed_at + theirs.wait + theirs.acting + kSplitMargin);
+  }
   // It is probably in its firmware, and its next boot will be the proof.
   if (partner_.went_down_without(pool))
     due = std::max(due, partner_.silence().turns_since() + config_.policy.reboot_silent);
@@ -89,6 +118,7 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
 
 // The tie-break applies wherever the partner's daemon may be running and may see this node in the same state.
 Instant FenceRules::automatic_fence_at() const {
+  if (const std::optional<Instant> extra = extra_turn_at()) return std::max(*extra, partner_.silence_over_at());
   const Verdict verdict = partner_.verdict();
   Instant due = partner_.silence().turns_since() + partner_.silence_timeout();
   if (!is_silent(verdict)) due = std::max(due, partner_.down_at().value_or(due));

@@ -1,7 +1,11 @@
 // Whether a claim needs a fence, and when this node's turn comes.
 #pragma once
 
+#include <cstdint>
+#include <optional>
+
 #include "agent/core/fencing/tie_break.h"
+#include "agent/core/flow/disk_signs.h"
 #include "agent/core/lease/lease_source.h"
 #include "agent/core/lease/partner_leases.h"
 #include "agent/core/model/engine_events.h"
@@ -20,11 +24,16 @@ class FenceRules {
  public:
   FenceRules(const EngineConfig& config, const Lifecycle& lifecycle, const PartnerTracker& partner,
              const PartnerOwnership& ownership, const Pools& pools, const PartnerLeases& partner_leases,
-             const LeaseSource& source, const Placement& placement, const ClientNetwork& network);
+             const LeaseSource& source, const Placement& placement, const ClientNetwork& network,
+             const DiskSigns& signs);
 
   [[nodiscard]] bool needs_fence(Instant now, PoolIndex pool) const;
-  // The claim starts no fence: this node has never heard its partner, or no client can reach this node.
-  [[nodiscard]] bool waits_for_proof(PoolIndex pool) const;
+  // Why a claim starts no fence.
+  enum class Restraint : std::uint8_t { none, never_heard, no_clients, partner_lives, preempted };
+  [[nodiscard]] Restraint restraint(PoolIndex pool) const;
+  [[nodiscard]] bool waits_for_proof(PoolIndex pool) const { return restraint(pool) != Restraint::none; }
+  // The claim is automatic, and the partner's kernel and resources may be healthy.
+  [[nodiscard]] bool only_daemon_lost(PoolIndex pool) const;
   // When this node begins to query the power of a partner that it has not heard. Nothing if the pool does not need
   // that.
   [[nodiscard]] std::optional<Instant> query_alone_at(PoolIndex pool) const;
@@ -43,6 +52,8 @@ class FenceRules {
  private:
   [[nodiscard]] bool automatic(PoolIndex pool) const;
   [[nodiscard]] bool split() const;
+  // The start of the extra turn that this node has because the partner shows no life on the disks.
+  [[nodiscard]] std::optional<Instant> extra_turn_at() const;
 
   const EngineConfig& config_;
   const Lifecycle& lifecycle_;
@@ -53,6 +64,7 @@ class FenceRules {
   const LeaseSource& source_;
   const Placement& placement_;
   const ClientNetwork& network_;
+  const DiskSigns& signs_;
 };
 
 }  // namespace hapair::agent

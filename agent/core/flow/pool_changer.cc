@@ -181,6 +181,7 @@ void PoolChanger::swap(Instant now) {
     std::swap(plan.resources, target.other.resources);
     std::swap(plan.has_storage, target.other.has_storage);
     std::swap(plan.reserves_disks, target.other.reserves_disks);
+    std::swap(plan.may_reset_node, target.other.may_reset_node);
     PoolMachine& pool = pools_[target.pool];
     if (!pool.in(PoolState::serving) && !pool.disk_refused()) pool.clear_failure();
     standby_.hurry(target.pool);

@@ -68,6 +68,14 @@ void PoolDriver::hurry_monitor(Instant now, const ResourceSuspect& suspect) {
   }));
 }
 
+void PoolDriver::check_reservations(Instant now) {
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    for (const ResourcePlan& resource : pools_[i].sequence().plan()) {
+      if (resource.role == ResourceRole::reservation) hurry_monitor(now, {i, resource.name});
+    }
+  }
+}
+
 void PoolDriver::apply_maintenance(Instant now) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const bool in_maintenance = inhibitions_.in_maintenance(i);

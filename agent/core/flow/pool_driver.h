@@ -44,6 +44,8 @@ class PoolDriver {
   // After maintenance has begun or ended.
   void apply_maintenance(Instant now);
   void hurry_monitor(Instant now, const ResourceSuspect& suspect);
+  // The partner may have taken the disks while this node was paused or cut off.
+  void check_reservations(Instant now);
 
   [[nodiscard]] bool holds(PoolIndex pool, Guard guard) const;
   [[nodiscard]] bool may_take_automatically(PoolIndex pool) const { return holds(pool, Guard::automatic_may_take); }

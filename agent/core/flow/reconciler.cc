@@ -33,6 +33,9 @@ void Reconciler::reconcile(Instant now) {
   stops_.escalate(now);
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].expire_failures(now);
+    // The partner took the disks, so nothing is wrong with this node.
+    const bool reserved = pools_[i].config().pools[i].reserves_disks;
+    if (reserved && pools_[i].failed_here() && ownership_.partner_claimed(i)) pools_[i].clear_failure();
     int rounds = 0;
     while (advance(now, i)) HAPAIR_CHECK(++rounds < 16, "the transition table runs in a circle");
     ownership_.note_asking_boot(i, pools_[i].state());

@@ -91,7 +91,12 @@ bool StopRecovery::reset_would_help(PoolIndex pool) const {
 bool StopRecovery::needs_reset(PoolIndex pool) const {
   if (!exhausted(pool) || !reset_would_help(pool) || !resets_.allows(pool)) return false;
   if (planned(pool) && !evacuation_.active() && driver_.holds(pool, Guard::held_here)) return false;
-  return partner_fences(pool) || basis_.has_watchdog();
+  return partner_fences(pool) || basis_.has_watchdog() || resets_itself(pool);
+}
+
+// A partner that serves the pool has no reason to fence, and ZFS stays suspended once its writes were refused.
+bool StopRecovery::resets_itself(PoolIndex pool) const {
+  return config_.pools[pool].may_reset_node && may_run(*partner_.pool(pool));
 }
 
 // Not while a fence would take down another pool. The first failed stop counts, because the partner may miss the
@@ -163,6 +168,7 @@ void StopRecovery::complete(Instant now) {
   const Duration wait = fenced ? config_.policy.fence_wait : Duration{};
   if (basis_.has_watchdog()) basis_.reset_at(now + wait);
   out_.log(now, decision_, msg::EvacuationComplete{fenced, basis_.has_watchdog(), wait});
+  if (!fenced && !basis_.has_watchdog()) out_.send(ResetNode{});
 }
 
 bool StopRecovery::delays_exit() const {

@@ -44,6 +44,24 @@ Message TakenAlone::render(const Names& names) const {
                       names.pool, names.partner)};
 }
 
+Message LifeOnDisks::render(const Names& names) const {
+  if (!shown)
+    return {Severity::warning, "disk-life-ended", fmt::format("{} no longer shows life on its disks", names.partner)};
+  return {Severity::warning, "disk-life",
+          fmt::format("{} shows life on its disks, so only the links have failed; it is not fenced", names.partner)};
+}
+
+Message SignsDisturbed::render(const Names& names) const {
+  return {Severity::warning, "disk-life-unknown",
+          fmt::format("this node has lost the shared disks or its clients, so {} may fence first", names.partner)};
+}
+
+Message Preempted::render(const Names& names) const {
+  return {Severity::error, "preempted",
+          fmt::format("{0} has taken this node's disks; this node stops those pools and does not fence {0}",
+                      names.partner)};
+}
+
 Message FenceCancelled::render(const Names& names) const {
   return {Severity::notice, "fence-cancelled",
           fmt::format("fencing of {} was cancelled before it took effect", names.partner)};

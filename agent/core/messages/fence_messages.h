@@ -43,6 +43,19 @@ struct TakenAlone {
   [[nodiscard]] Message render(const Names& names) const;
 };
 
+struct LifeOnDisks {
+  bool shown = false;
+  [[nodiscard]] Message render(const Names& names) const;
+};
+
+struct SignsDisturbed {
+  [[nodiscard]] Message render(const Names& names) const;
+};
+
+struct Preempted {
+  [[nodiscard]] Message render(const Names& names) const;
+};
+
 struct FenceCancelled {
   [[nodiscard]] Message render(const Names& names) const;
 };

@@ -25,7 +25,8 @@ Message EvacuationStarted::render(const Names& names) const {
 
 Message EvacuationComplete::render(const Names& names) const {
   std::string text = partner_fences ? fmt::format("asking {} to fence this node", names.partner)
-                                    : std::string("the watchdog is no longer fed, and will reset this node");
+                     : has_watchdog ? std::string("the watchdog is no longer fed, and will reset this node")
+                                    : std::string("resetting this node");
   if (partner_fences && has_watchdog)
     text += fmt::format("; the watchdog resets it if that has not happened in {:.0f} s", ms_of(wait) / 1000);
   return {Severity::error, "evacuation-complete", text};

@@ -39,6 +39,7 @@ struct PoolPlan {
   bool reserves_disks = false;     // a failure may then mean that the partner has preempted this node
   std::uint16_t digest = 0;        // of what both nodes must agree on
   std::uint16_t usage_digest = 0;  // of its disks and addresses; never 0 in a daemon
+  bool may_reset_node = false;     // without a watchdog, if it cannot be stopped after the partner took its disks
   bool has_storage = false;        // CheckStorage applies to it
 };
 
@@ -94,6 +95,7 @@ struct EnginePolicy {
   bool queries_power = false;  // a device may be able to report the partner's power state
   std::optional<Duration> measured_acting{};  // from FenceTurnMeasured
   FenceTargets fence_targets{};
+  bool has_mailbox = false;  // ccmd sends heartbeats over a disk
 };
 
 inline FenceTiming fence_timing(const EnginePolicy& policy) {
@@ -182,6 +184,21 @@ struct FenceDeviceBack {};  // a device that did not answer does again, and read
 // Sent at the start, after a reload, and otherwise only while the partner can read the result.
 struct FenceTurnMeasured {
   Duration acting{};
+};
+struct SignGiven {  // answers GiveSign
+  enum class Result : std::uint8_t { no_disks, given, failed, preempted };
+  Result result = Result::failed;
+};
+struct SignsRead {  // answers ReadSigns
+  enum class Reach : std::uint8_t { none, some, all };
+  Reach reach = Reach::none;             // of the disks that this node does not hold
+  std::optional<std::uint64_t> count{};  // changes with each sign; nothing if the partner has reserved none of them
+  bool operator==(const SignsRead&) const = default;
+};
+struct MailboxSeen {  // of most of the mailbox disks; sent when it changes
+  bool reached = false;
+  bool partner_heard = false;
+  bool operator==(const MailboxSeen&) const = default;
 };
 struct ActionDone {
   ResourceId resource;
@@ -291,18 +308,21 @@ struct ShutdownAsked {
   bool may_restart = false;  // the node stays up, and nothing says that hapaird stays stopped
 };
 struct Tick {};
-using Event = std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable,
-                           NotDurable, FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, FenceTurnMeasured,
-                           ActionDone, OperatorCommand, VetoDone, LeaseGround, OwnershipSeen, QuorumSeen, BallotDone,
-                           Poisoned, PoisonOver, ClusterTold, StateDiskSuspect, OwnPhase, ClientNetworkSeen,
-                           ResourceSuspect, ChangePools, FaultsSeen, StorageChecked, ShutdownAsked, Tick>;
+using Event =
+    std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable, NotDurable,
+                 FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, FenceTurnMeasured, ActionDone,
+                 OperatorCommand, VetoDone, LeaseGround, OwnershipSeen, QuorumSeen, BallotDone, Poisoned, PoisonOver,
+                 ClusterTold, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ResourceSuspect, ChangePools, FaultsSeen,
+                 StorageChecked, SignGiven, SignsRead, MailboxSeen, ShutdownAsked, Tick>;
 
 // Commands.
 struct RunResource {
   ResourceId resource;
   ResourceAction action = ResourceAction::monitor;
   Duration timeout{};
-  bool resumed = false;  // the pool is started under the permit `held`, so it must not preempt the partner
+  // The partner may have the pool. A start must not preempt it. A stop must not free the disks: if this node has
+  // preempted it after all, the partner would write again without noticing.
+  bool partner_may_serve = false;
 };
 struct HurryMonitor {  // a start or stop waits for it, so it may end before its timeout; it is still answered
   ResourceId resource;
@@ -317,12 +337,17 @@ struct CheckStorage {
 // Of the partner; one round through the configured devices.
 struct StartFence {
   std::optional<Turns> turns{};  // nothing if the partner cannot be fencing too, or an operator has decided
+  bool partner_runs = false;     // its pools may be healthy, so taking only its disks would do nothing but harm
 };
 struct AbandonFence {};  // that is under way: its answer is not waited for, and no further device is tried
 // The round in flight starts no further destructive step. It still answers.
 struct CancelFence {
   bool withdraw_poison = false;  // no claim is left that an answer from the partner could prove
 };
+// On the reserved disks; one of each at a time.
+struct GiveSign {};
+struct ReadSigns {};
+struct ResetNode {};     // at once, without a shutdown
 struct QueryPower {};    // switches nothing; one at a time
 struct RestorePower {};  // the last query proved a takeover: its devices with action reboot switch the partner on
 struct AskVetoes {       // all of the pool's, while it is served on; once at a time
@@ -357,9 +382,10 @@ struct SwapResources {};
 struct PoolsChanged {
   std::string problem{};  // empty: the change is complete
 };
-using Command = std::variant<RunResource, HurryMonitor, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower,
-                             AskVetoes, SetPhase, DiscardRecord, RunBallot, LookAtDisks, LookAtQuorum, FeedUntil,
-                             AnswerPoison, TellCluster, SwapResources, PoolsChanged, CheckStorage>;
+using Command =
+    std::variant<RunResource, HurryMonitor, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower, AskVetoes,
+                 SetPhase, DiscardRecord, RunBallot, LookAtDisks, LookAtQuorum, FeedUntil, AnswerPoison, TellCluster,
+                 SwapResources, PoolsChanged, CheckStorage, GiveSign, ReadSigns, ResetNode>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;

@@ -23,6 +23,7 @@ constexpr std::uint8_t kFlagEvacuating = 8;
 constexpr std::uint8_t kFlagNoTakeover = 16;
 constexpr std::uint8_t kFlagFencesOnRequest = 32;
 constexpr std::uint8_t kFlagExtended = 64;
+constexpr std::uint8_t kFlagShowsLife = 128;
 
 std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry) {
   if (entry.owner > static_cast<std::uint8_t>(PoolOwner::reader) || entry.state >= kPoolStates ||
@@ -187,6 +188,7 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   view.evacuating = (block.flags & kFlagEvacuating) != 0;
   view.no_takeover = (block.flags & kFlagNoTakeover) != 0;
   view.fences_on_request = (block.flags & kFlagFencesOnRequest) != 0;
+  view.shows_life = (block.flags & kFlagShowsLife) != 0;
   view.maintenance_left_s = block.maintenance_left_s;
   view.lease_over = std::chrono::milliseconds(block.lease_over_ms);
   view.mailbox = block.mailbox;
@@ -223,6 +225,7 @@ ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t seria
   if (view.evacuating) block.flags |= kFlagEvacuating;
   if (view.no_takeover) block.flags |= kFlagNoTakeover;
   if (view.fences_on_request) block.flags |= kFlagFencesOnRequest;
+  if (view.shows_life) block.flags |= kFlagShowsLife;
   block.maintenance_left_s = view.maintenance_left_s;
   block.lease_over_ms = static_cast<std::uint64_t>(view.lease_over.count());
   block.mailbox = view.mailbox;

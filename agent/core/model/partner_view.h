@@ -98,6 +98,7 @@ struct PartnerView {
   std::uint16_t faults = 0;     // NodeFaults::node
   bool reloading = false;       // it is starting resources that its digests do not show yet
   FenceTargets fence_targets{};
+  bool shows_life = false;  // on the disks, during a silence; see DiskSigns
 
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };
@@ -144,6 +145,7 @@ struct PublishedView {
   NodeFaults faults{};
   bool reloading = false;
   FenceTargets fence_targets{};
+  bool shows_life = false;
   bool operator==(const PublishedView&) const = default;
 };
 

@@ -9,6 +9,8 @@ namespace hapair::agent {
 
 enum class OnFailure : std::uint8_t { restart, give_away, ignore };
 
+enum class ResourceRole : std::uint8_t { other, address, reservation };
+
 struct ResourcePlan {
   std::string name;
   std::string type;                // "ocf:heartbeat:Filesystem"; shown, not interpreted
@@ -20,6 +22,7 @@ struct ResourcePlan {
   OnFailure on_failure = OnFailure::restart;
   int restarts = 3;              // allowed until the count expires or the pool is started again
   std::uint64_t definition = 0;  // a hash of the type and the parameters
+  ResourceRole role = ResourceRole::other;
 };
 
 struct SequenceLimits {

@@ -67,6 +67,12 @@ bool PartnerOwnership::partner_took(PoolIndex pool) const {
   return theirs != nullptr && theirs->owner == PoolOwner::publisher && theirs->epoch > store_.wanted(pool).epoch;
 }
 
+// A release raises the epoch by one, and a claim by more.
+bool PartnerOwnership::partner_claimed(PoolIndex pool) const {
+  const PoolDurable& mine = store_.wanted(pool);
+  return mine.owner == config_.self && partner_took(pool) && partner_.pool(pool)->epoch > mine.epoch.next();
+}
+
 bool PartnerOwnership::partner_rebooted(PoolIndex pool) const {
   const auto& seen = partner_.sighting();
   return seen && rebooted_since(store_.durable(pool), config_.partner, *seen) &&

@@ -32,6 +32,8 @@ class PartnerOwnership {
   [[nodiscard]] bool partner_runs_above(PoolIndex pool) const;
   // The partner reports that it owns the pool at a higher epoch.
   [[nodiscard]] bool partner_took(PoolIndex pool) const;
+  // It took the pool from this node without a release.
+  [[nodiscard]] bool partner_claimed(PoolIndex pool) const;
   // The partner held the pool in an earlier boot than the one in which it is seen now.
   [[nodiscard]] bool partner_rebooted(PoolIndex pool) const;
   [[nodiscard]] bool any_rebooted() const;

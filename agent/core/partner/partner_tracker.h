@@ -70,6 +70,8 @@ class PartnerTracker {
     return confirmed_by_ && (verdict() == heartbeat::Verdict::unreachable || answers_without_proof(verdict()));
   }
   [[nodiscard]] const std::string& confirmed_by() const { return *confirmed_by_; }
+  // It announced a shutdown, and has been silent since.
+  [[nodiscard]] bool went_down() const { return went_down_; }
   // It announced a shutdown that keeps its pools, and has been silent since.
   [[nodiscard]] bool went_down_with_pools() const { return went_down_with_pools_; }
   // It announced a shutdown without having this pool, and has been silent since.

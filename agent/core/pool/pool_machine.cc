@@ -289,7 +289,10 @@ std::optional<PoolEvent> PoolMachine::run_entry_actions(Instant now) {
   if (state_ == PoolState::probing) return probe(now);
   if (state_ == PoolState::stopping) {
     storage_.cancel();
-    return apply(now, sequence_.stop(now, stop_cause_ == StopCause::failure && failed_stops_ == 0));
+    const bool failed = stop_cause_ == StopCause::failure;
+    const bool maybe_preempted =
+        config_.pools[index_].reserves_disks && (failed || stop_cause_ == StopCause::superseded);
+    return apply(now, sequence_.stop(now, failed && failed_stops_ == 0, maybe_preempted));
   }
   if (!in(PoolState::starting, PoolState::serving)) return std::nullopt;
   HAPAIR_CHECK(permit_.has_value(), "no way into this state without a permit");
@@ -313,9 +316,11 @@ std::optional<PoolEvent> PoolMachine::on_action_done(Instant now, const ActionDo
 
 std::optional<PoolEvent> PoolMachine::apply(Instant now, const PoolSequence::Output& output) {
   const bool resumed = permit_ && permit_->kind() == PermitKind::held;
+  const bool superseded = in(PoolState::stopping) && stop_cause_ == StopCause::superseded;
   for (const std::size_t resource : output.hurried) out_.send(HurryMonitor{{index_, resource}});
   for (const RunAction& run : output.runs)
-    out_.send(RunResource{{index_, run.resource}, run.action, run.timeout, resumed});
+    out_.send(RunResource{
+        {index_, run.resource}, run.action, run.timeout, run.action == ResourceAction::start ? resumed : superseded});
   for (const ResourceNote& note : output.notes) {
     if (note.kind == ResourceNote::Kind::unusable && !failures_.marked()) failures_.defer(now, config_.policy);
     out_.log(now, index_, decision_,

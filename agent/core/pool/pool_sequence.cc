@@ -99,8 +99,9 @@ PoolSequence::Output PoolSequence::adopt(Instant now, const TakeoverPermit& perm
   return out;
 }
 
-PoolSequence::Output PoolSequence::stop(Instant now, bool after_loss) {
+PoolSequence::Output PoolSequence::stop(Instant now, bool after_loss, bool addresses_first) {
   Output out;
+  addresses_first_ = addresses_first;
   goal_ = Goal::down;
   forget_requests();
   failed_ = after_loss && stop_hung();
@@ -468,10 +469,14 @@ void PoolSequence::advance_up(Output& out, Instant now) {
 }
 
 void PoolSequence::advance_down(Output& out, Instant now) {
+  const auto stoppable = [this](std::size_t i) {
+    return !entries_[i].status.busy && entries_[i].status.state != ResourceState::stopped;
+  };
+  for (std::size_t i = 0; addresses_first_ && i < entries_.size(); ++i) {
+    if (plan_[i].role == ResourceRole::address && stoppable(i)) run(out, now, i, ResourceAction::stop);
+  }
   for (std::size_t i = 0; i < entries_.size(); ++i) {
-    const Entry& entry = entries_[i];
-    if (entry.status.busy || entry.status.state == ResourceState::stopped || !dependents_stopped(i)) continue;
-    run(out, now, i, ResourceAction::stop);
+    if (stoppable(i) && dependents_stopped(i)) run(out, now, i, ResourceAction::stop);
   }
   if (!all(ResourceState::stopped)) return;
   goal_ = Goal::none;
@@ -605,7 +610,9 @@ bool PoolSequence::no_dependent_stops(std::size_t resource) const {
 
 bool PoolSequence::dependents_stopped(std::size_t resource) const {
   return std::ranges::all_of(entries_[resource].dependents, [this](std::size_t dependent) {
-    return entries_[dependent].status.state == ResourceState::stopped && !entries_[dependent].must_stop;
+    const bool went_first = addresses_first_ && goal_ == Goal::down && plan_[dependent].role == ResourceRole::address;
+    return entries_[dependent].status.state == ResourceState::stopped && !entries_[dependent].must_stop &&
+           (!went_first || dependents_stopped(dependent));
   });
 }
 

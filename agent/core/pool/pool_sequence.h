@@ -71,7 +71,8 @@ class PoolSequence {
   // The resources were found running under a permit that this node never gave up: watch them from now on.
   Output adopt(Instant now, const TakeoverPermit& permit);
   // `after_loss`: a stop that has just timed out in a restart is not tried again, and fails this one.
-  Output stop(Instant now, bool after_loss = false);
+  // `addresses_first`: the partner may have them too, so they do not wait for their dependents.
+  Output stop(Instant now, bool after_loss = false, bool addresses_first = false);
   Output done(Instant now, std::size_t resource, ResourceAction action, const ActionResult& result);
 
   // An operator's requests. A stop that they cause never fails the pool: if it fails, everything is started again.
@@ -180,6 +181,7 @@ class PoolSequence {
   bool failed_ = false;
   bool watched_ = true;
   bool retiring_ = false;
+  bool addresses_first_ = false;
   bool stop_refused_ = false;
   bool by_request_ = false;  // the starts under way are no recovery
   std::string failure_;

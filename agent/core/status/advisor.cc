@@ -116,17 +116,7 @@ NodeReason Advisor::takeover_reason() const {
                                : "repair the cause (see hapair why), then " + way + way_without_a_fence()};
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (rules_.waits_for_proof(i) && pools_[i].claim().alone) {
-      return {
-          fmt::format("{} is not taken over: {} has not been heard, and is not proven to be off", name_of(i), partner),
-          fmt::format("if {} will stay down, run here: hapair takeover {} (this fences it)", partner, name_of(i))};
-    }
-    if (rules_.waits_for_proof(i)) {
-      return {fmt::format("{} is not taken over: no client can reach this node, and {} may still serve them",
-                          name_of(i), partner),
-              fmt::format("repair the client network; if you know that {} is down, run here: hapair takeover {}",
-                          partner, name_of(i))};
-    }
+    if (NodeReason reason = restraint_reason(i); !reason.empty()) return reason;
     if (pools_[i].in(PoolState::fencing) && partner_.went_down_without(i) && !fence_.in_flight()) {
       return {
           fmt::format("{} is not taken over yet: {} has shut down cleanly and may be rebooting", name_of(i), partner),
@@ -138,6 +128,34 @@ NodeReason Advisor::takeover_reason() const {
                         source_.partner_is_member() ? "still lists it as a member" : "reports no quorum for this node"),
             fmt::format("repair the links; if you know that {} is down, run here: hapair takeover {} (this fences it)",
                         partner, name_of(i))};
+  }
+  return {};
+}
+
+NodeReason Advisor::restraint_reason(PoolIndex pool) const {
+  const std::string_view partner = config_.partner.view();
+  const auto not_taken = [&](const std::string& why, std::string_view repair) -> NodeReason {
+    return {fmt::format("{} is not taken over: {}", name_of(pool), why),
+            fmt::format("repair {}; if you know that {} is down, run here: hapair takeover {}", repair, partner,
+                        name_of(pool))};
+  };
+  switch (rules_.restraint(pool)) {
+    case FenceRules::Restraint::none:
+      break;
+    case FenceRules::Restraint::never_heard:
+      return {
+          fmt::format("{} is not taken over: {} has not been heard, and is not proven to be off", name_of(pool),
+                      partner),
+          fmt::format("if {} will stay down, run here: hapair takeover {} (this fences it)", partner, name_of(pool))};
+    case FenceRules::Restraint::no_clients:
+      return not_taken(fmt::format("no client can reach this node, and {} may still serve them", partner),
+                       "the client network");
+    case FenceRules::Restraint::partner_lives:
+      return {fmt::format("{} is not taken over: {} shows life on its disks", name_of(pool), partner),
+              fmt::format("repair the links; if clients cannot reach {}, run here: hapair takeover {} (this fences it)",
+                          partner, name_of(pool))};
+    case FenceRules::Restraint::preempted:
+      return not_taken(fmt::format("{} has taken this node's disks", partner), "the links");
   }
   return {};
 }
@@ -175,11 +193,13 @@ NodeReason Advisor::contact_reason() const {
             "differs"};
   }
   if ((state == NodeState::isolated || state == NodeState::joining) && !partner_.responds()) {
-    return {fmt::format("waiting for {} (currently {}) to report which pools it serves", partner,
-                        heartbeat::text_of(partner_.verdict())),
-            config_.policy.fences
-                ? fmt::format("if {} will stay down, run: hapair takeover", partner)
-                : fmt::format("if {0} is powered off and will stay down, run: hapair confirm-down {0}", partner)};
+    const std::string_view first = inhibitions_.in_standby() ? "hapair standby off; then " : "";
+    return {
+        fmt::format("waiting for {} (currently {}) to report which pools it serves", partner,
+                    heartbeat::text_of(partner_.verdict())),
+        config_.policy.fences
+            ? fmt::format("if {} will stay down, run: {}hapair takeover", partner, first)
+            : fmt::format("if {0} is powered off and will stay down, run: {1}hapair confirm-down {0}", partner, first)};
   }
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (NodeReason reason = unserved_reason(i); !reason.empty()) return reason;

@@ -41,6 +41,7 @@ class Advisor {
  private:
   [[nodiscard]] NodeReason promotion_reason() const;
   [[nodiscard]] NodeReason takeover_reason() const;
+  [[nodiscard]] NodeReason restraint_reason(PoolIndex pool) const;
   [[nodiscard]] NodeReason uncommitted_claim_reason(PoolIndex pool) const;
   [[nodiscard]] NodeReason contact_reason() const;
   [[nodiscard]] NodeReason unserved_reason(PoolIndex pool) const;

@@ -1,0 +1,183 @@
+#include "agent/core/flow/disk_signs.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "agent/core/messages/fence_messages.h"
+#include "agent/core/partner/silence.h"
+
+namespace hapair::agent {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+constexpr Duration kGivePause = milliseconds(400);
+constexpr Duration kReadPause = milliseconds(200);
+constexpr Duration kRetestPause = seconds(60);
+// The failure that begins a silence may end an offer just before it. The node that yields allows for more than the
+// one that goes first.
+constexpr Duration kSkipAfterOffer = seconds(2);
+constexpr Duration kYieldAfterOffer = seconds(4);
+
+}  // namespace
+
+bool DiskSigns::Poll::begin(Instant now) {
+  if (began_at || now < due) return false;
+  began_at = now;
+  return true;
+}
+
+Instant DiskSigns::Poll::end(Instant next) {
+  due = next;
+  return std::exchange(began_at, std::nullopt).value_or(Instant());
+}
+
+DiskSigns::DiskSigns(const EngineConfig& config, Outbox& out, const PartnerTracker& partner, const Pools& pools,
+                     const ClientNetwork& network)
+    : config_(config), out_(out), partner_(partner), pools_(pools), network_(network) {}
+
+// Pacemaker and Corosync decide a split themselves.
+bool DiskSigns::enabled() const {
+  const EnginePolicy& policy = config_.policy;
+  return !policy.cluster_decides && policy.lease_arbiter != LeaseArbiter::quorum &&
+         policy.silence >= kShortestSilence && (policy.has_mailbox || reserves());
+}
+
+bool DiskSigns::reserves() const { return std::ranges::any_of(config_.pools, &PoolPlan::reserves_disks); }
+
+std::uint32_t DiskSigns::reserved_pools_in_service() const {
+  std::uint32_t bits = 0;
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (config_.pools[i].reserves_disks && pools_[i].in(PoolState::serving)) bits |= 1U << i;
+  }
+  return bits;
+}
+
+bool DiskSigns::offered() const {
+  return enabled() && (!config_.policy.has_mailbox || mailbox_.partner_heard) &&
+         (reserved_pools_in_service() & ~tested_) == 0;
+}
+
+// A node that no client can reach should be taken over.
+bool DiskSigns::withholds_signs() const {
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (pools_[i].in(PoolState::serving) && !network_.only_partner_reachable(i)) return false;
+  }
+  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+    if (network_.only_partner_reachable(i)) return true;
+  }
+  return false;
+}
+
+bool DiskSigns::troubled() const {
+  if (config_.policy.has_mailbox && !mailbox_.reached) return true;
+  if (!watch_ || !reserves()) return false;
+  return withholds_signs() || watch_->own == SignGiven::Result::failed ||
+         (watch_->reading && watch_->reading->reach == SignsRead::Reach::none);
+}
+
+void DiskSigns::follow_silence(Instant now) {
+  const bool agreed = offered() && partner_.view() && partner_.view()->shows_life;
+  if (std::exchange(agreed_, agreed) && !agreed) disagreed_at_ = now;
+  const bool silent = (is_silent(partner_.verdict()) || partner_.deaf()) && !partner_.proven_down();
+  if (!silent || !enabled()) return watch_.reset();
+  const Instant began_at = partner_.silence().turns_since();
+  if (!watch_ || watch_->began_at != began_at) {
+    watch_ = {.began_at = began_at,
+              .last_life_at = began_at,
+              .may_skip_turn = agreed || disagreed_at_ >= began_at - kSkipAfterOffer,
+              .must_yield = agreed || disagreed_at_ >= began_at - kYieldAfterOffer};
+    giving_.due = reading_.due = now;
+  }
+  const bool trouble = troubled();
+  if (std::exchange(watch_->troubled, trouble) == trouble) return;
+  if (trouble) watch_->disturbed_before = watch_->disturbed_at;
+  if (trouble && watch_->must_yield && !watch_->disturbed_at) out_.log(now, partner_.decision(), msg::SignsDisturbed{});
+  const bool brief = !trouble && now - watch_->disturbed_at.value_or(now) < config_.policy.silence / 3;
+  watch_->disturbed_at = brief ? watch_->disturbed_before : now;
+}
+
+// A partner that has shut down fences nobody before it has heard this node again.
+bool DiskSigns::wants_to_give() const {
+  if (!enabled() || !reserves()) return false;
+  if (!watch_) return (reserved_pools_in_service() & ~tested_) != 0 && partner_.responds();
+  return !withholds_signs() && !partner_.went_down();
+}
+
+bool DiskSigns::wants_to_read() const {
+  return watch_ && reserves() && any_in(pools_, PoolState::claiming, PoolState::fencing);
+}
+
+void DiskSigns::run(Instant now) {
+  if (!watch_) tested_ &= reserved_pools_in_service();
+  testing_ &= reserved_pools_in_service();
+  follow_silence(now);
+  if (wants_to_give() && giving_.begin(now)) {
+    testing_ = reserved_pools_in_service();
+    out_.send(GiveSign{});
+  }
+  if (wants_to_read() && reading_.begin(now)) out_.send(ReadSigns{});
+}
+
+void DiskSigns::on_given(Instant now, const SignGiven& answer) {
+  const bool given = answer.result == SignGiven::Result::given;
+  // A pool that is starting or stopping has no reservation to show life on.
+  const bool moving = any_in(pools_, PoolState::starting, PoolState::stopping);
+  const Instant began_at = giving_.end(now + (watch_ || given || moving ? kGivePause : kRetestPause));
+  if (given) tested_ |= testing_;
+  if (!watch_ || began_at < watch_->began_at) return;
+  if (std::exchange(watch_->own, answer.result) != answer.result && preempted())
+    out_.log(now, partner_.decision(), msg::Preempted{});
+}
+
+void DiskSigns::on_read(Instant now, const SignsRead& answer) {
+  const Instant began_at = reading_.end(now + kReadPause);
+  if (!watch_ || began_at < watch_->began_at) return;
+  Watch& watch = *watch_;
+  const std::optional<SignsRead> before = std::exchange(watch.reading, answer);
+  watch.read_at = began_at;
+  if (before != answer) watch.unchanged_since = now;
+  const bool moved = before && before->count && answer.count && before->reach == answer.reach && before != answer;
+  if (moved) watch.last_life_at = now;
+  const bool lives = moved || (watch.partner_lives && !watched_long_enough());
+  if (std::exchange(watch.partner_lives, lives) != lives) out_.log(now, partner_.decision(), msg::LifeOnDisks{lives});
+}
+
+// The newest reading is from the end of the silence timeout. A count must also have stood still for half of it.
+bool DiskSigns::watched_long_enough() const {
+  const Duration silence = config_.policy.silence;
+  return watch_ && watch_->reading && watch_->read_at >= watch_->last_life_at + silence - 2 * kReadPause &&
+         (!watch_->reading->count || watch_->read_at >= watch_->unchanged_since + silence / 2);
+}
+
+bool DiskSigns::undecided() const {
+  if (!watch_ || !watch_->must_yield || !reserves()) return false;
+  // Readings that keep changing between answers and errors must not hold a fence back for ever.
+  const bool gave_up = watch_->reading && watch_->read_at >= watch_->last_life_at + 3 * config_.policy.silence;
+  return !gave_up && (!watched_long_enough() || (!watch_->own && wants_to_give()));
+}
+
+std::optional<Instant> DiskSigns::quiet_since() const {
+  if (!watch_ || !watch_->may_skip_turn || watch_->partner_lives || watch_->troubled || disturbed_at())
+    return std::nullopt;
+  if (const auto& reading = watch_->reading) {
+    const bool watches_partner = reading->count || config_.policy.has_mailbox;
+    if (reading->reach != SignsRead::Reach::all || !watches_partner) return std::nullopt;
+  }
+  return watch_->last_life_at;
+}
+
+std::optional<Instant> DiskSigns::disturbed_at() const {
+  if (!watch_ || !watch_->must_yield || !watch_->disturbed_at) return std::nullopt;
+  const bool outdated = !watch_->troubled && *watch_->disturbed_at < watch_->last_life_at;
+  return outdated ? std::nullopt : watch_->disturbed_at;
+}
+
+void DiskSigns::add_wakeups(Wakeup& wakeup) const {
+  if (wants_to_give() && !giving_.began_at) wakeup.at(giving_.due);
+  if (wants_to_read() && !reading_.began_at) wakeup.at(reading_.due);
+}
+
+}  // namespace hapair::agent

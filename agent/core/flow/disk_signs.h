@@ -1,0 +1,102 @@
+// Uses the shared disks to tell a split from a dead partner.
+//
+// During a silence, this node shows life on its reserved disks and watches the partner's. ccmd's heartbeats do the same
+// on mailbox disks. If both nodes offered signs when the silence began, they keep two rules:
+//  1. A node that has reached the disks throughout, and sees no life there, fences without waiting for its turn.
+//  2. A node that cannot show life, or see it, lets such a fence pass before it begins one.
+// So two nodes never both fence out of turn: the first rule needs a partner that is dead or bound by the second.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+
+#include "agent/core/messages/outbox.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/wakeup.h"
+#include "agent/core/partner/partner_tracker.h"
+#include "agent/core/placement/client_network.h"
+#include "agent/core/pool/pool_machine.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+class DiskSigns {
+ public:
+  // A shorter silence timeout leaves too little time to see a sign.
+  static constexpr Duration kShortestSilence = std::chrono::seconds(2);
+
+  DiskSigns(const EngineConfig& config, Outbox& out, const PartnerTracker& partner, const Pools& pools,
+            const ClientNetwork& network);
+
+  void on_mailbox(const MailboxSeen& seen) { mailbox_ = seen; }
+  void on_given(Instant now, const SignGiven& answer);
+  void on_read(Instant now, const SignsRead& answer);
+  // Called in every step, before a fence may start.
+  void run(Instant now);
+  void add_wakeups(Wakeup& wakeup) const;
+
+  // For the partner: this node's signs work.
+  [[nodiscard]] bool offered() const;
+  [[nodiscard]] bool agreed() const { return agreed_; }
+  [[nodiscard]] bool partner_lives() const { return watch_ && watch_->partner_lives; }
+  // The partner has taken a disk from this node.
+  [[nodiscard]] bool preempted() const { return watch_ && watch_->own == SignGiven::Result::preempted; }
+  // A reading that may yet show life is still to come.
+  [[nodiscard]] bool undecided() const;
+  // For the first rule: since when the partner has shown no life. Nothing if its absence means nothing.
+  [[nodiscard]] std::optional<Instant> quiet_since() const;
+  // For the second rule: when this node lost or regained the disks or its clients.
+  [[nodiscard]] std::optional<Instant> disturbed_at() const;
+
+ private:
+  // One call at a time, with a pause after each.
+  struct Poll {
+    std::optional<Instant> began_at;
+    Instant due;
+
+    bool begin(Instant now);
+    Instant end(Instant next);
+  };
+  // What is known of one silence.
+  struct Watch {
+    Instant began_at;
+    Instant last_life_at;
+    bool may_skip_turn = false;
+    bool must_yield = false;
+    bool partner_lives = false;
+    bool troubled = false;
+    std::optional<Instant> disturbed_at{};
+    std::optional<Instant> disturbed_before{};  // the current trouble
+    std::optional<SignGiven::Result> own{};
+    std::optional<SignsRead> reading{};
+    Instant read_at{};          // when the newest reading began
+    Instant unchanged_since{};  // when the first reading like it ended
+  };
+
+  [[nodiscard]] bool enabled() const;
+  [[nodiscard]] bool reserves() const;
+  [[nodiscard]] bool troubled() const;
+  [[nodiscard]] bool withholds_signs() const;
+  [[nodiscard]] bool watched_long_enough() const;
+  [[nodiscard]] bool wants_to_give() const;
+  [[nodiscard]] bool wants_to_read() const;
+  [[nodiscard]] std::uint32_t reserved_pools_in_service() const;
+  void follow_silence(Instant now);
+
+  const EngineConfig& config_;
+  Outbox& out_;
+  const PartnerTracker& partner_;
+  const Pools& pools_;
+  const ClientNetwork& network_;
+  MailboxSeen mailbox_;
+  Poll giving_;
+  Poll reading_;
+  std::uint32_t testing_ = 0;  // a bit for each pool that the sign under way tests
+  std::uint32_t tested_ = 0;
+  bool agreed_ = false;
+  Instant disagreed_at_ = Instant::min();
+  std::optional<Watch> watch_;
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,57 @@
+#include "tests/scenario/reserved_disks.h"
+
+#include <algorithm>
+
+namespace hapair::world {
+
+using agent::PoolIndex;
+
+bool ReservedDisks::holds(NodeIndex node, PoolIndex pool) const {
+  return reached(node) && recorded_.at(node).at(pool) && holders_.at(pool) == node;
+}
+
+bool ReservedDisks::take(NodeIndex node, PoolIndex pool, bool preempt) {
+  recorded_.at(node).at(pool) = true;
+  if (!reached(node) || (!preempt && refuses_writes(node, pool))) return false;
+  holders_.at(pool) = node;
+  return true;
+}
+
+void ReservedDisks::give_up(NodeIndex node, PoolIndex pool) {
+  if (holds(node, pool)) forget(node, pool);
+  if (reached(node) && holders_.at(pool) == node) holders_.at(pool).reset();
+}
+
+bool ReservedDisks::fence(NodeIndex node) {
+  for (PoolIndex pool = 0; pool < kPools; ++pool) {
+    if (!reached(node) || (recorded_.at(node).at(pool) && !holds(node, pool))) return false;
+  }
+  if (std::ranges::count(recorded_.at(node), false) == 0) return false;
+  holders_.fill(node);
+  return true;
+}
+
+agent::SignGiven ReservedDisks::give_sign(NodeIndex node) {
+  using Result = agent::SignGiven::Result;
+  Result result = Result::no_disks;
+  for (PoolIndex pool = 0; pool < kPools; ++pool) {
+    if (!recorded_.at(node).at(pool)) continue;
+    const bool given = holds(node, pool) && counters_move_;
+    if (given) ++counters_.at(pool);
+    const bool preempted = reached(node) && refuses_writes(node, pool);
+    result = std::max(result, preempted ? Result::preempted : given ? Result::given : Result::failed);
+  }
+  return {result};
+}
+
+agent::SignsRead ReservedDisks::read_signs(NodeIndex node) const {
+  if (!reached(node)) return {};
+  agent::SignsRead reading{.reach = agent::SignsRead::Reach::all};
+  for (PoolIndex pool = 0; pool < kPools; ++pool) {
+    if (!recorded_.at(node).at(pool) && refuses_writes(node, pool))
+      reading.count = reading.count.value_or(0) + counters_.at(pool);
+  }
+  return reading;
+}
+
+}  // namespace hapair::world

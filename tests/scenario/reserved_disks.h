@@ -1,0 +1,44 @@
+// The SCSI reservations of the two pools' disks, and what hapair-reserve would answer about them.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+
+#include "agent/core/model/engine_events.h"
+#include "tests/scenario/checker.h"
+
+namespace hapair::world {
+
+class ReservedDisks {
+ public:
+  void set_reached(NodeIndex node, bool reached) { reached_.at(node) = reached; }
+  void freeze_counters() { counters_move_ = false; }
+  // Its keys stay on the disks.
+  void on_power_off(NodeIndex node) { recorded_.at(node) = {}; }
+  void forget(NodeIndex node, agent::PoolIndex pool) { recorded_.at(node).at(pool) = false; }
+
+  bool take(NodeIndex node, agent::PoolIndex pool, bool preempt);
+  void give_up(NodeIndex node, agent::PoolIndex pool);
+  bool fence(NodeIndex node);
+  agent::SignGiven give_sign(NodeIndex node);
+
+  [[nodiscard]] agent::SignsRead read_signs(NodeIndex node) const;
+  [[nodiscard]] bool reached(NodeIndex node) const { return reached_.at(node); }
+  [[nodiscard]] bool holds(NodeIndex node, agent::PoolIndex pool) const;
+  [[nodiscard]] bool holds_all(NodeIndex node) const { return holders_[0] == node && holders_[1] == node; }
+  [[nodiscard]] bool refuses_writes(NodeIndex node, agent::PoolIndex pool) const {
+    return pool < kPools && holders_.at(pool) == 1 - node;
+  }
+
+ private:
+  static constexpr std::size_t kPools = 2;
+
+  std::array<std::optional<NodeIndex>, kPools> holders_;
+  std::array<std::uint64_t, kPools> counters_{};
+  std::array<std::array<bool, kPools>, 2> recorded_{};  // HeldRecord, by node
+  std::array<bool, 2> reached_{true, true};
+  bool counters_move_ = true;
+};
+
+}  // namespace hapair::world

@@ -1,0 +1,59 @@
+// Connects the reserved disks and the state of the mailbox disks to each node's engine.
+#include <utility>
+
+#include "tests/scenario/world.h"
+
+namespace hapair::world {
+namespace {
+
+constexpr Duration kSignTime = milliseconds(20);
+
+}  // namespace
+
+// An earlier release reserves disks too, but neither gives signs nor says that it would.
+void World::configure_signs(NodeIndex node, agent::EngineConfig& config) const {
+  const bool current = options_.without_signs != node;
+  config.policy.has_mailbox = current && options_.mailbox_beats;
+  if (options_.room.wiring != Wiring::bmc_then_disks || !current) return;
+  for (agent::PoolPlan& pool : config.pools) pool.reserves_disks = pool.may_reset_node = true;
+}
+
+void World::give_sign(NodeIndex node) {
+  schedule(vary(kSignTime), Scope::agent, node, [this, node] { step(node, reserved_disks_.give_sign(node)); });
+}
+
+void World::read_signs(NodeIndex node) {
+  schedule(vary(kSignTime), Scope::agent, node, [this, node] { step(node, reserved_disks_.read_signs(node)); });
+}
+
+void World::tell_mailbox(NodeIndex node) {
+  if (!options_.mailbox_beats) return;
+  const Node& partner = nodes_[1 - node];
+  std::size_t reached = 0;
+  std::size_t shared = 0;
+  for (std::size_t disk = 0; disk < options_.mailbox_disks; ++disk) {
+    if (disk_answers(node, disk)) ++reached;
+    if (disk_answers(node, disk) && disk_answers(1 - node, disk)) ++shared;
+  }
+  const std::size_t half = options_.mailbox_disks / 2;
+  const agent::MailboxSeen seen{reached > half, shared > half && partner.ccm && !partner.paused};
+  if (std::exchange(nodes_[node].agent->told_mailbox, seen) != seen) step(node, seen);
+}
+
+// The first resource of each pool is its reservation. Returns false if the action fails.
+bool World::act_on_reservation(NodeIndex node, const agent::RunResource& action) {
+  const agent::PoolIndex pool = action.resource.pool;
+  if (options_.room.wiring != Wiring::bmc_then_disks || action.resource.resource != 0) return true;
+  if (action.action == agent::ResourceAction::start) return reserved_disks_.take(node, pool, !action.partner_may_serve);
+  if (action.action == agent::ResourceAction::stop)
+    action.partner_may_serve ? reserved_disks_.forget(node, pool) : reserved_disks_.give_up(node, pool);
+  return action.action == agent::ResourceAction::stop || real(node, action.resource) == RealState::stopped ||
+         reserved_disks_.holds(node, pool);
+}
+
+bool World::signs_agreed() const {
+  return engine(0) != nullptr && engine(1) != nullptr && engine(0)->tie_break_delay() == Duration{} &&
+         engine(1)->tie_break_delay() == Duration{};
+}
+
+}  // namespace hapair::world
