@@ -12,7 +12,7 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           report/redaction.cc report/report_command.cc setup/check_command.cc setup/fence_check.cc
           setup/node_survey.cc setup/pair_check.cc setup/pair_plan.cc setup/quorum_look.cc setup/reservation_look.cc
           setup/plan_text.cc setup/pool_plan.cc setup/pool_recipe.cc setup/preparation.cc setup/resource_check.cc setup/stack_check.cc
-          setup/storage_check.cc
+          setup/protection_plan.cc setup/storage_check.cc
   LINKS hapair_ccm_version Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
         hapair_agent_health PkgConfig::SODIUM
         hapair_agent_os hapair_agent_resources hapair_agent_state hapair_agent_storage hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog

@@ -6,6 +6,7 @@
 
 #include "agent/config/forecast.h"
 #include "agent/config/limits.h"
+#include "agent/config/uncovered.h"
 
 namespace hapair::cli {
 namespace {
@@ -40,7 +41,21 @@ std::string forecast_text(const agent::AgentConfig& config, const Style& style) 
         step.at_most ? "at most " + duration_text(step.at_most->count()) : std::string("no fixed limit");
     out += "  " + padded(most, 18) + "  " + wrapped(step.what, 22, style.width) + "\n";
   }
-  return out;
+  return out + uncovered_text(config, style);
+}
+
+std::string uncovered_text(const agent::AgentConfig& config, const Style& style) {
+  std::string out;
+  for (const agent::Uncovered& each : agent::uncovered_failures(config))
+    out += row(each.failure, "remedy: " + each.remedy, style);
+  return out.empty() ? out : "\nThese failures would need an operator:\n" + out;
+}
+
+Json uncovered_json(const agent::AgentConfig& config) {
+  Json all = Json::array();
+  for (const agent::Uncovered& each : agent::uncovered_failures(config))
+    all.push_back({{"kind", text_of(each.kind)}, {"failure", each.failure}, {"remedy", each.remedy}});
+  return all;
 }
 
 Json forecast_json(const agent::AgentConfig& config) {
@@ -59,6 +74,7 @@ Json forecast_json(const agent::AgentConfig& config) {
   }
   const agent::Tolerance tolerance = agent::tolerance(config);
   return {{"failures", std::move(failures)},
+          {"uncovered", uncovered_json(config)},
           {"takeover", std::move(timeline)},
           {"tolerance",
            {{"pause_ms", ms_of(tolerance.pause)},

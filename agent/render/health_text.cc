@@ -24,4 +24,12 @@ std::string health_text(const control::v1::Health& health, const Style& style) {
   return out;
 }
 
+std::string uncovered_text(const control::v1::Health& health, const Style& style) {
+  if (health.uncovered().empty()) return {};
+  std::string out = toned("These failures would need an operator:", Tone::dim, style) + "\n";
+  for (const auto& each : health.uncovered())
+    out += "  " + wrapped(fmt::format("{}; remedy: {}", each.failure(), each.remedy()), 4, style.width) + "\n";
+  return out;
+}
+
 }  // namespace hapair::cli

@@ -12,7 +12,7 @@ import sys
 import time
 import unittest
 
-from node_files import NodeFiles
+from node_files import NO_NAME_LOOKUP, NodeFiles
 
 BUILD_FOLDER = ""
 PATIENCE_S = 30
@@ -114,6 +114,15 @@ class Flags(Start):
                 self.assertFalse(os.path.exists(self.to))
         self.assertIn("--partner: found nothing; allowed: ", self.init(without=("--partner",)).stderr)
 
+    def test_it_says_what_would_need_an_operator(self):
+        answer = json.loads(self.init("--json").stdout)
+        self.assertIn("mains-lost", [each["kind"] for each in answer["uncovered"]])
+        self.assertIn("The disks of pool-a are not reserved", answer["protection"][0])
+        self.assertIn('"action": "cycle"', self.read("hapair.beta.json"))
+        self.assertIn("loses mains power", self.init("--force", "--without", "power-on").stdout)
+        self.assertNotIn('"action"', self.read("hapair.json"))
+        self.assertEqual(self.init("--force", "--without", "everything").returncode, 2)
+
     def test_what_a_script_reads(self):
         answer = json.loads(self.init("--json").stdout)
         self.assertEqual((answer["written"][0], answer["problems"]), (f"{self.to}/pair.key", []))
@@ -127,7 +136,7 @@ class AtATerminal(Start):
         pid, terminal = pty.fork()
         if pid == 0:
             os.environ["OCF_ROOT"] = os.path.join(self.files.folder, "ocf")
-            os.execv(self.files.program, [self.files.program, "init", "--dir", self.to, *flags])
+            os.execv(self.files.program, [self.files.program, "init", "--dir", self.to, *NO_NAME_LOOKUP, *flags])
         screen, seen, end = "", 0, time.monotonic() + PATIENCE_S
         answers = list(answers)
         while time.monotonic() < end:

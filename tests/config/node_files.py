@@ -9,6 +9,9 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 BROKEN = os.path.join(HERE, "broken")
 AGENTS = ("Filesystem", "IPaddr2")
 
+# The test machine may be in the subnet of an example's service address, and init would then ask DNS for the partner.
+NO_NAME_LOOKUP = ("--without", "client-heartbeats")
+
 
 class NodeFiles:
     def __init__(self, build_folder):
@@ -36,6 +39,8 @@ class NodeFiles:
 
     def run(self, *words, **options):
         environment = {"PATH": os.environ["PATH"], "OCF_ROOT": os.path.join(self.folder, "ocf"), "HOME": self.folder, "TERM": "dumb"}
+        if words[:1] == ("init",):
+            words = (words[0], *NO_NAME_LOOKUP, *words[1:])
         return subprocess.run([self.program, *words], cwd=self.folder, env=environment, capture_output=True, text=True, check=False, timeout=60,
                               **options)
 

@@ -18,7 +18,7 @@ Exit show_health(const Common& common) {
   if (common.json) {
     print_json(json_of(health));
   } else {
-    print(health_text(health, style_of_terminal()));
+    print(health_text(health, style_of_terminal()) + uncovered_text(health, style_of_terminal()));
   }
   return static_cast<Exit>(health_code(health));
 }

@@ -21,10 +21,12 @@
 #include "agent/cli/setup/pair_plan.h"
 #include "agent/cli/setup/pool_plan.h"
 #include "agent/cli/setup/pool_recipe.h"
+#include "agent/cli/setup/protection_plan.h"
 #include "agent/cli/setup/stack_check.h"
 #include "agent/config/pair_comparison.h"
 #include "agent/os/secrets.h"
 #include "agent/render/answer.h"
+#include "agent/render/forecast_text.h"
 #include "ccm/base/fd.h"
 #include "ccm/wire/mac.h"
 
@@ -40,6 +42,7 @@ struct InitOptions {
   std::string fence;
   std::string partner_fence;
   std::vector<std::string> pools;
+  std::vector<std::string> without;
   std::string folder = "/etc/hapair";
   bool force = false;
 };
@@ -285,8 +288,7 @@ void plan_pools(const InitOptions& options, const NodeSurvey& survey, Dialog& di
                 ",device=/dev/disk/by-id/...,directory=/srv/pool-a");
 }
 
-std::expected<PairPlan, std::string> plan_pair(const InitOptions& options, Dialog& dialog) {
-  const NodeSurvey survey = survey_node();
+std::expected<PairPlan, std::string> plan_pair(const InitOptions& options, const NodeSurvey& survey, Dialog& dialog) {
   const auto name = [](const std::string& text) { return take_name(text); };
   PairPlan plan;
   plan.key_file = options.folder + "/pair.key";
@@ -427,8 +429,10 @@ Exit initialise(const Common& common, const InitOptions& options) {
   if (const std::string there = refuse_existing({own, options.folder + "/pair.key"}); !there.empty())
     return complain(common, {Exit::failed, there});
   Dialog dialog(::isatty(STDIN_FILENO) == 1);
-  const auto plan = plan_pair(options, dialog);
+  const NodeSurvey survey = survey_node();
+  auto plan = plan_pair(options, survey, dialog);
   if (!plan) return complain(common, {Exit::usage, plan.error()});
+  const std::vector<std::string> protection = plan_protection(survey, system_probes(), options.without, *plan);
   if (!ccm::start_crypto()) return complain(common, {Exit::failed, "cannot get random data for the key"});
   const std::vector<PlannedFile> files = files_of(*plan, options.folder);
   if (const std::string there = refuse_existing({files.back().path}); !there.empty())
@@ -441,15 +445,20 @@ Exit initialise(const Common& common, const InitOptions& options) {
     written.push_back(fmt::format("{}   {}", file.path, file.what));
   }
   const std::vector<std::string> problems = problems_of(own, files.back().path);
+  const auto config = agent::load_agent_config(own);
   if (common.json) {
     print_json({{"written", {files[0].path, files[1].path, files[2].path}},
                 {"copy", copies_of(*plan, options.folder)},
                 {"next", next_of(*plan)},
                 {"connect", client_commands(*plan)},
+                {"protection", protection},
+                {"uncovered", config ? uncovered_json(*config) : Json::array()},
                 {"problems", problems}});
   } else {
-    print(listed("Written:", written) + listed("Copy to " + plan->partner + ":", copies_of(*plan, options.folder)) +
-          listed("Then:", next_of(*plan)));
+    print(listed("Written:", written));
+    if (!protection.empty()) print(listed("Protection (--without declines a part):", protection));
+    if (config) print(uncovered_text(*config, style_of_terminal()));
+    print(listed("Copy to " + plan->partner + ":", copies_of(*plan, options.folder)) + listed("Then:", next_of(*plan)));
     if (const auto commands = client_commands(*plan); !commands.empty()) print(listed("On a client:", commands));
     if (!problems.empty()) print(listed("Correct these problems first (hapair check lists them too):", problems));
   }
@@ -489,10 +498,13 @@ void add_init(CommandLine& line) {
       "'AGENT NAME=VALUE...'");
   add("--partner-fence", options->partner_fence, "the device that powers off this node, for the partner's file",
       "'AGENT NAME=VALUE...'");
-  add("--mailbox", options->mailboxes, "a shared partition for heartbeats, and for leases if there is no fence device",
+  add("--mailbox", options->mailboxes, "a shared partition for heartbeats, and for leases if there is a watchdog",
       "DEVICE");
   add("--pool", options->pools,
       "storage, its service and its address: name=,home=,device=,directory=,ip=,service=", "KEY=VALUE,...");
+  add("--without", options->without, "do not set up reservations, leases, client-heartbeats or power-on; repeatable",
+      "PROTECTION")
+      .one_of({kProtections.begin(), kProtections.end()});
   add("--dir", options->folder, "the folder to write to", "FILE").show_default();
   init.add_flag("--force", options->force, "replace existing files, keeping backups as FILE~");
 }

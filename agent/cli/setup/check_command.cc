@@ -97,8 +97,10 @@ std::string verdict_text(const std::string& file, const std::vector<std::string>
 }
 
 std::string reservations_text(const ReservationLook& look) {
-  if (look.disks == 0) return "";
-  const std::string disks = std::to_string(look.disks) + (look.disks == 1 ? " reserved disk" : " reserved disks");
+  if (look.disks + look.pools == 0) return "";
+  const std::string disks = look.pools > 0
+                                ? "The pools' reserved disks"
+                                : std::to_string(look.disks) + (look.disks == 1 ? " reserved disk" : " reserved disks");
   return look.asked ? disks + ": this node can reserve them\n" : disks + ": not checked; run as root\n";
 }
 
@@ -119,6 +121,7 @@ Exit check(const Common& common, const std::string& file) {
     check_boot_id(*config, problems);
     found = check_fence_devices(*config);
     std::ranges::move(found.problems, std::back_inserter(problems));
+    std::ranges::move(reservations.warnings, std::back_inserter(found.warnings));
     std::ranges::move(agent::programs_missing(*config), std::back_inserter(problems));
     for (CheckFindings more :
          {check_resources(*config), check_stacks(*config), check_storage(*config), compare_sections(*config)}) {
@@ -140,7 +143,8 @@ Exit check(const Common& common, const std::string& file) {
   if (common.json) {
     Json json{{"file", file}, {"ok", problems.empty()}, {"problems", problems}};
     if (problems.empty()) json["key_fingerprint"] = key_fingerprint(config->pair.key_file);
-    json["reserved_disks"] = {{"count", reservations.disks}, {"asked", reservations.asked}};
+    json["reserved_disks"] = {
+        {"count", reservations.disks}, {"followed_pools", reservations.pools}, {"asked", reservations.asked}};
     if (problems.empty()) {
       const auto quorum = look_at_quorum(*config);
       json["warnings"] = warnings_of(*config, quorum, found);

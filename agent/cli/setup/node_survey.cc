@@ -103,8 +103,9 @@ std::vector<FoundInterface> interfaces_of(const fs::path& root) {
       if (address.empty() || std::ranges::find(found, name, &FoundInterface::name) != found.end()) continue;
       const auto on_port = rdma.find(port_of(root, name));
       const std::string device = on_port == rdma.end() ? "" : on_port->second;
+      const std::uint8_t prefix_length = prefix_length_of(*each->ifa_netmask);
       found.push_back({name, address, device, default_routes.contains(name),
-                       survey_early_boot(root, name, prefix_length_of(*each->ifa_netmask), device)});
+                       survey_early_boot(root, name, prefix_length, device), prefix_length});
     }
   }
   return found;
@@ -184,6 +185,16 @@ std::vector<std::string> fence_agents_of(const fs::path& root) {
   return agents;
 }
 
+// softdog fails with the kernel. Its identity is "Software Watchdog".
+std::string hardware_watchdog_of(const fs::path& root) {
+  const fs::path all = root / "sys/class/watchdog";
+  for (const std::string& name : names_in(all)) {
+    const std::string identity = first_word_of(all / name / "identity");
+    if (!identity.empty() && identity != "Software") return "/dev/" + name;
+  }
+  return {};
+}
+
 }  // namespace
 
 NodeSurvey survey_node(const std::string& root) {
@@ -195,6 +206,7 @@ NodeSurvey survey_node(const std::string& root) {
   survey.interfaces = interfaces_of(top);
   survey.disks = disks_of(top);
   survey.fence_agents = fence_agents_of(top);
+  survey.watchdog = hardware_watchdog_of(top);
   return survey;
 }
 

@@ -17,6 +17,7 @@ struct FoundInterface {
   std::string rdma;     // the RDMA device on it; empty: none
   bool default_route = false;
   std::expected<ccm::EarlyBootConfig, std::string> early_boot{};  // or why a rail on it starts later
+  int prefix_length = 0;
 };
 
 // Neither ATA, USB nor NVMe, which one node has for itself, nor used here.
@@ -31,6 +32,7 @@ struct NodeSurvey {
   std::vector<FoundInterface> interfaces;
   std::vector<FoundDisk> disks;
   std::vector<std::string> fence_agents;
+  std::string watchdog;  // a hardware watchdog's device; empty: there is none
 };
 
 // Where the system tells of itself; another root for tests.

@@ -27,7 +27,9 @@ int family_of(const std::string& address) {
 
 bool is_rail(const PairPlan& plan, const PlannedLink& link) {
   const bool any_rdma = std::ranges::any_of(plan.links, &PlannedLink::rdma);
-  const auto fit = [any_rdma](const PlannedLink& each) { return any_rdma ? each.rdma : !each.default_route; };
+  const auto fit = [any_rdma](const PlannedLink& each) {
+    return !each.heartbeats_only && (any_rdma ? each.rdma : !each.default_route);
+  };
   if (std::ranges::none_of(plan.links, fit)) return &link == &plan.links.front();
   return fit(link);
 }
@@ -62,7 +64,7 @@ std::string links_text(const PairPlan& plan, Side side, bool rails) {
   return comma_lines(lines);
 }
 
-std::string ccm_text(const PairPlan& plan, Side side, bool leases) {
+std::string ccm_text(const PairPlan& plan, Side side) {
   std::vector<std::string> parts{
       "    // RDMA links to the partner, in the same order on both nodes\n    \"rails\": [\n" +
       links_text(plan, side, true) + "\n    ]"};
@@ -84,28 +86,33 @@ std::string ccm_text(const PairPlan& plan, Side side, bool leases) {
         "    // Prepare each disk once, for both nodes: hapair mailbox init DEVICE\n    \"mailbox_disks\": [\n" +
         comma_lines(disks) + "\n    ]");
   }
-  if (leases) {
-    parts.emplace_back(
+  if (!plan.watchdog.empty()) {
+    parts.push_back(
         "    // Resets this node if it cannot stop its pools in time. The partner relies on this.\n"
-        "    \"watchdog\": {\"device\": \"/dev/watchdog0\", \"timeout_ms\": 10000}");
+        "    \"watchdog\": {\"device\": " +
+        in_json(plan.watchdog) + ", \"timeout_ms\": 10000}");
   }
   return "  \"ccm\": {\n" + comma_lines(parts) + "\n  }";
 }
 
-std::string fence_text(const PlannedFence& fence) {
+std::string fence_text(const PlannedFence& fence, bool powers_on) {
   std::vector<std::string> options;
   options.reserve(fence.options.size());
   for (const auto& [name, value] : fence.options) options.push_back(in_json(name) + ": " + in_json(value));
   std::string all;
   for (const std::string& option : options) all += (all.empty() ? "" : ", ") + option;
-  return fmt::format(
-      "  // Devices that power off the partner\n"
-      "  \"fencing\": {{\n"
-      "    \"devices\": [\n"
-      "      {{\"name\": \"power\", \"{}\": {}, \"options\": {{{}}}}}\n"
-      "    ]\n"
-      "  }}",
-      fence.agent == "ipmi" ? "type" : "agent", in_json(fence.agent), all);
+  return fmt::format(R"(      {{"name": "power", "{}": {}, {}"options": {{{}}}}})",
+                     fence.agent == "ipmi" ? "type" : "agent", in_json(fence.agent),
+                     powers_on ? R"("action": "cycle", )" : "", all);
+}
+
+std::string fencing_text(const PairPlan& plan, const std::optional<PlannedFence>& fence) {
+  std::vector<std::string> devices;
+  if (fence) devices.push_back(fence_text(*fence, plan.powers_on));
+  if (plan.fences_by_disks) devices.emplace_back(R"(      {"name": "disks", "type": "scsi"})");
+  return "  // Devices that stop the partner, in the order in which they are tried\n  \"fencing\": {\n    \"devices\": "
+         "[\n" +
+         comma_lines(devices) + "\n    ]\n  }";
 }
 
 }  // namespace
@@ -113,22 +120,23 @@ std::string fence_text(const PlannedFence& fence) {
 std::string configuration_of(const PairPlan& plan, Side side) {
   const bool here = side == Side::node;
   const auto& fence = here ? plan.against_partner : plan.against_node;
-  const bool leases = !fence && !plan.mailboxes.empty();
+  const bool leases = !plan.watchdog.empty();
+  const bool fences = fence || plan.fences_by_disks;
   std::vector<std::string> parts{
       "  \"$schema\": \"file:///usr/share/hapair/hapair.schema.json\"",
       "  \"pair\": " + in_json(plan.pair),
       "  \"node\": " + in_json(here ? plan.node : plan.partner),
       "  \"partner\": " + in_json(here ? plan.partner : plan.node),
       "  \"key_file\": " + in_json(plan.key_file),
-      ccm_text(plan, side, leases),
+      ccm_text(plan, side),
   };
   if (leases) {
     parts.emplace_back(
-        "  // No fence device: a silent partner is taken over when its lease on the mailbox disk expires\n"
+        "  // A silent partner that cannot be fenced is taken over when its lease on the mailbox disk expires\n"
         "  \"arbiter\": \"mailbox\"");
   }
-  if (fence) parts.push_back(fence_text(*fence));
-  if (!fence && !leases) {
+  if (fences) parts.push_back(fencing_text(plan, fence));
+  if (!fences && !leases) {
     parts.emplace_back(
         "  // Nothing can prove that a silent partner has stopped, so a takeover needs hapair confirm-down.\n"
         "  // Add a fence device, or a mailbox disk and a watchdog, then remove this setting.\n"

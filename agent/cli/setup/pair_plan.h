@@ -21,6 +21,7 @@ struct PlannedLink {
   bool default_route = false;
   std::string early_boot{};    // this node's, as JSON; empty: none
   std::string starts_later{};  // why it has none; may be empty
+  bool heartbeats_only = false;
 };
 
 struct PlannedFence {
@@ -43,6 +44,7 @@ struct PlannedPool {
   std::string zfs;      // "POOL/DATASET" or "POOL", in place of a device
   std::string clients;  // NFS hosts or iSCSI initiators, separated by spaces
   std::string target;   // the IQN or NQN; empty: a generated one
+  bool reserved = false;
 
   [[nodiscard]] bool is_block() const { return service == PoolService::iscsi || service == PoolService::nvme; }
 };
@@ -57,6 +59,10 @@ struct PairPlan {
   std::optional<PlannedFence> against_partner;  // both or neither
   std::optional<PlannedFence> against_node;
   std::vector<PlannedPool> pools;
+  // See protection_plan.h.
+  std::string watchdog{};  // for leases; empty: there are none
+  bool fences_by_disks = false;
+  bool powers_on = false;
 };
 
 enum class Side : std::uint8_t { node, partner };

@@ -1,6 +1,11 @@
 #include "agent/cli/setup/plan_text.h"
 
+#include <arpa/inet.h>
 #include <fmt/core.h>
+
+#include <fmt/core.h>
+#include <array>
+#include <cstdint>
 
 #include <algorithm>
 
@@ -30,6 +35,19 @@ std::string comma_lines(const std::vector<std::string>& lines) {
   std::string text;
   for (const std::string& line : lines) text += (text.empty() ? "" : ",\n") + line;
   return text;
+}
+
+std::string subnet_of(const std::string& address, int prefix_length) {
+  const int family = address.contains(':') ? AF_INET6 : AF_INET;
+  std::array<std::uint8_t, sizeof(in6_addr)> bytes{};
+  ::inet_pton(family, address.c_str(), bytes.data());
+  int bits = prefix_length;
+  for (std::uint8_t& byte : bytes) {
+    byte &= static_cast<std::uint8_t>(0xff00U >> std::clamp(bits, 0, 8));
+    bits -= 8;
+  }
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  return fmt::format("{}/{}", ::inet_ntop(family, bytes.data(), text.data(), text.size()), prefix_length);
 }
 
 }  // namespace hapair::cli

@@ -1,6 +1,5 @@
 #include "agent/cli/setup/pool_recipe.h"
 
-#include <arpa/inet.h>
 #include <fmt/core.h>
 #include <sodium.h>
 
@@ -56,21 +55,9 @@ std::string device_of(const PlannedPool& pool) {
 
 std::string directory_of(const PlannedPool& pool) { return pool.directory.empty() ? "/" + pool.zfs : pool.directory; }
 
-std::string subnet_text(const PlannedPool& pool) {
-  const int family = pool.address.contains(':') ? AF_INET6 : AF_INET;
-  std::array<std::uint8_t, sizeof(in6_addr)> bytes{};
-  ::inet_pton(family, pool.address.c_str(), bytes.data());
-  int bits = std::stoi(pool.prefix_length);
-  for (std::uint8_t& byte : bytes) {
-    byte &= static_cast<std::uint8_t>(0xff00U >> std::clamp(bits, 0, 8));
-    bits -= 8;
-  }
-  std::array<char, INET6_ADDRSTRLEN> text{};
-  return fmt::format("{}/{}", ::inet_ntop(family, bytes.data(), text.data(), text.size()), pool.prefix_length);
-}
-
 std::vector<std::string> storage_resources(const PlannedPool& pool) {
   std::vector<std::string> resources;
+  if (pool.reserved) resources.emplace_back(R"(        {"name": "disks", "type": "scsi:reservation"})");
   if (!pool.lvm.empty()) {
     resources.push_back(
         resource_text("lvm", "ocf:heartbeat:LVM-activate",
@@ -98,11 +85,13 @@ std::string address_resource(const PlannedPool& pool, std::string_view type = "a
 
 std::vector<std::string> nfs_resources(const PlannedPool& pool) {
   const std::string netns = "nfs-" + pool.name;
-  return {resource_text("nfs", "ocf:hapair:nfs-server",
-                        {{"directory", in_json(directory_of(pool))},
-                         {"clients", in_json(pool.clients.empty() ? subnet_text(pool) : pool.clients)},
-                         {"ip", in_json(pool.address)},
-                         {"netns", in_json(netns)}}),
+  return {resource_text(
+              "nfs", "ocf:hapair:nfs-server",
+              {{"directory", in_json(directory_of(pool))},
+               {"clients",
+                in_json(pool.clients.empty() ? subnet_of(pool.address, std::stoi(pool.prefix_length)) : pool.clients)},
+               {"ip", in_json(pool.address)},
+               {"netns", in_json(netns)}}),
           address_resource(pool, "address", netns)};
 }
 

@@ -14,20 +14,19 @@ namespace hapair::cli {
 
 ReservationLook look_at_reservations(const agent::AgentConfig& config) {
   ReservationLook look;
-  const auto disks = agent::reserved_disks(config);
-  look.disks = disks.size();
-  if (disks.empty() || ::geteuid() != 0) return look;
-  look.asked = true;
-  Duration longest{};
+  look.disks = agent::reserved_disks(config).size();
+  Duration patience{};
   for (const agent::PoolConfig& pool : config.pools) {
-    for (const agent::ResourceConfig& resource : pool.resources) longest = std::max(longest, resource.command_timeout);
+    for (const agent::ResourceConfig& resource : pool.resources) {
+      if (!resource.storage.empty()) ++look.pools;
+      patience = std::max(patience, resource.storage.empty() ? 4 * resource.command_timeout : resource.start_timeout);
+    }
   }
-  std::vector<std::string> words{config.places.reserve_program, "check"};
-  const auto identity = agent::reserve_identity(config.pair);
-  words.insert(words.end(), identity.begin(), identity.end());
-  words.insert(words.end(), {"--command-timeout-ms", std::to_string(longest / std::chrono::milliseconds(1)), "--"});
-  words.insert(words.end(), disks.begin(), disks.end());
-  const auto ran = run_program(words, Output::errors, 4 * longest);
+  if (look.disks + look.pools == 0 || ::geteuid() != 0) return look;
+  look.asked = true;
+  std::vector<std::string> words = agent::arguments_for_all_disks(config);
+  words.insert(words.begin(), {config.places.reserve_program, "check"});
+  const auto ran = run_program(words, Output::errors, patience);
   if (!ran) {
     look.problems.push_back(ran.error());
     return look;
@@ -37,10 +36,11 @@ ReservationLook look_at_reservations(const agent::AgentConfig& config) {
         "a reserved disk does not respond, and hapair-reserve is blocked on it (state D in ps aux)");
     return look;
   }
-  if (WIFEXITED(ran->status) && WEXITSTATUS(ran->status) == 0) return look;
+  const bool passed = WIFEXITED(ran->status) && WEXITSTATUS(ran->status) == 0;
   std::istringstream lines(ran->said);
-  for (std::string line; std::getline(lines, line);) look.problems.push_back(line);
-  if (look.problems.empty()) look.problems.emplace_back("hapair-reserve check failed without an error message");
+  for (std::string line; std::getline(lines, line);) (passed ? look.warnings : look.problems).push_back(line);
+  if (!passed && look.problems.empty())
+    look.problems.emplace_back("hapair-reserve check failed without an error message");
   return look;
 }
 

@@ -9,8 +9,10 @@
 namespace hapair::cli {
 
 struct ReservationLook {
-  bool asked = false;                 // false: nothing is reserved, or only root may ask
-  std::size_t disks = 0;              // how many there are
+  bool asked = false;     // false: nothing is reserved, or only root may ask
+  std::size_t disks = 0;  // how many are listed
+  std::size_t pools = 0;  // how many have a reservation that follows their storage
+  std::vector<std::string> warnings;
   std::vector<std::string> problems;  // sentences; each names its disk
 };
 // Changes nothing on any disk. A disk that does not answer is waited for as long as the configuration says, no longer.
