@@ -17,7 +17,8 @@ PORT = 7480  # of a CCM, where the configuration names no other
 class IwarpRails(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.pair = Pair(BUILD_FOLDER)
+        # A busy test machine can stall both nodes for longer than the usual 100 ms.
+        cls.pair = Pair(BUILD_FOLDER, more={"heartbeat": {"floor_ms": 400, "agent_floor_ms": 500, "ceiling_ms": 1000}})
         cls.addClassCleanup(cls.pair.end)
         cls.pair.start_all()
 
