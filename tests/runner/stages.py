@@ -130,6 +130,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         interop("acceleration", "Pacemaker failover with and without hapair's detection", "--trials", "1"),
         vm("vm-install", "the Debian packages, from installation to purge", "install"),
         vm("vm-stacks", "NFS, LIO, nvmet and ZFS pools at a stock client", "stacks"),
+        vm("vm-failures", "mains loss, hangs and switch reboots on the setup of hapair init", "failures"),
         vm("vm-verbs", "a pair over soft-RoCE under each fault", "verbs"),
         vm("vm-adapters", "the contracts on devices that imitate real adapters", "adapters"),
         vm("vm-iwarp", "the kernel's soft-iWARP", "contract siw", "iwarp-interop"),

@@ -88,7 +88,7 @@ class Machine:
 
     def forget(self):
         self.control = None
-        for name in ("control", "qmp", "net0", "net1", "console", "pid"):
+        for name in ("control", "qmp", "console", "pid", *(f"net{port}" for port in range(len(self.links())))):
             if os.path.lexists(self.path(name)):
                 os.unlink(self.path(name))
 

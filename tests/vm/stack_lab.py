@@ -16,31 +16,26 @@ PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps psmisc initramf
             "libibverbs1 librdmacm1 libsodium23 libfmt9 libprotobuf32 libprometheus-cpp-core1.0 libcpg4 libcmap4 "
             "libvotequorum8 libiscsi7 libnfs13 libpugixml1v5 resource-agents "
             "lvm2 thin-provisioning-tools mdadm xfsprogs zfsutils-linux nfs-kernel-server targetcli-fb "
-            "open-iscsi nvme-cli python3 pacemaker pacemaker-cli-utils corosync").split()
+            "open-iscsi nvme-cli ipmitool sg3-utils python3 pacemaker pacemaker-cli-utils corosync").split()
 MODULES = ("nfsv3 nfsv4 xfs crc32c_generic ipvlan veth bridge tcp_diag nvmet_tcp nvme_tcp iscsi_tcp sd_mod "
            "iscsi_target_mod target_core_iblock target_core_file "
-           "dm_thin_pool dm_multipath dm_service_time raid1 scsi_debug loop").split()
+           "dm_thin_pool dm_multipath dm_service_time raid1 scsi_debug loop i6300esb").split()
 NAMES = ("alpha", "beta", "client")
 DISK_BYTES = 400 << 20
 LONG_S = 400
+NETWORKS = "/etc/systemd/network"
 
 
 class StackMachine(DebianMachine):
     names = NAMES
     # Both make emulation faster: no vector units to emulate, and translated code can be reused.
     processor = "qemu64"
+    disks = ()
 
     def boot_words(self, fabric):
         return f"{super().boot_words(fabric)} norandmaps"
 
-
-class Server(StackMachine):
-    disks = ()
-
-    def links(self):
-        return [(NAMES[2 - self.number], 0), ("client", self.number - 1)]
-
-    def more_hardware(self):
+    def hardware_with_disks(self):
         words = super().more_hardware()
         words[1] = words[1].replace("if=virtio", "if=none,id=root")
         words += ["-device", "virtio-blk-pci,drive=root"]
@@ -49,6 +44,20 @@ class Server(StackMachine):
                       f"file={self.lab}/{disk}.img,format=raw,if=none,id={disk},file.locking=off,cache=unsafe",
                       "-device", f"virtio-blk-pci,drive={disk},serial={disk}"]
         return words
+
+    def network_file(self, name, subnet):
+        return f"[Match]\nName={name}\n[Network]\nAddress=10.9.{subnet}.{self.number}/24\nLinkLocalAddressing=no\n"
+
+
+class Server(StackMachine):
+    def links(self):
+        return [(NAMES[2 - self.number], 0), ("client", self.number - 1)]
+
+    def more_hardware(self):
+        return self.hardware_with_disks()
+
+    def own_files(self):
+        return {f"{NETWORKS}/{port}.network": self.network_file(f"eth{port}", port) for port in range(2)}
 
     def serves(self):
         status, shown = self.run("hapair status --json 2>/dev/null")
@@ -63,14 +72,10 @@ class Client(StackMachine):
     def links(self):
         return [("alpha", 1), ("beta", 1)]
 
-
-def network_files(machine):
-    def address(name, subnet):
-        return f"[Match]\nName={name}\n[Network]\nAddress=10.9.{subnet}.{machine.number}/24\nLinkLocalAddressing=no\n"
-    if isinstance(machine, Server):
-        return {"0.network": address("eth0", 0), "1.network": address("eth1", 1)}
-    return {"switch.netdev": "[NetDev]\nName=switch\nKind=bridge\n", "0.network": address("switch", 1),
-            "1.network": "[Match]\nName=eth*\n[Network]\nBridge=switch\n"}
+    def own_files(self):
+        return {f"{NETWORKS}/switch.netdev": "[NetDev]\nName=switch\nKind=bridge\n",
+                f"{NETWORKS}/0.network": self.network_file("switch", 1),
+                f"{NETWORKS}/1.network": "[Match]\nName=eth*\n[Network]\nBridge=switch\n"}
 
 
 def wait(what, condition, patience_s=LONG_S):
@@ -82,10 +87,14 @@ def wait(what, condition, patience_s=LONG_S):
 
 
 class StackLab:
+    server_class = Server
+    client_class = Client
+
     def __init__(self, folder):
         self.folder = Path(folder)
         self.kernel = Kernel()
-        self.alpha, self.beta, self.client = Server(folder, "alpha"), Server(folder, "beta"), Client(folder, "client")
+        self.alpha, self.beta = self.server_class(folder, "alpha"), self.server_class(folder, "beta")
+        self.client = self.client_class(folder, "client")
         self.servers = (self.alpha, self.beta)
         self.machines = dict(zip(NAMES, (*self.servers, self.client)))
 
@@ -106,7 +115,7 @@ class StackLab:
         add_lab(root, self.alpha)
         root.install_modules(*MODULES, *["zfs"] * zfs)
         shutil.move(root.path("/usr/bin/fence_lab"), root.path("/usr/sbin/fence_lab"))
-        for name, folder in (("fsync_load", "/root"), ("watch_reconnects", "/root"),
+        for name, folder in (("fsync_load", "/root"), ("watch_reconnects", "/root"), ("share_disks", "/root"),
                              ("plain_address", "/usr/lib/ocf/resource.d/heartbeat")):
             shutil.copy(Path(ROOT, "tests/vm/guest", name), root.path(folder))
         root.write("/etc/hosts", "127.0.0.1 localhost\n10.9.1.1 alpha\n10.9.1.2 beta\n10.9.1.3 client\n")
@@ -117,8 +126,8 @@ class StackLab:
         for machine in self.machines.values():
             machine.disks = disks
             root.write("/etc/hostname", f"{machine.node}\n")
-            for name, text in network_files(machine).items():
-                root.write(f"/etc/systemd/network/{name}", text)
+            for name, text in machine.own_files().items():
+                root.write(name, text)
             root.make_disk(machine.path("disk"))
         shutil.rmtree(root.folder)
 

@@ -17,6 +17,11 @@ class Pool:
     service: str
     storage: str  # disk, lvm or zfs
     address: str
+    disk: str = ""  # if it is not the virtio disk with the pool's name
+
+    @property
+    def path(self):
+        return self.disk or f"/dev/disk/by-id/virtio-{self.name}"
 
     @property
     def directory(self):
@@ -29,7 +34,7 @@ class Pool:
 
     def creation(self):
         """What an administrator runs once, on one node."""
-        disk = f"/dev/disk/by-id/virtio-{self.name}"
+        disk = self.path
         is_nfs = self.service == "nfs"
         if self.storage == "zfs":
             return (f"modprobe zfs && zpool create {self.name} {disk} && zfs create {'' if is_nfs else '-V 64M'} "
@@ -43,8 +48,7 @@ class Pool:
         return " && ".join(commands) or "true"
 
     def option(self):
-        storage = (f"device=/dev/disk/by-id/virtio-{self.name}" if self.storage == "disk"
-                   else f"{self.storage}={self.name}/data")
+        storage = f"device={self.path}" if self.storage == "disk" else f"{self.storage}={self.name}/data"
         directory = f",directory={self.directory}" * (self.service == "nfs" and self.storage != "zfs")
         return (f"--pool name={self.name},home={self.home},{storage}{directory},ip={self.address}/24,"
                 f"service={self.service}")
@@ -57,15 +61,19 @@ class StackPair:
         self.nfs_versions = nfs_versions
         self.writers = {}  # by name: the pool and the path on the client
 
-    def set_up(self):
+    def set_up(self, options="--fence fence_lab --partner-fence fence_lab", edits=""):
+        """`edits` are arguments of sed. Returns the answer of `hapair init`."""
         alpha, beta = self.lab.servers
         for pool in self.pools:
             alpha.must(pool.creation(), LONG_S)
         told = json.loads(alpha.must(
-            "hapair init --json --node alpha --partner beta --link 10.9.0.1=10.9.0.2 --fence fence_lab "
-            "--partner-fence fence_lab " + " ".join(pool.option() for pool in self.pools)))
+            f"hapair init --json --node alpha --partner beta --link 10.9.0.1=10.9.0.2 {options} "
+            + " ".join(pool.option() for pool in self.pools), LONG_S))
+        for command in told["next"]:
+            if command.startswith("hapair mailbox init"):
+                alpha.must(command.partition("#")[0], LONG_S)
         self.client_commands = told["connect"]
-        alpha.must(f"""sed -i 's/"ccm": *{{/{SLOWER_HEARTBEATS}/' /etc/hapair/hapair*.json""")
+        alpha.must(f"""sed -i -e 's/"ccm": *{{/{SLOWER_HEARTBEATS}/' {edits} /etc/hapair/hapair*.json""")
         for source, name in (("pair.key", "pair.key"), ("hapair.beta.json", "hapair.json")):
             encoded = alpha.must(f"base64 -w 0 /etc/hapair/{source}")
             beta.must(f"mkdir -p /etc/hapair; echo {encoded} | (umask 077; base64 -d >/etc/hapair/{name})")
@@ -73,6 +81,7 @@ class StackPair:
             show(f"{server.node}: {server.must('hapair prepare', LONG_S).strip()}")
         self.lab.on_servers(self.check_and_start)
         self.wait_home()
+        return told
 
     @staticmethod
     def check_and_start(server):

@@ -8,32 +8,43 @@ import signal
 import time
 
 import bmc
+import split_world
 from cluster_world import ClusterWorld
 from demonstration import Demonstration
 from world import processes
 from world.config import resources_of
-from world.layout import NODES, POOLS, WorldError, now_ns
+from world.layout import NODES, POOLS, WorldError, now_ns, partner_of
 from world.shape import Shape
 
-VICTIM, SURVIVOR, POOL = "beta", "alpha", "pool-b"  # whose fence has no delay
 PATIENCE_S = 120
 MONITOR_S = 10  # between two looks at a resource, of all alike
-FAULTS = {"power-off": "the node loses its power",
+FAULTS = {"power-off": "the node is switched off, and its BMC keeps running",
           "hang": "every process of the node stops",
           "link-cut": "the node's cables are cut: the network, and the interconnect where there is one",
           "service-killed": "the iSCSI target's daemon dies and comes back without its targets",
-          "planned": "an operator moves the pool, with the system's own command"}
+          "planned": "an operator moves the pool, with the system's own command",
+          "mains-loss": "the node loses its power, and its BMC with it"}
 
 
 class Contender:
     """`pair`: the demonstration's nodes with this system on them."""
     faults = tuple(FAULTS)
     keeps_writes = True
+    victim = "beta"
 
     def __init__(self, name, pair):
         self.name = name
         self.pair = pair
         self.excused = []  # (since, until): a fault or its mending was under way
+
+    @property
+    def pool(self):
+        return next(pool.name for pool in POOLS if pool.home == self.victim)
+
+    def signal_bmc(self, number):
+        for node, simulator in zip(NODES, getattr(self.pair.world, "simulators", ())):
+            if node == self.victim:
+                simulator.send_signal(number)
 
     # --- of each system ---
 
@@ -71,8 +82,10 @@ class Contender:
 
     def inflict(self, fault):
         """When it began."""
-        victim = self.pair.machines[VICTIM]
-        if fault == "power-off":
+        victim = self.pair.machines[self.victim]
+        if fault == "mains-loss":
+            self.signal_bmc(signal.SIGSTOP)
+        if fault in ("power-off", "mains-loss"):
             return victim.cut_power()
         if fault == "hang":
             return victim.freeze()
@@ -88,40 +101,41 @@ class Contender:
     def wait_served(self, fault, since_ns):
         """Until the client writes again; where the pool moves, at whoever took its address: a node that is soon back may have it before the other."""
         def again():
-            outages = self.pair.world.clients[POOL].outages_since(since_ns)
+            outages = self.pair.world.clients[self.pool].outages_since(since_ns)
             if fault == "service-killed" or not outages:
                 return bool(outages)
             taken = [change["when_ns"] for change in self.pair.world.watcher.changes() if change["when_ns"] >= since_ns and change["held"] and
-                     (change["pool"], change["what"]) == (POOL, "address")]
+                     (change["pool"], change["what"]) == (self.pool, "address")]
             return bool(taken) and outages[-1]["to_ns"] >= taken[0]
-        self.wait(f"the client of {POOL} writes again", again)
+        self.wait(f"the client of {self.pool} writes again", again)
 
     def mend(self):
         """What a fence and the operator's hand on the switch did not mend yet."""
-        victim = self.pair.machines[VICTIM]
+        self.signal_bmc(signal.SIGCONT)
+        victim = self.pair.machines[self.victim]
         if victim.is_on and processes.state(victim.pid) in ("T", "t"):
-            self.pair.world.power.handle("off", VICTIM)
+            self.pair.world.power.handle("off", self.victim)
         elif victim.is_on:
             victim.restore_links()
         else:
-            self.pair.keeper.boot_later(VICTIM)
+            self.pair.keeper.boot_later(self.victim)
 
     def fence(self, since_ns):
         """(asked, answered) of the first that cut the victim off, as the power controller saw it."""
         return next(((entry["from_ns"], entry["to_ns"]) for entry in self.pair.world.power.log if entry["from_ns"] >= since_ns and
-                     entry["node"] == VICTIM and entry["action"] in ("off", "reboot") and entry["answer"].startswith("ok")), None)
+                     entry["node"] == self.victim and entry["action"] in ("off", "reboot") and entry["answer"].startswith("ok")), None)
 
     def fenced_for_nothing(self):
         """How often a node lost its power that had no fault, or not the only one that had it."""
         return sum(entry["was_on"] and entry["action"] in ("off", "reboot") and
-                   (entry["node"] != VICTIM or not any(since <= entry["from_ns"] <= until for since, until in self.excused))
+                   (entry["node"] != self.victim or not any(since <= entry["from_ns"] <= until for since, until in self.excused))
                    for entry in self.pair.world.power.log)
 
 
-def actions_in_records(pair, since_ns):
+def actions_in_records(pair, pool, since_ns):
     return [(record["when_ns"] - float(record["fields"]["took_ms"]) * 1e6, record["when_ns"])
             for node in NODES for record in pair.records(node)
-            if record["when_ns"] >= since_ns and record["pool"] == POOL and record["kind"] in ("resource-started", "resource-stopped", "resource-recovered")]
+            if record["when_ns"] >= since_ns and record["pool"] == pool and record["kind"] in ("resource-started", "resource-stopped", "resource-recovered")]
 
 
 # --- hapair alone ---
@@ -143,12 +157,12 @@ def configure_with_address(node, configuration):
 
 
 class Hapair(Contender):
-    def __init__(self, name, options, agent="ipmi", change=configure):
-        shape = bmc.init_shape(options.build_dir, agent, change)
+    def __init__(self, name, options, agent="ipmi", change=configure, **more):
+        shape = bmc.init_shape(options.build_dir, agent, change, **more)
         super().__init__(name, Demonstration(options, bmc.BmcWorld(options.build_dir, options.world, shape=shape)))
 
     def move(self):
-        done = self.pair.machines[SURVIVOR].execute("hapair", "takeover", POOL)
+        done = self.pair.machines[partner_of(self.victim)].execute("hapair", "takeover", self.pool)
         if done.returncode != 0:
             raise WorldError(f"hapair takeover: {done.stderr.strip()}")
 
@@ -157,15 +171,37 @@ class Hapair(Contender):
             (self.pair.ask(node, "status") or {}).get("partner_status", {}).get("verdict") == "alive" for node in NODES))
 
     def actions(self, since_ns):
-        return actions_in_records(self.pair, since_ns)
+        return actions_in_records(self.pair, self.pool, since_ns)
+
+
+def configure_with_mailbox(node, configuration):
+    """What hapair init adds for --mailbox on a server with a watchdog. Here the watchdog is the container's."""
+    configure(node, configuration)
+    configuration |= {"arbiter": "mailbox", "boot_id_file": split_world.BOOT_ID}
+    configuration["ccm"] |= {"mailbox_disks": [{"name": "mailbox", "device": "/run/disks/mailbox"}],
+                             "watchdog": {"device": split_world.WATCHDOG, "timeout_ms": 10000, "container_covers_pools": True}}
+
+
+class HapairWithMailbox(Hapair):
+    def __init__(self, name, options):
+        super().__init__(name, options, change=configure_with_mailbox, watchdog=split_world.WATCHDOG,
+                         more_disks={"mailbox": split_world.MAILBOX_BYTES})
+        self.prepared = False
+
+    def home(self):
+        if not self.prepared:
+            split_world.SplitWorld.prepare_mailbox(self.pair)
+            self.prepared = True
+        super().home()
+        self.wait("the pair is healthy", lambda: all(self.pair.machines[node].execute("hapair", "health").returncode == 0 for node in NODES))
 
 
 # --- under Pacemaker ---
 
 def ipmilan(node):
-    """With action off, as hapair has it. Only a fence of the survivor is delayed."""
+    """With action off, as hapair has it. A fence of alpha is delayed, so that one node survives a split."""
     options = bmc.options_for(node, "fence_ipmilan") | {"pcmk_host_list": node, "pcmk_reboot_action": "off",
-                                                        "pcmk_delay_base": "5s" if node == SURVIVOR else "0s"}
+                                                        "pcmk_delay_base": "5s" if node == "alpha" else "0s"}
     pairs = "".join(f'<nvpair id="bmc-{node}-{key}" name="{key}" value="{value}"/>' for key, value in options.items())
     return (f'<primitive id="bmc-{node}" class="stonith" type="fence_ipmilan">'
             f'<instance_attributes id="bmc-{node}-i">{pairs}</instance_attributes></primitive>')
@@ -188,7 +224,7 @@ class UnderPacemaker(Contender):
         self.pair.tool("crm_resource", "--resource", self.moved.format(pool=pool), *words)
 
     def move(self):
-        self.tell(POOL, "--move", "--node", SURVIVOR, *self.role)
+        self.tell(self.pool, "--move", "--node", partner_of(self.victim), *self.role)
 
     def home(self):
         self.wait("both nodes are online", lambda: self.pair.online() == set(NODES))
@@ -210,7 +246,7 @@ class PacemakerWithHapair(UnderPacemaker):
         super().__init__(name, IpmiCluster(options, options.build_dir, shape=shape, name=options.world), "{pool}-clone", "--promoted")
 
     def actions(self, since_ns):
-        return actions_in_records(self.pair, since_ns)
+        return actions_in_records(self.pair, self.pool, since_ns)
 
 
 PRIMITIVE = """<primitive id="{id}" class="ocf" provider="heartbeat" type="{agent}"><instance_attributes id="{id}-i">{parameters}</instance_attributes>
@@ -271,7 +307,7 @@ class Pacemaker(UnderPacemaker):
             with open(self.pair.world.layout.node(node, "var/log/pacemaker/pacemaker.log"), encoding="utf-8", errors="replace") as file:
                 for line in file:
                     told = FINISHED.match(line)
-                    if not told or not told[3].startswith(f"{POOL}-"):
+                    if not told or not told[3].startswith(f"{self.pool}-"):
                         continue
                     whole = time.mktime(time.strptime(f"{time.localtime().tm_year} {told[1]}", "%Y %b %d %H:%M:%S"))
                     end = int((whole + float(told[2] or 0)) * 1e9) - offset
@@ -329,18 +365,18 @@ class AddressWorld(ClusterWorld):
 
 class Keepalived(Contender):
     """The address alone. A target that is killed is none of its business."""
-    faults = ("power-off", "hang", "link-cut", "planned")
+    faults = ("power-off", "hang", "link-cut", "planned", "mains-loss")
     keeps_writes = False
 
     def __init__(self, name, options):
         super().__init__(name, AddressWorld(options))
 
     def move(self):
-        self.pair.machines[VICTIM].signal_program("keepalived", signal.SIGTERM)
+        self.pair.machines[self.victim].signal_program("keepalived", signal.SIGTERM)
 
     def home(self):
-        victim = self.pair.machines[VICTIM]
-        if victim.is_on and self.pair.started.get(VICTIM) == victim.pid and not victim.pids_of("keepalived"):
+        victim = self.pair.machines[self.victim]
+        if victim.is_on and self.pair.started.get(self.victim) == victim.pid and not victim.pids_of("keepalived"):
             victim.execute("keepalived", "--vrrp")
         self.wait("both addresses are at home", lambda: self.all_at_home() and not any(
             self.has(node, pool.name) for pool in POOLS for node in NODES if node != pool.home))
@@ -351,6 +387,7 @@ class Keepalived(Contender):
 
 ALL = {
     "hapair": ("hapair alone", Hapair),
+    "hapair-mailbox": ("hapair, mailbox disk", HapairWithMailbox),
     "hapair-address": ("hapair, built-in address", lambda name, options: Hapair(name, options, change=configure_with_address)),
     "hapair-ipmilan": ("hapair, fence_ipmilan", lambda name, options: Hapair(name, options, "fence_ipmilan")),
     "pacemaker": ("Pacemaker defaults", Pacemaker),

@@ -17,6 +17,7 @@ class Trial:
     fence_ms: float | None
     resources_ms: float | None  # at least one agent of the pool was starting or stopping: side by side counts once
     rest_ms: float | None       # of the outage: what the system takes between these, and the client to connect again
+    victim: str = ""
 
 
 def together(spans, until):
@@ -57,11 +58,18 @@ def without_resources(trials):
     return statistics.median(values) if values else None
 
 
+def slower_direction(trials):
+    return max(([trial for trial in trials if trial.victim == victim] for victim in sorted({trial.victim for trial in trials})),
+               key=lambda some: median(some, "outage_ms"))
+
+
 class Comparison:
     def __init__(self, trials, ours):
         self.cells = {}  # (load, fault): {system: its trials}
         for trial in trials:
             self.cells.setdefault((trial.load, trial.fault), {}).setdefault(trial.system, []).append(trial)
+        for systems in self.cells.values():
+            systems.update({system: slower_direction(found) for system, found in systems.items()})
         self.ours = ours
 
     def ratios(self, load, fault, system):
@@ -73,17 +81,17 @@ class Comparison:
 
     def rows(self, missed):
         """`missed`: (load, fault, system): how often the pool did not come back."""
-        yield ["LOAD", "FAULT", "SYSTEM", "OUTAGE", "DETECTION", "FENCE", "RESOURCES", "REST", "RATIO", "WITHOUT RESOURCES"]
+        yield ["LOAD", "FAULT", "SYSTEM", "NODE", "OUTAGE", "DETECTION", "FENCE", "RESOURCES", "REST", "RATIO", "WITHOUT RESOURCES"]
         for (load, fault), systems in sorted(self.cells.items()):
             for system, trials in systems.items():
                 took = [trial.outage_ms for trial in trials]
                 gone = missed.get((load, fault, system), 0)
-                yield [load, fault, system, f"{min(took):.0f} / {statistics.median(took):.0f} / {max(took):.0f} ({len(took)})" +
+                yield [load, fault, system, trials[0].victim, f"{min(took):.0f} / {statistics.median(took):.0f} / {max(took):.0f} ({len(took)})" +
                        (f", missed {gone}" if gone else ""), *(in_ms(median(trials, part)) for part in PARTS),
                        *("-" if ratio is None else f"{ratio:.1f} x" for ratio in self.ratios(load, fault, system))]
         for (load, fault, system), gone in missed.items():
             if system not in self.cells.get((load, fault), {}):
-                yield [load, fault, system, f"never served again ({gone})"]
+                yield [load, fault, system, "", f"never served again ({gone})"]
 
 
 def write_csv(path, trials, missed):

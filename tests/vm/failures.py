@@ -1,0 +1,236 @@
+"""The ways that servers fail, on each node of a pair that `hapair init` has set up, under NFS load."""
+
+import json
+import re
+import statistics
+import time
+from dataclasses import replace
+
+from early_boot import show
+from failure_lab import FailureLab
+from failure_layers import check_layers
+from install import expect
+from machine import MachineError
+from stack_lab import LONG_S, wait
+from stack_pair import Pool, StackPair
+
+FILES = Pool("files", "alpha", "nfs", "lvm", "10.9.1.101")
+HOMES = Pool("homes", "beta", "nfs", "disk", "10.9.1.102")
+TANK = Pool("tank", "alpha", "nfs", "zfs", "10.9.1.105")
+ROWS = ("mains", "hang", "panic", "reset", "alone", "switch")
+# The pools, the other disks, and the cases.
+SETUPS = {"reserved": ((FILES, HOMES), (), ("manual-mount", "split", "resume", *ROWS)),
+          "leased": ((FILES, HOMES), ("mailbox",), ROWS),
+          "layers": ((TANK,), ("new", "one", "two"), ("layers", "replace", "resume"))}
+CASES = tuple(dict.fromkeys(case for _, _, cases in SETUPS.values() for case in cases))
+# The test fails each node more often in an hour than hapair would put up with.
+SHORT_LIMITS = ('-e \'s/"fencing": {/&"limit_within_ms": 60000,/\' '
+                '-e \'s/"pools": /"giveback": {"limit_within_ms": 60000}, &/\'')
+
+
+class Failures:
+    def __init__(self, lab, pools, disks):
+        self.lab = lab
+        self.disks = disks
+        self.pools = [replace(pool, disk=disks[pool.name]) for pool in pools]
+        self.pair = StackPair(lab, self.pools, ("4.2",))
+        self.figures = {}
+
+    def set_up(self):
+        alpha, beta = self.lab.servers
+        options = f"--fence '{self.lab.power[beta].device}' --partner-fence '{self.lab.power[alpha].device}'"
+        if not self.lab.reservable:
+            options += f" --mailbox {self.disks['mailbox']}"
+        told = self.pair.set_up(options, SHORT_LIMITS)
+        show("\n".join(told["protection"]))
+        expect("mains-lost" not in [each["kind"] for each in told["uncovered"]], "init covers a loss of mains power")
+        expect("10.9.1.2" in alpha.must("cat /etc/hapair/hapair.json"), "the client network carries heartbeats")
+        self.pair.connect()
+        self.wait_redundant()
+
+    def partner_of(self, server):
+        return self.lab.beta if server is self.lab.alpha else self.lab.alpha
+
+    def pool_of(self, server):
+        return next(pool for pool in self.pools if pool.home == server.node)
+
+    def wait_redundant(self):
+        self.pair.wait_home()
+        for server in self.lab.servers:
+            wait(f"{server.node} is healthy", lambda: server.run("hapair health")[0] == 0)
+        self.pair.wait_writes()
+
+    def since(self, server):
+        """Returns a function that lists the server's later events."""
+        last = server.events()[-1]["wall_us"]
+        return lambda: [event for event in server.events() if event["wall_us"] > last]
+
+    def fail(self, name, victim, fault):
+        """Returns the survivor's events."""
+        survivor = self.partner_of(victim)
+        events = self.since(survivor)
+        fault()
+        self.pair.wait_served(survivor, self.pools)
+        self.pair.wait_writes()
+        found = events()
+        permit = next(event for event in found if event["kind"] == "permit")
+        silent = next(event for event in found if event["kind"] == "verdict")
+        seconds = (permit["when_ns"] - silent["when_ns"]) / 1e9
+        self.figures.setdefault(name, []).append(seconds)
+        show(f"{name} of {victim.node}: {seconds:.2f} s after the verdict, {permit['text']}")
+        return found
+
+    def mains(self, victim):
+        power = self.lab.power[victim]
+        self.fail("mains loss", victim, power.pull_cord)
+        power.plug_in()
+
+    def is_cycled(self, name, victim, fault):
+        power = self.lab.power[victim]
+        power.commands.clear()
+        self.fail(name, victim, fault)
+        wait(f"{victim.node} is switched off and on", lambda: power.commands == ["off", "on"])
+
+    @staticmethod
+    def pause(victim, paused=True):
+        """A paused QEMU takes no frames unless its links are down, and the others would spin waiting for it."""
+        if paused:
+            victim.fault("freeze")
+        victim.set_ports(not paused, "rail0", "rail1", "rail2")
+        if not paused:
+            victim.fault("thaw")
+
+    def hang(self, victim):
+        self.is_cycled("hang", victim, lambda: self.pause(victim))
+
+    def panic(self, victim):
+        self.is_cycled("panic", victim, lambda: victim.fault("panic"))
+
+    def reset(self, victim):
+        self.is_cycled("reset", victim, victim.power_off)
+
+    def alone(self, victim):
+        """Both lose power, and the other one returns."""
+        survivor = self.partner_of(victim)
+        survivor.must("sync")
+        for server in self.lab.servers:
+            self.lab.power[server].switch(False)
+        self.lab.power[survivor].switch(True)
+        self.pair.wait_served(survivor, self.pools)
+        self.pair.wait_writes()
+        expect(not self.lab.power[victim].on, f"{survivor.node} serves alone, and has left {victim.node} off")
+        self.lab.power[victim].switch(True)
+
+    def is_harmless(self, what, first, ports):
+        servers = (first, self.partner_of(first))
+        events = [self.since(server) for server in servers]
+        for server in servers:
+            server.set_ports(False, *ports)
+        time.sleep(45)
+        for server in servers:
+            server.set_ports(True, *ports)
+            time.sleep(5)
+        self.wait_redundant()
+        harm = [event["text"] for each in events for event in each()
+                if event["kind"] in ("fence-started", "permit", "resource-stopped")]
+        expect(not harm, f"{what} causes no fence and no move {harm or ''}".strip())
+
+    def switch(self, first):
+        self.is_harmless("a reboot of the only switch", first, ("rail0", "rail1", "bmc"))
+
+    def split(self, server):
+        """The carriers stay up, and both BMCs answer."""
+        servers = (server, self.partner_of(server))
+        events = [self.since(each) for each in servers]
+        others = [f"10.9.{subnet}.{servers[1].number}" for subnet in (0, 1)]
+        server.must("; ".join(f"ip route add blackhole {address}" for address in others))
+        time.sleep(45)
+        self.pair.wait_writes()
+        server.must("; ".join(f"ip route del blackhole {address}" for address in others))
+        for each, later in zip(servers, events):
+            kinds = [event["kind"] for event in later()]
+            expect("disk-life" in kinds and "fence-started" not in kinds, f"{each.node} sees life and does not fence")
+
+    @staticmethod
+    def is_refused(server, disk):
+        return server.run(f"dd if={disk} of={disk} bs=4k count=1 skip=1 seek=1 iflag=direct oflag=direct")[0] != 0
+
+    def manual_mount(self, standby):
+        pool = self.pool_of(self.partner_of(standby))
+        expect(self.is_refused(standby, pool.disk), f"the disk of {pool.name} refuses a write by {standby.node}")
+        if pool.storage == "disk":
+            expect(standby.run(f"mount {pool.disk} /mnt", LONG_S)[0] != 0, f"{standby.node} cannot mount it")
+
+    def resume(self, victim):
+        power = self.lab.power[victim]
+        pool = self.pool_of(victim)
+        boots = power.boots
+        own = self.since(victim)
+        if pool.storage == "zfs":
+            victim.must(f"systemd-run sh -c 'while date >{pool.directory}/busy; do sync; sleep 1; done'")
+        power.stop_bmc()
+        self.fail("pause", victim, lambda: self.pause(victim))
+        later = self.since(self.partner_of(victim))
+        self.pause(victim, False)
+        power.start_bmc()
+        self.wait_redundant()
+        stops = [event["text"] for event in own() if event["kind"] == "resource-stopped"]
+        expect(re.match(rf"{pool.name}/ip\b", stops[0]), f"{victim.node} has dropped its address first")
+        expect(not any(event["kind"] == "resource-failed" for event in later()), "the new owner was not disturbed")
+        expect(power.boots == boots + (pool.storage == "zfs"), f"{victim.node} has rejoined, with a reset only for ZFS")
+
+    def replace(self, owner):
+        standby = self.partner_of(owner)
+        old, new = self.disks["tank"], self.disks["new"]
+        owner.must(f"zpool replace -w tank {old} {new}", LONG_S)
+
+        def is_reserved(disk):
+            return "Write Exclusive" in standby.must(f"sg_persist --read-reservation {disk}")
+        wait("the reservation has moved to the new disk", lambda: is_reserved(new) and not is_reserved(old))
+        show("the reservation has followed zpool replace")
+        self.mains(owner)
+
+    def layers(self, server):
+        check_layers(server, self.partner_of(server), self.disks["one"], self.disks["two"])
+
+    def run(self, cases, nodes):
+        self.set_up()
+        for case in cases:
+            for server in self.lab.servers:
+                if server.node in nodes and any(pool.home == server.node for pool in self.pools):
+                    getattr(self, case.replace("-", "_"))(server)
+                    self.wait_redundant()
+        self.pair.verify()
+        for name, values in self.figures.items():
+            show(f"{name}: from the verdict to the permit {min(values):.2f} / {statistics.median(values):.2f} / "
+                 f"{max(values):.2f} s (n = {len(values)})")
+
+
+def describe(machine):
+    try:
+        events = [json.loads(line) for line in machine.run("hapair events --last 70 --json")[1].splitlines()]
+        show("\n".join(f"{machine.node} {event['when_ns'] / 1e9:8.2f} {event['text']}" for event in events))
+        show(machine.run("hapair health; journalctl -b --no-pager -n 10")[1])
+    except (MachineError, OSError, ValueError) as error:
+        show(f"{machine.node}: {error}\n{machine.console()[-1500:]}")
+
+
+def scenario(lab, built, given):
+    built(given.preset, "ccmd", "hapaird", "hapair", "hapair-reserve")
+    for setup in given.setup or SETUPS:
+        pools, spares, cases = SETUPS[setup]
+        show(f"failures: {setup}")
+        failure_lab = FailureLab(lab.folder, setup != "leased")
+        lab.machines = failure_lab.machines
+        try:
+            disks = failure_lab.start(given.preset, [*(pool.name for pool in pools), *spares], TANK in pools)
+            Failures(failure_lab, pools, disks).run([case for case in cases if case in (given.case or cases)],
+                                                    given.node or ("alpha", "beta"))
+        except MachineError:
+            for server in failure_lab.servers:
+                describe(server)
+            raise
+        finally:
+            failure_lab.down()
+        lab.down()
+    return 0
