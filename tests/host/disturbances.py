@@ -9,6 +9,8 @@ from world import processes
 from world.command import run
 from world.layout import NODES, partner_of
 
+REPEAT_WITHIN_NS = 1_000_000_000
+
 
 @contextlib.contextmanager
 def punctual():
@@ -54,9 +56,17 @@ def packet_loss(world, percent):
 
 
 def fenced(world, since_ns):
-    """The nodes that were sent a power-off."""
-    return [entry["node"] for entry in world.power.log
-            if entry["from_ns"] >= since_ns and entry["action"] in ("off", "reboot")]
+    """The nodes that were sent a power-off. ipmitool repeats a command that is answered late; that counts once."""
+    nodes = []
+    answered_ns = {}
+    for entry in world.power.log:
+        if entry["from_ns"] < since_ns or entry["action"] not in ("off", "reboot"):
+            continue
+        node = entry["node"]
+        if entry["was_on"] or node not in answered_ns or entry["from_ns"] - answered_ns[node] > REPEAT_WITHIN_NS:
+            nodes.append(node)
+        answered_ns[node] = entry["to_ns"]
+    return nodes
 
 
 def moved(world, since_ns):

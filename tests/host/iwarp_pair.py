@@ -104,8 +104,8 @@ class Pair:
         os.makedirs(self.path(f"run-{node}"))
         patient = {"retry_timeout_ms": self.patience_ms} if self.patience_ms else {}
         ccm = {"operation_deadline_ms": self.patience_ms} if self.patience_ms else {}
-        # Wide: what a busy machine does to a process is not what is tested.
-        heartbeat = {"floor_ms": 100, "agent_floor_ms": 200, "ceiling_ms": 2 * (self.patience_ms or 500)}
+        # A hypervisor with a CPU quota stops one virtual CPU, and so one node, for a little over 100 ms at a time.
+        heartbeat = {"floor_ms": 400, "agent_floor_ms": 500, "ceiling_ms": 2 * (self.patience_ms or 500)}
 
         def addresses(cable):
             return {"address": f"10.88.{cable.number}.{own}", "partner_address": f"10.88.{cable.number}.{other}"}

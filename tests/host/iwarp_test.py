@@ -17,8 +17,7 @@ PORT = 7480  # of a CCM, where the configuration names no other
 class IwarpRails(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        # A busy test machine can stall both nodes for longer than the usual 100 ms.
-        cls.pair = Pair(BUILD_FOLDER, more={"heartbeat": {"floor_ms": 400, "agent_floor_ms": 500, "ceiling_ms": 1000}})
+        cls.pair = Pair(BUILD_FOLDER)
         cls.addClassCleanup(cls.pair.end)
         cls.pair.start_all()
 

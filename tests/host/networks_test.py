@@ -18,6 +18,8 @@ from iwarp_pair import NODES, Pair, run_tests
 BUILD_FOLDER = ""
 PORT = 7490
 BEAT_BYTES = 176
+# These tests assert that no verdict changes, which must not depend on how the test machine schedules the nodes.
+LONG_TIMEOUTS = {"heartbeat": {"floor_ms": 1000, "agent_floor_ms": 2000, "ceiling_ms": 2000}}
 # In the namespace of the first argument's process: sends hexadecimal lines of standard input as datagrams.
 SEND = "import socket, sys\ns = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)\nfor line in sys.stdin: " \
        "s.sendto(bytes.fromhex(line.strip()), (sys.argv[1], int(sys.argv[2])))"
@@ -30,7 +32,7 @@ OVERHEAR = "import socket, sys\ns = socket.socket(socket.AF_PACKET, socket.SOCK_
 class Networks(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.pair = Pair(BUILD_FOLDER, ("one",), patience_ms=1_000, networks=("mgmt", "lan"))
+        cls.pair = Pair(BUILD_FOLDER, ("one",), patience_ms=1_000, networks=("mgmt", "lan"), more=LONG_TIMEOUTS)
         cls.addClassCleanup(cls.pair.end)
         cls.pair.start_all()
 
@@ -251,7 +253,7 @@ class MailboxDisk(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.pair = Pair(BUILD_FOLDER, ("one",), disks=("shared",))
+        cls.pair = Pair(BUILD_FOLDER, ("one",), patience_ms=1_000, disks=("shared",), more=LONG_TIMEOUTS)
         cls.addClassCleanup(cls.pair.end)
         cls.device = cls.pair.disk("shared")
         with open(cls.device, "wb") as disk:

@@ -15,7 +15,7 @@ leases, one mailbox disk, no fence device. A watcher looks at mounts, addresses 
 After each: healed, every pool given back, what was acknowledged read back. Order is asserted, and that nobody waits less than it must;
 how long a thing takes is told only.
 
-  --short      links, moves and disk, with short leases: about a minute
+  --short      links, moves and disk, with a short watchdog timeout: about two minutes
   --case C     only this one (may be given again): links, moves, disk, agent, pause or ccmd
   --json FILE  the result, as JSON
   --keep       keep logs and records in /var/tmp/hapair-split.kept
@@ -324,7 +324,8 @@ class Story:
 
 def main(argv):
     options = story_run.parse(__doc__, CASES, SHORT, argv)
-    times = Times(lease=2000, watchdog=2000) if options.short else Times(lease=4000, watchdog=3000)
+    # An owner that cannot renew its lease gives it up, so the lease must outlast a stall of the test machine's disk.
+    times = Times(lease=4000, watchdog=2000 if options.short else 3000)
 
     def make():
         pair = SplitWorld(options, options.build_folder, times)

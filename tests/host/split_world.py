@@ -45,8 +45,8 @@ def shape_for(times):
         configuration |= {
             "boot_id_file": BOOT_ID,
             "arbiter": "mailbox", "lease": {"duration_ms": times.lease, "stop_ms": times.stop}, "fencing": {"devices": []},
-            # Wide: what a busy machine does to a process is not what is tested.
-            "heartbeat": {"floor_ms": 100, "agent_floor_ms": 300, "ceiling_ms": 1500}}
+            # Longer than the pauses that a hypervisor imposes on the test machine.
+            "heartbeat": {"floor_ms": 400, "agent_floor_ms": 500, "ceiling_ms": 1500}}
         return configuration
     return Shape(watchdog=WATCHDOG, rail=True, more_disks={MAILBOX: MAILBOX_BYTES}, configure=configure)
 
