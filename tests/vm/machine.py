@@ -4,6 +4,7 @@ through QMP. Everything about it is in one folder, so that any process may drive
 import base64
 import json
 import os
+import re
 import select
 import signal
 import socket
@@ -173,7 +174,8 @@ class Machine:
                 raise MachineError(f"{self.node} went off during: {command}")
             got += data
         shown = got[:at].decode(errors="replace").replace("\r", "").replace("\0", "")
-        return int(got[at:].split()[1]), shown
+        # A command that timed out while the machine booted may have answered since.
+        return int(got[at:].split()[1]), re.split(r"end-[0-9a-f]{32} \d+\n", shown)[-1]
 
     def must(self, command, timeout_s=60):
         status, shown = self.run(command, timeout_s)
