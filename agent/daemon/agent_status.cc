@@ -193,6 +193,7 @@ control::v1::StatusReply Agent::status() {
   HealthFacts facts{faults_, files_.problem(), config_.takeover.automatic, engine_.partner()};
   for (const Conflict& conflict : pools_.storage().conflicts()) facts.conflicts.push_back(conflict.text);
   for (const VolatileCache& cache : pools_.storage().volatile_caches()) facts.volatile_caches.push_back(cache.text);
+  facts.partner_stays_off = fencing_->partner_stays_off();
   *reply.mutable_health() = assess_health(reply, facts);
   for (const Uncovered& each : uncovered_failures(config_)) {
     control::v1::UncoveredFailure& failure = *reply.mutable_health()->add_uncovered();

@@ -20,6 +20,7 @@ FenceService::FenceService(sd_event* loop, const Clock& clock, ProcessRunner& ru
       outputs_(std::move(outputs)),
       store_(loop, config.state_dir, config.pair.partner,
              [this](const std::string& text) { log(Severity::warning, "fence-trust-file", text); }),
+      power_on_(config.pair.run_dir),
       monitor_(loop, runner, clock, store_, beats_end(config),
                {.refresh = [this] { link_->look(); },
                 .partner = [this] { return presence(); },
@@ -27,6 +28,7 @@ FenceService::FenceService(sd_event* loop, const Clock& clock, ProcessRunner& ru
                 .health_changed = [this](const FenceDevice& device) { log_health(device); }}),
       fencer_(runner, loop, clock, config.fencing, link, monitor_, outputs_.sync_events) {
   reconfigure();
+  fencer_.resume_power_on(power_on_, [this](const FenceStep& step) { log_step(step); });
 }
 
 void FenceService::restore_power() {
@@ -74,6 +76,11 @@ void FenceService::log_health(const FenceDevice& device) const {
       "fence-device-health",
       fmt::format("fence device {}: {}{}{}", device.config().name, health, problem.empty() ? "" : ": ", problem),
       {{"device", device.config().name}, {"health", health}});
+}
+
+bool FenceService::partner_stays_off() const {
+  return at_rest() &&
+         proof_of_power_off(monitor_.states(), std::max(presence().since, fencer_.switched_on_at())) != nullptr;
 }
 
 // All devices of one level must work. Poison needs a partner that still runs.

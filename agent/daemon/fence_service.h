@@ -36,6 +36,8 @@ class FenceService {
   void expect_power_off() { monitor_.expect_power_off(); }
 
   [[nodiscard]] bool at_rest() const { return fencer_.at_rest(); }
+  // A level of power devices last read off, and hapair is not about to switch it on.
+  [[nodiscard]] bool partner_stays_off() const;
   // Of NodeFaults::node.
   [[nodiscard]] std::uint16_t faults() const;
   void describe(control::v1::StatusReply& reply) const;
@@ -51,6 +53,7 @@ class FenceService {
   PartnerLink* link_;
   Outputs outputs_;
   TrustStore store_;
+  PowerOnRecord power_on_;
   FenceMonitor monitor_;
   Fencer fencer_;
 };

@@ -29,7 +29,7 @@ void Fencer::fence(const NodeName& target, OnStep on_step, Done done, StartFence
   on_step_ = std::move(on_step);
   done_ = std::move(done);
   rounds_.begin(clock_->now(), target.text(), how.turns, how.partner_runs);
-  arm_timer();
+  finish_step();
 }
 
 void Fencer::abandon() {
@@ -45,12 +45,19 @@ void Fencer::cancel(bool withdraw_poison) {
 void Fencer::restore(int level, OnStep on_step) {
   if (idle()) on_step_ = std::move(on_step);
   rounds_.restore(clock_->now(), level);
-  arm_timer();
+  finish_step();
 }
 
 void Fencer::undo_incomplete_levels() {
   rounds_.undo_incomplete_levels(clock_->now());
-  arm_timer();
+  finish_step();
+}
+
+void Fencer::resume_power_on(PowerOnRecord& record, OnStep on_step) {
+  record_ = &record;
+  on_step_ = std::move(on_step);
+  rounds_.resume_power_on(clock_->now(), record.names());
+  finish_step();
 }
 
 // The callbacks may call any member, and those only add outputs.
@@ -79,7 +86,7 @@ void Fencer::carry_out() {
                *output);
   }
   carrying_out_ = false;
-  arm_timer();
+  finish_step();
 }
 
 void Fencer::run(const RunCall& call) {
@@ -90,7 +97,9 @@ void Fencer::run(const RunCall& call) {
   running_ = runner_->run(std::move(spec), [this, &device, action = call.action](const ProcessResult& result) {
     const auto ended = std::move(running_);  // owns this callback
     if (action == DeviceAction::status) device.take_reading(result);
-    rounds_.on_call_done(clock_->now(), result_of(device.config(), action, result));
+    const CallResult outcome = result_of(device.config(), action, result);
+    if (action == DeviceAction::on && outcome.exit_code == 0) switched_on_at_ = clock_->now();
+    rounds_.on_call_done(clock_->now(), outcome);
     carry_out();
   });
 }
@@ -110,7 +119,8 @@ void Fencer::switch_when_synced() {
   rounds_.proceed(clock_->now());
 }
 
-void Fencer::arm_timer() {
+void Fencer::finish_step() {
+  if (record_ != nullptr) record_->set(rounds_.pending_power_on());
   const Instant due = sync_ ? clock_->now() + kSyncPoll : rounds_.next_wakeup().value_or(Instant::max());
   if (timer_) return call_again_at(timer_, due);
   timer_ = call_at(

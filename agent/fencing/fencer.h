@@ -12,6 +12,7 @@
 #include "agent/core/model/model.h"
 #include "agent/fencing/fence_monitor.h"
 #include "agent/fencing/poisoner.h"
+#include "agent/fencing/power_on_record.h"
 #include "agent/os/event_source.h"
 #include "agent/os/process.h"
 #include "ccm/base/ids.h"
@@ -37,10 +38,14 @@ class Fencer {
   void cancel(bool withdraw_poison);
   void restore(int level, OnStep on_step);
   void undo_incomplete_levels();
+  // Switches on what `record` lists, and keeps it current from then on. It outlives this.
+  void resume_power_on(PowerOnRecord& record, OnStep on_step);
 
   [[nodiscard]] bool idle() const { return rounds_.idle(); }
   // And nothing is to be switched on again, so the configuration may change.
   [[nodiscard]] bool at_rest() const { return rounds_.at_rest() && !running_; }
+  // When the last power-on ended.
+  [[nodiscard]] Instant switched_on_at() const { return switched_on_at_; }
 
  private:
   struct Sync {
@@ -52,19 +57,21 @@ class Fencer {
   void run(const RunCall& call);
   void give_poison();
   void switch_when_synced();
-  void arm_timer();
+  void finish_step();
 
   ProcessRunner* runner_;
   sd_event* loop_;
   const Clock* clock_;
   Poisoner* poisoner_;
   FenceMonitor* monitor_;
+  PowerOnRecord* record_ = nullptr;
   SyncEvents sync_events_;
   FenceRounds rounds_;
   OnStep on_step_;  // of the last round
   Done done_;
   std::optional<Sync> sync_;
   std::unique_ptr<RunningProcess> running_;
+  Instant switched_on_at_;
   EventSource timer_;
   bool carrying_out_ = false;
 };

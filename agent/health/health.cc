@@ -151,7 +151,10 @@ void check_partner(const StatusReply& status, const HealthFacts& facts, Findings
   } else if (partner.verdict() != "alive" || !facts.partner) {
     findings.block(
         "partner", "",
-        fmt::format("{} is {}", status.partner(), partner.verdict() == "alive" ? "still starting" : partner.verdict()));
+        fmt::format("{} is {}{}", status.partner(), partner.verdict() == "alive" ? "still starting" : partner.verdict(),
+                    partner.verdict() == "unreachable" && facts.partner_stays_off
+                        ? ", and its power is off; switch it on"
+                        : ""));
   } else if (!facts.partner->extended) {
     findings.warn(
         "partner", status.partner(),

@@ -18,6 +18,7 @@ struct HealthFacts {
   std::optional<PartnerView> partner{};
   std::vector<std::string> conflicts{};
   std::vector<std::string> volatile_caches{};
+  bool partner_stays_off = false;  // its power reads off, and hapair will not switch it on
 };
 
 control::v1::Health assess_health(const control::v1::StatusReply& status, const HealthFacts& facts);

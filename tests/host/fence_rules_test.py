@@ -129,6 +129,22 @@ class Nodes(fencing_test.Pair):
         self.wait_served("pool-b", "alpha")
         self.pair.pause(8)  # longer than fencing.off_ms
         self.assertFalse(self.nodes["beta"].is_on)
+        self.assertIn("its power is off; switch it on", self.hapair("alpha", "health").stdout)
+        self.assert_safe()
+
+    def test_a_node_comes_back_although_hapaird_is_killed_and_the_bmc_refuses_once(self):
+        self.start(powers_on=True)
+        self.wait_health("ok")
+        handle, refusals = self.world.power.handle, ["failed busy"]
+        self.world.power.handle = (
+            lambda action, node: refusals.pop() if action == "on" and refusals else handle(action, node))
+        since_ns = self.nodes["beta"].freeze()
+        self.wait_event("alpha", "fence-confirmed", since_ns)
+        self.wait_served("pool-b", "alpha")
+        self.nodes["alpha"].signal_program("hapaird", signal.SIGKILL)
+        self.wait("beta is switched on", lambda: self.nodes["beta"].is_on)
+        self.assertEqual(refusals, [])
+        self.wait_home()
         self.assert_safe()
 
     def test_with_a_mailbox_disk_a_node_that_has_lost_it_goes_last(self):

@@ -54,6 +54,11 @@ void FenceRounds::restore(Instant now, int level) {
   if (idle()) restore_.begin_at(now + off_time_);
 }
 
+void FenceRounds::resume_power_on(Instant now, const std::vector<std::string>& names) {
+  restore_.resume(names);
+  if (idle()) restore_.begin_at(now + off_time_);
+}
+
 void FenceRounds::undo_incomplete_levels(Instant now) {
   if (idle() && restore_.undo_incomplete_levels()) restore_.begin_at(now + off_time_);
 }
@@ -78,7 +83,7 @@ void FenceRounds::tick(Instant now) {
 }
 
 void FenceRounds::on_call_done(Instant now, const CallResult& result) {
-  if (restore_.calling()) return restore_.on_call_done(result, idle());
+  if (restore_.calling()) return restore_.on_call_done(result, idle(), now + off_time_);
   if (!round_ || !round_->attempt) return;
   round_->attempt->on_call_done(now, result);
   advance(now, *round_);

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "agent/core/devices/device_attempt.h"
 #include "agent/core/devices/device_state.h"
@@ -31,6 +32,8 @@ class FenceRounds {
   void abandon(Instant now);
   // The devices of this level were found off.
   void restore(Instant now, int level);
+  // Takes over the pending_power_on() of an earlier hapaird.
+  void resume_power_on(Instant now, const std::vector<std::string>& names);
   // The partner is alive. Does nothing during a round.
   void undo_incomplete_levels(Instant now);
 
@@ -43,6 +46,7 @@ class FenceRounds {
 
   [[nodiscard]] bool idle() const { return !round_; }
   [[nodiscard]] bool at_rest() const { return !round_ && restore_.at_rest(); }
+  [[nodiscard]] std::vector<std::string> pending_power_on() const { return restore_.pending(); }
   [[nodiscard]] std::optional<Instant> next_wakeup() const;
 
  private:

@@ -3,6 +3,12 @@
 #include <algorithm>
 
 namespace hapair::agent {
+namespace {
+
+// A BMC may refuse commands for some seconds after a power-off. The limit exists because a reload waits for at_rest().
+constexpr int kPowerOnAttempts = 4;
+
+}  // namespace
 
 // An outlet that was off beside a running partner may be off for a repair.
 void PowerRestore::note_off(std::size_t device) {
@@ -13,6 +19,20 @@ void PowerRestore::note_off(std::size_t device) {
 
 void PowerRestore::add(std::size_t device) {
   if (std::ranges::count(off_, device) == 0) off_.push_back(device);
+  failures_[device] = 0;
+}
+
+void PowerRestore::resume(const std::vector<std::string>& names) {
+  for (std::size_t i = 0; i < devices_.size(); ++i) {
+    if (std::ranges::count(names, devices_[i]->plan().name) > 0) add(i);
+  }
+}
+
+std::vector<std::string> PowerRestore::pending() const {
+  std::vector<std::string> names;
+  names.reserve(off_.size());
+  for (const std::size_t device : off_) names.push_back(devices_[device]->plan().name);
+  return names;
 }
 
 void PowerRestore::on_confirmed() {
@@ -44,13 +64,20 @@ void PowerRestore::call_next() {
   if (calling_) out_.emplace_back(RunCall{off_.front(), DeviceAction::on, devices_[off_.front()]->plan().timeout});
 }
 
-void PowerRestore::on_call_done(const CallResult& result, bool go_on) {
-  out_.emplace_back(FenceStep{.kind = result.exit_code == 0 ? FenceStep::Kind::on_again : FenceStep::Kind::left_off,
-                              .device = devices_[off_.front()]->plan().name,
-                              .reason = result.objection});
+void PowerRestore::on_call_done(const CallResult& result, bool go_on, Instant retry_at) {
+  const std::size_t device = off_.front();
   off_.erase(off_.begin());
   calling_ = false;
-  if (go_on) call_next();
+  if (result.exit_code != 0 && ++failures_[device] < kPowerOnAttempts) {
+    off_.push_back(device);
+  } else {
+    out_.emplace_back(FenceStep{.kind = result.exit_code == 0 ? FenceStep::Kind::on_again : FenceStep::Kind::left_off,
+                                .device = devices_[device]->plan().name,
+                                .reason = result.objection});
+  }
+  if (!go_on || off_.empty()) return;
+  if (failures_[off_.front()] == 0) return call_next();
+  due_ = retry_at;
 }
 
 }  // namespace hapair::agent

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -18,6 +19,8 @@ class PowerRestore {
 
   // The device is off, or may be. It is switched on later if its action says so.
   void note_off(std::size_t device);
+  // Takes over the pending() of an earlier hapaird. Unknown names are ignored.
+  void resume(const std::vector<std::string>& names);
   void forget(std::size_t device) { std::erase(off_, device); }
   // The device was switched off, but its level has more devices.
   void note_incomplete(const std::string& name) { incomplete_.insert(name); }
@@ -29,11 +32,13 @@ class PowerRestore {
   void begin_at(Instant when);
   void pause() { due_.reset(); }
   void tick(Instant now);
-  // `go_on` is false if a round waits.
-  void on_call_done(const CallResult& result, bool go_on);
+  // `go_on` is false if a round waits. A call that failed is repeated at `retry_at`, after those of the other devices.
+  void on_call_done(const CallResult& result, bool go_on, Instant retry_at);
 
   [[nodiscard]] bool calling() const { return calling_; }
   [[nodiscard]] bool at_rest() const { return off_.empty(); }
+  // The names of the devices that are still to be switched on.
+  [[nodiscard]] std::vector<std::string> pending() const;
   [[nodiscard]] std::optional<Instant> next_wakeup() const { return due_; }
 
  private:
@@ -43,7 +48,8 @@ class PowerRestore {
   const DeviceStates& devices_;
   FenceOutputs& out_;
   std::vector<std::size_t> off_;
-  std::set<std::string> incomplete_;  // by name, to survive a reload
+  std::map<std::size_t, int> failures_;  // by device, since it was added to off_
+  std::set<std::string> incomplete_;     // by name, to survive a reload
   std::optional<Instant> due_;
   bool calling_ = false;
 };

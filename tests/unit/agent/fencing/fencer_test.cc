@@ -132,6 +132,20 @@ TEST_F(AFencer, SaysWhatItCouldNotSwitchOnAgain) {
                                        "exited with code 1: no route; check it and power it on manually"));
 }
 
+TEST_F(AFencer, RepeatsARefusedPowerOnAfterTheOtherDevices) {
+  config_.off_time = milliseconds(1);
+  add_device("one", std::string("[ $ACTION = on ] && mkdir $0.busy 2>/dev/null && exit 1; ") + kTellsOff);
+  add_device("two", kTellsOff);
+  for (FenceDeviceConfig& device : config_.devices) {
+    device.action = FenceAction::cycle;
+    device.level = 1;
+  }
+  EXPECT_EQ(fence().result, FenceResult::confirmed);
+  ASSERT_TRUE(loop_.run_until([&] { return fencer_.at_rest(); }));
+  EXPECT_THAT(calls(), testing::EndsWith("one on\ntwo on\none on\n"));
+  EXPECT_EQ(steps_.back(), "one: powered on again");
+}
+
 // A late "on" would undo the "off" that follows it.
 TEST_F(AFencer, BeginsNoRoundWhileADeviceIsSwitchedOn) {
   config_.off_time = milliseconds(1);

@@ -1,0 +1,25 @@
+#include "agent/fencing/power_on_record.h"
+
+#include <unistd.h>
+
+#include <fstream>
+
+#include "ccm/base/replace_file.h"
+
+namespace hapair::agent {
+
+PowerOnRecord::PowerOnRecord(const std::string& run_dir) : path_(run_dir + "/power-on") {
+  std::ifstream file(path_);
+  for (std::string name; std::getline(file, name);) names_.push_back(name);
+}
+
+// If the write fails, an outdated record is removed, so that no later start switches on what an operator switched off.
+void PowerOnRecord::set(const std::vector<std::string>& names) {
+  if (names == names_) return;
+  names_ = names;
+  std::string text;
+  for (const std::string& name : names) text += name + "\n";
+  if (names.empty() || !replace_private_file(path_, text, Durability::until_reboot)) ::unlink(path_.c_str());
+}
+
+}  // namespace hapair::agent
