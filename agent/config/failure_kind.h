@@ -31,6 +31,7 @@ enum class FailureKind : std::uint8_t {
   both_lose_power,
   mains_lost,
   returns_alone,
+  stays_off,
 };
 
 constexpr std::string_view text_of(FailureKind kind) {
@@ -83,6 +84,8 @@ constexpr std::string_view text_of(FailureKind kind) {
       return "mains-lost";
     case FailureKind::returns_alone:
       return "returns-alone";
+    case FailureKind::stays_off:
+      return "stays-off";
   }
   return "unknown";
 }

@@ -19,8 +19,8 @@ namespace {
 using ccm::ConfigObject;
 
 // Of the package fence-agents.
-constexpr std::array<std::string_view, 6> kBlockAccess{"fence_scsi",      "fence_mpath",   "fence_brocade",
-                                                       "fence_cisco_mds", "fence_sanbox2", "fence_ifmib"};
+constexpr std::array<std::string_view, 4> kBlockAccess{"fence_brocade", "fence_cisco_mds", "fence_sanbox2",
+                                                       "fence_ifmib"};
 constexpr std::array<std::string_view, 19> kHypervisors{
     "fence_aliyun",      "fence_aws",           "fence_azure_arm", "fence_compute", "fence_gce",
     "fence_kubevirt",    "fence_openstack",     "fence_ovirt",     "fence_pve",     "fence_rhevm",
@@ -129,6 +129,7 @@ PowerState fence_agent_state(const ProcessResult& status) {
 }
 
 StatusMeaning proof_of_agent(std::string_view name) {
+  if (name == "fence_scsi" || name == "fence_mpath") return StatusMeaning::unusable;  // they need unfencing
   if (std::ranges::count(kBlockAccess, name) != 0) return StatusMeaning::access;
   if (std::ranges::count(kHypervisors, name) != 0) return StatusMeaning::machine;
   return name == "fence_sbd" ? StatusMeaning::message : StatusMeaning::power;

@@ -439,9 +439,22 @@ void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
   }
 }
 
+// A level with an unusable device can never confirm a fence.
+AgentConfig with_usable_devices(const AgentConfig& config) {
+  AgentConfig usable = config;
+  for (const FenceDeviceConfig& device : config.fencing.devices) {
+    if (proof_of(device) != StatusMeaning::unusable) continue;
+    std::erase_if(usable.fencing.devices, [&device](const auto& each) { return each.level == device.level; });
+  }
+  return usable;
+}
+
+bool leaves_off(const FenceDeviceConfig& device) { return switches_power(device) && device.action == FenceAction::off; }
+
 }  // namespace
 
-std::vector<Forecast> forecast(const AgentConfig& config) {
+std::vector<Forecast> forecast(const AgentConfig& given) {
+  const AgentConfig config = with_usable_devices(given);
   if (config.arbiter == ArbiterKind::pacemaker) return under_pacemaker(config);
   const std::string partner = config.pair.partner.text();
   const std::string node = config.pair.node.text();
@@ -457,6 +470,10 @@ std::vector<Forecast> forecast(const AgentConfig& config) {
   }
   all.push_back(mains_lost(config));
   if (!device_names(config).empty()) all.push_back(fence_fails(config));
+  if (std::ranges::any_of(config.fencing.devices, leaves_off)) {
+    all.push_back({FailureKind::stays_off, partner + " hangs or panics, and is switched off",
+                   "it stays off, and the pair is not redundant, until you switch it on", false});
+  }
   if (auto poison = poisoned(config)) all.push_back(std::move(*poison));
   if (auto fenced = storage_fenced(config)) all.push_back(std::move(*fenced));
   all.push_back(
@@ -523,7 +540,8 @@ std::vector<Forecast> forecast(const AgentConfig& config) {
   return all;
 }
 
-std::vector<TimelineStep> takeover_timeline(const AgentConfig& config) {
+std::vector<TimelineStep> takeover_timeline(const AgentConfig& given) {
+  const AgentConfig config = with_usable_devices(given);
   std::vector<TimelineStep> steps;
   steps.push_back({"heartbeats time out on every link: unreachable", silent_after(config)});
   const bool by_cluster = config.arbiter == ArbiterKind::pacemaker;

@@ -18,13 +18,13 @@ struct Forecast {
   std::string outcome;    // a sentence
   bool by_itself = true;  // false: it stays so until an operator acts
 };
-std::vector<Forecast> forecast(const AgentConfig& config);
+std::vector<Forecast> forecast(const AgentConfig& given);
 
 struct TimelineStep {
   std::string what;
   std::optional<Duration> at_most;  // nothing: it depends on the device or the resources, as `what` says
 };
 // Of a takeover from a partner that died, for the pool that takes longest.
-std::vector<TimelineStep> takeover_timeline(const AgentConfig& config);
+std::vector<TimelineStep> takeover_timeline(const AgentConfig& given);
 
 }  // namespace hapair::agent

@@ -32,6 +32,8 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
       return config.arbiter == ArbiterKind::pacemaker ? "set pacemaker.request_fence to false" : "";
     case FailureKind::returns_alone:
       return "add switched outlets; otherwise run hapair takeover or hapair confirm-down then";
+    case FailureKind::stays_off:
+      return R"(set "action": "cycle" for the fence device)";
     case FailureKind::partner_powered_off:
     case FailureKind::partner_shuts_down:
     case FailureKind::fence_device_lost:

@@ -69,7 +69,7 @@ FenceContract agent_contract(const FenceDeviceConfig& device, std::string_view m
   const StatusMeaning by_file = proof_of(device);
   FenceContract contract{.status = by_file != StatusMeaning::power ? by_file
                                                                    : proof_of_agent(agent.attribute("name").value())};
-  if (on.attribute("on_target").as_bool() || is("fence_scsi") || is("fence_mpath")) {
+  if (on.attribute("on_target").as_bool() || contract.status == StatusMeaning::unusable) {
     contract.status = StatusMeaning::unusable;
     contract.findings.push_back(
         {.key = "agent",

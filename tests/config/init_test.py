@@ -114,12 +114,30 @@ class Flags(Start):
                 self.assertFalse(os.path.exists(self.to))
         self.assertIn("--partner: found nothing; allowed: ", self.init(without=("--partner",)).stderr)
 
+    def test_the_mailbox_is_no_pool_disk_under_any_name(self):
+        done = self.init("--mailbox", "/dev/disk/by-id/wwn-1")
+        self.assertEqual((done.returncode, os.path.exists(self.to)), (2, False))
+        self.assertIn("found the mailbox disk", done.stderr)
+        done = self.init("--mailbox", "/dev/disk/by-id/../by-id/wwn-1")
+        self.assertEqual(done.returncode, 78)
+        self.assertIn("(disk mailbox) and /dev/disk/by-id/wwn-1 (pool-a/fs) are the same", done.stdout)
+
+    def test_an_unusable_fence_agent_covers_nothing(self):
+        agent = os.path.join(self.files.folder, "fence_scsi")
+        os.symlink("/bin/true", agent)
+        done = self.init("--json", "--fence", f"{agent} plug=beta", without=("--fence",))
+        kinds = [each["kind"] for each in json.loads(done.stdout)["uncovered"]]
+        self.assertLessEqual({"partner-down", "mains-lost"}, set(kinds))
+
     def test_it_says_what_would_need_an_operator(self):
         answer = json.loads(self.init("--json").stdout)
         self.assertIn("mains-lost", [each["kind"] for each in answer["uncovered"]])
         self.assertIn("The disks of pool-a are not reserved", answer["protection"][0])
         self.assertIn('"action": "cycle"', self.read("hapair.beta.json"))
-        self.assertIn("loses mains power", self.init("--force", "--without", "power-on").stdout)
+        self.assertNotIn("stays-off", [each["kind"] for each in answer["uncovered"]])
+        said = self.init("--force", "--without", "power-on").stdout
+        self.assertIn("loses mains power", said)
+        self.assertIn('is switched off\n    remedy: set "action": "cycle"', said)
         self.assertNotIn('"action"', self.read("hapair.json"))
         self.assertEqual(self.init("--force", "--without", "everything").returncode, 2)
 

@@ -27,6 +27,7 @@
 #include "agent/os/secrets.h"
 #include "agent/render/answer.h"
 #include "agent/render/forecast_text.h"
+#include "agent/storage/conflicts.h"
 #include "ccm/base/fd.h"
 #include "ccm/wire/mac.h"
 
@@ -409,6 +410,7 @@ std::vector<std::string> problems_of(const std::string& one, const std::string& 
   }
   if (!first || !second) return problems;
   problems = agent::compare(*first, *second).problems;
+  for (const agent::Conflict& conflict : agent::find_conflicts(*first)) problems.push_back(conflict.text);
   std::ranges::move(check_stacks(*first).problems, std::back_inserter(problems));
   return problems;
 }

@@ -100,6 +100,8 @@ Taken<std::string> take_zfs(std::string_view text) {
 
 Checked check_storage_is_free(const PlannedPool& pool, const PairPlan& plan) {
   const auto same = [](const std::string& one, const std::string& other) { return !one.empty() && one == other; };
+  if (std::ranges::any_of(plan.mailboxes, [&](const std::string& disk) { return same(pool.device, disk); }))
+    return std::unexpected("found the mailbox disk; allowed: a different disk");
   for (const PlannedPool& other : plan.pools) {
     if (same(pool.device, other.device))
       return std::unexpected("found the disk of " + other.name + "; allowed: a different disk");
