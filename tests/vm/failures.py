@@ -78,6 +78,8 @@ class Failures:
         seconds = (permit["when_ns"] - silent["when_ns"]) / 1e9
         self.figures.setdefault(name, []).append(seconds)
         show(f"{name} of {victim.node}: {seconds:.2f} s after the verdict, {permit['text']}")
+        for event in found[:found.index(permit)]:
+            show(f"  {(event['when_ns'] - silent['when_ns']) / 1e9:6.2f} {event['text']}")
         return found
 
     def mains(self, victim):

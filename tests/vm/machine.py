@@ -163,12 +163,14 @@ class Machine:
         self.send(f"{{ {command}\n}} </dev/null 2>&1; echo {end} $?")
         until = time.monotonic() + timeout_s
         got = b""
+        if (control := self.control) is None:  # another thread has booted the machine
+            raise MachineError(f"{self.node} went off before: {command}")
         while (at := got.find(end.encode())) < 0 or b"\n" not in got[at:]:
-            if not select.select([self.control], [], [], seconds_left(until))[0]:
-                self.control.close()
+            if not select.select([control], [], [], seconds_left(until))[0]:
+                control.close()
                 self.control = None
                 raise MachineError(f"{self.node} did not finish in {timeout_s} s: {command}\n{got.decode(errors='replace')}")
-            data = self.control.recv(65536)
+            data = control.recv(65536)
             if not data:
                 self.control = None
                 raise MachineError(f"{self.node} went off during: {command}")
