@@ -43,7 +43,7 @@ void PoisonTaker::lapse() {
 }
 
 void PoisonTaker::agent_says(std::uint64_t stopped, std::uint64_t cannot) {
-  if (!stands() || resets_) return;  // that nothing of a pool runs is not what was ordered
+  if (!stands() || resets_) return;  // stopping the pools does not satisfy a reset order
   if (stopped == number_) {
     state_ = PoisonState::stopped;
     reason_ = PoisonReason::none;
@@ -88,7 +88,7 @@ void PoisonTaker::starved(Instant now, std::optional<Duration> resets_within) {
   reset_by_ = now + *resets_within;
 }
 
-// What is left is the watchdog, which is starved next.
+// The caller falls back to the watchdog.
 void PoisonTaker::sysrq_failed(int error) { error_ = error; }
 
 void PoisonTaker::fail(PoisonReason reason, int error) {

@@ -1,20 +1,27 @@
-// Poison, of the node that is told to stop: from the order to the answer. Pure; it goes on when the node's own agent is
-// hung or dead.
+// Handles a poison order on the node that receives it, from the order to the answer. It works even if the local hapaird
+// is hung or dead. Pure.
 //
-// Why at no instant both nodes run a pool because of it:
-//  - Whoever gives the order has made its claim durable, and has published it, before the order is written: a page that
-//    the target reads after it has taken the order shows the claim, or what came after it.
-//  - "stopped" is said by the target's agent alone, when no resource of any pool runs, its own claims are withdrawn,
-//  and
-//    its record on disk holds nothing: neither it nor an agent that comes after it starts anything on what it knew
-//    before. What it starts later it starts by a permit that rests on pages which it read after the order.
-//  - That answer names the order and counts only under the session's MAC, so it is of this life of the target's kernel
-//    and CCM and of no earlier order. A CCM that restarts forgets the order and answers nothing.
-//  - Where the agent does not say so within the bound, nothing is answered but "resetting" or "cannot", which prove
-//    nothing: the reset does, when the partner sees the next life of the kernel.
+// Terms
+//   sender  The node that gives the order. The other is the target.
+//   bound   The time that the target's hapaird has to stop its pools (PoisonSettings::bound).
 //
-// An order to reset (PoisonOrder::resets) is for a giver to whom it matters that the whole node is gone: it is reset at
-// once, and never answers "stopped".
+// Invariant: a poison order never lets both nodes run a pool.
+//
+// Proof
+//   1. The sender makes its claim durable and publishes it before it writes the order. So every status that the target
+//      reads after the order shows the claim, or a later state.
+//   2. Only the target's hapaird reports "stopped", and only when no resource runs, its claims are withdrawn, and its
+//      record on disk holds no pool.
+//   3. So the target needs a new permit to start a pool, even after hapaird restarts. That permit is based on a status
+//      that it read after the order.
+//   4. The answer names the order and carries the session's MAC, so it belongs to this order and to the target's
+//      current boot and ccmd incarnation. A restarted ccmd forgets the order and does not answer.
+//   5. After the bound, the answer is "resetting" or "cannot" until the pools stop. Neither proves anything. A reset is
+//      proven only by the target's new boot ID.
+//
+// A reset order (PoisonOrder::resets) resets the node at once, and is never answered with "stopped".
+//
+// Not covered: a target whose ccmd does not run, or that no rail reaches. The order then proves nothing.
 #pragma once
 
 #include <cstdint>
@@ -26,28 +33,27 @@
 namespace hapair::ccm {
 
 enum class PoisonReset : std::uint8_t {
-  none,      // nothing: what does not stop is told
-  watchdog,  // the hardware watchdog is not fed any more
-  sysrq,     // the kernel is told to reset at once, or the watchdog is starved where it does not
+  none,      // no reset; a failure to stop is only reported
+  watchdog,  // stop feeding the hardware watchdog
+  sysrq,     // reset through sysrq at once; if that fails, use the watchdog
 };
 
 struct PoisonSettings {
-  Duration bound{};  // from the order: by then the agent has said that everything is stopped, or the node is reset
+  Duration bound{};  // the node is reset unless hapaird has stopped all pools this long after the order
   PoisonReset reset = PoisonReset::none;
-  Duration told{};  // of an order to reset: so long the answer that it is taken is left to be read
+  Duration told{};  // before a reset order is carried out, so that the sender can read the answer
 };
 
 class PoisonTaker {
  public:
   explicit PoisonTaker(const PoisonSettings& settings) : settings_(settings) {}
 
-  // An order that is authentic and newer than newest(). One that comes while another is under way takes its place, and
-  // leaves it its time: whoever asks again and again is not to keep a node alive that cannot stop.
-  // One that is withdrawn ends without having been obeyed, unless a reset is under way: that cannot be called back.
+  // Takes an authenticated order that is newer than newest(). It replaces one in progress but keeps that one's
+  // deadline, so repeated orders cannot postpone a reset. A withdrawn order ends at once, unless its reset has begun.
   void take(Instant now, const PoisonOrder& order);
-  // The partner's CCM is another one than gave the order: nobody waits for the answer any more.
+  // Ends the order if the partner's ccmd has restarted, because nobody waits for the answer then.
   void sees_giver(const Incarnation& ccm);
-  // What the agent has said last: number() of the order that it has obeyed, and of that which it cannot obey.
+  // hapaird's latest report: the number() of the order that it obeyed, and of the one that it cannot obey.
   void agent_says(std::uint64_t stopped, std::uint64_t cannot);
 
   enum class Deed : std::uint8_t {
@@ -55,9 +61,9 @@ class PoisonTaker {
     starve_watchdog,  // never feed it again
     reset_by_sysrq,
   };
-  // Asked at each beat; what it says is to be done at once, and its outcome told by the two below.
+  // Call at each heartbeat. Carry the result out at once, and report it with starved() or sysrq_failed().
   Deed advance(Instant now);
-  // The watchdog that is held resets the node within so much time; nothing: none is held.
+  // `resets_within` is empty if no watchdog is held.
   void starved(Instant now, std::optional<Duration> resets_within);
   void sysrq_failed(int error);
 
@@ -66,9 +72,9 @@ class PoisonTaker {
   [[nodiscard]] std::uint64_t number() const { return number_; }
   [[nodiscard]] PoisonState state() const { return state_; }
   [[nodiscard]] Instant accepted_at() const { return accepted_at_; }
-  // Of the newest: the whole node is to be reset; also once it is withdrawn, where that cannot be called back.
+  // True if the newest order resets the node. It stays true after a withdrawal.
   [[nodiscard]] bool resets() const { return resets_; }
-  // It has not been obeyed yet, and the agent is to.
+  // True while an order waits for hapaird to obey it.
   [[nodiscard]] bool stands() const { return state_ != PoisonState::none && state_ != PoisonState::stopped; }
   [[nodiscard]] PoisonAnswerLayout answer() const;
 
@@ -87,7 +93,7 @@ class PoisonTaker {
   Instant accepted_at_;
   Instant bound_at_;
   bool agent_cannot_ = false;
-  std::optional<Instant> reset_by_;  // of a watchdog that is starved
+  std::optional<Instant> reset_by_;  // once the watchdog is no longer fed
 };
 
 }  // namespace hapair::ccm

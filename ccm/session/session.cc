@@ -18,8 +18,8 @@ constexpr Duration kFirstRetry = std::chrono::milliseconds(5);
 constexpr std::uint32_t kMostDoublings = 7;  // up to 640 ms
 constexpr std::uint32_t kFailuresToAvoid = 3;
 constexpr Duration kAvoidFor = std::chrono::seconds(2);
-constexpr Duration kGivenUpFor = std::chrono::seconds(1);  // longer than any answer of the ports is on its way
-// A connection that ends sooner has failed as one that never was: a path may let small frames pass and no large ones.
+constexpr Duration kGivenUpFor = std::chrono::seconds(1);  // longer than any port result can be in flight
+// A connection that ends sooner counts as a failure, because a path may pass small frames and drop large ones.
 constexpr Duration kStandsAfter = std::chrono::seconds(1);
 
 std::uint8_t bit_of(RailId rail) { return static_cast<std::uint8_t>(1U << rail.value()); }
@@ -33,7 +33,7 @@ Session::Session(std::string_view software, Incarnation own) : last_exposure_(st
   put_name(block_.software, software);
 }
 
-// ---- what comes in -----------------------------------------------------------------------------------------------
+// ---- inputs ----
 
 void Session::client_wants(std::uint8_t slot, std::string_view name, std::uint64_t life, const PortWants& wants) {
   HAPAIR_CHECK(wants.ports <= kMaxClientPorts, "the limits are checked where a client asks");
@@ -47,7 +47,7 @@ void Session::client_wants(std::uint8_t slot, std::string_view name, std::uint64
   client.wants = wants;
 }
 
-// Whoever holds the ports closes them all when their client ends; nothing has to be commanded.
+// The caller closes the client's ports itself, so no commands are needed.
 void Session::client_ended(std::uint8_t slot) {
   clients_.at(slot) = {};
   ports_.at(slot) = {};
@@ -61,13 +61,13 @@ void Session::rail(RailId rail, std::uint64_t session) {
 bool Session::partner(const StatusPageLayout& page) {
   if (!session_block_is_sound(page.session)) return false;
   const bool same_life = page.incarnation == partner_incarnation_;
-  if (same_life && page.session.serial < partner_.serial) return true;  // read later, written earlier
+  if (same_life && page.session.serial < partner_.serial) return true;  // an older block, read late
   if (!same_life) {
-    // What this life shows was not tried yet, whatever became of the same number of another one.
+    // Exposure numbers of a new incarnation are unrelated to earlier failures.
     for (Port& port : std::views::join(ports_)) port.failures = {};
     partner_incarnation_ = page.incarnation;
   }
-  // Beats of its clients are no news here.
+  // Ignore the clients' heartbeat counters.
   const auto same_client = [](const ClientSlotLayout& one, const ClientSlotLayout& other) {
     return one.life == other.life && one.state == other.state && one.name == other.name;
   };
@@ -112,12 +112,12 @@ void Session::not_exposed(Instant now, PortRef ref, std::uint32_t exposure) {
   dirty_ = true;
 }
 
-// What failed before a connection that stood for a while is not held against the rail any more.
+// A connection that lasted clears the rail's earlier failures.
 void Session::forgive(Instant now, Port& port) {
   if (port.reach && port.reach->stands_since && now - *port.reach->stands_since >= kStandsAfter) port.failures = {};
 }
 
-// ---- what follows ------------------------------------------------------------------------------------------------
+// ---- decisions ----
 
 Session::Counterpart Session::counterpart(PortRef ref) const {
   if (state_ != SessionState::established) return {};
@@ -153,8 +153,7 @@ std::uint8_t Session::not_yet(Instant now, const std::array<Instant, kMaxRails>&
   return rails;
 }
 
-// A port that the partner cannot reach moves where another rail is left, and it alone: others may be well there. It
-// stays on its rail as long as that is good: a port does not move for nothing.
+// A port stays on its rail while that works. If the partner cannot reach it there, only that port moves.
 std::optional<RailId> Session::rail_for(Instant now, const Port& port, const Counterpart& other) {
   if (other.port == nullptr) return std::nullopt;
   const unsigned open = connected_rails() & partner_.rails & ~unsigned{not_yet(now, port.cannot_open_until)};
@@ -220,8 +219,8 @@ void Session::advance_reach(Instant now, PortRef ref, const Counterpart& other, 
     }
     forgive(now, port);
     out.push({.kind = Kind::drop, .port = ref, .rail = reach.rail, .exposure = reach.exposure, .standing = {}});
-    // Its token was most likely of a session or a client that is no more, and what is still told of this attempt must
-    // not be taken for news of another one. Another incarnation has other numbers.
+    // The token was probably for a session or client that has ended. Wait before retrying, so that a late result of
+    // this attempt is not taken for the next one's. A new incarnation uses other numbers.
     if (same_partner) {
       port.failures.exposure = reach.exposure;
       port.failures.again = now + kGivenUpFor;

@@ -1,14 +1,24 @@
-// The session of a pair (docs/safety.md): over the connected early channel the two CCMs tell each other which
-// protocol they speak and what their clients want, make the ports that both sides' clients ask for, and tell each
-// client when its port is ready. Pure: state comes in, commands go out; there is no clock, descriptor, thread or log.
+// Sets up the ports that clients on both nodes ask for. The two ccmd processes exchange their protocol versions and
+// their clients' requests over the early channel (docs/safety.md). Pure.
 //
-// Both nodes show their whole state (`block()`), and each does its own half of what both states together demand:
-//   a port is wanted by both    its memory is exposed over one rail that both have        `expose`
-//   the partner exposes its own this node connects to it                                  `connect`
-//   both connections are up     the client hears that its port is ready                   `tell`
-// A rail that fails, a client or a CCM that ends, takes back just what rested on it. A port that loses its rail is
-// closed here (`conceal`: what was still on its way over the old rail can reach the memory no more) before it is
-// exposed over another one, so an old write never lands behind a newer one.
+// Terms
+//   exposure  One period in which a port's memory is open to the partner, over one rail. Each has a new number, which
+//             goes into its access token.
+//
+// Invariant: a write from an old exposure never lands after a write from a newer one.
+//
+// Protocol. Each node publishes its whole state (block()), and does its half of what the two states require.
+//   1. If clients on both nodes want a port, each node exposes its memory over a rail that both have (`expose`).
+//   2. When the partner has exposed its memory, this node connects to it (`connect`).
+//   3. When both connections are up, the client is told that the port is ready (`tell`).
+//   4. If a rail fails, or a client or ccmd ends, only the exposures and connections that depend on it end.
+//
+// Proof
+//   1. A port has at most one exposure, and advance() ends the old one (`conceal`) before it begins the next.
+//   2. The caller carries out the commands in order, and after `conceal` no write of that exposure reaches the memory.
+//
+// Not covered: writes in flight when an exposure ends may be lost. The client sees a new `exposure` and must repeat
+// them.
 #pragma once
 
 #include <array>
@@ -29,7 +39,7 @@
 
 namespace hapair::ccm {
 
-// A port of this node: its client's slot, and its number among that client's.
+// A local port: its client's slot, and its index within that client.
 struct PortRef {
   std::uint8_t slot = 0;
   std::uint8_t index = 0;
@@ -43,13 +53,13 @@ struct PortWants {
   bool operator==(const PortWants&) const = default;
 };
 
-// How a client's port stands, as its client hears it.
+// The state of a port, as its client sees it.
 struct PortStanding {
   using State = PortStandingState;
   State state = State::waiting;
-  RailId rail;                       // of `ready`: this node's way to the partner's memory
-  std::uint32_t exposure = 0;        // of `ready`: the partner's, so that each time is another one
-  std::uint64_t partner_life = 0;    // of the partner's client; another one knows nothing of what was before
+  RailId rail;                       // if `ready`: the rail to the partner's memory
+  std::uint32_t exposure = 0;        // if `ready`: the partner's exposure number, new for each connection
+  std::uint64_t partner_life = 0;    // changes when the partner's client restarts and has lost its state
   std::uint64_t partner_memory = 0;  // bytes
   std::uint8_t partner_rights = 0;
   bool operator==(const PortStanding&) const = default;
@@ -57,11 +67,11 @@ struct PortStanding {
 
 struct SessionCommand {
   enum class Kind : std::uint8_t {
-    expose,   // open the port's memory over `rail`; the partner will show the token of `exposure`
-    conceal,  // close it: afterwards nothing of that exposure reaches the memory
+    expose,   // open the port's memory over `rail`, for the token of `exposure`
+    conceal,  // close it; afterwards no write of that exposure reaches the memory
     connect,  // reach the partner's memory over `rail` with the token of `exposure`
-    drop,     // give that connection up
-    tell,     // the client hears `standing`
+    drop,     // close that connection
+    tell,     // send `standing` to the client
   };
   Kind kind = Kind::tell;
   PortRef port;
@@ -75,39 +85,38 @@ class Session {
   static constexpr std::size_t kMaxCommands = 5 * kMaxPorts;
   using Commands = FixedList<SessionCommand, kMaxCommands>;
 
-  // Exposures are numbered from a place that `own` gives: what is under way for an earlier life means nothing in this
-  // one.
+  // Exposure numbers start at a value derived from `own`, so that traffic for an earlier incarnation does not match.
   Session(std::string_view software, Incarnation own);
 
-  // Clients of this node. `life` is drawn at registration; a wish of 0 ports takes an earlier one back. The caller has
-  // checked the limits, kMaxClientPorts and kMaxPorts. Both calls forget what the slot's ports were: whoever holds them
-  // has closed their memory and their connections before, and a client begins with all of its ports `waiting`.
+  // Local clients. `life` is random for each registration. A request for 0 ports withdraws the earlier one. The caller
+  // has checked kMaxClientPorts and kMaxPorts, and has closed the slot's memory and connections: both calls reset its
+  // ports to `waiting`.
   void client_wants(std::uint8_t slot, std::string_view name, std::uint64_t life, const PortWants& wants);
   void client_ended(std::uint8_t slot);
 
-  // The early channel over `rail` is connected since its `session`th time, or is not (0).
+  // `session` numbers the early channel's connections over `rail`. It is 0 while there is none.
   void rail(RailId rail, std::uint64_t session);
-  // What a page under the session's MAC says. False: it is not sound, and nothing was changed.
+  // Takes an authenticated status block. Returns false, and changes nothing, if it is malformed.
   bool partner(const StatusPageLayout& page);
 
-  // Answers of the ports, at most one end to each connect. What is late, of an exposure that is no longer reached for,
-  // changes nothing: one that was given up is not reached for again within a second.
+  // Results from the ports. A late result for an abandoned exposure is ignored; such an exposure is not retried within
+  // a second.
   void connected(PortRef port, std::uint32_t exposure);
-  void not_connected(Instant now, PortRef port, std::uint32_t exposure);  // also where an established one was lost
-  void not_exposed(Instant now, PortRef port, std::uint32_t exposure);    // the fabric could not
+  void not_connected(Instant now, PortRef port, std::uint32_t exposure);  // or the connection was lost
+  void not_exposed(Instant now, PortRef port, std::uint32_t exposure);    // the fabric refused
 
-  // What is to be done now. The order counts. Cheap where nothing has changed and no time has come.
+  // Returns the commands to carry out, in order. Cheap if nothing has changed.
   Commands advance(Instant now);
   [[nodiscard]] std::optional<Instant> next_wake() const { return wake_; }
 
-  // What the partner must see; `changed()` tells once that it is another one than before.
+  // What to publish to the partner. take_changed() returns true once after each change.
   [[nodiscard]] const SessionBlockLayout& block() const { return block_; }
   bool take_changed();
 
   [[nodiscard]] SessionState state() const { return state_; }
   [[nodiscard]] std::uint16_t protocol() const { return protocol_; }
   [[nodiscard]] const SessionBlockLayout& partner_block() const { return partner_; }
-  // The name of that slot's client; it goes into the tokens of its ports.
+  // The name is part of the tokens of that client's ports.
   [[nodiscard]] std::string_view client_name(std::uint8_t slot) const { return name_in(clients_.at(slot).name); }
   [[nodiscard]] const PortStanding& standing(PortRef port) const { return port_at(port).told; }
 
@@ -134,24 +143,24 @@ class Session {
     bool up = false;
     std::optional<Instant> stands_since;
   };
-  // What went wrong with a port's connections, lately and in a row.
+  // A port's recent consecutive connection failures.
   struct Failures {
     std::uint32_t count = 0;  // over `rail`
     RailId rail;
-    std::uint32_t exposure = 0;  // the last one that was not reached, or was given up
-    Instant again;               // when it may be tried once more
+    std::uint32_t exposure = 0;  // the last one that failed or was abandoned
+    Instant again;               // the earliest retry
     std::array<Instant, kMaxRails> avoid_until;
   };
   struct Port {
     std::optional<Exposure> exposure;
     std::optional<Reach> reach;
-    std::array<Instant, kMaxRails> cannot_open_until;  // over that rail, the memory
+    std::array<Instant, kMaxRails> cannot_open_until;  // after an exposure failed on that rail
     Failures failures;
     PortStanding told;
   };
   // The partner's side of a port.
   struct Counterpart {
-    const SessionPortLayout* port = nullptr;  // nothing: its client is not there, or does not want that many
+    const SessionPortLayout* port = nullptr;  // null if the partner's client is absent or wants fewer ports
     std::uint64_t life = 0;
   };
 
@@ -159,9 +168,9 @@ class Session {
   Port& port_at(PortRef port) { return ports_.at(port.slot).at(port.index); }
   [[nodiscard]] Counterpart counterpart(PortRef port) const;
   [[nodiscard]] std::uint8_t connected_rails() const;
-  // The rail to open the port's memory over; nothing where none is.
+  // The rail for the port's exposure, if there is one.
   std::optional<RailId> rail_for(Instant now, const Port& port, const Counterpart& other);
-  // The rails whose time has not come; wakes when it has.
+  // Returns the mask of rails whose `until` is still ahead, and schedules a wakeup for them.
   std::uint8_t not_yet(Instant now, const std::array<Instant, kMaxRails>& until);
   static void forgive(Instant now, Port& port);
   void wake_at(Instant now, Instant when);
@@ -181,7 +190,7 @@ class Session {
   std::uint32_t last_exposure_ = 0;
   SessionBlockLayout block_{};
   bool changed_ = true;
-  bool dirty_ = true;  // something came in since the last advance()
+  bool dirty_ = true;  // an input has arrived since the last advance()
   std::optional<Instant> wake_;
 };
 

@@ -1,34 +1,40 @@
-// Leases: how a pool may be taken from a partner that nobody can fence, because it must have stopped by itself (permit
-// expired; docs/safety.md). Arbiters `mailbox`, and `corosync` with what quorum_lease.h says is different there.
-// The rules are kept by agent/core/lease.
+// Leases let a node take a pool from a partner that it cannot fence (permit `expired`; docs/safety.md). This is the
+// argument for mailbox disks. quorum_lease.h has the differences for Corosync. agent/core/lease implements both, and
+// tests/model/lease.pml checks the argument.
 //
-// A pool is served without a lease, and nobody may wait for its end, until both nodes have agreed on one. Then its
-// owner is *bound* and the partner *armed*, and each makes its part durable before the other may rest on it:
-//   1 The owner decides its ownership on the mailbox disks (ownership_ballot.h), has its watchdog fed only up to a time
-//     that it tells (Client::fed_until), and after that looks at the disks (ownership_look.h). A look that shows no
-//     claim gives a lease for `lease` from the look's beginning. With a lease it writes `leased`: it is bound. Only
-//     then does it publish that it serves under a lease.
-//   2 The partner reads that, sees the owner's decision on the same mailbox disks itself, and writes `armed`.
-// While it is bound an owner runs the pool only under a lease. When it cannot renew it, it asks the partner to give its
-// arms up: it publishes that the pool is not leased any more, and is bound until it reads a publication of the partner
-// that has taken that one into account and is not armed. Without that word it stops the pool at the lease's end; what
-// still runs `lease_stop` later is ended by the watchdog, which is fed no longer.
+// Terms
+//   bound       The owner's record says `leased`. It may run the pool only while it has a lease.
+//   armed       The partner's record says `armed` for the owner's epoch. It may take the pool when the lease expires.
+//   lease_over  lease + lease_stop + the watchdog's reset bound (ccm/wire/watchdog_layout.h). The owner publishes it.
 //
-// Why a permit by expiry is a proof. The claimant is armed against the owner's epoch by its own record, so the owner is
-// bound: it can only have become free by this node's word, which this node gives only after its record is no longer
-// armed, or by a proof that this node's life of the kernel is over, and then its record's arms are void (they are
-// forgotten where a kernel starts). An ownership that the owner came to by another way than a lease begins unbound, and
-// is none that this node is armed against: a release to the partner, an answer to its question and one to its poison
-// all need a record of this node's that is not armed. The claim is decided on the disks where the owner looks: the
-// partner has compared which disks they are (`mailbox`), and has read the owner's own decision there. From the decision
-// on every look of the owner shows the claim (ownership_look.h), so the last look that gave it a lease began before,
-// and the lease ends `lease` after that. Its watchdog is fed until `lease_stop` later and resets the node at the latest
-// WatchdogStanding::bound after that (ccm/client/client.h). The sum is what the owner tells as `lease_over`. Both nodes
-// count by clocks of their own, which may differ by kDrift of it. tests/model/lease.pml searches the same argument.
+// Invariant: when a node gets the permit `expired`, the owner has stopped the pool or has been reset.
 //
-// What it does not cover: a machine that is suspended, or a virtual one or a container that is paused as a whole, its
-// watchdog with it (of a container more: ccm/container/node_init.h). Reservations of the disks (SCSI-3) are against
-// that.
+// Protocol. A pool starts without a lease. Each node makes its record durable before the other relies on it.
+//   P1. The owner commits its ownership to the mailbox disks (ownership_ballot.h).
+//   P2. It gives its watchdog a deadline (Client::fed_until), and then reads the disks (ownership_look.h). If the read
+//       finds no claim, the lease is valid for `lease` from the start of that read.
+//   P3. It becomes bound, and then publishes that the pool is leased.
+//   P4. The partner reads that, finds the owner's decision on the same disks, and becomes armed.
+//   P5. An owner that cannot renew the lease asks the partner to cancel it. It stays bound until the partner publishes
+//       a status that has seen the request and is not armed, or until the partner is proven down.
+//   P6. A bound owner stops the pool when the lease ends. Its watchdog is not fed beyond `lease_stop` after that.
+//
+// Proof
+//   1. The claimant is armed, so the owner became bound (P3, P4).
+//   2. The claimant has not agreed to cancel, because it disarms first (P5). It has not been down, because a node
+//      disarms when it boots. So the owner is still bound.
+//   3. The owner has not acquired the pool again without a lease: a release, a consent and an answer to poison each
+//      require that the claimant is not armed.
+//   4. Both nodes use the same disks: the claimant has compared their digests and has read the owner's decision there.
+//   5. Every read that starts after the claim is committed shows it (ownership_look.h). So the last renewal started
+//      earlier, and the lease ends at most `lease` after the commit.
+//   6. By P6, the pool is stopped or the owner is reset at most `lease_over` after the commit.
+//   7. The claimant waits that long, plus 1/kDrift because each node uses its own clock.
+//
+// Not covered. SCSI-3 reservations protect against both cases.
+//   - An owner that is suspended or paused together with its watchdog (see also ccm/container/node_init.h).
+//   - A claimant that was fenced only from the disks. That counts as proven down in P5, although it runs on and stays
+//     armed, so step 2 does not hold. The storage fence, not the lease, then keeps the disks to one writer.
 #pragma once
 
 #include <algorithm>
@@ -41,8 +47,8 @@
 
 namespace hapair::agent {
 
-// A claimant waits so much longer, a share of the time that it was told: clocks are slewed by at most 1 in 2000 (NTP).
-inline constexpr int kDrift = 100;  // a hundredth
+// A claimant waits 1/kDrift longer than the owner's published time. NTP slews a clock by at most 1/2000.
+inline constexpr int kDrift = 100;
 inline constexpr std::chrono::milliseconds kLongestLeaseOver = std::chrono::hours(1);
 // From a durable claim to its ballot on the mailbox disks.
 inline constexpr Duration kClaimRests = std::chrono::seconds(1);
@@ -54,12 +60,12 @@ constexpr Duration renewal_interval(Duration lease) {
 
 constexpr Duration expiry_wait(std::chrono::milliseconds lease_over) { return lease_over + lease_over / kDrift; }
 
-// The mailbox disks that a node looks at, in 64 bits: 21 of each disk's area, zeros while it has not been read, and
-// above them whether there are three. By a disk's place in the configuration; `areas`: one or three.
+// A digest of this node's one or three mailbox disks, in configuration order. Each disk has 21 bits, which are zero
+// until it has been read. The top bit is set if there are three.
 std::uint64_t mailbox_digest(const std::vector<std::optional<ccm::DiskAreaId>>& areas);
-// A disk is known to be another one on the other node, or there are not equally many.
+// True if a disk is known to differ between the nodes, or their numbers differ.
 bool other_mailbox(std::uint64_t one, std::uint64_t other);
-// None is, and a majority is known to be the same.
+// True if no disk differs and a majority is known to match.
 bool same_mailbox(std::uint64_t one, std::uint64_t other);
 
 }  // namespace hapair::agent

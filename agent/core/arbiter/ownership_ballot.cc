@@ -15,13 +15,13 @@ using State = SlotSight::State;
 
 constexpr int kMostDoublings = 4;
 
-// The lowest number of this side's that is above `floor`.
+// The lowest ballot number above `floor` that belongs to `side`.
 std::uint64_t number_above(std::uint64_t floor, PairSide side) {
   const std::uint64_t next = floor + 1;
   return next % 2 == (side == PairSide::lower ? 1U : 0U) ? next : next + 1;
 }
 
-// Between a half and one and a half of `base`, doubled for each loss before.
+// 0.5 to 1.5 times `base`, doubled for each earlier loss.
 Duration wait_after(int losses, Duration base, std::uint64_t luck) {
   constexpr std::uint64_t kParts = 1024;
   const auto parts = static_cast<Duration::rep>(kParts / 2 + luck % kParts);
@@ -136,7 +136,7 @@ void OwnershipBallot::ask(std::size_t disk, BallotOutput& out) {
   out.requests.at(disk) = phase_ == Phase::reading ? DiskRequest::read : DiskRequest::write;
 }
 
-// The end of an earlier round's request only makes way for this round's first.
+// When a request of an earlier round ends, the disk gets this round's first request.
 bool OwnershipBallot::answers_this_round(std::size_t disk, std::uint64_t round, BallotOutput& out) {
   Disk& on = disks_.at(disk);
   HAPAIR_CHECK(on.asked == round && round != 0, "one request a disk, and each ends once");
@@ -152,7 +152,7 @@ void OwnershipBallot::note_decision(const ccm::OwnershipDecision& decision) {
   if (decision.instance > decided_.instance) decided_ = decision;
 }
 
-// What is true whenever it was read.
+// Records the facts that hold no matter when they were read.
 void OwnershipBallot::note(const DiskSight& sight) {
   for (const SlotSight* slot : {&sight.own, &sight.partner}) {
     if (slot->state != State::written) continue;
@@ -172,7 +172,7 @@ void OwnershipBallot::note(const DiskSight& sight) {
   if (partner.voted_in > partner_vote_.ballot) partner_vote_ = {partner.voted_in, partner.vote};
 }
 
-// Gathers what this node's own slots say: of the latest instance the highest ballot and the highest vote.
+// Recovers this node's highest ballot and vote in its latest instance.
 void OwnershipBallot::read_at_start(Disk& disk, const DiskSight& sight) {
   if (sight.own.state == State::unreadable || sight.partner.state == State::unreadable) {
     disk.state = Disk::State::failed;
@@ -208,7 +208,7 @@ void OwnershipBallot::read_in_ballot(Disk& disk, const DiskSight& sight, BallotO
   advance(out);
 }
 
-// A round that is complete leads to the next; one that can no longer be is given up.
+// Starts the next round if this one is complete, and gives up if it cannot complete.
 void OwnershipBallot::advance(BallotOutput& out) {
   if (counted() >= needed()) {
     switch (phase_) {
@@ -217,7 +217,7 @@ void OwnershipBallot::advance(BallotOutput& out) {
       case Phase::founding:
         recovered_ = true;
         own_.founded = true;
-        // All disks were read, but for this node's own slots alone.
+        // The earlier read recovered only this node's own slots.
         return proposal_ ? go_on(out) : begin_round(Phase::reading, out);
       case Phase::preparing:
         return vote(out);
@@ -283,14 +283,14 @@ void OwnershipBallot::vote(BallotOutput& out) {
   begin_round(Phase::voting, out);
 }
 
-// The instance is decided, by this node's ballot or, as a slot told, by another.
+// The instance was decided, by this node's ballot or by one that a slot reports.
 void OwnershipBallot::settle(bool by_this_node, BallotOutput& out) {
   losses_ = 0;
   if (fulfilled(by_this_node)) return end(BallotOutcome::Kind::decided, out);
   go_on(out);
 }
 
-// A decision that was only read may be an old one, so it fulfils the proposal only where it is this very proposal.
+// A decision that was only read may be old, so it counts only if it is this very proposal.
 bool OwnershipBallot::fulfilled(bool by_this_node) const {
   const bool fits = decided_.value.owner == proposal_->owner && decided_.value.epoch >= proposal_->epoch;
   return fits && (by_this_node || (put_up_ == decided_.value && decided_.instance == own_.instance));
@@ -312,7 +312,7 @@ void OwnershipBallot::lose(BallotOutput& out) {
 void OwnershipBallot::end(BallotOutcome::Kind kind, BallotOutput& out) {
   take_decision_along();
   out.outcome = {.kind = kind, .decided = decided_, .vote = std::nullopt, .wait = {}};
-  // The vote of the highest ballot, where both have voted.
+  // If both nodes have voted, the higher ballot counts.
   const std::uint64_t next = decided_.instance + 1;
   std::uint64_t highest = 0;
   if (own_.instance == next && own_.voted_in > 0) {
@@ -347,10 +347,10 @@ std::size_t OwnershipBallot::count(Disk::State state) const {
   return static_cast<std::size_t>(std::ranges::count(disks, state, &Disk::state));
 }
 
-// Rule 3.
+// Rule R3 of ownership_ballot.h.
 bool OwnershipBallot::remembers(const Disk& disk) const {
   if (phase_ == Phase::reading && !recovered_) {
-    if (!saw_founded_) return true;  // all disks are waited for
+    if (!saw_founded_) return true;  // every disk is required
     if (disk.own_blank) return false;
   }
   if (!disk.partner_blank) return true;

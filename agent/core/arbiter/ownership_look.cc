@@ -8,7 +8,7 @@ namespace {
 
 using State = SlotSight::State;
 
-// Of a slot that was written at or after `mine` was decided, in the slots by which it was, or later.
+// True if the slot was written by the ballot that decided `mine`, or later.
 bool shows_what_is(const SlotSight& slot, const ccm::OwnershipDecision& mine) {
   if (slot.state != State::written) return false;
   const ccm::OwnershipSlot& in = slot.slot;
@@ -63,7 +63,7 @@ std::optional<CompleteLook> OwnershipLook::newest(const ccm::OwnershipDecision& 
     for (const SlotSight* slot : {&seen.sight.own, &seen.sight.partner}) {
       if (slot->state == State::written) worst = std::max(worst, claim_in(slot->slot, mine));
     }
-    // Rule 3 of ownership_ballot.h.
+    // Rule R3 of ownership_ballot.h.
     const bool own_blank = seen.sight.own.state == State::blank;
     const bool partner_blank = seen.sight.partner.state == State::blank;
     if ((own_blank && own_founded_) || (partner_blank && partner_founded_)) continue;

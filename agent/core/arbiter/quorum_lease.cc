@@ -5,7 +5,7 @@
 namespace hapair::agent {
 namespace {
 
-// The places of the second and the third disk in a digest of disks (lease.cc), where the mark of three is not set.
+// Uses the bits of the second and third disk in a mailbox digest (lease.cc), without the flag for three disks.
 constexpr unsigned kBits = 21;
 constexpr std::uint64_t kMask = (std::uint64_t{1} << kBits) - 1;
 constexpr std::uint64_t kThree = std::uint64_t{1} << 63U;

@@ -36,10 +36,10 @@ bool PartnerBlocks::may_be_older_than_notice(const BlockReading& page) const {
 }
 
 bool PartnerBlocks::take_page(const BlockReading& reading, const ccm::AgentBlockLayout& block) {
-  // One of another rail that took longer is no newer one, but was read all the same: notices are held to the latest.
+  // A slow read on another rail may carry an older block. Notices must still be newer than its completion.
   if (!page_ || reading.until >= page_->until) page_ = reading;
   if (reading.from <= poisoned_at_ || may_be_older_than_notice(reading)) return false;
-  // Which of two lives of its agent is the older one the engine knows.
+  // The engine orders the runs of the partner's hapaird.
   if (block.agent_life == told_life_ && block.serial < told_serial_) return false;
   return hand_on(block);
 }

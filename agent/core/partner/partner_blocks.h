@@ -1,32 +1,30 @@
-// Which of the blocks that the partner's agent publishes are handed to the engine: those of its pages, read over the
-// rails, and, where the rails give none, those that stand beside its beats on the mailbox disks (ccm/wire/notice.h).
-// Pure; it is told of everything in the order in which this node's CCM came to know it.
+// Chooses which of the blocks that the partner's hapaird publishes reach the engine. The caller reports readings in the
+// order in which the local ccmd made them. Pure.
 //
-// Why a block that is read from a disk makes no second owner. The engine's argument (docs/safety.md) is about states,
-// not messages: an offer, a request or an answer counts whenever it is read, by whatever way, as long as what the
-// engine is told of the partner never goes back in time. So all that this class has to see to is that no block is
-// handed on that was current only before one that was handed on already, or that was read, or before an order that says
-// that nothing from before it counts. Both ways copy the same words: a beat on the disk carries what the partner's CCM
-// shows on its pages in that very beat. Each reading bounds when its block was current, by this node's own clock:
-//   a page     at an instant from the posting of its read (`from`) up to its completion (`until`)
-//   a notice   at an instant from `from`, when this node sent the beat that the notice's beat answers (under the pair's
-//              key, to this life of this node's CCM and within a second: ccm/network/beat_exchange.h), up to `until`.
-//              So what stands on a disk from an earlier life of the sender, or is a recording, never comes so far.
-// and where both are of one life of the partner's CCM, its beat orders them, for the copies are made with the beats.
-// Hence:
-//  - A notice counts only where `from` is after `until` of the last page that the session sealed. It was current after
-//    everything that a page has told. A read of the disk that was under way when the rails fell silent, or began before
-//    the last page came, is refused by that, however long the disk kept it.
-//  - Of two notices the second counts only with a later beat of the same life of the CCM, or, in another life, where it
-//    was made after this node had the first. Several disks, of which one is slow, are several ways for one such row.
-//  - A page that comes after a notice has come counts unless it may be older: of the same life with an earlier beat; or
-//    of another life and its read posted before the notice came. The rails win in everything else: where their pages
-//    are read no notice counts.
-//  - Only notices of the life of the partner's kernel that a page has shown count. What a reboot proves, and what this
-//    node must know of a partner that asks after one (Publisher), rests on pages alone.
-//  - Poison: nothing counts that may have been current only before this node's CCM took the partner's order, a notice
-//    by `from` as a page is.
-// Besides, the engine refuses a lower serial of the same life of the agent, whatever the way.
+// Terms
+//   page    A status block that was read over a rail. Its content was current at some time between the posting of the
+//           read (`from`) and its completion (`until`).
+//   notice  A copy of the same content beside a heartbeat on a mailbox disk (ccm/wire/notice.h). It was current at some
+//           time between `from`, when this node sent the heartbeat that it answers, and `until`. That answer is
+//           authenticated, names this ccmd incarnation and is at most a second old (ccm/network/beat_exchange.h), so
+//           stale or replayed data never gets here.
+//
+// Invariant: the engine's view of the partner never goes back in time. The engine needs no more than that, because an
+// offer, a request or a consent counts whenever and however it is read (docs/safety.md).
+//
+// Proof, by the order of two readings. Within one incarnation of the partner's ccmd, the heartbeat counter orders them.
+//   1. A notice after a page counts only if its `from` is after the page's `until`, and only while the rails are
+//      silent. That refuses a slow disk read that began earlier.
+//   2. A notice after a notice counts only with a higher counter in the same incarnation, or if its `from` is after the
+//      other's `until`. This holds across several disks.
+//   3. A page after a notice counts unless it has a lower counter in the same incarnation, or is from another
+//      incarnation and was posted before the notice's `until`.
+//   4. A page after a page counts unless it has a lower serial from the same run of hapaird. The engine checks that
+//      too, and orders the runs.
+//   5. After a poison order, a reading counts only if its `from` is after the local ccmd accepted the order.
+//
+// Not covered: a reboot. Notices count only for a boot ID that a page has shown, so the proof of a reboot, and what
+// Publisher needs after one, come from pages alone.
 #pragma once
 
 #include <array>
@@ -43,50 +41,50 @@ namespace hapair::agent {
 
 // Where and when a block was read.
 struct BlockReading {
-  Incarnation incarnation;  // of the CCM that published it
+  Incarnation incarnation;  // of the ccmd that published it
   std::uint64_t ccm_beat = 0;
   BootId boot_id;
-  Instant from;   // it was current at an instant from this one
-  Instant until;  // up to this one
+  Instant from;  // the block was current at some time between `from` and `until`
+  Instant until;
 };
 
 // Beside a notice: what its beat told of the agent whose block it is.
 struct AgentBeat {
   ccm::ClientState state = ccm::ClientState::none;
   std::uint64_t beat = 0;
-  std::uint64_t life = 0;  // of its registration
+  std::uint64_t life = 0;  // identifies the daemon's registration
 };
 
 enum class NoticeFate : std::uint8_t {
   handed_on,
-  nothing_new,    // the block that the engine has
+  nothing_new,    // the engine already has this block
   rails_tell,     // the rails are not silent
-  no_page,        // no page of the partner was read in this life of this agent, or not of that life of its kernel
-  before_page,    // it may be older than what a page told
-  before_poison,  // or than the partner's order to stop every pool
-  out_of_order,   // older than the last notice, or it may be
+  no_page,        // this hapaird has read no page with that boot ID
+  before_page,    // it may be older than the last page
+  before_poison,  // it may be older than the partner's poison order
+  out_of_order,   // it may be older than the last notice
 };
 inline constexpr std::size_t kNoticeFates = 7;
 std::string_view text_of(NoticeFate fate);
 
 class PartnerBlocks {
  public:
-  // The partner's agent counts as heard for so long after its beat was seen to move on a disk.
+  // The partner's hapaird counts as heard for `heard_for` after its heartbeat advanced on a disk.
   explicit PartnerBlocks(Duration heard_for) : heard_for_(heard_for) {}
 
-  // A page with the session's MAC. True: its block is to be handed on.
+  // Takes an authenticated page. Returns true if the engine should get its block.
   bool take_page(const BlockReading& reading, const ccm::AgentBlockLayout& block);
-  // A notice that the CCM let count. `rails_silent`: by the verdict the rails are, and the partner runs.
+  // Takes a notice that ccmd has accepted. `rails_silent`: the partner runs, but no rail answers.
   NoticeFate take_notice(const BlockReading& reading, const AgentBeat& agent, const ccm::AgentBlockLayout& block,
                          bool rails_silent);
-  // The CCM has taken the partner's order at that time, be it of an earlier life of this agent.
+  // ccmd accepted a poison order at that time, possibly before this hapaird started.
   void poisoned_at(Instant at) { poisoned_at_ = at; }
-  // What was handed on is forgotten, and handed on again where it is read again.
+  // The next reading is passed on even if its block is unchanged.
   void forget_told() { told_serial_ = told_life_ = 0; }
   [[nodiscard]] bool has_told(const ccm::AgentBlockLayout& block) const {
     return block.serial == told_serial_ && block.agent_life == told_life_;
   }
-  // The partner's agent is heard over a disk: what it publishes there is as it is now.
+  // True if the partner's hapaird is alive according to a disk, so that its notices are current.
   [[nodiscard]] bool agent_heard(Instant now, bool rails_silent) const;
   [[nodiscard]] std::uint64_t count(NoticeFate fate) const { return fates_.at(static_cast<std::size_t>(fate)); }
 
@@ -96,9 +94,9 @@ class PartnerBlocks {
   bool hand_on(const ccm::AgentBlockLayout& block);
 
   Duration heard_for_;
-  std::optional<BlockReading> page_;    // the newest that the session sealed
-  std::optional<BlockReading> notice_;  // the last that counted
-  AgentBeat agent_;                     // of that
+  std::optional<BlockReading> page_;    // the newest authenticated one
+  std::optional<BlockReading> notice_;  // the last accepted one
+  AgentBeat agent_;                     // from notice_
   std::optional<Instant> agent_moved_;
   Instant poisoned_at_ = Instant::min();
   std::uint64_t told_serial_ = 0;
