@@ -1,1 +1,1 @@
-// Nothing: the target that compiles the headers which others take over (HapairTargets.cmake) needs one source.
+// Empty on purpose: the target that builds the precompiled headers (HapairTargets.cmake) needs a source file.

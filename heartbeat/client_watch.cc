@@ -32,7 +32,7 @@ WatchedClient ClientWatch::begin(const ccm::ClientView& seen) const {
 
 void ClientWatch::look_at_work(Instant now, WatchedClient& watched, const ccm::ClientView& seen) const {
   const Duration limit = std::max(seen.stall_limit, beat_floor_);
-  // Another limit than before is another watch.
+  // A changed limit starts a new detector.
   if (!watched.work || watched.work->limit() != limit) {
     watched.work.emplace(DetectorLimits{.floor = limit, .ceiling = limit, .look = look_});
   }

@@ -1,9 +1,9 @@
-// What the partner's page tells of the clients of its CCM besides the agent, which PartnerWatch judges: whether each
-// one's own beat moves, and whether the work moves that it has told of. That is what shows a node whose storage stands
-// still while everything else beats (gray failure: Huang et al., HotOS 2017).
+// Watches the partner's consumers other than hapaird, which PartnerWatch judges: each one's heartbeat, and the I/O
+// progress that it reports. This finds a node whose storage has stalled while everything else runs (gray failure: Huang
+// et al., HotOS 2017).
 //
-// Damping: work that has stood for its limit counts as moving again when it has moved for that long, never standing for
-// half of it.
+// To avoid flapping, stalled work counts as recovered only after it has progressed for its limit, with no pause of half
+// that time.
 #pragma once
 
 #include <cstdint>
@@ -22,34 +22,34 @@ struct WatchedClient {
   std::string name;
   std::uint64_t life = 0;
   std::uint64_t beat = 0;
-  std::optional<Detector> beats;  // of one that beats
+  std::optional<Detector> beats;  // if it sends heartbeats
   std::uint64_t completed = 0;
   std::uint32_t outstanding = 0;
-  std::optional<Detector> work;  // of one that tells progress
-  Duration work_limit{};         // in force for that: what the client told, wider while this node is strained
+  std::optional<Detector> work;  // if it reports progress
+  Duration work_limit{};         // the consumer's limit, widened while this node is overloaded
   bool stalled = false;
-  Instant stood_last;  // for half its limit
+  Instant stood_last;  // when it last paused for half its limit
 
   [[nodiscard]] bool hung() const { return beats && beats->silent(); }
 };
 
 class ClientWatch {
  public:
-  // `beat_floor`: of the limit for a client's beat, which is three of its own paces at the least. `look`: how often the
-  // page is read.
+  // A consumer's heartbeat timeout is at least `beat_floor` and three of its intervals. `look`: how often the page is
+  // read.
   ClientWatch(Duration beat_floor, Duration look) : beat_floor_(beat_floor), look_(look) {}
 
-  // `clients` of a page that is proved to be the partner's.
+  // `clients` is from an authenticated page.
   void look(Instant now, std::span<const ccm::ClientView> clients);
   void reset() { watched_.clear(); }
-  // This node is strained: from now on a beat, or work, must stand for so many times the usual limit; a beat up to its
-  // ceiling, work without one, as its limit is the client's own. Stays over a reset.
+  // Multiplies the timeouts while this node is overloaded. Heartbeat timeouts stop at their ceiling; work limits have
+  // none. Survives reset().
   void widen(int factor);
 
   [[nodiscard]] std::span<const WatchedClient> clients() const { return watched_; }
-  // The first whose work stands still; nothing where none does.
+  // The first consumer whose work has stalled, or null.
   [[nodiscard]] const WatchedClient* stalled() const;
-  // A client whose beat stands, by name: the one that was told last as long as it is one of them. Empty: none.
+  // The name of a consumer whose heartbeat has stopped, or empty. Prefers `told`, the one reported last.
   [[nodiscard]] std::string hung(const std::string& told) const;
 
  private:

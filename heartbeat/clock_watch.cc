@@ -9,7 +9,7 @@ namespace hapair::heartbeat {
 namespace {
 
 constexpr int kSlewShare = 10;
-constexpr Duration kWallClockSet = std::chrono::milliseconds(20);  // beyond what may be slewed
+constexpr Duration kWallClockSet = std::chrono::milliseconds(20);  // in addition to the possible slew
 constexpr Duration kSuspended = std::chrono::milliseconds(1);
 
 }  // namespace

@@ -1,9 +1,7 @@
-// Clocks that jump: this node's wall clock was set, or the whole machine was suspended. Each is counted and told, and
-// nothing follows from it: everything that decides goes by CLOCK_BOOTTIME, which nobody sets and which counts a
-// suspension.
+// Detects that the wall clock was set or the machine was suspended. Both are only counted and logged. Decisions use
+// CLOCK_BOOTTIME, which cannot be set and includes suspensions.
 //
-// A clock that is slewed runs at most a tenth faster or slower (adjtimex(2)): what is farther off than that after the
-// time between two samples was set.
+// Slewing changes a clock's rate by at most 10 % (adjtimex(2)), so a larger difference between two samples is a jump.
 #pragma once
 
 #include <array>
@@ -25,14 +23,14 @@ std::string_view text_of(ClockJump kind);
 
 struct ClockJumps {
   std::uint64_t count = 0;
-  // Of the last one.
+  // When the last jump was noticed.
   Instant seen;
-  Duration by{};  // below zero: back
+  Duration by{};  // negative if the clock was set back
 };
 
 class ClockWatch {
  public:
-  // What has jumped since the last sample. The first only begins the watch.
+  // Returns the jumps since the last sample. The first sample only sets the baseline.
   std::vector<ClockJump> take(const LocalSample& sample);
   [[nodiscard]] const ClockJumps& jumps(ClockJump kind) const { return jumps_.at(static_cast<std::size_t>(kind)); }
 
@@ -41,7 +39,7 @@ class ClockWatch {
   std::array<ClockJumps, kClockJumps> jumps_{};
 };
 
-// What the last one of a kind means, for the record of it.
+// The event text for the last jump of that kind.
 std::string sentence_of(ClockJump kind, const ClockJumps& jumps);
 
 }  // namespace hapair::heartbeat

@@ -9,7 +9,7 @@ namespace {
 
 constexpr Duration kFlapsWithin = std::chrono::minutes(1);
 constexpr int kFlapsAllowed = 2;
-constexpr std::uint64_t kMostLost = 1'000'000;  // between two arrivals; a sum of them stays far from its type's end
+constexpr std::uint64_t kMostLost = 1'000'000;  // between two arrivals; keeps the sum from overflowing
 
 }  // namespace
 
@@ -61,9 +61,9 @@ void Detector::look(Instant now, bool moved, std::uint64_t lost) {
   last_look_ = std::max(last_look_, now);
   silence_ += attested;
   if (!moved) return;
-  // A silence above the ceiling was an outage, not jitter: no limit would have waited for it.
+  // A silence above the ceiling was an outage, not jitter.
   if (silence_ <= limits_.ceiling) {
-    // By the limit without the damping: what goes on as before goes on to be damped.
+    // Compare with the undamped limit, so that continued flapping keeps the damping active.
     if (silence_ >= undamped_limit()) note_flap(now, silence_);
     learn({silence_, static_cast<std::uint32_t>(std::min(lost, kMostLost))});
   }
@@ -79,7 +79,7 @@ void Detector::note_flap(Instant now, Duration silence) {
 }
 
 void Detector::learn(const Arrival& arrival) {
-  const bool learnt = count_ == kWindow && window_[next_] == arrival;  // the window is what it was
+  const bool learnt = count_ == kWindow && window_[next_] == arrival;  // the window is unchanged
   window_[next_] = arrival;
   next_ = (next_ + 1) % kWindow;
   count_ = std::min(count_ + 1, kWindow);
@@ -109,7 +109,7 @@ Duration Detector::for_losses() const {
   std::uint64_t lost = 0;
   for (std::size_t i = 0; i < count_; ++i) lost += window_[i].lost;
   if (lost == 0) return {};
-  // Laplace's rule of succession: few arrivals do not make a share of 0 or 1.
+  // Laplace's rule of succession keeps a small sample from giving 0 or 1.
   const double share = static_cast<double>(lost + 1) / static_cast<double>(count_ + lost + 2);
   constexpr double kNines = 9.0;
   const double in_a_row = kNines / -std::log10(share);

@@ -1,11 +1,12 @@
-// Tells a counter that moves from one that stands, by what its own arrivals have taught.
+// Decides whether a counter has stopped, with a timeout that adapts to its arrival times.
 //
-// The limit is the mean of the last arrivals and six of their standard deviations, between a configured floor and
-// ceiling: phi accrual (Hayashibara, Defago, Yared, Katayama: The phi Accrual Failure Detector, SRDS 2004) at phi 9
-// under its normal distribution. Chen's NFD-E (Chen, Toueg, Aguilera: On the Quality of Service of Failure Detectors,
-// IEEE Transactions on Computers 51(5), 2002) has a constant margin after the expected arrival instead. What decided,
-// by tests/bench/detector-choice (what a real pair's CCM saw at 10 ms over a rail of iWARP for 20 s under each load,
-// the partner alive; wrong suspicions, and in brackets the mean patience in ms):
+// The timeout is the mean of the recent intervals plus six standard deviations, between a configured floor and ceiling.
+// That is phi accrual at phi 9 with a normal distribution (Hayashibara, Defago, Yared, Katayama: The phi Accrual
+// Failure Detector, SRDS 2004). The alternative, NFD-E, has a constant margin (Chen, Toueg, Aguilera: On the Quality of
+// Service of Failure Detectors, IEEE Transactions on Computers 51(5), 2002).
+//
+// tests/bench/detector-choice compares them on a live pair: an iWARP rail, 10 ms heartbeats, 20 s under each load. The
+// table has the false suspicions, and in brackets the mean timeout in ms:
 //   load       fixed 30 ms   NFD-E, margin 20 ms   phi 8         this, floor 30 ms
 //   idle        0 (30)        0 (30)                16 (12)       0 (30)
 //   processor   0 (30)        0 (30)                14 (11)       0 (30)
@@ -15,23 +16,19 @@
 //   loss 10 %  96 (30)       99 (32)                15 (156)      1 (285)
 //   loss 30 %  31 (30)       31 (37)                 0 (1213)     5 (491)
 //   jitter      9 (30)       88 (30)                 0 (46)       0 (47)
-// Without a floor phi accrual takes a regular partner's least delay for death; NFD-E does not learn how irregular one
-// is, and expects beats at the pace's grid, which a stalled partner leaves; attested silence is what memory pressure
-// needs.
+// Without a floor, phi accrual suspects a regular partner after the slightest delay. NFD-E does not learn the jitter,
+// and expects a fixed schedule, which a stalled partner leaves.
 //
-// What counts is *attested* silence: the time during which this node looked and saw nothing. A look that comes late
-// (our own process was stopped, our CPU was stolen, our machine was suspended) attests only the time of two looks, so a
-// node that was late itself does not hold that against its partner.
+// Only observed silence counts: the time during which this node polled and saw nothing. A late poll adds at most two
+// intervals, so a node does not count its own delays against its partner. This matters under memory pressure.
 //
-// Damping of what flaps: a silence that was longer than the usual limit, and ended below the ceiling, was no death.
-// After the third within a minute the limit is half as long again as the longest of them, up to the ceiling, until a
-// minute has passed without one.
+// Flapping: a silence that exceeded the timeout and ended below the ceiling was a false alarm. After three within a
+// minute, the timeout is 1.5 times the longest, up to the ceiling, until a minute passes without one.
 //
-// Losses: a datagram that a network drops says nothing of who sent it, and drops are no jitter: at one in ten, five in
-// a row come every quarter of an hour at 10 ms, where a normal distribution expects them once in an age. Where beats
-// are numbered the share that is lost is known. While any of the remembered ones was, silence must last, on top of the
-// floor, for so many looks that as many losses in a row come once in 10^9 beats (four months at 10 ms): 90 ms at one in
-// ten, 170 ms at three in ten.
+// Losses are not jitter: at 10 % loss and 10 ms, five in a row occur every 15 minutes, which a normal distribution does
+// not predict. Numbered heartbeats give the loss rate. While the window contains a loss, the floor is extended so that
+// a run of losses exceeds it once in 10^9 heartbeats (four months at 10 ms): by 90 ms at 10 % loss, and by 170 ms at 30
+// %.
 #pragma once
 
 #include <array>
@@ -44,12 +41,12 @@
 namespace hapair::heartbeat {
 
 struct DetectorLimits {
-  Duration floor{};    // never suspect earlier; at least two looks
-  Duration ceiling{};  // never wait longer, whatever the jitter was
-  Duration look{};     // how often one looks
+  Duration floor{};    // the shortest timeout; at least two polls
+  Duration ceiling{};  // the longest timeout
+  Duration look{};     // the polling interval
 };
 
-// What decided the limit that is in force.
+// What set the current timeout.
 enum class LimitReason : std::uint8_t { floor, learnt, losses, ceiling, widened, flapped };
 std::string_view text_of(LimitReason reason);
 
@@ -57,30 +54,28 @@ class Detector {
  public:
   explicit Detector(const DetectorLimits& limits) : limits_(limits) {}
 
-  // One look at `now`: did the counter move since the last one? The first look only begins the watch. What is told
-  // late, of before the last look, adds no silence. `lost`: steps before this one that never came, where steps are
-  // numbered.
+  // Takes one poll; `moved` says whether the counter has changed. The first poll only sets the baseline, and one that
+  // is out of order adds no silence. `lost`: how many numbered heartbeats before this one never arrived.
   void look(Instant now, bool moved, std::uint64_t lost = 0);
-  // Begins anew, as after a restart of what is watched: nothing is held against it that was before.
+  // Forgets the history, as after a restart of the watched process.
   void reset();
-  // The same, and by other limits from now on.
+  // reset(), with new limits.
   void begin(const DetectorLimits& limits);
-  // From now on silence must last `factor` times the usual limit, up to the ceiling; 1 is the usual. Stays over a
-  // reset.
+  // Multiplies the timeout by `factor`, up to the ceiling. Survives reset().
   void widen(int factor) { factor_ = factor; }
 
   [[nodiscard]] bool silent() const { return watching_ && silence_ >= limit(); }
-  // Attested silence as a share of the limit: 0 just moved, 1 suspected; the continuous value that a plot shows.
+  // The observed silence as a fraction of the timeout: 1 means suspected.
   [[nodiscard]] double suspicion() const;
   [[nodiscard]] Duration silence() const { return silence_; }
-  // The one in force.
+  // The current timeout.
   [[nodiscard]] Duration limit() const;
   [[nodiscard]] LimitReason limit_reason() const;
   [[nodiscard]] Duration mean_arrival() const { return mean_; }
   [[nodiscard]] std::size_t arrivals() const { return count_; }
-  // When the counter was last seen to move; the watch's begin before that.
+  // When the counter last changed, or else when watching began.
   [[nodiscard]] Instant last_moved() const { return last_moved_; }
-  // Looks that came so late that their time was not held against what is watched.
+  // How many polls were so late that their time did not count as silence.
   [[nodiscard]] std::size_t forgiven() const { return forgiven_; }
 
  private:
@@ -89,7 +84,7 @@ class Detector {
 
   struct Arrival {
     Duration after{};
-    std::uint32_t lost = 0;  // before it
+    std::uint32_t lost = 0;  // heartbeats lost before this one
     bool operator==(const Arrival&) const = default;
   };
 
@@ -105,15 +100,15 @@ class Detector {
   Instant last_moved_;
   Duration silence_{};
   Duration limit_ = limits_.floor;
-  bool by_losses_ = false;  // rather than by jitter
+  bool by_losses_ = false;  // losses, not jitter, set the timeout
   int factor_ = 1;
-  // Silences that were no death, each within a minute of the one before.
+  // False alarms, each within a minute of the previous one.
   int flaps_ = 0;
   Duration longest_flap_{};
   Instant last_flap_;
   Duration mean_{};
   std::array<Arrival, kWindow> window_{};
-  std::size_t count_ = 0;  // arrivals learnt, at most kWindow
+  std::size_t count_ = 0;  // arrivals in the window, at most kWindow
   std::size_t next_ = 0;
   std::size_t forgiven_ = 0;
 };

@@ -12,17 +12,17 @@ namespace {
 
 constexpr Duration kStays = std::chrono::seconds(5);
 constexpr Duration kSuspended = std::chrono::milliseconds(1);
-constexpr Duration kWindow = std::chrono::milliseconds(500);  // a share of less says nothing
+constexpr Duration kWindow = std::chrono::milliseconds(500);  // a fraction of a shorter time is meaningless
 
-// From this much on, so many times the usual limit.
+// A threshold, and the factor for the timeouts from there on.
 struct Degree {
   double from;
   int factor;
 };
 using Degrees = std::array<Degree, 2>;
-constexpr Degrees kLateFloors{{{1.0, 2}, {3.0, 4}}};  // in floors
+constexpr Degrees kLateFloors{{{1.0, 2}, {3.0, 4}}};  // in multiples of the floor
 constexpr Degrees kStolenShare{{{0.2, 2}, {0.5, 4}}};
-// "full", not "some": a machine on which only some wait is merely busy.
+// Uses PSI's "full": with only "some" tasks waiting, a machine is merely busy.
 constexpr Degrees kMemoryShare{{{0.1, 2}, {0.4, 4}}};
 constexpr Degrees kIoShare{{{0.5, 2}, {0.9, 4}}};
 constexpr int kAfterSuspension = 4;
@@ -118,7 +118,7 @@ std::optional<Strain> LocalHealth::take(const LocalSample& sample) {
   }
   if (now.factor == strain_.factor && (now.factor == 1 || now.extent < kMuchWorse * strain_.extent)) {
     if (now.factor > 1) shown_last_ = sample.when;
-    return std::nullopt;  // of two equal ones the first stays
+    return std::nullopt;  // on a tie, keep the earlier one
   }
   if (now.factor < strain_.factor && sample.when - shown_last_ < kStays) return std::nullopt;
   shown_last_ = sample.when;

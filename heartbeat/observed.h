@@ -1,4 +1,4 @@
-// What the CCM wrote into its ring of observations, as the judge takes it.
+// Converts an entry of ccmd's observation ring for PartnerWatch.
 #pragma once
 
 #include "ccm/wire/observation.h"
@@ -6,7 +6,7 @@
 
 namespace hapair::heartbeat {
 
-// Bytes that are no page of any version are `unreadable`; a proof that no version defines is none.
+// A page of no known version becomes `unreadable`, and an unknown proof becomes `none`.
 Observation observed(const ccm::ObservationLayout& raw);
 
 }  // namespace hapair::heartbeat

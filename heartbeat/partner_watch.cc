@@ -10,8 +10,8 @@
 namespace hapair::heartbeat {
 namespace {
 
-// An IP network is silent after so many of its beats and a look, however slow its pace is: while the rails are silent
-// the partner beats there at each beat of its CCM. A disk has three of its own beats.
+// An IP network is silent after this many intervals plus one poll, however slow its own interval: while the rails are
+// silent, the partner sends there at every ccmd heartbeat. A disk gets three of its own intervals.
 constexpr int kNetworkBeats = 2;
 constexpr int kDiskBeats = 3;
 constexpr int kAgentBeats = 3;
@@ -27,13 +27,13 @@ const ccm::ClientView* agent_of(const ccm::StatusView& page) {
   return nullptr;
 }
 
-// As an operator names it; its number where there is no name for it.
+// The configured name, or else the number.
 std::string channel_name(std::string_view kind, std::span<const std::string> names, std::size_t number) {
   if (number >= names.size() || names[number].empty()) return fmt::format("{} {}", kind, number);
   return fmt::format("{} {}", kind, names[number]);
 }
 
-// "stands for 31.2 ms (limit 30.0 ms, arrivals every 10.1 ms)"
+// Describes a silence, with the timeout and the usual interval.
 std::string standing(const Detector& detector) {
   return fmt::format("has been missing for {:.1f} ms (timeout {:.1f} ms, usual interval {:.1f} ms)",
                      ms_of(detector.silence()), ms_of(detector.limit()), ms_of(detector.mean_arrival()));
@@ -100,7 +100,7 @@ PartnerWatch::PartnerWatch(const WatchLimits& limits)
       clients_(limits.agent_floor, limits.pace) {
   for (std::size_t i = 0; i < limits.network_paces.size(); ++i) {
     if (limits.network_paces.at(i) == Duration{}) break;
-    // Looks are not exactly a pace apart: of a limit of whole ones, every other silence would wait for one look more.
+    // Polls jitter, so a timeout of whole intervals would often need one more poll.
     const Duration floor = std::max(limits.floor, network_floor(limits, i) - limits.pace / 4);
     networks_.push_back({Detector({floor, network_ceiling(limits, i), limits.pace}), limits.network_lags.at(i),
                          std::nullopt, Instant()});
@@ -124,17 +124,17 @@ std::optional<Assessment> PartnerWatch::observe(const Observation& seen) {
   if (seen.rail.value() >= rails_.size()) return std::nullopt;
   if (seen.kind == ccm::ObservationKind::written) {
     note_written(seen);
-    return std::nullopt;  // the look that saw no page was told before it, and the next one judges
+    return std::nullopt;  // the failed read was reported before this, and the next poll decides
   }
   const bool page = seen.kind == ccm::ObservationKind::page && seen.page.has_value();
-  // A page without a session says nothing new while another rail shows one that has it.
+  // Ignore a page without a session while another rail has one.
   if (page && seen.proof != ccm::PageProof::session && proven_elsewhere(seen)) {
     rails_.at(seen.rail.value()) = {};
-    rail_.look(seen.when, true);  // but that it is answered
+    rail_.look(seen.when, true);  // except that the rail answers
     return std::nullopt;
   }
   rail_.look(seen.when, page);
-  // The CCM looks at its networks as often as at its rails; what it saw there is an observation of its own.
+  // ccmd polls the networks as often as the rails, and reports their heartbeats separately.
   for (Network& network : networks_) network.detector.look(seen.when, false);
   note_rail(seen);
   if (page) take_page(seen);
@@ -178,7 +178,7 @@ void PartnerWatch::note_written(const Observation& seen) {
   rail.written = seen.when;
 }
 
-// One over which the partner's beats still come, though no page does.
+// A rail over which the partner's writes still arrive, although reads fail.
 const PartnerWatch::Rail* PartnerWatch::written_rail(Instant now) const {
   for (const Rail& rail : rails_) {
     if (rail.written > rail_.last_moved() && now - rail.written < rail_.limit()) return &rail;
@@ -202,8 +202,8 @@ bool PartnerWatch::proven_elsewhere(const Observation& seen) const {
   return false;
 }
 
-// What the page tells the detectors. A new life of what beats is not held to the old one's count; a page that another
-// rail overtook counts for nothing.
+// Feeds a page to the detectors. A restarted process has a new counter, and a page that another rail has overtaken is
+// ignored.
 void PartnerWatch::take_page(const Observation& seen) {
   other_version_ = false;
   const ccm::StatusView& page = *seen.page;
@@ -229,12 +229,12 @@ void PartnerWatch::take_page(const Observation& seen) {
   last_ccm_beat_ = page.ccm_beat;
   if (seen.proof != ccm::PageProof::session) return;
   proven_ = page;
-  // A page that stands still shows nothing of its clients.
+  // A page that has not advanced says nothing about the consumers.
   if (ccm_moved) clients_.look(seen.when, page.clients);
   note_phase(seen);
 }
 
-// The time in its phase is the partner's own word, under the session's MAC: no clock of this node is compared with it.
+// The partner reports its own time in the phase, authenticated, so no clocks are compared.
 void PartnerWatch::note_phase(const Observation& seen) {
   const ccm::StatusView& page = *seen.page;
   sighting_ = Sighting{seen.when, page.boot_id, page.phase};
@@ -257,8 +257,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge(const Observation& seen
   return judge_silence(seen);
 }
 
-// Whoever answers there with what is no page of the partner's. It is somebody else where another rail has shown the
-// partner since.
+// A peer that answers with invalid pages may be the partner, unless another rail has shown the partner since.
 bool PartnerWatch::may_be_partner(const Rail& strange) const {
   return std::ranges::none_of(rails_, [&](const Rail& rail) { return rail.last_page > strange.strange_since; });
 }
@@ -270,7 +269,7 @@ const PartnerWatch::Rail* PartnerWatch::answering_host() const {
   return nullptr;
 }
 
-// What looks now may be another one, which has been silent for longer.
+// The rail that is being polled now may have been silent for longer.
 std::string PartnerWatch::last_answering_rail(RailId otherwise) const {
   const auto newest = std::ranges::max_element(rails_, {}, &Rail::last_page);
   if (newest->last_page == Instant()) return rail_name(otherwise);
@@ -279,19 +278,19 @@ std::string PartnerWatch::last_answering_rail(RailId otherwise) const {
 
 std::optional<PartnerWatch::Finding> PartnerWatch::judge_silence(const Observation& seen) {
   const std::string channel = rail_name(seen.rail);
-  // Nothing that is missed on one rail says anything of the partner while any has just shown it; but for a host that
-  // says on that very rail that its CCM is not there.
+  // A failure on one rail means nothing while any rail shows the partner, unless the host itself answers on that rail
+  // that ccmd is not running.
   const auto shows_partner = [&](const Rail& rail) {
     return !rail.host_answers && rail.last_page != Instant() && rail_.last_moved() - rail.last_page < rail_.limit();
   };
   if (!rail_.silent() && std::ranges::any_of(rails_, shows_partner)) return std::nullopt;
-  // Something answers now and then that may be the partner.
+  // Occasional invalid answers may come from the partner.
   const auto strange = [&](const Rail& rail) {
     return rail.strange != Instant() && seen.when - rail.strange < rail_.limit() && may_be_partner(rail);
   };
   if (std::ranges::any_of(rails_, strange)) return std::nullopt;
   const Rail* const written = written_rail(seen.when);
-  // For a moment it may be about to be read: a handshake begins like this.
+  // Wait briefly, because a handshake also begins like this.
   if (written != nullptr && seen.when - written->written_since >= limits_.floor) return written_only(*written);
   if (const Rail* rail = answering_host()) {
     const Network* const network = beating_network();
@@ -316,8 +315,8 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_silence(const Observati
                    ms_of(rail_.limit()),
                    last_error == ccm::FabricError::none ? "" : fmt::format("; last error {}", text_of(last_error)))});
   if (const Network* network = beating_network()) {
-    // Its last beat may have been on its way when the rails fell silent: one that is clearly younger, or the network's
-    // own silence, decides.
+    // The last heartbeat may have been in flight when the rails fell silent. Wait for a newer one, or for the network's
+    // timeout.
     if (!outlived_rails(*network)) return std::nullopt;
     return heard_elsewhere(*network, std::move(because));
   }
@@ -327,7 +326,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_silence(const Observati
                          fmt::format("the heartbeat {}", standing(network.detector))});
     }
   }
-  // Where any rail's own port still has its link, this node is not the one that is cut off.
+  // If any local port still has a carrier, this node is not the one that is cut off.
   bool own_link_down = false;
   for (std::size_t i = 0; i < rails_.size(); ++i) {
     const Rail& rail = rails_.at(i);
@@ -339,16 +338,15 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_silence(const Observati
   return Finding{Verdict::unreachable, std::move(because), false, own_link_down};
 }
 
-// Over a network of which nothing was heard yet, since this node or its CCM has just begun to listen.
+// True if a network has not been heard yet because this node or its ccmd has only just started.
 bool PartnerWatch::may_yet_beat() const {
   return std::ranges::any_of(networks_, [](const Network& network) {
     return !network.last && network.detector.silence() < network.detector.limit() + network.lag;
   });
 }
 
-// How long a handshake may be under way before its lack of proof says something. Where packets are lost sessions end
-// and begin anew, and one takes longer: a life of the partner that was proven before goes on as it was judged for that
-// time.
+// How long a handshake may take before the partner counts as unauthenticated. Packet loss restarts sessions and slows
+// them, so an incarnation that was authenticated before keeps its state for longer.
 Duration PartnerWatch::patience_with(const Observation& seen) const {
   const bool known =
       proven_ && proven_->incarnation == seen.page->incarnation && proven_->boot_id == seen.page->boot_id;
@@ -359,11 +357,11 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_page(const Observation&
   const ccm::StatusView& page = *seen.page;
   const std::string channel = rail_name(seen.rail);
   if (ccm_.silent()) {
-    // No verdict that may cost a takeover while another channel says otherwise.
+    // No verdict that can lead to a takeover while another link has heartbeats.
     const Network* const network = beating_network();
     const Duration younger = network == nullptr ? Duration{} : network->made() - ccm_.last_moved();
     if (younger > limits_.pace) {
-      if (younger <= 2 * limits_.pace) return std::nullopt;  // the next beat there, or its silence, decides
+      if (younger <= 2 * limits_.pace) return std::nullopt;  // its next heartbeat or its timeout decides
       return Finding{
           Verdict::interconnect_lost,
           {{seen.when, channel, "its status is readable, but ccmd's heartbeat " + standing(ccm_)}, beats_of(*network)},
@@ -377,7 +375,8 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_page(const Observation&
   }
   const bool sealed = seen.proof == ccm::PageProof::session;
   if (!sealed && seen.when - rails_.at(seen.rail.value()).unsealed_since < patience_with(seen)) return std::nullopt;
-  const ccm::BootPhase phase = sealed ? page.phase : ccm::BootPhase::unknown;  // the proof does not cover it
+  // the handshake's proof does not cover the phase
+  const ccm::BootPhase phase = sealed ? page.phase : ccm::BootPhase::unknown;
   if (seen.proof == ccm::PageProof::none) {
     const std::string trouble = ccm::text_of_trouble(page.trouble);
     return Finding{Verdict::unproven,
@@ -389,7 +388,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_page(const Observation&
   if (phase == ccm::BootPhase::panicked) {
     return Finding{Verdict::panicked, {{seen.when, channel, "its crash kernel reports phase panicked"}}, false};
   }
-  // A node whose agent died or hangs while it was stopping the storage does not get any further by itself.
+  // A shutdown does not finish if hapaird has died or hung while stopping the storage.
   const ccm::ClientView* agent = agent_of(page);
   const bool stuck =
       phase == ccm::BootPhase::storage_stopping && agent != nullptr &&
@@ -400,12 +399,12 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_page(const Observation&
   return judge_agent(seen, phase, channel);
 }
 
-// Everything that beats does; what its storage software told of its work may yet stand still.
+// All heartbeats are current, but the storage software's work may have stalled.
 PartnerWatch::Finding PartnerWatch::alive(const ccm::StatusView& page, std::uint64_t agent_beat, Instant when,
                                           const std::string& channel) const {
   const WatchedClient* const client = clients_.stalled();
   Finding finding{client == nullptr ? Verdict::alive : Verdict::storage_stalled, {}, false};
-  if (goes_on(finding)) return finding;  // what it rests on is not written a hundred times a second
+  if (goes_on(finding)) return finding;  // avoids formatting the evidence at every poll
   if (client != nullptr) {
     finding.because.push_back(
         {client->work->last_moved(), channel,
@@ -435,7 +434,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_agent(const Observation
     return alive(page, agent->beat, seen.when, channel);
   }
   const bool new_boot = settled_boot_.known() && page.boot_id != settled_boot_;
-  // A phase that nobody knows is not a phase before storage-active.
+  // An unknown phase does not count as earlier than storage-active.
   const bool before_active = phase != ccm::BootPhase::unknown && phase < ccm::BootPhase::storage_active;
   if (new_boot && before_active) {
     return Finding{Verdict::rebooted,
@@ -453,8 +452,8 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_agent(const Observation
   }
   const bool boots = phase == ccm::BootPhase::early || phase == ccm::BootPhase::root;
   if (agent == nullptr && boots && !settled_boot_.known()) {
-    // Never seen before, so there is no old boot id to compare with; but a CCM that restarts on a running node never
-    // publishes so early a phase.
+    // There is no earlier boot ID to compare with, but a ccmd that restarts on a running node never publishes so early
+    // a phase.
     return Finding{Verdict::rebooted,
                    {{seen.when, channel,
                      fmt::format("boot ID {} in phase {}; hapaird has not started, so it serves no pool",
@@ -472,7 +471,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_agent(const Observation
   if (agent->state == ccm::ClientState::left) {
     return Finding{Verdict::agent_hung, {{seen.when, channel, "its ccmd reports that hapaird stopped cleanly"}}, true};
   }
-  if (!agent_.silent()) return std::nullopt;  // registered a moment ago: its first beat is due
+  if (!agent_.silent()) return std::nullopt;  // it has just registered, and its first heartbeat is due
   return Finding{Verdict::agent_hung,
                  {{agent_.last_moved(), channel, fmt::format("last heartbeat from hapaird ({})", agent->beat)},
                   {seen.when, channel, "ccmd's heartbeat is current, but hapaird's " + standing(agent_)}},
@@ -482,7 +481,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_agent(const Observation
 std::optional<Assessment> PartnerWatch::take_beat(const Observation& seen) {
   if (!seen.beat || seen.network.value() >= networks_.size()) return std::nullopt;
   Network& network = networks_[seen.network.value()];
-  if (!network.last) network.detector.reset();  // what was waited for until now is no pace of the partner's
+  if (!network.last) network.detector.reset();  // the wait for the first heartbeat is not an interval
   if (seen.beat->held < kOldAnswer + 2 * network.lag) {
     network.unanswered_since.reset();
   } else if (!network.unanswered_since || seen.when - network.heard > kOldAnswer) {
@@ -495,18 +494,18 @@ std::optional<Assessment> PartnerWatch::take_beat(const Observation& seen) {
   return conclude(seen.when, {Verdict::interconnect_lost, {beats_of(network)}, false});
 }
 
-// A disk has room for one beat: another one that was written over is not lost.
+// A disk holds one heartbeat, so an overwritten one does not count as lost.
 std::uint64_t PartnerWatch::Network::lost_before(const ccm::BeatView& beat) const {
   const bool numbered = lag == Duration{} && last && last->incarnation == beat.incarnation;
   return numbered && beat.sequence > last->sequence ? beat.sequence - last->sequence - 1 : 0;
 }
 
-// Its last beat was made when the rails had fallen silent, as far as its lag tells.
+// True if the network's last heartbeat was created after the rails fell silent, allowing for its lag.
 bool PartnerWatch::outlived_rails(const Network& network) const {
   return network.made() - rail_.last_moved() > 2 * limits_.pace;
 }
 
-// Of those that are not silent the one whose last beat is the youngest.
+// The live network with the newest heartbeat.
 const PartnerWatch::Network* PartnerWatch::beating_network() const {
   const Network* found = nullptr;
   for (const Network& network : networks_) {
@@ -560,7 +559,7 @@ bool PartnerWatch::stands(const Finding& finding) const {
          finding.deaf_since.has_value() == current_.deaf_since.has_value();
 }
 
-// A partner that is not seen at work says nothing of its clients, neither that they hang nor that they are back.
+// While the partner is not seen running, the state of its consumers is unknown.
 std::string PartnerWatch::hung_client(const Finding& finding) const {
   return answers(finding.verdict) ? clients_.hung(current_.hung_client) : current_.hung_client;
 }
@@ -580,7 +579,7 @@ std::optional<Assessment> PartnerWatch::conclude(Instant now, Finding finding) {
          fmt::format("it has been stalled in phase {} for {:.0f} s (timeout {:g} s)", text_of(stalled_->phase),
                      ms_of(stalled_->in_phase) / 1000, ms_of(stalled_->bound) / 1000)});
   }
-  // A verdict that stands goes on from when it was reached.
+  // An unchanged verdict keeps its start time.
   const Instant since = stands(finding) ? current_.since : now;
   std::string hung = hung_client(finding);
   current_ = {finding.verdict,

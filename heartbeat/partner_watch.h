@@ -1,15 +1,11 @@
-// The pure judge of one partner: observations in, assessments out. It holds a detector for each thing that must keep
-// moving (the page's answers, the CCM's beat, the agent's beat, the beats of each IP network) and applies the verdict
-// table of docs/concepts.md.
+// Turns observations of the partner into its state (the verdict; see the table in docs/concepts.md). It has a detector
+// for each of the rails' answers, ccmd's heartbeat, hapaird's heartbeat and each network. Pure.
 //
-// Only what the partner proved counts for it: a boot id is taken from a page that carries the session's MAC or the
-// handshake's proof, a phase from one with the session's MAC alone. A page without either can show that memory answers
-// and that something beats, no more. A beat from a network, or one that the partner
-// wrote into this node's memory, was authenticated by the CCM; it shows that the partner runs while its page cannot be
-// read, and moves no pool.
+// Only authenticated data counts. A boot ID needs the session's MAC or the handshake's proof, and a phase needs the
+// session's MAC. A page with neither shows only that something answers. A heartbeat from a network, or one written into
+// this node's memory, shows that the partner runs while its page is unreadable, and moves no pool.
 //
-// A verdict that may cost a takeover rests on what the partner published itself (panicked), or on the silence of every
-// channel that is configured: neither "hung" nor "unreachable" is said while any of them still beats.
+// A verdict that can lead to a takeover needs the partner's own report (panicked) or silence on every configured link.
 #pragma once
 
 #include <array>
@@ -29,39 +25,38 @@
 
 namespace hapair::heartbeat {
 
-// One look at the partner, as the CCM made it.
+// One observation of the partner, from ccmd.
 struct Observation {
   Instant when;
-  RailId rail;        // of all kinds but a beat
-  NetworkId network;  // of a beat
+  RailId rail;        // for every kind except Kind::beat
+  NetworkId network;  // for Kind::beat
   ccm::ObservationKind kind = ccm::ObservationKind::pending;
-  ccm::FabricError error = ccm::FabricError::none;  // of Kind::failed
+  ccm::FabricError error = ccm::FabricError::none;  // for Kind::failed
   ccm::PageProof proof = ccm::PageProof::none;
-  std::optional<ccm::StatusView> page;  // of Kind::page
-  std::optional<ccm::BeatView> beat;    // of Kind::beat
-  bool other_version = false;           // of Kind::unreadable: it is hapair, in a format that this release cannot read
+  std::optional<ccm::StatusView> page;  // for Kind::page
+  std::optional<ccm::BeatView> beat;    // for Kind::beat
+  bool other_version = false;           // for Kind::unreadable: it is hapair, in a format that this release cannot read
 };
 
 struct WatchLimits {
-  Duration pace{};         // between two looks
-  Duration floor{};        // of the limits for the rail and the CCM's beat
-  Duration agent_floor{};  // of the limit for the agent's beat, which is three of the pace that it tells at the least
+  Duration pace{};         // the polling interval
+  Duration floor{};        // the shortest timeout for the rails and for ccmd's heartbeat
+  Duration agent_floor{};  // the shortest timeout for hapaird's heartbeat; at least three of its intervals apply
   Duration ceiling{};
-  // How long the partner may stand in each phase (by its number) before that is told; zero: as long as it likes.
+  // How long the partner may stay in each phase before that is reported. Zero means no limit.
   std::array<Duration, ccm::kBootPhases> phase_bounds{};
-  // Between two beats over each network, by its number; zero: there is no such network.
+  // Each network's heartbeat interval. Zero if the network does not exist.
   std::array<Duration, ccm::kMaxNetworks> network_paces{};
-  // How long a beat may be under way until this node has it: over a disk, until it is written and read; over an IP
-  // network zero.
+  // How long a heartbeat may take to arrive: a write and a read for a disk, and zero for an IP network.
   std::array<Duration, ccm::kMaxNetworks> network_lags{};
-  // What evidence calls them, by their numbers; empty: by the number.
+  // Names for the evidence. If one is empty, the number is used.
   std::array<std::string, ccm::kMaxRails> rail_names{};        // "ib0"
   std::array<std::string, ccm::kMaxNetworks> network_names{};  // "network mgmt", "disk mailbox"
 };
 
-// How long it takes at the most until beats that have ended are seen to have ended: of the network with this number.
+// The longest time to detect silence on this network.
 Duration network_ceiling(const WatchLimits& limits, std::size_t network);
-// Likewise at the least.
+// The shortest such time.
 Duration network_floor(const WatchLimits& limits, std::size_t network);
 
 class PartnerWatch {
@@ -70,17 +65,17 @@ class PartnerWatch {
 
   // Each returns the new assessment where the verdict changed.
   std::optional<Assessment> observe(const Observation& seen);
-  // Our own CCM stopped telling us anything: from here on we know nothing, and blame nobody.
+  // The local ccmd has stopped reporting, so the partner's state is unknown.
   std::optional<Assessment> own_ccm_lost(Instant now, std::string why);
-  // This node is strained: from now on silence must last so many times the usual limit, up to the ceiling.
+  // Multiplies the timeouts, up to the ceiling, while this node is overloaded.
   void widen(int factor);
 
   [[nodiscard]] const Assessment& assessment() const { return current_; }
-  // The last page that was proved to be the partner's.
+  // The last authenticated page.
   [[nodiscard]] const std::optional<ccm::StatusView>& proven_page() const { return proven_; }
   // The partner is unproven because it runs an incompatible version.
   [[nodiscard]] bool other_version() const { return other_version_ && current_.verdict == Verdict::unproven; }
-  // Where in which life of its kernel it was last seen, by such a page.
+  // The boot ID and phase from that page.
   [[nodiscard]] const std::optional<Sighting>& sighting() const { return sighting_; }
   [[nodiscard]] double suspicion() const;
   [[nodiscard]] const Detector& rail_detector() const { return rail_; }
@@ -89,12 +84,12 @@ class PartnerWatch {
   [[nodiscard]] const Detector& ccm_detector() const { return ccm_; }
   [[nodiscard]] const Detector& agent_detector() const { return agent_; }
   [[nodiscard]] const ClientWatch& clients() const { return clients_; }
-  // Of a network that is configured; nothing of another.
+  // Null if the network is not configured.
   [[nodiscard]] const Detector* network_detector(NetworkId network) const;
 
  private:
   friend struct WatchInspector;  // tests
-  // What is known of one rail. The detectors below are of the partner: any rail that shows it moving is enough.
+  // The state of one rail. The detectors below are for the partner, and any rail can satisfy them.
   struct Rail {
     ccm::FabricError last_error = ccm::FabricError::none;
     Instant failed_at;
@@ -102,11 +97,11 @@ class PartnerWatch {
     bool sealed = false;        // its last page carried the session's MAC
     Instant last_page;
     bool late = false;
-    Instant written;         // the partner's last beat into this node's memory, which came while no page did
+    Instant written;         // when the partner last wrote a heartbeat here while reads failed
     Instant written_since;   // the first such one in a row
-    Instant unsealed_since;  // the first page in a row without it
+    Instant unsealed_since;  // the first of consecutive pages without that MAC
     bool unsealed = false;
-    Instant strange;        // when something answered that is no page of the partner's, and no page has come since
+    Instant strange;        // the last invalid answer, if no page has come since
     Instant strange_since;  // the first such answer in a row
   };
   struct Network {
@@ -116,7 +111,7 @@ class PartnerWatch {
     Instant heard;
     std::optional<Instant> unanswered_since{};  // the first beat in a row that answers only an old one of this node
 
-    // It was made no earlier than this, where the way takes no longer than the lag.
+    // The earliest time at which it can have been created.
     [[nodiscard]] Instant made() const { return heard - lag; }
     // Beats between the last one and this that never came.
     [[nodiscard]] std::uint64_t lost_before(const ccm::BeatView& beat) const;
@@ -154,7 +149,7 @@ class PartnerWatch {
   std::optional<Finding> judge_page(const Observation& seen);
   [[nodiscard]] Duration patience_with(const Observation& seen) const;
   std::optional<Finding> judge_agent(const Observation& seen, ccm::BootPhase phase, const std::string& channel);
-  // The partner is judged as before, and its clients too.
+  // True if the verdict and the consumers' state are unchanged.
   [[nodiscard]] bool goes_on(const Finding& finding) const;
   [[nodiscard]] bool stands(const Finding& finding) const;
   [[nodiscard]] std::string hung_client(const Finding& finding) const;
@@ -166,14 +161,14 @@ class PartnerWatch {
   Detector agent_;
   ClientWatch clients_;
   Assessment current_;
-  std::optional<Incarnation> last_ccm_;  // of the last page that was readable, proved or not
+  std::optional<Incarnation> last_ccm_;  // from the last readable page, authenticated or not
   std::uint64_t last_ccm_beat_ = 0;
   std::optional<ccm::StatusView> proven_;
   bool other_version_ = false;
   std::optional<Sighting> sighting_;
   std::optional<PhaseStall> stalled_;
-  BootId settled_boot_;      // of the life of the partner's kernel in which its agent was last seen beating
-  Incarnation settled_ccm_;  // likewise of its CCM
+  BootId settled_boot_;      // the boot in which the partner's hapaird last had a heartbeat
+  Incarnation settled_ccm_;  // the ccmd incarnation at that time
   std::uint64_t agent_life_ = 0;
   std::uint64_t agent_beat_ = 0;
   std::array<Rail, ccm::kMaxRails> rails_;

@@ -1,5 +1,4 @@
-// In which life of its kernel, and where in that life, the partner was seen: taken only from a page that carries the
-// session's MAC. What agent/core rests the permit by "rebooted" on.
+// The partner's boot ID and phase, taken only from an authenticated page. The permit `rebooted` is based on it.
 #pragma once
 
 #include "ccm/base/ids.h"
@@ -13,7 +12,7 @@ struct Sighting {
   BootId boot_id;
   ccm::BootPhase phase = ccm::BootPhase::unknown;
 
-  // The same place in the same life; only the time is another one.
+  // Compares everything except the time.
   [[nodiscard]] bool same_place(const Sighting& other) const {
     return boot_id == other.boot_id && phase == other.phase;
   }

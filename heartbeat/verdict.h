@@ -1,5 +1,5 @@
-// Evidence and verdict: what was observed of the partner, and what all of it together allows one to say. A verdict is
-// an opinion; the proof that a takeover needs is agent/core's permit.
+// Observations of the partner (evidence), and the state that follows from them (verdict). A verdict is only an
+// assessment; a takeover needs a permit from agent/core.
 #pragma once
 
 #include <cstdint>
@@ -14,36 +14,35 @@
 
 namespace hapair::heartbeat {
 
-// The partner states of docs/concepts.md. Each value says when one leaves it.
+// The partner states of docs/concepts.md.
 enum class Verdict : std::uint8_t {
-  unknown,            // nothing was observed yet, or our own CCM tells us nothing; until the first observation
-  unproven,           // something answers, but it has not proved that it is the partner; until the handshake completes
-  alive,              // the beats move
-  storage_stalled,    // all of that, but work that a client told of stands still; until it has moved for its limit
-  agent_hung,         // the CCM's beat moves, the agent's stands or its process is gone; until the agent beats again
-  hung,               // the memory answers, the software does not; until a beat moves
-  rebooted,           // a new boot id in a phase before storage-active: it serves nothing; until its agent beats.
-                      // Also a partner first seen while it boots, without an agent
-  ccm_restarted,      // a new incarnation in the same life of the kernel: says nothing about the storage
+  unknown,            // nothing was observed yet, or the local ccmd is silent
+  unproven,           // something answers, but has not authenticated
+  alive,              // all heartbeats are current
+  storage_stalled,    // alive, but a consumer reports no I/O progress
+  agent_hung,         // ccmd runs, but hapaird has hung or exited
+  hung,               // its memory is readable, but no heartbeat advances
+  rebooted,           // it has a new boot ID, or is first seen while booting, and serves nothing until hapaird runs
+  ccm_restarted,      // a new incarnation in the same boot, which says nothing about the pools
   leaving,            // it published storage-stopping or shutting-down
   panicked,           // its crash kernel says so
   ccm_gone,           // the host answers, its CCM does not
-  interconnect_lost,  // rails silent, another channel beats: no takeover
-  unreachable,        // everything silent: dead or cut off; arbitration decides
+  interconnect_lost,  // the rails are silent, but another link has heartbeats
+  unreachable,        // every link is silent: it is down or cut off
 };
 std::string_view text_of(Verdict verdict);
-// Its agent answers: what it publishes is as it is now.
+// True if its hapaird responds, so that its published state is current.
 constexpr bool answers(Verdict verdict) { return verdict == Verdict::alive || verdict == Verdict::storage_stalled; }
 
 // One observed fact, with its time and channel.
 struct Evidence {
   Instant when;
   std::string channel;  // "rail ib0", "network mgmt", "own CCM"
-  std::string fact;     // "the CCM's beat stands at 812 for 31.2 ms (limit 30 ms)"
+  std::string fact;     // a sentence
 };
 
-// A partner that stands in one phase of its way up or down for longer than the configuration allows. It changes no
-// verdict: a slow boot is still a boot, and its pool is whose it was.
+// The partner has stayed in one boot or shutdown phase for longer than configured. This changes no verdict and moves no
+// pool.
 struct PhaseStall {
   BootId boot_id;
   ccm::BootPhase phase = ccm::BootPhase::unknown;
@@ -55,13 +54,12 @@ struct Assessment {
   Verdict verdict = Verdict::unknown;
   Instant since;                  // when this verdict was reached
   std::vector<Evidence> because;  // oldest first
-  bool agent_left = false;        // of agent_hung: it said goodbye, so an operator stopped it on purpose
-  bool own_link_down =
-      false;  // of unreachable: this node's own link is down, so it may well be the one that is cut off
+  bool agent_left = false;        // for agent_hung: hapaird was stopped deliberately
+  bool own_link_down = false;  // for unreachable: the local link is down, so this node may be the one that is cut off
   // Of interconnect_lost: its heartbeats arrive, and say that it has heard none of this node's since then.
   std::optional<Instant> deaf_since{};
-  std::optional<PhaseStall> stalled;  // as its last page with the session's MAC showed it
-  std::string hung_client;            // a client of its CCM besides the agent whose beat stands; changes no verdict
+  std::optional<PhaseStall> stalled;  // from its last authenticated page
+  std::string hung_client;            // a consumer other than hapaird whose heartbeat has stopped; changes no verdict
 };
 
 }  // namespace hapair::heartbeat

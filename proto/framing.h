@@ -1,4 +1,4 @@
-// How messages lie on the control socket: each behind its length as four little-endian bytes.
+// Framing on the control socket: each message follows its length, as four little-endian bytes.
 #pragma once
 
 #include <google/protobuf/message_lite.h>
@@ -14,24 +14,24 @@ namespace hapair::control {
 
 inline constexpr std::uint32_t kControlProtocol = 1;
 inline constexpr std::size_t kMaxRequestBytes = 1U << 20;
-inline constexpr std::size_t kMaxReplyBytes = 64U << 20;  // what a client accepts from its agent
+inline constexpr std::size_t kMaxReplyBytes = 64U << 20;  // the limit that a client accepts from hapaird
 
 std::string framed(const google::protobuf::MessageLite& message);
 
-// Cuts a stream of bytes into messages. What it is given is not trusted.
+// Splits an untrusted byte stream into messages.
 class FrameReader {
  public:
   explicit FrameReader(std::size_t max_bytes) : max_bytes_(max_bytes) {}
   void add(std::string_view bytes);
-  // The next whole message; nothing while it is not whole. The error is the length that was announced and is too large:
-  // the stream cannot go on from there.
+  // The next message, or empty while it is incomplete. The error is an announced length that is too large, after which
+  // the stream is unusable.
   std::expected<std::optional<std::string>, std::uint32_t> next();
   [[nodiscard]] bool empty() const { return used_ == buffer_.size(); }
 
  private:
   std::size_t max_bytes_;
   std::string buffer_;
-  std::size_t used_ = 0;  // of `buffer_`, already given out
+  std::size_t used_ = 0;  // bytes of `buffer_` that have been returned
 };
 
 }  // namespace hapair::control

@@ -40,7 +40,7 @@ Done change_address(nl_sock* socket, bool add, const AddressBytes& bytes, int pr
   rtnl_addr_set_local(address.get(), local.get());
   if (!add) return checked(rtnl_addr_delete(socket, address.get(), 0), "remove the address");
   if (!ipv4) {
-    // It is usable at once, and is not chosen as the source of this node's own connections.
+    // The address is usable at once, and is not chosen as the source of this node's own connections.
     rtnl_addr_set_flags(address.get(), IFA_F_NODAD);
     rtnl_addr_set_valid_lifetime(address.get(), UINT32_MAX);
     rtnl_addr_set_preferred_lifetime(address.get(), 0);

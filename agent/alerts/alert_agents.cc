@@ -86,7 +86,7 @@ void AlertAgents::run_next(std::size_t index) {
 
 void AlertAgents::ended(std::size_t index, const ProcessResult& result) {
   Agent& agent = agents_[index];
-  const auto over = std::move(agent.running);  // lives until its callback, this one, is over
+  const auto over = std::move(agent.running);  // keeps the process object alive until this callback returns
   agent.left_behind = result.left_behind;
   if (result.end == ProcessResult::End::exited && result.code == 0) {
     agent.told = false;

@@ -1,8 +1,7 @@
-// Calls the configured alert agents (Pacemaker's form): a process a time for each agent, so what one is told comes in
-// order and at most kMaxAlertAgents run. They are started when the loop has nothing else to do, one a turn, and where
-// their files lie on a file system that does not answer, the loop does not wait for it. What waits for a slow one is
-// bounded (kAlertsWaiting); what is above that is dropped. A failure is told once for each agent, until it has
-// succeeded again. Nothing waits for them: what is under way when hapaird ends, ends with it.
+// Calls the configured alert agents, which have Pacemaker's interface. Each agent runs one process at a time, so it
+// gets its alerts in order, and at most kMaxAlertAgents run. They start when the loop is idle, one per iteration, and a
+// hung file system does not block the loop. Alerts beyond kAlertsWaiting are dropped. An agent's failure is logged
+// once, until it succeeds again. Running agents end with hapaird.
 #pragma once
 
 #include <cstdint>
@@ -23,16 +22,16 @@ inline constexpr std::size_t kAlertsWaiting = 32;  // for each agent
 
 class AlertAgents {
  public:
-  // A sentence: an agent failed. From the loop, or from inside send().
+  // Reports a failed agent. Called from the loop, or from within send().
   using Trouble = std::function<void(const std::string& sentence)>;
 
-  // `loop` and `runner` outlive this. `version`: CRM_alert_version.
+  // `loop` and `runner` must outlive this. `version` becomes CRM_alert_version.
   AlertAgents(sd_event* loop, ProcessRunner& runner, std::vector<AlertAgentConfig> configs, std::string version,
               Trouble trouble);
   AlertAgents(const AlertAgents&) = delete;
   AlertAgents& operator=(const AlertAgents&) = delete;
 
-  // Starts nothing itself.
+  // Only queues the alert.
   void send(const ClusterAlert& alert);
   // Nothing waits, and no agent runs.
   [[nodiscard]] bool idle() const;
@@ -45,8 +44,8 @@ class AlertAgents {
   struct Agent {
     std::deque<Waiting> waiting;
     std::unique_ptr<RunningProcess> running;
-    int left_behind = 0;  // the process group of a call that did not end even at SIGKILL; 0: none
-    bool told = false;    // that it fails
+    int left_behind = 0;  // the process group of a call that survived SIGKILL; 0: none
+    bool told = false;    // its failure has been logged
   };
   void start_soon();
   void start_one();

@@ -13,8 +13,8 @@ namespace {
 using Kind = ClusterAlert::Kind;
 
 constexpr std::size_t kSeenKept = 128;
-constexpr Duration kOldest = std::chrono::minutes(1);        // an alert that waited longer is placed there
-constexpr Duration kNodeRepeated = std::chrono::minutes(1);  // the same state again within that time is no news
+constexpr Duration kOldest = std::chrono::minutes(1);        // an older alert is logged with this age
+constexpr Duration kNodeRepeated = std::chrono::minutes(1);  // the same state within this time is a duplicate
 constexpr std::size_t kMaxShownBytes = 64;
 constexpr std::int64_t kCancelled = 1;  // CRM_alert_status, as Pacemaker numbers its results
 constexpr std::int64_t kDegraded = 190;
@@ -24,7 +24,7 @@ bool as_expected(const ClusterAlert& alert) {
   return alert.rc == alert.target_rc.value_or(0) && alert.status.value_or(0) == 0;
 }
 
-// A monitor that found what it should, or was only ended: Pacemaker tells them, and they decide nothing.
+// Pacemaker also reports monitors that had the expected result or were cancelled.
 bool is_routine(const ClusterAlert& alert) {
   if (alert.kind == Kind::attribute) return true;
   if (alert.kind != Kind::resource) return false;
@@ -33,15 +33,15 @@ bool is_routine(const ClusterAlert& alert) {
   return !moves && as_expected(alert);
 }
 
-// "ref=..." of a fence, which every daemon that tells of it gives.
+// A fence's "ref=...", which is the same in each daemon's report.
 std::string_view reference_in(std::string_view desc) {
   const std::size_t at = desc.find("ref=");
   if (at == std::string_view::npos) return {};
   return desc.substr(at, desc.find_first_of(") ", at) - at);
 }
 
-// "Operation off of beta by alpha for pacemaker-controld.7@alpha: OK (ref=...)": what was done, by whom, and what came
-// of it. What is not found in it is empty. CRM_alert_task is no help: Pacemaker gives "st_notify_fence" there.
+// The parts of "Operation off of beta by alpha for pacemaker-controld.7@alpha: OK (ref=...)". Missing ones are empty.
+// CRM_alert_task cannot be used, because Pacemaker sets it to "st_notify_fence".
 struct FenceWords {
   std::string action;
   std::string by;
@@ -90,7 +90,7 @@ std::string action_text(const ClusterAlert& alert, std::string_view pool, const 
   const std::string_view meaning = ocf_meaning(*alert.rc);
   std::string outcome = alert.desc;
   if (outcome.empty()) outcome = meaning.empty() ? "failed" : meaning;
-  // Of what did not end by itself the exit code means nothing.
+  // The exit code is meaningless unless the action completed.
   const bool ended = alert.status.value_or(0) == 0;
   const std::string code =
       ended ? fmt::format(", rc {}{}{}{}", *alert.rc, meaning.empty() || meaning == outcome ? "" : " ",
@@ -134,7 +134,7 @@ const AlertScope::Node* AlertBook::node_named(const std::string& name) const {
   return nullptr;
 }
 
-// An instance of a clone may be told with its number, "pool-a:1".
+// A clone instance may have its number appended: "pool-a:1".
 const AlertScope::Pool* AlertBook::pool_of(const std::string& resource) const {
   const std::string_view id = std::string_view(resource).substr(0, resource.find(':'));
   const auto it =
@@ -150,7 +150,7 @@ bool AlertBook::is_repeated(Instant when, const ClusterAlert& alert) {
     return same;
   }
   const std::string_view reference = alert.kind == Kind::fencing ? reference_in(alert.desc) : std::string_view();
-  if (reference.empty() && alert.wall_us == 0) return false;  // nothing tells it from another one like it
+  if (reference.empty() && alert.wall_us == 0) return false;  // a duplicate cannot be recognized
   const auto number = [](const std::optional<std::int64_t>& value) { return value ? std::to_string(*value) : ""; };
   std::string key = fmt::format("{} {} {} {} {} {} {} ", text_of(alert.kind), alert.node, alert.task, alert.resource,
                                 number(alert.rc), number(alert.status), number(alert.interval_ms));

@@ -1,14 +1,13 @@
-// Which alerts of Pacemaker's become records of this node, and in which words. Pure: it is told the time.
+// Decides which of Pacemaker's alerts are logged, and with what text. Pure.
 //
-// Every node's Pacemaker gives an alert to that node's agents alone: of nodes and fences to those of all nodes, of a
-// resource to those of the node where it acted. An agent that is configured with several recipients is called once for
-// each, and a fence may be told by two of Pacemaker's daemons. So a repeated one is known by its own time and words, of
-// a fence by its reference, of a node by its state; it is counted and not recorded. What does not concern the pair, and
-// what is routine (a monitor that found what was expected, what was cancelled, attributes), is counted as well:
-// `hapair status --json`, cluster_alerts.
+// Pacemaker sends node and fence alerts to the agents on every node, and resource alerts to those on the acting node.
+// Duplicates occur, because an agent is called once per recipient and two daemons may report one fence. They are
+// recognized by time and text, a fence's reference or a node's state. Duplicates, alerts about other nodes or
+// resources, and routine alerts (expected monitor results, cancellations and attributes) are only counted. See
+// cluster_alerts in `hapair status --json`.
 //
-// A flood is bounded: kAlertBurst records at once, and one more every kAlertEvery, some 1 MB a day at the very most of
-// the record files; RecordLog keeps at most kAlertsInMemory of them. How many were left out is told with the next one.
+// The rate is limited to a burst of kAlertBurst and then one per kAlertEvery, at most about 1 MB of log a day.
+// RecordLog keeps at most kAlertsInMemory. The next logged alert says how many were dropped.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +26,7 @@ namespace hapair::agent {
 inline constexpr unsigned kAlertBurst = 64;
 inline constexpr Duration kAlertEvery = std::chrono::seconds(30);
 
-// Whom and what an alert must be about, with what the cluster calls each.
+// The nodes and pools whose alerts are logged, with their names in the cluster.
 struct AlertScope {
   struct Node {
     NodeName name;
@@ -35,7 +34,7 @@ struct AlertScope {
   };
   struct Pool {
     PoolName name;
-    std::string resource;  // its storage-pair resource, without ":N" of an instance
+    std::string resource;  // its storage-pair resource, without an instance's ":N"
   };
   Node self;
   Node partner;
@@ -45,19 +44,19 @@ struct AlertScope {
 class AlertBook {
  public:
   struct Answer {
-    std::vector<Record> records;  // of decision 0; empty: it is not recorded
-    std::string said;             // what became of it, a sentence
+    std::vector<Record> records;  // without a decision number; empty: it is not logged
+    std::string said;             // what was done with it, for the reply
   };
   struct Counts {
     std::uint64_t recorded = 0;
     std::uint64_t repeated = 0;
     std::uint64_t routine = 0;
-    std::uint64_t foreign = 0;   // about nothing of this pair
-    std::uint64_t left_out = 0;  // too many at once
+    std::uint64_t foreign = 0;   // not about this pair
+    std::uint64_t left_out = 0;  // dropped by the rate limit
   };
 
   explicit AlertBook(AlertScope scope);
-  // `wall_us`: what the wall clock says at `now`, by which Pacemaker's time of the alert is placed.
+  // `wall_us` is the wall clock at `now`. It converts Pacemaker's timestamp.
   Answer take(Instant now, std::int64_t wall_us, const ClusterAlert& alert);
   [[nodiscard]] const Counts& counts() const { return counts_; }
 
@@ -70,15 +69,15 @@ class AlertBook {
 
   AlertScope scope_;
   Counts counts_;
-  std::deque<std::string> seen_;  // what tells the last ones apart
+  std::deque<std::string> seen_;  // the identities of recent alerts
   struct NodeState {
     std::string state;
     Instant when;
   };
   std::map<std::string, NodeState> node_states_;
-  unsigned left_ = kAlertBurst;  // so many may be recorded now
+  unsigned left_ = kAlertBurst;  // the remaining burst
   std::optional<Instant> refilled_;
-  std::uint64_t untold_ = 0;  // left out since the last one that was recorded
+  std::uint64_t untold_ = 0;  // dropped since the last logged alert
 };
 
 }  // namespace hapair::agent

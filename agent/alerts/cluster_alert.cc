@@ -21,7 +21,7 @@ constexpr std::int64_t kLatestS = 1LL << 33;  // the year 2242
 
 std::string shown(std::string_view value) { return "\"" + printable_line(value, kMaxShownBytes) + "\""; }
 
-// The first mistake, as a sentence; what comes after it is not looked at.
+// Keeps only the first error.
 class Checker {
  public:
   void name(std::string_view variable, const std::string& value, bool required) {
@@ -45,7 +45,7 @@ class Checker {
   std::string error;
 };
 
-// What is true of every alert that counts, wherever it came from.
+// Validates an alert from any source.
 std::expected<ClusterAlert, std::string> checked(ClusterAlert alert, Checker checker = {}) {
   const bool acts = alert.kind == Kind::fencing || alert.kind == Kind::resource;
   checker.name("CRM_alert_node", alert.node, true);
@@ -78,7 +78,7 @@ std::string unknown_kind(std::string_view word) {
          "; allowed: node, fencing, resource, attribute";
 }
 
-// An empty one is as one that is not set: Pacemaker gives both.
+// An empty variable counts as unset; Pacemaker uses both.
 std::optional<std::int64_t> number_of(const AlertVariables& variables, const std::string& name, Checker& checker) {
   const std::string text = variables(name).value_or("");
   if (text.empty()) return std::nullopt;

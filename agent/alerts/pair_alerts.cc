@@ -28,7 +28,7 @@ std::string field_of(const Record& record, std::string_view name) {
   return {};
 }
 
-// "812.345" of a field took_ms.
+// Parses the field took_ms, such as "812.345".
 std::optional<std::int64_t> took_of(const Record& record) {
   const std::string text = field_of(record, "took_ms");
   std::int64_t ms = 0;
@@ -48,8 +48,8 @@ std::string timestamp_of(std::int64_t wall_us) {
   return fmt::format("{}.{:06}", text.data(), wall_us % 1'000'000);
 }
 
-// Nothing of it runs here from now on. One that was stopped is looked at once more where it may be started again; after
-// a failure that look alone tells what runs.
+// True if the pool no longer runs here. A stopped pool that may start again is probed first. After a failure, only that
+// probe shows what runs.
 bool comes_to_rest(std::string_view from, std::string_view to) {
   if (to == text_of(PoolState::probing)) return from == text_of(PoolState::stopping);
   static constexpr std::array kMayRun{PoolState::starting, PoolState::serving, PoolState::stopping,
@@ -85,7 +85,7 @@ std::optional<ClusterAlert> PairAlerts::take(const Record& record) {
   return std::nullopt;
 }
 
-// Other verdicts say that it lives, or nothing of whether it does.
+// Other verdicts show that it is alive, or say nothing about that.
 std::optional<ClusterAlert> PairAlerts::take_verdict(const Record& record) {
   const std::string verdict = field_of(record, "verdict");
   const bool lost = verdict == "unreachable" || verdict == "hung" || verdict == "panicked" || verdict == "rebooted";
@@ -101,7 +101,7 @@ ClusterAlert PairAlerts::take_fence(const Record& record) const {
   const auto action = actions_.find(device);
   ClusterAlert alert{.kind = Kind::fencing,
                      .node = partner_.text(),
-                     .task = action == actions_.end() ? "off" : action->second,  // an operator's word
+                     .task = action == actions_.end() ? "off" : action->second,  // confirmed by an operator
                      .desc = "",
                      .resource = "",
                      .rc = confirmed ? kOk : kFenceFailed};
@@ -111,7 +111,7 @@ ClusterAlert PairAlerts::take_fence(const Record& record) const {
   return alert;
 }
 
-// A pool that a restarted agent found running was not moved: its start was told before. A failed stop is told of any.
+// A restarted hapaird does not repeat the start alert of a running pool. A failed stop is always reported.
 std::optional<ClusterAlert> PairAlerts::take_pool(const Record& record) {
   const std::string pool = record.pool.text();
   const auto known = runs_.find(record.pool);

@@ -1,9 +1,9 @@
-// Which of this node's records are told to alert agents, as Pacemaker would tell the like of its own. Pure.
+// Selects the events that go to alert agents, and converts them to Pacemaker's form. Pure.
 //
-//   node      the partner is lost (unreachable, hung, panicked, rebooted) or, after that, a member again
-//   fencing   a fence of the partner was confirmed or failed; task is the device's action
-//   resource  a pool (CRM_alert_rsc its name) was started here, has ended here after that, or could not be stopped; a
-//             resource of one ("pool-a/fs") failed, or did not run and was restarted
+//   node      the partner is lost (unreachable, hung, panicked or rebooted), or is a member again
+//   fencing   a fence of the partner was confirmed or failed; the task is the device's action
+//   resource  a pool started here, stopped after that, or could not be stopped; or one of its resources ("pool-a/fs")
+//             failed or was restarted
 #pragma once
 
 #include <map>
@@ -21,7 +21,7 @@ class PairAlerts {
  public:
   PairAlerts(NodeName self, NodeName partner, const std::vector<FenceDeviceConfig>& devices);
   void know(const std::vector<FenceDeviceConfig>& devices);
-  // Nothing: it is told to nobody. The alert's time is not set.
+  // Empty if the event causes no alert. The alert's time is not set.
   std::optional<ClusterAlert> take(const Record& record);
 
  private:
@@ -33,14 +33,14 @@ class PairAlerts {
 
   NodeName self_;
   NodeName partner_;
-  std::map<std::string, std::string> actions_;  // of each fence device
+  std::map<std::string, std::string> actions_;  // by fence device
   bool lost_ = false;
-  // Whether each pool runs here, as it was told; of one that is missing an earlier life of the agent may have told.
+  // Whether each pool was last reported as running. An earlier hapaird may have reported a missing one.
   std::map<PoolName, bool> runs_;
 };
 
-// The environment of one call: CRM_alert_* as Pacemaker gives them, the agent's options, PATH and LC_ALL. `sequence`
-// counts the alerts of this life of hapaird; `version` is what tells it.
+// The environment of one call: CRM_alert_* as in Pacemaker, the agent's options, PATH and LC_ALL. `sequence` counts the
+// alerts since hapaird started.
 std::vector<std::string> alert_environment(const ClusterAlert& alert, const AlertAgentConfig& agent,
                                            std::uint64_t sequence, const std::string& version);
 

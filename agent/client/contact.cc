@@ -31,9 +31,9 @@ std::expected<ControlClient, Failure> connect(const Common& common, Duration pat
   if (run_dir) return ControlClient::connect(*run_dir + "/hapair.sock", patience);
   if (common.config != kUsualConfig) return std::unexpected(run_dir.error());
   auto client = ControlClient::connect(kUsualSocket);
-  // One that is not there is no news: the file is.
+  // If hapaird is not there either, report the problem with the file.
   if (!client && client.error().exit == Exit::not_running) return std::unexpected(run_dir.error());
-  static bool told = false;  // a command asks many times
+  static bool told = false;  // report it once per command
   if (client && !told) {
     told = true;
     std::fprintf(stderr, "hapair: %s; using the daemon at %s. Correct the file before hapaird restarts\n",

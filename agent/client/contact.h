@@ -1,4 +1,4 @@
-// Who the commands ask: the agent and the CCM of this node.
+// Connects the commands to this node's hapaird and ccmd.
 #pragma once
 
 #include <expected>
@@ -20,27 +20,25 @@ struct Common {
   bool json = false;
 };
 
-inline constexpr Duration kPatience = std::chrono::seconds(2);  // with the CCM, and with the agent where it only adds
+inline constexpr Duration kPatience = std::chrono::seconds(2);  // for ccmd, and for hapaird if its answer is optional
 
-// One request to the agent of this node.
+// Sends one request to this node's hapaird.
 std::expected<control::v1::Reply, Failure> ask(const Common& common, const control::v1::Request& request);
 // The same for the partner's hapaird, through this node's. See PartnerRequest in proto/control.proto.
 std::expected<control::v1::Reply, Failure> ask_partner_daemon(const Common& common,
                                                               const control::v1::Request& request);
 
-// The node's run_dir, as the configuration says. Only this key is looked at: an agent that runs is asked even where its
-// file was broken since.
+// Reads only run_dir, so that a running hapaird can be reached even if the rest of its file is broken.
 std::expected<std::string, Failure> run_dir_of(const Common& common);
-// Where the usual configuration cannot be read, the agent that runs at the usual place is asked, and that is said. It
-// goes on with what it read before, and can tell what is wrong with the file; and to Pacemaker's agents a slip in it is
-// no failure of a pool, and no reason to fence a node that serves it. With another configuration the agent at the usual
-// place is another one.
+// If the default configuration is unreadable, this warns and tries the default socket. The running hapaird still has
+// its old configuration and can explain the error, and Pacemaker must not fail or fence a serving node over a typo.
+// There is no such fallback for another file, which may belong to a different daemon.
 std::expected<ControlClient, Failure> connect(const Common& common, Duration patience = kAgentPatience);
 
-// A client of this node's CCM that only looks. Waits while another `hapair` of the same name is registered.
+// A read-only client of ccmd. Waits while another `hapair` is registered under the same name.
 std::expected<ccm::Client, Failure> ccm_client(const Common& common, std::string_view name);
 
-// Where that is not the whole of the answer: it is not waited for as long.
+// Gets hapaird's status with a short timeout, for commands that can do without it.
 AgentsWord agents_word(const Common& common);
 
 }  // namespace hapair::cli

@@ -48,7 +48,7 @@ std::expected<ControlClient, Failure> ControlClient::connect(const std::string& 
   path.copy(address.sun_path, path.size());
   Fd fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (!fd.valid()) return std::unexpected(Failure{Exit::failed, errno_text("cannot create a socket")});
-  // Of connect() too, which otherwise waits without end while the queue of an agent that hangs is full.
+  // This also limits connect(), which would block forever on the full queue of a hung hapaird.
   const timeval limit{.tv_sec = patience / std::chrono::seconds(1), .tv_usec = 0};
   ::setsockopt(fd.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
   if (::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
@@ -76,7 +76,7 @@ void ControlClient::send(control::v1::Request request) {
   while (sent < bytes.size()) {
     const ssize_t n = ::send(fd_.get(), bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
     if (n < 0 && errno == EINTR) continue;
-    // An agent that turns a client away answers before it closes.
+    // hapaird sends an error before it closes on a client.
     if (n < 0) break;
     sent += static_cast<std::size_t>(n);
   }

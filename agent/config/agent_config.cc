@@ -30,7 +30,7 @@ std::string ms_text(Duration d) {
   return text.data();
 }
 
-// Zero is allowed: that phase has no bound.
+// Zero means that the phase has no timeout.
 void read_phase_bounds(ConfigObject& heartbeat, HeartbeatConfig& out) {
   using ccm::BootPhase;
   struct Bound {
@@ -69,7 +69,7 @@ TakeoverConfig read_takeover(ConfigObject& root) {
   takeover.silence = object.milliseconds("silence_ms", 4000, 0, kHourMs);
   takeover.agent_silent = object.milliseconds("agent_silent_ms", 30'000, 0, kHourMs);
   takeover.ccm_silent = object.milliseconds("ccm_silent_ms", 30'000, 0, kHourMs);
-  object.leave("storage_stalled_ms");  // known, also where it is not given
+  object.leave("storage_stalled_ms");  // mark it as known, even if it is absent
   if (object.has("storage_stalled_ms")) {
     takeover.storage_stalled = object.milliseconds("storage_stalled_ms", 30'000, 0, kHourMs);
   }
@@ -92,7 +92,7 @@ GivebackConfig read_giveback(ConfigObject& root) {
 
 LeaseConfig read_lease(ConfigObject& root, ArbiterKind arbiter, Duration silence) {
   constexpr double kLongestMs = 600'000;
-  // One of Corosync's is to outlast a ring that is formed anew, and what its quorum device takes to miss a node.
+  // A Corosync lease must outlast the forming of a new ring and the quorum device's timeout.
   const double shortest = arbiter == ArbiterKind::corosync ? 20'000 : 5'000;
   const double usual = std::clamp(ms_of(silence) + 1'000, shortest, kLongestMs);
   ConfigObject object = root.object("lease", false);
@@ -103,10 +103,10 @@ LeaseConfig read_lease(ConfigObject& root, ArbiterKind arbiter, Duration silence
   return lease;
 }
 
-// One relation between two times: `shorter` must not be below `limit`.
+// A constraint between two times: `value` must not be below `limit`.
 struct TimeRelation {
-  std::string key;       // of `shorter`, in full
-  Duration value{};      // of `shorter`
+  std::string key;  // the full key of `value`
+  Duration value{};
   std::string limit_is;  // the arithmetic: "2 x ccm.pace_ms (2 x 10 = 20)"
   Duration limit{};
   std::string why;  // what would happen
@@ -148,7 +148,7 @@ void check_policy(const AgentConfig& config, std::vector<TimeRelation>& out) {
   }
 }
 
-// The partner's bound is this node's, where the two are configured alike.
+// This assumes that the partner has the same bound.
 void check_poison(const AgentConfig& config, std::vector<TimeRelation>& out) {
   for (std::size_t i = 0; i < config.fencing.devices.size(); ++i) {
     const FenceDeviceConfig& device = config.fencing.devices[i];
@@ -182,7 +182,7 @@ void check_folders(ConfigObject& root, const AgentConfig& config) {
         root.path("state_dir"), "state_dir (" + state + ") is inside run_dir (" + run +
                                     "), which is erased at reboot; the ownership record must be on persistent storage");
   }
-  // Of the two in run_dir the one with the longer path.
+  // The longer of the two socket paths in run_dir.
   const std::string socket = std::max(config.control_socket(), config.alert_socket(),
                                       [](const auto& a, const auto& b) { return a.size() < b.size(); });
   if (socket.size() > kMaxSocketPath) {
@@ -192,7 +192,7 @@ void check_folders(ConfigObject& root, const AgentConfig& config) {
   }
 }
 
-// A lease rests on what both look at and on a watchdog that ends whoever cannot stop any more.
+// A lease needs an arbiter that both nodes see, and a watchdog that resets a node which cannot stop.
 void check_watchdog(ConfigObject& root, const AgentConfig& config) {
   if (config.pair.watchdog) return;
   root.problems().add_sentence(root.path("arbiter"), "arbiter is \"" + std::string(text_of(config.arbiter)) +
@@ -200,8 +200,8 @@ void check_watchdog(ConfigObject& root, const AgentConfig& config) {
                                                          "reset a node that hangs. Set ccm.watchdog.device");
 }
 
-// Whose disks are taken runs on, and may take a pool back when a lease that it knows of must be over: by a proof that
-// says nothing of the node that has taken it since.
+// A node that only lost its disks keeps running. It could take a pool back when a lease that it knows of expires,
+// although that proves nothing about the new owner.
 void check_fences_end_nodes(ConfigObject& root, const AgentConfig& config) {
   for (const FenceDeviceConfig& device : config.fencing.devices) {
     if (is_poison(device) || switches_power(device)) continue;
@@ -212,7 +212,7 @@ void check_fences_end_nodes(ConfigObject& root, const AgentConfig& config) {
   }
 }
 
-// Whoever may take nothing over before the lease is over relies on an owner that can stop its pool then.
+// A takeover at the lease's expiry relies on the owner being able to stop its pool in time.
 void check_lease(ConfigObject& root, const AgentConfig& config) {
   check_watchdog(root, config);
   check_fences_end_nodes(root, config);
@@ -244,11 +244,11 @@ CorosyncConfig read_corosync(ConfigObject& root) {
   return config;
 }
 
-// With no arbiter and nothing to fence with, a takeover after a failure can never be permitted.
+// Without an arbiter or a fence device, no takeover after a failure can be proven.
 void check_permits(ConfigObject& root, const AgentConfig& config) {
   if (config.arbiter == ArbiterKind::mailbox) return check_mailbox(root, config);
   if (config.arbiter == ArbiterKind::corosync) return check_lease(root, config);
-  if (config.arbiter == ArbiterKind::pacemaker) return;  // it fences, or has this node asked to
+  if (config.arbiter == ArbiterKind::pacemaker) return;  // Pacemaker handles fencing
   if (!config.takeover.automatic || !config.fencing.devices.empty()) return;
   root.problems().add_sentence(
       root.path("fencing.devices"),
@@ -256,7 +256,7 @@ void check_permits(ConfigObject& root, const AgentConfig& config) {
       "silent partner has stopped; add a fence device, or set takeover.automatic to false and use hapair confirm-down");
 }
 
-// Those of one level stay in the order of the file.
+// Devices of one level keep the order of the file.
 void order_by_level(std::vector<FenceDeviceConfig>& devices) {
   for (auto it = devices.begin(); it != devices.end(); ++it) {
     const auto place = std::ranges::upper_bound(devices.begin(), it, it->level, {}, &FenceDeviceConfig::level);
@@ -294,7 +294,7 @@ std::string_view text_of(FenceAction action) {
 
 namespace {
 
-// `built_in`: its folder in a build, where each program has one of its own.
+// `built_in` is the program's folder in a build tree.
 std::string own_program(const std::string& name, const std::string& built_in) {
   std::error_code ignored;
   const std::filesystem::path here = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path();
@@ -352,16 +352,16 @@ std::expected<AgentConfig, ccm::ConfigProblems> read_agent_config(ccm::Document 
   records.finish();
   config.pools = read_pools(root, config.pair, places);
   complete_scsi_fencing(root, config);
-  // Others read these two: a slip there keeps no pool from its node.
+  // Other programs read these two, so that an error there cannot stop a pool.
   root.leave("dashboard");
   root.leave("drills");
   root.finish();
   check_times(config, problems);
   check_folders(root, config);
-  if (arbiter_known) check_permits(root, config);  // of a misspelt one nothing can be said
+  if (arbiter_known) check_permits(root, config);  // this depends on the arbiter
   check_pacemaker(root, config);
   check_container_promise(root, config);
-  // Only here: problems name a device by its place in the file.
+  // Sort last, because problems name a device by its index in the file.
   order_by_level(config.fencing.devices);
   if (!problems.empty()) return std::unexpected(problems);
   config.source = problems.source();

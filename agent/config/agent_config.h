@@ -1,5 +1,5 @@
-// The whole of /etc/hapair/hapair.json, checked: every mistake is named at once with file, line, key, what was found
-// and what is allowed, and times that contradict each other with the arithmetic.
+// The validated /etc/hapair/hapair.json. All errors are reported at once, with file, line, key, what was found and what
+// is allowed. For conflicting times, the message shows the arithmetic.
 #pragma once
 
 #include <cstdint>
@@ -13,14 +13,14 @@
 
 namespace hapair::agent {
 
-// Where agents of others are looked up. Both come from the packages' own conventions.
+// Where external agents and hapair's own programs are found.
 struct AgentPlaces {
   std::string ocf_root = "/usr/lib/ocf";
   std::vector<std::string> fence_path{"/usr/sbin", "/sbin"};  // for fence agents given by a bare name
   std::string reserve_program;                                // hapair-reserve; empty: it was not found
-  std::string daemon_program;                                 // hapaird, likewise
-  std::string agent_program;                                  // hapaird, likewise
-  std::string ccm_program;                                    // ccmd, likewise
+  std::string daemon_program;                                 // hapaird; empty if not found
+  std::string agent_program;                                  // hapaird; empty if not found
+  std::string ccm_program;                                    // ccmd; empty if not found
   std::string ping_program = "/bin/ping";
 
   // Honours $OCF_ROOT. hapair's own programs are looked for beside the running one first.
@@ -40,15 +40,15 @@ struct AgentConfig {
   TakeoverConfig takeover;
   GivebackConfig giveback;
   bool hand_over_at_shutdown = true;
-  std::uint64_t record_file_bytes = 0;  // of each of the two record files
+  std::uint64_t record_file_bytes = 0;  // the limit for each of the two event log files
   std::vector<PoolConfig> pools;
   AgentPlaces places;
-  ccm::ConfigSource source;                        // for what is said of it later
+  ccm::ConfigSource source;                        // for positions in later messages
   std::shared_ptr<const nlohmann::json> document;  // as it was written, for this node
   bool shared_file = false;                        // it describes both nodes
 
   [[nodiscard]] std::string control_socket() const { return pair.run_dir + "/hapair.sock"; }
-  // Where Pacemaker's alert agent, which runs as hacluster, tells what it was told.
+  // The socket for Pacemaker's alert agent, which runs as hacluster.
   [[nodiscard]] std::string alert_socket() const { return pair.run_dir + "/alerts.sock"; }
 };
 
@@ -56,8 +56,8 @@ std::expected<AgentConfig, ccm::ConfigProblems> load_agent_config(
     const std::string& file, const AgentPlaces& places = AgentPlaces::from_environment());
 std::expected<AgentConfig, ccm::ConfigProblems> read_agent_config(ccm::Document document, const AgentPlaces& places);
 
-// Of the mailbox disks those that decide the ownership, one or three, in the order of the configuration. Of two it is
-// the first, of four the first three: an even number would bear no more failures.
+// The mailbox disks that vote on ownership: the first one, or the first three. An even number would tolerate no more
+// failures.
 std::vector<std::string> deciding_disks(const ccm::PairConfig& pair);
 
 }  // namespace hapair::agent

@@ -11,7 +11,7 @@ constexpr std::size_t kMaxRecipientBytes = 1000;
 
 bool is_one_line(std::string_view text) { return text.find_first_of(std::string_view("\n\r\0", 3)) == text.npos; }
 
-// A variable of the environment that is the agent's own.
+// A valid environment variable that hapair does not set itself.
 bool is_option_name(std::string_view name) {
   const auto letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; };
   const auto follows = [letter](char c) { return letter(c) || (c >= '0' && c <= '9'); };
@@ -22,7 +22,7 @@ bool is_option_name(std::string_view name) {
 AlertAgentConfig read_alert(ConfigObject& object) {
   AlertAgentConfig alert;
   alert.path = object.text("path", std::nullopt);
-  // Whether it is there: programs_missing().
+  // programs_missing() checks that it exists.
   if (!alert.path.empty() && alert.path.front() != '/') {
     object.problems().add(
         object.path("path"), "\"" + alert.path + "\", which is not an absolute path",

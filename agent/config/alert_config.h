@@ -1,4 +1,4 @@
-// "alerts": programs of the form of Pacemaker's alert agents that this node calls (agent/alerts/alert_agents.h).
+// "alerts": programs with the interface of Pacemaker's alert agents (agent/alerts/alert_agents.h).
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@ namespace hapair::agent {
 
 inline constexpr std::size_t kMaxAlertAgents = 8;
 
-// Problems go to the object they were found in.
+// Problems are added to `root`.
 std::vector<AlertAgentConfig> read_alerts(ccm::ConfigObject& root);
 
 }  // namespace hapair::agent

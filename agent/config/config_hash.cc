@@ -11,7 +11,7 @@
 namespace hapair::agent {
 namespace {
 
-// FNV-1a over fields that each carry their length, so that no two lists of fields read the same.
+// FNV-1a over length-prefixed fields, so that different lists give different input.
 class FieldHash {
  public:
   void add(std::string_view field) {
@@ -28,13 +28,13 @@ class FieldHash {
   std::uint64_t value_ = 0xcbf29ce484222325ULL;
 };
 
-// By them the one node tells the cluster that the other is down.
+// Each node uses these names to report the other as down.
 void hash_cluster_names(const AgentConfig& config, FieldHash& hash) {
   if (config.arbiter != ArbiterKind::pacemaker) return;
-  std::map<std::string, std::string> others;  // by hapair's names; of one that is called the same nothing is said
+  std::map<std::string, std::string> others;  // by hapair's name; only those that differ
   for (const NodeName& node : {config.pair.node, config.pair.partner}) {
     std::string name = name_in_cluster(config, node);
-    // Pacemaker looks at no case.
+    // Pacemaker ignores case.
     std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
     if (name != node.view()) others[node.text()] = name;
   }
@@ -63,7 +63,7 @@ void hash_pool(const PoolConfig& pool, FieldHash& hash) {
   for (const ResourceConfig& resource : pool.resources) {
     hash.add(resource.name);
     hash_definition(resource, hash);
-    // The order in which `after` was written means nothing.
+    // The order of `after` is irrelevant.
     std::vector<std::size_t> after = resource.after;
     std::ranges::sort(after);
     hash.add_number(after.size());

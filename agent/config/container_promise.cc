@@ -29,14 +29,14 @@ constexpr std::array<std::string_view, 21> kAgents{"clvm",
                                                    "rbd.in",
                                                    "vdo-vol",
                                                    "ZFS"};
-// Without ".service" and what an instance adds.
+// Without ".service" or an instance name.
 constexpr std::array<std::string_view, 9> kUnits{
     "drbd",   "iscsid",   "mdadm", "nfs-kernel-server", "nfs-server", "nvmet", "rtslib-fb-targetctl",
     "target", "targetcli"};
 
 bool is_among(std::string_view name, const auto& all) { return std::ranges::find(all, name) != all.end(); }
 
-// tgt alone is a process; left out, the agent takes what it finds.
+// Only tgt runs in user space. Without the parameter, the agent chooses what is installed.
 bool is_process(const ResourceConfig& target) {
   return std::ranges::any_of(target.parameters, [](const auto& parameter) {
     return parameter.first == "implementation" && parameter.second == "tgt";

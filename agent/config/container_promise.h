@@ -1,5 +1,5 @@
-// ccm.watchdog.container_covers_pools: the promise that every resource of every pool ends with the processes of the
-// container that is the node. What plainly lives in the kernel under the container refutes it.
+// ccm.watchdog.container_covers_pools asserts that all resources end with the container's processes. A resource that
+// lives in the host's kernel contradicts that.
 #pragma once
 
 #include <string>
@@ -9,12 +9,12 @@
 
 namespace hapair::agent {
 
-// Names of those of the pool's resources that do not end with the container's processes. Knows the common ones only:
-// an empty answer proves nothing.
+// The pool's resources that outlive the container's processes. It knows only common ones, so an empty list proves
+// nothing.
 std::vector<std::string> resources_in_the_kernel(const PoolConfig& pool);
 
-// Refuses the promise for a pool with such resources, unless its disks are reserved: then the partner's preempt keeps
-// what stays from writing.
+// Rejects the setting for a pool with such resources, unless its disks are reserved. The partner's preempt then stops
+// their writes.
 void check_container_promise(ccm::ConfigObject& root, const AgentConfig& config);
 
 }  // namespace hapair::agent

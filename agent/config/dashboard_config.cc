@@ -18,7 +18,7 @@ bool is_address(const std::string& text) {
   return ::inet_pton(AF_INET, text.c_str(), &ignored) == 1 || ::inet_pton(AF_INET6, text.c_str(), &ignored) == 1;
 }
 
-// Of a user: what a login can carry, and a record can show.
+// A name that is safe in an HTTP login and in the event log.
 bool is_user_name(const std::string& name) {
   const auto fits = [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c == '@';
@@ -45,7 +45,7 @@ void read_users(ConfigObject& dashboard, DashboardConfig& config) {
   }
 }
 
-// HOST and PORT, which httplib takes, and nothing behind them.
+// Only a scheme, host and port, as httplib requires.
 bool is_page(const std::string& text) {
   const std::size_t scheme = text.starts_with("https://") ? 8 : text.starts_with("http://") ? 7 : 0;
   return scheme != 0 && text.size() > scheme && text.find_first_of("/?#@ ", scheme) == std::string::npos;

@@ -1,4 +1,4 @@
-// The failures whose result `hapair check` predicts. Their names are stable, unlike the sentences beside them.
+// The failures whose result `hapair check` predicts. Their names are stable, unlike their descriptions.
 #pragma once
 
 #include <cstdint>

@@ -15,7 +15,7 @@ using ccm::ConfigObject;
 
 constexpr double kHourMs = 3'600'000;
 
-// Where one of them has a level, a device without one has no place among them.
+// Either all devices have a level or none does.
 void check_levels(ConfigObject& fencing, const std::vector<FenceDeviceConfig>& devices, std::size_t with_level) {
   if (with_level != 0 && with_level != devices.size()) {
     fencing.problems().add_sentence(

@@ -44,11 +44,11 @@ bool shows_life_on_disks(const AgentConfig& config) {
          });
 }
 
-// By an operator, and where a node shuts down.
+// These moves are planned: by an operator, or at a shutdown.
 constexpr std::string_view kMovesOverTheDisk = "; hapair takeover and giveback still work through the disk";
 
-// "rails, then pdu-1 with pdu-2": those of one level confirm together. Empty: there is none that could confirm a fence
-// then.
+// "rails, then pdu-1 with pdu-2": devices of one level confirm together. Empty if none could confirm a fence in that
+// case.
 std::string device_names(const AgentConfig& config, PartnersCcm ccm = PartnersCcm::gone) {
   std::string names;
   int level = 0;
@@ -84,7 +84,7 @@ Duration losers_delay(const AgentConfig& config) {
   return times.acting + kSplitMargin;
 }
 
-// From what the wait for a lease's end is counted.
+// Describes when the wait for a lease's expiry begins.
 std::string wait_text(const AgentConfig& config, Duration wait) {
   if (config.arbiter == ArbiterKind::corosync) {
     return fmt::format(
@@ -94,7 +94,7 @@ std::string wait_text(const AgentConfig& config, Duration wait) {
   return fmt::format("{} after the claim is committed to the mailbox disks", time_text(wait));
 }
 
-// What follows on a verdict that allows a takeover; `known` is the first half of the sentence.
+// The result of a verdict that allows a takeover. `known` is the first half of the sentence.
 Forecast taken(const AgentConfig& config, FailureKind kind, std::string failure, const std::string& known,
                std::string_view command = "hapair takeover", PartnersCcm ccm = PartnersCcm::gone) {
   const std::string partner = config.pair.partner.text();
@@ -220,13 +220,13 @@ Forecast mains_lost(const AgentConfig& config) {
   return row;
 }
 
-// What becomes of the pools of a node that stopped them because it saw neither its partner nor the arbiter.
+// What happens to the pools of a node that stopped them because it saw neither its partner nor the arbiter.
 std::string_view served_then(const AgentConfig& config) {
   return config.takeover.automatic ? "the partner then takes them over, and keeps them until a giveback"
                                    : "run hapair takeover on the partner, because takeover.automatic is false";
 }
 
-// Of arbiter corosync.
+// For arbiter corosync.
 void add_quorum_lost(const AgentConfig& config, std::vector<Forecast>& all) {
   const std::string node = config.pair.node.text();
   const std::string partner = config.pair.partner.text();
@@ -259,7 +259,7 @@ void add_quorum_lost(const AgentConfig& config, std::vector<Forecast>& all) {
                  true});
 }
 
-// Of arbiter mailbox.
+// For arbiter mailbox.
 void add_mailbox_lost(const AgentConfig& config, std::vector<Forecast>& all) {
   const std::string node = config.pair.node.text();
   const std::string partner = config.pair.partner.text();
@@ -314,7 +314,7 @@ Forecast stalled(const AgentConfig& config) {
                PartnersCcm::answers);
 }
 
-// A fence by reservations stops writes and nothing else.
+// A fence by reservations only stops writes.
 std::optional<Forecast> storage_fenced(const AgentConfig& config) {
   const auto device = std::ranges::find_if(config.fencing.devices, preempts_disks);
   if (device == config.fencing.devices.end()) return std::nullopt;
@@ -333,7 +333,7 @@ std::optional<Forecast> storage_fenced(const AgentConfig& config) {
                   true};
 }
 
-// What the partner does that is poisoned, where it is configured like this node.
+// What a poisoned partner does, if it is configured like this node.
 std::optional<Forecast> poisoned(const AgentConfig& config) {
   const auto device = std::ranges::find_if(config.fencing.devices, is_poison);
   if (device == config.fencing.devices.end()) return std::nullopt;
@@ -363,7 +363,7 @@ std::string who_fences(const PacemakerConfig& pacemaker) {
       time_text(pacemaker.consensus));
 }
 
-// Of arbiter pacemaker: what is left to this node.
+// The forecast for arbiter pacemaker.
 std::vector<Forecast> under_pacemaker(const AgentConfig& config) {
   const std::string partner = config.pair.partner.text();
   const std::string known = time_text(silent_after(config));
@@ -392,14 +392,14 @@ std::vector<Forecast> under_pacemaker(const AgentConfig& config) {
   };
 }
 
-// All that could prove that the partner has stopped.
+// Adds every possible proof that the partner has stopped.
 void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
   steps.push_back(
       {"without proof: it stays silent for takeover.silence_ms", silence_timeout(config) - config.takeover.hold});
   Duration round{};
   for (const FenceDeviceConfig& device : config.fencing.devices) {
     if (is_poison(device)) {
-      // Of one that died no rail is connected as soon as its unanswered read is given up.
+      // A dead partner's rails disconnect when the first read times out.
       round += device.delay + config.pair.operation_deadline;
       continue;
     }
@@ -418,7 +418,7 @@ void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
                      rounds * round + (rounds - 1) * config.fencing.retry});
   }
   if (wait) {
-    // Both are under way at once, and the first proof counts.
+    // Both run at once, and the first proof counts.
     steps.push_back({fmt::format("{}{}", devices.empty() ? "" : "or, without fencing: ",
                                  config.arbiter == ArbiterKind::corosync
                                      ? "Corosync forms a ring with quorum and without it"
@@ -555,7 +555,7 @@ std::vector<TimelineStep> takeover_timeline(const AgentConfig& given) {
   Duration longest{};
   std::string which;
   for (const PoolConfig& pool : config.pools) {
-    // One after the other at worst.
+    // In the worst case, the resources start in sequence.
     Duration start{};
     for (const ResourceConfig& resource : pool.resources) start += resource.start_timeout;
     if (start > longest) {

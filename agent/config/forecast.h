@@ -1,5 +1,4 @@
-// What the configuration leads to, for whoever is to rely on it: for each failure what will happen, and what a takeover
-// takes, step by step.
+// Predicts the result of each failure with this configuration, and the duration of each takeover step.
 #pragma once
 
 #include <optional>
@@ -14,17 +13,17 @@ namespace hapair::agent {
 
 struct Forecast {
   FailureKind kind;
-  std::string failure;    // "beta is down or hung"
-  std::string outcome;    // a sentence
-  bool by_itself = true;  // false: it stays so until an operator acts
+  std::string failure;  // "beta is down or hung"
+  std::string outcome;
+  bool by_itself = true;  // false: an operator must act
 };
 std::vector<Forecast> forecast(const AgentConfig& given);
 
 struct TimelineStep {
   std::string what;
-  std::optional<Duration> at_most;  // nothing: it depends on the device or the resources, as `what` says
+  std::optional<Duration> at_most;  // empty: it depends on the device or the resources, as `what` says
 };
-// Of a takeover from a partner that died, for the pool that takes longest.
+// The takeover from a dead partner, for the slowest pool.
 std::vector<TimelineStep> takeover_timeline(const AgentConfig& given);
 
 }  // namespace hapair::agent

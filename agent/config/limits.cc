@@ -16,7 +16,7 @@ heartbeat::WatchLimits watch_limits(const AgentConfig& config) {
   for (std::size_t i = 0; i < config.pair.rails.size(); ++i) limits.rail_names.at(i) = config.pair.rails[i].name.text();
   for (std::size_t i = 0; i < config.pair.networks.size(); ++i) {
     limits.network_paces.at(i) = config.pair.networks[i].pace;
-    // A pace until it is read, and another for the disk's own time.
+    // One interval until it is read, and another for the disk's latency.
     if (!config.pair.networks[i].device.empty()) limits.network_lags.at(i) = 2 * config.pair.networks[i].pace;
     limits.network_names.at(i) = config.pair.networks[i].title();
   }

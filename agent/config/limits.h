@@ -1,5 +1,4 @@
-// The limits that follow from the configuration: how soon a partner counts as silent, and by when one that stopped is
-// known to have.
+// Timeouts derived from the configuration: when a partner counts as silent, and when it is known to have stopped.
 #pragma once
 
 #include "agent/config/agent_config.h"
@@ -10,16 +9,15 @@ namespace hapair::agent {
 
 heartbeat::WatchLimits watch_limits(const AgentConfig& config);
 
-// After a confirmed fence the last beat of a partner that is off is seen to be its last within this time.
+// The time after a confirmed fence within which the partner's heartbeats must be seen to have stopped.
 Duration beats_end(const AgentConfig& config);
 
-// From the last beat of a partner that dies, on all of its channels, to the verdict unreachable, while nothing has made
-// the limits wider than their floors.
+// The time from a dead partner's last heartbeat to the verdict `unreachable`, if all timeouts are at their floors.
 Duration silent_after(const AgentConfig& config);
 
-// Of arbiter mailbox: from the moment at which a claim is decided, and of corosync, without a quorum device: from that
-// at which the claimant has quorum without the partner, until its owner's lease is over, everything of the pool stopped
-// or its node reset. Nothing: there are no leases.
+// How long a claimant waits until the owner has stopped the pool or been reset. With mailbox disks it counts from the
+// decided claim. With Corosync (without a quorum device) it counts from having quorum without the partner. Empty if
+// there are no leases.
 std::optional<Duration> lease_wait(const AgentConfig& config);
 
 // The longest disturbances that cause no fence and stop no pool.

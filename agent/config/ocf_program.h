@@ -1,4 +1,4 @@
-// Where the program of an OCF resource is.
+// Finds the program of an OCF resource.
 #pragma once
 
 #include <string>

@@ -15,9 +15,9 @@ using ccm::ConfigObject;
 
 constexpr std::size_t kMaxResourceId = 255;
 
-// Of a partner that reboots the cluster is told by name that it is down: it must be no name of this node.
+// A rebooted partner is reported to the cluster by name, so that name must not be this node's.
 void check_nodes(ConfigObject& root, const AgentConfig& config) {
-  // Where the two names themselves are refused, there is nothing to compare.
+  // Skip this if the names are already invalid.
   if (config.pair.node.empty() || config.pair.partner.empty() || config.pair.node == config.pair.partner) return;
   const PacemakerConfig& pacemaker = config.pacemaker;
   for (const auto& [key, name] :
@@ -27,7 +27,7 @@ void check_nodes(ConfigObject& root, const AgentConfig& config) {
                         "a node name as shown by crm_node --list, without spaces or a leading '-'");
   }
   const auto same = [](const std::string& one, const std::string& other) {
-    return ::strcasecmp(one.c_str(), other.c_str()) == 0;  // as Pacemaker compares them
+    return ::strcasecmp(one.c_str(), other.c_str()) == 0;  // Pacemaker ignores case
   };
   const std::string partner = name_in_cluster(config, config.pair.partner);
   if (!same(partner, name_in_cluster(config, config.pair.node)) && !same(partner, config.pair.node.text())) return;
@@ -38,7 +38,7 @@ void check_nodes(ConfigObject& root, const AgentConfig& config) {
                   config.pair.partner.view(), partner));
 }
 
-// What the cluster tells of a resource is of one pool.
+// Each cluster resource must belong to only one pool.
 void check_resource_ids(ConfigObject& root, const AgentConfig& config) {
   std::map<std::string, std::string> pools;  // by id
   for (const PoolConfig& pool : config.pools) {

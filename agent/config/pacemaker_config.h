@@ -1,4 +1,4 @@
-// "pacemaker": how this node speaks to the cluster where the arbiter is Pacemaker, and what things are called there.
+// "pacemaker": the commands and names that this node uses with arbiter pacemaker.
 #pragma once
 
 #include "agent/config/agent_config.h"
@@ -6,9 +6,9 @@
 
 namespace hapair::agent {
 
-// Problems go to the object they were found in.
+// Problems are added to `root`.
 PacemakerConfig read_pacemaker(ccm::ConfigObject& root);
-// Once the pair and its pools are known too.
+// Call after the pair and its pools have been read.
 void check_pacemaker(ccm::ConfigObject& root, const AgentConfig& config);
 
 // What the cluster calls `node`, which is this one or its partner.

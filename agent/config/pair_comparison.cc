@@ -48,7 +48,7 @@ class Comparison {
   }
 
  private:
-  // What stands at `key` in the other file is to be what stands at `counterpart` in the one.
+  // `key` in the other file must equal `counterpart` in the first.
   bool crosswise(const std::string& key, const std::string& counterpart, std::string_view wanted,
                  std::string_view found) {
     if (wanted == found) return true;
@@ -85,7 +85,7 @@ class Comparison {
     same_count("ccm.rails", one.size(), other.size());
     for (std::size_t i = 0; i < std::min(one.size(), other.size()); ++i) {
       const std::string key = at("ccm.rails", i);
-      // Of another rail nothing else can be the same.
+      // If the names differ, further comparison is pointless.
       if (!same(key + ".name", one[i].name.view(), other[i].name.view())) continue;
       if (one[i].fabric == ccm::FabricKind::shm || other[i].fabric == ccm::FabricKind::shm) {
         if (same(key + ".fabric", text_of(one[i].fabric), text_of(other[i].fabric))) {
@@ -93,7 +93,7 @@ class Comparison {
         }
         continue;
       }
-      // iwarp and verbs speak to each other.
+      // iwarp and verbs interoperate.
       addresses(key, one[i], other[i]);
       same_number(key + ".service_port", one[i].service_port, other[i].service_port);
     }
@@ -106,7 +106,7 @@ class Comparison {
   void networks() {
     const auto& [one, other] = std::pair(one_->pair.networks, other_->pair.networks);
     const std::size_t networks = without_disks(*one_);
-    // Both are told, not only the first that differs.
+    // Report both, not only the first difference.
     const bool of_networks = same_count("ccm.networks", networks, without_disks(*other_));
     const bool of_disks = same_count("ccm.mailbox_disks", one.size() - networks, other.size() - without_disks(*other_));
     if (!of_networks || !of_disks) return;
@@ -158,7 +158,7 @@ class Comparison {
     }
     same(key + ".after", names_before(one_pool, one), names_before(other_pool, other));
   }
-  // `missing`: only those that the one file lacks, which `wanted` are then of.
+  // With `missing`, reports only the parameters of `wanted` that the other list lacks.
   void parameters(const std::string& key, const ParameterList& wanted, const ParameterList& found,
                   bool missing = false) {
     for (const auto& [name, value] : wanted) {
@@ -180,7 +180,7 @@ class Comparison {
     return names;
   }
 
-  // Each file alone is held against its own bound, as if the two were configured alike.
+  // A check of one file assumes that the partner has the same bound. This uses the real one.
   void poison(const AgentConfig& giver, const AgentConfig& taker) {
     for (std::size_t i = 0; i < giver.fencing.devices.size(); ++i) {
       const FenceDeviceConfig& device = giver.fencing.devices[i];
@@ -194,7 +194,7 @@ class Comparison {
     }
   }
 
-  // Each node publishes by when its lease is over, and its partner waits for that.
+  // Each node publishes its lease time, and its partner waits for that.
   void lease_time(const std::string& key, Duration one, Duration other) {
     if (one == other) return;
     found_.remarks.push_back(other_->source.remark(
@@ -225,7 +225,7 @@ class Comparison {
     }
   }
 
-  // Where every link is cut nobody but the fence devices decides, and they may both be quick.
+  // If every link is cut, only the fence devices decide, and both could act at once.
   void fences() {
     const bool decides = one_->arbiter == ArbiterKind::none && other_->arbiter == ArbiterKind::none;
     const bool disk = without_disks(*one_) < one_->pair.networks.size();

@@ -1,4 +1,4 @@
-// Whether the files of the two nodes of a pair belong together.
+// Checks whether the two nodes' files match.
 #pragma once
 
 #include <string>
@@ -8,12 +8,12 @@
 
 namespace hapair::agent {
 
-// Sentences with the place in the other file, and in the one that it is held against.
+// Each message names the position in both files.
 struct PairComparison {
-  std::vector<std::string> problems;  // the pair would not find together, or not agree on its pools
-  std::vector<std::string> remarks;   // allowed, and better known
+  std::vector<std::string> problems;  // the nodes would not connect, or would disagree about the pools
+  std::vector<std::string> remarks;   // allowed, but worth knowing
 };
-// Without their keys, which are no part of the files.
+// The key files are not compared.
 PairComparison compare(const AgentConfig& one, const AgentConfig& other);
 
 }  // namespace hapair::agent

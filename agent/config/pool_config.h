@@ -17,7 +17,7 @@
 
 namespace hapair::agent {
 
-// Names and values in the order of the names; what they mean is the agent's that gets them.
+// Parameters for an agent, sorted by name.
 using ParameterList = std::vector<std::pair<std::string, std::string>>;
 
 enum class ResourceKind : std::uint8_t { ocf, systemd, reservation, address };
@@ -26,11 +26,11 @@ struct ResourceConfig {
   std::string name;
   ResourceKind kind = ResourceKind::ocf;
   std::string type;      // as configured: "ocf:heartbeat:Filesystem", "systemd:nfs-server.service", "scsi:reservation"
-  std::string provider;  // of ocf: "heartbeat"
-  std::string agent;     // of ocf: "Filesystem"
-  std::string unit;      // of systemd: "nfs-server.service"
+  std::string provider;  // ocf only: "heartbeat"
+  std::string agent;     // ocf only: "Filesystem"
+  std::string unit;      // systemd only: "nfs-server.service"
   ParameterList parameters;
-  std::vector<std::string> devices{};  // of a reservation: the disks, each as a whole
+  std::vector<std::string> devices{};  // reservations only: whole disks
   // Of a reservation without `devices`: the pool's storage, whose disks it follows. Each is "device:PATH", "lvm:GROUP",
   // "zfs:POOL" or "md:ARRAY MDADM_CONF".
   std::vector<std::string> storage{};
@@ -42,9 +42,9 @@ struct ResourceConfig {
   Duration monitor_timeout{};
   Duration monitor_interval{};  // from the start of one monitor to the next; zero: never
   OnFailure on_failure = OnFailure::restart;
-  int restarts = 0;                     // of OnFailure::restart
+  int restarts = 0;                     // for OnFailure::restart
   std::array<bool, 3> timeout_given{};  // by ResourceAction; the agent's metadata may raise the others
-  bool builtin_check = true;            // of a file system's I/O, or of an address's link
+  bool builtin_check = true;            // checks a file system's I/O, or an address's link
 
   // Empty if it is not set.
   [[nodiscard]] std::string parameter(std::string_view key) const {
@@ -53,18 +53,18 @@ struct ResourceConfig {
   }
 };
 
-// A program that is asked before a planned move of the pool.
+// A program that can block a planned move of the pool.
 struct VetoConfig {
   std::string name;
-  std::vector<std::string> program;  // the first is an absolute path
+  std::vector<std::string> program;  // the first word is an absolute path
   Duration timeout{};
 };
 
 struct PoolConfig {
   PoolName name;
   NodeName home;
-  std::vector<ResourceConfig> resources;  // at least one; `after` has no circle
-  std::vector<VetoConfig> vetoes{};       // asked in this order
+  std::vector<ResourceConfig> resources;  // at least one; `after` has no cycle
+  std::vector<VetoConfig> vetoes{};       // run in this order
   SequenceLimits limits{};
   OnStopFailure on_stop_failure = OnStopFailure::fence;
   std::vector<std::string> ping_targets{};  // IP addresses on the client network
@@ -72,16 +72,16 @@ struct PoolConfig {
 
 enum class FenceAction : std::uint8_t {
   off,
-  reboot,  // off, and when the round is over on again
+  reboot,  // off, and on again after the round
   cycle,   // the same, but a partner that was found off stays off
 };
 std::string_view text_of(FenceAction action);
 
 // Selects the driver in agent/config/fence_types. Other code asks the driver.
 enum class FenceKind : std::uint8_t {
-  agent,   // of the fence-agents package, or of the same form
-  scsi,    // hapair-reserve: takes the disks of all pools, and stops nothing but writes to them
-  poison,  // no device: the partner's ccmd is told over a rail to stop its pools, or to reset itself
+  agent,   // a program with the interface of the fence-agents package
+  scsi,    // hapair-reserve: takes all pools' disks, which only stops writes
+  poison,  // orders the partner's ccmd over a rail to stop its pools or to reset
   ipmi,    // the partner's BMC, through ipmitool
 };
 
@@ -89,94 +89,94 @@ struct FenceDeviceConfig {
   std::string name;
   FenceKind kind = FenceKind::agent;
   std::string program;                   // absolute path of the fence agent
-  std::vector<std::string> arguments{};  // of its command line; those of the package need none
+  std::vector<std::string> arguments{};  // standard fence agents need none
   ParameterList options;
   FenceAction action = FenceAction::off;
-  Duration timeout{};  // of each call of the agent; of poison, for its answer
+  Duration timeout{};  // for each call of the agent, or for the answer to poison
   Duration delay{};    // before its first call
-  // Those of one level stand together in FencingConfig::devices, and confirm a fence only all together.
+  // Devices of one level are adjacent in FencingConfig::devices, and must all confirm a fence.
   int level = 0;
   std::size_t position = 0;  // in the configuration file
-  std::string home{};        // of ipmitool: a folder below run_dir
+  std::string home{};        // ipmitool's home: a folder below run_dir
   std::string address{};     // its option ip, in a form that the two nodes can compare
 };
 
 struct FencingConfig {
   std::vector<FenceDeviceConfig> devices;       // against the partner, in the order in which they are tried
-  Duration off_time = std::chrono::seconds(5);  // of a reboot, from off to on
+  Duration off_time = std::chrono::seconds(5);  // between off and on in a reboot
   int attempts = 0;                             // rounds through the devices before a takeover is given up
   Duration retry{};                             // between two rounds
-  int limit = 0;                                // fences by itself within `limit_within`; 0: any number
+  int limit = 0;                                // the most automatic fences within `limit_within`; 0: no limit
   Duration limit_within{};
 };
 
 struct HeartbeatConfig {
-  Duration floor{};        // a partner is never called silent earlier than this
-  Duration ceiling{};      // nor later than this
-  Duration agent_floor{};  // the same floor for the beat of the partner's agent
-  // How long the partner may stand in a phase of its boot or shutdown, by the phase's number; zero: without a bound.
+  Duration floor{};        // the shortest heartbeat timeout
+  Duration ceiling{};      // the longest
+  Duration agent_floor{};  // the shortest timeout for hapaird's heartbeat
+  // The timeout of each boot or shutdown phase of the partner, by its number; zero: none.
   std::array<Duration, ccm::kBootPhases> phase_bounds{};
 };
 
 enum class ArbiterKind : std::uint8_t {
-  none,     // only confirmed fencing, a release or a reboot permits
-  mailbox,  // and the end of a lease that the mailbox disks give (agent/core/arbiter/lease.h)
-  // Pacemaker says which node serves a pool, through ocf:hapair:storage-pair (agent/core/placement)
+  none,     // a takeover needs a confirmed fence, a release or a reboot
+  mailbox,  // also the expiry of a lease on the mailbox disks (agent/core/arbiter/lease.h)
+  // Pacemaker places the pools through ocf:hapair:storage-pair (agent/core/placement)
   pacemaker,
-  corosync,  // as mailbox, of a lease that Corosync's quorum gives (agent/core/arbiter/quorum_lease.h)
+  corosync,  // like mailbox, with leases on Corosync's quorum (agent/core/arbiter/quorum_lease.h)
 };
 std::string_view text_of(ArbiterKind arbiter);
 
-// Of ArbiterKind::pacemaker.
+// For ArbiterKind::pacemaker.
 struct PacemakerConfig {
-  // A partner that is silent here: have Corosync look for it at once, and give it up when it has not answered within
-  // `consensus`, instead of waiting until its token is lost.
+  // When the partner is silent, make Corosync check its membership at once. It then drops the partner after
+  // `consensus`, without waiting for the token timeout.
   bool look_at_once = true;
   Duration consensus{};
-  bool request_fence = false;  // have Pacemaker fence it, also where Corosync still finds it
-  std::string node{};          // what the cluster calls this node, and the partner; empty: as hapair does
+  bool request_fence = false;  // make Pacemaker fence it, even if it is still a Corosync member
+  std::string node{};          // the cluster's names for this node and the partner; empty: hapair's
   std::string partner_node{};
-  ParameterList resources{};    // what the cluster calls the storage-pair resource of a pool; others: as the pool
-  std::string stonith_admin{};  // programs of Pacemaker's and Corosync's
+  ParameterList resources{};    // the ID of each pool's storage-pair resource, if it is not the pool's name
+  std::string stonith_admin{};  // Pacemaker's and Corosync's programs
   std::string cmapctl{};
-  Duration timeout{};  // of a request
+  Duration timeout{};  // for each request
 };
 
-// What this node tells a larger cluster, where it is in one; independent of the arbiter.
+// Reporting to a larger Corosync cluster. Independent of the arbiter.
 struct CorosyncConfig {
-  bool fleet = false;  // tell a process group how this node stands, and show all that others tell (`hapair fleet`)
+  bool fleet = false;  // exchange node states through a process group (`hapair fleet`)
   std::string group{};
 };
 
-// A program of the form of Pacemaker's alert agents, told what this node decides.
+// A program with the interface of Pacemaker's alert agents.
 struct AlertAgentConfig {
   std::string path;  // absolute
   std::string recipient{};
-  ParameterList options{};  // further variables of its environment: the instance attributes of an alert
+  ParameterList options{};  // extra environment variables, like an alert's instance attributes
   Duration timeout{};
 };
 
-// Of ArbiterKind::mailbox and corosync.
+// For ArbiterKind::mailbox and corosync.
 struct LeaseConfig {
-  Duration duration{};  // how long a look at the mailbox disks, or at Corosync, lets a pool run
-  Duration stop{};      // its stop may take so long after that before the watchdog resets the node
+  Duration duration{};  // how long a check of the mailbox disks or Corosync lets a pool run
+  Duration stop{};      // the time allowed for the stop after that, before the watchdog resets the node
 };
 
 struct TakeoverConfig {
   bool automatic = true;
-  Duration hold{};                          // how long a verdict must stand before it is acted on
-  Duration agent_silent{};                  // how long a partner may be without its agent before its pools are taken
-  Duration ccm_silent{};                    // the same of its CCM
-  std::optional<Duration> storage_stalled;  // the same of a storage that stands still; nothing: an operator decides
-  Duration reboot_silent{};  // the same of all of it, where it went down in an orderly way and keeps its pools
-  Duration silence{};        // how long a partner may be silent before it is fenced without proof
+  Duration hold{};                          // how long a verdict must last before it is acted on
+  Duration agent_silent{};                  // how long the partner's hapaird may be missing before a takeover
+  Duration ccm_silent{};                    // the same for its ccmd
+  std::optional<Duration> storage_stalled;  // the same for stalled storage; empty: an operator decides
+  Duration reboot_silent{};                 // the same for a node that shut down cleanly and kept its pools
+  Duration silence{};                       // how long a partner may be silent before it is fenced without proof
 };
 
 struct GivebackConfig {
   bool automatic = true;
-  Duration stable{};  // how long the partner must be well before it gets its pool back
-  Duration bound{};   // how long it may take to take it; then this node takes it back
-  int limit = 0;      // givebacks of one pool by itself within `limit_within`; 0: any number
+  Duration stable{};  // how long the partner must be healthy before a giveback
+  Duration bound{};   // how long the partner has to take it, before this node takes it back
+  int limit = 0;      // the most automatic givebacks of a pool within `limit_within`; 0: no limit
   Duration limit_within{};
 };
 

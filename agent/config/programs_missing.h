@@ -1,6 +1,5 @@
-// Programs that the configuration names and that a node can serve without. Where one is not there, `hapair check` says
-// so and fails; hapaird starts, with a warning: a node whose pools can be served is not kept from it by an alert agent
-// that somebody removed.
+// Configured programs that a node can serve without, such as alert agents. If one is missing, `hapair check` fails, but
+// hapaird starts with a warning.
 #pragma once
 
 #include <string>
@@ -10,8 +9,7 @@
 
 namespace hapair::agent {
 
-// A sentence for each: its place in the file, key, program, what is wrong with it, and what that means. Each call looks
-// at the files.
+// One message for each: position, key, program, fault and consequence. Each call checks the files again.
 std::vector<std::string> programs_missing(const AgentConfig& config);
 
 }  // namespace hapair::agent

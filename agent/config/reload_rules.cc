@@ -11,11 +11,11 @@ namespace {
 
 using nlohmann::json;
 
-// What is below one of these is meant too.
+// Each includes the keys below it.
 constexpr std::array<std::string_view, 7> kAtOnce{"$schema",  "alerts",   "fencing", "takeover",
                                                   "giveback", "shutdown", "pools"};
 
-// What ccmd reads too.
+// Keys that ccmd reads too.
 constexpr std::array<std::string_view, 7> kOfBoth{"pair",    "node",         "partner", "key_file",
                                                   "run_dir", "boot_id_file", "ccm"};
 
@@ -23,7 +23,7 @@ bool is_in(std::string_view key, std::string_view place) {
   return key.starts_with(place) && (key.size() == place.size() || key[place.size()] == '.' || key[place.size()] == '[');
 }
 
-// A pool's slots on the mailbox disks are at its place in the list.
+// A pool's index in the list determines its slots on the mailbox disks.
 bool moves_slots(const AgentConfig& in_force, const AgentConfig& next) {
   for (std::size_t i = 0; i < std::min(in_force.pools.size(), next.pools.size()); ++i) {
     if (in_force.pools[i].name != next.pools[i].name) return in_force.arbiter == ArbiterKind::mailbox;
@@ -31,8 +31,7 @@ bool moves_slots(const AgentConfig& in_force, const AgentConfig& next) {
   return false;
 }
 
-// The keys at which the two are not the same, each as deep as both have it. Defaults are not looked at: a key that was
-// added with the value that it had anyway counts as a change.
+// Lists the keys that differ, at the deepest common level. Adding a key with its default value counts as a change.
 void differences(const json& one, const json& other, const std::string& path, std::vector<std::string>& out) {
   if (one == other) return;
   if (one.is_object() && other.is_object()) {
@@ -65,7 +64,7 @@ ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next
   differences(*in_force.document, *next.document, "", keys);
   ConfigChange change;
   for (const std::string& key : keys) {
-    if (is_in(key, "dashboard") || is_in(key, "drills")) continue;  // hapaird has no use for them
+    if (is_in(key, "dashboard") || is_in(key, "drills")) continue;  // hapaird does not use them
     const auto covers = [&key](std::string_view place) { return is_in(key, place); };
     if (std::ranges::any_of(kAtOnce, covers)) {
       change.at_once.push_back(key);

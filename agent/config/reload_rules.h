@@ -1,10 +1,10 @@
-// What a hapaird that runs takes in of a file that was changed.
+// Which changes a running hapaird can apply.
 //
 //   at once       alerts, fencing, takeover, giveback, shutdown and pools
-//   by a restart  everything else, including whether there is a fence device at all. Safety depends on these, often on
-//                 both nodes.
+//   by a restart  everything else, including whether there is any fence device. Safety depends on these, often on both
+//                 nodes.
 //
-// A file is taken in whole or not at all, so what is in force is always one file that was checked.
+// A file is applied wholly or not at all, so the active configuration is always one validated file.
 #pragma once
 
 #include <string>
@@ -15,8 +15,8 @@
 namespace hapair::agent {
 
 struct ConfigChange {
-  std::vector<std::string> at_once;     // keys, in the order of the alphabet
-  std::vector<std::string> by_restart;  // sentences: place, key, and what is to be restarted
+  std::vector<std::string> at_once;     // keys, sorted
+  std::vector<std::string> by_restart;  // messages with the position, the key and what must be restarted
 };
 ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next);
 

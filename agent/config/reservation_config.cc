@@ -13,8 +13,8 @@ namespace {
 
 using ccm::ConfigObject;
 
-constexpr std::size_t kMaxDisks = 64;  // of one resource
-// How many commands may each take their whole time-out, one after the other, before the action is given up.
+constexpr std::size_t kMaxDisks = 64;  // per resource
+// An action's timeout allows for this many commands that each take their full timeout.
 constexpr int kCommandsOfMonitor = 2;
 constexpr int kCommandsOfAction = 4;
 

@@ -1,5 +1,4 @@
-// What the configuration says about SCSI-3 reservations: resources of type "scsi:reservation", and the fence method
-// "scsi", which stands on them.
+// The configuration of SCSI-3 reservations: "scsi:reservation" resources, and the "scsi" fence device that uses them.
 #pragma once
 
 #include <string>
@@ -12,7 +11,7 @@ namespace hapair::agent {
 
 inline constexpr std::string_view kReservationType = "scsi:reservation";
 
-// The keys of a resource of that type, but those that every resource has.
+// Reads the keys that are specific to this resource type.
 void read_reservation(ccm::ConfigObject& object, const AgentPlaces& places, ResourceConfig& into);
 
 // Gives each reservation without `devices` the storage of its pool.
@@ -22,13 +21,13 @@ std::vector<std::string> follow_arguments(const PoolConfig& pool, const Resource
 // For an action of hapair-reserve on the disks of every pool.
 std::vector<std::string> arguments_for_all_disks(const AgentConfig& config);
 
-// What only the whole pool shows: nothing in it starts before its disks are this node's.
+// Checks that no resource of the pool starts before its disks are reserved.
 void check_reservation_order(ccm::ConfigObject& pool, const std::vector<ResourceConfig>& resources);
 
-// What hapair-reserve is told in every call: who this node and its partner are.
+// The arguments that identify both nodes in every call of hapair-reserve.
 std::vector<std::string> reserve_identity(const ccm::PairConfig& pair);
 
-// Gives each fence device of kind scsi its call, for the reservations of all pools.
+// Completes each scsi fence device's command line with the reservations of all pools.
 void complete_scsi_fencing(ccm::ConfigObject& root, AgentConfig& config);
 
 // Every disk that a reservation lists.

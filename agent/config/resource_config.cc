@@ -22,7 +22,7 @@ namespace {
 using ccm::ConfigObject;
 
 constexpr double kHourMs = 3'600'000;
-constexpr std::size_t kMaxResources = 1000;  // of one pool
+constexpr std::size_t kMaxResources = 1000;  // per pool
 constexpr std::size_t kMaxPingTargets = 8;
 
 std::string whole_ms(Duration d) { return std::to_string(d / std::chrono::milliseconds(1)); }
@@ -35,7 +35,7 @@ bool is_systemd_unit(std::string_view unit) {
   return known && unit.size() <= 255 && unit.front() != '-' && letters_and(unit, ":_.\\@-");
 }
 
-// Splits the type and checks that its agent is there.
+// Splits the type and checks that its agent exists.
 void read_type(ConfigObject& object, const AgentPlaces& places, ResourceConfig& into) {
   into.type = object.text("type", std::nullopt);
   if (into.type.empty()) return;
@@ -136,7 +136,7 @@ std::string names_of(const std::vector<ResourceConfig>& resources) {
   return resources.size() > kNamed ? out + " and " + std::to_string(resources.size() - kNamed) + " more" : out;
 }
 
-// `after` needs all names of the pool, so it is read when they are known.
+// `after` is read once all of the pool's resource names are known.
 void read_after(std::vector<ConfigObject>& objects, std::vector<ResourceConfig>& resources) {
   for (std::size_t i = 0; i < objects.size(); ++i) {
     ConfigObject& object = objects[i];
@@ -187,8 +187,8 @@ std::vector<ResourceConfig> read_resources(ConfigObject& pool, const AgentPlaces
   return resources;
 }
 
-// What no two pools may have, since it cannot run for a pool that is here and be stopped for one that is not; empty
-// where nothing of this resource is known to be so.
+// What this resource uses that two pools cannot share, because they can be on different nodes. Empty if nothing is
+// known.
 std::vector<std::string> exclusive_of(const ResourceConfig& resource) {
   if (resource.kind == ResourceKind::systemd) return {"systemd unit " + resource.unit};
   if (resource.kind == ResourceKind::reservation) {
@@ -200,7 +200,7 @@ std::vector<std::string> exclusive_of(const ResourceConfig& resource) {
   if ((resource.kind == ResourceKind::address || resource.type == "ocf:heartbeat:IPaddr2") && !address.empty())
     return {"address " + address};
   if (resource.type == "ocf:hapair:nfs-server") return {"network namespace " + resource.parameter("netns")};
-  // A network's file system may well be mounted by two.
+  // Two pools may mount the same network file system.
   const std::string device = resource.parameter("device");
   const bool on_disk = resource.type == "ocf:heartbeat:Filesystem" || resource.type == "ocf:hapair:block-device";
   if (!on_disk || !device.starts_with("/dev/")) return {};
@@ -218,7 +218,7 @@ void refuse_shared(ConfigObject& root, const std::vector<PoolConfig>& pools) {
         const std::string here = pool.name.text() + "." + resource.name;
         const auto [it, fresh] = first_use.emplace(exclusive, here);
         const PoolConfig* first = first_pool.emplace(exclusive, &pool).first->second;
-        // One pool may well mount two parts of one disk, which it has reserved.
+        // One pool may mount two partitions of a disk that it has reserved.
         if (fresh || (first == &pool && resource.kind != ResourceKind::systemd)) continue;
         std::string sentence = exclusive;
         sentence.append(" is a resource of ").append(it->second).append(" and of ").append(here);
@@ -255,7 +255,7 @@ std::vector<VetoConfig> read_vetoes(ConfigObject& pool) {
     veto.program = object.texts("program");
     veto.timeout = object.milliseconds("timeout_ms", 5000, 100, kHourMs);
     const std::string first = veto.program.empty() ? "" : veto.program.front();
-    // Whether it is there: programs_missing().
+    // programs_missing() checks that it exists.
     if (!first.starts_with('/')) {
       object.problems().add(
           object.path("program"),
@@ -279,7 +279,7 @@ std::string why_not_runnable(const std::string& program) {
 }
 
 std::string circle_in(const std::vector<ResourceConfig>& resources) {
-  // Takes away whatever waits for nothing that is left; what stays is in a circle or behind one.
+  // Repeatedly remove resources without remaining dependencies. The rest are in a cycle or depend on one.
   std::vector<bool> gone(resources.size(), false);
   const auto waits_for = [&](std::size_t i) -> std::optional<std::size_t> {
     for (const std::size_t before : resources[i].after) {
@@ -318,7 +318,7 @@ std::vector<PoolConfig> read_pools(ConfigObject& root, const ccm::PairConfig& pa
     PoolConfig pool;
     pool.name = name_of<PoolName>(object, "name");
     pool.home = name_of<NodeName>(object, "home");
-    // Where the two names themselves are refused, there is nothing to compare with.
+    // Skip this if the node names are already invalid.
     const bool two_names = !pair.node.empty() && !pair.partner.empty() && pair.node != pair.partner;
     if (two_names && !pool.home.empty() && pool.home != pair.node && pool.home != pair.partner) {
       object.problems().add(object.path("home"), in_quotes(pool.home.view()),

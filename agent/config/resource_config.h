@@ -1,4 +1,4 @@
-// Reads the pools of the configuration. Problems go to the object they were found in.
+// Reads the configured pools. Problems are added to `root`.
 #pragma once
 
 #include <vector>
@@ -10,10 +10,10 @@ namespace hapair::agent {
 
 std::vector<PoolConfig> read_pools(ccm::ConfigObject& root, const ccm::PairConfig& pair, const AgentPlaces& places);
 
-// Why `program` cannot be run; empty where it can.
+// Why `program` cannot be run; empty if it can.
 std::string why_not_runnable(const std::string& program);
 
-// Which resource waits for itself through `after`, with the way round ("a after b after a"); empty where none does.
+// A cycle in `after`, such as "a after b after a"; empty if there is none.
 std::string circle_in(const std::vector<ResourceConfig>& resources);
 
 }  // namespace hapair::agent

@@ -11,11 +11,11 @@
 namespace hapair::agent {
 namespace {
 
-constexpr std::size_t kNamed = 6;  // resources in one sentence
+constexpr std::size_t kNamed = 6;  // the most resources in one message
 
 std::int64_t whole_ms(Duration time) { return time / std::chrono::milliseconds(1); }
 
-// As Engine::stop_bound: resources may have to stop one after the other.
+// Resources may have to stop one after the other.
 Duration stop_of(const PoolConfig& pool) {
   Duration sum{};
   for (const ResourceConfig& resource : pool.resources) sum += resource.stop_timeout;

@@ -1,4 +1,4 @@
-// Whether what bounds a stop of the pools leaves them the time that their resources may take for it.
+// Checks that the limits on a pool's stop allow for its resources' stop timeouts.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 
 namespace hapair::agent {
 
-// For `hapair check`: a sentence for each bound that is too short, with the arithmetic and what follows. It is no
-// mistake by itself: the time-outs of most resources are far longer than their stops take.
+// For `hapair check`: a warning for each limit that is too short, with the arithmetic and the consequence. It is not an
+// error, because most resources stop long before their timeouts.
 std::vector<std::string> short_stop_bounds(const AgentConfig& config);
 
 }  // namespace hapair::agent

@@ -9,9 +9,9 @@
 namespace hapair::agent {
 namespace {
 
-// For a client that neither finishes a request nor reads its reply, nor asks for anything.
+// The timeout for a client that is idle, or does not finish a request or read a reply.
 constexpr Duration kPatience = std::chrono::seconds(30);
-constexpr std::size_t kEnoughForOneTurn = 64U << 10;  // of replies; further requests wait for the loop's next turn
+constexpr std::size_t kEnoughForOneTurn = 64U << 10;  // bytes of replies; further requests wait for the next iteration
 constexpr std::size_t kTooMuchToFollow = 1U << 20;
 
 }  // namespace
@@ -69,7 +69,7 @@ int ControlConnection::on_deadline(sd_event_source*, std::uint64_t, void* contex
 
 ControlConnection::Fate ControlConnection::read_all() {
   std::array<char, 65536> bytes;
-  // Bounded, so that one client that never stops does not keep the loop.
+  // Bounded, so that a flooding client cannot monopolize the loop.
   for (int i = 0; i < 4; ++i) {
     const ssize_t n = ::recv(fd_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT);
     if (n > 0) {

@@ -1,5 +1,5 @@
-// One client of the control socket: its bytes in and out, its rights, and what it follows. Bounded in every direction;
-// the server decides what a request means.
+// One client of the control socket: its buffers, permissions and subscription. Input, output and time are all bounded.
+// The server interprets the requests.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -17,17 +17,17 @@
 
 namespace hapair::agent {
 
-// Who is at the other end, as the kernel says (SO_PEERCRED, SO_PEERGROUPS).
+// The peer's credentials, from the kernel (SO_PEERCRED, SO_PEERGROUPS).
 struct ControlPeer {
   bool may_act = false;
-  std::string name;          // "root (pid 4711)", for the records
-  bool alerts_only = false;  // it came by the socket for Pacemaker's alerts
+  std::string name;          // "root (pid 4711)", for the event log
+  bool alerts_only = false;  // it connected to the socket for Pacemaker's alerts
 };
 
 class ControlConnection {
  public:
   enum class Fate : std::uint8_t { open, closed, slow };
-  // Handles one message; false: send what was replied, then close.
+  // Handles one message. If it returns false, the reply is sent and the connection closed.
   using OnMessage = std::function<bool(ControlConnection&, const std::string&)>;
   using OnOversized = std::function<void(ControlConnection&, std::uint32_t)>;
   using OnEnd = std::function<void(int fd, Fate)>;  // may destroy the connection
@@ -38,12 +38,12 @@ class ControlConnection {
   ControlConnection& operator=(const ControlConnection&) = delete;
 
   void reply(const control::v1::Reply& reply);
-  // One more record for a client that follows. One that reads too slowly is ended, soon and not from in here.
+  // Sends an event to a following client. A client that reads too slowly is disconnected later, from the loop.
   void follow_with(const control::v1::Reply& reply);
 
   [[nodiscard]] const ControlPeer& peer() const { return peer_; }
-  std::string on_behalf;  // of the request that is being handled: whom the client says that it acts for
-  std::optional<control::v1::RecordsRequest> followed;  // set: sends records that match as they come
+  std::string on_behalf;  // the user that the client claims to act for in the current request
+  std::optional<control::v1::RecordsRequest> followed;  // if set, matching events are sent as they occur
 
  private:
   static int on_io(sd_event_source* source, int fd, std::uint32_t events, void* context);
@@ -63,8 +63,8 @@ class ControlConnection {
   control::FrameReader input_{control::kMaxRequestBytes};
   std::string output_;
   bool closing_ = false;     // nothing more is read
-  bool overrun_ = false;     // it follows and does not read
-  bool more_waits_ = false;  // whole requests that were left for the loop's next turn
+  bool overrun_ = false;     // a follower has fallen too far behind
+  bool more_waits_ = false;  // complete requests wait for the next iteration
   bool peer_done_ = false;   // the peer will send nothing more
   EventSource io_;
   EventSource deadline_;

@@ -29,7 +29,7 @@ bool in_group(int fd, gid_t own_group, gid_t wanted) {
   return std::find(groups.begin(), end, wanted) != end;
 }
 
-// Only of this node's own file: whoever asks a directory service may wait for it, and the loop may not.
+// Reads only the local file, because a directory service could block the loop.
 std::string name_of(uid_t uid) {
   const auto users = read_file("/etc/passwd", kMaxPasswdBytes);
   const std::string number = ":" + std::to_string(uid) + ":";
@@ -45,7 +45,7 @@ std::string name_of(uid_t uid) {
   return "";
 }
 
-// As whom that process's session began, whoever it is by now.
+// The process's login UID, which su and sudo do not change.
 uid_t logged_in_as(pid_t pid) {
   const auto text = read_file("/proc/" + std::to_string(pid) + "/loginuid", 32);
   uid_t uid = kNobodyLoggedIn;
@@ -87,7 +87,7 @@ std::expected<void, std::string> open_to(const std::string& path, gid_t group) {
   constexpr std::uint16_t kReadWrite = ACL_READ | ACL_WRITE;
   struct List {
     posix_acl_xattr_header header;
-    std::array<posix_acl_xattr_entry, 5> entries;  // in the order of their tags, as the kernel wants them
+    std::array<posix_acl_xattr_entry, 5> entries;  // sorted by tag, as the kernel requires
   };
   const auto entry = [](int tag, std::uint16_t rights,
                         std::uint32_t id = static_cast<std::uint32_t>(ACL_UNDEFINED_ID)) {

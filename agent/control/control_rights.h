@@ -1,5 +1,5 @@
-// Who may do what on the control socket, as the kernel says who they are: root and the group hapair act, the group
-// hapair-view looks, and nobody else gets in.
+// Permissions on the control socket, by the peer's credentials. Root and the group hapair may give commands, the group
+// hapair-view may only read, and nobody else can connect.
 #pragma once
 
 #include <sys/types.h>
@@ -14,11 +14,11 @@ namespace hapair::agent {
 
 std::optional<gid_t> group_named(const std::string& name);
 
-// Who is at the other end. Its name, for the record, is "root (pid 812)" or "anna (uid 1000, pid 812)"; of a root who
-// logged in as somebody else, "root for anna (pid 812)".
+// Identifies the peer. Its name in the event log is "root (pid 812)", "anna (uid 1000, pid 812)", or after sudo "root
+// for anna (pid 812)".
 ControlPeer peer_of(int fd, std::optional<gid_t> acting);
 
-// Opens the socket's file to one more group, by an access control list. The error is a sentence.
+// Gives one more group access to the socket, through an ACL.
 std::expected<void, std::string> open_to(const std::string& path, gid_t group);
 
 }  // namespace hapair::agent

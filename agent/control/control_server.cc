@@ -36,7 +36,7 @@ using control::v1::Error;
 using control::v1::Reply;
 using control::v1::Request;
 
-constexpr std::size_t kMaxTextBytes = 4000;  // of one text of a record
+constexpr std::size_t kMaxTextBytes = 4000;  // the limit for one string in an event
 constexpr std::size_t kMaxOnBehalfBytes = 128;
 
 Reply reply_now() {
@@ -70,7 +70,7 @@ std::string operator_of(const ControlConnection& connection) {
   return connection.peer().name + (connection.on_behalf.empty() ? "" : " for " + connection.on_behalf);
 }
 
-// What an operator may forbid; nothing, and the reply says so, where it is no such thing.
+// Parses what to disable. If it is invalid, returns empty and sets an error in the reply.
 std::optional<Inhibited> inhibited_from(const std::string& word, Reply& reply) {
   for (const Inhibited what : {Inhibited::takeover, Inhibited::giveback, Inhibited::maintenance}) {
     if (text_of(what) == word) return what;
@@ -110,7 +110,7 @@ bool matches(const control::v1::RecordsRequest& filter, const LoggedRecord& logg
 control::v1::RecordsReply records_matching(control::v1::RecordsRequest filter, const RecordLog& log,
                                            const NodeName& node) {
   if (filter.newest_decision()) {
-    // The newest record decides, not the highest number: an older decision may have gone on since.
+    // Use the newest event, not the highest number, because an older decision may have continued since.
     const auto newest = std::ranges::find_if(std::views::reverse(log.records()),
                                              [](const LoggedRecord& logged) { return logged.record.decision != 0; });
     const bool none = newest == std::views::reverse(log.records()).end();
@@ -139,7 +139,7 @@ std::expected<std::unique_ptr<ControlServer>, std::string> ControlServer::open(s
                                                                                ControlOptions options,
                                                                                ControlHandler& handler,
                                                                                const RecordLog& log) {
-  // Protobuf would report a client's bad bytes on standard error, as often as it likes; they are answered and counted.
+  // Protobuf would log every malformed request. They are answered and counted instead.
   google::protobuf::SetLogHandler(nullptr);
   std::unique_ptr<ControlServer> server(new ControlServer(loop, clock, std::move(options), handler, log));
   auto socket = server->listen(server->options_.socket_path, server->group_);
@@ -169,12 +169,12 @@ std::expected<Fd, std::string> ControlServer::listen(const std::string& path, st
     return failed("made");
   }
   path.copy(address.sun_path, path.size());
-  // The CCM makes the folder when it starts first; its absence otherwise shows in bind.
+  // ccmd usually creates the folder. If this fails, bind reports it.
   ::mkdir(path.substr(0, path.rfind('/')).c_str(), 0755);
   Fd fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   if (!fd.valid()) return failed("made");
   if (::unlink(path.c_str()) != 0 && errno != ENOENT) return failed("replaced");
-  // Nobody gets in between bind and chmod: the mode is there from the start.
+  // Set the mode through the umask, so that nobody can connect between bind and chmod.
   const mode_t before = ::umask(0117);
   const int bound = ::bind(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address);
   ::umask(before);
@@ -233,7 +233,7 @@ void ControlServer::turn_away(const Fd& fd, bool alerts_only) {
                         : "hapaird already has " + std::to_string(kMaxControlClients) +
                               " control clients; stop one that follows events, or try again");
   const std::string bytes = control::framed(reply);
-  // Best effort: a fresh socket takes this much at once.
+  // Best effort: a new socket has room for this.
   [[maybe_unused]] const ssize_t n = ::send(fd.get(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 

@@ -1,10 +1,9 @@
-// The agent's control socket: run_dir/hapair.sock, see proto/control.proto. Looking is for everyone who can open the
-// socket (root, the groups hapair and hapair-view); acting is for root and the members of hapair (control_rights.h).
-// Never blocks; clients are bounded in number, in what they send and in how slowly they read.
+// hapaird's control socket, run_dir/hapair.sock. See proto/control.proto for the protocol and control_rights.h for the
+// permissions. It never blocks, and it limits the number of clients, their input and their backlog.
 //
-// A second one, run_dir/alerts.sock, is for Pacemaker's alert agents, which run as hacluster without any supplementary
-// group: whoever is in haclient may tell an alert there, one a connection, and nothing else. It has its own bound, and
-// is listened to when the loop has nothing else to do, so no flood of alerts keeps an operator out or the loop busy.
+// A second socket, run_dir/alerts.sock, serves Pacemaker's alert agents, which run as hacluster without supplementary
+// groups. Members of haclient may send one alert per connection, and nothing else. It has its own client limit and idle
+// priority, so a flood of alerts cannot lock out an operator or delay the loop.
 #pragma once
 
 #include <sys/types.h>
@@ -38,26 +37,25 @@ struct DrillNote {
   std::string text;
 };
 
-// What the loop answers. Called from the loop, and must not block.
+// Handles the requests. It is called from the loop, and must not block.
 class ControlHandler {
  public:
   virtual control::v1::StatusReply status() = 0;
   virtual control::v1::FleetReply fleet() = 0;
   virtual control::v1::RailsReply rails() { return {}; }
   virtual CommandReply command(const OperatorCommand& command) = 0;
-  // Of the partner's whole node, for the cluster; status() tells how it goes.
+  // Resets the partner for the cluster. status() shows the progress.
   virtual CommandReply fence_partner(const std::string& by, std::chrono::seconds limit) = 0;
-  // What Pacemaker told its alert agent. For the records: nothing may be decided by it.
+  // Logs a Pacemaker alert. It must not affect any decision.
   virtual CommandReply cluster_alert(const ClusterAlert& alert) = 0;
-  // The configuration is read anew.
   virtual CommandReply reload(const std::string& by) = 0;
   virtual CommandReply plan_reload() { return {}; }
-  // The request is permitted. Never waits.
+  // The request has passed the permission check. Never blocks.
   virtual control::v1::PartnerReply ask_partner(const control::v1::PartnerRequest& /*request*/) { return {}; }
   // Starts the queries; status() has the results.
   virtual void expect_power_off() {}
   virtual CommandReply test_fence(const std::string& /*device*/) { return {}; }
-  // How a drill goes, for the records; likewise.
+  // Logs a drill's progress. It must not affect any decision.
   virtual CommandReply drill(const DrillNote& note) = 0;
 
  protected:
@@ -66,18 +64,18 @@ class ControlHandler {
 
 struct ControlOptions {
   std::string socket_path;
-  std::string group = "hapair";            // its members may act; where there is no such group, root alone
-  std::string view_group = "hapair-view";  // its members may look; likewise
+  std::string group = "hapair";            // its members may give commands; if it does not exist, only root may
+  std::string view_group = "hapair-view";  // its members may read
   std::string alert_socket_path{};         // empty: none
-  std::string alert_group = "haclient";    // its members may tell alerts there; likewise
+  std::string alert_group = "haclient";    // its members may send alerts
   NodeName node;
   std::vector<PoolName> pools;  // in the order of PoolIndex
 };
 
 class ControlServer {
  public:
-  // Replaces a socket that an earlier life left: the caller holds the node's lock (lock_state_dir). The error is a
-  // sentence. `loop`, `clock`, `handler` and `log` outlive the server.
+  // Replaces a stale socket; the caller holds the node's lock (lock_state_dir). `loop`, `clock`, `handler` and `log`
+  // must outlive the server.
   static std::expected<std::unique_ptr<ControlServer>, std::string> open(sd_event* loop, const Clock& clock,
                                                                          ControlOptions options,
                                                                          ControlHandler& handler, const RecordLog& log);
@@ -85,12 +83,12 @@ class ControlServer {
   ControlServer& operator=(const ControlServer&) = delete;
   ~ControlServer();  // removes the socket
 
-  // Sends the record to those who follow.
+  // Sends the event to following clients.
   void publish(const LoggedRecord& record);
   // For a request that the partner's hapaird has permitted and passed on.
   control::v1::Reply answer_partner(const control::v1::Request& request);
   [[nodiscard]] control::v1::ControlCounters counters() const;
-  // Why the group that may look cannot; empty: it can, or there is no such group.
+  // Why the view group has no access; empty if it has, or does not exist.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
  private:
@@ -129,7 +127,7 @@ class ControlServer {
   control::v1::ControlCounters counters_;
 };
 
-// Records as they pass on the socket, and the choice among them.
+// Conversion and filtering of events for the socket.
 control::v1::RecordEntry entry_of(const LoggedRecord& record);
 bool matches(const control::v1::RecordsRequest& filter, const LoggedRecord& record);
 control::v1::RecordsReply records_matching(control::v1::RecordsRequest filter, const RecordLog& log,

@@ -189,7 +189,7 @@ void Engine::on_tick(Instant now) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) driver_.fire(now, i, pools_[i].tick(now));
 }
 
-// What follows from the state after any event.
+// Applies the consequences of the current state after any event.
 void Engine::settle(Instant now) {
   if (inhibitions_.end_expired(now)) driver_.apply_maintenance(now);
   if (partner_.view() && placement_->decides_takeovers() && directives_.follow_partner(now, *partner_.view()))

@@ -53,8 +53,8 @@ class Engine {
   EngineOutput step(Instant now, const Event& event);
   // Called before each step, because the wall clock may be set at any time.
   void tell_wall(Instant now, WallTime wall) { lifecycle_.set_wall(now, wall); }
-  // Takes the policy, vetoes and resource timeouts of an otherwise equal configuration, while under_way() is empty.
-  // With `anew`, what was given up under the old policy is tried again.
+  // Applies the policy, vetoes and resource timeouts of an otherwise equal configuration, while under_way() is empty.
+  // With `anew`, what failed under the old policy is retried.
   void take_policy(Instant now, const EngineConfig& next, bool anew);
   // Takes only the resource timeouts, at any time.
   void take_timeouts(Instant now, const EngineConfig& next);
@@ -66,7 +66,7 @@ class Engine {
   [[nodiscard]] bool may_exit() const { return shutdown_.may_exit(); }
   // The engine needs every authenticated read of the partner's status, not only those that show a change.
   [[nodiscard]] bool wants_sighting() const;
-  // What reads of the mailbox disks are compared with; nothing if none are due.
+  // What reads of the mailbox disks are compared with; empty if none are due.
   [[nodiscard]] const std::optional<ccm::OwnershipDecision>& lease_decision(PoolIndex pool) const {
     return source_->own_decision(pool);
   }

@@ -11,7 +11,7 @@
 namespace hapair::agent {
 namespace {
 
-// A connection, closed at its end.
+// A cmap connection, closed on destruction.
 class Map {
  public:
   Map() : error_(cmap_initialize(&handle_)) {}
@@ -29,7 +29,7 @@ class Map {
     std::free(value);
     return text;
   }
-  // Of whichever type Corosync has it. Nothing: there is none, or it is no number.
+  // Reads any integer type. Empty if the key is missing or is not a number.
   [[nodiscard]] std::optional<std::uint32_t> number(const std::string& key) const {
     std::array<std::uint8_t, sizeof(std::uint64_t)> raw{};
     std::size_t size = raw.size();
@@ -49,7 +49,7 @@ class Map {
     const auto value = number(key);
     return value ? Duration(std::chrono::milliseconds(*value)) : otherwise;
   }
-  // The numbers of the sections of the nodelist.
+  // The indexes of the nodelist's sections.
   [[nodiscard]] std::vector<std::string> node_sections() const {
     cmap_iter_handle_t iteration = 0;
     std::map<std::string, bool> found;
@@ -92,7 +92,7 @@ std::expected<QuorumConfiguration, std::string> read_quorum_configuration() {
   }
   if (const std::string model = map.text("quorum.device.model"); !model.empty()) {
     const std::string algorithm = map.text("quorum.device.net.algorithm");
-    // Of the votes and the timeout: votequorum's own defaults.
+    // The defaults for votes and timeout are votequorum's.
     out.device = QuorumDevice{.model = model,
                               .algorithm = algorithm.empty() ? "ffsplit" : algorithm,
                               .host = map.text("quorum.device.net.host"),

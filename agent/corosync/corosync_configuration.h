@@ -1,5 +1,4 @@
-// How Corosync on this node is configured to have quorum, as it has it in its map (cmap_keys(8)). The call may wait for
-// Corosync: see corosync_group.h. The error is a sentence.
+// Reads the local Corosync's quorum configuration from cmap (cmap_keys(8)). The call may block: see corosync_group.h.
 #pragma once
 
 #include <expected>

@@ -67,7 +67,7 @@ std::expected<std::unique_ptr<CorosyncGroup>, std::string> CorosyncGroup::join(c
   return group;
 }
 
-// The group is left with it.
+// Closing the connection also leaves the group.
 CorosyncGroup::~CorosyncGroup() {
   if (open_) cpg_finalize(handle_);
 }
@@ -75,14 +75,14 @@ CorosyncGroup::~CorosyncGroup() {
 std::expected<void, std::string> CorosyncGroup::dispatch(int most) {
   for (int i = 0; i < most; ++i) {
     const cs_error_t error = cpg_dispatch(handle_, CS_DISPATCH_ONE_NONBLOCKING);
-    if (error == CS_ERR_TRY_AGAIN) return {};  // nothing more
+    if (error == CS_ERR_TRY_AGAIN) return {};  // no more events
     if (error != CS_OK) return failed("lost the connection to Corosync", error);
   }
   return {};
 }
 
 std::expected<bool, std::string> CorosyncGroup::send(std::span<const std::byte> message) {
-  // libcpg takes what it only reads as writable.
+  // libcpg takes a non-const pointer, but only reads.
   const iovec part{const_cast<std::byte*>(message.data()), message.size()};
   const cs_error_t error = cpg_mcast_joined(handle_, CPG_TYPE_AGREED, &part, 1);
   if (error == CS_OK) return true;

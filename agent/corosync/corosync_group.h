@@ -1,5 +1,5 @@
-// One connection to this node's Corosync: its process group (libcpg). Every call may wait for Corosync, for ever where
-// that hangs, so all of them are for a thread of their own (fleet.h). An error ends the connection: make another.
+// A connection to a Corosync process group (libcpg). Any call can block for ever if Corosync hangs, so use it only on a
+// separate thread (fleet.h). After an error, open a new connection.
 #pragma once
 
 #include <cstddef>
@@ -21,23 +21,21 @@ class CorosyncGroup {
   struct Events {
     std::function<void(std::span<const FleetMember>)> members;
     std::function<void(FleetMember, std::span<const std::byte>)> message;
-    // The ring that Corosync is in, and the nodes in it: once after the group was joined, and with each new one, among
-    // the messages as they came. May be empty: nobody asks.
+    // Reports the current ring and its nodes, after joining and after each change, in order with the messages.
+    // Optional.
     std::function<void(RingId, std::span<const std::uint32_t>)> ring{};
   };
-  // Errors are sentences.
   static std::expected<std::unique_ptr<CorosyncGroup>, std::string> join(const std::string& name, Events events);
   CorosyncGroup(const CorosyncGroup&) = delete;
   CorosyncGroup& operator=(const CorosyncGroup&) = delete;
   ~CorosyncGroup();
 
-  // As the others see this process.
   [[nodiscard]] FleetMember self() const { return self_; }
-  // Readable where there is something to dispatch, or Corosync has gone.
+  // Readable when there is an event to dispatch, or Corosync has exited.
   [[nodiscard]] int fd() const { return fd_; }
-  // At most so many events, so that whoever floods the group does not keep the thread from its own work.
+  // Handles at most `most` events, so that a flood cannot starve the thread's other work.
   std::expected<void, std::string> dispatch(int most);
-  // To all members, this one too. False: not now, Corosync is forming a new ring or has too much to send.
+  // Sends to all members, including this one. Returns false if Corosync is forming a ring or is congested.
   std::expected<bool, std::string> send(std::span<const std::byte> message);
 
   // Corosync's callbacks.
@@ -53,7 +51,7 @@ class CorosyncGroup {
   Events events_;
   std::uint64_t handle_ = 0;
   bool open_ = false;
-  int fd_ = -1;  // libcpg's
+  int fd_ = -1;  // owned by libcpg
   FleetMember self_;
 };
 

@@ -1,4 +1,4 @@
-// This node's keys in Corosync's map (libcmap). Every call may wait for Corosync: see corosync_group.h.
+// This node's keys in Corosync's cmap. Any call may block: see corosync_group.h.
 #pragma once
 
 #include <cstdint>
@@ -12,15 +12,15 @@ namespace hapair::agent {
 
 class CorosyncMap {
  public:
-  // Removes what an earlier life left there. Errors are sentences, and end the connection.
+  // Removes the keys of an earlier run. An error ends the connection.
   static std::expected<std::unique_ptr<CorosyncMap>, std::string> open();
   CorosyncMap(const CorosyncMap&) = delete;
   CorosyncMap& operator=(const CorosyncMap&) = delete;
   ~CorosyncMap();
 
-  // Writes what differs from what it wrote last.
+  // Writes only the keys that have changed.
   std::expected<void, std::string> write(const MonitorKeys& keys);
-  // As at an orderly end: nobody reads what is true no longer.
+  // For a clean exit, so that nobody reads stale values.
   void remove_all();
 
  private:

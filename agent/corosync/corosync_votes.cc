@@ -45,7 +45,7 @@ void CorosyncVotes::told(bool quorate) {
 
 std::expected<QuorumVotes, std::string> CorosyncVotes::votes() {
   votequorum_info info{};
-  const cs_error_t error = votequorum_getinfo(handle_, 0, &info);  // 0: of this node
+  const cs_error_t error = votequorum_getinfo(handle_, 0, &info);  // 0 means this node
   if (error != CS_OK) return failed("cannot read Corosync's quorum", error);
   const auto has = [&info](unsigned flag) { return (info.flags & flag) != 0; };
   return QuorumVotes{.quorate = has(VOTEQUORUM_INFO_QUORATE),

@@ -1,5 +1,4 @@
-// One connection to votequorum of this node's Corosync (libvotequorum). Every call may wait for Corosync: see
-// corosync_group.h.
+// A connection to the local votequorum service (libvotequorum). Any call may block: see corosync_group.h.
 #pragma once
 
 #include <cstdint>
@@ -13,17 +12,16 @@ namespace hapair::agent {
 
 class CorosyncVotes {
  public:
-  // Errors are sentences, and end the connection.
+  // An error ends the connection.
   static std::expected<std::unique_ptr<CorosyncVotes>, std::string> open();
   CorosyncVotes(const CorosyncVotes&) = delete;
   CorosyncVotes& operator=(const CorosyncVotes&) = delete;
   ~CorosyncVotes();
 
-  // Of this node, now.
   std::expected<QuorumVotes, std::string> votes();
-  // Takes what Corosync has told meanwhile.
+  // Handles Corosync's pending notifications.
   std::expected<void, std::string> dispatch();
-  // How often quorum was lost since the connection was made, as far as dispatch() has taken it.
+  // How many losses of quorum dispatch() has seen on this connection.
   [[nodiscard]] std::uint64_t losses() const { return losses_; }
   [[nodiscard]] int fd() const { return fd_; }
 
@@ -34,7 +32,7 @@ class CorosyncVotes {
 
   std::uint64_t handle_ = 0;
   bool open_ = false;
-  int fd_ = -1;  // libvotequorum's
+  int fd_ = -1;  // owned by libvotequorum
   std::uint64_t losses_ = 0;
 };
 

@@ -29,7 +29,7 @@ constexpr int kEventsARound = 500;
 
 }  // namespace
 
-// What the loop and the thread hand each other, and what only the thread uses.
+// The state of the thread, including what it shares with the event loop.
 struct Fleet::Shared {
   std::string group_name;
   Fd wake;  // eventfd, from the loop to the thread
@@ -39,12 +39,12 @@ struct Fleet::Shared {
   std::optional<FleetReport> report;
   Instant report_as_of;
   FleetView view;
-  std::optional<Instant> calling_since;  // the thread waits for Corosync
-  Instant shown_heard_self;              // heard_self, of `view`
+  std::optional<Instant> calling_since;  // set while the thread is in a call to Corosync
+  Instant shown_heard_self;              // heard_self at the time of `view`
   bool end = false;
   bool ended = false;
 
-  // The thread's own.
+  // Used only by the thread.
   SystemClock clock;
   FleetTable table;
   std::unique_ptr<CorosyncGroup> group;
@@ -52,7 +52,7 @@ struct Fleet::Shared {
   std::optional<FleetReport> sent;
   Instant next_send;
   Instant heard_self;      // this node's own message came back
-  bool newcomers = false;  // who has just come knows nothing of this node
+  bool newcomers = false;  // a new member has not received this node's report
   Duration backoff = kFirstBackoff;
   Instant next_join;
 
@@ -112,7 +112,7 @@ std::expected<void, std::string> Fleet::Shared::connect() {
   return {};
 }
 
-// Whatever ended the connection: this node is in no group, so it sees nobody.
+// Without a connection, every other node counts as lost.
 void Fleet::Shared::lose(const std::string& why) {
   const Instant now = clock.now();
   const bool was_connected = group != nullptr;
@@ -149,7 +149,7 @@ std::expected<void, std::string> Fleet::Shared::send() {
   return {};
 }
 
-// Monitoring's keys are a matter of their own: without them the group goes on.
+// A failure to write the monitoring keys does not affect the group.
 void Fleet::Shared::write_keys(const FleetReport& mine) {
   std::string problem;
   if (!map) {
@@ -179,7 +179,7 @@ void Fleet::Shared::leave() {
   end_call();
 }
 
-// Until there is something to do, or it is time.
+// Waits for work or for the next deadline.
 void Fleet::Shared::wait() {
   const Instant until = group ? next_send : next_join;
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - clock.now()).count();
@@ -190,7 +190,7 @@ void Fleet::Shared::wait() {
   [[maybe_unused]] const ssize_t n = ::read(wake.get(), &count, sizeof count);
 }
 
-// False: it is to end.
+// Returns false when the thread should exit.
 bool Fleet::Shared::round() {
   {
     const std::lock_guard lock(mutex);
@@ -245,7 +245,7 @@ void Fleet::publish(FleetReport report, Instant now) {
   if (shared_->report == report) return;
   shared_->report = std::move(report);
   const std::uint64_t count = 1;
-  // Only a counter at its end could refuse, and then the thread has been told already.
+  // The write fails only if the counter is full, and then the thread is already awake.
   [[maybe_unused]] const ssize_t n = ::write(shared_->wake.get(), &count, sizeof count);
 }
 

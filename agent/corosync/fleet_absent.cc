@@ -1,4 +1,4 @@
-// Where libcpg or libcmap was not there when this was built.
+// The stub for builds without libcpg or libcmap.
 #include "agent/corosync/fleet.h"
 
 namespace hapair::agent {

@@ -12,7 +12,7 @@ namespace {
 
 using Word = std::array<char, kFleetWordBytes>;
 
-// Nothing that could disturb a terminal or a table gets through.
+// Rejects characters that could disturb a terminal or a table.
 std::optional<std::string> word_in(const Word& in) {
   const auto end = std::ranges::find(in, '\0');
   const bool plain =

@@ -1,8 +1,8 @@
-// What a node tells every other one of a Corosync process group about itself: one message, little-endian, of fixed
-// widths, with a checksum. A header, then one entry for each of its pools.
+// The message in which a node reports its state to a Corosync process group: a header and one entry for each pool,
+// little-endian, fixed-width and checksummed.
 //
-// Nobody in the group is trusted: a message has no MAC, and whoever may speak to a Corosync of the cluster can send
-// any. So what comes of it is shown to people and never decided by.
+// It has no MAC, and any process with access to the cluster's Corosync can send one. So it is only displayed, and no
+// decision uses it.
 #pragma once
 
 #include <array>
@@ -57,7 +57,7 @@ static_assert(offsetof(FleetPoolLayout, owner) == 40);
 static_assert(offsetof(FleetPoolLayout, state) == 72);
 static_assert(kMaxFleetMessageBytes <= UINT16_MAX);
 
-// States are the words of control.proto. A newer hapair may have others: they are shown as they are.
+// States are the strings of control.proto. Unknown ones, from a newer release, are shown unchanged.
 struct FleetPool {
   PoolName name;
   NodeName owner;  // empty: not known
@@ -76,21 +76,21 @@ struct FleetReport {
 };
 struct FleetNews {
   FleetReport report;
-  Duration age{};  // of the report, when it was sent
+  Duration age{};  // how old the report was when it was sent
 };
 
 enum class FleetRefusal : std::uint8_t {
-  foreign,    // no message of hapair's
-  truncated,  // shorter than it says
-  newer,      // of a version that this node does not read
+  foreign,    // not a hapair message
+  truncated,  // shorter than its length field
+  newer,      // an unknown version
   garbage,    // its checksum or its contents are wrong
 };
 inline constexpr std::size_t kFleetRefusals = 4;
 std::string_view text_of(FleetRefusal refusal);
 
-// A word that is too long is cut.
+// Truncates strings that are too long.
 std::vector<std::byte> encode_fleet_message(const FleetNews& news);
-// No input is trusted.
+// The input is untrusted.
 std::expected<FleetNews, FleetRefusal> decode_fleet_message(std::span<const std::byte> bytes);
 
 }  // namespace hapair::agent

@@ -35,7 +35,7 @@ void tell_nodes(Rows pair, Instant now, std::vector<std::string>& out) {
   }
 }
 
-// By who is in the group: what a lost node said of its pools is old.
+// Uses only current members, because a lost node's report is stale.
 void tell_pools(Rows pair, std::vector<std::string>& out) {
   std::map<PoolName, std::vector<std::string>> servers;
   for (const FleetRow& row : pair) {
@@ -71,14 +71,14 @@ void FleetTable::members(Instant now, std::span<const FleetMember> members) {
 
 void FleetTable::message(Instant now, FleetMember from, std::span<const std::byte> bytes) {
   auto news = decode_fleet_message(bytes);
-  // Corosync delivers nothing of who is not in the group; were it otherwise, nothing would ever end such a row.
+  // Corosync delivers only messages from members. A row from a non-member would never expire.
   if (news && !is_member(from)) news = std::unexpected(FleetRefusal::foreign);
   if (!news) {
     ++refused_.at(static_cast<std::size_t>(news.error()));
     return;
   }
   const FleetRow row{from, std::move(news->report), now - news->age, std::nullopt, false};
-  // Its own last news, and what was lost under its name: it is back, perhaps elsewhere.
+  // Replace this member's last row, and any lost row with its name: that node has returned.
   std::erase_if(rows_, [&](const FleetRow& old) {
     return old.from == from || (old.lost_since.has_value() && same_name(old, row));
   });
@@ -90,8 +90,7 @@ void FleetTable::tick(Instant now) {
   std::erase_if(rows_, [&](const FleetRow& row) { return row.lost_since && now - *row.lost_since > kFleetForget; });
 }
 
-// In order, with conflicts marked, and no more than can be shown: who comes and goes under ever new names pushes out
-// only what was lost.
+// Sorts the rows, marks conflicts and limits the size. Only lost rows are dropped.
 void FleetTable::settle() {
   while (rows_.size() > kMaxFleetRows) {
     const auto oldest = std::ranges::min_element(

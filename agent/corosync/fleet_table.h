@@ -1,5 +1,5 @@
-// What this node knows of every node in the group: from what they say, and from who is in it. Without clock, thread or
-// descriptor. For display only: see fleet_message.h.
+// The state of every node in the group, from their reports and the membership. Pure. For display only: see
+// fleet_message.h.
 #pragma once
 
 #include <array>
@@ -25,30 +25,30 @@ struct FleetMember {
 struct FleetRow {
   FleetMember from;
   FleetReport report;
-  Instant as_of;                      // when the report was true
+  Instant as_of;                      // when the report was made
   std::optional<Instant> lost_since;  // it left the group, or this node did
-  bool conflict = false;              // another that is in the group has the same pair and name
+  bool conflict = false;              // another member has the same pair and node name
   bool operator==(const FleetRow&) const = default;
 };
 
-// A node that is lost is shown for so long.
+// How long a lost node stays in the table.
 inline constexpr Duration kFleetForget = std::chrono::hours(24);
-// One that is in the group and whose news is older is told of: its hapaird stands still.
+// A member with an older report is flagged, because its hapaird has stalled.
 inline constexpr Duration kFleetStale = std::chrono::seconds(15);
 inline constexpr std::size_t kMaxFleetRows = 512;
 
 class FleetTable {
  public:
-  // Who is in the group now. None: this node is not in it, and so sees nobody.
+  // The current members. Empty if this node is not in the group.
   void members(Instant now, std::span<const FleetMember> members);
   void message(Instant now, FleetMember from, std::span<const std::byte> bytes);
-  // What was lost long ago is forgotten.
+  // Removes rows that have been lost for kFleetForget.
   void tick(Instant now);
 
   [[nodiscard]] std::size_t member_count() const { return members_.size(); }
   // By pair, then node.
   [[nodiscard]] const std::vector<FleetRow>& rows() const { return rows_; }
-  // Of messages, by FleetRefusal.
+  // Counts of rejected messages, indexed by FleetRefusal.
   [[nodiscard]] const std::array<std::uint64_t, kFleetRefusals>& refused() const { return refused_; }
 
  private:
@@ -60,7 +60,7 @@ class FleetTable {
   std::array<std::uint64_t, kFleetRefusals> refused_{};
 };
 
-// What an operator should look at, a sentence each, in the order of the rows.
+// One sentence for each problem, in the order of the rows.
 std::vector<std::string> fleet_attention(const std::vector<FleetRow>& rows, Instant now);
 
 }  // namespace hapair::agent

@@ -1,8 +1,8 @@
-// The keys of Corosync's map (cmap) by which monitoring reads how this node stands:
-//   hapair.pair, hapair.node, hapair.partner, hapair.node_state, hapair.partner_seen   texts
-//   hapair.pool.NAME.state, hapair.pool.NAME.owner                                     texts
-//   hapair.pool.NAME.epoch                                                             a number (u64)
-// The map is Corosync's memory: a key stays until it is removed or Corosync ends.
+// The cmap keys that publish this node's state for monitoring:
+//   hapair.pair, hapair.node, hapair.partner, hapair.node_state, hapair.partner_seen   strings
+//   hapair.pool.NAME.state, hapair.pool.NAME.owner                                     strings
+//   hapair.pool.NAME.epoch                                                             u64
+// A key stays until it is removed or Corosync exits.
 #pragma once
 
 #include <cstdint>

@@ -32,7 +32,7 @@ QuorumArbiter::QuorumArbiter(sd_event* loop, const Clock& clock, const AgentConf
 
 void QuorumArbiter::take() {
   QuorumNews news = watch_.take(clock_->now());
-  // What decides is what it was while Corosync is away: only another Corosync could have another.
+  // Keep the last digest while Corosync is down. Only a restarted Corosync can change it.
   const bool known = news.look.has_value();
   if (known && (news.digest != ground_.mailbox || news.problem != ground_.problem)) {
     ground_.mailbox = news.digest;

@@ -1,4 +1,4 @@
-// The arbiter `corosync` around the engine: looks at its quorum, and what the engine's leases rest on besides them.
+// Connects the engine to the arbiter `corosync`: reports quorum checks and the other preconditions of leases.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -20,21 +20,20 @@ namespace hapair::agent {
 class QuorumArbiter {
  public:
   struct Events {
-    // Called from the loop; from within a call to this object only of watchdog_changed() and look_at_watch().
+    // Called from the event loop, and from inside watchdog_changed() and look_at_watch().
     std::function<void(const Event&)> step;
-    // What keeps Corosync from its work is another sentence now; empty: nothing does.
+    // The problem with Corosync has changed. The text is empty if there is none.
     std::function<void(const std::string&)> trouble;
   };
-  // `life`: of the agent.
+  // `life` identifies this run of hapaird.
   QuorumArbiter(sd_event* loop, const Clock& clock, const AgentConfig& config, std::uint64_t life, Events events);
 
   void look() { watch_.look(); }
   void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until);
-  // Every second or so: a Corosync that hangs tells nothing by itself.
+  // Call about once a second, because a hung Corosync causes no event.
   void look_at_watch() { take(); }
-  // A sentence each.
   [[nodiscard]] std::vector<std::string> troubles() const;
-  // "quorate, 3 of 3 votes, ..."; empty: no look was completed yet.
+  // For example "quorate, 3 of 3 votes, ...". Empty before the first check.
   [[nodiscard]] const std::string& text() const { return text_; }
 
  private:
@@ -43,7 +42,7 @@ class QuorumArbiter {
   const Clock* clock_;
   Events events_;
   QuorumWatch watch_;
-  LeaseGround ground_;  // as the engine was told
+  LeaseGround ground_;  // as last reported to the engine
   std::string trouble_;
   std::string text_;
   EventSource news_;

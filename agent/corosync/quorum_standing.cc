@@ -7,14 +7,13 @@
 namespace hapair::agent {
 namespace {
 
-// Of corosync-qdevice and corosync-qnetd: the interval of the one's questions, as a share of quorum.device.timeout, and
-// after how many of them without one the other gives it up.
+// The interval of corosync-qdevice's heartbeats, from which corosync-qnetd also derives its timeout.
 Duration device_heartbeat(const QuorumDevice& device) {
   return std::max<Duration>(device.timeout * 4 / 5, std::chrono::seconds(1));
 }
 Duration device_gives_up(const QuorumDevice& device) { return device_heartbeat(device) * 3 / 2; }
 
-// Besides all that is bounded: an election's messages, and a loaded machine.
+// Allows for the messages of an election, and for a loaded machine.
 constexpr Duration kFormingMargin = std::chrono::seconds(1);
 
 std::uint32_t votes_of(const QuorumConfiguration& configuration, const std::string& name) {
@@ -112,7 +111,7 @@ Duration vote_slack(const QuorumConfiguration& configuration, const QuorumVotes&
 Duration shortest_lease(const QuorumConfiguration& configuration) {
   Duration outage = configuration.token + configuration.consensus;
   if (configuration.device) outage = std::max(outage, device_gives_up(*configuration.device));
-  // A quarter of it may be gone when the ring breaks, or a second (Engine::ask_quorum).
+  // Up to a quarter of the lease, or one second, may have passed when the ring breaks (QuorumSource::busy_interval).
   return outage + kFormingMargin + std::min<Duration>(outage / 3, std::chrono::seconds(1));
 }
 

@@ -1,25 +1,19 @@
-// Whether leases may rest on this Corosync's quorum, and what they then rest on: from its configuration
-// (corosync.conf(5), votequorum(5), corosync-qdevice(8), as cmap_keys(8) has them) and from what votequorum says.
-// Without a connection.
+// Decides from Corosync's configuration and votes whether its quorum can support leases. Pure. See corosync.conf(5),
+// votequorum(5), corosync-qdevice(8) and cmap_keys(8).
 //
-// What agent/core/arbiter/quorum_lease.h relies on, and where it is not so:
-//  - Two rings without a common member never both have quorum. Not so with two_node. Elsewhere a ring needs `quorum`
-//    votes, and where that is more than half of all votes that the configuration has, two cannot have them: so a look
-//    does not count while fewer are needed (expected_votes set by hand, last_man_standing, allow_downscale). A tie is
-//    broken for one side (auto_tie_breaker) only where no node is quorate before it has seen all (wait_for_all).
-//  - A vote of the quorum device is counted for a bounded time after the device gave it to others. So it is of model
-//  net
-//    with algorithm ffsplit: there a node that loses corosync-qnetd votes no more, and one that is to lose the vote is
-//    told first. With lms it may go on for ever (corosync-qdevice, algorithm lms with wait_for_all).
-//    The bound: corosync-qdevice asks corosync-qnetd every 0.8 x quorum.device.timeout, at least every second, and
-//    gives it up at the next such moment without an answer; votequorum forgets the last vote that it was told after
-//    quorum.device.timeout. Together 2 x 0.8 + 1 times that.
-//  - Either of the two nodes alone, with all that is not the other, can have quorum. Without that a lease would stop
-//  the
-//    survivor's own pools when its partner dies.
-//  - A lease outlasts a ring that is formed anew: token and consensus, and of a device also 1.5 x 0.8 x its timeout,
-//  after
-//    which corosync-qnetd gives up a node that died, and looks begun up to a quarter of the lease before.
+// agent/core/arbiter/quorum_lease.h needs all of these:
+//   1. Two rings without a common member never both have quorum. So two_node is refused, and a check counts only while
+//      quorum needs more than half of the configured votes. A manual expected_votes, last_man_standing and
+//      allow_downscale can lower it. auto_tie_breaker is safe only with wait_for_all.
+//   2. A node counts the quorum device's vote for a bounded time after the device has moved it. That holds for model
+//      net with algorithm ffsplit: a node that loses corosync-qnetd stops voting, and one that loses the vote is told
+//      first. With lms and wait_for_all it may vote for ever. corosync-qdevice sends a heartbeat every 0.8 x
+//      quorum.device.timeout and gives up at the next one without an answer; votequorum then drops the vote after
+//      quorum.device.timeout. The bound is (2 x 0.8 + 1) x that timeout.
+//   3. Either node can have quorum without the other. Otherwise the survivor's own leases would expire when its partner
+//      dies.
+//   4. A lease outlasts the forming of a new ring: token plus consensus, plus 1.5 x 0.8 x the device's timeout, after
+//      which corosync-qnetd gives up on a dead node. Up to a quarter of the lease may already have passed.
 #pragma once
 
 #include <cstdint>
@@ -32,14 +26,14 @@
 namespace hapair::agent {
 
 struct QuorumNode {
-  std::uint32_t id = 0;  // nodelist.node.X.nodeid; 0: it has none, or what is no number
+  std::uint32_t id = 0;  // nodelist.node.X.nodeid; 0 if it is missing or not a number
   std::string name;      // nodelist.node.X.name; empty: it has none
   std::uint32_t votes = 1;
 };
 struct QuorumDevice {
   std::string model;
-  std::string algorithm;  // of model net; ffsplit where none is given
-  std::string host;       // likewise: corosync-qnetd's. Two of them would give two votes
+  std::string algorithm;  // for model net; the default is ffsplit
+  std::string host;       // corosync-qnetd's host. Different hosts would give two votes.
   std::uint32_t votes = 0;
   Duration timeout = std::chrono::seconds(10);
 };
@@ -51,37 +45,37 @@ struct QuorumConfiguration {
   Duration consensus{};
 };
 
-// votequorum_getinfo(3), of this node.
+// From votequorum_getinfo(3) for this node.
 struct QuorumVotes {
   bool quorate = false;
   bool two_node = false;
   bool auto_tie_breaker = false;
   bool wait_for_all = false;
-  std::uint32_t quorum = 0;  // so many votes are needed
-  std::uint32_t total = 0;   // so many are there
+  std::uint32_t quorum = 0;  // the votes needed
+  std::uint32_t total = 0;   // the votes present
   std::uint32_t device_votes = 0;
   bool device_votes_now = false;  // it is alive, and casts its vote
 };
 
 struct QuorumSides {
-  std::string self;  // as hapair names the nodes, and as nodelist does
+  std::string self;  // the same in hapair's configuration and in the nodelist
   std::string partner;
   Duration lease{};
 };
 
-// Nothing: no node has that name, or it has no number.
+// Empty if no node has that name, or it has no ID.
 std::optional<std::uint32_t> node_id_of(const QuorumConfiguration& configuration, const std::string& name);
-// Why no lease rests on it: a sentence with what to do; empty: leases do.
+// Why this quorum cannot support leases, with the remedy. Empty if it can.
 std::string no_leases_on(const QuorumConfiguration& configuration, const QuorumVotes& votes, const QuorumSides& sides);
-// All votes that the configuration has, the device's too.
+// All configured votes, including the device's.
 std::uint32_t configured_votes(const QuorumConfiguration& configuration, const QuorumVotes& votes);
 // QuorumLook::slack.
 Duration vote_slack(const QuorumConfiguration& configuration, const QuorumVotes& votes);
-// A lease is to be longer.
+// A lease must be longer than this.
 Duration shortest_lease(const QuorumConfiguration& configuration);
-// For quorum_digest(): the same on both nodes where they decide by the same.
+// The input of quorum_digest(). It is equal on nodes with the same voting configuration.
 std::string what_decides(const QuorumConfiguration& configuration, const QuorumSides& sides);
-// Leases rest on it, and something that keeps it from helping is wrong all the same: a sentence, or empty.
+// A problem that does not disable leases but keeps them from helping; empty if there is none.
 std::string quorum_trouble(const QuorumConfiguration& configuration, const QuorumVotes& votes);
 // "quorate, 2 of 3 votes, with the quorum device's"
 std::string votes_text(const QuorumConfiguration& configuration, const QuorumVotes& votes);

@@ -29,9 +29,9 @@ constexpr Duration kLastBackoff = std::chrono::seconds(2);
 constexpr Duration kSendAgain = std::chrono::milliseconds(50);
 constexpr Duration kReadAgain = std::chrono::seconds(5);
 constexpr Duration kEndPatience = std::chrono::milliseconds(500);
-// A message that was handed to Corosync in the moment at which it began to form a ring is dropped.
+// Corosync drops a message that it accepted just as it began to form a ring.
 constexpr Duration kLost = std::chrono::seconds(1);
-// So long a call may wait before it is told; corosync_group.h.
+// A call that takes longer is reported. See corosync_group.h.
 constexpr Duration kHangs = std::chrono::seconds(2);
 constexpr int kEventsARound = 500;
 
@@ -45,7 +45,7 @@ static_assert(sizeof(LookMessage) == 24);
 
 void count_up(const Fd& event) {
   const std::uint64_t count = 1;
-  // Only a counter at its end could refuse, and then whoever waits has been told already.
+  // The write fails only if the counter is full, and then the reader is already awake.
   [[maybe_unused]] const ssize_t n = ::write(event.get(), &count, sizeof count);
 }
 void count_down(const Fd& event) {
@@ -55,7 +55,7 @@ void count_down(const Fd& event) {
 
 }  // namespace
 
-// What the loop and the thread hand each other, and what only the thread uses.
+// The state of the thread, including what it shares with the event loop.
 struct QuorumWatch::Shared {
   QuorumWatchSettings settings;
   Fd wake;  // eventfds: from the loop to the thread
@@ -65,11 +65,11 @@ struct QuorumWatch::Shared {
   std::condition_variable ended_changed;
   bool asked = false;
   QuorumNews told;
-  std::optional<Instant> calling_since;  // the thread waits for Corosync
+  std::optional<Instant> calling_since;  // set while the thread is in a call to Corosync
   bool end = false;
   bool ended = false;
 
-  // The thread's own.
+  // Used only by the thread.
   SystemClock clock;
   std::unique_ptr<CorosyncGroup> group;
   std::unique_ptr<CorosyncVotes> votes;
@@ -77,8 +77,8 @@ struct QuorumWatch::Shared {
   Instant read_again;
   RingLook ring{kLost};
   std::uint64_t standing = 0;  // QuorumLook::standing
-  std::uint64_t losses = 0;    // of `votes`, that are in it
-  // Of the look that is under way: what was found before its last message.
+  std::uint64_t losses = 0;    // the losses of `votes` that `standing` already reflects
+  // The votes that the current check read before its last message.
   std::optional<QuorumVotes> found;
   std::uint64_t found_standing = 0;
   std::expected<void, std::string> failed;
@@ -134,14 +134,14 @@ std::expected<void, std::string> QuorumWatch::Shared::connect() {
            }});
   if (!joined) return std::unexpected(joined.error());
   group = std::move(*joined);
-  // Asked for or not: only a look that is complete ends what is told of as wrong.
+  // Start a check even if none was requested, because only a completed one clears the reported problem.
   ring.begin();
   const std::lock_guard lock(mutex);
   told.connected = true;
   return {};
 }
 
-// Nothing that was begun before counts any more, nor what this node held all the while.
+// Invalidates the check in progress, and ends the period of uninterrupted quorum.
 void QuorumWatch::Shared::lose(const std::string& why) {
   const Instant now = clock.now();
   calling(true);
@@ -189,7 +189,7 @@ std::expected<void, std::string> QuorumWatch::Shared::ask_votes() {
   if (const auto done = count_losses(); !done) return done;
   auto asked_now = votes->votes();
   if (!asked_now) return std::unexpected(asked_now.error());
-  // It was changed since it was read.
+  // The configuration has changed since it was read.
   if (asked_now->total > configured_votes(configuration, *asked_now)) {
     read_again = Instant();
     if (const auto read = read_configuration(); !read) return read;
@@ -202,7 +202,7 @@ std::expected<void, std::string> QuorumWatch::Shared::ask_votes() {
 std::expected<void, std::string> QuorumWatch::Shared::complete() {
   if (const auto done = count_losses(); !done) return done;
   if (!found || found_standing != standing) {
-    ring.restart();  // it was lost, or another ring, since votequorum was asked
+    ring.restart();  // quorum or the ring has changed since votequorum was asked
     return {};
   }
   const QuorumVotes counted = *std::exchange(found, std::nullopt);
@@ -221,7 +221,7 @@ std::expected<void, std::string> QuorumWatch::Shared::complete() {
   told.problem = problem;
   told.trouble = quorum_trouble(configuration, counted);
   told.text = votes_text(configuration, counted) + ", in ring " + name;
-  // Where the loop is late, the next look is to say so too.
+  // If the event loop misses this result, the next one must still show the interruption.
   if (!told.look->quorate) ++standing;
   count_up(news);
   return {};
@@ -255,7 +255,7 @@ std::expected<void, std::string> QuorumWatch::Shared::go_on() {
   return send();
 }
 
-// Until there is something to do, or it is time.
+// Waits for work or for the next deadline.
 void QuorumWatch::Shared::wait() {
   const Instant now = clock.now();
   Instant until = group ? read_again : next_join;
@@ -269,7 +269,7 @@ void QuorumWatch::Shared::wait() {
   count_down(wake);
 }
 
-// False: it is to end.
+// Returns false when the thread should exit.
 bool QuorumWatch::Shared::round() {
   {
     const std::lock_guard lock(mutex);

@@ -1,7 +1,6 @@
-// This node's looks at Corosync's quorum (agent/core/arbiter/quorum_lease.h). One thread has everything of Corosync's
-// that they need, for a Corosync that hangs keeps whoever asks it waiting for ever: the loop asks for a look and takes
-// what came of it, under a lock that is never held across a call to Corosync. A look that cannot be completed is no
-// look.
+// Checks Corosync's quorum (agent/core/arbiter/quorum_lease.h). All calls to Corosync run on one thread, because they
+// can block for ever. The event loop requests checks and takes their results under a lock that is never held during
+// such a call. A check that does not complete has no result.
 #pragma once
 
 #include <cstdint>
@@ -17,43 +16,42 @@
 namespace hapair::agent {
 
 struct QuorumWatchSettings {
-  std::string group;  // of Corosync's process groups; each node has one of its own, named after it
+  std::string group;  // the process group; each node has its own, named after it
   QuorumSides sides;
-  std::uint64_t life = 0;  // of the agent: of two on one node, each knows its own messages
+  std::uint64_t life = 0;  // identifies this run of hapaird in its messages
 };
 
 struct QuorumNews {
-  std::optional<QuorumLook> look;  // since the last time
-  std::uint64_t digest = 0;        // quorum_digest(); 0: not known yet, or no leases rest on it
+  std::optional<QuorumLook> look;  // completed since the last call
+  std::uint64_t digest = 0;        // quorum_digest(); 0 if unknown, or if leases are disabled
   std::string problem;             // no_leases_on()
   bool connected = false;
-  // Why nothing is completed, or what is wrong all the same; empty: nothing, or nothing is known yet. What was lost is
-  // so until a look is complete again.
+  // Why checks do not complete, or another problem. Empty if none is known. A lost connection is reported until a check
+  // completes.
   std::string trouble;
-  std::string text;  // "quorate, 2 of 3 votes needed ..., in ring 1.8", of the newest look; empty: none yet
+  std::string text;  // from the newest check, such as "quorate, 2 of 3 votes needed ..., in ring 1.8"
 };
 
 class QuorumWatch {
  public:
-  // Whether this build has it (CMake leaves it out where one of Corosync's libraries is missing). Where not, there is
-  // never anything new.
+  // False if the build lacks one of Corosync's libraries. There are no results then.
   static bool is_built();
 
   explicit QuorumWatch(const QuorumWatchSettings& settings);
   QuorumWatch(const QuorumWatch&) = delete;
   QuorumWatch& operator=(const QuorumWatch&) = delete;
-  ~QuorumWatch();  // does not wait for a Corosync that does not answer
+  ~QuorumWatch();  // does not wait for a hung Corosync
 
   void look();
-  [[nodiscard]] int fd() const;  // readable where there is something new
+  [[nodiscard]] int fd() const;  // readable when there is a new result
   [[nodiscard]] QuorumNews take(Instant now);
 
  private:
   struct Shared;
-  std::shared_ptr<Shared> shared_;  // with the thread, which may outlive this in a call
+  std::shared_ptr<Shared> shared_;  // the thread may outlive this object in a blocked call
 };
 
-// Once, for whoever checks a configuration; waits for a Corosync that hangs for so long. The error is a sentence.
+// A single check, for validating a configuration. It waits a limited time for a hung Corosync.
 struct QuorumPreview {
   std::string problem;  // no_leases_on()
   std::string trouble;

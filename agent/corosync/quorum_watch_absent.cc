@@ -1,4 +1,4 @@
-// Where one of Corosync's libraries was not there when this was built.
+// The stub for builds without Corosync's libraries.
 #include "agent/corosync/quorum_watch.h"
 
 namespace hapair::agent {

@@ -25,7 +25,7 @@ namespace hapair::agent {
 
 namespace {
 
-// With all that is configured, so that what has not happened yet is known to be none.
+// Includes everything that is configured, so that counts start at zero.
 control::v1::Tally begin_tally(const AgentConfig& config, const RecordLog& log, const Clock& clock) {
   control::v1::Tally tally;
   tally.set_started_wall_us(clock.wall_us());
@@ -139,8 +139,8 @@ void Agent::start_arbiter(std::uint64_t life, const ccm::Key& pair_key, std::sha
   }
 }
 
-// A claim may be decided, or a lease renewed, for one that has just been seen. What the watchdog stands for is told by
-// that very look, and is older here.
+// Read the latest observations first, because a claim or renewal may concern a partner that was just seen. That read
+// also updates the watchdog's state, which is older in `event`.
 void Agent::step_for_lease(const Event& event) {
   if (!std::holds_alternative<LeaseGround>(event)) link_.look();
   step(event);
@@ -160,7 +160,7 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
       loop_, with_witness(state_file_in(config_.state_dir), config_.pair.run_dir),
       StateIdentity{config_.pair.pair, config_.pair.node},
       [this](const StateWriter::Answer& answer) {
-        link_.look();  // a claim that is durable now may be fenced for at once
+        link_.look();  // a durable claim may start a fence at once
         if (answer.error.empty()) {
           step(Durable{answer.generation});
         } else {
@@ -209,8 +209,8 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   return {};
 }
 
-// What was under way when an earlier agent was killed. What could be ended is only told of; what hangs in the kernel
-// may still change its resource.
+// Handles actions that were running when an earlier hapaird was killed. Ended ones are only logged. One that hangs in
+// the kernel may still change its resource.
 void Agent::take_leftovers() {
   for (const Leftover& leftover : leftovers_) {
     if (leftover.ended) {
@@ -380,7 +380,7 @@ bool Agent::leaves_pools_running() const {
   return restarting_;
 }
 
-// Programs keep the settings that they were started with, and their places in lists.
+// Running programs depend on their settings and on their indexes in the lists.
 std::string Agent::why_not_now() const {
   if (std::string moves = engine_.under_way(); !moves.empty()) return moves;
   if (!fencing_->at_rest()) return "a fence device is in use";
@@ -471,7 +471,7 @@ void Agent::compare_fence_targets() {
 
 void Agent::partner_heard(bool heard, const std::string& channel) { step(PartnerHeard{heard, channel}); }
 
-// A node that was preempted preempts nobody. It may again once it has heard from its partner that the pool is there.
+// A preempted node must not preempt. It may again once the partner has reported that it has the pool.
 void Agent::forget_reservations() const {
   for (PoolIndex pool = 0; pool < config_.pools.size(); ++pool) {
     if (engine_.pool_report(pool).state != PoolState::elsewhere) continue;
@@ -501,7 +501,7 @@ void Agent::watchdog_changed(const ccm::WatchdogStanding& standing, const std::o
       .watchdog = standing.armed, .bound = standing.bound, .fed_until = fed_until, .mailbox = 0, .problem = {}});
 }
 
-// Before anything is judged with limits that this node's own state no longer allows.
+// Call before any assessment, so that it uses timeouts that suit the local load.
 void Agent::look_at_self() {
   constexpr Duration kEvery = std::chrono::seconds(1);
   const Instant now = clock_->now();
@@ -583,7 +583,7 @@ void Agent::log(Record record) {
 }
 
 CommandReply Agent::command(const OperatorCommand& command) {
-  link_.look();  // an operator's word about a partner that has just been seen again comes too late
+  link_.look();  // an operator's confirmation must not count if the partner has just been seen
   reply_.reset();
   step(command);
   return reply_.value_or(CommandReply{});

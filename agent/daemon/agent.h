@@ -1,5 +1,5 @@
-// hapaird's one loop: it joins the pure engine with the partner's page, the disk, the resources, the fence devices, the
-// records and the control socket. All state of the agent is here and in the engine; other threads only hand events in.
+// The event loop of hapaird. It connects the pure engine with the partner link, the state disk, resources, fence
+// devices, the event log and the control socket. The loop owns all state; other threads only pass events in.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -47,14 +47,14 @@ namespace hapair::agent {
 struct AgentParts {
   AgentConfig config;
   BootId boot_id;
-  std::uint64_t life = 0;  // drawn at the start, never 0
+  std::uint64_t life = 0;  // random for each run, never 0
   std::unique_ptr<RecordLog> log;
-  std::vector<Leftover> leftovers;  // what an earlier agent had under way
+  std::vector<Leftover> leftovers;  // actions of an earlier hapaird that were still running
   ccm::Key pair_key{};
-  std::shared_ptr<const Fd> lock;  // of state_dir
+  std::shared_ptr<const Fd> lock;  // the lock on state_dir
 };
 
-// Where the programs under way are written down: gone after a reboot, as they are.
+// The folder that lists running programs. Like them, it is gone after a reboot.
 std::string ledger_folder(const AgentConfig& config);
 
 class Agent final : public PartnerLinkListener, public ControlHandler {
@@ -64,9 +64,9 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   Agent(const Agent&) = delete;
   Agent& operator=(const Agent&) = delete;
 
-  // Serves the control socket, registers with the CCM and begins with what the disk said. The error is a sentence.
+  // Opens the control socket, registers with ccmd, and starts the engine with the stored state.
   std::expected<void, std::string> start(const CurrentState& current, const StartNotes& notes);
-  // As asked by the service manager: hands over as configured, then ends the loop.
+  // For the service manager's stop: hands over as configured, then ends the loop.
   void shut_down(bool stays_stopped);
   // Ends the loop as soon as nothing is under way, and leaves the pools running for the next hapaird.
   void restart();
@@ -94,7 +94,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   CommandReply command(const OperatorCommand& command) override;
   CommandReply fence_partner(const std::string& by, std::chrono::seconds limit) override;
   CommandReply cluster_alert(const ClusterAlert& alert) override;
-  // Reads the configuration anew (agent/config/reload_rules.h). `by`: who asked.
+  // Reloads the configuration (agent/config/reload_rules.h). `by` names who asked.
   CommandReply reload(const std::string& by) override { return reloader_.reload(by); }
   CommandReply plan_reload() override { return reloader_.plan(); }
   control::v1::PartnerReply ask_partner(const control::v1::PartnerRequest& request) override;
@@ -155,17 +155,17 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   SignService signs_;
   std::optional<FenceService> fencing_;  // made last, because it may log
   ClusterTeller cluster_;
-  PartnerFence partner_fence_;  // that the cluster asked for
+  PartnerFence partner_fence_;  // a fence that the cluster requested
   EventSource fence_limit_;
-  AlertBook alert_book_;                   // what Pacemaker tells; the engine never hears of it
-  std::optional<MailboxArbiter> mailbox_;  // of arbiter mailbox
-  std::optional<QuorumArbiter> quorum_;    // of arbiter corosync
-  std::unique_ptr<Fleet> fleet_;           // where it is configured
+  AlertBook alert_book_;                   // Pacemaker's alerts; they never reach the engine
+  std::optional<MailboxArbiter> mailbox_;  // for arbiter mailbox
+  std::optional<QuorumArbiter> quorum_;    // for arbiter corosync
+  std::unique_ptr<Fleet> fleet_;           // if configured
   std::unique_ptr<StateWriter> writer_;
   bool state_disk_full_ = false;
   std::unique_ptr<ControlServer> server_;
-  PairAlerts pair_alerts_;  // which records are told to alert agents
-  // The last one is in force; one before it, of a configuration that was changed, ends what it was told.
+  PairAlerts pair_alerts_;  // selects the events for alert agents
+  // The last one is active. Earlier ones finish the alerts that they had before a reload.
   std::vector<std::unique_ptr<AlertAgents>> alert_agents_;
   EventSource wakeup_;
   EventSource reset_;
@@ -173,7 +173,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   heartbeat::ClockWatch clocks_;
   EventSource next_self_look_;
   std::optional<CommandReply> reply_;
-  std::string ccm_problem_;  // why this node's CCM is not there; empty: it is
+  std::string ccm_problem_;  // why ccmd is unavailable; otherwise empty
   Instant started_at_;
   std::optional<Instant> fenced_at_;
   bool stopping_ = false;
@@ -183,7 +183,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   Reloader reloader_;
   Relay relay_;
   FileWatch files_;
-  NodeFaults faults_;  // as the engine was told
+  NodeFaults faults_;  // as last sent to the engine
 };
 
 }  // namespace hapair::agent

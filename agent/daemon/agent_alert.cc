@@ -1,5 +1,4 @@
-// Alerts both ways: what Pacemaker tells of its own decisions, as records for `hapair events` and `hapair why`; and
-// what this node decides, for alert agents of Pacemaker's form.
+// Alerts in both directions: Pacemaker's go to the event log, and this node's events go to alert agents.
 #include <fmt/core.h>
 
 #include "agent/daemon/agent.h"
@@ -7,8 +6,7 @@
 
 namespace hapair::agent {
 
-// No step(): an alert is anybody's who may write to the socket, and comes late, twice or not at all. Whether the
-// partner is down the engine learns from evidence, and what it may start from permits.
+// Alerts never reach the engine. They are unauthenticated, and can be late, repeated or lost.
 CommandReply Agent::cluster_alert(const ClusterAlert& alert) {
   if (config_.arbiter != ArbiterKind::pacemaker) {
     return {.accepted = false,
@@ -21,7 +19,7 @@ CommandReply Agent::cluster_alert(const ClusterAlert& alert) {
   return {.accepted = true, .text = std::move(answer.said)};
 }
 
-// `logged` is gone with the next record, which this may lead to.
+// `logged` becomes invalid at the next event, which this call may cause.
 void Agent::alert_agents_of(const LoggedRecord& logged) {
   if (config_.alerts.empty()) return;
   std::optional<ClusterAlert> alert = pair_alerts_.take(logged.record);
@@ -31,7 +29,7 @@ void Agent::alert_agents_of(const LoggedRecord& logged) {
 }
 
 void Agent::open_alert_agents() {
-  // Not here, where one of them may have called: those of before that have told all go with the next one.
+  // Remove earlier, idle ones now. The current one may be the caller, so it is removed at a later reload.
   std::erase_if(alert_agents_, [](const auto& before) { return before->idle(); });
   alert_agents_.push_back(std::make_unique<AlertAgents>(
       loop_, runner_, config_.alerts, std::string("hapair-") + version(),

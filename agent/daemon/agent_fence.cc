@@ -1,4 +1,4 @@
-// A fence of the partner's node that Pacemaker asks for through fence_hapair, as the agent carries it out.
+// Carries out a fence that Pacemaker requests through fence_hapair.
 #include <fmt/core.h>
 
 #include "agent/daemon/agent.h"
@@ -6,7 +6,7 @@
 namespace hapair::agent {
 namespace {
 
-// A partner that boots, or writes the dump of a panic: nobody resets it (docs/safety.md).
+// A partner that is booting or writing a crash dump is never reset (docs/safety.md).
 bool boots(const heartbeat::Assessment& assessment) {
   return assessment.verdict == heartbeat::Verdict::panicked ||
          (assessment.verdict == heartbeat::Verdict::rebooted && !assessment.stalled);
@@ -14,7 +14,7 @@ bool boots(const heartbeat::Assessment& assessment) {
 
 }  // namespace
 
-// Its boot is not disturbed by the cluster's next device either, then.
+// Reporting success also keeps the cluster's next fence device from disturbing its boot.
 bool Agent::partner_runs_ccm_alone() {
   link_.look();
   if (engine_.configuration_differs()) return false;  // one of the two files may name a third node as this partner
@@ -41,7 +41,7 @@ CommandReply Agent::fence_partner(const std::string& by, std::chrono::seconds li
         fmt::format("{} {}, so it is not reset now", partner,
                     seen.verdict == heartbeat::Verdict::panicked ? "panicked and is writing its dump" : "is booting"));
   }
-  // In the place of one that is under way: that may be of a life that is over already.
+  // Replace any pending order, which may be for an earlier boot.
   if (!link_.reset_partner([this](const PoisonNews& news) { hear_of_fence(news); })) {
     return refuse("the local ccmd is not running, so " + partner + " did not receive the order; start ccmd");
   }

@@ -1,4 +1,4 @@
-// How this node stands, for the fleet, and the fleet as `hapair fleet` gets it.
+// Reports this node to the fleet, and builds the answer to `hapair fleet`.
 #include <utility>
 
 #include "agent/daemon/agent.h"
@@ -77,7 +77,7 @@ control::v1::FleetReply Agent::fleet() {
   reply.set_keys_problem(view.keys_problem);
   reply.set_members(static_cast<std::uint32_t>(view.members));
   for (const FleetRow& row : view.rows) describe_node(row, *reply.add_nodes());
-  // Where this node sees nobody the only thing to look at is why.
+  // While this node is disconnected, only the reason needs attention.
   if (view.connected) {
     for (std::string& sentence : fleet_attention(view.rows, now)) reply.add_attention(std::move(sentence));
   }

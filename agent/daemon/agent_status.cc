@@ -1,4 +1,4 @@
-// The agent's state as `hapair status` gets it.
+// Builds the answer to `hapair status`.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -19,7 +19,7 @@
 namespace hapair::agent {
 namespace {
 
-// What the partner's CCM says of its agent, in a word.
+// The state of the partner's hapaird, as its ccmd reports it.
 std::string agent_word(const ccm::StatusView& page, bool silent) {
   for (const ccm::ClientView& client : page.clients) {
     if (client.name != ccm::kAgentClientName) continue;
@@ -29,7 +29,7 @@ std::string agent_word(const ccm::StatusView& page, bool silent) {
   return {};
 }
 
-// Of a rail or a network.
+// For a rail or a network.
 template <class Channel, class Status>
 void describe_round_trips(const Channel& channel, Status& out) {
   out.set_round_trip_ns(channel.round_trip_ns);

@@ -1,5 +1,4 @@
-// How regularly the partner's beats come over each rail, network and mailbox disk, and how long each took there and
-// back: of every one that this node's CCM told. For people; nothing is decided by it.
+// Histograms of the heartbeat intervals and round trips on each link. They are for display only.
 #pragma once
 
 #include <array>
@@ -22,7 +21,7 @@ class BeatTimes {
 
   BeatTimes();
   void take(const ccm::ObservationLayout& seen);
-  // This node's CCM was not there: no beat is late by that.
+  // Call after ccmd was unavailable, so that the gap does not count as an interval.
   void begin_anew();
 
   // By their numbers, as in ObservationLayout::channel.

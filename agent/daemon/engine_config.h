@@ -1,4 +1,4 @@
-// The part of a configuration that the engine decides by.
+// Extracts the engine's part of the configuration.
 #pragma once
 
 #include <cstdint>

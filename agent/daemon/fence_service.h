@@ -19,7 +19,7 @@ class FenceService {
     Fencer::SyncEvents sync_events;
   };
 
-  // Everything passed by pointer or reference outlives this.
+  // All pointers and references must outlive this.
   FenceService(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config, PartnerLink& link,
                Outputs outputs);
 
@@ -38,7 +38,7 @@ class FenceService {
   [[nodiscard]] bool at_rest() const { return fencer_.at_rest(); }
   // A level of power devices last read off, and hapair is not about to switch it on.
   [[nodiscard]] bool partner_stays_off() const;
-  // Of NodeFaults::node.
+  // Bits of NodeFaults::node.
   [[nodiscard]] std::uint16_t faults() const;
   void describe(control::v1::StatusReply& reply) const;
 

@@ -1,4 +1,4 @@
-// hapaird: the agent of one node. This file starts and ends it; agent/daemon/agent.h is what it does.
+// Starts and ends hapaird. Its loop is in agent/daemon/agent.h.
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <systemd/sd-daemon.h>
@@ -84,9 +84,9 @@ int run(AgentConfig config, const StartNotes& notes) {
     complain(lock.error());
     return kExitRunning;
   }
-  // The partner and systemd judge this process by its heartbeats, however many agents it runs. It needs root.
+  // Heartbeats must stay on time however many agents run, because the partner and systemd watch them. This needs root.
   ::setpriority(PRIO_PROCESS, 0, kNice);
-  // Before the first thread: one that does not block SIGTERM would be ended by it, and the process with it.
+  // Block signals before the first thread starts. A thread that received SIGTERM would end the process.
   sigset_t signals;
   ::sigemptyset(&signals);
   ::sigaddset(&signals, SIGTERM);
@@ -124,7 +124,7 @@ int run(AgentConfig config, const StartNotes& notes) {
   sd_event_add_signal(loop.get(), nullptr, SIGINT, on_signal, &agent);
   sd_event_add_signal(loop.get(), nullptr, SIGHUP, on_hangup, &agent);
   sd_event_add_signal(loop.get(), nullptr, SIGUSR2, on_restart, &agent);
-  sd_event_set_watchdog(loop.get(), 1);  // nothing where the service manager asks for none
+  sd_event_set_watchdog(loop.get(), 1);  // does nothing unless the service manager requests it
   if (const auto started = agent.start(state, notes); !started) {
     complain(started.error());
     return 1;
@@ -146,7 +146,7 @@ int serve(AgentConfig config, const StartNotes& notes, char** argv) {
   return 1;
 }
 
-// What `hapair check` tells of the Corosync that runs here.
+// Queries the local Corosync for `hapair check`.
 void ask_corosync(const QuorumSides& sides) {
   const auto found = preview_quorum(sides, std::chrono::seconds(3));
   const nlohmann::json answer = found ? nlohmann::json{{"problem", found->problem},

@@ -16,22 +16,22 @@ namespace {
 
 constexpr Duration kRetryConnect = std::chrono::milliseconds(50);
 constexpr Duration kPatience = std::chrono::milliseconds(500);
-// So many of this agent's own beats without one observation: the CCM has stopped telling, though its socket is open.
-// The agent counts its own beats, not the clock, so that a time in which it did not run itself is not held against the
-// CCM.
+// After this many of hapaird's own heartbeats without an observation, ccmd counts as hung although its socket is open.
+// Counting heartbeats instead of time excludes any stall of hapaird itself.
 constexpr int kSilentTicks = 20;
 constexpr Duration kSilentFor = std::chrono::seconds(1);
-constexpr int kLateShare = 4;  // of its pace: so much later than the CCM's news this agent beats without them
+constexpr int kLateShare = 4;  // without news from ccmd, the heartbeat follows this fraction of an interval later
 constexpr Duration kSlowestBeat = std::chrono::milliseconds(100);
 
-// Three of this agent's beats fit into the limit for them, as far as the two nodes' configurations agree: a beat more
-// would only wake it once more. What the partner has to tell does not wait for it.
+// Three heartbeats fit in their timeout, if both nodes are configured alike. More would only add wakeups, and changes
+// from the partner do not wait for a heartbeat.
 Duration beat_pace_of(const heartbeat::WatchLimits& limits) {
   const Duration wanted = std::min(limits.agent_floor / 3, kSlowestBeat);
   return std::max(wanted / limits.pace, Duration::rep{1}) * limits.pace;
 }
 
-// The agent counts as heard for as long as beats on the slowest disk may take to be seen to have ended.
+// The partner's hapaird counts as heard for as long as it can take to notice that heartbeats on the slowest disk have
+// stopped.
 Duration heard_for(const heartbeat::WatchLimits& limits) {
   Duration longest{};
   for (std::size_t i = 0; i < limits.network_lags.size(); ++i) {
@@ -61,7 +61,7 @@ void PartnerLink::start() {
   on_tick();
 }
 
-// Beats fall due at absolute times; beats missed while the loop did not run are not made up for.
+// Heartbeats are due at absolute times. Missed ones are skipped.
 void PartnerLink::arm_tick() {
   next_tick_ = std::max(next_tick_ + beat_pace_, clock_->now());
   if (tick_) return call_again_at(tick_, next_tick_);
@@ -74,8 +74,8 @@ void PartnerLink::arm_tick() {
       this);
 }
 
-// The CCM tells something at each beat of this agent: what beats with that is not woken once more for a beat of its
-// own, which then comes only where the CCM is late.
+// ccmd wakes hapaird once per interval. Sending the heartbeat then saves a wakeup, and the timer fires only if ccmd is
+// late.
 void PartnerLink::beat_with_ccm() {
   const Instant now = clock_->now();
   client_->beat();
@@ -86,7 +86,7 @@ void PartnerLink::beat_with_ccm() {
   call_again_at(tick_, next_tick_);
 }
 
-// What does not reach the floor of the limits is forgiven where it is judged.
+// A delay below the timeout floor is allowed for in the assessment.
 void PartnerLink::note_late(Duration late) {
   latest_ = std::max(latest_, late);
   if (late >= limits_.floor) listener_->came_late();
@@ -95,7 +95,7 @@ void PartnerLink::note_late(Duration late) {
 void PartnerLink::on_tick() {
   if (client_) {
     note_late(clock_->now() - next_tick_);
-    if (!client_) return;  // what follows from being late may end this agent
+    if (!client_) return;  // handling the delay may have ended the connection
     client_->beat();
     look_at_watchdog();
     look_at_poison();
@@ -127,14 +127,14 @@ void PartnerLink::try_connect() {
   told_lost_ = false;
   beat_times_.begin_anew();
   blocks_.forget_told();
-  end_poison();  // a CCM that comes anew knows of no order, and answers none
+  end_poison();  // a restarted ccmd knows no order, and will answer none
   listener_->own_ccm_changed(true, "");
   if (published_) client_->publish(*published_);
   client_->set_refused_config(refused_config_);
   give_feed();
   client_->beat();
   if (phase_) {
-    // The CCM keeps the phase over its own restarts, so a refusal here only says that it knows better.
+    // ccmd keeps the phase across its restarts, so a refusal only means that it has a later one.
     (void)client_->set_phase(*phase_, kPatience);
   }
   events_ = watch_fd(
@@ -181,11 +181,11 @@ void PartnerLink::look() {
 
 void PartnerLink::drain() {
   client_->acknowledge_events();
-  look_at_poison();  // before what was read after it
+  look_at_poison();  // before any later observation
   bool oldest = true;
   while (client_ && client_->next(scratch_)) {
     note_late(std::chrono::microseconds(scratch_.late_us));
-    // What was no news was kept for it until its beat was due.
+    // Routine observations are queued until the heartbeat is due.
     if (std::exchange(oldest, false)) note_late(clock_->now() - instant_of_ns(scratch_.when_ns) - beat_pace_);
     ticks_without_news_ = 0;
     if (told_lost_) {
@@ -202,7 +202,7 @@ void PartnerLink::take(const ccm::ObservationLayout& raw) {
   if (raw.kind == static_cast<std::uint32_t>(ccm::ObservationKind::notice)) return take_notice(raw);
   const heartbeat::Observation seen = heartbeat::observed(raw);
   const auto assessment = watch_.observe(seen);
-  // The handshake's proof does not cover what the page says of phase and pools; the session's MAC does.
+  // Only the session's MAC covers the page's phase and pools. The handshake's proof does not.
   const bool sealed = seen.page && seen.proof == ccm::PageProof::session;
   const auto& sighting = watch_.sighting();
   const bool elsewhere = sighting && (!told_sighting_ || !told_sighting_->same_place(*sighting));
@@ -223,7 +223,7 @@ void PartnerLink::take_page(const ccm::ObservationLayout& raw, const ccm::Status
   if (blocks_.take_page(reading, page.agent)) listener_->partner_published(page.agent, page.boot_id, {}, false);
 }
 
-// Its beat was told, and judged, before it.
+// Its heartbeat has already been received and assessed.
 void PartnerLink::take_notice(const ccm::ObservationLayout& raw) {
   const auto bytes = std::as_bytes(std::span(raw.page));
   const auto beat = ccm::parse_beat(bytes.first(ccm::kBeatBytes));
@@ -238,7 +238,7 @@ void PartnerLink::take_notice(const ccm::ObservationLayout& raw) {
     notice_channel_ = "mailbox " + limits_.network_names.at(raw.channel);
   }
   if (fate != NoticeFate::handed_on) return look_whether_heard(reading.until);
-  // In one word with what it says, so that neither is acted on without the other.
+  // Send both in one event, so that neither is acted on alone.
   told_heard_ = blocks_.agent_heard(reading.until, rails_silent());
   listener_->partner_published(notice.agent, beat->boot_id, notice_channel_, told_heard_);
 }
@@ -280,7 +280,7 @@ void PartnerLink::give_feed() {
 
 void PartnerLink::look_at_watchdog() {
   const auto standing = client_->watchdog();
-  if (!standing) return;  // it is being written
+  if (!standing) return;  // ccmd is writing it
   const std::optional<Instant> fed_until = client_->fed_until_taken();
   if (standing->armed == told_standing_.armed && standing->bound == told_standing_.bound &&
       fed_until == told_fed_until_) {
@@ -295,18 +295,19 @@ void PartnerLink::look_at_watchdog() {
 
 void PartnerLink::look_at_poison() {
   const auto self = client_ ? client_->self() : std::nullopt;
-  if (!self) return;  // it is being written
+  if (!self) return;  // ccmd is writing it
   const ccm::PoisonSelfLayout& told = self->poison;
   const auto state = static_cast<ccm::PoisonState>(told.state);
   const bool stands =
       state == ccm::PoisonState::accepted || state == ccm::PoisonState::resetting || state == ccm::PoisonState::cannot;
-  // Also of an order that an agent before this one has answered.
+  // This also applies to an order that an earlier hapaird answered.
   if (told.number != 0) blocks_.poisoned_at(instant_of_ns(told.accepted_at_ns));
-  if (state == ccm::PoisonState::none) end_poison();  // that order, or a later one of which this agent never knew
+  if (state == ccm::PoisonState::none) end_poison();  // that order, or a later one that this hapaird never saw
   if (stands && told.number != poison_known_) {
     poison_known_ = told.number;
     poison_order_ = {Incarnation(told.from_incarnation), told.serial};
-    blocks_.forget_told();  // what was told is forgotten with the order, and told again where it is read again
+    // the engine forgets the partner's block with the order, so send the next one even if it is unchanged
+    blocks_.forget_told();
     listener_->poisoned(poison_order_);
   }
   if (client_) look_at_own_poison(told);
@@ -320,7 +321,7 @@ void PartnerLink::look_at_own_poison(const ccm::PoisonSelfLayout& told) {
   const auto progress = static_cast<ccm::PoisonProgress>(told.progress);
   if (poison_asked_ == 0 || told.asked != poison_asked_ || progress == poison_told_) return;
   poison_told_ = progress;
-  const OnNews on_news = on_poison_news_;  // which may give another order
+  const OnNews on_news = on_poison_news_;  // copied, because the callback may give another order
   on_news({.progress = progress,
            .reason = static_cast<ccm::PoisonReason>(told.partner_reason),
            .error = told.partner_error,

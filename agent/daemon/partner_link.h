@@ -1,6 +1,6 @@
-// The agent's tie to its own CCM: it registers, beats from the agent's one loop (so a hung loop is a standing beat),
-// feeds what the CCM observes to the pure watch, and publishes the engine's block. It comes back by itself when the CCM
-// was restarted; while there is none, the partner is unknown, and nobody is blamed.
+// hapaird's connection to its own ccmd. It sends heartbeats from the event loop, so a hung loop shows as a stopped
+// heartbeat. It feeds ccmd's observations to PartnerWatch, and publishes the engine's block. It reconnects after ccmd
+// restarts; meanwhile the partner's state is unknown.
 #pragma once
 
 #include <cstdint>
@@ -21,27 +21,27 @@ namespace hapair::agent {
 
 class PartnerLinkListener {
  public:
-  // The partner's order to stop every pool here, that this node's CCM has taken and nobody has obeyed yet. No block
-  // that was read before it was taken is told after this.
+  // ccmd has accepted the partner's order to stop every pool, and it has not been obeyed yet. No block that was read
+  // before the order is delivered after this.
   virtual void poisoned(const ccm::PoisonOrder& order) = 0;
-  // Nobody waits for its answer any more, and it was not obeyed.
+  // The order was withdrawn before it was obeyed.
   virtual void poison_over(const ccm::PoisonOrder& order) = 0;
   virtual void partner_assessed(const heartbeat::Assessment& assessment) = 0;
-  // A block that the partner published and proved to be its own; called when it is another one than before.
-  // `channel`: "mailbox disk shared"; empty: a rail. `heard`: as partner_heard, which is not told then.
+  // The partner's authenticated block has changed. `channel` is "mailbox disk shared", or empty for a rail. `heard`
+  // replaces a separate call of partner_heard().
   virtual void partner_published(const ccm::AgentBlockLayout& block, const BootId& boot_id, const std::string& channel,
                                  bool heard) = 0;
-  // Whether its agent is heard over mailbox disks while the rails are silent; called when that changes.
+  // Called when it changes whether the partner's hapaird is heard over mailbox disks while the rails are silent.
   virtual void partner_heard(bool heard, const std::string& channel) = 0;
-  // A page with the session's MAC, before the verdict and the block that it carries: each one while
-  // partner_sighting_wanted(), else where the partner's boot id or phase is another one than before.
+  // An authenticated page, before its verdict and block. Called when the partner's boot ID or phase changes, and for
+  // every page while partner_sighting_wanted().
   virtual void partner_seen(const heartbeat::Sighting& sighting) = 0;
   [[nodiscard]] virtual bool partner_sighting_wanted() const = 0;
-  // The agent or its CCM was late by more than a look may be: told before what was seen meanwhile is judged.
+  // hapaird or ccmd ran too late. Called before the observations from that time are assessed.
   virtual void came_late() = 0;
-  // What the CCM says of the watchdog, and what it has taken of feed(); called when it is another than before.
+  // The watchdog's state has changed, or the deadline that ccmd has applied.
   virtual void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) = 0;
-  // This node's own CCM came (empty text) or went, with a sentence about why.
+  // The local ccmd has connected or disconnected. `why` is empty for a connection.
   virtual void own_ccm_changed(bool there, const std::string& why) = 0;
 
  protected:
@@ -50,7 +50,7 @@ class PartnerLinkListener {
 
 class PartnerLink final : public Poisoner {
  public:
-  // All of the arguments outlive this.
+  // All arguments must outlive this.
   PartnerLink(sd_event* loop, const Clock& clock, std::string ccm_socket, const heartbeat::WatchLimits& limits,
               PartnerLinkListener& listener);
   PartnerLink(const PartnerLink&) = delete;
@@ -62,29 +62,28 @@ class PartnerLink final : public Poisoner {
   void set_refused_config(bool refused);
   // Empty while there is no CCM.
   [[nodiscard]] std::string ccm_version() const;
-  // Kept and given again to a CCM that restarts. A refusal is told to the caller and not repeated.
+  // The phase is sent again after ccmd restarts. A refused one is returned as an error and not repeated.
   std::expected<void, ccm::ClientError> set_phase(ccm::BootPhase phase);
-  // Has the watchdog fed up to `until`, or whatever becomes of this agent. Kept, and given again to a CCM that
-  // restarts.
+  // Sets the watchdog's deadline; empty clears it. It is sent again after ccmd restarts.
   void feed(const std::optional<Instant>& until);
-  // Takes what the CCM has observed and this agent was not woken for: whoever is about to decide wants all of it.
+  // Reads queued observations. Call it before a decision.
   void look();
-  // Of the order that the listener was told of last; of another one it says nothing.
+  // Answers the order that the listener received last, and ignores any other.
   void answer_poison(const ccm::PoisonOrder& order, bool obeyed);
   // Poisoner
   bool poison(OnNews on_news) override;
   void withdraw_poison() override;
-  // Has the whole node of the partner reset, in the place of an order that poison() gave.
+  // Orders the partner to reset. It replaces an order from poison().
   bool reset_partner(OnNews on_news) { return order_poison(std::move(on_news), true); }
-  // The partner reads that this agent left on purpose.
+  // Tells the partner that hapaird left on purpose.
   void leave();
 
   [[nodiscard]] const heartbeat::PartnerWatch& watch() const { return watch_; }
   [[nodiscard]] std::optional<ccm::CcmSelfLayout> own_ccm() const;
   [[nodiscard]] const BeatTimes& beat_times() const { return beat_times_; }
-  // The most that a look of the CCM's or a beat of this agent's came late since this was asked last.
+  // The longest delay of ccmd's reads or hapaird's heartbeats since the last call.
   Duration take_latest() { return std::exchange(latest_, Duration{}); }
-  // As PartnerWatch has it.
+  // See PartnerWatch::widen().
   void widen(int factor) { watch_.widen(factor); }
 
  private:
@@ -121,17 +120,17 @@ class PartnerLink final : public Poisoner {
   bool refused_config_ = false;
   std::optional<ccm::BootPhase> phase_;
   bool feed_given_ = false;                // feed() was called
-  std::optional<Instant> feed_;            // and said this
-  ccm::WatchdogStanding told_standing_{};  // as the listener was told
+  std::optional<Instant> feed_;            // its argument
+  ccm::WatchdogStanding told_standing_{};  // as last sent to the listener
   std::optional<Instant> told_fed_until_;
   std::optional<heartbeat::Sighting> told_sighting_;
-  std::uint64_t poison_known_ = 0;  // of this CCM's numbers, the last order that the listener was told of
-  ccm::PoisonOrder poison_order_;   // that one
-  std::uint64_t poison_asked_ = 0;  // this agent's own order; 0: none
+  std::uint64_t poison_known_ = 0;  // ccmd's number for the last order sent to the listener
+  ccm::PoisonOrder poison_order_;   // that order
+  std::uint64_t poison_asked_ = 0;  // this hapaird's own order; 0: none
   OnNews on_poison_news_;
   ccm::PoisonProgress poison_told_ = ccm::PoisonProgress::none;
   PartnerBlocks blocks_;
-  std::string notice_channel_;  // of the last that counted
+  std::string notice_channel_;  // of the last accepted notice
   bool told_heard_ = false;
   int ticks_without_news_ = 0;
   Duration latest_{};

@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t kMaxPools = 64;
 constexpr std::size_t kMaxAuthorizationBytes = 1024;
 
-// Without its port, and an IPv6 address without its brackets; empty where it is no host.
+// The host without its port or IPv6 brackets; empty if it is invalid.
 std::string name_in(std::string_view host) {
   std::size_t end = host.find(':');
   if (host.starts_with('[')) {
@@ -67,7 +67,7 @@ PoolsAsked pools_asked(const std::string& body) {
   PoolsAsked refused{.pools = {}, .problem = "expected {\"pools\": [NAME, ...]} and nothing else"};
   if (!json.is_object() || json.size() != 1 || !json.contains("pools") || !json["pools"].is_array()) return refused;
   const auto& pools = json["pools"];
-  // None would mean all of them to hapaird: a page says which it has shown.
+  // hapaird takes an empty list as all pools, but the page must name the pools that it showed.
   if (pools.empty() || pools.size() > kMaxPools) return refused;
   PoolsAsked asked;
   for (const auto& pool : pools) {

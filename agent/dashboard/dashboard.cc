@@ -46,7 +46,7 @@ LiveOptions completed(LiveOptions live, const std::string& socket, const std::st
   return live;
 }
 
-// The text of a header is a client's, and may be as long as a request.
+// A header is untrusted, and can be as long as a request.
 std::string shown(const std::string& text) {
   constexpr std::size_t kLongest = 80;
   return "\"" + text.substr(0, kLongest) + (text.size() > kLongest ? "...\"" : "\"");
@@ -157,7 +157,7 @@ void Dashboard::add_routes() {
     const std::string name = request.matches[1];
     const auto page = drills_.page(name);
     if (!page) return refuse(response, 404, "there is no report for drill " + name + " on this node");
-    // A document with its style in it, that runs nothing.
+    // The report has inline styles and no scripts.
     response.headers.erase("Content-Security-Policy");
     response.set_header("Content-Security-Policy",
                         "default-src 'none'; style-src 'unsafe-inline'; sandbox; frame-ancestors 'none'");
@@ -178,7 +178,7 @@ void Dashboard::add_routes() {
   });
 }
 
-// Before anything of a body is read.
+// Called before the body is read.
 Dashboard::Response Dashboard::admit(const httplib::Request& request, httplib::Response& response) {
   const bool post = request.method == "POST";
   const auto refused = [&](int status, const std::string& why) {
@@ -253,7 +253,7 @@ Dashboard::Response Dashboard::admit_action(const httplib::Request& request, htt
   return Response::Unhandled;
 }
 
-// Whom the records are to name behind this program's own account.
+// The user that the event log names after this program's own account.
 std::string Dashboard::actor(const httplib::Request& request) {
   std::string who;
   if (const auto given = credentials_of(request.get_header_value("Authorization")); given && login_.needed()) {
@@ -281,7 +281,7 @@ void Dashboard::act(const httplib::Request& request, httplib::Response& response
                        kJson);
 }
 
-// What `hapair metrics` prints: where hapaird does not answer, that is a metric too.
+// What `hapair metrics` prints, including whether hapaird answers.
 std::string Dashboard::metrics() {
   metrics::Exporter exporter;
   Request request;
@@ -292,7 +292,7 @@ std::string Dashboard::metrics() {
   return exporter.text();
 }
 
-// What `hapair rails --json` prints. That asks the CCM itself; here hapaird hands on what the CCM says.
+// What `hapair rails --json` prints, with ccmd's data relayed by hapaird.
 std::string Dashboard::rails() {
   const auto failed = [](const std::string& why) { return cli::line_of({{"error", why}}); };
   auto client = cli::ControlClient::connect(socket_, kPatience);

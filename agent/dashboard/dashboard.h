@@ -1,5 +1,5 @@
-// The web page of one node: what is served at which address, and to whom. It speaks to hapaird by the control socket
-// and nothing else, so what comes over HTTP never reaches the process that decides.
+// The routes and access rules of one node's dashboard. It talks to hapaird only through the control socket, so HTTP
+// input never reaches the process that decides.
 #pragma once
 
 #include <expected>
@@ -17,7 +17,7 @@ namespace hapair::dashboard {
 
 class Dashboard {
  public:
-  // `socket`: hapaird's. The error is a sentence.
+  // `socket` is hapaird's.
   static std::expected<std::unique_ptr<Dashboard>, std::string> open(agent::DashboardConfig config, std::string socket,
                                                                      WebLimits limits = {}, LiveOptions live = {});
   Dashboard(const Dashboard&) = delete;
@@ -45,7 +45,7 @@ class Dashboard {
 
   agent::DashboardConfig config_;
   std::string socket_;
-  std::string token_;  // drawn at the start; the page gets it, and no other site can read it
+  std::string token_;  // the CSRF token, random for each run
   Login login_;
   DrillList drills_;
   std::unique_ptr<FleetPages> fleet_;

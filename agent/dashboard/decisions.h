@@ -1,4 +1,4 @@
-// The page's timeline: the decisions that are worth asking about, a line each. Pure.
+// The dashboard's timeline: one line for each significant decision. Pure.
 #pragma once
 
 #include <cstddef>

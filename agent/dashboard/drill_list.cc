@@ -29,7 +29,7 @@ Json DrillList::rows() {
     if (rows.size() == kDrillsShown) break;
     auto found = known_.extract(name);
     if (found.empty()) {
-      // One that is being written is read the next time.
+      // A report that is being written is read next time.
       const auto drill = archive_.read(name);
       if (!drill) continue;
       known.emplace(name, row_of(*drill));

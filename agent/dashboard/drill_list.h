@@ -1,4 +1,4 @@
-// The drills that were run on this node, for its page: a row for each, and the report that it opens.
+// The drills that were run on this node, with their reports.
 #pragma once
 
 #include <map>
@@ -11,23 +11,23 @@
 
 namespace hapair::dashboard {
 
-// So many of the newest.
+// Only the newest are listed.
 inline constexpr std::size_t kDrillsShown = 20;
 
-// For any thread.
+// Thread-safe.
 class DrillList {
  public:
   explicit DrillList(const std::string& state_dir) : archive_(state_dir) {}
 
-  // Newest first. A report is read once, however often and by whomever it is asked for.
+  // Newest first. Each report is read only once.
   cli::Json rows();
-  // The report as a page of its own; nothing where there is none of that name.
+  // The report as an HTML page; empty if there is none of that name.
   [[nodiscard]] std::optional<std::string> page(const std::string& name) const { return archive_.page(name); }
 
  private:
   drills::Archive archive_;
   std::mutex mutex_;
-  std::map<std::string, cli::Json> known_;  // of the drills that are shown
+  std::map<std::string, cli::Json> known_;  // a cache of the listed drills
 };
 
 }  // namespace hapair::dashboard

@@ -11,11 +11,11 @@ namespace {
 
 using cli::Json;
 
-constexpr Duration kWantedFor = std::chrono::seconds(15);  // after the last look
+constexpr Duration kWantedFor = std::chrono::seconds(15);  // after the last request
 constexpr std::size_t kMaxStatusBytes = std::size_t{1} << 20;
 constexpr std::size_t kMaxLoginBytes = 1024;
 
-// Whatever another node says is looked at before it is taken for what it should be.
+// Another node's answer is untrusted, so its types are checked.
 std::string text(const Json& json, const char* key) {
   const auto it = json.find(key);
   return it != json.end() && it->is_string() ? it->get<std::string>() : std::string();
@@ -32,7 +32,7 @@ std::string sentence_of(httplib::Error error) {
 
 Json unknown(const std::string& page, const std::string& problem) { return {{"page", page}, {"problem", problem}}; }
 
-// What is shown of a node among many.
+// One node's row in the fleet table.
 Json row_of(const std::string& page, const Json& status) {
   Json row{{"page", page}, {"problem", ""}};
   for (const char* key : {"pair", "node", "state", "to_do"}) row[key] = text(status, key);

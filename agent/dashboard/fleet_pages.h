@@ -1,5 +1,5 @@
-// The pages of other nodes that the configuration names, and what each says of its node: a fleet without Corosync. They
-// are asked one after the other, by a thread of their own, for as long as somebody looks.
+// Polls the configured dashboards of other nodes, for a fleet without Corosync. A separate thread asks them in turn
+// while somebody is watching.
 #pragma once
 
 #include <condition_variable>
@@ -18,15 +18,14 @@ namespace hapair::dashboard {
 
 class FleetPages {
  public:
-  // `pace`: between two rounds. The error is a sentence.
+  // `pace` is the time between rounds.
   static std::expected<std::unique_ptr<FleetPages>, std::string> open(const agent::FleetPagesConfig& config,
                                                                       Duration pace = std::chrono::seconds(2));
   FleetPages(const FleetPages&) = delete;
   FleetPages& operator=(const FleetPages&) = delete;
   ~FleetPages();
 
-  // A row for each page, in the configuration's order: its address as "page", what it says of its node, or why it is
-  // not known as "problem".
+  // One row per dashboard, in configuration order: its address as "page", and its node's state or a "problem".
   cli::Json rows();
 
  private:
@@ -38,7 +37,7 @@ class FleetPages {
   const std::string login_;  // NAME:PASSWORD; may be empty
   const Duration pace_;
   SystemClock clock_;
-  std::mutex mutex_;  // of what follows, to the next empty line
+  std::mutex mutex_;  // guards the members up to the next blank line
   std::condition_variable changed_;
   bool ending_ = false;
   Instant wanted_until_{};

@@ -17,11 +17,11 @@ namespace {
 using control::v1::Request;
 using std::chrono::milliseconds;
 
-constexpr Duration kAtMostEvery = milliseconds(40);  // hapaird is asked, whatever happens and whoever wants to know
+constexpr Duration kAtMostEvery = milliseconds(40);  // the shortest time between two requests to hapaird
 constexpr Duration kPollTimeout = std::chrono::seconds(3);
 constexpr Duration kRetry = milliseconds(250);
 constexpr Duration kIdlePace = std::chrono::seconds(1);
-constexpr Duration kFleetPace = std::chrono::seconds(2);  // as each node tells the others
+constexpr Duration kFleetPace = std::chrono::seconds(2);  // the interval at which the nodes report
 constexpr std::size_t kSamples = 120;
 constexpr std::int64_t kBetweenSamplesNs = 950'000'000;
 constexpr Duration kFreshPatience = std::chrono::seconds(2);
@@ -106,7 +106,7 @@ void Live::follow(Instant now) {
   ask(now);
 }
 
-// Also of an agent that was not there: the pages are told anew, which shows them that this program lives.
+// Repeated while hapaird is down, which shows the browsers that this program is alive.
 void Live::lose(Instant now, const cli::Failure& failure) {
   agent_.reset();
   asked_at_.reset();
@@ -151,7 +151,7 @@ void Live::take_replies(Instant now) {
       const std::scoped_lock lock(mutex_);
       records_.mutable_records()->Add(std::move(*(*reply)->mutable_followed()));
       const int surplus = records_.records_size() - kRecordsKept;
-      // In one go now and then: each time all that stay are moved.
+      // Trim in batches, because each deletion moves all remaining events.
       if (surplus > kRecordsKept / 8) records_.mutable_records()->DeleteSubrange(0, surplus);
       news_ = decisions_old_ = true;
     }
@@ -183,7 +183,7 @@ void Live::take_status(const control::v1::StatusReply& status) {
   tell_pages();
 }
 
-// Where there is none it is asked for again when hapaird was restarted: only then its configuration can be another.
+// Without a fleet, ask again only after hapaird restarts, because only then can that setting change.
 void Live::take_fleet(const control::v1::FleetReply& fleet, Instant now) {
   if (!fleet.on()) fleet_due_ = now + std::chrono::hours(24);
   note(kFleet, event_of("fleet", cli::line_of(cli::json_of(fleet))));
@@ -233,7 +233,7 @@ void Live::tell_pages() {
   });
 }
 
-// False where the page is gone, or is let go.
+// Returns false if the browser is gone or must be disconnected.
 bool Live::tell(Page& page) {
   if (!page.rest.empty()) {
     const auto sent = page.wire.write_some(page.rest);
@@ -274,10 +274,10 @@ void Live::take_new_pages() {
     page.rest = begin;
     pages_.push_back(std::move(page));
   }
-  news_ = true;  // they are told with everybody else, in a moment
+  news_ = true;  // the next broadcast updates them
 }
 
-// When hapaird is to be asked again, or to be connected to.
+// When to poll hapaird, or to reconnect.
 Instant Live::next_due() const {
   if (!agent_) return retry_at_;
   if (asked_at_) return *asked_at_ + kPollTimeout + milliseconds(1);

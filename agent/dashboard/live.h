@@ -1,7 +1,5 @@
-// The one thread that follows hapaird, and tells every open page. It has one connection to the control socket whatever
-// number of pages is open, asks for the status at a short pace only while somebody looks (else once a second, for the
-// plots of who comes later), and at once when a record says that something happened; what it learns is put into words
-// once for all pages.
+// The thread that follows hapaird and updates all open pages. It uses one control connection and formats each update
+// once. It polls quickly while a page is open, at once after an event, and otherwise once a second for the plots.
 #pragma once
 
 #include <array>
@@ -27,7 +25,7 @@ struct LiveOptions {
   std::string socket{};    // hapaird's
   std::string greeting{};  // the JSON that a page gets first
   std::size_t most_pages = 256;
-  // A page that does not read misses what is new meanwhile, and is let go after so many times.
+  // A page that does not read misses updates, and is disconnected after this many.
   unsigned most_missed = 120;
   Duration pace = std::chrono::milliseconds(250);
 };
@@ -45,18 +43,20 @@ class Live {
   Live& operator=(const Live&) = delete;
   ~Live();
 
-  // Asked for after this call began; waits for it, two seconds at most.
+  // Waits up to two seconds for a status that was requested after this call began.
   Seen fresh();
-  // Nothing where there is no such decision. What `hapair why N --json` prints.
+  // What `hapair why N --json` prints; empty if there is no such decision.
   std::optional<std::string> why(std::uint64_t decision);
-  // False where as many pages are open as may be. Each that is taken is followed by take().
+  // Returns false if the page limit is reached. After true, take() must follow.
   bool reserve_page();
   void take(Wire wire);
   [[nodiscard]] std::size_t pages() const { return pages_open_; }
-  [[nodiscard]] std::uint64_t let_go() const { return let_go_; }  // of pages that did not read
+  [[nodiscard]] std::uint64_t let_go() const {
+    return let_go_;
+  }  // counts the pages that were disconnected for not reading
 
  private:
-  // What a page is told when it has changed, not with each status.
+  // Data that is sent only when it changes.
   enum Seldom : std::uint8_t { kDecisions, kFleet };
   static constexpr std::size_t kSeldom = 2;
   struct Told {
@@ -65,8 +65,8 @@ class Live {
   };
   struct Page {
     Wire wire;
-    std::string rest{};                         // of an event that went in part
-    std::array<std::uint64_t, kSeldom> told{};  // the numbers of what is told seldom, as it has them
+    std::string rest{};                         // the unsent part of an event
+    std::array<std::uint64_t, kSeldom> told{};  // the version of each Seldom item that it has
     unsigned missed = 0;
   };
 
@@ -91,27 +91,27 @@ class Live {
   SystemClock clock_;
   Fd wake_;
   std::atomic<bool> ending_{false};
-  std::atomic<std::size_t> pages_open_{0};  // with those that are reserved
+  std::atomic<std::size_t> pages_open_{0};  // including reserved ones
   std::atomic<std::uint64_t> let_go_{0};
 
-  mutable std::mutex mutex_;  // of what follows, to the next empty line
+  mutable std::mutex mutex_;  // guards the members up to the next blank line
   std::condition_variable answered_;
   Seen seen_;
   std::uint64_t wanted_ = 0;  // counts the calls of fresh()
-  std::uint64_t served_ = 0;  // up to which they are answered
+  std::uint64_t served_ = 0;  // the last call that was answered
   control::v1::RecordsReply records_;
   std::string arbiter_;
   std::list<Wire> arrived_;
 
-  // The thread's own.
+  // Used only by the thread.
   std::optional<cli::ControlClient> agent_;
   Instant retry_at_{};
   std::optional<Instant> asked_at_;
-  std::uint64_t asked_for_ = 0;  // wanted_ when it was asked
+  std::uint64_t asked_for_ = 0;  // wanted_ at the time of the request
   Instant last_ask_{};
-  bool news_ = true;  // a record came since the last question
+  bool news_ = true;  // an event arrived since the last request
   std::list<Page> pages_;
-  std::deque<cli::Json> samples_;  // of the last two minutes, one a second: what a new page begins its plots with
+  std::deque<cli::Json> samples_;  // one a second for the last two minutes, for the plots of a new page
   std::int64_t sampled_ns_ = 0;
   std::string status_event_;
   std::array<Told, kSeldom> seldom_;

@@ -1,4 +1,4 @@
-// Who of this machine's users has the other end of a loopback connection, as the kernel tells: for the records.
+// Finds the local user at the other end of a loopback connection, for the event log.
 #pragma once
 
 #include <optional>
@@ -7,9 +7,10 @@
 
 namespace hapair::dashboard {
 
-// `table`: /proc/net/tcp or tcp6. The number of the user whose socket is bound to `port` and connected to `to_port`.
+// The UID of the socket that is bound to `port` and connected to `to_port`. `table` is the content of /proc/net/tcp or
+// tcp6.
 std::optional<unsigned> owner_in(std::string_view table, int port, int to_port);
-// "anna", or "uid 1000" of one without a name; empty where it is not known.
+// "anna", or "uid 1000" for a user without a name; empty if unknown.
 std::string local_user(int port, int to_port);
 
 }  // namespace hapair::dashboard

@@ -35,7 +35,7 @@ Login::Result Login::check(std::string_view authorization, const std::string& so
   }
   const auto& [name, password] = *given;
   const auto user = std::ranges::find(users_, name, &std::pair<std::string, std::string>::first);
-  // Of an unknown name as well, so that the time does not tell which names there are.
+  // Hash for an unknown name too, so that timing does not reveal which names exist.
   const std::string& hash = user == users_.end() ? users_.front().second : user->second;
   const bool right = crypto_pwhash_str_verify(hash.c_str(), password.data(), password.size()) == 0;
   const std::scoped_lock lock(mutex_);

@@ -38,15 +38,15 @@ class Login {
   // `authorization` is the header's value, and `source` the client's address. Thread-safe.
   Result check(std::string_view authorization, const std::string& source, Instant now);
 
-  // What "dashboard.users" is to hold; empty where there is not enough memory.
+  // The hash for "dashboard.users"; empty if there is not enough memory.
   static std::string hash_of(const std::string& password);
 
  private:
   using Mark = std::array<std::uint8_t, crypto_generichash_BYTES>;
 
   std::vector<std::pair<std::string, std::string>> users_;
-  std::array<std::uint8_t, crypto_generichash_KEYBYTES> key_{};  // drawn at the start: no mark outlives it
-  std::mutex mutex_;                                             // of what follows; not held during a check
+  std::array<std::uint8_t, crypto_generichash_KEYBYTES> key_{};  // random for each run
+  std::mutex mutex_;                                             // guards the members below; not held during a check
   std::map<Mark, std::string> known_;
   std::map<std::string, Instant> throttled_until_;  // by source
   bool checking_ = false;

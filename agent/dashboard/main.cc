@@ -21,9 +21,9 @@ using hapair::dashboard::Dashboard;
 using hapair::dashboard::Login;
 
 constexpr int kConfiguration = 78;
-constexpr int kNice = 10;  // whatever beats and decides on this node goes first
+constexpr int kNice = 10;  // heartbeats and decisions take priority
 
-// Not shown while it is typed.
+// Reads without echo.
 std::string ask_password(const char* prompt) {
   termios before{};
   const bool terminal = ::tcgetattr(STDIN_FILENO, &before) == 0;

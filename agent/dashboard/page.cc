@@ -1,6 +1,6 @@
 #include "agent/dashboard/page.h"
 
-// HAPAIR_PAGE: their folder. The assembler reads them.
+// The assembler includes the files from the folder HAPAIR_PAGE.
 #define HAPAIR_FILE(file) ".incbin \"" HAPAIR_PAGE file "\"\n"
 #define HAPAIR_EMBED(name, files) \
   __asm__(".section .rodata\n.balign 16\n" name "_begin:\n" files name "_end:\n.byte 0\n.text\n")

@@ -16,11 +16,11 @@ namespace hapair::dashboard {
 namespace {
 
 constexpr Duration kLastWords = std::chrono::seconds(1);
-constexpr int kBacklog = 128;  // httplib asks for 5, and a fleet of pages comes back at once after a restart
+constexpr int kBacklog = 128;  // httplib uses 5, but all pages reconnect at once after a restart
 
 thread_local bool turned_away = false;
 
-// So many threads, so many connections behind them. httplib's own pool keeps every connection that comes.
+// A thread pool with a bounded queue. httplib's own queue is unbounded.
 class Crew final : public httplib::TaskQueue {
  public:
   explicit Crew(const WebLimits& limits) : most_waiting_(limits.waiting) {
@@ -75,7 +75,7 @@ class Crew final : public httplib::TaskQueue {
   std::vector<std::thread> threads_;
 };
 
-// What httplib reads a request from and writes its answer to.
+// The stream from which httplib reads a request and to which it writes the answer.
 class Conversation final : public httplib::Stream {
  public:
   Conversation(Wire& wire, const WebLimits& limits, WebCounters& counters)
@@ -180,7 +180,7 @@ bool WebServer::process_and_close_socket(socket_t socket) {
   conversation = &stream;
   bool closed = false;
   const auto prepare = [](httplib::Request& request) {
-    // Compressing costs this node more than sending, and parts of an answer are of no use to a page.
+    // Compression costs more than it saves here, and the page needs no ranges.
     request.headers.erase("Accept-Encoding");
     request.ranges.clear();
   };

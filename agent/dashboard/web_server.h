@@ -1,6 +1,5 @@
-// cpp-httplib with bounds: it reads a request and calls its handler; how long a client may take, how much it may send
-// and how many are served at once is decided here. A page that listens to events keeps no thread: once its request is
-// read, its connection is given away.
+// Wraps cpp-httplib with limits on request time, request size and concurrent clients. An event stream holds no thread:
+// its connection is handed over once the request is read.
 #pragma once
 
 #include <httplib.h>
@@ -16,16 +15,16 @@ namespace hapair::dashboard {
 
 struct WebLimits {
   std::size_t threads = 16;
-  std::size_t waiting = 512;          // connections that no thread has yet; further ones are closed at once
+  std::size_t waiting = 512;          // connections that wait for a thread; further ones are closed
   std::size_t request_bytes = 65536;  // with its headers
   std::size_t body_bytes = 4096;
-  Duration to_ask = std::chrono::seconds(5);    // from the connection to the whole request
-  Duration to_read = std::chrono::seconds(10);  // the answer
+  Duration to_ask = std::chrono::seconds(5);    // from the connect until the request is complete
+  Duration to_read = std::chrono::seconds(10);  // for the answer
 };
 
 // Refusals by kind, since the start.
 struct WebCounters {
-  std::atomic<std::uint64_t> turned_away{0};  // nobody was free
+  std::atomic<std::uint64_t> turned_away{0};  // the queue was full
   std::atomic<std::uint64_t> slow{0};         // the request did not come in time
   std::atomic<std::uint64_t> oversized{0};
 };
@@ -35,9 +34,9 @@ class WebServer final : public httplib::Server {
   using TakeWire = std::function<void(Wire)>;
 
   WebServer(WebLimits limits, TlsContext tls, TakeWire take_wire);
-  // The port, or 0 where it cannot be had. `port` 0: any.
+  // Returns the port, or 0 on failure. `port` 0 picks any.
   int bind(const std::string& address, int port);
-  // In a handler: nothing is answered, and the connection goes to `take_wire` when the handler has returned.
+  // Call from a handler. No answer is sent, and `take_wire` gets the connection after the handler returns.
   static void give_away();
 
   [[nodiscard]] bool has_tls() const { return tls_ != nullptr; }

@@ -71,7 +71,7 @@ void Wire::note_tls(int result) {
     default:
       wants_ = Wants::nothing;
   }
-  ERR_clear_error();  // the queue is the thread's, and another connection's next call would find it
+  ERR_clear_error();  // the error queue is per thread, so the next connection would see this error
 }
 
 bool Wire::greet(Instant deadline) {
@@ -84,7 +84,7 @@ bool Wire::greet(Instant deadline) {
   }
 }
 
-// Nothing: no byte is here, or the connection is over (wants_).
+// Empty if no byte is available or the connection has ended; see wants_.
 std::optional<std::size_t> Wire::read_some(std::span<char> into) {
   if (wants_ == Wants::nothing) return std::nullopt;
   if (tls_) {
@@ -158,7 +158,7 @@ void Wire::finish(Instant deadline) {
   ::shutdown(fd_.get(), SHUT_WR);
   std::array<char, 4096> ignored;
   std::size_t seen = 0;
-  // Below TLS: nobody reads what comes.
+  // Reads below TLS, because the data is discarded.
   while (seen < kMostToDrain) {
     const ssize_t n = ::recv(fd_.get(), ignored.data(), ignored.size(), 0);
     if (n > 0) {

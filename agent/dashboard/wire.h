@@ -1,5 +1,4 @@
-// One browser's connection: a socket, under TLS where the configuration has a certificate. Never blocks for longer than
-// it is told.
+// One browser's connection, with TLS if a certificate is configured. No call blocks beyond its deadline.
 #pragma once
 
 #include <openssl/ssl.h>
@@ -27,25 +26,28 @@ std::expected<TlsContext, std::string> load_certificate(const std::string& certi
 
 class Wire {
  public:
-  Wire(Fd fd, SSL_CTX* tls);  // `tls` null: without
+  Wire(Fd fd, SSL_CTX* tls);  // a null `tls` means plain TCP
 
-  // The handshake of TLS, where there is one.
+  // Performs the TLS handshake, if any.
   bool greet(Instant deadline);
-  // Bytes that have come; 0: it was closed, broke, or sent nothing until `deadline`.
+  // Returns 0 after a close, an error or the deadline.
   std::size_t read(std::span<char> into, Instant deadline);
   bool write(std::string_view bytes, Instant deadline);
-  // As many as go without waiting; nothing where the connection is over. What was left goes first in the next call.
+  // Writes without blocking, and returns the count; empty if the connection has ended. The next call must begin with
+  // the rest.
   std::optional<std::size_t> write_some(std::string_view bytes);
-  // Forgets what has come; false where the connection is over.
+  // Discards input. Returns false if the connection has ended.
   bool drain();
-  // Says that nothing follows, and reads a little more: whoever closes over unread bytes takes his answer back.
+  // Shuts down the sending side and drains briefly. Closing with unread input would reset the connection and lose the
+  // answer.
   void finish(Instant deadline);
 
   [[nodiscard]] int fd() const { return fd_.get(); }
   [[nodiscard]] bool wants_to_write() const { return wants_ == Wants::writable; }
 
  private:
-  enum class Wants { readable, writable, nothing };  // what the last call lacked; nothing: the connection is over
+  // what the last call was waiting for; `nothing`: the connection has ended
+  enum class Wants { readable, writable, nothing };
   bool wait(Instant deadline) const;
   std::optional<std::size_t> read_some(std::span<char> into);
   void note_tls(int result);

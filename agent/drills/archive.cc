@@ -25,7 +25,7 @@ bool has_newer_format(const Json& json) {
   return format != json.end() && *format > kReportFormat;
 }
 
-// What report() and the page rely on.
+// Checks the members that the report and the dashboard need.
 bool is_report(const Json& json) {
   if (!json.is_object() || has_newer_format(json) || !json.contains("drill") || !json.contains("checks")) return false;
   const auto measured = json.find("measured");
@@ -52,7 +52,7 @@ std::expected<std::string, std::string> Archive::keep(const Json& drill) const {
   return folder;
 }
 
-// Where there is no such group, root alone reads them, and that is no reason to lose a report.
+// If the group does not exist, the report is still kept, readable only by root.
 void Archive::share() const {
   const auto group = agent::group_named("hapair");
   if (group && ::chown(folder_.c_str(), static_cast<uid_t>(-1), *group) == 0) ::chmod(folder_.c_str(), 0750);

@@ -1,5 +1,5 @@
-// The drills that were run on this node: state_dir/drills/NUMBER/ with report.json, junit.xml and report.html. They
-// stay until somebody deletes them. Members of the group hapair may read them: the node's web page shows them.
+// Stores this node's drills in state_dir/drills/NUMBER/ as report.json, junit.xml and report.html. Nothing deletes
+// them. The group hapair may read them, for the dashboard.
 #pragma once
 
 #include <expected>
@@ -17,11 +17,11 @@ class Archive {
  public:
   explicit Archive(const std::string& state_dir) : folder_(state_dir + "/drills") {}
 
-  // Returns the drill's folder; the error is a sentence.
+  // Returns the drill's folder.
   [[nodiscard]] std::expected<std::string, std::string> keep(const cli::Json& drill) const;
-  // Oldest first: they begin with the time.
+  // Oldest first; each name begins with the time.
   [[nodiscard]] std::vector<std::string> names() const;
-  // Nothing where there is no such drill, or its report cannot be read.
+  // Empty if the drill does not exist or its report is unreadable.
   [[nodiscard]] std::optional<cli::Json> read(const std::string& name) const;
   [[nodiscard]] std::optional<std::string> page(const std::string& name) const;
   // Whether a newer release wrote the report, in a format that this one does not read.

@@ -1,4 +1,5 @@
-// The faults of `hapair drill`: each a row, with what it does, what must follow, and how it is undone.
+// The table of faults for `hapair drill`: what each does, the expected result, and how it is undone. The observer is
+// the node that runs the drill; its partner has the fault.
 #pragma once
 
 #include <cstdint>
@@ -11,9 +12,9 @@
 namespace hapair::drills {
 
 enum class Place : std::uint8_t {
-  partner,   // it is made there, by `hapair drill inject`
-  observer,  // this node makes it, and the partner has it: by its fence device, or by asking for its pools
-  nowhere,   // no node could make it and measure it
+  partner,   // `hapair drill inject` causes it on the partner
+  observer,  // this node causes it, with its fence device or by requesting the partner's pools
+  nowhere,   // no node could both cause and measure it
 };
 
 enum class Pools : std::uint8_t {
@@ -25,21 +26,21 @@ enum class Pools : std::uint8_t {
 struct Fault {
   std::string_view name;
   std::string_view what;    // {partner} and {node} stand for the names
-  std::string_view radius;  // what else feels it
+  std::string_view radius;  // what else it affects
   std::string_view undone;
-  std::string_view verdicts;  // of the partner, any of these words; empty: it stays alive
+  std::string_view verdicts;  // the expected partner state is one of these; empty if it stays alive
   Place place = Place::partner;
   Pools pools = Pools::stay;
-  Duration lasts{};  // before it is undone; zero: until the pools are served here
-  // Built in is how it is made; otherwise drills.programs says it for this node.
+  Duration lasts{};  // until it is undone; zero means until this node serves the pools
+  // If false, this node needs an entry in drills.programs.
   bool built_in = true;
-  bool felt = false;  // by clients, though no pool moves
+  bool felt = false;  // clients notice it although no pool moves
 };
 
 std::span<const Fault> catalogue();
-// Nothing where there is none of that name.
+// Null if there is none.
 const Fault* fault_named(std::string_view name);
-// The one that was most likely meant; may be empty.
+// The most similar name; may be empty.
 std::string nearest_fault(const std::string& name);
 
 bool expects(const Fault& fault, std::string_view verdict);

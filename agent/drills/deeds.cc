@@ -39,7 +39,7 @@ using agent::ProcessSpec;
 
 constexpr std::string_view kFirstPidNamespace = "pid:[4026531836]";  // PROC_PID_INIT_INO (include/linux/proc_ns.h)
 constexpr Duration kOnPatience = std::chrono::seconds(45);
-constexpr Duration kHomePatience = std::chrono::seconds(45);  // a pool may be on its way here still
+constexpr Duration kHomePatience = std::chrono::seconds(45);  // a pool may still be moving to this node
 constexpr Duration kProgramPatience = std::chrono::seconds(30);
 
 Done run_words(std::vector<std::string> words, std::string input = "") {
@@ -52,7 +52,7 @@ Done run_words(std::vector<std::string> words, std::string input = "") {
   return std::unexpected(fmt::format("{}: {}", program, agent::objection_of(result, program)));
 }
 
-// Another process listens to the control socket of each program of ours: this one is told which by the kernel.
+// The process that listens on a control socket, according to the kernel.
 std::expected<pid_t, std::string> listener_of(const std::string& path, int type, std::string_view program) {
   const Fd fd(::socket(AF_UNIX, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   sockaddr_un address{};
@@ -68,7 +68,7 @@ std::expected<pid_t, std::string> listener_of(const std::string& path, int type,
   return peer.pid;
 }
 
-// A signal to hapaird or ccmd, and where it stops them another that lets them go on.
+// Sends a signal to hapaird or ccmd. A stop is undone with SIGCONT.
 class SignalDeed final : public Deed {
  public:
   SignalDeed(Fd process, int signal) : process_(std::move(process)), signal_(signal) {}
@@ -77,7 +77,7 @@ class SignalDeed final : public Deed {
 
  private:
   Done send(int signal) {
-    // One that its service has replaced meanwhile is gone, and so is the fault.
+    // If systemd has replaced the process, the fault has ended too.
     if (::syscall(SYS_pidfd_send_signal, process_.get(), signal, nullptr, 0) == 0 || errno == ESRCH) return {};
     return std::unexpected(errno_text("sending signal " + std::to_string(signal)));
   }
@@ -95,7 +95,7 @@ std::expected<std::unique_ptr<Deed>, std::string> signal_deed(const Fault& fault
   return std::make_unique<SignalDeed>(std::move(process), fault.name.ends_with("kill") ? SIGKILL : SIGSTOP);
 }
 
-// What an operator's own program does.
+// Runs the operator's program.
 class ProgramDeed final : public Deed {
  public:
   explicit ProgramDeed(agent::DrillProgram program) : program_(std::move(program)) {}
@@ -110,7 +110,7 @@ class ProgramDeed final : public Deed {
   bool due_ = false;
 };
 
-// Nothing is to be undone of it.
+// A command that needs no undoing.
 class CommandDeed final : public Deed {
  public:
   explicit CommandDeed(std::vector<std::string> words) : words_(std::move(words)) {}
@@ -121,7 +121,7 @@ class CommandDeed final : public Deed {
   std::vector<std::string> words_;
 };
 
-// Of a resource agent, with its own time-out.
+// Calls a resource agent, with the resource's timeout.
 class CallDeed final : public Deed {
  public:
   explicit CallDeed(ProcessSpec spec) : spec_(std::move(spec)) {}
@@ -174,7 +174,7 @@ class PanicDeed final : public Deed {
   Done undo() override { return {}; }
 };
 
-// Rules of our own table, and the ports of rails that are on one machine.
+// Adds nftables rules, and cuts shared-memory rails through their port files.
 class FilterDeed final : public Deed {
  public:
   FilterDeed(std::string nft, std::string rules, std::vector<ccm::PortFile> ports)
@@ -222,7 +222,7 @@ std::expected<std::unique_ptr<Deed>, std::string> filter_deed(const Fault& fault
   return std::make_unique<FilterDeed>(nft, *rules, std::move(ports));
 }
 
-// The partner's power: what is done to it, and that it is on again at the end.
+// Switches the partner's power, and makes sure that it is on at the end.
 class PowerDeed final : public Deed {
  public:
   enum class Loss : std::uint8_t { none, off, off_and_on };
@@ -235,7 +235,7 @@ class PowerDeed final : public Deed {
     request.mutable_fence_test()->set_power_off_follows(true);
     std::ignore = cli::ask(common_, request);  // without it, the device only stays unmeasured
     if (Done done = power_.all("off"); !done || loss_ == Loss::off) return done;
-    std::this_thread::sleep_for(off_time_);  // a power supply bridges less
+    std::this_thread::sleep_for(off_time_);  // a power supply bridges a shorter cut
     return switch_on();
   }
   Done undo() override { return std::exchange(due_, false) ? switch_on() : Done{}; }
@@ -248,7 +248,7 @@ class PowerDeed final : public Deed {
     while (true) {
       const cli::Json status = status_here(common_, silence);
       if (status.is_object() && !may_be_fencing(status)) break;
-      // The partner is not left without power for a hapaird that does not answer.
+      // Switch the partner on even if hapaird does not answer.
       if (!status.is_object() && clock.now() >= until - kOnPatience + kSilencePatience) break;
       if (clock.now() >= until) return std::unexpected(std::string("fencing of the partner is still in progress"));
       std::this_thread::sleep_for(std::chrono::milliseconds(100));
@@ -295,7 +295,7 @@ class MoveDeed final : public Deed {
   bool due_ = false;
 };
 
-// The partner's half of what the observer does: it only tells how long it lives.
+// The partner's side of a fault that the observer causes. It only reports that it is alive.
 class NoDeed final : public Deed {
  public:
   Done inject() override { return {}; }
@@ -339,7 +339,7 @@ std::expected<std::unique_ptr<Deed>, std::string> deed_on_observer(const Fault& 
   if (!power.reachable()) {
     return std::unexpected(std::string("fencing.devices has no device that can power the partner on again"));
   }
-  // One that is dead would be found out when the partner is to be switched on again.
+  // Find a dead device now, not when the partner must be switched on again.
   if (const auto answers = power.all("status"); !answers) {
     return std::unexpected("the fence device does not report the partner as on: " + answers.error());
   }

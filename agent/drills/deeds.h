@@ -1,4 +1,4 @@
-// How a fault is made on the node where `hapair drill inject` runs, and how it is undone there.
+// Causes and undoes a fault on the node where `hapair drill inject` runs.
 #pragma once
 
 #include <expected>
@@ -12,7 +12,7 @@
 
 namespace hapair::drills {
 
-using Done = std::expected<void, std::string>;  // the error is a sentence
+using Done = std::expected<void, std::string>;
 
 class Deed {
  public:
@@ -20,7 +20,7 @@ class Deed {
   Deed(const Deed&) = delete;
   Deed& operator=(const Deed&) = delete;
   virtual Done inject() = 0;
-  // Also after an inject() that failed: it may have been half done. A second call does nothing.
+  // Also call it after a failed inject(), which may have been half done. A second call does nothing.
   virtual Done undo() = 0;
 
  protected:
@@ -33,9 +33,9 @@ struct DeedPlace {
   agent::DrillConfig drills;
 };
 
-// On the node that has the fault. The error says why this node cannot make it; nothing was done.
+// For the node that has the fault. The error says why it cannot cause it. Changes nothing.
 std::expected<std::unique_ptr<Deed>, std::string> deed_on_partner(const Fault& fault, const DeedPlace& place);
-// On the observer: faults that it makes itself, and switching its partner on again after all that cost a fence.
+// For the observer: the faults that it causes itself, and switching the partner on after a fence.
 std::expected<std::unique_ptr<Deed>, std::string> deed_on_observer(const Fault& fault, const DeedPlace& place);
 
 }  // namespace hapair::drills

@@ -43,14 +43,15 @@ using cli::Json;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr Duration kRecordsPatience = seconds(30);  // for all records of a drill
+constexpr Duration kRecordsPatience = seconds(30);  // to fetch all events of a drill
 constexpr Duration kUndoPatience = seconds(60);     // a fence device may be slow
-constexpr Duration kGoneAfter = seconds(2);        // without a word of the partner's guardian, which has one every 5 ms
-constexpr Duration kSettling = milliseconds(500);  // of the client, before and after
-constexpr Duration kAfterUndo = seconds(5);        // the dead-man timer's own margin over an orderly undo
+// without a message from the partner's guardian, which sends one every 5 ms
+constexpr Duration kGoneAfter = seconds(2);
+constexpr Duration kSettling = milliseconds(500);  // the probe runs this long before and after
+constexpr Duration kAfterUndo = seconds(5);        // the dead-man timer's margin over a normal undo
 constexpr int kClockLooks = 8;
 
-// This program, asked about the same node.
+// A command line for this program with the same node options.
 std::vector<std::string> on_this_node(const Common& common, std::vector<std::string> words) {
   std::error_code ignored;
   std::vector<std::string> all{std::filesystem::read_symlink("/proc/self/exe", ignored).string(), "--config",
@@ -73,7 +74,7 @@ std::tm utc(std::int64_t wall_us) {
   return parts;
 }
 
-// How its clocks stand to ours, by the fastest of some questions.
+// Measures the other host's clock offset, using the fastest of several round trips.
 std::optional<OtherClock> compare_clocks(LineSession& session) {
   const SystemClock clock;
   std::optional<OtherClock> best;
@@ -115,7 +116,7 @@ class Drill {
     if (problem_.empty()) follow();
     undo();
     wait_until_protected();
-    if (not_protected_.empty()) here_->send("well");  // else its guardian goes on
+    if (not_protected_.empty()) here_->send("well");  // otherwise its guardian keeps watching
     pump_for(kSettling);
     return conclude();
   }
@@ -133,7 +134,7 @@ class Drill {
   }
   void tell(const std::string& text) const { announce(common_, number_, std::string(fault_->name), text, seconds(2)); }
 
-  // Everything up to the fault itself. Whatever is missing is said, and what was begun ends with this object.
+  // Prepares everything except the fault. The destructor ends whatever this starts.
   Ready prepare() {
     if (const auto lasts = choose_length(); !lasts) return lasts;
     if (const auto patience = cli::parse_length_us(options_.patience)) {
@@ -159,7 +160,7 @@ class Drill {
     return look_again();
   }
 
-  // An operator may have taken his time to answer.
+  // Checks again, because the operator may have taken long to confirm.
   [[nodiscard]] Ready look_again() const {
     const auto missing = missing_of(readiness(*fault_, config_, look_at_pair(common_, drills_)));
     if (missing.empty()) return {};
@@ -177,7 +178,7 @@ class Drill {
       lasts_ = std::chrono::microseconds(*given);
     }
     if (fault_->name == "resource-fail") {
-      // Up to the monitor that finds it out.
+      // The time until a monitor detects the fault.
       const Duration needed = longest_until_found();
       if (options_.length.empty()) lasts_ = std::max(lasts_, needed);
       if (lasts_ < needed) {
@@ -201,7 +202,7 @@ class Drill {
     }
     const bool leased =
         config_.arbiter == agent::ArbiterKind::mailbox || config_.arbiter == agent::ArbiterKind::corosync;
-    // Renewed every quarter of its time.
+    // A lease is renewed after a quarter of its duration.
     const Duration lease = config_.lease.duration * 3 / 4;
     if (fault_->name == "agent-hang" && leased && lasts_ + seconds(1) >= lease) {
       return refused(
@@ -241,7 +242,7 @@ class Drill {
   }
 
   Ready start_guardians() {
-    // The partner's is told how long it may last; this side undoes it earlier.
+    // The partner's guardian gets a limit, and this side undoes the fault earlier.
     const Duration longest = fault_->pools == Pools::stay ? lasts_ + kAfterUndo : drills_.longest;
     const std::vector<std::string> words{"drill",   "inject",   std::string(fault_->name),
                                          "--drill", number_,    "--from",
@@ -306,7 +307,7 @@ class Drill {
       why_not_ = line.value("why", why_not_);
     }
   }
-  // That the partner lives, of a fault that may end it.
+  // Reads the partner's signs of life during a fault that may end it.
   void read_partner() {
     for (const Json& line : there_->take()) note_life(line);
   }
@@ -322,7 +323,7 @@ class Drill {
     }
   }
 
-  // The node that does nothing itself begins first: it tells what it sees.
+  // The passive node starts first, so that it reports everything.
   void make_fault() {
     const bool observer_does = fault_->place == Place::observer;
     LineSession& first = observer_does ? *there_ : *here_;
@@ -336,7 +337,7 @@ class Drill {
       return;
     }
     fault_ns_ = from->value("injecting_ns", std::int64_t{0}) - behind_ns;
-    if (fault_->name == "panic" || fault_->name == "reboot") return;  // who does it may be gone before it has said so
+    if (fault_->name == "panic" || fault_->name == "reboot") return;  // the node may be gone before it confirms
     await_done(second, behind_ns);
   }
   bool started(LineSession& session) {
@@ -361,7 +362,7 @@ class Drill {
     problem_ = "injecting the fault timed out";
   }
 
-  // Until what the fault leads to has come, or its time is over.
+  // Waits for the expected result, or for the time limit.
   void follow() {
     if (fault_->pools == Pools::stay) return pump_for(lasts_);
     const Instant until = clock_.now() + drills_.longest - kAfterUndo;
@@ -389,8 +390,8 @@ class Drill {
                     time_text(static_cast<double>(undone_ns_ - fault_ns_) / 1e6)));
   }
 
-  // `ticks`: it says all the time that it lives. A node without power says nothing, and its connection may stand for
-  // minutes.
+  // `ticks`: the guardian reports continuously, so silence means that it is gone. The connection to a node without
+  // power may stay open for minutes.
   void undo_by(LineSession& guardian, bool ticks) {
     guardian.send("undo");
     const Instant until = clock_.now() + kUndoPatience;
@@ -444,8 +445,8 @@ class Drill {
     return all;
   }
 
-  // A fence device takes its time. The power was lost between the first sign of it that this node had, which tells when
-  // the partner answered last, and the last word of the partner's guardian.
+  // A fence device acts some time after the command. Estimates the moment from the partner's last heartbeat and its
+  // guardian's last message.
   void find_power_loss(const Json& records) {
     if (last_alive_ns_ <= fault_ns_) return;
     const std::int64_t ordered_ns = fault_ns_;
@@ -526,7 +527,7 @@ class Drill {
   std::string boot_id_;  // the partner's before the fault
   OtherClock partner_clock_;
   std::int64_t probe_ahead_ns_ = 0;
-  std::string why_not_;  // the probe's last try that failed
+  std::string why_not_;  // the probe's last error
   std::optional<LineSession> there_;
   std::optional<LineSession> here_;
   std::optional<LineSession> probe_;
@@ -543,7 +544,7 @@ class Drill {
 }  // namespace
 
 Exit run(const Common& common, const RunOptions& options) {
-  std::signal(SIGPIPE, SIG_IGN);  // of a guardian that is gone; that shows at the next answer
+  std::signal(SIGPIPE, SIG_IGN);  // a guardian that has exited shows at the next read
   const auto fault = find_fault(options.fault);
   if (!fault) return cli::complain(common, fault.error());
   auto setting = load(common);

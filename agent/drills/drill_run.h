@@ -1,5 +1,5 @@
-// `hapair drill run`: looks whether the pair could survive it, makes the fault through guardians, measures, has it
-// undone, waits until the pair is protected again, and writes the report.
+// `hapair drill run`: checks that the pair can survive the fault, causes it through guardians (guardian.h), measures,
+// undoes it, waits until the pair is protected again, and writes the report.
 #pragma once
 
 #include <string>
@@ -10,10 +10,10 @@ namespace hapair::drills {
 
 struct RunOptions {
   std::string fault;
-  std::string yes;               // the pair's name, instead of typing it
-  std::string length;            // "10s": how long the fault lasts; empty: as the catalogue says
-  std::string probe;             // empty: as the configuration says; "none"
-  std::string probe_at;          // words before `hapair drill probe`, such as "/usr/bin/ssh client"
+  std::string yes;               // the pair's name, as confirmation
+  std::string length;            // how long the fault lasts, such as "10s"; empty for the catalogue's default
+  std::string probe;             // empty for the configured one, or "none"
+  std::string probe_at;          // a command prefix for `hapair drill probe`, such as "/usr/bin/ssh client"
   std::string patience = "10m";  // for the pair to be protected again
 };
 

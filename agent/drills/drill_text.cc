@@ -20,7 +20,7 @@ std::string named(std::string_view text, const agent::AgentConfig& config) {
   return with_names(text, config.pair.node.view(), config.pair.partner.view());
 }
 
-// From the fault to the verdict while beats come regularly, and at the most.
+// The time from the fault to its detection: with regular heartbeats, and at most.
 std::pair<Duration, Duration> verdict_times(const Fault& fault, const agent::AgentConfig& config) {
   if (fault.name.starts_with("agent-")) {
     return {config.heartbeat.agent_floor + config.pair.pace, config.heartbeat.ceiling + 2 * config.pair.pace};
@@ -52,7 +52,7 @@ Json expectation(const Fault& fault, const agent::AgentConfig& config) {
                 {"felt", fault.felt}};
   expected["pool_count"] = std::ranges::count_if(
       config.pools, [&](const auto& pool) { return pool.home.view() == config.pair.partner.view(); });
-  // A node that is rebooted in order says so itself, when it has got so far.
+  // In a clean reboot, the node announces the shutdown itself, after an unknown time.
   if (words.empty() || fault.pools == Pools::released) return expected;
   const auto [usual, at_most] = verdict_times(fault, config);
   expected["verdict_ms"] = ms_of(usual);

@@ -25,7 +25,7 @@ struct Plan {
   std::vector<std::string> timeline;  // of a takeover, with this configuration
 };
 
-// What must follow with this configuration, by the arithmetic of `hapair check`.
+// The expected result with this configuration, calculated as `hapair check` does.
 cli::Json expectation(const Fault& fault, const agent::AgentConfig& config);
 
 Plan plan_of(const Fault& fault, const agent::AgentConfig& config, std::vector<Point> points);

@@ -1,4 +1,4 @@
-// The parts of `hapair drill` that only look.
+// The read-only subcommands of `hapair drill`.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -21,14 +21,14 @@ using cli::Json;
 
 namespace {
 
-// Given back at once: a drill that begins now is to have it.
+// Releases the lock at once, so that a drill can take it.
 Point no_other(const std::string& run_dir) {
   const auto lock = open_lock(run_dir);
   return {"no other drill is running", lock ? std::string() : lock.error()};
 }
 
-// A guardian is started there and not told to begin: it says whether the configuration allows the fault, and whether it
-// can be made and no other drill runs.
+// Starts a guardian there without injecting. It reports whether the fault is allowed and possible, and whether another
+// drill is running.
 Point would_make(const Fault& fault, const Setting& setting) {
   const std::string node = setting.config.pair.partner.text();
   Point point{fmt::format("{} allows {} and can inject it", node, fault.name), {}};

@@ -31,7 +31,7 @@ constexpr Duration kAliveEvery = milliseconds(5);
 constexpr Duration kAnnouncePatience = std::chrono::seconds(15);
 constexpr Duration kRecoveryPatience = std::chrono::minutes(10);  // a server boots for minutes
 
-// Never waits: an observer that does not read is no reason to leave a fault standing.
+// Never blocks: an observer that does not read must not keep a fault in place.
 void say(const Json& json) {
   const std::string line = json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
   static_cast<void>(!::write(STDOUT_FILENO, line.data(), line.size()));
@@ -71,7 +71,7 @@ class Guardian {
   }
 
  private:
-  // Who drills looks after the pair until it is well, and says so; should he be gone before, nobody else is left.
+  // The drill command restores the pair and reports that. If it exits first, the guardian takes this over.
   void watch_over() {
     bool well = false;
     std::array<char, 256> bytes{};
@@ -108,7 +108,7 @@ class Guardian {
         end("asked");
       }
     }
-    if (heard_.size() > bytes.size()) end("gone");  // no observer of ours
+    if (heard_.size() > bytes.size()) end("gone");  // not a hapair observer
   }
 
   void go() {
@@ -127,7 +127,8 @@ class Guardian {
       say({{"failed", problem_}});
       return end("failed");
     }
-    // A memory of hundreds of gigabytes is not filled in a moment; what costs pools has its time from the beginning on.
+    // Filling a large memory takes time, so the limit starts now. For a fault that moves pools it runs from the
+    // beginning.
     if (fault_->pools == Pools::stay) until_ = clock_.now() + longest_;
     say({{"done_ns", ns_of(clock_.now())}});
   }
@@ -144,7 +145,7 @@ class Guardian {
                                 : why == "gone"   ? " because the controlling node disconnected"
                                 : why == "failed" ? " because it could not be injected"
                                                   : "";
-    if (options_.observer && why != "gone") return;  // who drills tells it here
+    if (options_.observer && why != "gone") return;  // the drill command logs it on this node
     tell(fmt::format("drill {}: {} undone{}{}{}", options_.drill, fault_->name, because,
                      problem_.empty() ? "" : "; error: ", problem_),
          kAnnouncePatience);
@@ -168,10 +169,10 @@ class Guardian {
   bool going_ = false;
   bool ended_ = false;
   bool undone_ = false;
-  bool gone_ = false;  // who drills
+  bool gone_ = false;  // the drill command has exited
 };
 
-// Out of reach of whoever ends the command or its terminal, and the last that the kernel kills for its memory.
+// Detaches from the command and its terminal, and becomes the OOM killer's last choice.
 void stand_alone() {
   ::setsid();
   for (const int signal : {SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGPIPE}) std::signal(signal, SIG_IGN);

@@ -11,8 +11,8 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr int kLookEveryMs = 10;  // at the deadlines, while nothing comes
-// A real network's, not the demonstration's.
+constexpr int kLookEveryMs = 10;  // how often the deadlines are checked
+// Timeouts for a real network, longer than the demo's.
 constexpr iscsi::Patience kPatience{
     .connect = milliseconds(50), .dial = milliseconds(250), .operation = milliseconds(250)};
 

@@ -1,5 +1,4 @@
-// What a drill's probe does with iscsi://: a client that stays logged in and reads the first block of a LUN again and
-// again.
+// The drill probe for iscsi://: a client that stays logged in and repeatedly reads the first block of a LUN.
 #pragma once
 
 #include <memory>
@@ -14,7 +13,8 @@ class IscsiReads {
  public:
   explicit IscsiReads(iscsi::Target target) : target_(std::move(target)) {}
 
-  // One read, after a login where there is no session. Empty, or why it failed: the next one logs in anew.
+  // One read, after a login if needed. Returns the error, or an empty string. After an error, the next call logs in
+  // again.
   std::string once();
 
  private:
@@ -24,7 +24,7 @@ class IscsiReads {
   bool answered_ = false;
 };
 
-// As which a target's access list knows this host: the name in `file` (open-iscsi's), else one of hapair's own.
+// This host's initiator name from open-iscsi's `file`, or else hapair's default.
 std::string initiator_name(const std::string& file = "/etc/iscsi/initiatorname.iscsi");
 
 }  // namespace hapair::drills

@@ -41,7 +41,7 @@ std::expected<LineSession, std::string> LineSession::start(const std::vector<std
 
 void LineSession::send(const std::string& line) {
   const std::string bytes = line + "\n";
-  // One that is gone shows at the next read.
+  // A process that has exited shows at the next read.
   static_cast<void>(!::write(in_.get(), bytes.data(), bytes.size()));
 }
 

@@ -1,4 +1,4 @@
-// Another process that answers a JSON object a line: a guardian or a probe, here or through drills.partner_command.
+// A child process that answers in lines of JSON: a guardian or a probe, local or through drills.partner_command.
 #pragma once
 
 #include <sys/types.h>
@@ -17,20 +17,20 @@ namespace hapair::drills {
 
 class LineSession {
  public:
-  // words[0] is an absolute path. `inherited` stays open in it, under the same number; -1: nothing.
+  // words[0] is an absolute path. The child inherits the descriptor `inherited`, unless that is -1.
   static std::expected<LineSession, std::string> start(const std::vector<std::string>& words, int inherited = -1);
   LineSession(LineSession&&) = default;
   LineSession& operator=(LineSession&&) = default;
-  // Its standard input ends, which tells it that nobody is there any more.
+  // Closes the child's standard input, which tells it to finish.
   ~LineSession() = default;
 
   void send(const std::string& line);
-  // The next object that has `key`, waited for; others are passed over. Nothing: it did not come, or the process ended.
+  // Waits for the next object that has `key`, and skips others. Empty after a timeout or if the process has ended.
   std::optional<cli::Json> await(const std::string& key, Duration patience);
-  // What has come, without a wait.
+  // Returns what has arrived, without waiting.
   std::vector<cli::Json> take();
   [[nodiscard]] bool over() const { return over_; }
-  // What it said on standard error: one line.
+  // Its standard error, as one line.
   [[nodiscard]] std::string complaint() const;
   // Closes its input and waits for its end.
   void finish(Duration patience);

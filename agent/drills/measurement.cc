@@ -17,8 +17,8 @@ namespace {
 
 using cli::Json;
 
-constexpr std::int64_t kBeforeNs = 200'000'000;  // of records before the fault: what they tell of may be older
-constexpr std::int64_t kLateNs = 20'000'000;     // a try that succeeded after more than that was late
+constexpr std::int64_t kBeforeNs = 200'000'000;  // events this long before the fault are included
+constexpr std::int64_t kLateNs = 20'000'000;     // a successful probe that took longer counts as late
 constexpr std::array<std::string_view, 20> kTold{
     "evidence",         "verdict",          "implication",     "claim-durable",       "epoch-durable",
     "fence-started",    "fence-device",     "fence-confirmed", "fence-failed",        "permit",
@@ -62,8 +62,8 @@ class Measurement {
  private:
   [[nodiscard]] double ms(std::int64_t ns) const { return rounded(static_cast<double>(ns - seen_->fault_ns) / 1e6); }
 
-  // Of each life of the partner's kernel how far its boot time is behind its wall clock: the least that a record shows,
-  // for each is written a little after what it tells of.
+  // For each boot of the partner, the offset of its wall clock from its boot time. Takes the minimum, because an event
+  // is logged slightly after it happens.
   [[nodiscard]] std::map<std::string, std::int64_t> wall_bases() const {
     std::map<std::string, std::int64_t> bases;
     for (const Json& record : seen_->there) {
@@ -88,7 +88,7 @@ class Measurement {
           boot_id == seen_->partner.boot_id ? when - seen_->partner.ahead_ns
                                             : when + bases.at(boot_id) - seen_->partner.wall_ahead_ns);
     }
-    // Those of one node at one moment stay in their order.
+    // Simultaneous events of one node keep their order.
     std::ranges::sort(entries_, {},
                       [](const Entry& entry) { return std::tuple(entry.at_ns, entry.node, entry.record); });
   }
@@ -109,8 +109,8 @@ class Measurement {
     phases_.push_back({{"name", std::move(name)}, {"node", node}, {"from_ms", ms(from_ns)}, {"to_ms", ms(to_ns)}});
   }
 
-  // What a partner shows is evidence from its first sight on. Of one that shows nothing the last signs of life are told
-  // as well; evidence is that they have been missing for too long.
+  // When the evidence for a verdict was complete: the first sighting of a state, or for a silence its timeout rather
+  // than the last heartbeat.
   [[nodiscard]] std::optional<std::int64_t> evidence_of(const Entry& verdict) const {
     std::optional<std::int64_t> found;
     for (const Entry& entry : entries_) {
@@ -196,7 +196,7 @@ class Measurement {
         continue;
       }
       const std::int64_t ended = each.at_ns + each.took_ns;
-      if (ended < seen_->fault_ns) lost_here = 0;  // what was lost before the fault is not its doing
+      if (ended < seen_->fault_ns) lost_here = 0;  // earlier failures are not due to the fault
       if (each.took_ns > kLateNs) ++late;
       if (lost_here != 0) {
         outages.push_back({{"from_ms", ms(last_ok)}, {"to_ms", ms(ended)}, {"lost", lost_here}});
@@ -211,7 +211,7 @@ class Measurement {
       last_ok = ended;
     }
     if (lost_here != 0) outages.push_back({{"from_ms", ms(last_ok)}, {"to_ms", nullptr}, {"lost", lost_here}});
-    if (outages.empty()) figures["outage_ms"] = 0;  // of one without an end there is no figure
+    if (outages.empty()) figures["outage_ms"] = 0;  // an outage that has not ended has no figure
     figures["outage_longest_ms"] = rounded(longest);
     figures["outage_all_ms"] = rounded(all);
     figures["tries"] = seen_->tries.size();

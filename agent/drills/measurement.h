@@ -1,5 +1,5 @@
-// What a drill took, from the records of both nodes and the tries of a client. Pure: times are the observer's
-// CLOCK_BOOTTIME, and in what is returned milliseconds since the fault.
+// Computes a drill's timings from both nodes' events and the probe's results. Pure. Inputs use the observer's
+// CLOCK_BOOTTIME; results are milliseconds since the fault.
 #pragma once
 
 #include <cstdint>
@@ -12,9 +12,9 @@
 
 namespace hapair::drills {
 
-// Another host's clocks, as they stood when its guardian or probe was asked.
+// Another host's clock offsets, as measured through its guardian or probe.
 struct OtherClock {
-  std::string boot_id;             // the life of its kernel that `ahead_ns` is of
+  std::string boot_id;             // the boot for which `ahead_ns` is valid
   std::int64_t ahead_ns = 0;       // its CLOCK_BOOTTIME minus ours
   std::int64_t wall_ahead_ns = 0;  // its wall clock minus our CLOCK_BOOTTIME
   std::int64_t uncertain_ns = 0;   // half of the fastest round trip
@@ -29,11 +29,11 @@ struct Try {
 struct Seen {
   std::int64_t fault_ns = 0;
   std::int64_t undone_ns = 0;
-  std::int64_t protected_ns = 0;  // 0: it was not within the time that was given
-  cli::Json here;                 // records, an array
+  std::int64_t protected_ns = 0;  // 0 if the pair was not protected again in time
+  cli::Json here;                 // an array of events
   cli::Json there;
   OtherClock partner;
-  std::vector<Try> tries;  // by their time; none: no probe ran
+  std::vector<Try> tries;  // in time order; empty if no probe ran
 };
 
 // {"figures", "phases", "marks", "outages"}

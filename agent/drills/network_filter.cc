@@ -10,7 +10,7 @@ namespace {
 constexpr std::string_view kInChain = "type filter hook prerouting priority raw; policy accept;";
 constexpr std::string_view kOutChain = "type filter hook output priority raw; policy accept;";
 
-// What packets of one rail or network look like.
+// Matches the packets of one rail or network.
 struct Flow {
   std::string own;
   std::string partner;
@@ -20,8 +20,8 @@ struct Flow {
 
 std::string_view family_of(const std::string& address) { return address.contains(':') ? "ip6" : "ip"; }
 
-// Of TCP the port may be either end's, for each node connects to the other; beats have the same one at both, and a rule
-// for each end would lose packets twice.
+// With TCP, either end may have the port, because each node connects to the other. UDP heartbeats use the same port at
+// both ends, so two rules would apply the loss twice.
 std::string rules_of(const Flow& flow, bool incoming, std::string_view verdict) {
   const std::string& from = incoming ? flow.partner : flow.own;
   const std::string& to = incoming ? flow.own : flow.partner;

@@ -1,4 +1,4 @@
-// nftables rules that take a pair's own packets away, and nobody else's: a table of its own, which is deleted again.
+// nftables rules that drop only the pair's own packets. They use a separate table, which is deleted afterwards.
 #pragma once
 
 #include <cstdint>
@@ -12,15 +12,15 @@ namespace hapair::drills {
 enum class Cut : std::uint8_t {
   first_rail,
   all_rails,
-  first_network_in,  // what comes, and not what goes
-  everything,        // every rail and every network of beats
-  some,              // 20 of 100 packets that come over any of them
+  first_network_in,  // incoming packets only
+  everything,        // every rail and heartbeat network
+  some,              // 20 % of the incoming packets on each of them
 };
 
 inline constexpr const char* kFilterTable = "inet hapair_drill";
 
-// For `nft -f -`. Empty where the rails that are meant have no packets, but a port file (fabric shm). The error says
-// which rail passes by the kernel's filter, or what is missing.
+// Input for `nft -f -`. Empty if the rails use shared memory. The error names a rail that bypasses the kernel's filter,
+// or what is missing.
 std::expected<std::string, std::string> filter_rules(const ccm::PairConfig& pair, Cut cut);
 
 }  // namespace hapair::drills

@@ -1,4 +1,4 @@
-// What a drill's probe does with nfs://: a client that stays mounted and asks for the file system's free space.
+// The drill probe for nfs://: a client that stays mounted and asks for the file system's free space.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-// The partner's power switch, as a drill uses it: the fence agents of the configuration.
+// Lets a drill switch the partner's power with the configured fence devices.
 #pragma once
 
 #include <expected>
@@ -14,13 +14,12 @@ namespace hapair::drills {
 class PartnerPower {
  public:
   explicit PartnerPower(const agent::FencingConfig& fencing);
-  // There is one at all.
   [[nodiscard]] bool reachable() const { return !devices_.empty(); }
-  // All fence agents of the first level that has some, which confirm together, do `action`. The error is a sentence.
+  // Runs `action` on every device of the first level that switches power.
   [[nodiscard]] std::expected<void, std::string> all(std::string_view action) const;
-  // What is off is switched on, and so is what does not tell: again and again until it is done or the time is over.
-  // Devices of later levels too, for any of them may have cut the power, and the last first: the earlier ones may
-  // depend on it. False where all was on.
+  // Switches on every device that is off or does not answer, and retries until `patience` ends. It covers all levels,
+  // because any may have cut the power, and starts with the last, because earlier ones may depend on it. Returns false
+  // if all were on.
   [[nodiscard]] std::expected<bool, std::string> on_again(Duration patience) const;
 
  private:

@@ -26,7 +26,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr Duration kPace = milliseconds(10);  // from the start of one try to the next
-// A lost packet would be sent again after a second: a new try tells sooner that the service is back.
+// TCP repeats a lost packet after a second. A new attempt notices sooner that the service is back.
 constexpr Duration kConnectPatience = milliseconds(50);
 constexpr Duration kAnswerPatience = milliseconds(250);
 constexpr Duration kCommandPatience = std::chrono::seconds(5);
@@ -68,7 +68,7 @@ Fd connected(const addrinfo& address, Instant until) {
   return answered ? std::move(fd) : Fd();
 }
 
-// As the others that follow: empty, or why not.
+// This and the following functions return an error, or an empty string.
 std::string served(const ProbeTarget& target, const Fd& fd, Instant until) {
   const std::string request =
       fmt::format("GET {} HTTP/1.0\r\nHost: {}\r\nConnection: close\r\n\r\n", target.path, target.host);
@@ -97,9 +97,9 @@ std::string ended_well(const std::vector<std::string>& words) {
   return result.code == 0 ? std::string() : fmt::format("the command exited with status {}", result.code);
 }
 
-using Asking = std::function<std::string()>;  // once
+using Asking = std::function<std::string()>;  // makes one attempt
 
-// The error says why it cannot be asked at all.
+// The error says why the target cannot be probed at all.
 std::expected<Asking, std::string> asking(const ProbeTarget& target) {
   using Kind = ProbeTarget::Kind;
   if (target.kind == Kind::command) return [words = target.words] { return ended_well(words); };
@@ -126,14 +126,14 @@ std::expected<Asking, std::string> asking(const ProbeTarget& target) {
   };
 }
 
-// Byte by byte: what follows it is for others.
+// Reads single bytes, so that later input stays unread.
 std::string first_line() {
   std::string line;
   for (char c = 0; line.size() < 4096 && ::read(STDIN_FILENO, &c, 1) == 1 && c != '\n';) line += c;
   return line;
 }
 
-// False: whoever listens is gone.
+// Returns false if the input has ended.
 bool answer_orders(Duration patience) {
   pollfd wait{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
   const auto ms = std::chrono::ceil<milliseconds>(std::max(patience, Duration{}));

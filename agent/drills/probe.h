@@ -1,11 +1,11 @@
-// `hapair drill probe`: a client that asks for one service again and again and tells how each try went. It is run by
-// whoever drills, or at the host of a real client (--probe-at).
+// `hapair drill probe`: a client that repeatedly uses one service and reports each attempt. It runs on the observer, or
+// on a real client's host (--probe-at).
 //
 //   tcp:HOST:PORT                a connection
 //   http://HOST[:PORT]/PATH      a GET that is answered with a status below 400
 //   iscsi://HOST[:PORT]/IQN/LUN  a read of the LUN's first block, by a client that stays logged in
 //   nfs://HOST/PATH              a request for the free space, by an NFSv3 client that stays mounted
-//   command:WORD WORD...         a program that ends with 0, such as a read of a mount
+//   command:WORD WORD...         a program that exits with 0, such as a read of a mount
 #pragma once
 
 #include <cstdint>
@@ -21,21 +21,21 @@ namespace hapair::drills {
 struct ProbeTarget {
   enum class Kind : std::uint8_t { tcp, http, iscsi, nfs, command };
   Kind kind = Kind::tcp;
-  std::string host;  // of an IPv6 address without its brackets
+  std::string host;  // an IPv6 address has no brackets here
   std::string port;
-  std::string path;  // of iscsi the name of the target
+  std::string path;  // for iSCSI, the target's name
   int lun = 0;
   std::vector<std::string> words;
 };
 
-// Instead of a target: it is the first line of the input. A shell on the way, such as ssh's, would take it apart.
+// Means that the target is on the first line of the input, where ssh's shell cannot split it.
 inline constexpr std::string_view kTargetFollows = "-";
 
 // The error says what was found and what is allowed.
 std::expected<ProbeTarget, std::string> parse_probe(const std::string& text);
 
-// A line for each try: {"at_ns", "took_us", "ok"}, and "why" where it failed; and it answers "time" as a guardian does.
-// Until its input ends.
+// Prints {"at_ns", "took_us", "ok"} for each attempt, with "why" after a failure, until its input ends. It answers
+// "time" as a guardian does.
 cli::Exit probe(const cli::Common& common, const std::string& target);
 
 }  // namespace hapair::drills

@@ -18,7 +18,7 @@ void add(std::vector<Point>& points, std::string what, bool holds, std::string m
   points.push_back({std::move(what), holds ? std::string() : std::move(missing)});
 }
 
-// "rail shm is searching"; empty where all work.
+// For example "rail shm is searching". Empty if all links work.
 std::string broken_link(const Json& ccm) {
   for (const Json& rail : ccm.value("rails", Json::array())) {
     if (text(rail, "handshake") != "connected") {
@@ -49,7 +49,7 @@ void look_at_node(const Json& status, std::vector<Point>& points) {
       fmt::format("on {}, {}; another fault could cause an outage", node, broken));
   for (const Json& forbidden : status.value("inhibitions", Json::array())) {
     const std::string what = text(forbidden, "what");
-    if (what == "partner-maintenance") continue;  // the partner tells it too
+    if (what == "partner-maintenance") continue;  // the partner's own status reports it
     add(points, fmt::format("automatic failover is enabled on {}", node), false,
         fmt::format("{} is set on {} ({}); run hapair {}", what == "maintenance" ? what : "disable " + what, node,
                     text(forbidden, "reason"), what == "maintenance" ? "maintenance off" : "enable " + what));
@@ -93,7 +93,7 @@ void look_at_pools(const agent::AgentConfig& config, const PairView& view, std::
   }
 }
 
-// One that dies for real while a drill has used up the last fence would stay where it is.
+// If a drill used the last fence that the limit allows, a real failure would not be taken over.
 void look_at_fences(const Json& status, std::uint32_t least, std::vector<Point>& points) {
   const auto left = status.find("fences_left");
   if (left == status.end() || !left->is_number_unsigned()) return;
@@ -109,7 +109,7 @@ bool has_other_way(const agent::AgentConfig& config, bool disk) {
                              [disk](const auto& network) { return !disk || !network.device.empty(); });
 }
 
-// hapaird counts them from the pool's start on, and gives the pool away after the last.
+// hapaird counts restarts from the pool's start, and fails the pool over after the last.
 void look_at_restarts(const agent::AgentConfig& config, const Json& there, std::vector<Point>& points) {
   const auto partner = config.pair.partner.view();
   const auto pool =
@@ -150,7 +150,7 @@ void look_at_takeover(const Fault& fault, const agent::AgentConfig& config, cons
       fmt::format("fencing.devices has no device that can power {} on again", partner));
 }
 
-// Of cuts: something must be left that tells each node that the other lives.
+// A drill that cuts links must leave one that still carries heartbeats.
 void look_at_ways(const Fault& fault, const agent::AgentConfig& config, std::vector<Point>& points) {
   if (fault.name == "rail-cut") {
     add(points, "another rail remains", config.pair.rails.size() > 1, "there is only one rail; use rails-cut");

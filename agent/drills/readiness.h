@@ -1,4 +1,4 @@
-// Whether a pair could survive a drill now, from what both of its nodes say of themselves. Pure.
+// Decides from both nodes' status whether the pair can survive a drill now. Pure.
 #pragma once
 
 #include <string>
@@ -12,10 +12,10 @@ namespace hapair::drills {
 
 struct Point {
   std::string what;     // what must hold
-  std::string missing;  // why it does not, and what to do; empty: it holds
+  std::string missing;  // what is wrong, and the remedy; empty if it holds
 };
 
-// `here` and `there`: `hapair status --json` of the observer and of its partner; null where one does not answer, and
+// `here` and `there` are `hapair status --json` of the observer and its partner. If one does not answer, it is null and
 // `silence` says why.
 struct PairView {
   cli::Json here;
@@ -23,9 +23,9 @@ struct PairView {
   std::string silence;
 };
 
-// That both nodes are well and each pool is served at home: before a drill, and again at its end.
+// Checks that both nodes are healthy and each pool is served at home. Used before and after a drill.
 std::vector<Point> protection(const agent::AgentConfig& config, const PairView& view);
-// That, and what this fault needs besides.
+// protection(), and this fault's own requirements.
 std::vector<Point> readiness(const Fault& fault, const agent::AgentConfig& config, const PairView& view);
 
 // What is missing, a sentence each.

@@ -20,7 +20,7 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr Duration kRecoveryPoll = milliseconds(500);
-constexpr Duration kLate = seconds(5);  // of a giveback by itself
+constexpr Duration kLate = seconds(5);  // an automatic giveback is overdue after this
 constexpr Duration kPowerOnTimeout = seconds(10);
 
 bool is_one_of(const std::string& state, std::initializer_list<std::string_view> states) {
@@ -87,7 +87,7 @@ void Recovery::give_power(const Json& status) {
   const bool fenced = fenced_ns > fence_seen_ns_ && text(fence, "result") == "confirmed";
   if ((!owes_power_ && !fenced) || !power_.reachable()) return;
   const auto done = power_.on_again(kPowerOnTimeout);
-  if (!done) return;  // again at the next look
+  if (!done) return;  // retried at the next call
   owes_power_ = false;
   fence_seen_ns_ = std::max(fence_seen_ns_, fenced_ns);
   if (*done) tell_(fmt::format("{} was powered on again", partner_));

@@ -1,9 +1,8 @@
-// What a drill may leave behind on the observer's side, whoever is left to mend it: a partner that was fenced for it
-// and is without power, and pools that do not go home by themselves.
+// Restores the pair after a drill, on the observer: switches a fenced partner on, and gives back pools that do not
+// return automatically.
 //
-// It does each thing once, tells it in the node's records, and leaves alone what an operator has forbidden anything
-// about. Nothing is switched on while a fence is under way: "on" between the offs of two outlets would let the fence be
-// confirmed of a machine that never stopped.
+// It takes each step once, logs it, and respects the operator's inhibitions. It switches nothing on during a fence: an
+// "on" between the "off" of two outlets would confirm the fence of a server that never stopped.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +20,7 @@
 
 namespace hapair::drills {
 
-// By hapaird's status: a pool is claimed here, so the partner may be fenced at this moment.
+// True if hapaird's status shows a claim, so that a fence may be in progress.
 bool may_be_fencing(const cli::Json& status);
 // How long a hapaird that does not answer may still have a fence under way.
 inline constexpr Duration kSilencePatience = std::chrono::seconds(15);
@@ -30,13 +29,13 @@ class Recovery {
  public:
   using Tell = std::function<void(const std::string&)>;
 
-  // Of what happened since the drill began, at `since`. `owes_power`: it has switched the partner off itself, and may
-  // not have switched it on again.
+  // Handles what has happened after `since`. `owes_power`: the drill switched the partner off, and may not have
+  // switched it on.
   Recovery(const cli::Common& common, const agent::AgentConfig& config, Instant since, bool owes_power, Tell tell);
-  // A look at the pair, and what it needs now. True: the partner is alive and has its pools, or an operator is at work.
-  // May be called as often as one likes.
+  // Checks the pair and takes the next step. Returns true if the partner is alive and has its pools, or an operator has
+  // intervened. Safe to repeat.
   bool look();
-  // Looks again and again until then, or until the time is over.
+  // Repeats look() until it returns true or `patience` ends.
   void until_well(Duration patience);
 
  private:
@@ -45,19 +44,19 @@ class Recovery {
 
   cli::Common common_;
   std::string partner_;
-  Duration goes_by_itself_;  // so long after the partner is back
+  Duration goes_by_itself_;  // the automatic giveback delay
   PartnerPower power_;
   Tell tell_;
   SystemClock clock_;
-  std::int64_t fence_seen_ns_;  // power was given back after the one that ended then
+  std::int64_t fence_seen_ns_;  // the end of the last fence after which power was restored
   bool owes_power_;
   std::set<std::string> asked_;  // pools whose giveback was asked for
   std::optional<Instant> alive_since_;
-  std::optional<Instant> silent_since_;  // this node's hapaird
+  std::optional<Instant> silent_since_;  // when the local hapaird stopped answering
   Instant next_;
 };
 
-// An operator's giveback of the partner's pools that are served here; those that are on their way here are waited for.
+// Gives back the partner's pools that are served here, and waits for those that are still starting.
 std::expected<void, std::string> send_pools_home(const cli::Common& common, const std::string& partner,
                                                  Duration patience);
 

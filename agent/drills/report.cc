@@ -82,12 +82,12 @@ void judge_client(Json& drill, const Json& expected, const Json& figures) {
              : "the service did not recover");
 }
 
-// Of the drill itself, or the latest of its pools.
+// The drill's own figure, or else the largest of its pools'.
 std::optional<double> figure(const Json& drill, const char* key) {
   const Json& figures = drill.at("measured").at("figures");
   auto latest = number(figures, key);
   for (const Json& pool : figures.value("pools", Json::array())) latest = std::max(latest, number(pool, key));
-  // A pool goes home when the fault is undone, whenever that was.
+  // Count the giveback from the moment at which the fault was undone.
   if (latest && key == std::string_view("home_again_ms")) *latest -= number(drill, "undone_ms").value_or(0);
   return latest;
 }
@@ -120,7 +120,7 @@ void judge_against_earlier(Json& drill, const std::vector<Json>& earlier) {
       drill["earlier"]["outage_most_ms"] = before.back();
     }
     if (before.size() < kEnoughEarlier) continue;
-    // Twice as long is a change that somebody should know of.
+    // Flag a time that has doubled.
     check(drill, one.check, *now <= std::max(2 * median, median + 100),
           fmt::format("{} {}; in {} earlier drills {} to {}, median {}", one.words, time_text(*now), before.size(),
                       time_text(before.front()), time_text(before.back()), time_text(median)));

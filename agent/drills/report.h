@@ -1,6 +1,5 @@
-// A drill's result, the JSON document that is kept in state_dir/drills/NUMBER/report.json, and what is made of it: what
-// the terminal shows, JUnit XML, and one HTML page that needs nothing else. All texts are escaped: they come from two
-// nodes and an operator.
+// Renders a drill's result (state_dir/drills/NUMBER/report.json) as terminal text, JUnit XML, and a self-contained HTML
+// page. All strings are escaped, because they come from two nodes and an operator.
 #pragma once
 
 #include <string>
@@ -10,8 +9,8 @@
 
 namespace hapair::drills {
 
-// Adds "checks" (what was expected, and whether it came so) and "ok" to a document that has "expected" and "measured";
-// and "earlier", from documents of the same fault on the same pair.
+// Compares "measured" with "expected" and adds "checks" and "ok". Adds "earlier" from past drills of the same fault and
+// pair.
 void judge(cli::Json& drill, const std::vector<cli::Json>& earlier);
 
 std::string report_text(const cli::Json& drill);

@@ -1,5 +1,4 @@
-// The page is read on paper too: no script, no outside file, both colour schemes, and nothing that only a pointer
-// shows.
+// The page must print well: no script, no external file, both colour schemes, and nothing that needs a pointer.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -58,10 +57,10 @@ main{max-width:none;padding:0}section,tr,.tile{break-inside:avoid}table{font-siz
 // A bar of the drawing.
 struct Bar {
   std::string name;
-  std::string colour;  // a class of the style
+  std::string colour;  // a CSS class
   double from = 0;
   double to = 0;
-  std::string says;  // behind it
+  std::string says;  // the label after it
 };
 
 constexpr double kLeft = 232;
@@ -85,7 +84,7 @@ class Drawing {
   void add(const Bar& bar) {
     if (bar.to >= from_ && bar.from <= to_) bars_.push_back(bar);
   }
-  // Of a row of marks; `colour` is a class of the style.
+  // `colour` is a CSS class.
   void add_marks(const std::string& name, const std::string& colour, const std::vector<double>& at) {
     rows_.push_back({name, colour, at});
   }
@@ -123,7 +122,7 @@ class Drawing {
       out += label(bar.name, y);
       out += fmt::format("<rect class=\"{}\" x=\"{:.1f}\" y=\"{:.1f}\" width=\"{:.1f}\" height=\"14\" rx=\"2\"/>",
                          bar.colour, left, y + 2, right - left);
-      // Where there is no room behind it, in it, and where it is too short for that, before it.
+      // The label goes after the bar if there is room, else inside it, else before it.
       const bool behind = right < kWidth - 74;
       const bool within = !behind && right - left > 74;
       out +=
@@ -189,7 +188,7 @@ std::string tiles_of(const Json& drill, const Json& figures) {
   return out + "</div>\n";
 }
 
-// `whole`: up to the proof that the pair is protected again, else until the service answered.
+// With `whole`, the drawing extends until the pair is protected again; otherwise until the service answered.
 std::string drawing_of(const Json& drill, double from, double to, bool whole) {
   const Json& measured = drill.at("measured");
   const std::string observer = text(drill, "observer");
@@ -218,10 +217,10 @@ std::string drawing_of(const Json& drill, double from, double to, bool whole) {
   return drawing.svg(whole ? "the whole drill" : "the failover");
 }
 
-// A clock is never known to nothing: two readings of one clock stand this far apart at most.
+// The uncertainty is never zero, because even two readings of one clock differ.
 std::string within(std::optional<double> uncertain_ms) { return time_text(std::max(0.1, uncertain_ms.value_or(0))); }
 
-// Until all that the fault led to at first was over.
+// When the first effects of the fault had ended.
 double failover_end(const Json& measured) {
   const Json& figures = measured.at("figures");
   double end = std::max({50.0, number(figures, "verdict_ms").value_or(0), number(figures, "answering_ms").value_or(0)});

@@ -1,4 +1,4 @@
-// A program of others, run to its end while nothing else is to be done.
+// Runs an external program and waits for it.
 #pragma once
 
 #include <string>
@@ -9,9 +9,9 @@
 namespace hapair::drills {
 
 agent::ProcessResult run_to_end(agent::ProcessSpec spec);
-// What a service's programs have: a PATH, and answers in English.
+// A service's PATH, and English messages.
 const std::vector<std::string>& usual_environment();
-// The first of this name in the folders that a service's PATH has; empty where there is none.
+// Searches a service's PATH. Empty if the program is not found.
 std::string program_named(const std::string& name);
 
 }  // namespace hapair::drills

@@ -34,17 +34,17 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// A process of the guardian's that makes the fault, and ends with it.
+// A child of the guardian that causes the fault, and exits with the guardian.
 class Helper final : public Deed {
  public:
-  // Calls `ready` once with nothing, or with why it cannot be made; returns when `wait` says so.
+  // The child calls `ready` once, with an error or an empty string, and returns when `wait` returns false.
   struct Guardian {
     int fd;
     void ready(const std::string& problem = "") const {
       const std::string line = problem + "\n";
       static_cast<void>(!::write(fd, line.data(), line.size()));
     }
-    // False: it is over.
+    // Returns false when the fault should end.
     [[nodiscard]] bool wait(Duration time) const {
       pollfd wait{.fd = fd, .events = POLLIN, .revents = 0};
       return ::poll(&wait, 1, static_cast<int>(time / milliseconds(1))) == 0;
@@ -126,7 +126,7 @@ void count(const Helper::Guardian& guardian) {
   for (const pid_t pid : more) ::kill(pid, SIGKILL);
 }
 
-// Of /proc/meminfo, in KiB.
+// A field of /proc/meminfo, in KiB.
 std::uint64_t memory_of(std::string_view name) {
   std::ifstream lines("/proc/meminfo");
   std::uint64_t kib = 0;
@@ -151,7 +151,7 @@ void take_memory(const Helper::Guardian& guardian) {
   };
   take_more();
   guardian.ready();
-  // What was swapped out is wanted again, and so is what others have given back.
+  // Touch swapped pages again, and take memory that others have freed.
   while (guardian.wait(milliseconds(500))) {
     for (void* piece : pieces) std::memset(piece, 2, kPiece);
     take_more();
@@ -173,7 +173,7 @@ void stand_still(const std::string& ccm_socket, const Helper::Guardian& guardian
   client->leave();
 }
 
-// The file has no name any more when it grows: whatever ends the guardian, or the node, gives the space back.
+// The file is unlinked before it grows, so the space is freed however the guardian or the node ends.
 class DiskDeed final : public Deed {
  public:
   explicit DiskDeed(std::string folder) : path_(std::move(folder) + "/drill-fills-this-disk") {}
@@ -221,7 +221,7 @@ class ClockDeed final : public Deed {
  private:
   static constexpr Duration kAhead = std::chrono::hours(1);
 
-  // Of the wall clock before the one that nobody sets.
+  // The wall clock minus CLOCK_BOOTTIME.
   static std::int64_t ahead_ns() {
     const SystemClock clock;
     return clock.wall_us() * 1000 - ns_of(clock.now());

@@ -1,5 +1,5 @@
-// Faults by which a node runs short of something: processors, memory, the space of its records, the right time, or the
-// progress of its storage. They need no program of the operator's, and end with the guardian that made them.
+// Built-in faults that exhaust or disturb a node's CPU, memory, state disk, clock or storage progress. Each ends when
+// its guardian does.
 #pragma once
 
 #include <chrono>
@@ -13,14 +13,13 @@
 namespace hapair::drills {
 
 std::unique_ptr<Deed> processor_deed();
-// All but a twentieth of the memory. The kernel ends the process that has it first, where it must end one.
+// Takes 95 % of the memory, in a process that is the OOM killer's first choice.
 std::unique_ptr<Deed> memory_deed();
-// Refused where `folder` is on a file system that others use too.
+// Refused if `folder` shares its file system with other data.
 std::expected<std::unique_ptr<Deed>, std::string> disk_deed(const std::string& folder);
-// An hour ahead; set back by what is left of that, for something else may have put it right.
+// Sets the clock an hour ahead. Undoes only the remaining offset, because NTP may have corrected it.
 std::unique_ptr<Deed> clock_deed();
-// A client of this node's CCM says that its work stands still, as storage software does: more than kStallLimit is too
-// long. No real I/O is held up.
+// A consumer of the local ccmd reports no I/O progress, with this limit. No real I/O is delayed.
 inline constexpr Duration kStallLimit = std::chrono::seconds(1);
 std::unique_ptr<Deed> stall_deed(const std::string& ccm_socket);
 

@@ -56,7 +56,7 @@ std::expected<void, std::string> uninstall() {
 
 }  // namespace
 
-// One that did not go as expected keeps those after it from being run.
+// A drill that fails keeps the later ones from running.
 Units units_of(const ScheduleOptions& options, const std::string& program, const std::string& config,
                const std::string& pair) {
   std::string commands;
@@ -105,7 +105,7 @@ Exit schedule(const cli::Common& common, const ScheduleOptions& options) {
         common,
         {Exit::usage, fmt::format("{} must be performed manually, because no node would be left to undo it", name)});
   }
-  // systemd's own reading of it; a second line would be a key of its own.
+  // systemd validates the value. A second line would add a key to the unit.
   const bool one_line = options.when.find_first_of("\r\n") == std::string::npos;
   const auto calendar = run_systemd({"/usr/bin/systemd-analyze", "calendar", "--", options.when});
   if (!one_line || !calendar) {

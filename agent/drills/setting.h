@@ -1,4 +1,4 @@
-// What `hapair drill` looks at before it does anything: the configuration, the fault that was named, both nodes.
+// What `hapair drill` loads before it acts: the configuration, the fault, and both nodes' status.
 #pragma once
 
 #include <expected>
@@ -24,7 +24,7 @@ struct Setting {
 std::expected<Setting, cli::Failure> load(const cli::Common& common);
 std::expected<const Fault*, cli::Failure> find_fault(const std::string& name);
 
-// `words` as they are run on the partner.
+// The command that runs `words` on the partner.
 std::vector<std::string> on_partner(const agent::DrillConfig& drills, std::vector<std::string> words);
 // hapaird's status; null where it does not answer, and `silence` says why.
 cli::Json status_here(const cli::Common& common, std::string& silence);

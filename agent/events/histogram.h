@@ -1,4 +1,4 @@
-// How long things took, as counts by range: what a mean hides.
+// Histograms of durations.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 namespace hapair::agent {
 
-// `bounds_ns` rise.
+// `bounds_ns` is ascending.
 control::v1::Histogram empty_histogram(std::span<const std::uint64_t> bounds_ns);
 // Below zero counts as zero.
 void observe(Duration took, control::v1::Histogram& histogram);

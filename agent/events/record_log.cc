@@ -18,8 +18,8 @@ namespace {
 
 constexpr const char* kJournalSocket = "/run/systemd/journal/socket";
 constexpr std::size_t kMaxWaiting = 8192;
-constexpr auto kTryAgain = std::chrono::seconds(1);  // a disk that is full
-// Enough of a file for all that is kept in memory; the rest of a large file is not read at the start.
+constexpr auto kTryAgain = std::chrono::seconds(1);  // the retry interval for a full disk
+// Only this much of the end of a file is read at the start. It is enough to fill the memory.
 constexpr std::uint64_t kMaxReadBytes = 8U << 20;
 
 class JournalSink final : public RecordSink {
@@ -27,7 +27,7 @@ class JournalSink final : public RecordSink {
   explicit JournalSink(const NodeName& node) : node_(node) {}
 
   void write(const LoggedRecord& record) override {
-    // Looked at each time: the journal may start after the agent does.
+    // Check each time, because the journal may start after hapaird.
     if (::access(kJournalSocket, W_OK) != 0) {
       const std::string line = std::string(text_of(record.record.severity)) + ": " + record.record.text + "\n";
       std::fwrite(line.data(), 1, line.size(), stderr);
@@ -44,7 +44,7 @@ class JournalSink final : public RecordSink {
   NodeName node_;
 };
 
-// The last `kMaxReadBytes` of the file, from the beginning of a line; empty where there is no file.
+// The last kMaxReadBytes of the file, from the start of a line; empty if it does not exist.
 std::expected<std::string, std::string> end_of_file(const std::string& path) {
   const Fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!fd.valid() && errno == ENOENT) return "";
@@ -80,7 +80,7 @@ RecordLog::RecordLog(std::string state_dir, std::uint64_t file_bytes, const Cloc
       file_bytes_(file_bytes),
       clock_(&clock),
       boot_id_(boot_id),
-      // Microseconds, of which no hapaird uses up as many as it lives: the next one begins above.
+      // No hapaird logs one event per microsecond, so the next one starts with higher numbers.
       last_number_(static_cast<std::uint64_t>(clock.wall_us())),
       sink_(std::move(sink)) {}
 
@@ -102,7 +102,7 @@ std::expected<void, std::string> RecordLog::load() {
     while (!rest.empty()) {
       const std::size_t end = rest.find('\n');
       auto record = LoggedRecord::from_json_line(rest.substr(0, end));
-      // Without its line end a line is torn, even where it reads as whole.
+      // A line without a newline is torn, even if it parses.
       if (record && end != std::string_view::npos) {
         remember(std::move(*record));
       } else {
@@ -112,11 +112,11 @@ std::expected<void, std::string> RecordLog::load() {
     }
   }
   file_ = Fd(::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
-  if (!file_.valid() && (errno == EROFS || errno == ENOSPC || errno == EDQUOT)) return {};  // opened when it can be
+  if (!file_.valid() && (errno == EROFS || errno == ENOSPC || errno == EDQUOT)) return {};  // it is opened later
   struct stat st{};
   if (!file_.valid() || ::fstat(file_.get(), &st) != 0) return std::unexpected(errno_text(path_ + " cannot be opened"));
   file_used_ = static_cast<std::uint64_t>(st.st_size);
-  // The next record begins on a line of its own, whatever a crash left.
+  // Start the next event on a new line, even after a crash.
   char last = '\n';
   if (st.st_size > 0 && ::pread(file_.get(), &last, 1, st.st_size - 1) == 1 && last != '\n') {
     if (::write(file_.get(), "\n", 1) == 1) ++file_used_;
@@ -212,7 +212,7 @@ void RecordLog::work() {
   }
 }
 
-// Oldest first. What the disk does not take waits for it.
+// Oldest first. Lines that cannot be written stay queued.
 void RecordLog::write_lines() {
   for (; !unwritten_.empty(); unwritten_.pop_front()) {
     const std::string why = write_to_file(unwritten_.front());
@@ -232,7 +232,7 @@ void RecordLog::write_lines() {
                               : "but the " + std::to_string(lost) + " oldest queued events were dropped"));
 }
 
-// Why it could not be written; empty: it is there, whole.
+// Returns the error, or an empty string on success.
 std::string RecordLog::write_to_file(const std::string& line) {
   if (!file_.valid()) {
     file_ = Fd(::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
@@ -241,7 +241,7 @@ std::string RecordLog::write_to_file(const std::string& line) {
   }
   if (file_used_ > 0 && file_used_ + line.size() > file_bytes_) {
     Fd next;
-    // It is not there where the last try came no further than this.
+    // The file is missing if the last attempt failed after the rename.
     if (::rename(path_.c_str(), (path_ + ".1").c_str()) == 0 || errno == ENOENT) {
       next = Fd(::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
     }
@@ -256,7 +256,7 @@ std::string RecordLog::write_to_file(const std::string& line) {
   }
   const std::string why =
       n < 0 ? errno_text(path_ + " cannot be written") : path_ + " cannot be written: the disk is full";
-  // The beginning of a line is taken back. Where that fails it is ended, so that the next one is whole.
+  // Truncate a partial line. If that fails, end it, so that the next line is intact.
   if (n > 0 && ::ftruncate(file_.get(), static_cast<off_t>(file_used_)) != 0) {
     file_used_ += static_cast<std::uint64_t>(n);
     if (::write(file_.get(), "\n", 1) == 1) ++file_used_;

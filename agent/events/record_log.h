@@ -1,12 +1,11 @@
-// Keeps the node's records: in memory for status and `hapair why`, in the journal (or on standard error where there is
-// none), and in two bounded files that a restarted agent reads back:
+// The event log. Events are kept in memory for status and `hapair why`, sent to the journal (or standard error), and
+// written to two bounded files that a restarted hapaird reads back:
 //
-//   state_dir/records.jsonl    one record a line
-//   state_dir/records.jsonl.1  the ones before
+//   state_dir/records.jsonl    one event per line
+//   state_dir/records.jsonl.1  older events
 //
-// The files survive a crash of the agent. Where the disk is full, what it does not take waits in memory, as many
-// records as are kept there anyway, and is written when there is space again; that is told once, and its end. They are
-// synced only before a fence, which could hit this node.
+// The files survive a crash of hapaird. They are synced only before a fence, which could hit this node too. If the disk
+// is full, up to kRecordsInMemory events wait in memory. That is logged once, and so is the recovery.
 #pragma once
 
 #include <atomic>
@@ -29,11 +28,10 @@
 namespace hapair::agent {
 
 inline constexpr std::size_t kRecordsInMemory = 4096;
-// Of these at most so many are what Pacemaker's alerts told (kinds "pacemaker-..."): however many come, what this node
-// did and saw itself stays.
+// The limit for Pacemaker's alerts (kinds "pacemaker-..."), so that they cannot displace this node's own events.
 inline constexpr std::size_t kAlertsInMemory = 512;
 
-// The seam to what is outside: the real side is the journal or standard error.
+// The external output: the journal or standard error.
 class RecordSink {
  public:
   virtual ~RecordSink() = default;
@@ -48,27 +46,26 @@ std::unique_ptr<RecordSink> journal_or_stderr(const NodeName& node);
 
 class RecordLog {
  public:
-  // Reads what the files hold; a last line that a crash tore is dropped. The error is a sentence. `clock` outlives
-  // this, and is the clock of that boot.
+  // Reads the existing files, and drops a torn last line. `clock` must outlive this, and belong to that boot.
   static std::expected<std::unique_ptr<RecordLog>, std::string> open(const std::string& state_dir,
                                                                      std::uint64_t file_bytes, const Clock& clock,
                                                                      const BootId& boot_id,
                                                                      std::unique_ptr<RecordSink> sink);
   RecordLog(const RecordLog&) = delete;
   RecordLog& operator=(const RecordLog&) = delete;
-  // Writes what still waits.
+  // Writes the queued events.
   ~RecordLog();
 
-  // Never blocks: a thread writes. Returns the record as it is kept, valid until the next append.
+  // Never blocks, because a thread does the writing. The result is valid until the next append.
   const LoggedRecord& append(Record record);
   // Never blocks. Returns a test for whether the disk has been asked to keep everything appended so far.
   std::function<bool()> sync();
 
-  // The last kRecordsInMemory, of Pacemaker's alerts the last kAlertsInMemory, oldest first.
+  // The newest events, within kRecordsInMemory and kAlertsInMemory, oldest first.
   [[nodiscard]] const std::deque<LoggedRecord>& records() const { return memory_; }
-  // The highest number of a decision in them, so that the next life of the agent goes on above it.
+  // The highest decision number, above which a restarted hapaird continues.
   [[nodiscard]] std::uint64_t last_decision() const { return last_decision_; }
-  // Lines of the files that were no records.
+  // Counts the lines of the files that could not be parsed.
   [[nodiscard]] std::uint64_t unreadable_lines() const { return unreadable_lines_; }
 
  private:
@@ -91,18 +88,18 @@ class RecordLog {
   std::uint64_t last_number_;
   std::uint64_t unreadable_lines_ = 0;
 
-  // The thread's own, after open().
+  // Used only by the thread after open().
   std::unique_ptr<RecordSink> sink_;
   Fd file_;
   std::uint64_t file_used_ = 0;
-  std::deque<std::string> unwritten_;  // lines that the file has still to take
-  std::uint64_t left_out_ = 0;         // of them, since it took none
-  bool in_trouble_ = false;            // which was told
+  std::deque<std::string> unwritten_;  // lines that wait for the file
+  std::uint64_t left_out_ = 0;         // lines dropped since writing began to fail
+  bool in_trouble_ = false;            // the failure has been logged
 
   std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;
   std::deque<LoggedRecord> waiting_;
-  std::uint64_t dropped_ = 0;  // of `waiting_`, because the disk or the journal stalled
+  std::uint64_t dropped_ = 0;  // dropped from `waiting_`, because the disk or the journal stalled
   bool stopping_ = false;
   std::uint64_t syncs_asked_ = 0;
   std::atomic<std::uint64_t> syncs_done_ = 0;

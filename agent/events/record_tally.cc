@@ -14,12 +14,12 @@ using control::v1::RecordEntry;
 using control::v1::Tally;
 
 constexpr std::uint64_t kMs = 1'000'000;
-// From a state that passes at once to the check of a large file system.
+// From an instant transition to the check of a large file system.
 constexpr std::array<std::uint64_t, 15> kStepBounds{
     1 * kMs,     5 * kMs,     10 * kMs,    25 * kMs,     50 * kMs,     100 * kMs,    250 * kMs,    500 * kMs,
     1'000 * kMs, 2'500 * kMs, 5'000 * kMs, 10'000 * kMs, 30'000 * kMs, 60'000 * kMs, 120'000 * kMs};
 
-constexpr std::string_view kOperator = "operator";  // beside the fence devices: whoever said confirm-down
+constexpr std::string_view kOperator = "operator";  // the device name under which confirm-down is counted
 
 std::string_view field_of(const RecordEntry& record, std::string_view name) {
   for (const auto& field : record.fields()) {
@@ -28,14 +28,14 @@ std::string_view field_of(const RecordEntry& record, std::string_view name) {
   return {};
 }
 
-// The states on the way to serving a pool: each is a step of that, as `hapair why` shows them.
+// The states on the way to serving a pool, which `hapair why` shows as steps.
 bool is_step(std::string_view state) {
   static constexpr std::array kSteps{PoolState::asking,  PoolState::requesting, PoolState::claiming,
                                      PoolState::fencing, PoolState::acquiring,  PoolState::starting};
   return std::ranges::any_of(kSteps, [state](PoolState each) { return text_of(each) == state; });
 }
 
-// Without the word of whoever had the pool.
+// True for a takeover without the owner's consent.
 bool is_failover(std::string_view permit) {
   return permit != text_of(PermitKind::released) && permit != text_of(PermitKind::held);
 }
@@ -57,14 +57,14 @@ control::v1::FenceTally& fence_in(Tally& tally, std::string_view device) {
   for (auto& each : *tally.mutable_fences()) {
     if (each.device() == device) return each;
   }
-  // The name of who that was is another one each time.
+  // Count all operators under one name.
   if (device != kOperator) return fence_in(tally, kOperator);
   control::v1::FenceTally& added = *tally.add_fences();
   added.set_device(std::string(kOperator));
   return added;
 }
 
-// The first record of a decision says what began it. A verdict's evidence is told before it.
+// A decision's first event gives its trigger, but a verdict's evidence is logged before the verdict.
 void count_decision(const RecordEntry& record, Tally& tally) {
   if (record.decision() <= tally.last_decision()) return;
   tally.set_last_decision(record.decision());
@@ -119,7 +119,7 @@ void StepTimes::follow(const RecordEntry& record, Tally& tally) {
   if (record.kind() != "pool-serving") return;
   const std::vector<Step> steps = std::exchange(way_of(record.pool()).steps, {});
   const std::string_view permit = field_of(record, "permit");
-  if (steps.empty() || permit == text_of(PermitKind::held)) return;  // it was this node's all along
+  if (steps.empty() || permit == text_of(PermitKind::held)) return;  // not a takeover
   Duration all{};
   for (const Step& step : steps) {
     all += step.took;

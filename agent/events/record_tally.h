@@ -1,5 +1,5 @@
-// Counts what the records tell, so that nobody who wants the counts has to read all records, and none is forgotten with
-// the oldest of them. hapaird hands its tally over with its status. Pure.
+// Counts the events as they are logged, so that the totals survive the log's rotation. hapaird includes them in its
+// status. Pure.
 #pragma once
 
 #include <array>
@@ -13,18 +13,17 @@
 
 namespace hapair::agent {
 
-// Kinds of records that say why something was not done.
+// The kinds of event that report a refused action.
 inline constexpr std::array<std::string_view, 6> kRefusalKinds{"command-refused", "vetoed",         "fence-limit",
                                                                "giveback-limit",  "needs-operator", "held-back"};
 
-// The record is the next after `tally.last_record`. Everything but the steps: whoever follows the records can go on
-// with a tally that way. Each fence device is in it: who else confirms a fence is an operator.
+// Counts the event after `tally.last_record`, except for step times. A follower of the events can continue a tally this
+// way. The tally lists every fence device, so any other confirmer is an operator.
 void count_record(const control::v1::RecordEntry& record, control::v1::Tally& tally);
-// When each pool was last taken without its owner's word. All that is kept of what an earlier hapaird told: counts
-// begin anew with each.
+// Notes each pool's last failover. It is the only figure that survives a restart of hapaird.
 void note_failover(const control::v1::RecordEntry& record, control::v1::Tally& tally);
 
-// How long each step took on a pool's way to being served here. Wants every record from hapaird's start on.
+// Measures each step on a pool's way to being served here. It needs every event since hapaird started.
 class StepTimes {
  public:
   void follow(const control::v1::RecordEntry& record, control::v1::Tally& tally);
@@ -37,7 +36,7 @@ class StepTimes {
   struct Way {
     std::string pool;
     std::string state;
-    Instant since;  // when it came to that
+    Instant since;  // when it entered that state
     std::vector<Step> steps;
   };
 
@@ -46,7 +45,7 @@ class StepTimes {
   void follow_pool(const control::v1::RecordEntry& record);
 
   std::vector<Way> ways_;
-  // Of the newest decision that rests on evidence.
+  // The newest decision that had evidence.
   std::uint64_t seen_decision_ = 0;
   Instant first_evidence_;
   Instant verdict_since_;

@@ -32,7 +32,7 @@ std::optional<Severity> parse_severity(std::string_view text) {
   return std::nullopt;
 }
 
-// The journal takes capital letters, digits and '_'.
+// Journal field names allow only capitals, digits and '_'.
 std::string journal_name(std::string_view name) {
   std::string out = "HAPAIR_";
   for (const char c : name) {
@@ -118,10 +118,10 @@ std::vector<std::string> journal_fields(const LoggedRecord& logged, const NodeNa
 }
 
 std::string message_id_of(std::string_view kind) {
-  // Not a secret: a fixed key makes the hash hapair's own.
+  // Not a secret. The fixed key only makes the IDs unique to hapair.
   static const ccm::Key key = ccm::Key::from_secret(std::as_bytes(std::span("hapair journal message ids, version 1")));
   ccm::ShortMac id = ccm::short_mac_of(key, {std::as_bytes(std::span(kind))});
-  id[6] = static_cast<std::uint8_t>((id[6] & 0x0fU) | 0x40U);  // the marks of a UUID of version 4 (sd-id128(3))
+  id[6] = static_cast<std::uint8_t>((id[6] & 0x0fU) | 0x40U);  // the bits of a version 4 UUID (sd-id128(3))
   id[8] = static_cast<std::uint8_t>((id[8] & 0x3fU) | 0x80U);
   std::string out;
   for (const std::uint8_t byte : id) {

@@ -17,7 +17,7 @@ namespace hapair::agent {
 class FenceMonitor {
  public:
   struct Hooks {
-    std::function<void()> refresh;  // takes in pending heartbeats
+    std::function<void()> refresh;  // processes pending heartbeats
     std::function<Presence()> partner;
     std::function<void(const Event&)> step;  // PowerQueried, FenceDeviceBack and FenceTurnMeasured
     std::function<void(const FenceDevice&)> health_changed;

@@ -26,7 +26,7 @@ class Fencer {
   // Begins to sync the event log, and returns a test for whether that is done.
   using SyncEvents = std::function<std::function<bool()>()>;
 
-  // All of the arguments outlive this.
+  // All arguments must outlive this.
   Fencer(ProcessRunner& runner, sd_event* loop, const Clock& clock, const FencingConfig& config, Poisoner& poisoner,
          FenceMonitor& monitor, SyncEvents sync_events = {});
 

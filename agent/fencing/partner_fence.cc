@@ -52,7 +52,7 @@ bool PartnerFence::hear(const PoisonNews& news) {
   switch (news.progress) {
     case PoisonProgress::none:
     case PoisonProgress::written:
-    case PoisonProgress::stopped:  // is not answered to such an order
+    case PoisonProgress::stopped:  // never the answer to a reset order
       return false;
     case PoisonProgress::rebooted:
       if (state_ == State::taken) return become(State::done, partner + " reported a new boot ID");

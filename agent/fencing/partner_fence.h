@@ -1,12 +1,12 @@
-// A fence of the partner's whole node that the cluster has asked for (resource-agents/fence_hapair): from the order to
-// its CCM to reset it, up to the proof. Pure.
+// Tracks a reset of the partner that the cluster requested (resource-agents/fence_hapair), from the order to the proof.
+// Pure.
 //
-// The usual proof is PoisonProgress::rebooted of an order that was taken: the life of the partner's kernel to which it
-// was addressed answered that it has it, and then a page with the session's MAC showed another boot id. So that life is
-// over, with all that ran in it. An answer alone proves nothing; that nobody is seen any more does not either; and a
-// life that changed before the order was taken may not be the one that the cluster wants ended.
-// The other: the partner is in a life of its kernel in which nothing but its CCM has run. Whatever the cluster wants
-// ended ran in an earlier one.
+// The usual proof is PoisonProgress::rebooted for an accepted order: the addressed boot acknowledged the order, and an
+// authenticated page then showed a new boot ID. An acknowledgement alone proves nothing, and neither does silence. A
+// reboot before the order was accepted may not be the one that the cluster wants.
+//
+// The other proof is a boot in which only the partner's ccmd has run. Whatever the cluster wants stopped ran in an
+// earlier one.
 #pragma once
 
 #include <cstdint>
@@ -23,27 +23,27 @@ class PartnerFence {
  public:
   enum class State : std::uint8_t {
     none,
-    ordered,  // to its CCM, which has not answered yet
-    taken,    // it resets its node; what is waited for is its next life
+    ordered,  // its ccmd has not answered yet
+    taken,    // it is resetting; waits for a new boot ID
     done,
-    failed,  // why: reason()
+    failed,  // see reason()
   };
 
   explicit PartnerFence(const NodeName& partner) : partner_(partner) {}
 
-  // A later one takes the place of one that is under way. `until`: then it is given up.
+  // Replaces a fence in progress. It is given up at `until`.
   void begin(Instant until);
-  // The partner is seen in its initramfs or its crash kernel. True: that ended it.
+  // Call when the partner is seen in its initramfs or crash kernel. Returns true if that completes the fence.
   bool find_over();
-  // Whether these made it another state. Nothing changes what is over.
+  // These return true if the state changed. A finished fence does not change.
   bool hear(const PoisonNews& news);
   bool expire(Instant now);
 
   [[nodiscard]] State state() const { return state_; }
-  // Counts them, from 1; 0: there was none.
+  // Counts the fences from 1; 0: none yet.
   [[nodiscard]] std::uint64_t number() const { return number_; }
   [[nodiscard]] Instant until() const { return until_; }
-  // A sentence, of done and failed.
+  // Set for `done` and `failed`.
   [[nodiscard]] const std::string& reason() const { return reason_; }
 
  private:

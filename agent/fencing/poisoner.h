@@ -1,4 +1,4 @@
-// The seam between a fence by poison and the node's CCM, which gives the order (ccm/wire/poison.h).
+// The interface through which a poison fence sends its order to ccmd (ccm/wire/poison.h).
 #pragma once
 
 #include <functional>
@@ -11,10 +11,10 @@ class Poisoner {
  public:
   using OnNews = std::function<void(const PoisonNews&)>;
 
-  // Has the partner poisoned; one order at a time. `on_news` is called from the loop, never from inside this, whenever
-  // it is another than before. False: this node's CCM is not there, and nothing was done.
+  // Sends the order; one at a time. `on_news` is called on each change, from the loop and never from within this call.
+  // Returns false, and does nothing, if ccmd is unavailable.
   virtual bool poison(OnNews on_news) = 0;
-  // Nothing is told any more, and an order that was not obeyed yet is withdrawn. Also where none was given.
+  // Ends the callbacks, and withdraws any order that has not been obeyed.
   virtual void withdraw_poison() = 0;
 
  protected:

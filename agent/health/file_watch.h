@@ -15,7 +15,7 @@ class FileWatch {
 
   // Reads the files only if they or `active` have changed.
   void look(const AgentConfig& active);
-  // Of NodeFaults::node.
+  // Bits of NodeFaults::node.
   [[nodiscard]] std::uint16_t faults() const { return faults_; }
   [[nodiscard]] const std::string& problem() const { return problem_; }
 

@@ -35,9 +35,9 @@ struct Session::Impl {
     Impl* session = nullptr;
     std::uint64_t tag = 0;
     Instant deadline;
-    std::span<std::byte> into;  // of a read
+    std::span<std::byte> into;  // for a read
     std::uint64_t at_byte = 0;
-    std::span<std::byte> data{};  // of a write
+    std::span<std::byte> data{};  // for a write
     bool durable = false;
   };
 
@@ -61,7 +61,7 @@ struct Session::Impl {
     reason = why + (error != nullptr && *error != '\0' ? std::string(": ") + error : std::string());
   }
 
-  // libiscsi knows nothing of these: its last error would be an older one.
+  // libiscsi does not know about this deadline, so its last error would be an older one.
   void fail_by_deadline(const std::string& why) {
     if (state == State::failed) return;
     state = State::failed;
@@ -162,7 +162,7 @@ Session::Session(const Target& target, const Patience& patience, Instant now, Do
 
 Session::~Session() {
   impl_->closing = true;
-  if (impl_->iscsi != nullptr) iscsi_destroy_context(impl_->iscsi);  // calls back for everything outstanding
+  if (impl_->iscsi != nullptr) iscsi_destroy_context(impl_->iscsi);  // calls back for all outstanding operations
 }
 
 Session::State Session::state() const { return impl_->state; }

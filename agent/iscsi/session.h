@@ -1,6 +1,5 @@
-// One iSCSI login, from the first SYN to whatever ended it. A session that failed is thrown away and a new one is
-// dialled: libiscsi's own reconnect waits for TCP's time-outs, which are many seconds.
-// For the demonstration's client and for the probe of a drill.
+// One iSCSI session, for the demonstration's client and a drill's probe. A failed session is discarded and replaced,
+// because libiscsi's own reconnect waits many seconds for TCP's timeouts.
 #pragma once
 
 #include <chrono>
@@ -15,12 +14,11 @@
 
 namespace hapair::iscsi {
 
-// How long a session bears the target before it has failed.
+// The session's timeouts.
 struct Patience {
-  // A SYN that nobody answered is sent again after a second: an address that moved in the meantime is dialled anew
-  // sooner.
+  // TCP repeats a SYN only after a second. Reconnecting sooner finds a moved address faster.
   Duration connect = std::chrono::milliseconds(20);
-  Duration dial = std::chrono::milliseconds(150);  // with the login
+  Duration dial = std::chrono::milliseconds(150);  // including the login
   Duration operation = std::chrono::milliseconds(200);
 };
 inline constexpr Duration kRedialAfter = std::chrono::milliseconds(5);
@@ -35,8 +33,8 @@ struct Target {
 class Session {
  public:
   enum class State : std::uint8_t { dialling, ready, failed };
-  // `ok` says whether the target acknowledged the operation. An operation of a session that failed gets no call: the
-  // owner still has it and sends it again.
+  // `ok` is true if the target acknowledged the operation. If the session fails there is no call, and the owner must
+  // resend it.
   using Done = std::function<void(Instant now, std::uint64_t tag, bool ok)>;
 
   Session(const Target& target, const Patience& patience, Instant now, Done done);
@@ -45,19 +43,19 @@ class Session {
   Session& operator=(const Session&) = delete;
 
   [[nodiscard]] State state() const;
-  [[nodiscard]] const std::string& reason() const;  // of `failed`
+  [[nodiscard]] const std::string& reason() const;  // set for `failed`
   [[nodiscard]] int fd() const;
   [[nodiscard]] short events() const;
-  // Handles what the socket has and ends a session whose dial or oldest operation is past its deadline.
+  // Handles socket events, and fails the session if its login or oldest operation has timed out.
   void service(Instant now, short revents);
 
-  // Both only while ready. The buffer stays the caller's and must live until `done` or the end of the session. Writes
-  // carry FUA where `durable`: the target acknowledges once the data is on its disk.
+  // Both only while ready. The buffer must live until `done` or the end of the session. With `durable`, a write has
+  // FUA, so the target acknowledges it once it is on disk.
   void write(Instant now, std::uint64_t tag, std::uint64_t at_byte, std::span<std::byte> data, bool durable);
   void read(Instant now, std::uint64_t tag, std::uint64_t at_byte, std::span<std::byte> into);
 
   [[nodiscard]] std::uint64_t capacity_bytes() const;
-  [[nodiscard]] int block_bytes() const;  // reads and writes are of whole ones
+  [[nodiscard]] int block_bytes() const;  // reads and writes must be whole blocks
 
  private:
   struct Impl;

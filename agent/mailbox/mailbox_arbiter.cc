@@ -11,7 +11,7 @@ namespace {
 
 constexpr int kDeadlinesALease = 8;
 constexpr Duration kShortestDeadline = std::chrono::milliseconds(100);
-// A ballot asks each disk some four times.
+// A ballot accesses each disk about four times.
 constexpr int kDeadlinesABallot = 5;
 constexpr Duration kBackoff = std::chrono::milliseconds(100);
 
@@ -69,7 +69,7 @@ void MailboxArbiter::watchdog_changed(const ccm::WatchdogStanding& standing, con
 void MailboxArbiter::look_for_areas() {
   const auto areas = disks_->areas();
   if (!std::ranges::all_of(areas, [](const auto& area) { return area.has_value(); })) disks_->look(0);
-  // What was wrong with slots may have been written over since; of a pool that the partner has they are seldom read.
+  // Reread faulty slots, which may have been repaired. Those of the partner's pools are otherwise seldom read.
   if (disks_->troubles().empty()) return;
   for (PoolIndex pool = 0; pool < pools_; ++pool) disks_->look(pool);
 }

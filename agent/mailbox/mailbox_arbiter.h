@@ -1,4 +1,4 @@
-// The arbiter `mailbox` around the engine: the mailbox disks, and what the engine's leases rest on besides them.
+// Connects the engine with the mailbox disks, and tracks the other preconditions of its leases.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -22,11 +22,11 @@ namespace hapair::agent {
 class MailboxArbiter {
  public:
   struct Parts {
-    std::uint64_t life = 0;  // of the agent
+    std::uint64_t life = 0;  // identifies this run of hapaird
     ccm::Key pair_key{};
-    std::shared_ptr<const Fd> lock;  // of state_dir; see OwnershipDiskSettings
+    std::shared_ptr<const Fd> lock;  // the lock on state_dir; see OwnershipDiskSettings
   };
-  // `step` is called from the loop, never from within a call to this object but watchdog_changed(). `mine`:
+  // `step` is called from the loop, and from within watchdog_changed() but no other member. `mine` is
   // Engine::lease_decision.
   MailboxArbiter(sd_event* loop, const AgentConfig& config, Parts parts, std::function<void(const Event&)> step,
                  std::function<const std::optional<ccm::OwnershipDecision>&(PoolIndex)> mine);
@@ -34,7 +34,7 @@ class MailboxArbiter {
   void run(const RunBallot& command);
   void look(PoolIndex pool) { disks_->look(pool); }
   void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until);
-  // Every second or so: which areas the disks have is found out by reading them.
+  // Call about once a second. Reads the disks to learn their area IDs.
   void look_for_areas();
   [[nodiscard]] std::vector<std::string> troubles() const { return disks_->troubles(); }
 
@@ -44,8 +44,8 @@ class MailboxArbiter {
   std::function<void(const Event&)> step_;
   std::function<const std::optional<ccm::OwnershipDecision>&(PoolIndex)> mine_;
   ccm::SystemRandom random_;
-  LeaseGround ground_;  // as the engine was told
-  std::size_t pools_;   // how many there are
+  LeaseGround ground_;  // as last sent to the engine
+  std::size_t pools_;   // the number of pools
   std::unique_ptr<OwnershipDisks> disks_;
 };
 

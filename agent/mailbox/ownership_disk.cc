@@ -29,13 +29,13 @@ SlotSight sight_of(const std::expected<ccm::OwnershipSlot, ccm::SlotError>& slot
 
 }  // namespace
 
-// What the loop and the thread hand each other, and what only the thread uses.
+// The state that the loop and the thread share, and the thread's own.
 struct OwnershipDisk::Shared {
   struct Done {
     DiskAnswer answer;
     std::optional<ccm::DiskError> refused;
     std::optional<ccm::DiskAreaId> area;
-    bool without_disk = false;  // the disk is silent: the loop's answer
+    bool without_disk = false;  // answered by the loop, because the disk is silent
   };
 
   OwnershipDiskSettings settings;
@@ -46,10 +46,10 @@ struct OwnershipDisk::Shared {
   std::condition_variable changed;
   std::deque<DiskJob> waiting;
   std::deque<Done> done;
-  bool working = false;  // on one job, which is in neither list
+  bool working = false;  // busy with a job that is in neither list
   bool end = false;
 
-  // The thread's own.
+  // Used only by the thread.
   Fd disk;
   Instant next_open;
   int open_error = 0;
@@ -78,7 +78,8 @@ ccm::SlotPlace OwnershipDisk::Shared::place_of(const DiskJob& job, ccm::PairSide
           .disks = settings.disks};
 }
 
-// 0, or errno. Looked at before anything is opened for writing: closing that would have udev probe the disk anew.
+// Returns 0 or errno. It checks the header read-only first, because closing a writable descriptor makes udev probe the
+// disk.
 int OwnershipDisk::Shared::open() {
   const Instant now = SystemClock().now();
   if (now < next_open) return open_error;
@@ -92,7 +93,7 @@ int OwnershipDisk::Shared::open() {
   return open_error;
 }
 
-// 0, or errno: ENOTUNIQ where the disk is not this pair's.
+// Returns 0 or errno; ENOTUNIQ if the disk is not this pair's.
 int OwnershipDisk::Shared::check_header(const Fd& on) {
   refused.reset();
   if (const int failed = read_block(on, 0, block); failed != 0) return failed;
@@ -102,7 +103,7 @@ int OwnershipDisk::Shared::check_header(const Fd& on) {
   return checked ? 0 : ENOTUNIQ;
 }
 
-// 0, or errno. Whoever made something else of the disk meanwhile is not written over.
+// Returns 0 or errno. It never overwrites a disk that has been reused for something else.
 int OwnershipDisk::Shared::write(const DiskJob& job) {
   if (const int failed = check_header(disk); failed != 0) return failed;
   const ccm::SlotPlace place = place_of(job, own);
@@ -112,8 +113,8 @@ int OwnershipDisk::Shared::write(const DiskJob& job) {
   return write_block(disk, place.block(), block);
 }
 
-// 0, or errno. What a slot says is authentic whatever else the disk holds; that it is blank says nothing on a disk that
-// is no longer this pair's.
+// Returns 0 or errno. A valid slot is authentic by itself, but a blank one counts only if the disk is still this
+// pair's.
 int OwnershipDisk::Shared::read(const DiskJob& job, DiskSight& into) {
   if (const int failed = read_slot(job, own, into.own); failed != 0) return failed;
   if (const int failed = read_slot(job, ccm::other(own), into.partner); failed != 0) return failed;
@@ -146,11 +147,11 @@ OwnershipDisk::Shared::Done OwnershipDisk::Shared::carry_out(const DiskJob& job)
 void OwnershipDisk::Shared::tell(const Done& one) {
   done.push_back(one);
   const std::uint64_t count = 1;
-  // Only a counter at its end could refuse, and then the loop has been told already.
+  // This fails only if the counter is full, and then the loop has been woken already.
   [[maybe_unused]] const ssize_t n = ::write(answered.get(), &count, sizeof count);
 }
 
-// Likewise.
+// With the mutex held.
 void OwnershipDisk::Shared::tell_silent(const DiskJob& job) {
   tell({{.job = job, .error = ETIMEDOUT, .began = {}, .sight = {}}, std::nullopt, std::nullopt, true});
 }
@@ -237,7 +238,7 @@ int OwnershipDisk::on_answers(sd_event_source*, int fd, std::uint32_t, void* con
 
 void OwnershipDisk::take(const DiskAnswer& answer, bool without_disk) {
   if (silent_ && !without_disk) {
-    // It has come back. What it did is of a job that has been answered.
+    // The disk has recovered. This job has already been answered as silent.
     silent_ = false;
     watch_deadline();
     return;
@@ -253,11 +254,11 @@ int OwnershipDisk::on_deadline(sd_event_source*, std::uint64_t, void* context) {
   {
     const std::lock_guard lock(self->shared_->mutex);
     if (!self->shared_->working) {
-      // It has just answered, or it is the thread that has not come to run.
+      // The disk has just answered, or the thread has not been scheduled.
       self->watch_deadline();
       return 0;
     }
-    if (!self->shared_->done.empty()) return 0;  // likewise; taking that sets the next deadline
+    if (!self->shared_->done.empty()) return 0;  // handling that answer sets the next deadline
     self->shared_->waiting.clear();
     for (const DiskJob& job : self->out_) self->shared_->tell_silent(job);
   }

@@ -1,5 +1,5 @@
-// One mailbox disk on which the ownership of the pools is decided: slots are written and read by direct I/O in a thread
-// of its own, for a disk may keep whoever asks it waiting for ever. The loop never waits.
+// One voting mailbox disk. A separate thread reads and writes its slots with direct I/O, because a disk can block
+// forever. The loop never waits.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -25,20 +25,19 @@ namespace hapair::agent {
 
 struct OwnershipDiskSettings {
   std::string device;
-  std::uint8_t place = 0;  // among the disks that decide
-  std::uint8_t disks = 0;  // how many of them there are
+  std::uint8_t place = 0;  // its index among the voting disks
+  std::uint8_t disks = 0;  // the number of voting disks
   ccm::DiskPair of;
   std::vector<PoolName> pools;
-  ccm::Key key;         // of slots
-  Duration deadline{};  // a disk that has answered nothing for so long is silent until it does
-  // The node's lock (lock_state_dir). It is held for as long as a request may be in the kernel, so also when this
-  // process is gone but for that: a write of this life never falls into the next
-  // (agent/core/arbiter/ownership_ballot.h).
+  ccm::Key key;         // for the slots' MACs
+  Duration deadline{};  // after this long without an answer, the disk counts as silent until it answers
+  // The node's lock (lock_state_dir). It is held while a request may be in the kernel, even if the process is exiting.
+  // So a write of this run never lands during the next (agent/core/arbiter/ownership_ballot.h).
   std::shared_ptr<const Fd> lock;
 };
 
 struct DiskJob {
-  enum class Kind : std::uint8_t { write, read, look };  // a look is a read that no ballot waits for
+  enum class Kind : std::uint8_t { write, read, look };  // a `look` is a read outside any ballot
   Kind kind = Kind::look;
   PoolIndex pool = 0;
   std::uint64_t round = 0;    // the ballot's
@@ -47,7 +46,7 @@ struct DiskJob {
 struct DiskAnswer {
   DiskJob job;
   int error = 0;  // errno; ETIMEDOUT: silent; ENOTUNIQ: not this pair's, nothing was written
-  Instant began;  // of a read: before anything of it was asked of the disk
+  Instant began;  // for a read: taken before the first request to the disk
   DiskSight sight;
 };
 
@@ -56,17 +55,17 @@ class OwnershipDisk {
   using OnAnswer = std::function<void(const DiskAnswer&)>;
   // The disk is opened by the thread, and again a second after each error. `on_answer` is called from the loop.
   OwnershipDisk(sd_event* loop, const OwnershipDiskSettings& settings, OnAnswer on_answer);
-  ~OwnershipDisk();  // does not wait for a disk that does not answer
+  ~OwnershipDisk();  // does not wait for a hung disk
   OwnershipDisk(const OwnershipDisk&) = delete;
   OwnershipDisk& operator=(const OwnershipDisk&) = delete;
 
-  // Never blocks, and each job is answered once. A silent disk's are answered without it: while one request may still
-  // be in the kernel no other is begun, so that writes come to pass in the order in which they were asked for.
+  // Never blocks, and answers each job once. Jobs for a silent disk fail without being issued. No request starts while
+  // another may be in the kernel, so writes happen in order.
   void ask(const DiskJob& job);
 
-  // What keeps the disk from its work and what to do, a sentence; empty where nothing does.
+  // Why the disk is unusable, with the remedy; otherwise empty.
   [[nodiscard]] std::string trouble() const;
-  // Which area it was when its header was read last; nothing before that.
+  // The area's ID at the last read of its header; empty before the first.
   [[nodiscard]] const std::optional<ccm::DiskAreaId>& area() const { return area_; }
 
  private:
@@ -81,13 +80,13 @@ class OwnershipDisk {
   std::string device_;
   Duration deadline_;
   OnAnswer on_answer_;
-  std::shared_ptr<Shared> shared_;  // with the thread, which may outlive this in the kernel
-  std::deque<DiskJob> out_;         // asked and not answered
-  bool silent_ = false;             // until the request that is in the kernel has ended
+  std::shared_ptr<Shared> shared_;  // shared with the thread, which may outlive this while it is blocked
+  std::deque<DiskJob> out_;         // unanswered jobs
+  bool silent_ = false;             // until the blocked request ends
   int error_ = 0;                   // of the disk's last answer
   std::optional<ccm::DiskError> refused_;
   std::optional<ccm::DiskAreaId> area_;
-  bool made_anew_ = false;  // it was another area before: what both nodes had written there is gone
+  bool made_anew_ = false;                        // the area ID has changed, so both nodes' slots are gone
   std::vector<std::optional<DiskSight>> sights_;  // the newest of each pool
   EventSource answers_;
   EventSource timer_;

@@ -1,6 +1,5 @@
-// The ownership of all pools on the mailbox disks that decide it: a thread a disk (ownership_disk.h), a ballot and the
-// looks of each pool (agent/core/arbiter/ownership_ballot.h, ownership_look.h). It decides nothing: what is proposed,
-// and what an outcome means, is its caller's.
+// Runs each pool's ballots and lease reads on the voting mailbox disks (agent/core/arbiter/ownership_ballot.h and
+// ownership_look.h), with one thread per disk. The caller chooses the proposals and interprets the results.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -27,11 +26,12 @@ namespace hapair::agent {
 struct OwnershipDisksSettings {
   std::vector<std::string> devices;  // one or three (deciding_disks), in the order of the configuration
   ccm::DiskPair of;
-  std::vector<PoolName> pools;  // likewise; at most kMaxPools
+  std::vector<PoolName> pools;  // in the order of the configuration; at most kMaxPools
   ccm::Key pair_key;
-  std::uint64_t life = 0;  // of this program: random, never 0
+  std::uint64_t life = 0;  // identifies this run: random, never 0
   Duration disk_deadline{};
-  Duration patience{};             // of a proposal; several disk_deadlines, for a ballot asks each disk several times
+  // a proposal's timeout: several disk deadlines, because a ballot accesses each disk several times
+  Duration patience{};
   Duration backoff{};              // several times what a ballot takes
   std::shared_ptr<const Fd> lock;  // see OwnershipDiskSettings
 };
@@ -51,22 +51,22 @@ class OwnershipDisks {
   // See OwnershipBallot::begin(). Not while busy().
   void begin(PoolIndex pool, const std::optional<Proposal>& proposal);
   [[nodiscard]] bool busy(PoolIndex pool) const;
-  // Reads the pool's slots on each disk where no look at it is under way.
+  // Reads the pool's slots on each disk that has no such read pending.
   void look(PoolIndex pool);
   // See OwnershipLook::newest().
   [[nodiscard]] std::optional<CompleteLook> newest_look(PoolIndex pool, const ccm::OwnershipDecision& mine) const;
   [[nodiscard]] const ccm::OwnershipDecision& decided(PoolIndex pool) const;
-  // Of each disk, in their order; see OwnershipDisk::area().
+  // For each disk, in order; see OwnershipDisk::area().
   [[nodiscard]] std::vector<std::optional<ccm::DiskAreaId>> areas() const;
-  // What keeps disks from their work, a sentence each.
+  // Why disks are unusable.
   [[nodiscard]] std::vector<std::string> troubles() const;
 
  private:
   struct Pool {
     OwnershipBallot ballot;
     OwnershipLook look;
-    std::array<bool, ccm::kMaxOwnershipDisks> looking{};  // a look is out at the disk
-    std::optional<BallotOutcome> outcome;                 // to be told in the loop's next turn
+    std::array<bool, ccm::kMaxOwnershipDisks> looking{};  // a read is pending on that disk
+    std::optional<BallotOutcome> outcome;                 // delivered in the loop's next iteration
   };
   void answered(std::size_t disk, const DiskAnswer& answer);
   void carry_out(PoolIndex pool, const BallotOutput& out);

@@ -1,4 +1,4 @@
-// This node's CCM: its rails, the networks and mailbox disks that beats go over, its watchdog.
+// Metrics of ccmd: its rails, heartbeat networks, mailbox disks and watchdog.
 #include "agent/metrics/metrics.h"
 #include "ccm/wire/beat_datagram.h"
 #include "ccm/wire/names.h"

@@ -12,14 +12,14 @@ constexpr Metric kUp{"hapair_up", "Whether hapaird answers on its control socket
 
 void Exporter::take(const control::v1::StatusReply& status) { status_ = status; }
 
-// Numbers go on across hapairds with a gap, so a record of the next one waits for the next status.
+// Event numbers jump when hapaird restarts. The new hapaird's events then wait for the next status.
 void Exporter::take(const control::v1::RecordEntry& record) {
   if (!status_ || record.number() != status_->tally().last_record() + 1) return;
   agent::count_record(record, *status_->mutable_tally());
 }
 
 std::string Exporter::text() const {
-  // Without the node's labels, which are not known of one that does not answer: it is the same series then.
+  // No node labels: they are unknown while hapaird is down, and the series must stay the same.
   Exposition up({});
   up.add(kUp, {}, status_ ? 1 : 0);
   if (!status_) return up.text();

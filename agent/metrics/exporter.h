@@ -1,5 +1,4 @@
-// Metrics of one pair's node, as Prometheus reads them, from what hapaird says on its control socket. `hapair metrics`
-// and hapair-dashboard's /metrics are this.
+// Turns hapaird's status into Prometheus metrics, for `hapair metrics` and the dashboard's /metrics.
 #pragma once
 
 #include <optional>
@@ -11,15 +10,14 @@ namespace hapair::metrics {
 
 class Exporter {
  public:
-  // The newest status counts, with all that hapaird has counted.
+  // Replaces all values, including hapaird's counters.
   void take(const control::v1::StatusReply& status);
-  // What was recorded after that status is counted at once; it may come as often as it likes, and nothing depends on
-  // it.
+  // Counts an event that is newer than the last status. Calls are optional, and duplicates are ignored.
   void take(const control::v1::RecordEntry& record);
-  // hapaird does not answer: nothing of what it said is shown as if it were so still.
+  // hapaird does not answer, so its last values are no longer shown.
   void lose() { status_.reset(); }
 
-  // In Prometheus' text format. Without a status: that hapaird is not there.
+  // In Prometheus text format. Without a status, it only reports that hapaird is down.
   [[nodiscard]] std::string text() const;
 
  private:

@@ -1,4 +1,4 @@
-// One page of metrics, put together series by series; prometheus-cpp writes it in Prometheus' text format.
+// Collects one page of metrics, which prometheus-cpp formats.
 #pragma once
 
 #include <prometheus/metric_family.h>
@@ -13,7 +13,7 @@
 
 namespace hapair::metrics {
 
-// Names are as node_exporter and ha_cluster_exporter have them: base units, _total of what only rises, _info.
+// Names follow node_exporter and ha_cluster_exporter: base units, _total for counters, and _info.
 struct Metric {
   const char* name;
   const char* help;
@@ -25,15 +25,15 @@ using Counts = google::protobuf::Map<std::string, std::uint64_t>;
 
 class Exposition {
  public:
-  // `always`: labels of every series.
+  // Every series gets the labels in `always`.
   explicit Exposition(Labels always) : always_(std::move(always)) {}
 
   void add(const Metric& metric, Labels labels, double value);
   void add(const Metric& metric, Labels labels, const control::v1::Histogram& histogram);
-  // One series a word, 1 of the one that is so and 0 of the others. A word of a newer agent's is one more.
+  // One series per state: 1 for the current one and 0 for the others. An unknown state from a newer hapaird is added.
   void add_states(const Metric& metric, const Labels& labels, const std::string& label, const Words& words,
                   std::string_view now);
-  // One series a word, also of what has not happened yet.
+  // One series per name, including those with a count of zero.
   void add_counts(const Metric& metric, const Labels& labels, const std::string& label, const Words& words,
                   const Counts& counts);
 
@@ -44,10 +44,10 @@ class Exposition {
 
   Labels always_;
   std::vector<prometheus::MetricFamily> families_;
-  std::map<std::string_view, std::size_t> places_;  // in families_, by name
+  std::map<std::string_view, std::size_t> places_;  // indexes into families_, by name
 };
 
-// The words of an enum that begins at 0, `last` included.
+// The names of an enum's values from 0 through `last`.
 template <class Enum>
 Words words_to(Enum last) {
   Words words;

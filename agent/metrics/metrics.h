@@ -1,4 +1,4 @@
-// What the exporter shows, by what it is about. Series are of what is configured, so their number is known.
+// The exporter's metrics, by subject. Series exist only for configured things, so their number is bounded.
 #pragma once
 
 #include "agent/metrics/exposition.h"

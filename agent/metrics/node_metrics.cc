@@ -1,4 +1,4 @@
-// This node, what it makes of its partner, and what it has decided.
+// Metrics of this node, its view of the partner, and its decisions.
 #include <algorithm>
 
 #include "agent/core/model/model.h"

@@ -21,7 +21,7 @@ constexpr std::size_t kMaxEntryBytes = 4096;
 constexpr unsigned kLookAgainUs = 5'000;
 
 void append(const Fd& fd, const std::string& line) {
-  // A short write leaves an entry without its group: then every process with the token is looked for.
+  // After a short write the entry has no group, and all processes with the token are searched.
   [[maybe_unused]] const ssize_t n = ::write(fd.get(), line.data(), line.size());
 }
 
@@ -40,8 +40,7 @@ std::vector<std::string> names_in(const std::string& path) {
   return names;
 }
 
-// The processes of the program that live: of its group where that is known, so that a daemon which it started and which
-// left the group lives on.
+// The program's live processes. If its group is known, only those in it, so that a daemon which it started survives.
 std::vector<ProcessEntry> processes_of(const std::string& token, int group) {
   std::vector<ProcessEntry> out;
   if (group != 0 && !group_lives(group)) return out;
@@ -108,7 +107,7 @@ std::vector<Leftover> end_leftovers(const std::string& folder, Duration patience
     auto living = processes_of(token, entry.leftover.group);
     const bool any = !living.empty();
     if (any && entry.leftover.group == 0) entry.leftover.group = living.front().group;
-    // Again each time: what was about to fork has forked.
+    // List them again each time, because a process may have forked.
     while (!living.empty()) {
       for (const ProcessEntry& process : living) ::kill(process.pid, SIGKILL);
       if (clock.now() >= until) break;

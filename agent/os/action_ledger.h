@@ -1,9 +1,9 @@
-// Which programs this agent waits for, written down for the agent that comes after it.
+// Records the programs that hapaird is waiting for, so that its successor can end them.
 //
-// hapaird may be killed alone: what its resources started must live on. Then a start under way goes on without it, and
-// would start a resource that the next agent has stopped and released meanwhile. So each program carries a token in its
-// environment, a file of that name is in the folder while the program is waited for, and the next agent ends what it
-// finds there before it looks at a resource.
+// If hapaird is killed, the services that its resources started must survive. But an unfinished start would also
+// continue, and could start a resource that the next hapaird has stopped and released. So each program has a token in
+// its environment, and a file of that name exists while it runs. The next hapaird ends those programs before it probes
+// any resource.
 //
 //   run_dir/actions/TOKEN    "pool-a/fs start\n", then the program's process group
 #pragma once
@@ -18,34 +18,34 @@ namespace hapair::agent {
 
 class ActionLedger {
  public:
-  // With an empty folder nothing is written down.
+  // An empty `folder` disables the ledger.
   ActionLedger(std::string folder, const Clock& clock);
 
-  // Before a program is started; empty where nothing could be written down.
+  // Call before starting a program. Returns its token; empty if it could not be recorded.
   std::string begin(const std::string& what);
-  // It runs, with a process group of its own.
+  // Records the program's process group.
   void runs(const std::string& token, int group) const;
-  // Its whole answer was taken; what it left running on purpose is not this agent's to end.
+  // The program has finished. What it left running on purpose must not be ended.
   void ended(const std::string& token) const;
 
-  // What the program carries in its environment.
+  // The program's environment entry.
   static std::string setting_of(const std::string& token) { return "HAPAIR_ACTION=" + token; }
 
  private:
   [[nodiscard]] std::string path_of(const std::string& token) const { return folder_ + "/" + token; }
 
   std::string folder_;
-  std::string prefix_;  // drawn from the clock that never goes back: no two agents of one boot share it
+  std::string prefix_;  // from a monotonic clock, so unique within a boot
   std::uint64_t next_ = 1;
 };
 
-// A program of an earlier agent that was still under way.
+// A program of an earlier hapaird that was still running.
 struct Leftover {
   std::string what;
   int group = 0;
-  bool ended = false;  // false: it hangs in the kernel, even at SIGKILL
+  bool ended = false;  // false: it hangs in the kernel despite SIGKILL
 };
-// Ends them all, and waits for that for at most `patience`. Called before this agent starts any program.
+// Kills them all, and waits at most `patience`. Call before starting any program.
 std::vector<Leftover> end_leftovers(const std::string& folder, Duration patience);
 
 }  // namespace hapair::agent

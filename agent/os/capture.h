@@ -1,4 +1,4 @@
-// What a child wrote to one pipe: its first bytes and its last ones, however much there was.
+// Keeps the beginning and the end of a child's output on one pipe.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@ class Capture {
  public:
   explicit Capture(std::size_t max_bytes) : half_(max_bytes / 2) {}
   void add(std::string_view bytes);
-  // Everything, or the first and the last half with a line between them that says how much is missing.
+  // The whole output, or its first and last part with a line that says how much is missing.
   [[nodiscard]] std::string text() const;
 
  private:

@@ -32,8 +32,8 @@ Duration time_by(clockid_t clock) {
   return std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
 }
 
-// How far one clock is ahead of another: read between two looks at the other that are close together, or the closest of
-// many, since being interrupted is no jump.
+// The offset between two clocks. One is read between two close readings of the other, with retries, so that a
+// preemption does not look like a jump.
 template <class One, class Other>
 Duration ahead(const One& one, const Other& other) {
   constexpr Duration kClose = std::chrono::microseconds(100);

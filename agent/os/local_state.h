@@ -1,5 +1,5 @@
-// What the kernel says of this machine's own state: pressure (Documentation/accounting/psi.rst), stolen time and
-// clocks. A few reads of /proc that no disk can delay.
+// Samples this machine's pressure (Documentation/accounting/psi.rst), steal time and clocks. It reads only /proc, so no
+// disk can delay it.
 #pragma once
 
 #include <cstdint>
@@ -11,20 +11,20 @@
 
 namespace hapair::agent {
 
-// The total of the line "full" of a file of /proc/pressure; nothing where there is no such line.
+// The total on the "full" line of a /proc/pressure file; empty if there is no such line.
 std::optional<Duration> parse_full_pressure(std::string_view text);
 
 struct ProcessorTicks {
   std::uint64_t stolen = 0;
   std::uint64_t all = 0;
 };
-// Of the first line of /proc/stat (proc(5)); nothing where it is not of that form.
+// Parses the first line of /proc/stat (proc(5)); empty if it is malformed.
 std::optional<ProcessorTicks> parse_processor_ticks(std::string_view text);
 
-// How far `clock`'s wall clock is ahead of its other one.
+// The offset of the wall clock from CLOCK_BOOTTIME.
 Duration wall_ahead(const Clock& clock);
 
-// As it is now; `latest` is the caller's to fill in.
+// The caller fills in `latest`.
 heartbeat::LocalSample sample_local_state(const Clock& clock);
 
 }  // namespace hapair::agent

@@ -1,4 +1,4 @@
-// Words of other programs, made fit for one line of ours.
+// Makes other programs' output safe for a single log line.
 #pragma once
 
 #include <cstddef>
@@ -7,14 +7,14 @@
 
 namespace hapair::agent {
 
-// Valid UTF-8 on one line: control characters become spaces, bytes that are no UTF-8 become '?', white space at the
-// ends goes, and what is longer than `max_bytes` is cut with "...".
+// Returns one line of valid UTF-8. Control characters become spaces and invalid bytes '?'. It is trimmed, and cut with
+// "..." beyond `max_bytes`.
 std::string printable_line(std::string_view text, std::size_t max_bytes = 400);
 
 // The last lines that are not blank, printable and joined by " | ". At most 20 lines and about 2000 bytes.
 std::string last_lines(std::string_view text);
 
-// "SIGSEGV"; of one without a name "signal 34".
+// "SIGSEGV", or "signal 34" if it has no name.
 std::string signal_name(int signal);
 
 // The last line that is not blank.

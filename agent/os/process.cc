@@ -37,7 +37,7 @@ std::expected<Pipe, int> make_pipe() {
   return pipe;
 }
 
-// A file in memory, so that nobody has to feed a child that does not read.
+// A memfd, so that a child that does not read cannot block the writer.
 std::expected<Fd, int> file_of(const std::string& bytes) {
   Fd fd(::memfd_create("hapair-child-input", MFD_CLOEXEC));
   if (!fd.valid()) return std::unexpected(errno);
@@ -88,10 +88,10 @@ std::expected<Spawned, int> spawn_with_pipes(const ProcessSpec& spec) {
   return spawned;
 }
 
-// The group of a child that was not reaped yet: its number cannot have gone to another.
+// Only for a child that has not been reaped, whose group ID cannot have been reused.
 void signal_group(int pid, int signal) { ::kill(-pid, signal); }
 
-// Between two looks whether a group that was killed is gone: there is no descriptor for a group.
+// The polling interval for a killed process group, which has no descriptor to wait on.
 constexpr Duration kLookAgain = std::chrono::milliseconds(5);
 
 }  // namespace
@@ -172,7 +172,7 @@ class SystemProcess final : public RunningProcess {
     }
     if (n < 0 && errno == EINTR) return true;
     if (n < 0 && errno == EAGAIN) return false;
-    stream.source.reset();  // the end: every writer has closed it
+    stream.source.reset();  // EOF
     return false;
   }
 
@@ -181,7 +181,7 @@ class SystemProcess final : public RunningProcess {
     return 0;
   }
 
-  // A pipe holds at most 1 MiB here; the bound ends a flood that a process left behind keeps up.
+  // A pipe holds at most 1 MiB. The limit stops a flood from a process that was left behind.
   static void read_rest(Stream& stream) {
     for (int i = 0; i < 32 && stream.source != nullptr && read_some(stream); ++i) continue;
   }
@@ -268,7 +268,7 @@ class SystemProcess final : public RunningProcess {
     return 0;
   }
 
-  // The last thing this object does: `done_` may destroy it.
+  // This must come last, because `done_` may destroy the object.
   void finish() {
     timer_.reset();
     for (Stream* stream : {&out_, &err_}) {
@@ -287,10 +287,10 @@ class SystemProcess final : public RunningProcess {
   ProcessSpec spec_;
   ProcessRunner::Done done_;
   ProcessResult result_;
-  std::string token_;  // in the ledger; an abandoned one stays there, for nobody saw its end
+  std::string token_;  // its ledger entry; an abandoned program's entry stays, because its end was not seen
   Stage stage_ = Stage::running;
   int pid_ = 0;    // 0: none, or reaped
-  int group_ = 0;  // of a leader that was reaped, while the rest of its group is waited for
+  int group_ = 0;  // set while the leader has been reaped and the rest of its group is awaited
   Instant give_up_at_;
   Fd pidfd_;
   Stream out_;

@@ -1,14 +1,12 @@
-// Runs the programs of others: resource agents, fence agents, systemctl. They may hang, flood, fork and lie; the loop
-// goes on.
+// Runs external programs, such as resource agents, fence agents and systemctl, without blocking the loop.
 //
-//  - A child runs in a session and process group of its own, with only the three standard descriptors, default signals
-//    and ordinary scheduling. Its standard input is a file of the given bytes.
-//  - At its timeout the group gets SIGTERM, and SIGKILL `kKillAfter` later, or when its leader ends. The result comes
-//    when the whole group is gone: a mount that was ended may still succeed before its process is. Where even SIGKILL
-//    does not end it (it hangs in the kernel, on a disk that does not answer), the result comes after `kGiveUpAfter`
-//    and says that the group was left behind.
-//  - A child that ends by itself may leave processes behind: agents start daemons. They are left alone; what the child
-//    itself wrote is in the result, and nobody waits for those who hold its pipes.
+//   - A child has its own session and process group, only the three standard descriptors, default signals and normal
+//     scheduling. Its standard input is a file with the given bytes.
+//   - At the timeout the group gets SIGTERM. SIGKILL follows after kKillAfter, or when the leader exits. The result
+//     comes when the whole group is gone, because a killed mount can still succeed until then. If the group hangs in
+//     the kernel, the result comes after kGiveUpAfter and reports it as left behind.
+//   - A child that exits by itself may leave daemons running. They are not killed, and nothing waits for them to close
+//     its pipes.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -28,7 +26,7 @@
 
 namespace hapair::agent {
 
-// Of each of stdout and stderr: the first half and the last.
+// The limit for each of stdout and stderr. Half is kept from the start and half from the end.
 inline constexpr std::size_t kCaptureBytes = std::size_t{64} * 1024;
 inline constexpr Duration kKillAfter = std::chrono::seconds(2);
 inline constexpr Duration kGiveUpAfter = std::chrono::seconds(2);
@@ -38,9 +36,9 @@ struct ProcessSpec {
   std::vector<std::string> environment;  // "NAME=value"; nothing is inherited
   std::string input;                     // what it reads from its standard input
   Duration timeout{};
-  std::string what{};  // "pool-a/fs start", for whoever finds it still running
-  // The program may lie on a file system that does not answer: a shell of its own waits for it, and not the loop. Where
-  // it cannot be started the shell says so, and exits 126 or 127.
+  std::string what{};  // "pool-a/fs start", for the ledger
+  // The program may be on a hung file system, so a shell executes it and the loop never blocks. If it cannot be
+  // started, the shell exits with 126 or 127.
   bool may_hang = false;
   // Send SIGINT instead of SIGTERM, and instead of SIGKILL if the program is abandoned. The program must then exit.
   bool interrupt = false;
@@ -50,23 +48,23 @@ struct ProcessResult {
   enum class End : std::uint8_t {
     exited,           // `code` is the exit code
     signalled,        // `code` is the signal
-    timed_out,        // it was ended at its timeout, however it ended then
+    timed_out,        // it was killed at its timeout
     could_not_start,  // `code` is the errno; nothing ran
   };
   End end = End::could_not_start;
   int code = 0;
-  std::string reason;   // of timed_out and could_not_start: a sentence
-  int left_behind = 0;  // of timed_out: the process group of which something did not end even at SIGKILL; 0: none
+  std::string reason;   // set for timed_out and could_not_start
+  int left_behind = 0;  // for timed_out: a process group that survived SIGKILL; 0: none
   std::string out;
   std::string err;
   Instant started_at;
   Duration took{};
 };
 
-// Why it did not do what it was asked for: the last words of it, or how it ended. `program`: what it is called there.
+// Why the program failed: its last output, or how it ended. `program` is its name in the message.
 std::string objection_of(const ProcessResult& result, std::string_view program);
 
-// One that runs. Destroying it abandons it: its group is killed at once and its result is not reported.
+// A running program. Destruction kills its group at once, and no result is reported.
 class RunningProcess {
  public:
   virtual ~RunningProcess() = default;
@@ -79,12 +77,12 @@ class RunningProcess {
   RunningProcess() = default;
 };
 
-// The seam: the real side spawns; the simulator's side answers from a script.
+// Implemented by real processes in the daemon, and by scripted answers in the simulator.
 class ProcessRunner {
  public:
   using Done = std::function<void(ProcessResult)>;
-  // `done` is called once, from the loop, never from inside run(). It may destroy the RunningProcess. How many run at a
-  // time is the caller's to bound.
+  // `done` is called once, from the loop and never from within run(). It may destroy the RunningProcess. The caller
+  // limits how many run at once.
   virtual std::unique_ptr<RunningProcess> run(ProcessSpec spec, Done done) = 0;
 
  protected:
@@ -93,7 +91,8 @@ class ProcessRunner {
 
 class SystemProcessRunner final : public ProcessRunner {
  public:
-  // `loop` and `clock` outlive this; this outlives every RunningProcess. What runs is written down in `ledger_folder`.
+  // `loop` and `clock` must outlive this, and this every RunningProcess. Running programs are recorded in
+  // `ledger_folder`.
   SystemProcessRunner(sd_event* loop, const Clock& clock, std::string ledger_folder = "");
   SystemProcessRunner(const SystemProcessRunner&) = delete;
   SystemProcessRunner& operator=(const SystemProcessRunner&) = delete;

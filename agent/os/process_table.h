@@ -1,5 +1,5 @@
-// The processes of this node as /proc shows them, for what has no descriptor: the rest of a group, what an earlier
-// agent left.
+// Reads this node's processes from /proc. It finds those without a descriptor: the rest of a group, or what an earlier
+// hapaird left.
 #pragma once
 
 #include <string>
@@ -13,10 +13,10 @@ struct ProcessEntry {
   int group = 0;
 };
 
-// Those that live: a zombie runs nothing any more, whoever has yet to reap it.
+// Zombies are left out.
 std::vector<ProcessEntry> living_processes();
 
-// Whether anything lives, or hangs, in the group. Of a group that is gone this costs one system call.
+// Whether the group has a live or hung process. For a group that is gone, this takes one system call.
 bool group_lives(int group);
 
 // Whether the process was started with `setting` ("NAME=value") in its environment.

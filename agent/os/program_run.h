@@ -1,4 +1,4 @@
-// Another program, asked one question while this one waits for the answer.
+// Runs an external program and waits for it.
 #pragma once
 
 #include <cstdint>
@@ -10,14 +10,14 @@
 
 namespace hapair::cli {
 
-enum class Output : std::uint8_t { words, errors };  // its standard output, its standard error
+enum class Output : std::uint8_t { words, errors };  // standard output, standard error
 
 struct Ran {
   std::string said;
-  bool ended = false;  // false: its patience was over; it was killed, and is left behind where it hangs in the kernel
-  int status = 0;      // of waitpid()
+  bool ended = false;  // false: it timed out and was killed; if it hangs in the kernel, it is left behind
+  int status = 0;      // from waitpid()
 };
-// words[0] is its absolute path. It reads nothing; what it says elsewhere than in `output` is dropped.
+// words[0] is an absolute path. It gets no input, and only `output` is captured.
 std::expected<Ran, std::string> run_program(const std::vector<std::string>& words, Output output, Duration patience);
 
 }  // namespace hapair::cli

@@ -12,7 +12,7 @@ namespace hapair::agent {
 
 struct SpawnSpec {
   std::vector<std::string> argv;                          // argv[0] is the program's absolute path
-  std::optional<std::vector<std::string>> environment{};  // nothing: this process's own
+  std::optional<std::vector<std::string>> environment{};  // empty: inherit this process's
   // Its standard descriptors; -1 is /dev/null.
   int in = -1;
   int out = -1;

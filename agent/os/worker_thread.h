@@ -8,7 +8,7 @@
 
 namespace hapair::agent {
 
-// A thread that takes no signals: those are the loop's, whenever the thread was started.
+// Starts a thread with all signals blocked, because the loop handles them.
 inline std::thread start_worker(std::function<void()> work) {
   sigset_t all;
   sigset_t before;

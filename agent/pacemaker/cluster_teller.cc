@@ -13,7 +13,7 @@ ClusterTeller::ClusterTeller(const MembershipLook::Parts& parts, const NodeName&
       look_(parts, [this](const std::string& said, Duration took) { looked(said, took); }, std::move(trouble)) {}
 
 void ClusterTeller::take_up() {
-  look_.take_up();  // also where it looks no more: a life before this one may have
+  look_.take_up();  // even if the check is now disabled, an earlier hapaird may have left a setting changed
 }
 
 void ClusterTeller::tell(ClusterWord word) {
@@ -38,7 +38,7 @@ void ClusterTeller::take_back_down() {
 void ClusterTeller::looked(const std::string& said, Duration took) {
   const std::optional<ClusterWord> word = std::exchange(word_, std::nullopt);
   done_(ClusterTold{.word = ClusterWord::look, .done = said.empty(), .said = said, .took = took});
-  if (word && !word_) say(*word);  // else the answer led to a later word
+  if (word && !word_) say(*word);  // unless the callback made a newer request
 }
 
 void ClusterTeller::say(ClusterWord word) {
@@ -53,7 +53,7 @@ void ClusterTeller::say(ClusterWord word) {
 }
 
 void ClusterTeller::answered(ClusterWord word, const ProcessResult& result) {
-  const auto ended = std::move(running_);  // lives until its callback, this one, is over
+  const auto ended = std::move(running_);  // keeps the process object alive until this callback returns
   const bool done = result.end == ProcessResult::End::exited && result.code == 0;
   done_(ClusterTold{
       .word = word, .done = done, .said = done ? "" : objection_of(result, "stonith_admin"), .took = result.took});

@@ -1,5 +1,5 @@
-// Tells the cluster what this node knows of its partner, by its own documented ways: Corosync is to look who is there
-// (MembershipLook), `stonith_admin --reboot` has the partner fenced, `stonith_admin --confirm` says that it is down.
+// Reports the partner's failure to the cluster through documented interfaces: a Corosync membership check
+// (MembershipLook), `stonith_admin --reboot` to fence it, and `stonith_admin --confirm` to declare it down.
 #pragma once
 
 #include <functional>
@@ -17,16 +17,16 @@ namespace hapair::agent {
 class ClusterTeller {
  public:
   using Done = std::function<void(const ClusterTold&)>;
-  // What `parts` points to outlives this. `done` is called for the look, where it is configured, and then for a word
-  // that is more than that, unless a later one has taken its place.
+  // The pointers in `parts` must outlive this. `done` is called for the membership check, if configured, and then for
+  // any further request unless a later one has replaced it.
   ClusterTeller(const MembershipLook::Parts& parts, const NodeName& partner, Done done,
                 MembershipLook::Trouble trouble);
-  // At the agent's start.
+  // Call when hapaird starts.
   void take_up();
-  // One at a time: a later one, which knows more, ends the one before it. Where Corosync is to look, that comes first:
-  // Pacemaker's own messages wait while it waits for its token.
+  // A later request replaces the current one. The membership check comes first, because Pacemaker's messages are
+  // blocked while Corosync waits for its token.
   void tell(ClusterWord word);
-  // The partner may be a member of the cluster again: that it is down is not said any more.
+  // Cancels a pending "down" report, because the partner may be a member again.
   void take_back_down();
 
  private:
@@ -39,9 +39,9 @@ class ClusterTeller {
   std::string node_;
   Done done_;
   MembershipLook look_;
-  std::optional<ClusterWord> word_;  // when the look is over
+  std::optional<ClusterWord> word_;  // to be sent after the membership check
   std::unique_ptr<RunningProcess> running_;
-  ClusterWord said_ = ClusterWord::look;  // by what runs
+  ClusterWord said_ = ClusterWord::look;  // the request of the running program
 };
 
 }  // namespace hapair::agent

@@ -12,12 +12,12 @@ namespace hapair::agent {
 namespace {
 
 constexpr std::string_view kConsensus = "totem.consensus";
-constexpr std::string_view kInForce = "runtime.config.totem.consensus";  // also where the other is not set
+constexpr std::string_view kInForce = "runtime.config.totem.consensus";  // present even if the other is not set
 constexpr std::string_view kNote = "hapair-look.consensus";
 constexpr unsigned kTries = 10;
-constexpr Duration kLongestAnswer = std::chrono::seconds(3);  // of each question: Corosync answers from memory
+constexpr Duration kLongestAnswer = std::chrono::seconds(3);  // for each query; Corosync answers from memory
 
-// Of corosync-cmapctl's list, "NAME (TYPE) = VALUE" each; empty where it is not there.
+// Looks up a key in corosync-cmapctl's "NAME (TYPE) = VALUE" lines; empty if it is missing.
 std::string_view value_in(std::string_view list, std::string_view name, std::string_view type) {
   const std::string begin = std::string(name) + " (" + std::string(type) + ") = ";
   for (std::size_t at = 0; at < list.size();) {
@@ -60,7 +60,7 @@ void MembershipLook::ask(std::vector<std::string> arguments, Answer answer) {
                    .timeout = std::min(parts_.config->timeout, kLongestAnswer),
                    .what = "asking Corosync"};
   running_ = parts_.runner->run(std::move(spec), [this, answer](const ProcessResult& result) {
-    const auto ended = std::move(running_);  // lives until its callback, this one, is over
+    const auto ended = std::move(running_);  // keeps the process object alive until this callback returns
     (this->*answer)(result);
   });
 }
@@ -77,8 +77,8 @@ void MembershipLook::look() {
     return;
   }
   wanted_ = true;
-  if (running_ != nullptr || looks_) return;  // its end goes on here
-  wanted_ = takes_up_ = false;                // a look finds what was left, too
+  if (running_ != nullptr || looks_) return;  // this is called again when it ends
+  wanted_ = takes_up_ = false;                // a check also finds a leftover setting
   looks_ = true;
   timer_.reset();
   ask({}, &MembershipLook::found);
@@ -98,7 +98,7 @@ void MembershipLook::found(const ProcessResult& result) {
   const auto to = space == std::string_view::npos ? std::nullopt : number_of(note.substr(space + 1));
   if (before && to) lowered_ = Lowered{*before, *to};
   if (std::exchange(takes_up_, false)) {
-    // One that hangs may have something lowered; where there is none, nothing is.
+    // A hung Corosync may still have the lowered value. One that is not running does not.
     if (result.end == ProcessResult::End::timed_out && ++tries_ < kTries) {
       takes_up_ = true;
       return put_back_later();
@@ -117,7 +117,7 @@ void MembershipLook::found(const ProcessResult& result) {
 }
 
 void MembershipLook::noted(const ProcessResult& result) {
-  if (!went_well(result)) {  // what cannot be put back is not lowered
+  if (!went_well(result)) {  // do not lower what cannot be restored
     lowered_.reset();
     trouble_(not_lowered(result));
     return gather();
@@ -163,7 +163,7 @@ int MembershipLook::on_put_back(sd_event_source*, std::uint64_t, void* context) 
 
 void MembershipLook::put_back(const ProcessResult& result) {
   if (!went_well(result)) return was_put_back(result);
-  // Gone with a Corosync that has ended; or somebody has set it anew meanwhile, and knows why.
+  // The note is gone if Corosync has restarted. If someone has changed the value meanwhile, keep theirs.
   if (value_in(result.out, kNote, "str").empty()) return forgotten(result);
   if (number_in(result.out, kConsensus) != lowered_->to_ms) return forget();
   if (lowered_->before_ms == 0) return ask({"-d", std::string(kConsensus)}, &MembershipLook::was_put_back);

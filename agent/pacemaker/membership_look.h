@@ -1,13 +1,11 @@
-// Has Corosync look at once who is there, instead of waiting until its token is lost, by its own documented keys
-// (cmap_keys(8)): `runtime.force_gather` makes this node ask every member, and whoever has not answered within
-// `totem.consensus` is left out; that is lowered for it and put back afterwards. A member that answers in that time
-// stays one, so a look because of a mistake costs a new ring; a member that stands for longer than that is left out,
-// though it would have been waited for otherwise.
+// Makes Corosync check its membership now, instead of waiting for the token timeout. It uses documented keys
+// (cmap_keys(8)): `runtime.force_gather` makes this node ask every member, and those that do not answer within
+// `totem.consensus` are dropped. That timeout is lowered for the check and restored afterwards. A needless check costs
+// only a new ring, but it does drop a member that is stalled for longer than the lowered timeout.
 //
-// What totem.consensus was, and what it was lowered to, is kept meanwhile in Corosync itself, as
-// `hapair-look.consensus`
-// ("BEFORE LOWERED", ms; before 0: not set): there it is found by an agent that comes after, and it is gone when
-// Corosync is. It is put back only where it still is what it was lowered to.
+// Meanwhile both values are stored in Corosync as `hapair-look.consensus` ("BEFORE LOWERED" in ms; BEFORE is 0 if it
+// was unset). A restarted hapaird finds them there, and they vanish with Corosync. The timeout is restored only if it
+// still has the lowered value.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -28,12 +26,12 @@ namespace hapair::agent {
 
 class MembershipLook {
  public:
-  // From the loop. `said`: why it does not look; empty: it does.
+  // Called from the loop. `said` is the error; empty on success.
   using Done = std::function<void(const std::string& said, Duration took)>;
-  // A sentence: what was lowered could not be put back.
+  // Reports that the timeout could not be restored.
   using Trouble = std::function<void(const std::string& sentence)>;
-  // All outlive this. `after`: how long after a look what was lowered is put back, and how long until that is tried
-  // again. `pause`: how long after a look the next one is refused.
+  // All must outlive this. `after` is the delay before the timeout is restored, and between retries of that. `pause` is
+  // the shortest time between two checks.
   struct Parts {
     sd_event* loop;
     const Clock* clock;
@@ -46,9 +44,9 @@ class MembershipLook {
   MembershipLook(const MembershipLook&) = delete;
   MembershipLook& operator=(const MembershipLook&) = delete;
 
-  // At the agent's start: puts back what an earlier life of it left lowered.
+  // Call when hapaird starts. Restores a timeout that an earlier hapaird left lowered.
   void take_up();
-  // One at a time: asked for while one is under way, that one's end is the answer.
+  // A request during a check is answered by that check.
   void look();
 
  private:
@@ -73,9 +71,9 @@ class MembershipLook {
   Trouble trouble_;
   std::unique_ptr<RunningProcess> running_;
   EventSource timer_;
-  bool looks_ = false;     // a look is under way
-  bool wanted_ = false;    // and one is to begin when what runs is over
-  bool takes_up_ = false;  // no look: what is left lowered is found out
+  bool looks_ = false;     // a check is in progress
+  bool wanted_ = false;    // a check starts when the running program ends
+  bool takes_up_ = false;  // only searching for a leftover setting
   Instant began_;
   std::optional<Instant> looked_at_;
   EventSource refused_;

@@ -1,9 +1,9 @@
 // A request or reply between the two hapairds. Ports are not authenticated, so each frame has a MAC.
 //
 //    0  magic "HAPRELAY", version u16, kind u16, payload length u32
-//   16  sequence u64, which rises with each frame of the sender's life; ticket u64
+//   16  sequence u64, which rises with each frame of the sender's run; ticket u64
 //   32  the payload, a message of proto/control.proto, or connections (agent/address/connection.h)
-//  end  MAC of the sender's life, the receiver's life and all bytes before
+//  end  MAC of the sender's run ID, the receiver's run ID and all bytes before
 #pragma once
 
 #include <cstddef>
@@ -28,14 +28,15 @@ struct RelayFrame {
   bool operator==(const RelayFrame&) const = default;
 };
 
-// Of the two hapairds. A frame from an earlier life, or sent back to its sender, is not authentic.
+// The run IDs of both hapairds. A frame from an earlier run, or one that is reflected to its sender, fails
+// authentication.
 struct RelayLives {
   std::uint64_t sender = 0;
   std::uint64_t receiver = 0;
 };
 
 std::string seal_frame(const RelayFrame& frame, RelayLives lives, const ccm::Key& key);
-// No input is trusted.
+// The input is untrusted.
 std::optional<RelayFrame> open_frame(std::string_view bytes, RelayLives lives, const ccm::LinkKeys& keys);
 
 }  // namespace hapair::agent

@@ -28,7 +28,7 @@ class Relay {
     std::function<void(std::string_view)> connections;  // the partner has sent them
   };
 
-  // The references outlive this. `life` is this hapaird's.
+  // The references must outlive this. `life` identifies this run of hapaird.
   Relay(sd_event* loop, const Clock& clock, const ccm::PairConfig& pair, std::uint64_t life, Hooks hooks);
 
   // Starts a request or reports its outcome, once.

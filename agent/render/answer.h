@@ -1,4 +1,4 @@
-// How every command answers: text or JSON on standard output, what is wrong on standard error too.
+// Prints a command's result as text or JSON on standard output, and errors also on standard error.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace hapair::cli {
 
-// As wide as the terminal; coloured where it can show that and NO_COLOR does not forbid it. Plain where there is none.
+// Uses the terminal's width, and color if it is supported and NO_COLOR is not set. Plain without a terminal.
 Style style_of_terminal();
 
 // These escape control characters.

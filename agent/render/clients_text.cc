@@ -54,7 +54,7 @@ ClientRow* find(std::vector<ClientRow>& clients, std::string_view name) {
 
 std::vector<ClientRow> client_rows(const ClientSlots& before, const ClientSlots& after, Duration apart,
                                    std::string_view self) {
-  // A client is not asked for its beat before it was due three times: it may be late, and it is read late.
+  // A client's heartbeat is judged only after three intervals, because it may be sent late and read late.
   constexpr int kDue = 3;
   std::vector<ClientRow> rows;
   for (std::size_t i = 0; i < after.size(); ++i) {

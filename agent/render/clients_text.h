@@ -16,7 +16,7 @@ namespace hapair::cli {
 
 struct PortRow {
   std::uint32_t index = 0;
-  std::string state;  // of this node's as in `hapair rails`; of the partner's: open or closed to this node
+  std::string state;  // local: as in `hapair rails`; the partner's: open or closed to this node
   std::string rail;   // empty: none
   std::uint64_t memory_bytes = 0;
 };
@@ -24,14 +24,14 @@ struct PortRow {
 struct ClientRow {
   std::string name;
   std::string state;          // registered, gone, left
-  std::uint32_t pace_us = 0;  // 0: it has no beat of its own
+  std::uint32_t pace_us = 0;  // 0: it sends no heartbeats
   std::uint64_t beat = 0;
-  std::optional<bool> beats;  // nothing: none was due between the two looks
+  std::optional<bool> beats;  // empty: none was due between the two samples
   std::uint64_t completed = 0;
   std::uint32_t outstanding = 0;
-  std::uint32_t stall_limit_ms = 0;  // 0: it tells nothing of its work
-  // As this node's agent judges the partner's; zero of its own.
-  std::uint64_t silent_after_us = 0;  // of its agent: the limit of its beat that is in force
+  std::uint32_t stall_limit_ms = 0;  // 0: it reports no progress
+  // hapaird's assessment of the partner's clients; zero for local ones.
+  std::uint64_t silent_after_us = 0;  // for the partner's hapaird: its current heartbeat timeout
   std::uint64_t stands_us = 0;
   std::uint64_t limit_us = 0;
   bool stalled = false;
@@ -39,17 +39,17 @@ struct ClientRow {
 };
 
 struct NodeClients {
-  std::string node;  // empty: only the agent knows it, which does not answer
+  std::string node;  // empty: unknown, because hapaird does not answer
   bool partner = false;
-  std::string problem;  // why nothing is known; empty: it is
+  std::string problem;  // why nothing is known; otherwise empty
   std::vector<ClientRow> clients;
 };
 
-// What was seen of a node at one moment.
+// One sample of a node's clients.
 using ClientSlots = std::array<ccm::ClientSlotLayout, ccm::kMaxClients>;
 
-// Two looks tell whose beat moves; `apart` is the time between them. Who only looked and left is left out, as is
-// `self`.
+// Compares two samples, taken `apart`, to see whose heartbeat advances. It omits `self`, and read-only clients that
+// have left.
 std::vector<ClientRow> client_rows(const ClientSlots& before, const ClientSlots& after, Duration apart,
                                    std::string_view self);
 void add_own_ports(const ccm::CcmSelfLayout& ccm, std::vector<ClientRow>& clients);

@@ -1,4 +1,4 @@
-// `hapair fleet` for people: a row for each node, grouped by pair, then what to look at.
+// The text of `hapair fleet`: a row for each node, grouped by pair, then the problems.
 #pragma once
 
 #include <string>

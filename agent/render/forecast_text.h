@@ -1,4 +1,4 @@
-// What `hapair check` says of a configuration that is right: what each failure will lead to, and a takeover's times.
+// The forecast in `hapair check`: the result of each failure, and the times of a takeover.
 #pragma once
 
 #include <string>

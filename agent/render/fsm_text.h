@@ -1,5 +1,4 @@
-// `hapair fsm`: the agent's table of transitions, for people and for programs that draw. Every row is in each of them.
-// Pure.
+// `hapair fsm`: the whole transition table, as text or as a diagram. Pure.
 #pragma once
 
 #include <string>
@@ -10,7 +9,7 @@
 namespace hapair::cli {
 
 std::string fsm_text(const Style& style);
-std::string fsm_dot();      // for Graphviz; the sentence is the tooltip of an edge
+std::string fsm_dot();      // for Graphviz; each edge has its text as a tooltip
 std::string fsm_mermaid();  // a state diagram
 Json fsm_json();
 

@@ -1,4 +1,4 @@
-// What `hapair status` and `hapair rails` both say of the partner's heartbeats. Pure.
+// The heartbeat figures that `hapair status` and `hapair rails` share. Pure.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace hapair::cli {
 // "round trip 12.3 us (mean 12.0 us)"; empty before the first.
 std::string round_trip_text(std::uint64_t last_ns, std::uint64_t mean_ns);
 std::string suspicion_text(const control::v1::PartnerStatus& partner);
-// Which limits are in force and why: a sentence each.
+// Describes each current timeout and what sets it.
 std::vector<std::string> limits_text(const control::v1::StatusReply& status, const Style& style);
 
 }  // namespace hapair::cli

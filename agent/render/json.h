@@ -1,5 +1,5 @@
-// What the agent says, as JSON: numbers stay numbers (Protobuf's own JSON makes texts of 64-bit ones), names are the
-// proto's, and every field is there.
+// Converts hapaird's replies to JSON. Unlike in Protobuf's own JSON, 64-bit numbers stay numbers, fields keep their
+// proto names, and none is omitted.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ using Json = nlohmann::ordered_json;
 Json json_of(const google::protobuf::Message& message);
 // As in state_dir/records.jsonl: fields are an object.
 Json json_of(const control::v1::RecordEntry& record);
-// On one line, with its end, as every command prints it.
+// One line, with its newline.
 std::string line_of(const Json& json);
 
 }  // namespace hapair::cli

@@ -16,7 +16,7 @@ using agent::PoolState;
 using agent::Transition;
 using control::v1::RecordEntry;
 
-// How far a pool is on its way to be served here; 0: not on it.
+// How far a pool has got toward being served here; 0: not at all.
 int progress(PoolState state) {
   switch (state) {
     case PoolState::asking:
@@ -59,7 +59,7 @@ By decided_by(PoolEvent event) {
   return cluster ? By::cluster : By::itself;
 }
 
-// Whether this is a way that a node with that arbiter knows.
+// Whether this transition exists with that arbiter.
 bool is_known(const Transition& row, const std::string& arbiter) {
   if (arbiter.empty()) return true;
   const bool cluster = arbiter == "pacemaker";
@@ -68,7 +68,7 @@ bool is_known(const Transition& row, const std::string& arbiter) {
   return !cluster || decided_by(row.event) != By::operator_;
 }
 
-// `by`: whose decision it is to be; nothing: anybody's.
+// `by` selects whose decision it must be; empty: anyone's.
 std::vector<Transition> ways_on(PoolState from, const std::string& arbiter, std::optional<By> by) {
   std::vector<Transition> ways;
   for (const Transition& row : agent::transitions()) {
@@ -78,13 +78,13 @@ std::vector<Transition> ways_on(PoolState from, const std::string& arbiter, std:
   return ways;
 }
 
-// It was not refused: the partner has it, or nobody wanted it here any more.
+// Not a refusal: the partner has the pool, or it is no longer wanted here.
 bool is_an_end(std::string_view event) {
   return event == text_of(PoolEvent::partner_holds) || event == text_of(PoolEvent::shutdown) ||
          event == text_of(PoolEvent::cluster_demote);
 }
 
-// Of a command that was refused: only a takeover has ways that are an operator's to choose.
+// Among refused commands, only a takeover has alternatives for the operator.
 void add_refused(const RecordEntry& record, const std::string& arbiter, std::vector<Otherwise>& all) {
   constexpr std::string_view kState = "state.";
   if (field_of(record, "command") != "takeover") return;
@@ -99,7 +99,7 @@ void add_refused(const RecordEntry& record, const std::string& arbiter, std::vec
 
 std::vector<Otherwise> otherwise(const std::vector<const RecordEntry*>& records, const std::string& arbiter) {
   std::vector<Otherwise> all;
-  // Of each pool, where it turned back, unless it was served all the same in the end.
+  // The state from which each pool turned back, unless it was served in the end.
   std::map<std::string, std::optional<PoolState>> turned;
   std::string verdict;
   for (const RecordEntry* record : records) {

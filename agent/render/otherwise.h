@@ -1,5 +1,4 @@
-// What would have had to differ for a decision that was refused, or turned back on its way: the ways on from there, out
-// of the agent's own table of transitions. Pure.
+// Lists what would have let a refused or abandoned decision proceed, from the transition table. Pure.
 #pragma once
 
 #include <string>
@@ -13,19 +12,19 @@
 namespace hapair::cli {
 
 struct Otherwise {
-  std::string pool;   // empty: any of the partner's
+  std::string pool;   // empty: any of the partner's pools
   std::string state;  // in which it stayed, or from which it turned back
   std::vector<agent::Transition> ways;
 };
 
-// `records`: of one decision, by their time. `arbiter`: the node's; what only another one does is left out. Empty where
-// the decision ended as it was to.
+// `records` are one decision's events in time order. Transitions of arbiters other than `arbiter` are omitted. Empty if
+// the decision succeeded.
 std::vector<Otherwise> otherwise(const std::vector<const control::v1::RecordEntry*>& records,
                                  const std::string& arbiter);
 
 std::string otherwise_text(const std::vector<Otherwise>& all, const Style& style);
 Json otherwise_json(const std::vector<Otherwise>& all);
-// All that `hapair why --json` prints of a decision.
+// What `hapair why --json` prints for a decision.
 Json why_json(const control::v1::RecordsReply& records, std::uint64_t decision, const std::string& arbiter);
 
 }  // namespace hapair::cli

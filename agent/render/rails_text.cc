@@ -29,7 +29,7 @@ std::span<const ccm::NetworkSelfLayout> networks_of(const ccm::CcmSelfLayout& se
   return std::span(self.networks).first(std::min<std::size_t>(self.network_count, self.networks.size()));
 }
 
-// Of a rail or a network.
+// For a rail or a network.
 template <class Channel>
 std::string round_trips(const Channel& channel) {
   if (channel.round_trip_ns == 0) return "-";
@@ -61,14 +61,14 @@ std::string_view state_of(const ccm::PortSelfLayout& port) {
   return ccm::text_of(static_cast<ccm::PortStandingState>(port.state));
 }
 
-// The rail of a ready port; nothing of another.
+// The rail of a ready port; otherwise empty.
 std::string rail_of(const ccm::CcmSelfLayout& self, const ccm::PortSelfLayout& port) {
   const bool ready = port.state == static_cast<std::uint8_t>(ccm::PortStandingState::ready);
   if (!ready || port.rail >= self.rail_count || port.rail >= self.rails.size()) return {};
   return std::string(ccm::name_in(self.rails.at(port.rail).name));
 }
 
-// The first row is the heading; the cells of column `state` are `good` or not.
+// The first row is the heading. Cells in column `state` are colored by whether they equal `good`.
 template <std::size_t N>
 std::string table(const std::vector<std::array<std::string, N>>& rows, std::size_t state, std::string_view good,
                   const Style& style) {

@@ -1,4 +1,4 @@
-// `hapair rails`: what this node's CCM says of each of its rails, and how its agent judges the partner by them. Pure.
+// `hapair rails`: ccmd's status of each rail, and hapaird's assessment of the partner. Pure.
 #pragma once
 
 #include <string>

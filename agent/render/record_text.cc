@@ -29,13 +29,13 @@ bool worth_asking_about(const RecordEntry& record) {
   return std::ranges::find(kActs, record.kind()) != kActs.end();
 }
 
-// What is shown in the timeline's second column: where an observation came from, else what kind of step it is.
+// The timeline's second column: an observation's source, or else the kind of step.
 std::string step_word(const RecordEntry& record) {
   const std::string channel = field_of(record, "channel");
   return channel.empty() ? record.kind() : channel;
 }
 
-// The text without the channel in front that the second column has already.
+// The text without its link prefix, which the second column shows.
 std::string step_text(const RecordEntry& record) {
   const std::string channel = field_of(record, "channel") + ": ";
   return record.text().starts_with(channel) ? record.text().substr(channel.size()) : record.text();
@@ -43,7 +43,7 @@ std::string step_text(const RecordEntry& record) {
 
 std::int64_t when_of(const RecordEntry* record) { return record->when_ns(); }
 
-// What Pacemaker decided, as its alerts told it (agent/alerts/alert_book.h).
+// True for an event from a Pacemaker alert (agent/alerts/alert_book.h).
 bool is_clusters(const RecordEntry& record) {
   return record.kind() == "pacemaker-node" || record.kind() == "pacemaker-fencing" ||
          record.kind() == "pacemaker-resource";
@@ -54,7 +54,7 @@ constexpr std::int64_t kLongestCauseNs = 300 * kSecondNs;
 constexpr std::int64_t kPoolTailNs = 30 * kSecondNs;
 constexpr std::int64_t kVerdictTailNs = 300 * kSecondNs;
 
-// Which of Pacemaker's decisions belong to one of hapair's. Times of two boots are not of one clock.
+// Selects Pacemaker's events that belong to one of hapair's decisions. Times from different boots cannot be compared.
 struct ClusterShare {
   std::string boot;
   std::int64_t from_ns = 0;
@@ -68,7 +68,7 @@ struct ClusterShare {
   }
 };
 
-// Since when in that boot the partner has not been alive, as seen at `at_ns`; `at_ns` itself where it is alive.
+// Since when the partner had not been alive at `at_ns`, within that boot; `at_ns` if it was alive.
 std::int64_t unwell_since(const RecordsReply& records, const std::string& boot, std::int64_t at_ns) {
   std::int64_t since_ns = at_ns;
   for (int i = records.records_size() - 1; i >= 0; --i) {
@@ -82,7 +82,7 @@ std::int64_t unwell_since(const RecordsReply& records, const std::string& boot, 
   return std::max(since_ns, at_ns - kLongestCauseNs);
 }
 
-// `own`: the decision's records, by their time.
+// `own` are the decision's events in time order.
 ClusterShare cluster_share(const RecordsReply& records, const std::vector<const RecordEntry*>& own) {
   ClusterShare share{.boot = own.front()->boot_id(), .pools = {}};
   const auto is_verdict = [](const RecordEntry* record) { return record->kind() == "verdict"; };
@@ -140,7 +140,7 @@ std::vector<const RecordEntry*> records_of(const RecordsReply& records, std::uin
     if (decision != 0 && record.decision() == decision) chosen.push_back(&record);
   }
   if (chosen.empty()) return chosen;
-  // Evidence is told when it has led to a verdict, but it was observed before.
+  // Evidence is logged with its verdict, but was observed earlier.
   std::ranges::stable_sort(chosen, {}, when_of);
   const ClusterShare share = cluster_share(records, chosen);
   for (const RecordEntry& record : records.records()) {
@@ -178,7 +178,7 @@ std::string why_text(const RecordsReply& records, std::uint64_t decision, const 
   std::size_t word = 0;
   for (const RecordEntry* record : chosen) word = std::max(word, step_word(*record).size());
   const std::int64_t first_ns = chosen.front()->when_ns();
-  // The wall clock of the first moment, by way of one record that has both times.
+  // Derive the wall time of the first moment from an event that has both times.
   const std::int64_t first_us = own.back()->wall_us() - (own.back()->when_ns() - first_ns) / 1000;
 
   std::string out = fmt::format("Decision {} of {}, from {} UTC", decision, records.node(), wall_text(first_us, true));

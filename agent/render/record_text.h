@@ -1,4 +1,4 @@
-// Records for people: `hapair events` a line each, `hapair why` one decision as a timeline.
+// Formats events: one line each for `hapair events`, and a decision's timeline for `hapair why`.
 #pragma once
 
 #include <cstdint>
@@ -11,31 +11,30 @@
 
 namespace hapair::cli {
 
-// One line with its end.
+// One line, with its newline.
 std::string event_line(const control::v1::RecordEntry& record, const Style& style);
 
-// The value of a field; empty where the record has none of that name.
+// A field's value; empty if it is missing.
 std::string field_of(const control::v1::RecordEntry& record, std::string_view name);
 
-// The decisions in these records that are worth asking about, newest first: those that moved a pool, answered an
-// operator, fenced, or found the partner other than alive.
+// The significant decisions, newest first: those that moved a pool, answered an operator, fenced, or found the partner
+// not alive.
 std::vector<std::uint64_t> decisions_in(const control::v1::RecordsReply& records);
 
-// The records of a decision, in the order of what they tell of, and between them what Pacemaker decided meanwhile:
-// about the pair's nodes, and about the pools of that decision. Of Pacemaker's it is taken what came
-//  - in the same boot of this node, since the partner was last seen alive, at most five minutes before the decision's
-//  own first record;
-//  - until the partner is seen otherwise or something else is begun with those pools, at most half a minute after the
-//    last one, and five minutes of a decision that is a verdict.
-// Empty where there is none.
+// A decision's events in time order, merged with Pacemaker's events about the pair's nodes and the decision's pools.
+// Pacemaker's are included
+//   - from when the partner was last alive in this boot, but at most five minutes before the decision's first event;
+//   - until the partner's state changes or another decision concerns those pools, but at most 30 seconds after the last
+//     event, or five minutes for a verdict.
+// Empty if there is no such decision.
 std::vector<const control::v1::RecordEntry*> records_of(const control::v1::RecordsReply& records,
                                                         std::uint64_t decision);
 
-// What a decision led to: where each pool stood at its end, or the verdict alone. Empty where neither is told.
+// A decision's result: each pool's final state, or only the verdict. Empty if it has neither.
 std::string outcome_text(const control::v1::RecordsReply& records, std::uint64_t decision);
 
-// The timeline of `decision`: milliseconds from its first record, what happened, how long it took. Records that have no
-// such number are passed over. Empty where there is none. The events in `partner` are placed by the wall clock.
+// The timeline of `decision`: milliseconds from its first event, what happened, and how long it took. Empty if there is
+// no such decision. The events in `partner` are placed by the wall clock.
 std::string why_text(const control::v1::RecordsReply& records, std::uint64_t decision, const Style& style,
                      const control::v1::RecordsReply& partner = {});
 

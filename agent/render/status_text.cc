@@ -121,7 +121,7 @@ std::string clocks(const StatusReply& status, const Style& style) {
   return text.empty() ? text : line("  clocks", text + "failure detection is not affected", style);
 }
 
-// Of the CCM's own words for kinds of refusals, whether this is one that any network or disk causes by itself.
+// Whether this refusal name is one that is normal on any network or disk.
 template <class Refusal, std::size_t Kinds>
 bool harmless(std::string_view word) {
   for (std::size_t kind = 0; kind < Kinds; ++kind) {
@@ -131,8 +131,8 @@ bool harmless(std::string_view word) {
   return false;
 }
 
-// What came from a network or stood on a disk and did not count: "; refused: 4 forged; harmless: 12 reordered". A
-// greeting, which goes unanswered, is no odd input: every pair begins with one.
+// Rejected input from a network or disk: "; refused: 4 forged; harmless: 12 reordered". Unacknowledged first heartbeats
+// are omitted, because every start has them.
 std::string odd_input(const control::v1::NetworkStatus& network) {
   std::vector<std::string> refused;
   std::vector<std::string> usual;
@@ -209,7 +209,7 @@ std::string early_channel(const StatusReply& status, const Style& style) {
   return out + clocks(status, style) + early_boot(ccm, style);
 }
 
-// Verdicts under which no page of the partner is read that it proves to be its own, or the page stands still.
+// Verdicts in which no authenticated page is read, or the page does not change.
 constexpr std::array<std::string_view, 6> kVerdictsWithoutPages{"unknown",  "unproven",          "hung",
                                                                 "ccm-gone", "interconnect-lost", "unreachable"};
 
@@ -235,7 +235,7 @@ std::string partner(const StatusReply& status, const Style& style) {
   const std::string said =
       joined({with("phase", partner.phase()), with("hapaird", partner.agent()), with("state", partner.node_state())});
   const std::string verdict = toned(partner.verdict(), tone, style) + since;
-  // What it said last, where nothing that is proved to be its own comes any more.
+  // The last known values, if nothing authenticated arrives any more.
   const bool stale = std::ranges::count(kVerdictsWithoutPages, partner.verdict()) > 0 && !said.empty();
   std::string out = line(status.partner(), joined({verdict, stale ? std::string() : said, suspicion}), style);
   if (stale) out += line("", "last known: " + said, style);
@@ -253,7 +253,7 @@ std::string partner(const StatusReply& status, const Style& style) {
   return out;
 }
 
-// What an operator has forbidden, most important first, for it explains what does not happen.
+// Maintenance and disabled actions, most important first. They explain why nothing happens.
 std::string inhibitions(const StatusReply& status, const Style& style) {
   static const std::map<std::string, std::string> kTexts = {
       {"takeover", "automatic takeover is disabled"},
@@ -274,7 +274,7 @@ std::string inhibitions(const StatusReply& status, const Style& style) {
   return out;
 }
 
-// Only where it is not what the file says.
+// Shown only if it differs from the file.
 std::string configuration(const StatusReply& status, const Style& style) {
   const auto& configuration = status.configuration();
   if (configuration.refused().empty()) return "";
@@ -353,7 +353,7 @@ std::string resource_counts(const PoolStatus& pool) {
   return "    resources on this node: " + joined(parts) + "\n";
 }
 
-// One line where all resources are alike, else one each.
+// One line if all resources have the same state, otherwise one each.
 std::string resources(const PoolStatus& pool, const std::string& partner, const Style& style) {
   constexpr std::size_t kIndent = 4;
   std::set<std::string> states;
@@ -393,7 +393,7 @@ std::string resources(const PoolStatus& pool, const std::string& partner, const 
   return out;
 }
 
-// Behind how long the pool is in its state.
+// Follows the time that the pool has been in its state.
 std::string lease_text(const PoolStatus& pool, std::int64_t now_ns) {
   if (pool.has_expiry_ns()) return ", the partner's lease expires in " + duration_text(pool.expiry_ns() - now_ns);
   if (!pool.leased()) return "";

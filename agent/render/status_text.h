@@ -1,4 +1,4 @@
-// `hapair status` for people: one screen.
+// The text of `hapair status`.
 #pragma once
 
 #include <string>

@@ -55,7 +55,7 @@ std::string wall_text(std::int64_t wall_us, bool with_date) {
 }
 
 std::string wrapped(std::string_view text, std::size_t indent, std::size_t width) {
-  constexpr std::size_t kNarrowest = 24;  // below this breaking only hurts
+  constexpr std::size_t kNarrowest = 24;  // narrower text is not wrapped
   const std::size_t room = width > indent ? width - indent : 0;
   if (room < kNarrowest) return std::string(text);
   std::string out;
@@ -79,14 +79,14 @@ std::string padded(std::string_view text, std::size_t columns) {
 
 namespace {
 
-// The length of the colour that begins here; 0: none does.
+// The length of the color sequence that begins here; 0 if none does.
 std::size_t colour_at(std::string_view text, std::size_t at) {
   if (!text.substr(at).starts_with("\x1b[")) return 0;
   const std::size_t end = text.find('m', at);
   return end == std::string_view::npos ? text.size() - at : end + 1 - at;
 }
 
-bool begins_character(char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; }  // of UTF-8
+bool begins_character(char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; }  // in UTF-8
 
 }  // namespace
 

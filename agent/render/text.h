@@ -1,4 +1,4 @@
-// Small words that the command's texts share.
+// Text helpers that the commands share.
 #pragma once
 
 #include <cstdint>
@@ -7,13 +7,13 @@
 
 namespace hapair::cli {
 
-// How texts are to look. Pure: whoever prints asks the terminal.
+// The output style. The caller derives it from the terminal.
 struct Style {
   bool colour = false;
-  std::size_t width = 0;  // of a line, in columns; 0: lines are not broken
+  std::size_t width = 0;  // in columns; 0: lines are not wrapped
 };
 
-// By the values of these two of the environment; null: not set. An empty NO_COLOR forbids nothing (no-color.org).
+// Takes $TERM and $NO_COLOR; null if unset. An empty NO_COLOR counts as unset (no-color.org).
 bool shows_colour(const char* term, const char* no_color);
 
 enum class Tone : std::uint8_t { plain, good, wary, bad, dim };
@@ -28,11 +28,11 @@ std::string wall_text(std::int64_t wall_us, bool with_date);
 
 // `text` after `indent` columns, broken at spaces to `width`; further lines begin at the same column.
 std::string wrapped(std::string_view text, std::size_t indent, std::size_t width);
-// Filled up with spaces; never cut.
+// Pads with spaces, and never truncates.
 std::string padded(std::string_view text, std::size_t columns);
-// How many columns it takes: colours take none.
+// The display width, without color sequences.
 std::size_t columns_of(std::string_view text);
-// Its first columns; the colours of what was cut off end there too.
+// Truncates to `columns`, and resets any color.
 std::string cut_to(std::string_view text, std::size_t columns);
 std::string right_aligned(std::string_view text, std::size_t columns);
 

@@ -59,7 +59,7 @@ void add_channels(const StatusReply& status, std::vector<std::string>& lines, co
   const auto add = [&](const std::string& name, const std::string& state, bool well, std::uint64_t last_ns,
                        std::uint64_t mean_ns, const std::string& more) {
     const std::string trip = round_trip_text(last_ns, mean_ns);
-    constexpr std::string_view kTold = "round trip ";  // the column says it
+    constexpr std::string_view kTold = "round trip ";  // already in the column's heading
     rows.push_back({name, toned(state, well ? Tone::good : Tone::bad, style),
                     well && !trip.empty() ? trip.substr(kTold.size()) : "-", more});
   };
@@ -90,7 +90,7 @@ std::string record_line(const RecordEntry& record, const Style& style) {
   const Tone tone = record.severity() == "error"     ? Tone::bad
                     : record.severity() == "warning" ? Tone::wary
                                                      : Tone::plain;
-  // A word besides the colour: who sees none must not miss it.
+  // Add a word too, for those who see no color.
   const std::string severity = tone == Tone::plain ? "" : record.severity() + ": ";
   std::string text = record.text();
   std::ranges::replace_if(text, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');

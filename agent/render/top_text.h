@@ -1,4 +1,4 @@
-// `hapair top`: what stands on the screen at one moment. Pure.
+// Renders one screen of `hapair top`. Pure.
 #pragma once
 
 #include <string>
@@ -10,12 +10,12 @@
 namespace hapair::cli {
 
 struct TopView {
-  control::v1::StatusReply status;    // the last that the agent gave
+  control::v1::StatusReply status;    // hapaird's last answer
   control::v1::RecordsReply records;  // the newest ones
-  std::string problem;                // why there is nothing newer; empty: there is
+  std::string problem;                // why it is out of date; otherwise empty
 };
 
-// At most `rows` lines, none wider than the style says: the newest records fill what the rest leaves.
+// At most `rows` lines, within the style's width. The newest events fill the remaining space.
 std::vector<std::string> top_lines(const TopView& view, std::size_t rows, const Style& style);
 
 }  // namespace hapair::cli

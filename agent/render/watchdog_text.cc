@@ -5,7 +5,7 @@
 namespace hapair::cli {
 namespace {
 
-// Until when it is fed, and what then.
+// Until when it is fed, and what happens then.
 std::string feeding(const WatchdogWords& watchdog, std::int64_t now_ns, const Style& style) {
   if (watchdog.fed_until_ns == 0) return "fed while ccmd runs";
   if (watchdog.fed_until_ns > now_ns) {

@@ -17,7 +17,7 @@ namespace hapair::agent {
 namespace {
 
 constexpr std::size_t kMaxBytes = std::size_t{1} << 20;
-// Characters that no name has: a pool or a resource may be called "new", and both may have dots.
+// Separators that no name can contain. Names may have dots, and may be "new".
 constexpr char kBetween = '+';
 constexpr char kUnfinished = '~';
 

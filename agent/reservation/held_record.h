@@ -1,10 +1,10 @@
-// Which disks this node has taken for the pools that it serves, in files that are gone after a reboot:
+// Records the disks that this node has reserved for its pools, in files that do not survive a reboot:
 //
-//   run_dir/reservations/pool-a+disks    "/dev/disk/by-id/...\n", a line a disk
+//   run_dir/reservations/pool-a+disks    one disk per line: "/dev/disk/by-id/...\n"
 //
-// A file is written before a disk is touched, and taken away when the disks were given up while they were still own.
-// One whose disks are another's shows that this node was preempted: until it has taken them again, which needs a
-// permit, it must preempt nobody.
+// A file is written before a disk is touched. It is removed when the disks are released while this node still holds
+// them. If a recorded disk has another holder, this node was preempted. It must then preempt nobody until it has
+// reserved them again, which needs a permit.
 #pragma once
 
 #include <expected>
@@ -20,10 +20,10 @@ class HeldRecord {
   explicit HeldRecord(const std::string& run_dir, const std::string& name = "reservations")
       : folder_(run_dir + "/" + name) {}
 
-  // `title`: "pool-a/disks". The error is a sentence.
+  // `title` is "pool-a/disks".
   std::expected<void, std::string> write(const std::string& title, const std::vector<std::string>& devices) const;
   void remove(const std::string& title) const;
-  // Of all titles.
+  // The disks of all titles.
   [[nodiscard]] std::expected<std::vector<std::string>, std::string> devices() const;
   [[nodiscard]] std::expected<std::vector<std::vector<std::string>>, std::string> all() const;
   // Empty if there is no record.

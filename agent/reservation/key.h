@@ -1,11 +1,10 @@
-// The keys that this pair registers at its disks (SCSI-3 persistent reservations), and whose a key is that is found
-// there.
+// The SCSI-3 persistent reservation keys of this pair, and who owns a key that is found on a disk.
 //
-//   bits 63..24   the node: from the pair's key, the pair's name and the node's; the lowest of them is 1, so no key is
-//   0 bits 23..0    the life of the node's kernel: from the pair's key, the node and its boot id
+//   bits 63..24   the node: derived from the pair's key and the names of pair and node; bit 24 is 1, so no key is 0
+//   bits 23..0    the boot: derived from the pair's key, the node and its boot ID
 //
-// A node that restarts hapair goes on under its key; one that boots has another, and knows the old one for its own.
-// A key of any other node is told from these by 40 bits that only who has the pair's key can compute.
+// A node keeps its key when hapair restarts. After a reboot it has a new one, and still recognizes the old one. Other
+// hosts' keys differ in the upper 40 bits, which cannot be computed without the pair's key.
 #pragma once
 
 #include <cstdint>
@@ -21,10 +20,10 @@ using ReservationKey = Number<struct ReservationKeyTag>;
 std::string text_of(ReservationKey key);
 
 enum class KeyOwner : std::uint8_t {
-  own,          // this node, in this life of its kernel
-  own_earlier,  // this node, before it booted
-  partner,      // in whichever life
-  foreign,      // nobody of this pair
+  own,          // this node, in this boot
+  own_earlier,  // this node, in an earlier boot
+  partner,      // in any boot
+  foreign,      // neither node of this pair
 };
 
 struct PairNames {
@@ -39,7 +38,7 @@ class Keyring {
 
   [[nodiscard]] ReservationKey own() const { return own_; }
   [[nodiscard]] KeyOwner owner_of(ReservationKey key) const;
-  // For a sentence: "beta's key 0x...", "the key 0x... of nobody in pair lab".
+  // For messages: "beta's key 0x...", "the key 0x... of nobody in pair lab".
   [[nodiscard]] std::string title_of(ReservationKey key) const;
   [[nodiscard]] const PairNames& names() const { return names_; }
 

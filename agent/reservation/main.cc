@@ -1,5 +1,5 @@
-// hapair-reserve: takes, watches and gives up the disks of a pool by SCSI-3 persistent reservations. hapaird runs it as
-// it runs the agents of others, so that a disk which hangs in the kernel hangs this program alone.
+// hapair-reserve: takes, monitors and releases a pool's SCSI-3 persistent reservations. hapaird runs it like an
+// external agent, so that a hung disk blocks only this program.
 #include <algorithm>
 #include <cstdio>
 #include <expected>
@@ -68,7 +68,7 @@ PoolReservations::Subject subject_of(const Arguments& given) {
   return subject;
 }
 
-// As a fence agent is asked: "action=off" or "action=status" on standard input.
+// The fence agent interface: "action=off" or "action=status" on standard input.
 ReserveAnswer fence(PoolReservations& reservations, const std::string& /*title*/) {
   std::string action;
   for (std::string line; std::getline(std::cin, line);) {

@@ -56,7 +56,7 @@ ReserveAnswer take_all(Disks& disks, const Keyring& keys, const ReserveRules& ru
   return {kReserveDone, notes};
 }
 
-// Empty where what this node has taken is still its own.
+// Empty if this node still holds all that it has reserved.
 std::string lost_of(Disks& held, const Keyring& keys, const ReserveRules& rules) {
   std::string lost;
   std::size_t missing = 0;

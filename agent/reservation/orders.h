@@ -1,5 +1,5 @@
-// What hapair-reserve is asked to do with a list of disks: as a resource of a pool (start, stop, monitor), as a fence,
-// and to look before anything runs. The disks are asked beside each other.
+// The actions of hapair-reserve on a list of disks: start, stop and monitor for a resource, a fence, and a check. The
+// disks are accessed in parallel.
 #pragma once
 
 #include <string>
@@ -9,15 +9,15 @@
 
 namespace hapair::agent {
 
-// Exit codes: of a resource as of an OCF agent, of a fence as of a fence agent.
+// Exit codes: like an OCF agent's for a resource, and like a fence agent's for a fence.
 inline constexpr int kReserveDone = 0;
-inline constexpr int kReserveFailed = 1;      // of a fence: nothing was done to any disk
-inline constexpr int kReserveUnclear = 3;     // of a fence: some of it may have been done
+inline constexpr int kReserveFailed = 1;      // fence: no disk was changed
+inline constexpr int kReserveUnclear = 3;     // fence: some disks may have been changed
 inline constexpr int kReservePreempted = 4;   // of a sign of life
-inline constexpr int kReserveNotHeld = 7;     // of a monitor
-inline constexpr int kReserveDegraded = 190;  // of a monitor: held, and something is amiss
+inline constexpr int kReserveNotHeld = 7;     // monitor
+inline constexpr int kReserveDegraded = 190;  // monitor: held, but with a problem
 inline constexpr int kFenceStatusOff = 2;
-// Not 2, which would say of a fence's status that the partner is off.
+// Not 2, which a fence's status uses for "off".
 inline constexpr int kReserveUsage = 64;
 
 struct ReserveAnswer {
@@ -26,15 +26,15 @@ struct ReserveAnswer {
 };
 
 struct ReserveRules {
-  std::size_t max_missing = 0;  // disks that this node may be without
+  std::size_t max_missing = 0;  // how many disks may be missing
   bool preempt = true;          // false if the partner may serve the pool
-  bool register_paths = false;  // of a monitor
+  bool register_paths = false;  // for a monitor
   // The disks were found below the pool's storage. One that cannot be reserved counts as missing, and one that the
   // partner has taken means that all are lost.
   bool follows = false;
 };
 
-// Changes nothing on any disk where one of them is refused. A disk that was missing is not taken before the next start.
+// If one disk is refused, none is changed. A missing disk is not reserved before the next start.
 ReserveAnswer start_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules = {});
 struct StopAnswer {
   ReserveAnswer answer;
@@ -44,12 +44,14 @@ StopAnswer stop_reservation(Disks& disks, const Keyring& keys, const ReserveRule
 ReserveAnswer monitor_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules = {});
 ReserveAnswer check_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules = {});
 
-// A fence of the partner: `others` become this node's own, so that the partner's writes to them are refused. `held` are
-// those that this node has taken for the pools that it serves: it looks before and afterwards whether they are still
-// its own, and confirms nothing where one is not. Of two nodes that do so to each other at once, at most one is
-// confirmed: its last look came before the other's preemption, so the other's last look shows that preemption's
-// counterpart. `max_missing` applies only to `held`, and is less than any pool's number of disks. All of `others` must
-// be taken, because the partner may reach a disk that this node cannot.
+// Fences the partner by taking over `others`, so that they refuse its writes. `held` are the disks of this node's own
+// pools. They are checked before and after, and the fence is not confirmed if one is lost.
+//
+// If both nodes do this at once, at most one is confirmed. A confirmed node's last check came before the other's
+// preemption, so the other's last check sees its own disks preempted.
+//
+// `max_missing` applies only to `held`, and is less than any pool's number of disks. All of `others` must be taken,
+// because the partner may reach a disk that this node cannot.
 ReserveAnswer fence_by_reservation(Disks& held, Disks& others, const Keyring& keys, const ReserveRules& rules = {});
 ReserveAnswer status_of_fence(Disks& held, Disks& others, const Keyring& keys, const ReserveRules& rules = {});
 

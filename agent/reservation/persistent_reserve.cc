@@ -31,7 +31,7 @@ std::unexpected<std::string> garbage(const std::string& what) {
   return std::unexpected("returned an invalid response (" + what + ")");
 }
 
-// What follows the header, as long as the header says.
+// The bytes after the header, with the length that the header gives.
 std::expected<std::span<const std::uint8_t>, std::string> body_of(std::span<const std::uint8_t> answer) {
   if (answer.size() < kHeaderBytes) return garbage(std::to_string(answer.size()) + " bytes, less than a header");
   const std::uint64_t follow = number_at(answer, 4, 4);

@@ -1,5 +1,5 @@
-// The bytes of PERSISTENT RESERVE IN and OUT (SPC-4, 6.15 and 6.16). What a disk answers is not trusted: its lengths
-// are checked against what came.
+// Encodes and parses PERSISTENT RESERVE IN and OUT (SPC-4, 6.15 and 6.16). A disk's answer is untrusted, so its lengths
+// are checked.
 #pragma once
 
 #include <array>
@@ -15,7 +15,7 @@
 
 namespace hapair::agent {
 
-// Who is not registered may read and not write.
+// Unregistered initiators may read, but not write.
 inline constexpr std::uint8_t kWriteExclusiveRegistrantsOnly = 5;
 
 struct Reservation {
@@ -24,9 +24,9 @@ struct Reservation {
   bool operator==(const Reservation&) const = default;
 };
 
-// What a disk knows of reservations.
+// A disk's registrations and reservation.
 struct DiskReservations {
-  std::vector<ReservationKey> keys;  // one for each path that is registered, of whichever node
+  std::vector<ReservationKey> keys;  // one for each registered path of any node
   std::optional<Reservation> reservation;
   std::uint32_t generation = 0;  // counts registrations and preemptions
 
@@ -35,16 +35,16 @@ struct DiskReservations {
 
 enum class ReserveInAction : std::uint8_t { read_keys = 0, read_reservation = 1, report_capabilities = 2 };
 enum class ReserveOutAction : std::uint8_t {
-  change_key = 0,  // of who is registered under `key`; to 0: it is registered no more
+  change_key = 0,  // requires a registration under `key`; a new key of 0 unregisters
   reserve = 1,
   release = 2,
   preempt_and_abort = 5,
-  register_key = 6,  // whatever this path was registered under before
+  register_key = 6,  // ignores any existing key of this path
 };
 
 struct ReserveOut {
   ReserveOutAction action = ReserveOutAction::reserve;
-  ReservationKey key;      // whose the sender is registered under
+  ReservationKey key;      // the sender's current key
   ReservationKey subject;  // the new key, or the one that is preempted
 };
 
@@ -55,7 +55,7 @@ CommandBlock command_block(const ReserveOut& command);
 // `through_power_loss`: registrations outlive a loss of the disk's power.
 ReserveOutParameters parameters_of(const ReserveOut& command, bool through_power_loss);
 
-// The errors are sentences without the disk's name.
+// The errors do not name the disk.
 std::expected<std::vector<ReservationKey>, std::string> parse_keys(std::span<const std::uint8_t> answer);
 // Of an answer that parse_keys() has accepted.
 std::uint32_t parse_generation(std::span<const std::uint8_t> answer);
@@ -63,18 +63,18 @@ std::expected<std::optional<Reservation>, std::string> parse_reservation(std::sp
 
 struct ReserveCapabilities {
   bool through_power_loss = false;
-  bool registrants_only = true;  // write-exclusive, registrants only; false only where the disk says that it has it not
+  bool registrants_only = true;  // write-exclusive, registrants only; false only if the disk reports that it lacks it
 };
 std::expected<ReserveCapabilities, std::string> parse_capabilities(std::span<const std::uint8_t> answer);
 
-// The three numbers that a disk explains itself with.
+// SCSI sense data.
 struct Sense {
   std::uint8_t key = 0;
   std::uint8_t code = 0;
   std::uint8_t qualifier = 0;
 };
 std::optional<Sense> parse_sense(std::span<const std::uint8_t> bytes);
-// What it means for an operator: "has no persistent reservations (sense 5/20/00)".
+// A description for the operator: "has no persistent reservations (sense 5/20/00)".
 std::string meaning_of(const Sense& sense);
 
 inline constexpr std::uint8_t kSenseUnitAttention = 6;

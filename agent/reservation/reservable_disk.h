@@ -1,5 +1,5 @@
-// One shared disk as a place of registrations and one reservation, over all of this node's paths to it. A seam: the
-// real side asks the kernel (scsi_disk.h); the tests' side is a disk in memory.
+// The registrations and reservation of one shared disk, over all of this node's paths. scsi_disk.h implements it with
+// the kernel, and the tests with a disk in memory.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,7 @@ struct DiskProblem {
     absent,    // this node has no such disk
     conflict,  // RESERVATION CONFLICT: not registered, or not under that key, or another holds it
     silent,    // no answer
-    wrong,     // it, or what it says, will not do
+    wrong,     // the disk or its answer is unsuitable
   };
   Kind kind = Kind::wrong;
   std::string text;  // a sentence that begins with the disk or path
@@ -29,7 +29,7 @@ class ReservableDisk {
 
   // As configured.
   [[nodiscard]] virtual const std::string& name() const = 0;
-  // At least one; each is registered by itself. Some of them may be silent.
+  // At least one. Each is registered separately, and some may not answer.
   [[nodiscard]] virtual std::size_t paths() const = 0;
   // Through the first path that answers.
   virtual std::expected<DiskReservations, DiskProblem> read() = 0;

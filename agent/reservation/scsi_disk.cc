@@ -25,7 +25,7 @@ constexpr std::uint8_t kStatusCheckCondition = 0x02;
 constexpr std::uint8_t kStatusBusy = 0x08;
 constexpr std::uint8_t kStatusConflict = 0x18;
 constexpr std::uint8_t kStatusTaskSetFull = 0x28;
-// Each thing that happened to a path is told by one refused command, and several may be waiting.
+// Each unit attention fails one command, and several may be queued.
 constexpr int kTries = 20;
 constexpr useconds_t kBusyUs = 20'000;
 constexpr std::size_t kAnswerBytes = 8192;  // 1023 registrations
@@ -93,7 +93,7 @@ std::optional<DiskProblem> ScsiDisk::find_paths(const std::string& run_dir) {
     add_path(device_ + " over " + name, "/dev/" + name, "/sys/block/" + name);
   }
   if (paths_.empty()) return DiskProblem{Kind::silent, device_ + ": has no paths (multipath -ll)"};
-  // The same order in each call, whatever the folder's is.
+  // Sort, so that the order is the same in every call.
   std::ranges::sort(paths_, {}, &Path::title);
   return std::nullopt;
 }
@@ -103,8 +103,8 @@ void ScsiDisk::add_path(const std::string& title, const std::string& node, const
   if (!exists(folder + "/device/scsi_level")) {
     path.problem = DiskProblem{Kind::wrong, title + ": is not a SCSI disk, so it has no SCSI-3 reservations"};
   } else {
-    // Read-only: a disk that was open for writing is probed anew by udev when it is closed. Without waiting: a path
-    // that is being recovered must not keep the others.
+    // Read-only, because udev probes a disk again when a writable descriptor is closed. Non-blocking, so that a
+    // recovering path does not delay the others.
     path.fd = Fd(::open(node.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
     if (!path.fd.valid()) path.problem = DiskProblem{Kind::silent, errno_text(title + ": cannot be opened")};
   }
@@ -144,7 +144,7 @@ std::expected<std::size_t, DiskProblem> ScsiDisk::transfer(const Path& path, con
       const auto sense = parse_sense(std::span(sense_bytes).first(std::min<std::size_t>(header.sb_len_wr, 64)));
       if (!sense) return problem(Kind::wrong, "rejected the command without sense data");
       last = meaning_of(*sense);
-      if (sense->key == kSenseUnitAttention) continue;  // what it tells by this, the look that follows shows
+      if (sense->key == kSenseUnitAttention) continue;  // the next read shows what changed
       if (sense->key == kSenseAbortedCommand) {
         ::usleep(kBusyUs);
         continue;
@@ -200,7 +200,7 @@ std::expected<bool, DiskProblem> ScsiDisk::keeps_through_power_loss(const Path& 
   const auto came =
       transfer(path, {command_block(ReserveInAction::report_capabilities, bytes.size()), bytes, SG_DXFER_FROM_DEV});
   if (!came && came.error().kind != Kind::wrong) return std::unexpected(came.error());
-  // Older disks do not know the question: then they are not asked for what they might not have.
+  // Older disks do not support this query. Optional features are then not requested.
   const auto capabilities = came ? parse_capabilities(std::span<const std::uint8_t>(bytes).first(*came))
                                  : std::expected<ReserveCapabilities, std::string>(ReserveCapabilities{});
   if (!capabilities) return std::unexpected(DiskProblem{Kind::wrong, path.title + ": " + capabilities.error()});

@@ -1,5 +1,5 @@
-// A SCSI disk of this node, asked through the kernel (SG_IO). A multipath device (dm-multipath) is all of its paths:
-// each is a way of its own into the disk, with a registration of its own, so each is told by itself.
+// A SCSI disk, accessed through SG_IO. Each path of a dm-multipath device has its own registration, so each gets its
+// own commands.
 #pragma once
 
 #include <optional>
@@ -16,8 +16,8 @@ namespace hapair::agent {
 
 class ScsiDisk final : public ReservableDisk {
  public:
-  // Never fails: of a disk that is not there, or is none, each question tells so. `timeout`: of each command; after it
-  // the kernel begins to recover the path, which may take as long again.
+  // Never fails; for a missing or unsuitable disk, each call returns an error. `timeout` applies to each command. The
+  // kernel's recovery of the path may then take as long again.
   ScsiDisk(std::string device, Duration timeout, const std::string& run_dir = "/run/hapair");
 
   [[nodiscard]] const std::string& name() const override { return device_; }
@@ -45,7 +45,7 @@ class ScsiDisk final : public ReservableDisk {
 
   [[nodiscard]] std::optional<DiskProblem> find_paths(const std::string& run_dir);
   void add_path(const std::string& title, const std::string& node, const std::string& folder);
-  // How many bytes came.
+  // Returns the number of bytes received.
   std::expected<std::size_t, DiskProblem> transfer(const Path& path, const Transfer& what) const;
   std::expected<DiskReservations, DiskProblem> read_over(const Path& path) const;
   std::expected<bool, DiskProblem> keeps_through_power_loss(const Path& path);

@@ -6,7 +6,7 @@
 namespace hapair::agent {
 namespace {
 
-// A registration of the partner's may come between a look and what follows from it, not again and again.
+// The partner may register between a read and the next command, but not repeatedly.
 constexpr int kRounds = 8;
 
 void append(std::string& text, const std::string& sentence) {
@@ -21,7 +21,7 @@ bool held_by(const DiskReservations& said, ReservationKey key) {
 
 struct Registered {
   std::optional<std::size_t> path;  // the first on which it succeeded
-  std::string missing;              // why not on the others
+  std::string missing;              // the errors on the other paths
 };
 
 Registered register_paths(ReservableDisk& disk, const Keyring& keys) {
@@ -159,7 +159,7 @@ GivenUp give_up(ReservableDisk& disk, const Keyring& keys) {
   for (std::size_t path = 0; path < disk.paths(); ++path) {
     const auto tell = [&](const ReserveOut& command) {
       const auto sent = disk.send(path, command);
-      // A conflict: not registered over this path, so there is nothing to give up.
+      // A conflict means that this path is not registered, so there is nothing to release.
       if (!sent && sent.error().kind != DiskProblem::Kind::conflict) append(given.words, sent.error().text);
       return sent || sent.error().kind == DiskProblem::Kind::conflict;
     };

@@ -1,8 +1,8 @@
-// How a node makes a disk its own, looks whether it still is, and gives it up. Each step is decided on what the disk
-// said last, and success is only told on what it says at the end.
+// Takes, checks and releases one disk. Each step depends on the disk's latest answer, and success is reported only
+// after a final read.
 //
-// Own means: registered under this node's key of this life, the reservation (write-exclusive, registrants only) held
-// under it, and nobody else registered. Only keys of this pair are ever preempted.
+// A node holds a disk if it is registered with this boot's key, has the reservation (write-exclusive, registrants
+// only), and nobody else is registered. Only this pair's keys are ever preempted.
 #pragma once
 
 #include <expected>
@@ -17,8 +17,8 @@ struct TakingStep {
   enum class Kind : std::uint8_t {
     done,
     reserve,
-    preempt,  // `subject`: its registrations go; where it held the reservation, this node then does
-    refused,  // `why`
+    preempt,  // removes the registrations of `subject`, and takes over its reservation
+    refused,  // see `why`
   };
   Kind kind = Kind::done;
   ReservationKey subject;
@@ -27,17 +27,17 @@ struct TakingStep {
 // For a node that is registered already.
 TakingStep next_step(const std::string& disk, const DiskReservations& said, const Keyring& keys);
 
-// Why this pair must not touch the disk; empty where it may.
+// Why this pair must not touch the disk; empty if it may.
 std::string refusal(const std::string& disk, const DiskReservations& said, const Keyring& keys);
 
-// What is worth telling although it succeeded (a path that does not answer); empty: nothing. The error is a sentence.
+// On success, returns a warning, such as a path that does not answer, or an empty string.
 std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring& keys, bool preempt = true);
 // Why the disk cannot be taken without preempting the partner; empty if it can.
 std::string used_by_partner(const std::string& disk, const DiskReservations& said, const Keyring& keys);
 
 struct Standing {
   enum class State : std::uint8_t {
-    held,      // own; `words` where something is amiss all the same
+    held,      // `words` describes any problem
     not_held,  // not registered
     shared,    // registered, and not the holder
     unclear,   // the disk cannot be asked
@@ -50,9 +50,9 @@ Standing look(ReservableDisk& disk, const Keyring& keys);
 
 struct GivenUp {
   bool was_held = false;  // until now
-  std::string words;      // where the disk could not be told
+  std::string words;      // set if the release could not be sent
 };
-// Never fails: what a disk that does not answer still holds under this node's key, the partner preempts.
+// Never fails. If a disk does not answer, the partner preempts what remains.
 GivenUp give_up(ReservableDisk& disk, const Keyring& keys);
 
 }  // namespace hapair::agent

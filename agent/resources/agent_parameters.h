@@ -14,7 +14,7 @@ struct AgentParameters {
   std::vector<std::string> required;
   bool promotable = false;
 };
-// Nothing if the text is not an agent's metadata.
+// Empty if the text is not an agent's metadata.
 std::optional<AgentParameters> parse_parameters(const std::string& metadata);
 
 struct ParameterProblem {

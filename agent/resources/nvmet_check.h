@@ -10,7 +10,7 @@
 
 namespace hapair::agent {
 
-// Nothing for other resources. It is a process, because configfs can block.
+// Empty for other resources. It is a process, because configfs can block.
 std::optional<ProcessSpec> nvmet_check_call(const ResourceConfig& resource,
                                             const std::string& configfs = "/sys/kernel/config/nvmet");
 // `done` has succeeded, and `check` came after it.

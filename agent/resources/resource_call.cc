@@ -113,7 +113,7 @@ ProcessSpec address_call(const ResourceConfig& resource, ResourceAction action, 
           .timeout = timeout_of(resource, action)};
 }
 
-// The agent's own sentence: OCF agents mark it, the newest counts; else the last line it wrote.
+// The agent's own message: its last OCF exit reason, or else its last line.
 std::string words_of(const ProcessResult& result) {
   constexpr std::string_view kMark = "ocf-exit-reason:";
   const std::size_t at = result.err.rfind(kMark);
@@ -155,7 +155,7 @@ ActionResult ocf_meaning(const ResourceConfig& resource, ResourceAction action, 
   return out;
 }
 
-// Of hapair-reserve (agent/reservation/orders.h), whose codes are those of an OCF agent.
+// For hapair-reserve (agent/reservation/orders.h), which uses OCF exit codes.
 ActionResult reserve_meaning(ResourceAction action, const ProcessResult& result) {
   ActionResult out{
       .outcome = ActionOutcome::failed, .code = result.code, .reason = words_of(result), .took = result.took};

@@ -20,17 +20,17 @@ struct ResourcePlaces {
   std::string own_unit{};        // hapaird's systemd unit; empty if it has none
   std::string daemon_program{};  // hapaird; empty: file systems are not checked
   std::string reserve_program;
-  std::vector<std::string> reserve_identity;  // what it is told in every call: --pair, --node and so on
+  std::vector<std::string> reserve_identity;  // the arguments of every call: --pair, --node and so on
   std::function<std::string(const ResourceConfig&)> connections_to{};  // an address, encoded for its start
 };
 
-// "pool-a/fs": what an action is written down under.
+// "pool-a/fs": the name of its actions in the ledger.
 std::string title_of(const PoolConfig& pool, const ResourceConfig& resource);
 
-// `interval` is zero for a probe (is it running at all?), else that of the recurring monitor.
+// `interval` is zero for a probe, and otherwise that of the recurring monitor.
 ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, ResourceAction action, Duration interval,
                     const ResourcePlaces& places, bool partner_may_serve = false);
-// What an OCF agent is asked for its metadata with.
+// The call that reads an OCF agent's metadata.
 ProcessSpec metadata_call(const ResourceConfig& resource, const ResourcePlaces& places);
 ProcessSpec io_check_call(const std::string& directory, Duration timeout, const ResourcePlaces& places);
 

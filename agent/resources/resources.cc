@@ -26,8 +26,8 @@ void Resources::run(ResourceId id, ResourceAction action, Duration interval, boo
                     const ParameterList& corrections) {
   HAPAIR_CHECK(id.pool < pools_->size() && id.resource < (*pools_)[id.pool].resources.size(), "a configured resource");
   HAPAIR_CHECK(idle(id), "one action a resource at a time");
-  // systemd-tmpfiles makes it where there is one; an agent that finds it missing says something else. Its absence shows
-  // in the agent's own answer.
+  // systemd-tmpfiles usually creates it, and agents give misleading errors without it. If this fails, the agent reports
+  // it.
   ::mkdir(places_.scratch_dir.c_str(), 0755);
   running_[id] = {.action = action, .recurring = interval > Duration::zero()};
   const ResourceConfig& resource = config_of(id);
@@ -145,7 +145,7 @@ void Resources::on_result(ResourceId id, const ProcessResult& result) {
 void Resources::look_at_unit(ResourceId id, const ActionResult& changed) {
   const bool starts = running_.at(id).action == ResourceAction::start;
   const ResourceConfig& resource = config_of(id);
-  // A look that times out makes a failure of the action.
+  // If this check times out, the action fails.
   const Duration timeout = starts ? resource.start_timeout : resource.stop_timeout;
   enqueue(id, unit_call(resource, ResourceAction::monitor, timeout, places_),
           [this, id, starts, changed](const ProcessResult& look) {

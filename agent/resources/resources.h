@@ -1,5 +1,5 @@
-// Runs start, stop and monitor of the configured resources: one action for each resource at a time. An action may be
-// several programs in a row. Which and when is the core's decision.
+// Runs the resources' start, stop and monitor actions, one per resource at a time. An action may consist of several
+// programs. The engine decides what runs when.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -39,10 +39,10 @@ class Resources {
   void hurry(ResourceId id);
   [[nodiscard]] bool idle(ResourceId id) const { return !running_.contains(id); }
   [[nodiscard]] std::size_t running() const { return running_.size(); }
-  // Kills what runs for the resource; its result will not come. What it left behind is not known.
+  // Kills the resource's action. No result follows, and its state is unknown.
   void abandon(ResourceId id);
-  // A process group of an earlier action of the resource that does not end. While it is there the resource is never
-  // told to be stopped, whatever its agent says: a mount that hangs today succeeds when the disk answers again.
+  // Notes a process group of an earlier action that will not end. While it exists, the resource is never reported as
+  // stopped, because a hung mount can still succeed when the disk recovers.
   void left_behind(ResourceId id, int group) { left_behind_[id].push_back(group); }
 
   // After the pool's list of resources was replaced, while none of them had an action under way.
@@ -54,7 +54,7 @@ class Resources {
     ResourceAction action = ResourceAction::monitor;
     bool recurring = false;
     bool hurried = false;
-    ProcessSpec spec{};  // of the program that waits for its turn
+    ProcessSpec spec{};  // the queued program
     Next next{};
     std::optional<ActionResult> skipped{};
     std::unique_ptr<RunningProcess> process{};

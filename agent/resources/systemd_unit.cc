@@ -18,8 +18,8 @@ std::string with_error(const std::string& sentence, const ProcessResult& result)
   return error.empty() ? sentence : sentence + ": " + error;
 }
 
-// Of a unit that has ended: where systemd gave up on processes, it keeps their control group until they have ended too.
-// Empty where there are none, or where the unit wants them to be left alone.
+// The control group of a stopped unit, which systemd keeps while processes that it gave up on remain. Empty if there
+// are none, or the unit leaves them running on purpose.
 std::string lasting_group(const std::string& output) {
   const std::string mode = property_in(output, "KillMode");
   return mode == "process" || mode == "none" ? "" : property_in(output, "ControlGroup");
@@ -75,7 +75,7 @@ std::string property_in(const std::string& output, std::string_view name) {
 ActionResult unit_meaning(const ResourceConfig& unit, ResourceAction action, const ProcessResult& result) {
   ActionResult out{.outcome = ActionOutcome::failed, .code = result.code, .reason = "", .took = result.took};
   if (action != ResourceAction::monitor) {
-    // What systemd has not loaded does not run: there is nothing to stop.
+    // A unit that is not loaded does not run, so there is nothing to stop.
     const bool nothing_to_stop = action == ResourceAction::stop && result.code == kUnitNotLoaded;
     if (result.code == 0 || nothing_to_stop) {
       out.outcome = ActionOutcome::succeeded;

@@ -1,7 +1,7 @@
 // A systemd unit as a resource: the calls of systemctl, and what their answers mean.
 //
 // systemctl's exit status is not enough. A start succeeds if a condition skipped the unit. A stop succeeds if ExecStop
-// failed, if processes survived, or if something started the unit again. So each is followed by a look at the unit.
+// failed, if processes survived, or if something started the unit again. So the unit's state is checked after each.
 #pragma once
 
 #include <string>

@@ -10,7 +10,7 @@
 namespace hapair::agent {
 namespace {
 
-// Why it is a veto; empty where it is none.
+// The reason for a veto; empty if the program allows the move.
 std::string objection(const VetoConfig& veto, const ProcessResult& result) {
   const bool none = result.end == ProcessResult::End::exited && result.code == 0;
   return none ? "" : objection_of(without_secrets(result, secrets_in_command(veto.program)), "it");
@@ -29,7 +29,7 @@ void Vetoes::ask(PoolIndex pool) {
   if (!rounds_.at(pool).running) soon_ = call_soon(loop_, on_soon, this);
 }
 
-// Of each pool whose programs all hang still.
+// Answers for each pool whose programs are all still hung.
 int Vetoes::on_soon(sd_event_source*, void* context) {
   auto* self = static_cast<Vetoes*>(context);
   self->soon_.reset();
@@ -47,7 +47,7 @@ void Vetoes::finish(PoolIndex pool) {
   done_(pool, std::move(said));
 }
 
-// One that hangs in the kernel is not run a second time beside itself.
+// A program that hangs in the kernel is not started again.
 bool Vetoes::hangs(const std::string& program) {
   const auto group = left_behind_.find(program);
   if (group == left_behind_.end()) return false;
@@ -78,7 +78,7 @@ void Vetoes::run_next(PoolIndex pool) {
 
 void Vetoes::answered(PoolIndex pool, const ProcessResult& result) {
   Round& round = rounds_.at(pool);
-  const auto ended = std::move(round.running);  // lives until its callback, this one, is over
+  const auto ended = std::move(round.running);  // keeps the process object alive until this callback returns
   const auto& vetoes = (*pools_)[pool].vetoes;
   if (result.left_behind != 0) left_behind_[vetoes[round.next].program.front()] = result.left_behind;
   if (const std::string why = objection(vetoes[round.next], result); !why.empty()) {

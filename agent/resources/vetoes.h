@@ -1,5 +1,5 @@
-// Asks a pool's veto programs, one after the other, whether a planned move may be made. Exit status 0: nothing is
-// against it; any other, or no answer: a veto, whose reason is the last line that the program wrote.
+// Runs a pool's veto programs in turn before a planned move. Exit status 0 allows it. Any other status or a timeout is
+// a veto, with the program's last line as the reason.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -19,14 +19,14 @@ namespace hapair::agent {
 
 class Vetoes {
  public:
-  // What stands against it, each with the name of who says so; empty: nothing.
+  // Receives the objections, each with its program's name.
   using Done = std::function<void(PoolIndex, std::vector<std::string>)>;
 
   // `loop`, `runner`, `pools` and the names outlive this. `done` is called from the loop, never from inside ask().
   Vetoes(sd_event* loop, ProcessRunner& runner, const std::vector<PoolConfig>& pools, const NodeName& node,
          const NodeName& partner, Done done);
 
-  // Only of a pool that has vetoes and is not being asked about.
+  // Only for a pool that has vetoes and no round in progress.
   void ask(PoolIndex pool);
   [[nodiscard]] bool idle() const { return rounds_.empty(); }
 
@@ -50,7 +50,7 @@ class Vetoes {
   const NodeName* partner_;
   Done done_;
   std::map<PoolIndex, Round> rounds_;
-  std::map<std::string, int> left_behind_;  // the process group of a program that did not end even at SIGKILL
+  std::map<std::string, int> left_behind_;  // the process groups that survived SIGKILL
   EventSource soon_;
 };
 

@@ -17,7 +17,7 @@ namespace hapair::agent {
 
 enum class DiskHealth : std::uint8_t { fine, full, unwritable };
 
-// The seam to the disk. Each call may take as long as the disk does.
+// The interface to the disk. Each call may block for as long as the disk does.
 class StateFile {
  public:
   virtual ~StateFile() = default;

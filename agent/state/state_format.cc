@@ -21,7 +21,7 @@ std::uint32_t crc_of(std::span<const std::byte> bytes) {
   return crc32c(bytes.subspan(kCrcAt + kZero.size()), crc);
 }
 
-// A zero-padded name; nothing where the bytes are no such thing. An empty one is allowed only with `or_empty`.
+// Parses a zero-padded name; empty if it is invalid. An empty name is valid only with `or_empty`.
 template <class NameType>
 std::optional<NameType> name_from(const std::array<char, ccm::kNameBytes>& field, bool or_empty) {
   const std::string_view text = ccm::name_in(field);
@@ -115,7 +115,7 @@ void put_text(std::array<char, N>& field, const std::string& text) {
   text.copy(field.data(), N);
 }
 
-// Up to the first zero; behind it only zeros are allowed.
+// The text up to the first zero. Only zeros may follow.
 template <std::size_t N>
 std::optional<std::string> text_from(const std::array<char, N>& field) {
   const auto end = std::ranges::find(field, '\0');
@@ -145,7 +145,7 @@ StateOrdersLayout orders_of(const DurableState& state) {
   return layout;
 }
 
-// In 139 years from 1970 on: nothing that is reckoned with it in nanoseconds overflows.
+// At most 139 years after 1970, so that arithmetic in nanoseconds cannot overflow.
 bool in_range(std::int64_t ms) {
   constexpr std::int64_t kLatestMs = std::int64_t{1} << 42;
   return ms >= 0 && ms <= kLatestMs;
@@ -156,7 +156,7 @@ bool in_range_ns(std::int64_t ns) {
   return ns > -kMostNs && ns < kMostNs;
 }
 
-// False where it holds what no version defines.
+// Returns false for a value that no version defines.
 bool take_orders(const StateOrdersLayout& layout, DurableState& state) {
   for (std::size_t i = 0; i < kInhibited; ++i) {
     const StateInhibitionLayout& from = layout.inhibitions.at(i);

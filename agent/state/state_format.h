@@ -1,13 +1,13 @@
-// The bytes of `state_dir/state`: what must survive a crash of this node. Fixed layout, little-endian, versioned, with
-// a CRC32C, and with the names of the pair and the node, so that a file from elsewhere is not taken for this node's.
+// The format of `state_dir/state`, which holds what must survive a crash of this node. It is fixed-width, little-endian
+// and versioned, with a CRC32C. It names the pair and the node, so that another node's file is rejected.
 //
 //   offset
 //      0  magic, version, bytes            the length of the whole file
 //     16  crc                              CRC32C of the whole file with this field zero
 //     20  pool_count
 //     24  pair, node, boot id
-//    104  pool_count pools of 120 bytes; of versions 2 and 3, which are read too, their first 112, of version 1 96
-//   then  what operators have forbidden, and when fences began (StateOrdersLayout); not in versions 1 and 2
+//    104  pool_count pools of 120 bytes; 112 in versions 2 and 3, and 96 in version 1
+//   then  inhibitions and fence times (StateOrdersLayout), from version 3
 //   then  the directives (StateDirectivesLayout), from version 6
 //   then  unsynced settings, resets and agreed disks (StateNotesLayout), from version 7
 #pragma once
@@ -31,11 +31,11 @@ inline constexpr std::uint32_t kStateVersion = 7;
 // The lowest version that can hold the record is written, so that earlier releases can usually read the file.
 inline constexpr std::uint32_t kVersionWithoutNotes = 6;
 inline constexpr std::uint32_t kVersionWithoutDirectives = 5;
-// Had no partner_boot: not known, so a takeover after an upgrade takes a fence or a release until the partner is seen.
+// It had no partner_boot. After an upgrade, a takeover needs a fence or a release until the partner has been seen.
 inline constexpr std::uint32_t kOldestStateVersion = 1;
 inline constexpr std::uint32_t kFirstVersionWithOrders = 3;
-inline constexpr std::uint32_t kFirstVersionWithLeases = 4;       // zeros before: nobody rests on any
-inline constexpr std::uint32_t kFirstVersionWithEarlierLife = 5;  // not known before: taken to be so
+inline constexpr std::uint32_t kFirstVersionWithLeases = 4;       // earlier versions read as having no leases
+inline constexpr std::uint32_t kFirstVersionWithEarlierLife = 5;  // earlier versions read as having it set
 
 struct StateHeaderLayout {
   std::uint64_t magic;
@@ -82,13 +82,13 @@ static_assert(offsetof(StatePoolLayout, lease_over_ms) == 84);
 static_assert(offsetof(StatePoolLayout, armed) == 88);
 
 struct StateInhibitionLayout {
-  std::int64_t since_ms;  // since 1970; likewise below
+  std::int64_t since_ms;  // wall-clock times count from 1970
   std::int64_t until_ms;
   std::int64_t length_ms;  // 0: no end
   std::int64_t ends_ns;    // CLOCK_BOOTTIME in the boot of the header
   std::uint8_t on;         // 0 or 1
   std::array<std::uint8_t, 7> zero;
-  std::array<char, kByBytes> by;  // padded with zeros; likewise below
+  std::array<char, kByBytes> by;  // strings are padded with zeros
   std::array<char, kReasonBytes> reason;
 };
 static_assert(sizeof(StateInhibitionLayout) == 208);
@@ -130,7 +130,7 @@ inline constexpr std::size_t kMaxStateBytes = sizeof(StateHeaderLayout) + ccm::k
                                               sizeof(StateOrdersLayout) + sizeof(StateDirectivesLayout) +
                                               sizeof(StateNotesLayout);
 
-// Whose state it is.
+// The owner of a state file.
 struct StateIdentity {
   PairName pair;
   NodeName node;
@@ -138,7 +138,7 @@ struct StateIdentity {
 
 // At most kMaxPools pools.
 std::vector<std::byte> encode_state(const StateIdentity& identity, const DurableState& state);
-// The error is a part of a sentence: what is wrong with the bytes. Nothing in them is trusted.
+// The bytes are untrusted. The error is a phrase that says what is wrong with them.
 std::expected<DurableState, std::string> decode_state(const StateIdentity& identity, std::span<const std::byte> bytes);
 
 }  // namespace hapair::agent

@@ -35,7 +35,7 @@ std::expected<void, std::string> make_folders(const std::string& path) {
   return {};
 }
 
-// A copy of the file beside it. The same bytes are kept once, however often the node starts with them.
+// Saves a copy beside the file, unless an identical one exists.
 std::string keep_aside(const std::string& state_dir, const std::string& content) {
   for (int n = 1; n <= kMaxKeptCopies; ++n) {
     std::string kept = state_path(state_dir) + ".kept-" + std::to_string(n);
@@ -92,7 +92,7 @@ std::expected<Fd, std::string> lock_state_dir(const std::string& state_dir, cons
 std::expected<std::optional<DurableState>, StateProblem> load_state(const std::string& state_dir,
                                                                     const StateIdentity& identity) {
   const std::string path = state_path(state_dir);
-  // Not what it points to: a link into a disk that is not mounted is no first start.
+  // Use lstat: a link into an unmounted disk is not a first start.
   struct stat st{};
   if (::lstat(path.c_str(), &st) != 0 && errno == ENOENT) return std::nullopt;
   const auto content = read_file(path, kMaxKeptBytes);
@@ -108,7 +108,7 @@ std::expected<void, std::string> reset_state(const std::string& state_dir) {
   const bool there = ::lstat(path.c_str(), &st) == 0;
   const auto content = read_file(path, kMaxKeptBytes);
   if (there && (!content || keep_aside(state_dir, *content).empty())) {
-    // A folder, a link to nowhere, a file too large to copy: it goes aside as it is.
+    // A folder, a dangling link or an oversized file is renamed instead of copied.
     if (auto moved = move_aside(state_dir); !moved) return moved;
     return sync_folder(state_dir);
   }
@@ -177,7 +177,7 @@ void StateWriter::work() {
   }
 }
 
-// Only a counter at its end could refuse, and then the loop has been told already.
+// This fails only if the counter is full, and then the loop has been woken already.
 void StateWriter::wake_loop() const { ::eventfd_write(answered_.get(), 1); }
 
 int StateWriter::on_answers(sd_event_source*, int fd, std::uint32_t, void* context) {

@@ -1,13 +1,13 @@
 // The node's durable state on its own disk:
 //
-//   state_dir/lock         held by the hapaird that runs, with its pid
-//   state_dir/state        see state_format.h; always whole, for it is replaced by rename
-//   state_dir/state.new    the space for the next one; see state_file.h
+//   state_dir/lock           held by the running hapaird, with its PID
+//   state_dir/state          see state_format.h; replaced atomically
+//   state_dir/state.new      the space for the next version; see state_file.h
 //   state_dir/state.reserve  deleted to make room when the disk is full
-//   state_dir/state.kept-N copies of states that could not be read, for whoever looks into it
+//   state_dir/state.kept-N   copies of unreadable state files, for diagnosis
 //
-// A state that cannot be read is never guessed around: every start refuses until the operator has decided and
-// reset_state() removes it.
+// hapaird never guesses at an unreadable state. It stays offline until an operator decides and reset_state() removes
+// the file.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -31,28 +31,27 @@
 
 namespace hapair::agent {
 
-// Makes `state_dir` where it is missing (mode 0700) and takes its lock for this process's life. The error is a
-// sentence.
+// Creates `state_dir` (mode 0700) if it is missing, and locks it until this process ends.
 std::expected<Fd, std::string> lock_state_dir(const std::string& state_dir, const NodeName& node);
 
 struct StateProblem {
-  std::string what;     // a sentence: which file and what is wrong with it
-  std::string kept_at;  // the copy; empty where not even that could be made
+  std::string what;     // the file and what is wrong with it
+  std::string kept_at;  // the copy; empty if none could be made
 };
-// Nothing where there is no state yet.
+// Empty if there is no state file yet.
 std::expected<std::optional<DurableState>, StateProblem> load_state(const std::string& state_dir,
                                                                     const StateIdentity& identity);
-// Removes the state from its place, durably; what was in it stays beside it as a kept copy. The error is a sentence.
+// Removes the state file durably, and keeps a copy beside it.
 std::expected<void, std::string> reset_state(const std::string& state_dir);
 
-// Writes states by a thread of its own, so that a stalled disk stalls nothing else. Of states that wait, only the
-// newest is written: it contains the others.
+// Writes states in a separate thread, so that a stalled disk blocks nothing else. If several wait, only the newest is
+// written, because it supersedes the others.
 class StateWriter {
  public:
-  // What became of the states up to and including `generation`. Called from the loop, in the order of generations.
+  // The result for all states up to `generation`. Delivered from the loop, in order.
   struct Answer {
     std::uint64_t generation = 0;
-    std::string error;       // a sentence; empty: they are durable
+    std::string error;       // empty: they are durable
     bool untouched = false;  // after an error: the previous state is certainly still in place
   };
   using OnAnswer = std::function<void(const Answer&)>;
@@ -63,7 +62,7 @@ class StateWriter {
               OnHealth on_health = {});
   StateWriter(const StateWriter&) = delete;
   StateWriter& operator=(const StateWriter&) = delete;
-  // Writes what still waits, and waits for the disk.
+  // Writes any pending state, and waits for the disk.
   ~StateWriter();
 
   // Never blocks. Generations rise.
@@ -87,7 +86,7 @@ class StateWriter {
   std::condition_variable changed_;
   std::optional<std::pair<std::uint64_t, std::vector<std::byte>>> waiting_;
   std::deque<Answer> answers_;
-  std::optional<DiskHealth> health_;  // not yet told
+  std::optional<DiskHealth> health_;  // not yet delivered
   bool stopping_ = false;
 
   std::thread thread_;

@@ -1,5 +1,5 @@
-// HAPAIR_CHECK is for our own logic: a condition that only a mistake in this program can break. It is never used on
-// bytes that come from the partner, the disk or the operator; those are refused, counted and reported.
+// HAPAIR_CHECK guards conditions that only a bug in this program can break. Never use it on input from the partner, a
+// disk or the operator: refuse, count and report that.
 #pragma once
 
 namespace hapair {

@@ -28,11 +28,11 @@ std::uint32_t by_table(std::span<const std::byte> bytes, std::uint32_t crc) {
 }
 
 #if defined(__x86_64__)
-// The instruction's result comes three cycles after it, and one can begin in each: three parts are summed at once, and
-// joined by what a sum becomes when so many zeros follow it, which is linear in its bits.
+// The CRC instruction has a latency of three cycles and a throughput of one per cycle. So three parts are summed in
+// parallel. They are combined by shifting each sum over the zeros that follow it, which is a linear operation.
 constexpr std::size_t kPartBytes = 1024;
 
-using AfterZeros = std::array<std::array<std::uint32_t, 256>, 4>;  // by each byte of the sum
+using AfterZeros = std::array<std::array<std::uint32_t, 256>, 4>;  // indexed by each byte of the sum
 constexpr AfterZeros after_zeros(std::size_t zeros) {
   std::array<std::uint32_t, 32> of_bit{};
   for (std::size_t bit = 0; bit < of_bit.size(); ++bit) {

@@ -1,5 +1,5 @@
-// CRC32C (Castagnoli; RFC 3385 and RFC 3720 appendix B.4 have the test vectors). It tells torn and decayed bytes from
-// whole ones; it proves nothing about who wrote them: a MAC does that.
+// CRC32C (Castagnoli; test vectors in RFC 3385 and RFC 3720 appendix B.4). It detects torn and corrupt data. It does
+// not authenticate; use a MAC for that.
 #pragma once
 
 #include <cstddef>

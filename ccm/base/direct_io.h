@@ -1,5 +1,5 @@
-// Blocks of a disk without the page cache between: what is read is on the disk, what is written is there for the other
-// node. Both wait for as long as the disk does.
+// Block I/O that bypasses the page cache, so that both nodes see the same data. Reads and writes block for as long as
+// the disk does.
 #pragma once
 
 #include <cstddef>
@@ -9,10 +9,10 @@
 
 namespace hapair {
 
-// Every disk takes blocks of this size and alignment.
+// Every disk accepts this size and alignment.
 inline constexpr std::size_t kDirectBlockBytes = 4096;
 
-// Memory as direct I/O wants it, zero at first.
+// A zero-initialized buffer, aligned for direct I/O.
 class DirectBlock {
  public:
   DirectBlock();
@@ -25,7 +25,7 @@ class DirectBlock {
   std::byte* bytes_;
 };
 
-// `disk` was opened with O_DIRECT; `number` counts blocks. 0, or errno; EIO where the disk ends before.
+// `disk` was opened with O_DIRECT; `number` counts blocks. Returns 0 or errno; EIO past the end of the disk.
 int read_block(const Fd& disk, std::size_t number, const DirectBlock& into);
 int write_block(const Fd& disk, std::size_t number, const DirectBlock& from);
 

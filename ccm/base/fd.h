@@ -1,4 +1,4 @@
-// A file descriptor with an owner, and the few system calls that every folder needs with their errors as text.
+// An owning file descriptor, and common system calls with their errors as strings.
 #pragma once
 
 #include <cstddef>
@@ -34,7 +34,7 @@ class Fd {
   int fd_ = -1;
 };
 
-// A shared mapping with an owner.
+// An owning shared mapping.
 class Mapping {
  public:
   Mapping() = default;
@@ -60,10 +60,10 @@ class Mapping {
   std::span<std::byte> bytes_;
 };
 
-// "what: text of errno", taken at the call.
+// Returns "what: strerror(errno)".
 std::string errno_text(const std::string& what);
 
-// The whole file, refused above `max_bytes`.
+// Reads the whole file. Fails above `max_bytes`.
 std::expected<std::string, std::string> read_file(const std::string& path, std::size_t max_bytes);
 
 }  // namespace hapair

@@ -1,4 +1,4 @@
-// Identities that must never be mixed up are types of their own, not integers or strings.
+// Distinct types for identifiers that must not be mixed up.
 #pragma once
 
 #include <array>
@@ -11,7 +11,7 @@
 
 namespace hapair {
 
-// A number whose meaning is its type. `Tag` is never defined; it only tells the types apart.
+// `Tag` is never defined; it only makes the types distinct.
 template <class Tag>
 class Number {
  public:
@@ -25,25 +25,25 @@ class Number {
   std::uint64_t value_ = 0;
 };
 
-// The number of one life of a CCM: drawn at its start, never reused, never 0 (0 means "none seen yet").
+// Identifies one run of ccmd. It is random and never 0, which means "none seen yet".
 using Incarnation = Number<struct IncarnationTag>;
-// The fencing token of a pool's ownership: durable before it is used, only rises; 0 means "never owned".
+// The fencing token of a pool's ownership. It is durable before it is used and only rises. 0 means "never owned".
 using Epoch = Number<struct EpochTag>;
-// An interconnect device and path between the two nodes, numbered from 0 in the order of the configuration.
+// A rail's index in the configuration.
 using RailId = Number<struct RailIdTag>;
-// An IP network that beats go over, likewise.
+// A heartbeat network's index in the configuration.
 using NetworkId = Number<struct NetworkIdTag>;
 // Matches a completion to the operation that was posted.
 using OperationId = Number<struct OperationIdTag>;
 
-// The number of one life of a node's kernel (`/proc/sys/kernel/random/boot_id`). All zero means "not known".
+// Identifies one boot (`/proc/sys/kernel/random/boot_id`). All zero means unknown.
 struct BootId {
   std::array<std::uint8_t, 16> bytes{};
 
   [[nodiscard]] bool known() const { return bytes != std::array<std::uint8_t, 16>{}; }
   // 8-4-4-4-12 hexadecimal digits, as the kernel prints it.
   [[nodiscard]] std::string text() const;
-  // Reads the kernel's form; surrounding white space is allowed. Nothing else is.
+  // Parses the kernel's form. Only surrounding white space is tolerated.
   static std::optional<BootId> parse(std::string_view text);
 
   auto operator<=>(const BootId&) const = default;

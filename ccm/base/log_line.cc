@@ -11,13 +11,12 @@
 namespace hapair {
 namespace {
 
-// What can be written counts as room for this much: a page of a pipe.
+// A writable pipe has room for at least one page.
 constexpr std::size_t kLongest = 4000;
 
 std::atomic<std::uint64_t> left_out{0};
 
-// Only what has a reader at its other end can make a writer wait; the kernel's log never says that it can be written
-// to.
+// Only a pipe, socket or terminal can block the writer. /dev/kmsg never polls as writable, so it is not polled.
 bool takes_a_line() {
   struct stat st{};
   const bool has_reader = ::fstat(STDERR_FILENO, &st) == 0 &&

@@ -32,7 +32,7 @@ void ServiceNotifier::send(const std::string& state) const {
   std::memcpy(address.sun_path, path_.data(), path_.size());
   if (address.sun_path[0] == '@') address.sun_path[0] = '\0';
   const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + path_.size());
-  // A manager that does not listen is not this daemon's business.
+  // Errors are ignored: the service manager may not be listening.
   (void)::sendto(socket_.get(), state.data(), state.size(), MSG_NOSIGNAL, reinterpret_cast<const sockaddr*>(&address),
                  size);
 }

@@ -1,5 +1,5 @@
-// The service manager's notification protocol (sd_notify(3)): one datagram to $NOTIFY_SOCKET. Written out here because
-// ccmd is locked in memory and lives in an initramfs: libsystemd would more than double its size.
+// The sd_notify(3) protocol: one datagram to $NOTIFY_SOCKET. ccmd is locked in memory and runs in an initramfs, and
+// libsystemd would more than double its size.
 #pragma once
 
 #include <optional>
@@ -12,19 +12,19 @@ namespace hapair::ccm {
 
 class ServiceNotifier {
  public:
-  // From $NOTIFY_SOCKET and $WATCHDOG_USEC; silent where there is none.
+  // Uses $NOTIFY_SOCKET and $WATCHDOG_USEC. Sends nothing if there is no socket.
   static ServiceNotifier from_environment();
-  // As the environment would say it: `socket` may be empty, `watchdog_us` zero.
+  // `socket` may be empty, and `watchdog_us` zero.
   static ServiceNotifier at(const std::string& socket, long long watchdog_us);
 
   void ready(const std::string& status) const { send("READY=1\nSTATUS=" + status); }
-  // Another process is the service's main one from now on.
+  // Makes `pid` the service's main process.
   void adopted(int pid) const {
     send("MAINPID=" + std::to_string(pid) + "\nREADY=1\nSTATUS=adopted from the initramfs");
   }
   void watchdog() const { send("WATCHDOG=1"); }
   void stopping() const { send("STOPPING=1"); }
-  // How often watchdog() is expected at the latest, halved for safety; nothing where no watchdog runs.
+  // How often to call watchdog(): half of systemd's timeout. Empty if there is no watchdog.
   [[nodiscard]] std::optional<Duration> watchdog_interval() const { return watchdog_interval_; }
 
  private:

@@ -1,4 +1,4 @@
-// The seam to randomness: the real side is libsodium's generator, the simulator's side is its seed.
+// The source of randomness: libsodium in the daemons, a seeded generator in the simulator.
 #pragma once
 
 #include <cstddef>

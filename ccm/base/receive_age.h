@@ -1,5 +1,4 @@
-// How long ago the kernel received what a socket with SO_TIMESTAMPNS gives: what waited for its reader is no slower for
-// that.
+// Measures how long a datagram was queued (SO_TIMESTAMPNS), so that a late reader does not inflate its latency.
 #pragma once
 
 #include <sys/socket.h>
@@ -12,7 +11,7 @@
 
 namespace hapair::ccm {
 
-// Room for the time in one message; it outlives the call that receives.
+// The control buffer for one timestamp. It must outlive the receive call.
 struct ReceiveStamp {
   alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(timespec))> bytes;
 
@@ -23,8 +22,7 @@ struct ReceiveStamp {
 };
 
 void stamp_received(const Fd& socket);
-// `now`: CLOCK_REALTIME after the call. Zero where the kernel did not say when it came; anything where that clock was
-// set meanwhile.
+// `now` is CLOCK_REALTIME after the call. Zero if there is no timestamp; arbitrary if the clock was set meanwhile.
 Duration age_of(msghdr& header, const timespec& now);
 
 }  // namespace hapair::ccm

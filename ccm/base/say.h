@@ -1,4 +1,4 @@
-// One line for the journal, from a loop that must not wait for it.
+// Non-blocking logging to the journal.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@ namespace hapair::ccm {
 
 inline void say(int severity, const std::string& line) { log_line(severity, line); }
 
-// The same for parts that are also run where there is no journal: a simulator has a silent one.
+// A logging interface, so that the simulator can discard the output.
 class Journal {
  public:
   virtual void say(int severity, const std::string& line) = 0;
@@ -17,7 +17,6 @@ class Journal {
  protected:
   ~Journal() = default;
 };
-// The daemon's.
 class DaemonJournal final : public Journal {
  public:
   void say(int severity, const std::string& line) override { ccm::say(severity, line); }

@@ -11,7 +11,7 @@ namespace hapair {
 
 namespace {
 
-// What the kernel could give without hurting others (proc(5), MemAvailable); all where it does not say.
+// MemAvailable of proc(5), or the maximum if it is missing.
 std::uint64_t available_bytes() {
   const auto text = read_file("/proc/meminfo", std::size_t{64} * 1024);
   if (!text) return std::numeric_limits<std::uint64_t>::max();
@@ -24,7 +24,7 @@ std::uint64_t available_bytes() {
 }  // namespace
 
 std::expected<Fd, std::string> sealed_memory(const char* name, std::uint64_t bytes) {
-  // The kernel would take page after page, and end other processes when there are none left.
+  // Otherwise the allocation would trigger the OOM killer.
   if (const std::uint64_t available = available_bytes(); bytes > available / 2) {
     return std::unexpected(std::to_string(bytes) + " bytes of shared memory are more than half of what is available (" +
                            std::to_string(available) + ")");

@@ -9,8 +9,7 @@
 
 namespace hapair {
 
-// Zeroed memory of a fixed size that really is there (memfd_create(2), fallocate(2)), sealed: whoever holds it can
-// touch all of it without being ended for it.
+// Creates a zeroed, fully allocated memfd and seals its size, so that no access to it can raise SIGBUS.
 std::expected<Fd, std::string> sealed_memory(const char* name, std::uint64_t bytes);
 
 }  // namespace hapair

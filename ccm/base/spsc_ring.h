@@ -1,4 +1,4 @@
-// A queue from one thread to one other, without locks and without allocation.
+// A single-producer, single-consumer queue without locks or allocation.
 #pragma once
 
 #include <array>
@@ -10,7 +10,7 @@ namespace hapair {
 template <class T, std::size_t N>
 class SpscRing {
  public:
-  // The giving thread's. False: full, nothing was put.
+  // For the producer. Returns false if the queue is full.
   bool push(const T& item) {
     const std::size_t end = end_.load(std::memory_order_relaxed);
     if (end - begin_.load(std::memory_order_acquire) == N) return false;
@@ -18,7 +18,7 @@ class SpscRing {
     end_.store(end + 1, std::memory_order_release);
     return true;
   }
-  // The taking thread's.
+  // For the consumer.
   bool pop(T& into) {
     const std::size_t begin = begin_.load(std::memory_order_relaxed);
     if (begin == end_.load(std::memory_order_acquire)) return false;

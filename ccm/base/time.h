@@ -1,5 +1,4 @@
-// Time is CLOCK_BOOTTIME everywhere: CLOCK_MONOTONIC leaves out the time a machine was suspended, and a node that
-// slept for a minute must know that its lease is a minute older.
+// Time is CLOCK_BOOTTIME everywhere. CLOCK_MONOTONIC stops during suspend, but a lease must go on aging.
 #pragma once
 
 #include <chrono>
@@ -9,7 +8,7 @@ namespace hapair {
 
 using Duration = std::chrono::nanoseconds;
 
-// The tag of CLOCK_BOOTTIME. It has no now(): pure code is told the time; the shell around it asks `Clock`.
+// The tag of CLOCK_BOOTTIME. It has no now(): pure code receives the time, and other code asks `Clock`.
 struct BootTime {
   using rep = Duration::rep;
   using period = Duration::period;
@@ -23,11 +22,11 @@ inline Instant instant_of_ns(std::int64_t ns) { return Instant(Duration(ns)); }
 inline std::int64_t ns_of(Instant t) { return t.time_since_epoch().count(); }
 inline double ms_of(Duration d) { return std::chrono::duration<double, std::milli>(d).count(); }
 
-// The seam to time. The real side reads the kernel; the simulator's side is told.
+// The source of time: the kernel in the daemons, virtual time in the simulator.
 class Clock {
  public:
   [[nodiscard]] virtual Instant now() const = 0;  // CLOCK_BOOTTIME
-  // Microseconds since 1970: for what people read, and for what must outlive a boot.
+  // Microseconds since 1970, for display and for times that must survive a reboot.
   [[nodiscard]] virtual std::int64_t wall_us() const = 0;
 
  protected:

@@ -31,8 +31,8 @@ std::string environment(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-// The process number in a note may be another's by now: only one whose first word begins with '@' is meant, and the
-// descriptor keeps it from becoming another's meanwhile.
+// The recorded PID may have been reused. Only a process whose argv[0] begins with '@' counts, and the pidfd prevents a
+// later mix-up.
 struct Early {
   pid_t pid = 0;
   Fd process;
@@ -63,7 +63,8 @@ std::expected<void, std::string> write_text(const std::string& path, const std::
   return {};
 }
 
-// Into the control group of this process, which is the service's. Of cgroup v2: "0::/system.slice/ccmd.service".
+// Moves `pid` into this process's cgroup, which is the service's. In cgroup v2 that reads
+// "0::/system.slice/ccmd.service".
 std::expected<void, std::string> take_into_own_group(pid_t pid) {
   const auto groups = read_file("/proc/self/cgroup", kMaxFileBytes);
   if (!groups) return std::unexpected(groups.error());
@@ -73,7 +74,7 @@ std::expected<void, std::string> take_into_own_group(pid_t pid) {
   return write_text("/sys/fs/cgroup" + group + "/cgroup.procs", std::to_string(pid), 0);
 }
 
-// Empty where both are alike; else a sentence's part that says what to do.
+// Empty if both match; otherwise a phrase with the remedy.
 std::string difference(const EarlyBootNote& early, const EarlyBootNote& own) {
   std::string what;
   if (early.config != own.config) {

@@ -10,7 +10,7 @@
 namespace hapair::ccm {
 namespace {
 
-// What each library of rdma-core's libibverbs.d is for, by the kernel module of its devices.
+// The libibverbs provider for each kernel module.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 16> kProviders{{{"bnxt_re", "bnxt_re"},
                                                                                     {"efa", "efa"},
                                                                                     {"erdma", "erdma"},
@@ -33,7 +33,7 @@ void add_new(std::vector<std::string>& names, std::string_view name) {
 }
 
 bool is_ipoib(const EarlyBootConfig& early) {
-  constexpr std::ptrdiff_t kEthernetColons = 6;  // with that of "mac:"
+  constexpr std::ptrdiff_t kEthernetColons = 6;  // including the one in "mac:"
   const bool long_address =
       early.interface.starts_with("mac:") && std::ranges::count(early.interface, ':') > kEthernetColons;
   return long_address || early.pkey != 0 || early.name.starts_with("ib") || early.interface.starts_with("name:ib");
@@ -55,7 +55,7 @@ std::vector<std::string> modules_of(const PairConfig& config) {
   return modules;
 }
 
-// Of the verbs rails' devices; all of them where a rail does not say what its device is.
+// The providers for the verbs rails, or all if a rail does not name its driver.
 std::vector<std::string> providers_of(const PairConfig& config) {
   std::vector<std::string> providers;
   for (const RailConfig& rail : config.rails) {

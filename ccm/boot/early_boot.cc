@@ -10,7 +10,6 @@
 namespace hapair::ccm {
 namespace {
 
-// What a process that is another's background can have no use for.
 void let_go_of_terminal() {
   ::setsid();
   (void)!::chdir("/");
@@ -37,7 +36,7 @@ EarlyDaemon EarlyDaemon::become(const std::function<void()>& afterwards) {
   Fd from_child(ends[0]);
   daemon.to_parent_ = Fd(ends[1]);
   const pid_t child = ::fork();
-  if (child < 0) return daemon;  // in the foreground, then
+  if (child < 0) return daemon;  // stay in the foreground
   if (child == 0) {
     let_go_of_terminal();
     return daemon;

@@ -1,5 +1,4 @@
-// What a ccmd does apart that starts in an initramfs: it is a daemon of its own making, it tells the kernel's log what
-// it has to say, and it follows process 1 when that goes over to the real root.
+// The behavior of ccmd in an initramfs: it daemonizes, logs to the kernel log, and follows process 1 to the real root.
 #pragma once
 
 #include <expected>
@@ -10,12 +9,12 @@
 
 namespace hapair::ccm {
 
-// systemd kills no process at the switch of roots, nor before its last moment, whose first argument begins with '@'
+// If argv[0] begins with '@', systemd spares the process at switch-root and until the very end of shutdown
 // (systemd.io/ROOT_STORAGE_DAEMONS).
 void mark_as_storage_daemon(char** argv);
 
-// In the background, without a terminal, its words going to the kernel's log. Returns in the child alone; the parent
-// leaves with the child's status, or when the child says started() and `afterwards` is done.
+// Forks into the background and logs to the kernel log. Only the child returns. The parent exits with the child's
+// status, or once the child has called started() and `afterwards` has run.
 class EarlyDaemon {
  public:
   static EarlyDaemon become(const std::function<void()>& afterwards);
@@ -25,11 +24,11 @@ class EarlyDaemon {
   Fd to_parent_;
 };
 
-// Process 1's root, wherever that is: the initramfs's /proc is out of reach by its name after the switch.
+// A handle to process 1's root. After the switch, the initramfs's /proc cannot be reached by name.
 class RealRoot {
  public:
   RealRoot();
-  // This process's root becomes process 1's. Errors are sentences.
+  // Changes this process's root to process 1's.
   [[nodiscard]] std::expected<void, std::string> follow() const;
 
  private:

@@ -36,7 +36,7 @@ bool same_address(std::string_view one, std::string_view other) {
 bool is_meant(const std::filesystem::path& interface, std::string_view how, std::string_view what) {
   std::error_code ignored;
   if (how == "name") return interface.filename() == what;
-  // Bonds and VLANs show their port's address too: only what has a device of its own is meant.
+  // Bonds and VLANs show their port's address too, so only interfaces with a device count.
   const auto device = std::filesystem::canonical(interface / "device", ignored);
   // An IPoIB partition shares its parent's device and address.
   if (ignored || std::filesystem::exists(interface / "parent", ignored)) return false;

@@ -1,5 +1,4 @@
-// In an initramfs nobody else configures the network: each rail that has early_boot gets its interface up, its address
-// and, where the device is made in software, its RDMA device.
+// Configures the rails that have early_boot in the initramfs: the interface, its address and any soft RDMA device.
 #pragma once
 
 #include <chrono>
@@ -14,8 +13,7 @@
 
 namespace hapair::ccm {
 
-// The kernel's name of the interface that `interface` of early_boot means; nothing where there is none yet. `sysfs` is
-// /sys/class/net.
+// The kernel's name for the `interface` of early_boot, or empty if it has not appeared. `sysfs` is /sys/class/net.
 std::optional<std::string> find_interface(const std::string& sysfs, const std::string& interface);
 
 // Whether udev has yet to decide the interface's name. It cannot rename an interface that is up. `root` is empty,
@@ -26,18 +24,17 @@ class Interconnect {
  public:
   explicit Interconnect(std::span<const RailConfig> rails);
 
-  // Brings up what is there; what cannot be done is told and not tried again.
+  // Configures the interfaces that exist. Failures are logged and not retried.
   void bring_up();
-  // What is wrong so far, as sentences; a rail whose interface is not there is one of them.
+  // The problems so far, including each missing interface.
   [[nodiscard]] std::vector<std::string> problems() const;
-  // Waits for interfaces that appear later, two minutes at the most, and while `in_initramfs`: after that it is for the
-  // system's own network configuration.
+  // Waits up to two minutes for missing interfaces, while `in_initramfs` holds. After that the system configures them.
   void wait_for_rest(const std::function<bool()>& in_initramfs);
 
  private:
   [[nodiscard]] std::string waiting_names() const;
 
-  std::vector<const RailConfig*> waiting_;  // of the caller's rails
+  std::vector<const RailConfig*> waiting_;  // points into the caller's rails
   std::vector<std::string> failures_;
   Instant created_ = SystemClock().now();
 };

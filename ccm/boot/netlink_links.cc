@@ -85,7 +85,7 @@ Result add_address(int index, const std::string& address, std::uint8_t prefix_le
     if (!added) return -NLE_NOMEM;
     rtnl_addr_set_ifindex(added.get(), index);
     if (const int status = rtnl_addr_set_local(added.get(), raw.get()); status < 0) return status;
-    // Usable at once: the address is this rail's alone, by configuration.
+    // Skip duplicate address detection, so that the address is usable at once.
     if (nl_addr_get_family(raw.get()) == AF_INET6) rtnl_addr_set_flags(added.get(), IFA_F_NODAD);
     return rtnl_addr_add(socket, added.get(), 0);
   });

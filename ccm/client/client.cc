@@ -47,7 +47,7 @@ struct Answer {
   std::size_t fd_count = 0;
 };
 
-// One packet, with the descriptors that came along. Extra descriptors are closed.
+// Receives one packet and its descriptors. Extra descriptors are closed.
 std::expected<Answer, ClientError> receive(int socket, Duration patience) {
   pollfd waiting{socket, POLLIN, 0};
   const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(patience).count();
@@ -213,7 +213,7 @@ void Client::progress(const Progress& now) {
 }
 
 void Client::fed_until(Instant until) {
-  // Between the two values that mean something else.
+  // Avoid the two reserved values.
   const std::int64_t until_ns = std::clamp(ns_of(until), kSaysNothing + 1, kFedFreely - 1);
   std::atomic_ref<std::int64_t>(state_->block().fed_until_ns).store(until_ns, std::memory_order_release);
 }

@@ -1,6 +1,6 @@
-// The library through which a local process uses the CCM: it registers, beats, sees what the CCM observes of the
-// partner, and (the agent) publishes its pools. Without exceptions and without threads; the caller's loop polls two
-// descriptors. A client that dies is seen by the partner as gone; the early channel stays up.
+// The client library of the CCM. A local process registers, sends heartbeats and reads the CCM's observations of the
+// partner; hapaird also publishes its pools. The library uses no exceptions or threads: the caller's loop polls two
+// descriptors. If a client dies, the partner sees it as gone, and the early channel stays up.
 #pragma once
 
 #include <cstdint>
@@ -18,19 +18,19 @@
 
 namespace hapair::ccm {
 
-// How a client's own work goes: of storage software, its I/O. Work that is outstanding while none is completed for
-// `stall_limit` (rounded to milliseconds, up to 49 days; zero: this client tells no progress) is a storage that stands
-// still, whatever else beats; nothing outstanding is idle and well. Only what does not wait for the partner belongs
-// here: it is the partner who judges.
+// A client's I/O progress. Its storage counts as stalled if work is outstanding and none completes for `stall_limit`,
+// even while heartbeats continue. With nothing outstanding it is idle and healthy. The limit is rounded to milliseconds
+// and can be up to 49 days; zero turns the reports off. Count only work that does not wait for the partner, because the
+// partner evaluates it.
 struct Progress {
-  std::uint64_t completed = 0;    // since the registration; any change of it is progress
+  std::uint64_t completed = 0;    // since registration; any change counts as progress
   std::uint32_t outstanding = 0;  // begun and not completed
   Duration stall_limit{};
 };
 
-// The hardware watchdog of this node, as its CCM holds it. `armed`: where it is not fed, it resets this node at the
-// latest `bound` after the time of a client (fed_until) has passed. Not armed: none is configured, or something is
-// wrong with it (self().watchdog says what), and nothing may rest on it.
+// The state of this node's hardware watchdog. If `armed`, it resets the node at most `bound` after a client's
+// fed_until() deadline. Otherwise none is configured, or it is faulty (see self().watchdog), and nothing may rely on
+// it.
 struct WatchdogStanding {
   bool armed = false;
   Duration timeout{};  // the device's own
@@ -39,60 +39,58 @@ struct WatchdogStanding {
 
 class Client {
  public:
-  // Registers at the CCM's socket under `name` (at most 23 bytes). `pace` is how often this client will beat, and is
-  // woken at the least while all goes on as before; zero for a client that only looks, and is woken each time. Blocks
-  // at most `patience` for the CCM's answer.
+  // Registers with the CCM under `name` (at most 23 bytes). `pace` is this client's heartbeat interval, and its wakeup
+  // interval while nothing changes. Zero means a read-only client, which is woken for every observation. Blocks for at
+  // most `patience`.
   static std::expected<Client, ClientError> connect(const std::string& socket_path, std::string_view name,
                                                     Duration pace, Duration patience);
   Client(Client&&) noexcept;
   Client& operator=(Client&&) noexcept;
-  ~Client();  // without leave(): the partner reads that this client is gone
+  ~Client();  // without leave(), the partner sees this client as gone
 
-  // Readable at once where new observations say more than that the partner beats on, else at this client's pace; drain
-  // with `next()`, after `acknowledge_events()`.
+  // Readable at once after a change, and otherwise at this client's pace. Call acknowledge_events(), then drain with
+  // next().
   [[nodiscard]] int event_fd() const;
   void acknowledge_events();
   // Readable or hung up when the CCM closed the socket: it stopped, or it restarted. Then connect() again.
   [[nodiscard]] int socket_fd() const;
   [[nodiscard]] bool alive();
 
-  // The next observation not seen yet, oldest first; nothing when all were seen. `missed()` counts those that were
-  // overwritten before this client looked: then it knows less than happened, and must not hold that against the
-  // partner.
+  // Gets the oldest unread observation; false if there is none. missed() counts those that were overwritten unread. The
+  // client must not count such a gap as silence of the partner.
   bool next(ObservationLayout& into);
   [[nodiscard]] std::uint64_t missed() const;
 
-  // What the CCM says of itself; nothing while it is in the middle of writing it.
+  // The CCM's own status. Empty while the CCM is writing it.
   [[nodiscard]] std::optional<CcmSelfLayout> self() const;
-  [[nodiscard]] Incarnation incarnation() const;  // of the CCM registered with
-  [[nodiscard]] std::uint64_t life() const;       // of this client, as the partner sees it
+  [[nodiscard]] Incarnation incarnation() const;  // of the CCM
+  [[nodiscard]] std::uint64_t life() const;       // identifies this registration to the partner
 
   void beat();
-  // Tells the partner how this client's work goes, at the next beat of the CCM; call it as often as you like.
+  // Reports this client's progress to the partner with the next heartbeat. It may be called at any rate.
   void progress(const Progress& now);
   void publish(const AgentBlockLayout& agent);
 
-  // Has this node reset should this client not have said more by `until`: the watchdog is fed only before it. For who
-  // serves something that another node takes over when the time is up, and cannot be sure to stop it himself by then.
-  // It stands until the next call, also when this client dies, and also for the CCM's next life; whoever connects anew
-  // under this name takes over with its own first call. Nobody is safe before fed_until_taken() says so.
+  // Sets a deadline after which the watchdog is no longer fed, so that the node resets. Use it when the partner takes
+  // over at that time and this client cannot guarantee to stop by then. The deadline holds until the next call, even if
+  // the client dies or ccmd restarts. A new client of the same name replaces it with its first call. It is not in
+  // effect until fed_until_taken() returns it.
   void fed_until(Instant until);
-  // This client has stopped all that it serves: the watchdog is fed whatever becomes of it.
+  // Clears the deadline. Call it when this client has stopped all that it serves.
   void fed_freely();
-  // What the CCM has taken of the two, at its next beat: `until`, or nothing where it is fed freely. Before the first
-  // call of this life: what stands of an earlier one of this name.
+  // The deadline that the CCM has applied, which happens at its next heartbeat; empty if it was cleared. Before the
+  // first call, the deadline that an earlier client of this name left.
   [[nodiscard]] std::optional<Instant> fed_until_taken() const;
-  // Nothing while the CCM is in the middle of writing it.
+  // Empty while the CCM is writing it.
   [[nodiscard]] std::optional<WatchdogStanding> watchdog() const;
 
-  // Of the agent alone. Has the partner poisoned (ccm/wire/poison.h): every pool that runs there is to stop. The number
-  // under which self().poison tells how far that is. One at a time: the next call is another order.
-  // `resets`: its node is to be reset at once, whatever runs there.
+  // For hapaird only. Orders the partner to stop all its pools (ccm/wire/poison.h), or with `resets` to reset at once.
+  // Returns the number under which self().poison reports progress. Each call replaces the previous order.
   std::uint64_t ask_for_poison(bool resets);
-  // The order is withdrawn, and its answer not waited for; a reset that is under way there goes on.
+  // Withdraws the order without waiting for an answer. A reset in progress continues.
   void withdraw_poison();
-  // Of the partner's order against this node, by its number in self().poison: everything is stopped, and the record on
-  // disk says so; or that cannot be done.
+  // Answers the partner's order with that number in self().poison: all pools have stopped and that is on disk, or this
+  // failed.
   void poison_obeyed(std::uint64_t number);
   void poison_not_obeyed(std::uint64_t number);
 
@@ -104,9 +102,9 @@ class Client {
   void set_refused_config(bool refused);
   // Empty for a CCM of the first release.
   [[nodiscard]] const std::string& ccm_version() const;
-  // This client's ports, once in its life; blocks at most `patience`. A refusal says what could be had.
+  // Requests this client's ports, once per registration. Blocks for at most `patience`. A refusal states the limits.
   std::expected<Ports, ClientError> request_ports(const PortsRequest& request, Duration patience);
-  // Says goodbye: the partner reads "left", not "gone".
+  // Unregisters, so that the partner sees "left" instead of "gone".
   void leave();
 
  private:

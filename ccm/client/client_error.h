@@ -11,7 +11,7 @@ namespace hapair::ccm {
 struct ClientError {
   enum class Kind : std::uint8_t { not_running, refused, broken };
   Kind kind = Kind::broken;
-  ClientRefusal refusal = ClientRefusal::none;  // of Kind::refused
+  ClientRefusal refusal = ClientRefusal::none;  // for Kind::refused
   std::string text;                             // a sentence for the operator
 };
 

@@ -1,4 +1,4 @@
-// The client's end of one port's shared memory; only the library itself looks at it.
+// The client's end of one port's shared memory. Internal to the library.
 #pragma once
 
 #include <array>
@@ -15,12 +15,12 @@
 namespace hapair::ccm {
 
 struct Port::State {
-  // The error: the memory is not what this version expects.
+  // Fails if the memory has another layout version.
   static std::expected<std::unique_ptr<State>, std::string> map(const Fd& memory, const Fd& channel);
   static Port port_of(std::unique_ptr<State> state) { return Port(std::move(state)); }
 
   [[nodiscard]] PortChannel& channel() const { return *reinterpret_cast<PortChannel*>(control.bytes().data()); }
-  // The address by which the CCM knows these bytes; nothing where they are not the port's.
+  // The CCM's address for these bytes; empty if they are outside the port's memory.
   [[nodiscard]] std::optional<std::uint64_t> address_of(std::span<const std::byte> local) const;
   std::expected<void, PostError> post(PortSubmission submission);
   std::expected<void, PostError> reach(PortOperation operation, std::uint64_t id, std::span<const std::byte> local,
@@ -37,8 +37,8 @@ struct Port::State {
   Mapping control;
   std::span<std::byte> staging;
   PartnerPort partner;
-  std::uint32_t standing = 0;         // the serial of the newest that was dispatched
-  std::uint64_t last_ready_life = 0;  // of the partner's client
+  std::uint32_t standing = 0;         // the serial of the newest dispatched port state
+  std::uint64_t last_ready_life = 0;  // the registration of the partner's client
   std::uint32_t submitted = 0;
   std::uint32_t consumed = 0;
   std::uint32_t released = 0;

@@ -119,7 +119,7 @@ std::expected<void, PostError> Port::State::reach(PortOperation operation, std::
 }
 
 void Port::State::take_message(std::size_t number, const PortCompletion& completion, PortHandler& handler) {
-  if (completion.slot >= kMessageSlots || completion.bytes > kMaxMessageBytes) return;  // not of our CCM
+  if (completion.slot >= kMessageSlots || completion.bytes > kMaxMessageBytes) return;  // invalid
   const MessageSlot& slot = channel().received.at(completion.slot);
   handler.received(number, std::span(slot).subspan(sizeof(MessageHeader), completion.bytes));
   store(channel().released, ++released);
@@ -222,7 +222,7 @@ std::expected<void, PostError> Port::send(std::uint64_t id, std::span<const std:
   return posted;
 }
 
-// ---- all of a client ---------------------------------------------------------------------------------------------
+// ---- all ports of a client
 
 std::size_t Ports::dispatch(PortHandler& handler) {
   std::uint64_t count = 0;

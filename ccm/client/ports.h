@@ -1,14 +1,14 @@
-// A client's ports: memory that the partner's client of the same name may reach, and one-sided operations on the
-// partner's. Which rail carries them is the CCM's business: where one fails, the port moves, and the client hears it.
+// A client's ports. Each has memory that the partner's client of the same name can access, and one-sided operations on
+// the partner's memory. The CCM chooses the rail. If that fails, the port moves and the client is notified.
 //
-// Order and ownership:
-//  - Operations of one port are carried out in the order of posting and complete in it, each exactly once.
-//  - An operation that ends as `failed` may or may not have reached the partner's memory; nothing repeats it. Whoever
-//    wants it repeated posts it again, and knows by that.
-//  - Local bytes lie in the port's memory() or staging(), and belong to the operation until it has completed. A message
-//    is copied.
-//  - An operation holds for the standing that was dispatched last: one that was posted before the port moved or the
-//    partner's client changed is never carried out against what came after.
+// Ordering and ownership
+//   - The operations of one port run and complete in posting order, each exactly once.
+//   - An operation that ends as `failed` may or may not have reached the partner's memory. It is not retried; the
+//     caller may post it again.
+//   - Local bytes must lie in the port's memory() or staging(). They belong to the operation until it completes. A
+//     message is copied.
+//   - An operation is bound to the port state that was last dispatched. It never runs after the port has moved or the
+//     partner's client has changed.
 //
 // Port data is neither encrypted nor authenticated, and a connection's token is sent in the clear (docs/security.md).
 #pragma once
@@ -30,17 +30,17 @@ namespace hapair::ccm {
 
 struct PortsRequest {
   std::uint32_t ports = 1;          // 1 to kMaxClientPorts
-  std::uint64_t memory_bytes = 0;   // of each: what the partner may reach; rounded up to whole pages
-  std::uint64_t staging_bytes = 0;  // of each: for own operations only; likewise
+  std::uint64_t memory_bytes = 0;   // per port, accessible to the partner; rounded up to whole pages
+  std::uint64_t staging_bytes = 0;  // per port, for local operations only; also rounded up
   bool partner_reads = false;
   bool partner_writes = true;
 };
 
-// The partner's side, as it was when a standing was dispatched.
+// The partner's side of a port, as of the last dispatch.
 struct PartnerPort {
   bool ready = false;
   std::uint64_t memory_bytes = 0;
-  bool reads = false;  // what it lets this client do
+  bool reads = false;  // the rights that it grants this client
   bool writes = false;
   std::uint32_t rail = 0;
 };
@@ -48,7 +48,7 @@ struct PartnerPort {
 struct PortDone {
   std::uint64_t id = 0;
   PortResult result = PortResult::done;
-  FabricError error = FabricError::none;  // of `failed`
+  FabricError error = FabricError::none;  // set if the result is `failed`
 };
 
 enum class PostError : std::uint8_t {
@@ -87,18 +87,18 @@ class Port {
   std::unique_ptr<State> state_;
 };
 
-// What a client hears, from dispatch() alone.
+// Callbacks. Only dispatch() calls them.
 class PortHandler {
  public:
-  // Both sides reach each other. Another client, or another life of it, than before: it knows nothing of earlier ones.
+  // The port is connected in both directions to a new client, which knows nothing of earlier traffic.
   virtual void partner_ready(std::size_t port) = 0;
-  // The same client of the partner again, over the same rail or another one: what had not completed has failed.
+  // The port has reconnected to the same client, possibly over another rail. Outstanding operations have failed.
   virtual void port_moved(std::size_t port) = 0;
-  // The port carries nothing for now. `left`: the partner's client ended; else no rail carries the port, or the whole
-  // partner is silent (its verdict is hapaird's to give).
+  // The port is down. With `left`, the partner's client has ended. Otherwise no rail carries the port, or the partner
+  // is silent; hapaird decides whether it has failed.
   virtual void partner_gone(std::size_t port, bool left) = 0;
   virtual void completed(std::size_t port, const PortDone& done) = 0;
-  // The bytes are the caller's until it returns.
+  // `message` is valid until the callback returns.
   virtual void received(std::size_t port, std::span<const std::byte> message) = 0;
 
  protected:
@@ -111,10 +111,10 @@ class Ports {
   Port& operator[](std::size_t i) { return ports_.at(i); }
   // Readable when dispatch() has something.
   [[nodiscard]] int event_fd() const { return wake_.get(); }
-  // Hands over what happened, in its order: a partner's messages come behind its partner_ready. How much there was.
-  // Does not block. Operations may be posted from within.
+  // Delivers pending events in order, so messages follow their partner_ready. Returns their number. Does not block.
+  // Callbacks may post operations.
   std::size_t dispatch(PortHandler& handler);
-  // The CCM hears of what was posted: called after posting, once for as many operations as there are.
+  // Notifies the CCM of posted operations. Call it once after each batch.
   void flush();
 
  private:

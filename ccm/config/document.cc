@@ -16,7 +16,7 @@ namespace {
 
 const nlohmann::json kEmptyObject = nlohmann::json::object();
 
-// What was found, short enough for one line.
+// The value, shortened to one line.
 std::string shown(const nlohmann::json& value) {
   std::string text = value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   constexpr std::size_t kLongest = 60;

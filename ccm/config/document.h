@@ -1,6 +1,6 @@
-// Reads a JSON configuration so that every mistake is named at once: file, line and column, key, what was found, what
-// is allowed ("hapair.json:12:5: ccm.pace_ms: found 0; allowed: ...", the form that editors know). Comments and
-// trailing commas are allowed. A key that nobody asked for is a mistake too: a misspelt limit is no limit.
+// Reads a JSON configuration and reports all its errors at once, in the form that editors parse: "hapair.json:12:5:
+// ccm.pace_ms: found 0; allowed: ...". Comments and trailing commas are allowed. An unknown key is an error, because a
+// misspelled limit would be ignored.
 #pragma once
 
 #include <cstdint>
@@ -22,10 +22,10 @@ namespace hapair::ccm {
 
 inline constexpr std::size_t kMaxConfigBytes = 8U << 20;
 
-// The known word that `word` was most likely meant to be; empty where none is near.
+// The known word closest to `word`; empty if none is close.
 std::string nearest_word(std::string_view word, const std::vector<std::string>& known);
 
-// A file, and where its keys stand.
+// A file name, and the positions of its keys.
 class ConfigSource {
  public:
   ConfigSource() = default;
@@ -34,7 +34,7 @@ class ConfigSource {
   void prefer_section(const std::string& path) { positions_.prefer_section(path); }
   [[nodiscard]] const std::string& file() const { return file_; }
   [[nodiscard]] const Positions& positions() const { return positions_; }
-  // "hapair.json:12:5", or the file alone where nothing is known of its lines.
+  // "hapair.json:12:5", or only the file name if the position is unknown.
   [[nodiscard]] std::string place(std::string_view key) const;
   // "hapair.json:12:5: KEY: SENTENCE".
   [[nodiscard]] std::string remark(const std::string& key, const std::string& sentence) const;
@@ -50,9 +50,9 @@ class ConfigProblems {
   explicit ConfigProblems(std::string file) : source_(std::move(file)) {}
   explicit ConfigProblems(ConfigSource source) : source_(std::move(source)) {}
   void add(const std::string& key, const std::string& found, const std::string& allowed);
-  // For what concerns several keys at once: the whole sentence.
+  // For a problem that involves several keys.
   void add_sentence(const std::string& key, const std::string& sentence);
-  // Of the text, before it has keys.
+  // For a syntax error, which has no key.
   void add_at(Position place, const std::string& sentence);
   void prefer_section(const std::string& path) { source_.prefer_section(path); }
   [[nodiscard]] bool empty() const { return lines_.empty(); }
@@ -64,7 +64,7 @@ class ConfigProblems {
   std::vector<std::string> lines_;
 };
 
-// One object of the document and its place in it. Every getter notes the key as known; `finish()` reports the others.
+// One object of the document. Each getter marks its key as known, and finish() reports the others.
 class ConfigObject {
  public:
   ConfigObject(const nlohmann::json* object, std::string path, ConfigProblems& problems);
@@ -78,10 +78,10 @@ class ConfigObject {
   std::int64_t integer(std::string_view key, std::optional<std::int64_t> fallback, std::int64_t min, std::int64_t max);
   // A count of milliseconds, fractions allowed, or a string such as "30s"; the key ends in "_ms".
   Duration milliseconds(std::string_view key, std::optional<double> fallback_ms, double min_ms, double max_ms);
-  // One of the words; an index into them. Falls back to the first problem-free answer: 0.
+  // Returns an index into the words, or 0 after an error.
   std::size_t choice(std::string_view key, std::optional<std::size_t> fallback,
                      std::span<const std::string_view> words);
-  // A member object; where it is missing an empty one, so that the getters below it give their fallbacks.
+  // A member object. If it is missing, an empty one, whose getters return their defaults.
   ConfigObject object(std::string_view key, bool required);
   // The objects of an array; anything else in it is a problem.
   std::vector<ConfigObject> objects(std::string_view key, bool required);
@@ -91,7 +91,7 @@ class ConfigObject {
   // Skips a key that another reader of the same file understands.
   void leave(std::string_view key);
 
-  // Reports the keys that nobody asked for, each with the nearest known one.
+  // Reports each unknown key, with the nearest known one.
   void finish();
   ConfigProblems& problems() { return *problems_; }
 
@@ -108,11 +108,11 @@ class ConfigObject {
 // The whole file as an object. It must outlive the ConfigObjects of it.
 struct Document {
   std::shared_ptr<const nlohmann::json> root;
-  ConfigProblems problems;           // keys that stand twice; who reads the rest adds to it
-  std::vector<std::string> nodes{};  // of a file for both nodes, this one first; otherwise empty
+  ConfigProblems problems;           // duplicate keys; readers add their own problems
+  std::vector<std::string> nodes{};  // for a shared file, with this node first; otherwise empty
 };
-// The error: it cannot be read, or is no such object; a syntax error has line and column.
-// `node` chooses the section of a file for both nodes; see select_node().
+// Fails if the file cannot be read or is not a JSON object. `node` chooses the section of a shared file; see
+// select_node().
 std::expected<Document, ConfigProblems> load_document(const std::string& file, const std::string& node = {});
 
 }  // namespace hapair::ccm

@@ -14,7 +14,7 @@ struct EarlyBootConfig {
   std::string interface;  // "name:eth1", "mac:52:54:00:12:34:56" or "path:pci-0000:00:03.0"
   std::uint8_t prefix_length = 24;
   std::string soft_rdma{};  // "rxe" or "siw": the RDMA device to make on it; empty: it has its own, or needs none
-  std::vector<std::string> modules{};  // of the kernel: the interface's driver and its RDMA driver
+  std::vector<std::string> modules{};  // kernel modules: the interface's driver and its RDMA driver
   std::string name{};                  // the interface's name in the running system; empty: udev chooses it
   std::uint32_t mtu = 0;               // 0: the driver's default
   // With one of these two, the address belongs to a child of the interface.

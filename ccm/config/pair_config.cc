@@ -80,7 +80,7 @@ void read_path(ConfigObject& rail, RailConfig& config, const Duration& operation
 }
 
 void read_early_boot(ConfigObject& rail, RailConfig& config) {
-  rail.leave("early_boot");  // known, also where it is not given: a misspelt one is told
+  rail.leave("early_boot");  // mark it as known, so that a misspelling gets a suggestion
   if (!rail.has("early_boot")) return;
   if (config.address.contains('%') || config.partner_address.contains('%')) {
     rail.problems().add_sentence(rail.path("address"),
@@ -97,7 +97,7 @@ void read_rail(ConfigObject& rail, RailConfig& config, const Duration& operation
   config.name = read_name<RailName>(rail, "name");
   const std::size_t problems = rail.problems().lines().size();
   config.fabric = static_cast<FabricKind>(rail.choice("fabric", std::nullopt, kFabrics));
-  if (rail.problems().lines().size() != problems) return;  // of a misspelt one nothing else can be said
+  if (rail.problems().lines().size() != problems) return;  // the other keys depend on the fabric
   switch (config.fabric) {
     case FabricKind::shm:
       config.dir = rail.text("dir", "/dev/shm/hapair");
@@ -119,7 +119,7 @@ void read_rail(ConfigObject& rail, RailConfig& config, const Duration& operation
   rail.finish();
 }
 
-// Where a rail listens or lies: no two may share it.
+// The rail's address or folder, which must be unique.
 std::string place_of(const RailConfig& rail) {
   if (rail.fabric == FabricKind::shm) return rail.dir;
   return rail.address + " port " + std::to_string(rail.service_port);
@@ -164,7 +164,8 @@ void read_network(ConfigObject& object, NetworkConfig& network, Duration pace) {
 }
 
 void read_mailbox_disk(ConfigObject& object, NetworkConfig& disk, Duration pace) {
-  // A beat that one node writes is read by the other at its own pace, and the answer likewise: within a second.
+  // The partner reads a heartbeat at its own interval, and this node reads the answer likewise. The round trip must fit
+  // in a second.
   constexpr double kSlowestMs = 200;
   const double usual_ms = std::min(kSlowestMs, ms_of(pace) * std::ceil(100 / ms_of(pace)));
   disk.name = read_name<NetworkName>(object, "name");
@@ -224,7 +225,7 @@ void check_whole_seconds(ConfigObject& object, std::string_view key, Duration ti
 }
 
 void read_watchdog(ConfigObject& ccm, PairConfig& config) {
-  ccm.leave("watchdog");  // known, also where it is not given: a misspelt one is told
+  ccm.leave("watchdog");  // mark it as known, so that a misspelling gets a suggestion
   if (!ccm.has("watchdog")) return;
   ConfigObject object = ccm.object("watchdog", false);
   WatchdogConfig& read = config.watchdog.emplace();

@@ -15,7 +15,7 @@ bool is_wide(std::string_view text) {
          (text.size() > 1 && (text[0] == 0) != (text[1] == 0));
 }
 
-// The place behind the string or comment that begins at `at`; `at` itself if none does.
+// The offset after the string or comment that begins at `at`; `at` itself if none does.
 std::size_t end_of_text(std::string_view text, std::size_t at) {
   const std::string_view rest = text.substr(at);
   if (rest.starts_with('#') || rest.starts_with("//"))
@@ -34,7 +34,7 @@ std::expected<std::string, TextProblem> plain_json(std::string text) {
         0, "the file is in UTF-16 or UTF-32; save it as UTF-8, for example with: iconv -f UTF-16 -t UTF-8"});
   }
   int depth = 0;
-  std::size_t comma = kNowhere;  // behind a value, with only blanks and comments since
+  std::size_t comma = kNowhere;  // a comma after a value, followed only by blanks and comments
   bool after_value = false;
   for (std::size_t at = 0; at < text.size();) {
     const char c = text[at];

@@ -14,7 +14,7 @@ inline constexpr int kMaxNesting = 64;
 inline constexpr std::string_view kCommentEnds{"\n\r\0", 3};
 
 struct TextProblem {
-  std::size_t at = 0;  // a byte
+  std::size_t at = 0;  // a byte offset
   std::string sentence;
 };
 

@@ -9,11 +9,11 @@
 namespace hapair::ccm {
 namespace {
 
-constexpr std::size_t kDeepest = 32;  // what is further down has the place of that
+constexpr std::size_t kDeepest = 32;  // deeper keys get the position of their ancestor
 
 bool starts_character(char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }
 
-// Walks through the tokens of a text that is known to be JSON, so it looks at no more of them than says where they are.
+// Scans valid JSON, and parses only enough to locate the keys.
 class Walk {
  public:
   using Found = std::function<void(const std::string& path, Position place, bool is_key)>;
@@ -27,8 +27,8 @@ class Walk {
   struct Level {
     std::string path;
     bool array = false;
-    std::size_t index = 0;  // of the element of an array
-    std::string key;        // of the member of an object
+    std::size_t index = 0;  // the current array element
+    std::string key;        // the current object member
     bool begins = true;     // the next token is an element, or a key
   };
 
@@ -148,7 +148,7 @@ Positions::Positions(std::string_view json) {
     const auto [it, is_new] = places_.try_emplace(path, place);
     if (is_new || !is_key) return;
     repeated_.push_back({path, it->second});
-    it->second = place;  // the one that a parser keeps
+    it->second = place;  // the parser keeps the last one
   };
   Walk(json, found).run();
 }

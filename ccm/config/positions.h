@@ -1,4 +1,4 @@
-// Where each key of a configuration file stands, for its messages: nlohmann/json keeps no places.
+// Locates the keys of a configuration file for messages. nlohmann/json keeps no positions.
 #pragma once
 
 #include <cstddef>
@@ -21,18 +21,16 @@ Position position_in(std::string_view text, std::size_t at);
 class Positions {
  public:
   Positions() = default;
-  // `json` was parsed already: it is whole, with comments or without.
+  // `json` must be valid. It may contain comments.
   explicit Positions(std::string_view json);
 
-  // Of a key or an element as messages name it ("pools[0].resources[1].type"); where it is not there, of what it would
-  // be in.
+  // The position of a path such as "pools[0].resources[1].type", or of its nearest existing ancestor.
   [[nodiscard]] Position at(std::string_view path) const;
 
   // Keys are looked for below `path` first.
   void prefer_section(const std::string& path) { section_ = path + "."; }
 
-  // A key that stands twice in one object, of which a parser keeps only the last: half of what was written would be
-  // lost without a word.
+  // A key that occurs twice in one object. The parser would silently keep only the last.
   struct Repeated {
     std::string path;
     Position first;
@@ -40,7 +38,7 @@ class Positions {
   [[nodiscard]] const std::vector<Repeated>& repeated() const { return repeated_; }
 
  private:
-  std::map<std::string, Position, std::less<>> places_;  // "": the object at the top
+  std::map<std::string, Position, std::less<>> places_;  // "" is the root object
   std::vector<Repeated> repeated_;
   std::string section_;
 };

@@ -5,7 +5,7 @@
 namespace hapair::ccm {
 
 void ContainerTimer::start(Duration timeout, Instant fed_at, Instant now) {
-  // Nobody was told of one that does not run: a wish that lay unread must not end the container as it is read.
+  // Count from now: a start request that was queued for long must not end the container when it is read.
   if (!running_) {
     running_ = Running{.timeout = timeout, .fed_at = now};
     return;
@@ -16,7 +16,7 @@ void ContainerTimer::start(Duration timeout, Instant fed_at, Instant now) {
   running_->timeout = timeout;
 }
 
-// A feed that was decided after the end came too late, even where the end was not acted upon yet.
+// A feed after the deadline is too late, even if the container has not been ended yet.
 void ContainerTimer::feed(Instant at, Instant now) {
   at = std::min(at, now);
   if (!running_ || at >= *ends_at()) return;

@@ -1,4 +1,4 @@
-// The time of a container's watchdog: from when on the container has to end. Pure.
+// The timer of a container's watchdog. Pure.
 #pragma once
 
 #include <optional>
@@ -12,12 +12,11 @@ class ContainerTimer {
   // `nowayout`: once started it cannot be stopped.
   explicit ContainerTimer(bool nowayout) : nowayout_(nowayout) {}
 
-  // Starts it, from now on however long ago that was wished, or goes on with another time-out, fed at `fed_at`. Once it
-  // has run out neither this nor anything else changes that.
+  // Starts the timer from `now`, or changes the timeout of a running one that was fed at `fed_at`. Expiry is final.
   void start(Duration timeout, Instant fed_at, Instant now);
-  // Decided at `at`. No feed is of the future, and an older one takes nothing back.
+  // Feeds as of `at`. A future time counts as `now`, and an older feed is ignored.
   void feed(Instant at, Instant now);
-  // False where it cannot be stopped, and runs on.
+  // Returns false if it cannot be stopped.
   bool stop(Instant now);
 
   [[nodiscard]] std::optional<Instant> ends_at() const;

@@ -42,7 +42,7 @@ struct Options {
   std::vector<std::string> command;
 };
 
-// Nothing: wrong usage.
+// Empty after a usage error.
 std::optional<Options> parse(std::vector<std::string> words) {
   Options options;
   std::size_t i = 0;

@@ -21,15 +21,15 @@
 namespace hapair::ccm {
 namespace {
 
-constexpr ino_t kInitialPidNamespace = 0xEFFFFFFC;  // PROC_PID_INIT_INO: the machine's own
-constexpr int kPriority = 11;                       // above ccmd's: who keeps the time of it must not wait for it
+constexpr ino_t kInitialPidNamespace = 0xEFFFFFFC;  // PROC_PID_INIT_INO: the host's namespace
+constexpr int kPriority = 11;                       // above ccmd's, so that ccmd cannot delay its own watchdog
 constexpr int kCannotStart = 127;
 constexpr int kSignalsATurn = 64;
 constexpr int kReapedATurn = 64;
-// Of reading what the holder sent: more than its socket holds, so a feed that lay there in time is not overlooked.
+// Enough rounds to drain the holder's socket, so that a timely feed is never missed.
 constexpr int kRounds = 64;
 
-// What is handed on to the command; a container's manager asks for its end by one of these.
+// The signals that are forwarded to the command. Container managers stop a container with one of these.
 std::vector<int> handed_on() {
   std::vector<int> all{SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGPWR, SIGWINCH};
   for (int number = SIGRTMIN; number <= SIGRTMAX; ++number) all.push_back(number);
@@ -45,7 +45,7 @@ Fd open_signals() {
   return Fd(::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK));
 }
 
-// Children begin as any process does.
+// Children do not inherit the priority.
 void become_punctual() {
   if (::mlockall(MCL_CURRENT | MCL_FUTURE) != 0) {
     log_line(5, errno_text("hapair-node-init: cannot lock its memory, so its watchdog may be late"));
@@ -84,7 +84,7 @@ std::optional<std::string> why_no_container() {
   return std::nullopt;
 }
 
-// Replaced as a whole: nobody reads half of one.
+// The file is replaced atomically.
 std::expected<void, std::string> draw_boot_id(const std::string& file) {
   const auto drawn = read_file("/proc/sys/kernel/random/uuid", 64);
   if (!drawn) return std::unexpected(drawn.error());
@@ -126,7 +126,7 @@ int NodeInit::run(const std::vector<std::string>& command) {
   return *status_;
 }
 
-// Until something comes, or the time is over.
+// Waits for an event or the watchdog's deadline.
 void NodeInit::wait() {
   itimerspec until{};
   if (const auto end = service_.ends_at()) {
@@ -158,7 +158,7 @@ bool NodeInit::reap() {
   return false;
 }
 
-// Nothing in here waits; where the line finds no room, the exit status says it.
+// Nothing here blocks. If the message is dropped, the exit status still gives the reason.
 void NodeInit::end_container() const {
   (void)::kill(-1, SIGKILL);
   voice_.say(2, "hapair-node-init: the watchdog expired; killing this container");

@@ -1,28 +1,23 @@
-// Process 1 of a node that is a container, and its watchdog. It starts the container's own program, reaps what nobody
-// waits for, hands signals on, and ends when that program ends. Where its watchdog is held and then not fed in time it
-// ends at once: with the process 1 of a PID namespace the kernel kills every process in it (pid_namespaces(7)).
+// Process 1 of a node that is a container, and its watchdog. It starts the container's program, reaps orphans, forwards
+// signals, and exits when that program does. If the watchdog is held and not fed in time, it exits at once, and the
+// kernel kills every process in the PID namespace (pid_namespaces(7)).
 //
-// What that covers: whatever the processes of the container do or cannot do any more, ccmd and hapaird stopped
-// (SIGSTOP), hung, starved or killed included. When process 1 is gone for whoever waits for it, no process of the
-// container runs.
+// This covers any failure of the container's processes, including a stopped, hung, starved or killed ccmd or hapaird.
+// Once process 1 has been reaped, no process of the container runs.
 //
-// What it does not cover, against a device that resets a machine (the same list as `hapair check`,
-// agent/render/watchdog_text.cc, and docs/arbitration.md):
-//   - A container that is frozen as a whole, process 1 with it: by the cgroup freezer (`podman pause`), by SIGSTOP from
-//     outside, by a paused virtual machine. Awake again it ends as soon as process 1 runs, and others may have run a
-//     little before.
-//   - Services of the host's kernel that resources set up: LIO targets, nfsd, DRBD, md, LVM and device mapper, loop
-//     devices. They stay until whoever made them takes them away.
-//   - A process that waits for a disk that hangs lives until that call returns, and the kernel waits for it; so does
-//     process 1.
-//   - Mounts go with the last process of their mount namespace. The kernel then still writes what a file system had not
-//     written, which takes as long as the disk takes.
-//   - Mounts that others have too: shared with the host (:rshared), or a process outside in the mount namespace
-//   (nsenter
-//     without --pid).
-//   - Addresses in a network namespace that somebody outside holds (`ip netns add`, --net=host).
-//   - The host itself: then nothing of it is kept, and the other node is to be on another host.
-// So leases rest on it only where ccm.watchdog.container_covers_pools promises that no pool needs more.
+// Unlike a device that resets the machine, it does not cover the following. Keep this list in step with
+// agent/render/watchdog_text.cc and docs/arbitration.md.
+//   - A container that is frozen together with process 1: by the cgroup freezer (`podman pause`), SIGSTOP from outside,
+//     or a paused VM. When it thaws, other processes may run briefly before process 1 ends it.
+//   - Services that resources set up in the host's kernel: LIO targets, nfsd, DRBD, md, LVM, device mapper and loop
+//     devices. They stay until they are removed.
+//   - A process that is blocked on a hung disk. It lives until the call returns, and so does process 1.
+//   - Dirty data. Mounts end with the last process of their namespace, and the kernel then writes their data back.
+//   - Mounts that are shared with the host (:rshared) or with an outside process (nsenter without --pid).
+//   - Addresses in a network namespace that is held from outside (`ip netns add`, --net=host).
+//   - A failure of the host. The other node must be on another host.
+//
+// So leases rely on it only if ccm.watchdog.container_covers_pools is set.
 #pragma once
 
 #include <sys/types.h>
@@ -39,10 +34,10 @@ namespace hapair::ccm {
 
 inline constexpr int kEndedByWatchdog = 90;  // exit status of process 1
 
-// Why this process cannot be the process 1 of a container, as a sentence; nothing where it is.
+// Why this process is not a container's process 1; empty if it is.
 std::optional<std::string> why_no_container();
 
-// The number of this life of the container, for boot_id_file. The error is a sentence.
+// Writes a new random boot ID for the container, for boot_id_file.
 std::expected<void, std::string> draw_boot_id(const std::string& file);
 
 class NodeInit {
@@ -56,16 +51,15 @@ class NodeInit {
   bool start(const std::vector<std::string>& command);
   void wait();
   void take_signals();
-  // False: there may be more to reap.
+  // Returns false if there may be more to reap.
   bool reap();
-  // Never returns.
   [[noreturn]] void end_container() const;
 
   WatchdogService service_;
   Voice voice_;
   Fd signals_;
   Fd timer_;
-  bool more_ = false;  // to do than a turn took
+  bool more_ = false;  // the last turn left work undone
   pid_t command_ = 0;
   std::optional<int> status_;
 };

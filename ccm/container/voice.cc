@@ -29,7 +29,7 @@ void Voice::say(int severity, std::string_view text) const {
   if (socket_ >= 0) {
     (void)::send(socket_, line.data(), line.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   } else if (own_.valid() && ::write(own_.get(), line.data(), line.size()) < 0) {
-    return;  // nobody reads it, or not in time
+    return;  // the reader is gone or stalled
   }
 }
 

@@ -1,5 +1,5 @@
-// What process 1 has to say, said only where that cannot wait: to a pipe, a socket or a terminal, and only what these
-// take at once. To a file, whose disk may hang, it says nothing: a process that waits for a disk ends no container.
+// Non-blocking log output for process 1. It writes only to a pipe, socket or terminal, and only what fits at once. It
+// never writes to a file: a process that is blocked on a hung disk could not end the container.
 #pragma once
 
 #include <string_view>
@@ -10,13 +10,13 @@ namespace hapair::ccm {
 
 class Voice {
  public:
-  // Of `fd`, which stays open: what it is is looked at now.
+  // Examines the type of `fd` now. The descriptor stays open.
   static Voice of(int fd);
   void say(int severity, std::string_view text) const;
 
  private:
-  Fd own_;           // a description of its own, which does not wait, of a pipe or terminal
-  int socket_ = -1;  // sent to without waiting
+  Fd own_;           // a separate, non-blocking open of a pipe or terminal
+  int socket_ = -1;  // written with MSG_DONTWAIT
 };
 
 }  // namespace hapair::ccm

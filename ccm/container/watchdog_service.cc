@@ -19,7 +19,7 @@ namespace {
 using Message = ContainerWatchdogMessage;
 
 constexpr int kBacklog = 8;
-constexpr int kPacketsATurn = 64;  // of a holder that floods; it goes on after a look at the time
+constexpr int kPacketsATurn = 64;  // bounds a flood, so that the deadline is still checked
 
 bool answer(const Fd& socket, const ContainerWatchdogPacket& packet) {
   return ::send(socket.get(), &packet, sizeof packet, MSG_DONTWAIT | MSG_NOSIGNAL) == sizeof packet;
@@ -27,7 +27,7 @@ bool answer(const Fd& socket, const ContainerWatchdogPacket& packet) {
 
 const sockaddr* generic(const sockaddr_un& address) { return reinterpret_cast<const sockaddr*>(&address); }
 
-// A process that this PID namespace does not know has no number here.
+// A process outside this PID namespace has PID 0 here.
 bool is_inside(const Fd& peer) {
   ucred who{};
   socklen_t size = sizeof who;
@@ -36,7 +36,7 @@ bool is_inside(const Fd& peer) {
 
 Fd new_socket() { return Fd(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)); }
 
-// Empty where nothing is, or a socket of whom nobody serves any more.
+// Empty if the path is free or is a stale socket.
 std::string what_is_in_the_way(const std::string& path, const sockaddr_un& address) {
   struct stat st{};
   if (::lstat(path.c_str(), &st) != 0) return "";
@@ -61,7 +61,7 @@ std::expected<WatchdogService, std::string> WatchdogService::open(const std::str
   Fd socket = new_socket();
   if (!socket.valid()) return std::unexpected(errno_text("socket"));
   if (::unlink(path.c_str()) != 0 && errno != ENOENT) return std::unexpected(errno_text(path));
-  // Before bind(): the file is never there with other rights.
+  // Set the mode before bind(), so that the file never has wider permissions.
   if (::fchmod(socket.get(), 0600) != 0 || ::bind(socket.get(), generic(address), sizeof address) != 0 ||
       ::listen(socket.get(), kBacklog) != 0) {
     return std::unexpected(errno_text(path));
@@ -82,7 +82,7 @@ bool WatchdogService::read_holder() {
   for (int i = 0; i < kPacketsATurn && holder_.valid(); ++i) {
     const ssize_t got = ::recv(holder_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT);
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return true;
-    // Its end, or an error: the time runs on.
+    // After a close or an error, the timer keeps running.
     if (got <= 0) {
       holder_.reset();
       return true;
@@ -115,7 +115,7 @@ bool WatchdogService::take(const ContainerWatchdogPacket& packet) {
   return false;
 }
 
-// Who is gone before the answer may have left the word to stop behind it.
+// A holder that left before the answer may have queued a stop request.
 void WatchdogService::hold(const ContainerWatchdogPacket& wish) {
   const std::uint32_t timeout_ms = std::clamp(wish.timeout_ms, kShortestContainerTimeoutMs, kLongestContainerTimeoutMs);
   timer_.start(std::chrono::milliseconds(timeout_ms), instant_of_ns(wish.at_ns), clock_->now());

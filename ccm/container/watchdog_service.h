@@ -1,7 +1,6 @@
-// The socket at which the holder of a container's watchdog feeds it (ccm/wire/container_watchdog.h): one at a time.
-// Whatever else comes changes nothing: a second opener is refused, and so is a process outside of the container's PID
-// namespace, which would go on feeding where everything in it stands still; who sends what is no packet is turned out,
-// while the time runs on.
+// The socket through which one holder at a time feeds a container's watchdog (ccm/wire/container_watchdog.h). A second
+// client is refused. So is a process outside the container's PID namespace, which could go on feeding while the
+// container hangs. A client that sends an invalid packet is disconnected, and the timer keeps running.
 #pragma once
 
 #include <array>
@@ -20,26 +19,24 @@ namespace hapair::ccm {
 
 class WatchdogService {
  public:
-  // Listens at `path`, for this user alone; a socket that an earlier life left there is replaced, anything else is not,
-  // nor one that somebody serves.
-  // `clock` outlives this. The error is a sentence.
+  // Listens at `path`, for this user only. Replaces a stale socket, but nothing else. `clock` must outlive this.
   static std::expected<WatchdogService, std::string> open(const std::string& path, bool nowayout, const Clock& clock);
 
-  // Takes what has come. Feeds that were sent in time count, however late they are read. False: there may be more, of a
-  // holder that floods.
+  // Handles pending input. A feed that was sent in time counts even if it is read late. Returns false if more may be
+  // pending.
   bool turn();
   [[nodiscard]] std::optional<Instant> ends_at() const { return timer_.ends_at(); }
-  // To be asked after turn().
+  // Call after turn().
   [[nodiscard]] bool over() const { return timer_.over(clock_->now()); }
-  // What to poll for reading; -1: nothing at the moment.
+  // The descriptors to poll for reading; -1 if unused.
   [[nodiscard]] std::array<int, 2> fds() const { return {listener_.get(), holder_.get()}; }
 
  private:
   WatchdogService(Fd listener, bool nowayout, const Clock& clock);
 
-  // False: not all of it.
+  // Returns false if more is pending.
   bool read_holder();
-  // False: the holder is turned out.
+  // Returns false if the holder must be disconnected.
   bool take(const ContainerWatchdogPacket& packet);
   void hold(const ContainerWatchdogPacket& wish);
   bool accept_next();

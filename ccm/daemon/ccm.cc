@@ -74,7 +74,7 @@ void Ccm::woken_by(int fd, Instant now) {
 
 Instant Ccm::turn(Instant now) {
   if (std::exchange(partner_looks_, false)) grid_.partner_looks(now);
-  // Before the rails answer the partner, which then reads this very beat.
+  // Advance the heartbeat before the rails answer the partner, so that it reads the new one.
   const bool beats = grid_.take(now);
   if (beats) {
     ++beat_;
@@ -87,7 +87,8 @@ Instant Ccm::turn(Instant now) {
       for (Rail& rail : rails_) rail.note_other_version(now);
     }
   }
-  // A rail tells something at every beat, be it that nothing was seen: what a network told before is read with that.
+  // Each rail publishes an observation at every heartbeat, even an empty one. That also wakes clients for earlier
+  // network observations.
   bool told = false;
   bool news = false;
   for (Rail& rail : rails_) {
@@ -99,8 +100,7 @@ Instant Ccm::turn(Instant now) {
   }
   if (beats) {
     const BeatNews own = this->news();
-    // Both nodes see it where the rails between them fail, so each of them is heard in time whatever the network's
-    // pace.
+    // Both nodes see a rail fail. Each then sends at once, and so is heard in time whatever the network's interval.
     const bool at_once = !std::ranges::all_of(rails_, &Rail::shows_partner);
     const AgentBlockLayout& agent = rails_.front().page().agent;
     for (Network& network : networks_) network.beat(now, own, agent, at_once);
@@ -122,7 +122,7 @@ Instant Ccm::turn(Instant now) {
   return next;
 }
 
-// What all rails tell alike.
+// Publishes the part of the page that is common to all rails.
 void Ccm::publish(Instant now) {
   const bool unusable = std::ranges::any_of(rails_, [](const Rail& rail) { return rail.unusable(); });
   const auto trouble = static_cast<std::uint8_t>(trouble_ | clients_.agent_trouble() | (unusable ? kTroubleRail : 0));
@@ -153,7 +153,8 @@ void Ccm::publish_self() {
   self_.handshake = static_cast<std::uint8_t>(HandshakeState::searching);
   self_.refused_key = self_.refused_identity = self_.refused_layout = self_.refused_stale = self_.refused_malformed = 0;
   const auto progress = [](std::uint8_t state) {
-    // A rail that is refused tells more than one that finds nobody, less than one that gets somewhere.
+    // Ranks the states: a refused rail is more informative than one with no peer, and less than one that makes
+    // progress.
     return state == static_cast<std::uint8_t>(HandshakeState::refused) ? 1 : 2 * int{state};
   };
   for (std::size_t i = 0; i < rails_.size(); ++i) {
@@ -183,7 +184,7 @@ void Ccm::publish_self() {
   clients_.observations().write_self(self_);
 }
 
-// What the beats of all networks tell, as the pages do.
+// The content that is common to all network heartbeats.
 BeatNews Ccm::news() {
   BeatNews news{.phase = phase_.phase(), .ccm_beat = beat_};
   for (const ClientSlotLayout& client : rails_.front().page().clients) {

@@ -1,6 +1,6 @@
-// The cluster connection manager's one loop, turn by turn: it joins the rails, the status pages, the clients and the
-// session. All decisions are made here; beside it only the ports' own thread runs, which carries bytes. After open()
-// nothing allocates but where a client comes, goes, or asks for ports.
+// The event loop of ccmd. It connects the rails, status pages, clients and port session, and makes all decisions. The
+// only other thread moves the ports' data. After open(), it allocates only when a client connects, disconnects or
+// requests ports.
 #pragma once
 
 #include <cstdint>
@@ -33,22 +33,22 @@ struct CcmIdentity {
 
 class Ccm final : public PhaseSetter {
  public:
-  // `fabrics` are open; they and `networks` are one for each of the configuration's, in its order. `ports` has begun.
-  // What is referred to outlives this.
+  // `fabrics` are open, and they and `networks` are in configuration order. `ports` is running. All references must
+  // outlive this.
   Ccm(const CcmIdentity& identity, std::span<Fabric* const> fabrics, std::vector<Network> networks, PortCarrier& ports,
       WatchdogKeeper& watchdog, const SysrqTrigger& sysrq, Random& random, PhaseRecord phase, const Clock& clock);
 
-  // Serves clients at the configured socket; the first turn comes after it. Not real-time.
+  // Starts listening for clients. Call before the first turn. Not real-time.
   std::expected<void, std::string> open(int epoll);
   ClientRegistry& clients() { return clients_; }
 
-  // What woke the loop, before its next turn: a rail's descriptor is how one hears that the partner looks.
+  // Call before turn() for each ready descriptor. A rail's descriptor signals a read by the partner.
   void woken_by(int fd, Instant now);
-  // One turn: whatever is due at `now` is done. Returns when the next turn is due at the latest.
+  // Does all that is due at `now`. Returns the deadline of the next turn.
   Instant turn(Instant now);
-  // Takes the last word of each client about the watchdog, and lets go of it.
+  // Reads each client's final watchdog deadline, and releases the watchdog.
   void end_watchdog();
-  // Takes the node's pages back: the partner reads what it would of a CCM that is not there.
+  // Withdraws the status pages, so that the partner sees no ccmd here.
   void withdraw();
 
   ClientRefusal set_phase(BootPhase phase) override;

@@ -48,10 +48,10 @@
 namespace hapair::ccm {
 namespace {
 
-// The one place that names it: what is written there resets the whole machine.
+// Named only here, because a write to it resets the whole machine.
 constexpr const char* kSysrqTrigger = "/proc/sysrq-trigger";
 
-// Held as long as the process lives. The exit status where it cannot be had.
+// The lock is held until the process ends. The error is an exit status.
 std::expected<Fd, int> take_lock(const PairConfig& config) {
   if (::mkdir(config.run_dir.c_str(), 0755) != 0 && errno != EEXIST) {
     std::fprintf(stderr, "<3>ccmd: cannot create run_dir %s: %s\n", config.run_dir.c_str(), std::strerror(errno));
@@ -79,7 +79,7 @@ std::expected<Fd, int> take_lock(const PairConfig& config) {
   return lock;
 }
 
-// A partner must not lose sight of this node because others use its processor or its memory.
+// CPU or memory pressure must not make this node look dead to its partner.
 void become_real_time() {
   if (::mlockall(MCL_CURRENT | MCL_FUTURE) != 0) {
     std::fprintf(stderr, "<5>ccmd: cannot lock its memory (%s); heartbeats may be late under memory pressure\n",
@@ -103,7 +103,7 @@ struct Loop {
     ::sigemptyset(&set);
     ::sigaddset(&set, SIGTERM);
     ::sigaddset(&set, SIGINT);
-    ::sigaddset(&set, SIGUSR1);  // of whoever adopts this process
+    ::sigaddset(&set, SIGUSR1);  // sent by the adopting service
     ::sigprocmask(SIG_BLOCK, &set, nullptr);
     ::signal(SIGPIPE, SIG_IGN);
     loop.epoll = Fd(::epoll_create1(EPOLL_CLOEXEC));
@@ -120,8 +120,8 @@ struct Loop {
     event.data.fd = fd;
     (void)::epoll_ctl(epoll.get(), EPOLL_CTL_ADD, fd, &event);
   }
-  // Until something is ready, or `until`. A machine that was suspended meanwhile waits what was left of it: less than a
-  // beat. One call instead of a timer's three counts at a hundred beats a second.
+  // Waits for an event, at most `until`. After a suspend it waits for the remainder, which is less than one heartbeat.
+  // This takes one system call, and a timerfd would take three at 100 heartbeats a second.
   int wait(std::span<epoll_event> events, Duration until) const {
     const std::int64_t ns = std::max<std::int64_t>(until.count(), 0);
     const timespec left{ns / 1'000'000'000, ns % 1'000'000'000};
@@ -129,10 +129,9 @@ struct Loop {
   }
 };
 
-// Of a ccmd that --early started: it goes on to the real root when it is adopted, or is told a phase after `early`.
-// `config`: its file in the initramfs, which is deleted with all the rest when that is left. Where no service adopts
-// this process then (it is disabled, or refuses its configuration), the node is in phase `root` all the same: the
-// partner takes `early` for the word that nothing else runs here.
+// Moves an early ccmd to the real root when it is adopted, or is given a phase after `early`. `config` is its file in
+// the initramfs, which is deleted at the switch. The phase then becomes `root` even if no service adopts this process,
+// because the partner takes `early` as proof that nothing else runs here.
 class WayToRealRoot {
  public:
   WayToRealRoot(std::string run_dir, std::string config) : run_dir_(std::move(run_dir)), config_(std::move(config)) {}
@@ -156,7 +155,7 @@ class WayToRealRoot {
     const bool here = phase == BootPhase::early || phase == BootPhase::unknown || phase == BootPhase::panicked;
     if (!here && !(left_ && phase == BootPhase::root)) follow();
   }
-  // What the service that adopts this process wants of it.
+  // Carries out the request of the adopting service.
   void be_adopted(Ccm& ccm, ServiceNotifier& notifier) {
     follow();
     const auto adoption = read_adoption(run_dir_);
@@ -179,7 +178,7 @@ class WayToRealRoot {
   RealRoot root_;
   Instant next_look_;
   bool followed_ = false;
-  bool left_ = false;  // the initramfs, and nobody has said so
+  bool left_ = false;  // the initramfs is gone, without an adoption or a new phase
 };
 
 enum class Signal : std::uint8_t { end, adopt };
@@ -222,7 +221,7 @@ void run(const Loop& loop, Ccm& ccm, const Around& around, ServiceNotifier& noti
         if (way) way->be_adopted(ccm, notifier);
         continue;
       }
-      if (fd == around.ports->news_fd()) around.ports->acknowledge_news();  // before the next turn takes the news
+      if (fd == around.ports->news_fd()) around.ports->acknowledge_news();  // before the next turn reads the queue
       ccm.woken_by(fd, around.clock->now());
       ccm.clients().handle(fd, event.events);
     }
@@ -254,7 +253,7 @@ Incarnation draw_incarnation(Random& random) {
   std::uint64_t incarnation = 0;
   while (incarnation == 0) {
     random.fill(std::as_writable_bytes(std::span(&incarnation, 1)));
-    incarnation >>= 1;  // 63 bits: it also fits the signed numbers of others' tools
+    incarnation >>= 1;  // 63 bits, so that it fits other tools' signed integers
   }
   return Incarnation(incarnation);
 }
@@ -268,7 +267,7 @@ PhaseRecord phase_record(const Options& options, const CcmIdentity& identity, In
   return phase;
 }
 
-// The watchdog's keeper with what it keeps, and with the device.
+// Owns the watchdog keeper, its record and the device.
 class NodeWatchdog {
  public:
   NodeWatchdog(const CcmIdentity& identity, const Clock& clock) {
@@ -287,7 +286,7 @@ class NodeWatchdog {
                  "restart of ccmd while no lease is in use and the driver allows a stop");
     }
     device_.emplace(held ? held->device : std::string());
-    // Compared, not told from the path: a copy or a mount of the kernel's is the kernel's too.
+    // Compare the values, because another path can hold a copy or a mount of the kernel's boot ID.
     const auto kernels = load_boot_id(kKernelsBootId);
     const WatchdogGround ground{.kept = kept, .kernels_boot_id = kernels && *kernels == identity.boot_id};
     keeper_.emplace(held, identity.config.pace, *device_, kept ? record_->table() : FedUntilTable(own_table_), running,
@@ -305,7 +304,7 @@ class NodeWatchdog {
   std::optional<WatchdogKeeper> keeper_;
 };
 
-// Everything after it is known that this process is to be the node's ccmd.
+// Runs the daemon, once it is certain that this process is the node's ccmd.
 int serve(const Options& options, Startup& startup, Random& random, EarlyDaemon* daemon) {
   CcmIdentity& identity = startup.identity;
   const PairConfig& config = identity.config;
@@ -330,7 +329,7 @@ int serve(const Options& options, Startup& startup, Random& random, EarlyDaemon*
   for (const auto& fabric : *fabrics) rails.push_back(fabric.get());
   auto loop = Loop::make();
   if (!loop) return failed(loop.error());
-  // It has no real-time priority, which is this thread's alone and comes later.
+  // Start it before this thread gets real-time priority, which it must not inherit.
   PortThread ports(std::move(*port_fabrics), clock);
   if (auto started = ports.start(); !started) return failed("cannot set up ports: " + started.error());
   NodeWatchdog watchdog(identity, clock);
@@ -357,15 +356,15 @@ int serve(const Options& options, Startup& startup, Random& random, EarlyDaemon*
   return 0;
 }
 
-// Where nothing can be run, the system that comes up shall at least find out why.
+// If ccmd cannot run, it records the reason for the booted system.
 void leave_note_without_config(const EarlyBootNote& note) {
   const std::string run_dir = "/run/hapair";
   (void)::mkdir(run_dir.c_str(), 0755);
   (void)write_early_boot_note(run_dir, note);
 }
 
-// What is there of the interconnect is up when the daemon first looks at it; the parent waits for the rest, and
-// corrects the note where that came.
+// Brings up the existing interfaces before the daemon starts. The parent waits for the others, and then updates the
+// note.
 EarlyDaemon begin_early(const Options& options, Startup& startup) {
   const PairConfig& config = startup.identity.config;
   Interconnect interconnect(config.rails);
@@ -378,7 +377,7 @@ EarlyDaemon begin_early(const Options& options, Startup& startup) {
   };
   startup.note.problems = with_interconnect();
   return EarlyDaemon::become([&] {
-    // Deleted with the rest of the initramfs when that is left.
+    // The file is deleted at the switch of roots.
     const auto in_initramfs = [&] { return ::access(options.config.c_str(), F_OK) == 0; };
     interconnect.wait_for_rest(in_initramfs);
     auto note = read_early_boot_note(config.run_dir);

@@ -23,7 +23,7 @@ struct Options {
   bool adopt = false;
 };
 
-// The exit status where the arguments alone decide; what is to be said about them was said.
+// Returns an exit status if the program should end now. Any message has been printed.
 std::optional<int> parse_arguments(int argc, char** argv, Options& options);
 
 }  // namespace hapair::ccm

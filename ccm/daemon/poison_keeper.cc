@@ -10,8 +10,8 @@
 namespace hapair::ccm {
 namespace {
 
-constexpr int kToldInPaces = 10;   // the partner reads this node's page once in a pace
-constexpr int kAgainInPaces = 10;  // until an order that shows no effect is written once more
+constexpr int kToldInPaces = 10;   // the partner reads this node's page once per interval
+constexpr int kAgainInPaces = 10;  // before an unanswered order is written again
 
 std::string_view why_reset(bool ordered) {
   return ordered ? ", as ordered" : ", because hapaird has not confirmed that all pools stopped";
@@ -45,8 +45,8 @@ bool PoisonKeeper::turn(Instant now, std::span<Rail> rails, const PoisonWords& a
   return true;
 }
 
-// The time is that at which the mailbox was read, for this process may have stood since the turn began: a page that was
-// asked for before says nothing of what the partner knew when it gave the order, and the agent's time begins now.
+// Uses the time at which the mailbox was read, because this process may have stalled since the turn began. A page that
+// was requested earlier does not show what the partner knew when it gave the order. hapaird's deadline also starts now.
 void PoisonKeeper::take_orders(Instant now, std::span<Rail> rails) {
   for (Rail& rail : rails) {
     if (const auto order = rail.take_poison(now, taker_.newest())) taker_.take(clock_->now(), *order);
@@ -111,7 +111,8 @@ PoisonSelfLayout PoisonKeeper::self() const {
   self.from_incarnation = answer.from_incarnation;
   self.serial = answer.serial;
   self.accepted_at_ns = ns_of(taker_.accepted_at());
-  // Of an order to reset the agent is told once that is under way: one that cannot be obeyed leaves the pools alone.
+  // hapaird learns of a reset order only once the reset has begun, so that an order that cannot be obeyed leaves the
+  // pools running.
   const bool told = !taker_.resets() || taker_.state() == PoisonState::resetting;
   self.state = told ? answer.state : static_cast<std::uint8_t>(PoisonState::none);
   self.reason = answer.reason;

@@ -1,5 +1,5 @@
-// Poison in ccmd: joins the two halves (ccm/poison) with the rails, the agent, the watchdog and sysrq. What the agent
-// is to do or to know of it stands in the ring's head (PoisonSelfLayout). Real-time.
+// Connects the two halves of ccm/poison with the rails, hapaird, the watchdog and sysrq. It informs hapaird through
+// PoisonSelfLayout in the ring's header. Real-time.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +20,12 @@ namespace hapair::ccm {
 
 class PoisonKeeper {
  public:
-  // What is referred to outlives this.
+  // All references must outlive this.
   PoisonKeeper(const PairConfig& config, const Clock& clock, Incarnation own, WatchdogKeeper& watchdog,
                const SysrqTrigger& sysrq);
 
-  // One turn, after the rails' own and before their pages are taken. True: answer() is another one, which the partner
-  // must see now.
+  // Call after the rails' turn and before their pages are published. Returns true if answer() has changed and must be
+  // published now.
   bool turn(Instant now, std::span<Rail> rails, const PoisonWords& agent);
 
   [[nodiscard]] PoisonAnswerLayout answer() const { return taker_.answer(); }

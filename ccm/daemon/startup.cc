@@ -12,7 +12,7 @@
 namespace hapair::ccm {
 namespace {
 
-// Keys of the same file that are the agent's; hapaird checks them.
+// hapaird reads and checks these keys.
 constexpr std::array kAgentKeys{"state_dir", "heartbeat", "arbiter",  "lease",     "pacemaker",
                                 "fencing",   "takeover",  "giveback", "shutdown",  "records",
                                 "pools",     "corosync",  "alerts",   "dashboard", "drills"};

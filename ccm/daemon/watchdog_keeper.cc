@@ -10,7 +10,8 @@ namespace hapair::ccm {
 namespace {
 
 constexpr Duration kRetry = std::chrono::seconds(1);
-constexpr Duration kAnswerPatience = std::chrono::milliseconds(250);  // then it is told, and waited for on
+// then a warning is logged, and the wait continues
+constexpr Duration kAnswerPatience = std::chrono::milliseconds(250);
 
 std::uint32_t whole_ms(Duration time) {
   return static_cast<std::uint32_t>(std::chrono::duration_cast<std::chrono::milliseconds>(time).count());
@@ -67,7 +68,7 @@ void WatchdogKeeper::turn() {
   }
 }
 
-// Before it is touched: from then on it may run.
+// Record it first, because the device may run as soon as it is opened.
 void WatchdogKeeper::note_running() {
   put_name(running_->device, config_->device);
   running_->pretimeout_ms = whole_ms(config_->pretimeout);
@@ -83,7 +84,7 @@ void WatchdogKeeper::show_first() {
 void WatchdogKeeper::tell_overdue(bool overdue) {
   if (overdue == told_overdue_) return;
   told_overdue_ = overdue;
-  if (!held_) return;  // told where it is to be taken up
+  if (!held_) return;  // the error is reported when it is opened
   const std::string device = "the watchdog " + config_->device;
   if (!overdue) return say(5, "ccmd: " + device + " is fed again, because the consumer renewed its deadline");
   say(2, "ccmd: the deadline of consumer " + std::string(name_in(self_.fed_for)) + " has passed: " + device +
@@ -92,7 +93,7 @@ void WatchdogKeeper::tell_overdue(bool overdue) {
              ", unless that consumer renews the deadline or stops serving");
 }
 
-// Taking it up feeds it: after a client's time that would be a feed too many.
+// Opening the device feeds it, which must not happen after a client's deadline.
 void WatchdogKeeper::take_up(Instant now) {
   next_try_ = now + kRetry;
   if (feed_.overdue(now)) return fail(WatchdogState::absent, {WatchdogProblem::time_has_passed, 0});
@@ -105,7 +106,7 @@ void WatchdogKeeper::take_up(Instant now) {
   asked_at_ = now;
 }
 
-// It is asked once, however long its answer takes: a second wish behind the first would be one more to start it.
+// Ask only once, however long the answer takes. A second request would restart the timer.
 void WatchdogKeeper::wait_for_answer(Instant now) {
   const Instant asked = *asked_at_;
   const Watchdog::Answer answer = device_->look();
@@ -143,7 +144,7 @@ void WatchdogKeeper::took_up(const Watchdog::Held& held, Instant decided) {
   succeed();
 }
 
-// A shorter time-out than was asked for is as good, as long as a loop that is merely late does not miss it.
+// A shorter timeout than requested is acceptable, if a loop that is merely late cannot miss it.
 WatchdogProblem WatchdogKeeper::unfitness_of(const Watchdog::Held& held) const {
   if (!held.resets) return WatchdogProblem::alarm_only;
   if (held.timeout > config_->timeout || held.timeout < kPacesPerWatchdogTimeout * pace_) {
@@ -162,7 +163,7 @@ void WatchdogKeeper::feed(Instant now) {
   const Instant after = clock_->now();
   const auto took = std::chrono::duration_cast<std::chrono::microseconds>(after - now).count();
   self_.slowest_feed_us = std::max(self_.slowest_feed_us, static_cast<std::uint32_t>(std::max<std::int64_t>(took, 0)));
-  if (error != 0 && error != kFeedBeforeUnanswered) {  // tried again at the next beat
+  if (error != 0 && error != kFeedBeforeUnanswered) {  // retried at the next heartbeat
     fail(WatchdogState::unfit, {WatchdogProblem::feed_refused, error});
     if (error != ENODEV) return;
     device_->leave_running();
@@ -179,7 +180,7 @@ void WatchdogKeeper::feed(Instant now) {
   succeed();
 }
 
-// Told once, not at each try.
+// Logs each fault once.
 void WatchdogKeeper::fail(WatchdogState state, const WatchdogFault& fault) {
   self_.state = static_cast<std::uint8_t>(state);
   self_.problem = static_cast<std::uint8_t>(fault.problem);
@@ -201,7 +202,7 @@ void WatchdogKeeper::succeed() {
   say(5, "ccmd: the watchdog " + config_->device + " accepts feeds again");
 }
 
-// The table is full only where every place has the time of a client: then this life of ccmd remembers it alone.
+// If every table entry holds a client's deadline, only this run of ccmd remembers the decision.
 std::optional<Duration> WatchdogKeeper::starve() {
   if (!held_) return std::nullopt;
   starved_ = true;
@@ -212,8 +213,8 @@ std::optional<Duration> WatchdogKeeper::starve() {
   return reset_bound_of(std::chrono::milliseconds(self_.timeout_ms));
 }
 
-// The word to stop lies behind the wish to hold it. Whether it can be stopped is not known, so it stays noted: the next
-// ccmd feeds it if it runs.
+// The stop request is queued behind the hold request. It may fail, so the watchdog stays recorded as running, and the
+// next ccmd feeds it.
 void WatchdogKeeper::end_unanswered() {
   asked_at_.reset();
   if (feed_.first()) return device_->leave_running();

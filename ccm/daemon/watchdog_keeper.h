@@ -1,6 +1,6 @@
-// Holds the node's watchdog: takes the device up, feeds it from the CCM's loop while WatchdogFeed says so, and tells
-// what is wrong with it. Whatever the device does, ccmd goes on. Real-time but for taking a machine's device up, once a
-// second while it cannot be had; a container's is asked, and its answer looked for at later turns.
+// Opens the node's watchdog, feeds it while WatchdogFeed allows, and reports its faults. No device fault stops ccmd.
+// Real-time, except for opening a device, which is retried once a second. A container's watchdog is opened
+// asynchronously.
 #pragma once
 
 #include <cstdint>
@@ -15,31 +15,30 @@
 
 namespace hapair::ccm {
 
-// Which watchdog this ccmd is to hold: the configured one, unless another, or this one with another time-out, was
-// started in this boot and not stopped since. What is promised of a container's pools is what the configuration says.
+// The configured watchdog, unless one with another path or timeout is still running since earlier in this boot.
+// container_covers_pools always comes from the configuration.
 std::optional<WatchdogConfig> watchdog_to_hold(const std::optional<WatchdogConfig>& configured,
                                                const RunningWatchdog& running);
 
 struct WatchdogGround {
-  bool kept = true;              // what clients want, and which watchdog runs, outlive this process
-  bool kernels_boot_id = false;  // this node's boot id is that of the kernel under it
+  bool kept = true;              // the clients' deadlines and the running watchdog are recorded across restarts
+  bool kernels_boot_id = false;  // this node's boot ID is the kernel's, not a container's
 };
 
 class WatchdogKeeper final : public FedUntilTaker {
  public:
-  // `config` empty: there is none to hold, and what clients want of it only is taken down. What is referred to outlives
-  // this.
+  // Without `config`, it only records the clients' deadlines. All references must outlive this.
   WatchdogKeeper(const std::optional<WatchdogConfig>& config, Duration pace, Watchdog& device, FedUntilTable table,
                  RunningWatchdog& running, WatchdogGround ground, const Clock& clock);
 
   bool take(const ClientName& name, std::int64_t until_ns) override { return feed_.take(name, until_ns); }
   [[nodiscard]] std::int64_t standing(const ClientName& name) const override { return feed_.standing(name); }
-  // One beat of the loop, after what the clients say was taken.
+  // Call at each heartbeat, after reading the clients' deadlines.
   void turn();
-  // It is never fed again in this life of the kernel, also not by a ccmd that comes after this one. Within how much
-  // time it resets the node; nothing: none is held.
+  // Stops feeding for the rest of this boot, even if ccmd restarts. Returns the longest time until the reset, or empty
+  // if no watchdog is held.
   std::optional<Duration> starve();
-  // ccmd ends as asked: the device is stopped, unless a client still has a time.
+  // On a clean exit, stops the device unless a client still has a deadline.
   void end();
 
   [[nodiscard]] const WatchdogSelfLayout& self() const { return self_; }
@@ -67,12 +66,12 @@ class WatchdogKeeper final : public FedUntilTaker {
   WatchdogFeed feed_;
   WatchdogSelfLayout self_{};
   Instant next_try_;
-  WatchdogProblem unfit_ = WatchdogProblem::none;  // of the device that is held
-  std::optional<WatchdogFault> told_;              // the fault that was told last
+  WatchdogProblem unfit_ = WatchdogProblem::none;  // why the held device is unsuitable
+  std::optional<WatchdogFault> told_;              // the last fault that was logged
   bool held_ = false;
   bool starved_ = false;
-  std::optional<Instant> asked_at_;  // to hold it, and not answered
-  bool ran_before_ = false;          // it ran when it was asked
+  std::optional<Instant> asked_at_;  // when the pending hold request was sent
+  bool ran_before_ = false;          // it was running before that request
   bool told_overdue_ = false;
 };
 

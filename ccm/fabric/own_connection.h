@@ -1,6 +1,5 @@
-// What a fabric keeps of its own connection, whatever it is made of: the attempt or connection, the operations that
-// were posted, and the events that were not polled yet; so that each operation completes exactly once and each attempt
-// is answered exactly once (fabric.h).
+// Tracks a fabric's outbound connection, posted operations and unpolled events, so that each operation and each attempt
+// completes exactly once (fabric.h).
 #pragma once
 
 #include <cstddef>
@@ -28,7 +27,7 @@ class OwnConnection {
   [[nodiscard]] bool none() const { return link_ == Link::none; }
   [[nodiscard]] bool attempting() const { return link_ == Link::attempt; }
   [[nodiscard]] bool up() const { return link_ == Link::up; }
-  // Since when the other end owes something: the answer to the attempt, or to the oldest operation.
+  // When the attempt or the oldest outstanding operation began.
   [[nodiscard]] std::optional<Instant> waiting_since();
   [[nodiscard]] bool room_for_operation() const { return up() && posted_.size() + events_.size() < kQueueDepth; }
   [[nodiscard]] const Posted& oldest() { return posted_.front(); }
@@ -39,10 +38,10 @@ class OwnConnection {
   void established();       // it succeeded
   void post(const Posted& operation) { posted_.push(operation); }
   void complete_oldest(Instant now);
-  // It ended by itself. The operation that met the error tells it; those behind it are flushed.
+  // The connection has failed. The first operation gets the error, and the others are flushed.
   void end(FabricError why);
-  // It is no longer wanted: an unheard "connected" becomes the answer that its attempt ended, an unheard "lost" is no
-  // news.
+  // The caller ends the connection. An unpolled `connected` becomes `not_connected`, and an unpolled `lost` is
+  // discarded.
   void drop();
   std::size_t take(std::span<FabricEvent> into);
 

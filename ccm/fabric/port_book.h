@@ -1,6 +1,6 @@
-// What one end of a port keeps, whatever carries it: the own attempt or connection and the operations posted on it, the
-// receive buffers, whether the partner is in, and the events that were not polled yet; so that each operation completes
-// exactly once and in its order, and each attempt is answered exactly once (port_fabric.h). Never allocates.
+// Tracks one end of a port for any fabric: the outbound connection and its operations, the receive buffers, the inbound
+// connection, and unpolled events. It ensures that each operation and attempt completes exactly once, in order
+// (port_fabric.h). Never allocates.
 #pragma once
 
 #include <cstddef>
@@ -30,21 +30,21 @@ class PortBook {
   [[nodiscard]] bool up() const { return link_ == Link::up; }
   [[nodiscard]] bool outstanding() const { return !operations_.empty(); }
   [[nodiscard]] OperationId oldest() { return operations_.front(); }
-  // Where every one that is outstanding could complete and find room.
+  // True if the event queue can hold the completion of one more operation.
   [[nodiscard]] bool room_for_operation() const;
   void begin();
   void established(std::uint32_t partner_bytes);
   void post(OperationId id) { operations_.push(id); }
   void complete_oldest(FabricError error);
-  // It ended by itself: the oldest operation ends as `first`, those behind it are flushed.
+  // The connection has failed. The oldest operation ends with `first`, and the others are flushed.
   void end(FabricError first, FabricError why);
-  // It is no longer wanted: an unheard "connected" becomes the answer that its attempt ended; an unheard "lost" is no
-  // news.
+  // The caller ends the connection. An unpolled `connected` becomes `not_connected`, and an unpolled `lost` is
+  // discarded.
   void drop();
 
   // ---- the partner's connection
   [[nodiscard]] bool partner_in() const { return partner_in_; }
-  // False: too much of earlier ones was not polled yet, so a new one has to wait.
+  // False while too many events of earlier inbound connections are unpolled.
   [[nodiscard]] bool takes_partner() const { return partner_events_ < kPartnerEvents; }
   void partner_came();
   void partner_left();
@@ -53,7 +53,7 @@ class PortBook {
   [[nodiscard]] const Receive& receive(std::size_t i) { return receives_.at(i); }
   void received(std::uint32_t bytes);  // into the oldest buffer
 
-  // From here on only what was not polled yet is left.
+  // Afterwards, only unpolled events remain.
   void remove();
   [[nodiscard]] bool removed() const { return removed_; }
   [[nodiscard]] bool drained() const { return events_.empty(); }
@@ -81,8 +81,8 @@ class PortBook {
   std::size_t link_events_ = 0;
 };
 
-// What the ends have for the caller, by turns, so that a busy port does not keep the others waiting; `first` is where
-// the next call begins. An end that is removed and drained goes.
+// Collects the ends' events round-robin, so that a busy port cannot starve others. The next call starts at `first`.
+// Deletes ends that are removed and drained.
 template <class Ends>
 std::size_t take_events(Ends& ends, std::size_t& first, std::span<PortEvent> into) {
   std::size_t count = 0;
@@ -104,7 +104,7 @@ std::size_t take_events(Ends& ends, std::size_t& first, std::span<PortEvent> int
   return count;
 }
 
-// In constant time: how much of a wrong token is right shows nowhere.
+// Compares in constant time.
 bool same_token(const PortToken& one, const PortToken& other);
 
 }  // namespace hapair::ccm

@@ -31,7 +31,7 @@ std::string ending(FabricError error, Duration took) {
 TracedFabric::TracedFabric(std::unique_ptr<Fabric> real, std::string rail, std::string partner)
     : real_(std::move(real)), rail_(std::move(rail)), partner_(std::move(partner)) {}
 
-// Seconds on the clock of everything in hapair, that since the kernel's start.
+// The timestamp is CLOCK_BOOTTIME, in seconds.
 void TracedFabric::tell(Instant now, const std::string& what) const {
   std::array<char, 32> when{};
   std::snprintf(when.data(), when.size(), "%.6f", ms_of(now - Instant()) / 1000);
@@ -73,7 +73,7 @@ void TracedFabric::tell_done(Instant now, const FabricEvent& event, const char* 
   std::snprintf(text.data(), text.size(), "%-5s 0x%012" PRIx64 "+%zu (%s page), %zu bytes: ", what, one.address,
                 one.offset, page, one.bytes);
   std::string line = text.data() + ending(event.error, now - one.when);
-  // What a look at the partner is for: how far its boot is, and a counter that moves, or stands.
+  // For a status page, show the boot phase and the heartbeat counter.
   if (event.error == FabricError::none && one.page == RemotePage::status && one.into.size() >= kStillFrom) {
     StatusPageLayout seen{};
     std::memcpy(&seen, one.into.data(), one.into.size());

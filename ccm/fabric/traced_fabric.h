@@ -1,6 +1,5 @@
-// A fabric that tells on standard error what is done with it: each connection, each operation with the partner's
-// address of it, how it ended and how long it took. For looking closely (`ccmd --trace`): it is put around the real one
-// or is not there at all. It is not real-time.
+// Wraps a fabric for `ccmd --trace`, and logs each connection and operation to standard error, with its remote address,
+// result and duration. Not real-time.
 #pragma once
 
 #include <memory>
@@ -14,7 +13,7 @@ namespace hapair::ccm {
 
 class TracedFabric final : public Fabric {
  public:
-  // `rail` and `partner` (where connections go) are for the reader.
+  // `rail` and `partner` are only labels for the log.
   TracedFabric(std::unique_ptr<Fabric> real, std::string rail, std::string partner);
 
   std::expected<void, std::string> open() override { return real_->open(); }
@@ -45,11 +44,11 @@ class TracedFabric final : public Fabric {
     RemotePage page = RemotePage::status;
     std::size_t offset = 0;
     std::size_t bytes = 0;
-    std::uint64_t address = 0;  // of the page, when it was posted
+    std::uint64_t address = 0;  // the page's remote address when it was posted
     Instant when;
-    std::span<const std::byte> into{};  // of a read
+    std::span<const std::byte> into{};  // a read's destination
   };
-  using Operations = FixedRing<Operation, 64>;  // of one kind: they complete in their order
+  using Operations = FixedRing<Operation, 64>;  // those of one kind, which complete in order
 
   void tell(Instant now, const std::string& what) const;
   void tell(Instant now, const FabricEvent& event);

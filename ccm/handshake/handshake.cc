@@ -8,14 +8,14 @@
 namespace hapair::ccm {
 namespace {
 
-// Between two looks while the partner's steps follow each other. Sixteen of them outlast one pace of a partner that has
-// just begun; then the waits double up to the pace.
+// The wait between reads while the handshake is progressing. Sixteen of them outlast one interval of a partner that has
+// just started; after that, the wait doubles up to the interval.
 constexpr Duration kQuickWait = std::chrono::microseconds(500);
 constexpr int kQuickTries = 16;
-constexpr int kSlackShare = 8;            // of a pace: see slack_
-constexpr int kBeatShare = 2;             // of a pace: a read that is due so soon comes with the beat
+constexpr int kSlackShare = 8;            // 1/8 interval: see slack_
+constexpr int kBeatShare = 2;             // a read that is due within half an interval is made with the heartbeat
 constexpr int kRewritePaces = 1;          // until a record without effect is written again
-constexpr int kRefusedRewritePaces = 10;  // the same while the partner is refused: only the operator can change that
+constexpr int kRefusedRewritePaces = 10;  // the same while the partner is refused, which only an operator can fix
 
 }  // namespace
 
@@ -59,7 +59,7 @@ HandshakeOutput Handshake::tick(Instant now, std::span<const std::byte> mailbox)
               out.refusals);
   for (const Refusal& refusal : out.refusals.items()) count(refusal);
   if (inbox_.greeted_by() && inbox_.greeted_by() != greeted_before) {
-    // It is there, and it waits: this is no time to sit out the wait for an absent partner.
+    // The partner is present, so skip the backoff.
     progress(now);
     next_connect_ = std::min(next_connect_, now);
     if (link_ == Link::connecting && now - attempt_at_ >= settings_.pace) {
@@ -191,9 +191,9 @@ HandshakeOutput Handshake::page(Instant now, std::span<const std::byte> bytes, S
 PageJudgement Handshake::page_is_no_page(std::span<const std::byte> bytes, PageError error, HandshakeOutput& out) {
   switch (error) {
     case PageError::torn:
-      break;  // its writer is at work: look again
+      break;  // it was being written: read it again
     case PageError::not_a_page: {
-      // All zero is a partner that has not published yet; anything else is nobody's page.
+      // All zeros means that the partner has not published yet. Anything else is garbage.
       const bool blank = std::ranges::all_of(bytes.first(std::min(bytes.size(), sizeof kStatusMagic)),
                                              [](std::byte b) { return b == std::byte{0}; });
       if (!blank) return foreign_page({RefusalKind::malformed, {}, {}, {}}, error, out);
@@ -204,7 +204,7 @@ PageJudgement Handshake::page_is_no_page(std::span<const std::byte> bytes, PageE
     case PageError::malformed:
       return foreign_page({RefusalKind::malformed, {}, {}, {}}, error, out);
     case PageError::not_authentic:
-      break;  // judge_mac() says that of a page that was parsed
+      break;  // only judge_mac() reports this
   }
   return {false, error, PageProof::none};
 }
@@ -254,7 +254,7 @@ PageJudgement Handshake::judge_mac(bool authentic, const StatusHead& head, Hands
   }
   const bool proved = round_.proof_seen && head.proof == round_.partner_proof;
   const PageProof proof = proved ? PageProof::handshake : PageProof::none;
-  // The partner may need one more look until it is connected too, and until then it has no key to sign with.
+  // The partner may need one more read to complete its side, and has no session key until then.
   if (!session_ || !round_.partner_in_session) return {true, {}, proof};
   if (!round_.mac_wrong) {
     const Refusal refusal{RefusalKind::key, head.pair, head.node, {}};
@@ -346,8 +346,8 @@ void Handshake::fail_link(Instant now, SessionEnd why, std::optional<FabricError
   drained();
 }
 
-// One that began before the partner was there may have no answer for as long as the deadline: whoever greets meanwhile
-// is connected to anew. Nothing was established, so nothing is lost: the nonce stays.
+// An attempt that began before the partner was up may wait until its deadline. If the partner greets meanwhile, connect
+// again at once. No session existed, so the nonce stays.
 void Handshake::give_up_attempt(Instant next, FabricError why, HandshakeOutput& out) {
   out.drop = why;
   link_ = Link::draining;
@@ -389,7 +389,7 @@ Duration Handshake::next_wait() {
     return std::min(kQuickWait, settings_.pace);
   }
   wait_ = std::clamp(2 * wait_, std::min(kQuickWait, settings_.pace), settings_.pace);
-  // Up to a quarter shorter, so that two nodes do not keep missing each other in step.
+  // Up to 25 % of jitter keeps the two nodes from missing each other repeatedly.
   std::byte jitter{};
   random_->fill(std::span(&jitter, 1));
   return wait_ - wait_ / 4 * std::to_integer<int>(jitter) / 255;
@@ -428,8 +428,8 @@ void Handshake::advance(Instant now, HandshakeOutput& out) {
   }
 }
 
-// The partner holds the key and saw this node's nonce: prove the same to it. What it greeted from must be the end whose
-// page this node reads, or the proof would be to somebody who is no longer there.
+// The partner has proved that it holds the key and saw this node's nonce, so prove the same. The greeting must match
+// the page that this node reads, or the proof would go to an earlier incarnation.
 void Handshake::answer_greeting(Instant now) {
   if (round_.greeted || !partner_ || inbox_.greeted_by() != partner_) return;
   round_.greeted = true;

@@ -1,23 +1,22 @@
-// The handshake of one rail: the four steps of docs/safety.md, and the watch over the session they lead to. Pure:
-// every call is (now, event) and returns what its shell shall do; there is no clock, descriptor, thread or log here,
-// and no allocation after construction.
+// The handshake of one rail (docs/safety.md), and the monitoring of the resulting session. Pure; it does not allocate
+// after construction.
 //
-//   1 read   the partner's status page: its incarnation, boot id and nonce          (`partner_`)
-//   2 write  "hello" into its mailbox, with a MAC of the pair's key over both nonces
-//   3 read   again: its page proves, over this node's nonce, that it runs, saw the hello and holds the key
-//   4 write  "connected" with a MAC of the session's key
-// The other node does the same. Connected means that both directions are complete: this node's step 4 was written, and
-// the partner's hello and its "connected" were seen, all for the current nonces and incarnations.
+//   1. Read the partner's status page: its incarnation, boot ID and nonce (`partner_`).
+//   2. Write "hello" into its mailbox, with a MAC of the pair's key over both nonces.
+//   3. Read its page again. A proof over this node's nonce shows that it runs, saw the hello and holds the key.
+//   4. Write "connected", with a MAC of the session key.
+// Both nodes do this. A node is connected when it has written step 4 and has seen the partner's hello and "connected",
+// all for the current nonces and incarnations.
 //
-// Nonces: a node draws a fresh one at its start and whenever it fails or loses its connection. When the *partner's*
-// incarnation or nonce changes, this node goes back to step 1 with the nonce it has: if both drew, they would chase
-// each other for ever. Since at least one nonce is new, no two sessions share a key.
+// A node creates a new nonce when it starts and whenever its connection fails. When the partner's incarnation or nonce
+// changes, it returns to step 1 but keeps its own nonce, or the two would restart each other for ever. At least one
+// nonce is always new, so no two sessions share a key.
 //
 // During a key rotation the nodes may sign with different keys. The session key then comes from the key of the node
 // whose name sorts first.
 //
-// The shell feeds every event of the fabric as it comes, then calls `tick` with the bytes of its own mailbox at the end
-// of each round of its loop, at the latest at `next_wake()`. It carries out an output before it feeds the next event.
+// The caller passes in each fabric event, and carries out its output before the next. It calls tick() at the end of
+// each loop iteration, at the latest at next_wake().
 #pragma once
 
 #include <array>
@@ -36,7 +35,7 @@ namespace hapair::ccm {
 
 struct HandshakeSettings {
   Duration pace{};                // between two reads while connected; the longest wait between two attempts
-  Duration operation_deadline{};  // an operation or attempt without an answer for this long ends the connection
+  Duration operation_deadline{};  // an operation or attempt that takes longer ends the connection
   Duration stall_timeout{};       // an operation gets this much longer, for the transport's retransmissions
   Duration setup_timeout{};       // an attempt gets this much longer, for an adapter's firmware
   [[nodiscard]] Duration answer_deadline() const { return operation_deadline + stall_timeout; }
@@ -59,14 +58,14 @@ struct RefusalCounters {
   std::uint64_t layout = 0;
   std::uint64_t stale = 0;
   std::uint64_t malformed = 0;
-  PairName foreign_pair;  // what the last refused identity called itself
+  PairName foreign_pair;  // the names that the last refused peer claimed
   NodeName foreign_node;
-  LayoutRange foreign_layouts;  // of the last page without a layout in common
+  LayoutRange foreign_layouts;  // from the last page with no layout in common
 };
 
-// What to think of the page that was just read.
+// The result of validating a page.
 struct PageJudgement {
-  bool readable = false;  // false: bytes came, but they are no page of the partner
+  bool readable = false;  // false if the bytes are not a page of the partner
   PageError error = PageError::malformed;
   PageProof proof = PageProof::none;
 };
@@ -82,7 +81,7 @@ struct HandshakeOutput {
   bool read = false;  // the partner's whole status page
   std::optional<RecordWrite> write;
   bool publish = false;                 // nonce, state, proof or session changed: the partner must see it now
-  std::optional<Duration> established;  // a session began; how long since both pages had been seen
+  std::optional<Duration> established;  // a session began; the time since both pages were first seen
   std::optional<SessionEnd> ended;
   std::optional<PageJudgement> page;  // answer to page()
   RefusalList refusals;               // new ones, for the log; the counters have them already
@@ -93,40 +92,38 @@ class Handshake {
   // `random` outlives this object; it gives nonces and jitter.
   Handshake(const HandshakeIdentity& identity, const HandshakeSettings& settings, const LinkKeys& keys, Random& random);
 
-  // The shell beats at `now`, and ticks in the same round: a read of a session that is due soon comes with the beat,
-  // one that the beats do not fetch comes a little late.
+  // Call before tick() in an iteration with a heartbeat, so that a read that is nearly due is made with it.
   void beat(Instant now);
   // `mailbox` is this node's own mailbox page.
   HandshakeOutput tick(Instant now, std::span<const std::byte> mailbox);
   HandshakeOutput connected(Instant now);
   HandshakeOutput not_connected(Instant now, FabricError error);
   HandshakeOutput lost(Instant now, FabricError error);
-  // `still`: of the pages that are read over this rail; it only spares work.
+  // `still` caches the digest of the page's unchanged part.
   HandshakeOutput page(Instant now, std::span<const std::byte> bytes, StillDigest& still);
   HandshakeOutput page_failed(Instant now, FabricError error);
-  // The shell reads the page by two operations: the second was posted when the first was done, and has the deadline of
-  // one for itself.
+  // The page needs a second read operation, which gets a full deadline of its own.
   void read_goes_on(Instant now);
   HandshakeOutput write_done(Instant now, FabricError error);
 
   // A new current key ends the session, so that no session outlives the key that it was derived from.
   HandshakeOutput set_keys(Instant now, const LinkKeys& keys);
 
-  // Poison, over the session that stands: gives the partner that order, at the next tick(); nothing where
-  // there is no session. It is written once a call, and lost with the session.
+  // Sends the poison order at the next tick(), if there is a session. It is written once, and is lost if the session
+  // ends.
   void give_poison(const PoisonWrite& order) {
     if (session_) poison_to_give_ = order;
   }
-  // A beat for the partner's memory, at the next tick(). It needs no session: a partner that can be written to, and
-  // cannot read, learns that this node lives. `serial` rises in the life of this CCM.
+  // Writes a heartbeat into the partner's memory at the next tick(). It needs no session, so a partner that cannot read
+  // still learns that this node is alive. `serial` increases within an incarnation.
   void give_beat(std::uint64_t serial) { beat_to_give_ = serial; }
-  // True each time that the partner has written another one here.
+  // Returns true for each new heartbeat that the partner has written here.
   bool take_beat(std::span<const std::byte> mailbox, RefusalList& refusals);
-  // The partner's order in this node's own mailbox; `newest` as HandshakeInbox has it.
+  // The partner's poison order, if there is a new one. See HandshakeInbox for `newest`.
   std::optional<PoisonOrder> take_poison(std::span<const std::byte> mailbox, const PoisonOrder& newest,
                                          RefusalList& refusals);
 
-  // When tick() has something to do by itself; nothing while only the fabric can bring news.
+  // When tick() is next needed; empty if only a fabric event can cause progress.
   [[nodiscard]] std::optional<Instant> next_wake() const;
 
   // For the status page.
@@ -146,10 +143,10 @@ class Handshake {
     idle,        // no connection, no attempt, nothing outstanding
     connecting,  // connect() was asked for and not answered
     up,
-    draining,  // given up; the fabric still owes completions
+    draining,  // dropped, with completions outstanding
   };
 
-  // What is done between this node's current nonce and the partner's current end.
+  // The progress for one pair of nonces.
   struct Round {
     Instant seen_at;     // the partner's page was first read
     Instant greeted_at;  // its hello to this nonce was first seen, with that page known
@@ -163,7 +160,7 @@ class Handshake {
     bool proof_wrong = false;
     bool mac_wrong = false;
     Mac partner_proof{};
-    Instant rewrite_at;  // a late stale write may have covered our record: it is written again from then on
+    Instant rewrite_at;  // when to write our record again, because a delayed old write may have overwritten it
   };
   struct PendingWrite {
     RecordKind kind = RecordKind::hello;
@@ -180,7 +177,7 @@ class Handshake {
              layouts.max == other.layouts.max;
     }
   };
-  // What the partner was last told by this node's page.
+  // What this node's page last published.
   struct Published {
     HandshakeState state = HandshakeState::searching;
     std::uint64_t round = 0;
@@ -231,7 +228,7 @@ class Handshake {
   Instant attempt_at_;
   Instant next_connect_;
   Instant next_read_;
-  Duration slack_{};  // an attempt may come this much early, a read this much late, so that it falls on a beat
+  Duration slack_{};  // an attempt may be this early, and a read this late, to coincide with a heartbeat
 
   std::optional<HandshakeEnd> partner_;
   std::uint64_t round_number_ = 0;
@@ -243,7 +240,7 @@ class Handshake {
   std::optional<PageFault> page_fault_;
   Mac refused_proof_{};
   static constexpr std::size_t kPastNonces = 8;
-  std::array<Nonce, kPastNonces> past_nonces_{};  // a proof over one of these, or a record for it, is late, not wrong
+  std::array<Nonce, kPastNonces> past_nonces_{};  // a proof or record for one of these is late, not invalid
   std::size_t next_past_nonce_ = 0;
 
   int quick_left_ = 0;

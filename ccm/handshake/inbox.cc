@@ -27,7 +27,7 @@ void HandshakeInbox::own_nonce_changed() {
   confirmed_ = false;
   for (Slot* slot : {&hello_, &connected_, &poison_, &beat_}) {
     slot->settled = true;
-    slot->counted = true;  // it was in order when it came
+    slot->counted = true;  // it was valid when it arrived
   }
 }
 
@@ -78,7 +78,7 @@ std::optional<RecordView> HandshakeInbox::read(Slot& slot, RecordKind kind, Refu
       slot.settled = true;
       break;
     case RecordError::torn:
-      // The first sight of it may be a write under way; the same bytes a poll later are garbage.
+      // The first sight may be a write in progress. The same bytes at the next poll are garbage.
       if (slot.torn_before) refuse(slot, RefusalKind::malformed, {}, refusals);
       slot.torn_before = true;
       break;
@@ -119,7 +119,7 @@ void HandshakeInbox::judge_connected(const Nonces& nonces, const HandshakeEnd* p
   const auto record = read(connected_, RecordKind::connected, refusals);
   if (!record) return;
   if (!is_for_us(connected_, *record, nonces, refusals)) return;
-  // Its writer may be an end whose page this node has not read yet: the bytes stay unsettled until it has.
+  // This node may not have read the writer's page yet, so the slot is judged again later.
   const HandshakeEnd from{record->from, record->from_incarnation, record->from_boot_id, record->from_nonce};
   if (partner == nullptr || session_key == nullptr || from != *partner) return;
   if (!record_is_authentic(connected_.bytes, *session_key)) {
@@ -148,7 +148,7 @@ std::optional<PoisonOrder> HandshakeInbox::poison(std::span<const std::byte> mai
   }
   poison_.settled = true;
   const PoisonOrder order{record->from_incarnation, record->serial, record->withdrawn, record->resets};
-  if (order == newest) return std::nullopt;  // over another rail, or once more
+  if (order == newest) return std::nullopt;  // a duplicate, possibly from another rail
   const bool undone = newest.withdrawn && order.serial == newest.serial;
   if (order.from == newest.from && (order.serial < newest.serial || undone)) {
     refuse(poison_, RefusalKind::stale, *record, refusals);
@@ -163,7 +163,7 @@ bool HandshakeInbox::beat(std::span<const std::byte> mailbox, const Nonce& own_n
   const auto record = read(beat_, RecordKind::beat, refusals);
   if (!record || !is_for_us(beat_, *record, {own_nonce, past_nonces}, refusals)) return false;
   if (!signed_with_pair_key(beat_)) {
-    beat_.counted = wrong_key_of_ == record->from_incarnation;  // its greeting was counted, and it beats on
+    beat_.counted = wrong_key_of_ == record->from_incarnation;  // its greeting has already been counted
     refuse(beat_, RefusalKind::key, *record, refusals);
     return false;
   }

@@ -1,5 +1,5 @@
-// The slots of this node's own mailbox that the partner writes, judged. Anyone who reaches the memory can write
-// there: a record that does not carry the right MAC changes nothing but a counter, and that once, not once a poll.
+// Validates the records that the partner writes into this node's mailbox page. Anyone who reaches the memory can write
+// there, so a record with a wrong MAC only increments a counter, once.
 #pragma once
 
 #include <array>
@@ -26,7 +26,7 @@ enum class RefusalKind : std::uint8_t {
 inline constexpr std::size_t kRefusalKinds = 5;
 std::string_view text_of(RefusalKind kind);
 
-// One occurrence of refused input; what the sender called itself is what it claimed, not who it is.
+// One rejected input. The sender's names are unverified.
 struct Refusal {
   RefusalKind kind = RefusalKind::malformed;
   PairName pair;
@@ -34,7 +34,7 @@ struct Refusal {
   LayoutRange layouts;
 };
 
-// At most what one event can bring: a page's fault, and one of each slot.
+// Holds the most that one event can cause: one for the page, and one for each slot.
 class RefusalList {
  public:
   static constexpr std::size_t kMax = 4;
@@ -62,24 +62,24 @@ class HandshakeInbox {
   HandshakeInbox(const HandshakeIdentity& identity, const LinkKeys& keys) : identity_(identity), keys_(keys) {}
 
   void set_keys(const LinkKeys& keys) { keys_ = keys; }
-  // This node drew another nonce: what the slots hold was for the earlier one.
+  // This node has a new nonce, so the slots' records are outdated.
   void own_nonce_changed();
-  // Another end took the partner's place: a "connected" counts only from the end that it names.
+  // The partner's incarnation or nonce has changed, so its earlier "connected" no longer counts.
   void partner_changed();
 
-  // A record for one of `past_nonces`, of this incarnation, is late and not wrong: it crossed the change of the nonce.
+  // A record for one of `past_nonces` crossed the change of nonce, and is late rather than invalid.
   void poll(std::span<const std::byte> mailbox, const Nonce& own_nonce, std::span<const Nonce> past_nonces,
             const HandshakeEnd* partner, const Key* session_key, RefusalList& refusals);
 
-  // The order in the poison slot, each time it is another one. `partner` and `session_key` are those of the session
-  // that stands; a record that is there before it waits for it. One whose serial is not above that of `newest`, the
-  // last order taken from that CCM over any rail, is none, but for one that withdraws it.
+  // Returns each new poison order once. `partner` and `session_key` are from the current session; an earlier record
+  // waits for it. `newest` is the last order from that ccmd on any rail. An order needs a higher serial, unless it
+  // withdraws that one.
   std::optional<PoisonOrder> poison(std::span<const std::byte> mailbox, const Nonce& own_nonce,
                                     std::span<const Nonce> past_nonces, const HandshakeEnd& partner,
                                     const Key& session_key, const PoisonOrder& newest, RefusalList& refusals);
 
-  // True each time that the partner has written another beat for this node's current nonce: it lives, and reaches this
-  // memory, whether or not this node reaches its. No beat counts twice, and none of a life of its CCM before the last.
+  // Returns true for each new heartbeat that the partner has written for this node's current nonce. That shows it alive
+  // even if this node cannot read its page. Repeated heartbeats, and those of an earlier incarnation, do not count.
   bool beat(std::span<const std::byte> mailbox, const Nonce& own_nonce, std::span<const Nonce> past_nonces,
             RefusalList& refusals);
 
@@ -95,7 +95,7 @@ class HandshakeInbox {
 
   struct Slot {
     std::array<std::byte, kRecordBytes> bytes{};
-    bool settled = true;   // judged: these bytes say nothing more
+    bool settled = true;   // these bytes have been judged
     bool counted = false;  // counted as refused
     bool torn_before = false;
   };
@@ -103,7 +103,7 @@ class HandshakeInbox {
   [[nodiscard]] bool signed_with_pair_key(const Slot& slot) const;
   static bool changed(Slot& slot, std::span<const std::byte> now);
   void refuse(Slot& slot, RefusalKind kind, const RecordView& record, RefusalList& refusals);
-  // The record of the slot where it is whole and of the pair's other node.
+  // The slot's record, if it is intact and from the partner.
   std::optional<RecordView> read(Slot& slot, RecordKind kind, RefusalList& refusals);
   struct Nonces {
     const Nonce& own;
@@ -112,7 +112,7 @@ class HandshakeInbox {
   void judge_hello(const Nonces& nonces, RefusalList& refusals);
   void judge_connected(const Nonces& nonces, const HandshakeEnd* partner, const Key* session_key,
                        RefusalList& refusals);
-  // False where the record is for another nonce or life of this node: nothing more is to be read in it.
+  // False if the record is for another nonce or incarnation of this node.
   bool is_for_us(Slot& slot, const RecordView& record, const Nonces& nonces, RefusalList& refusals);
 
   HandshakeIdentity identity_;
@@ -121,7 +121,7 @@ class HandshakeInbox {
   Slot connected_;
   Slot poison_;
   Slot beat_;
-  Incarnation beat_from_;  // of the last beat that counted, as its serial
+  Incarnation beat_from_;  // the sender of the last valid heartbeat
   Incarnation beat_from_before_;
   std::uint64_t beat_serial_ = 0;
   std::optional<HandshakeEnd> greeted_by_;

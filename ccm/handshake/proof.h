@@ -1,5 +1,5 @@
-// What each node proves to the other, and the key that both derive. Every byte that a handshake rests on goes in at a
-// fixed width: pair, names, incarnations, boot ids and nonces of both ends.
+// The handshake's proofs and the session key. Their inputs have fixed widths: the pair's name, and both nodes' names,
+// incarnations, boot IDs and nonces.
 #pragma once
 
 #include "ccm/base/ids.h"
@@ -7,8 +7,7 @@
 
 namespace hapair::ccm {
 
-// One end of a handshake, as this node knows it. A changed incarnation or nonce is another end: what was proved to the
-// earlier one counts for nothing.
+// One end of a handshake. A new incarnation or nonce is a different end, for which earlier proofs do not count.
 struct HandshakeEnd {
   NodeName node;
   Incarnation incarnation;

@@ -1,4 +1,4 @@
-// What the thread that beats costs: its processor time, looked at every few seconds. Pure.
+// Measures the CPU time of the heartbeat thread, sampled every few seconds. Pure.
 #pragma once
 
 #include <chrono>
@@ -13,11 +13,11 @@ class BeatCost {
   static constexpr Duration kEvery = std::chrono::seconds(5);
 
   [[nodiscard]] bool due(Instant now) const { return now >= next_; }
-  // `used`: by the thread since its start.
+  // `used`: the thread's CPU time since it started.
   void take(Instant now, Duration used);
 
   [[nodiscard]] Duration used() const { return used_; }
-  // Between the last two looks, in millionths of one core; 0: there was only one yet.
+  // Between the last two samples, in millionths of a core; 0 after only one.
   [[nodiscard]] std::uint32_t share_ppm() const { return share_ppm_; }
 
  private:
@@ -28,7 +28,7 @@ class BeatCost {
   std::uint32_t share_ppm_ = 0;
 };
 
-// Of the thread that calls it.
+// The calling thread's CPU time.
 Duration own_processor_time();
 
 }  // namespace hapair::ccm

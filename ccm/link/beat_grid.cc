@@ -6,15 +6,15 @@
 namespace hapair::ccm {
 namespace {
 
-constexpr int kNearShare = 4;    // of the pace: what is so near to a beat belongs to it
-constexpr int kBehindShare = 8;  // of the pace: the one that follows beats so much after the look it follows
+constexpr int kNearShare = 4;    // a read within 1/4 interval of a heartbeat belongs to it
+constexpr int kBehindShare = 8;  // the follower beats 1/8 interval after the leader's read
 
 }  // namespace
 
 bool BeatGrid::take(Instant now) {
   if (now < next_) return false;
   last_but_one_ = std::exchange(last_, now);
-  // A leader that heard its follower between two beats finds nothing of it at the next.
+  // If the follower's read came between two heartbeats, the leader sees none at the next.
   in_step_ = leads_ && in_step_ && looked_;
   looked_ = false;
   if (std::exchange(together_, false)) {
@@ -43,7 +43,7 @@ void BeatGrid::partner_looked(Instant when) {
     return;
   }
   in_step_ |= when <= last_ && last_ - when <= near;
-  // Whatever looks how often, and whatever clock told when: the next beat is neither much sooner nor much later.
+  // However often the partner reads, and whatever its timestamp, the next heartbeat moves only a little.
   if (!first) return;
   next_ = std::clamp(when + pace_ + pace_ / kBehindShare, last_ + pace_ - near, last_ + 2 * pace_);
 }

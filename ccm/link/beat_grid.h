@@ -1,5 +1,5 @@
-// When the CCM beats. Two nodes that beat in step need not be woken by each other: what one sends is there when the
-// other beats. One of them leads and keeps its own grid; the other follows, a little after it. Pure.
+// Schedules ccmd's heartbeats. If the nodes are in step, neither has to wake for the other, because its messages are
+// waiting at the next heartbeat. The leader keeps a fixed schedule, and the follower beats just after it. Pure.
 #pragma once
 
 #include "ccm/base/time.h"
@@ -8,23 +8,20 @@ namespace hapair::ccm {
 
 class BeatGrid {
  public:
-  // The first beat is due at `first`; `pace` is above zero. Of two nodes one `leads`.
+  // The first heartbeat is due at `first`. `pace` is positive. Exactly one node `leads`.
   BeatGrid(Instant first, Duration pace, bool leads) : pace_(pace), next_(first), leads_(leads) {}
 
-  // True once for each beat: it is due at `now`. Beats that were missed while this process did not run are not made up
-  // for.
+  // Returns true once for each heartbeat that is due. Missed ones are skipped.
   bool take(Instant now);
-  // The partner reads this node's page at `now`, as well as can be told before it is answered: who follows beats with
-  // it, where the last beat is three quarters of a pace ago.
+  // A read by the partner appears to be arriving. The follower beats with it if 3/4 of the interval has passed.
   void partner_looks(Instant now);
-  // That was answered; it had come at `when`.
+  // That read arrived at `when`, and has been answered.
   void partner_looked(Instant when);
 
-  // The partner looked when it was to: right after a beat of this node that leads, right before one of a node that
-  // follows.
+  // True if the partner's read came just after the leader's heartbeat, or just before the follower's.
   [[nodiscard]] bool in_step() const { return in_step_; }
   [[nodiscard]] Instant next() const { return next_; }
-  // How far behind its time the last beat came; zero for one that came with the partner's look.
+  // How late the last heartbeat was; zero if the partner's read triggered it.
   [[nodiscard]] Duration late() const { return late_; }
 
  private:
@@ -35,8 +32,8 @@ class BeatGrid {
   Instant last_;
   Instant last_but_one_;
   bool in_step_ = false;
-  bool together_ = false;  // the next beat comes with the partner's look
-  bool looked_ = false;    // the partner, since the last beat
+  bool together_ = false;  // the partner's read triggers the next heartbeat
+  bool looked_ = false;    // the partner has read since the last heartbeat
 };
 
 }  // namespace hapair::ccm

@@ -1,4 +1,4 @@
-// The fabrics of each rail, as the configuration names it: the early channel's, and that of the clients' ports.
+// Creates each rail's configured fabrics: one for the early channel, and one for the clients' ports.
 #pragma once
 
 #include <expected>
@@ -12,8 +12,8 @@
 
 namespace hapair::ccm {
 
-// One for each rail, open, in the order of the configuration; the error names the rail. With `trace` each tells what is
-// done with it (ccm/fabric/traced_fabric.h). Not real-time.
+// Opens one for each rail, in configuration order. The error names the rail. With `trace`, each logs its calls
+// (ccm/fabric/traced_fabric.h). Not real-time.
 std::expected<std::vector<std::unique_ptr<Fabric>>, std::string> open_fabrics(const PairConfig& config, bool trace);
 std::expected<std::vector<std::unique_ptr<PortFabric>>, std::string> open_port_fabrics(const PairConfig& config);
 

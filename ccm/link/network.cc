@@ -14,7 +14,7 @@ namespace {
 
 constexpr Duration kLogAgain = std::chrono::hours(1);
 constexpr Duration kOpenAgain = std::chrono::seconds(1);
-// Of datagrams at one beat: a flood costs so much of it and no more.
+// Limits the work that a flood of datagrams can cause in one heartbeat.
 constexpr int kBatches = 16;
 
 // What is wrong, and what to do.
@@ -65,7 +65,7 @@ Network::Network(const NetworkConfig& config, const BeatIdentity& identity, cons
   put_name(self_.address, config.device.empty() ? config.address : config.device);
   title_ = config.title();
   self_.is_disk = config.device.empty() ? 0 : 1;
-  // Its thread and its memory are made before there is a loop that must not wait for them.
+  // Create the disk's thread and memory now, before the real-time loop starts.
   if (self_.is_disk != 0) open(Instant());
   self_.pace_us = static_cast<std::uint32_t>(config.pace / std::chrono::microseconds(1));
 }
@@ -82,7 +82,7 @@ void Network::take(Instant now, Duration late, ObservationWriter& observations) 
 
 void Network::beat(Instant now, const BeatNews& news, const AgentBlockLayout& agent, bool at_once) {
   if (!carrier_) return;
-  // A disk is not asked for more than it was said to take.
+  // A disk is never written more often than its configured interval.
   if (beats_++ % every_ == 0 || (at_once && disk_ == nullptr)) send(now, news, agent);
   show();
 }
@@ -153,7 +153,7 @@ void Network::tell_beat(Instant came, Duration late, std::span<const std::byte> 
   observations.write(observation_);
 }
 
-// What the beat proved of its life and time holds for what was sealed together with it.
+// The notice shares the heartbeat's MAC, and so its incarnation and freshness.
 void Network::tell_notice(Instant now, std::span<const std::byte> block, const BeatView& beat,
                           ObservationWriter& observations) {
   auto notice = open_notice(block, beat, notice_keys_.current());
@@ -184,7 +184,7 @@ void Network::send(Instant now, const BeatNews& news, const AgentBlockLayout& ag
   log_sending();
 }
 
-// A socket's queue that is full for a moment is no news, nor a disk that is not open yet.
+// A briefly full socket queue, or a disk that is still opening, is not logged.
 void Network::log_sending() {
   const int now = carrier_->error();
   const bool moment = now == EAGAIN || now == ENOBUFS || (disk_ != nullptr && now == ENODEV && logged_errno_ == 0);
@@ -213,7 +213,7 @@ std::string Network::advice_for_sending() const {
 
 void Network::log_refusal(Instant now, BeatRefusal refusal) {
   if (nobodys_fault(refusal)) return;
-  // Whoever has no key can cause these as often as it likes.
+  // A sender without the key can cause these at any rate.
   auto& logged = logged_[static_cast<std::size_t>(refusal)];
   if (logged && now - *logged < kLogAgain) return;
   logged = now;

@@ -1,5 +1,4 @@
-// One IP network or mailbox disk of the CCM: what carries its beats, and what they tell. The CCM's loop drives it;
-// nothing here waits or allocates.
+// One IP network or mailbox disk that carries heartbeats. ccmd's loop drives it. Nothing here blocks or allocates.
 #pragma once
 
 #include <array>
@@ -24,14 +23,14 @@ namespace hapair::ccm {
 
 class Network {
  public:
-  // The addresses of `config` are numeric. Where the port or the disk cannot be had now, that is told, and tried again
-  // at every second.
+  // The addresses in `config` are numeric. If the port or disk cannot be opened, that is logged and retried every
+  // second.
   Network(const NetworkConfig& config, const BeatIdentity& identity, const LinkKeys& keys, Duration ccm_pace);
 
-  // Both at each of the CCM's beats. Takes what has come since the last one; `late`: by how much the loop missed it.
+  // Call take() and beat() at each of ccmd's heartbeats. take() handles what has arrived; `late` is the loop's delay.
   void take(Instant now, Duration late, ObservationWriter& observations);
-  // Sends a beat where one is due on this network; `at_once`: also where its own pace has none due. On a disk `agent`
-  // goes with it: what this node's pages show in this very beat.
+  // Sends a heartbeat if one is due on this network, or if `at_once` is set. A disk also gets `agent`, the block that
+  // this node currently publishes.
   void beat(Instant now, const BeatNews& news, const AgentBlockLayout& agent, bool at_once);
   void set_keys(const LinkKeys& keys);
   // Whether an authentic heartbeat of another format version has arrived since the last call.
@@ -59,10 +58,10 @@ class Network {
   NodeName node_;
   NodeName partner_;
   std::uint8_t number_;
-  std::uint64_t every_;  // so many of the CCM's beats for one of these
+  std::uint64_t every_;  // one heartbeat here for this many of ccmd's
   std::uint64_t beats_ = 0;
   std::unique_ptr<BeatCarrier> carrier_;
-  DiskCarrier* disk_ = nullptr;  // `carrier_`, where it is one
+  DiskCarrier* disk_ = nullptr;  // `carrier_`, if that is a disk
   std::string title_;
   Instant next_open_;
   std::string refused_open_;
@@ -70,7 +69,7 @@ class Network {
   LinkKeys notice_keys_;
   bool other_version_ = false;
   DiskBlock block_{};  // to be written
-  Instant looked_;     // last
+  Instant looked_;     // the last take()
   int logged_errno_ = 0;
   std::array<std::optional<Instant>, kBeatRefusals> logged_;  // when each kind was logged last
   std::array<std::optional<Instant>, kNoticeRefusals> logged_notice_;

@@ -14,19 +14,19 @@ std::uint64_t ns_between(Instant from, Instant to) {
 }
 
 constexpr std::uint64_t kMeanOver = 16;
-// While a session stands one in so many beats is written into the partner's memory, to try that direction too; else
-// each.
+// During a session, one heartbeat in this many is also written to the partner's memory, to test that direction. Without
+// a session, all are.
 constexpr std::uint64_t kWrittenEvery = 100;
-// While something is going on, what one node says is waited for at the other.
+// After a change, stay responsive for this many heartbeats, because the partner is waiting for answers.
 constexpr int kBeatsToRest = 20;
-// Of a pace: an answer that takes longer waited for the partner's beat.
+// An answer that takes more than half an interval has waited for the partner's heartbeat.
 constexpr int kAtOnceShare = 2;
 
-// What is measured now counts one in kMeanOver.
+// A moving average in which the new value weighs 1/kMeanOver.
 void take_mean(std::uint64_t& mean, std::uint64_t measured) {
   mean = mean == 0 ? measured : mean - mean / kMeanOver + measured / kMeanOver;
 }
-// Of refusals of one kind without a session between them.
+// Repeated refusals of one kind are logged this rarely, unless a session came between them.
 constexpr Duration kLogAgain = std::chrono::hours(1);
 // Longer than the time between two connection attempts or heartbeats of a live partner.
 constexpr Duration kOtherVersionFor = std::chrono::seconds(3);
@@ -74,7 +74,7 @@ void Rail::turn(Instant now, bool beats, Duration late) {
     (void)own_news_.take(fabric_->status_memory().first<kPageBytes>());
     const bool news = own_news_.says_other();
     beats_as_before_ = news ? 0 : std::min(beats_as_before_ + 1, kBeatsToRest);
-    // What is written wakes a partner that rests, and it reads the news.
+    // A write wakes a sleeping partner, which then reads the change.
     const std::uint64_t beat = page_.draft().ccm_beat;
     if (beat != 0 && (beat % kWrittenEvery == 0 || news || !connected())) handshake_.give_beat(beat);
   }
@@ -88,7 +88,7 @@ void Rail::turn(Instant now, bool beats, Duration late) {
   if (std::exchange(other_versions_, fabric_->other_versions()) != fabric_->other_versions()) note_other_version(now);
   put_name(self_.device, fabric_->device());
   log_trouble();
-  // Looking without seeing is an observation too: it is what silence is made of.
+  // Report that nothing was seen, because silence is measured from such observations.
   if (!observed_since_beat_) observe(now, ObservationKind::pending, FabricError::none, nullptr);
   hear_beat(now);
   observed_since_beat_ = false;
@@ -128,7 +128,7 @@ std::optional<PoisonOrder> Rail::take_poison(Instant now, const PoisonOrder& new
   return order;
 }
 
-// Now: the next read goes into the same memory.
+// Copy it now, because the next read reuses the buffer.
 void Rail::note_poison_sight() {
   poison_sight_.reset();
   if (!sealed_) return;
@@ -142,7 +142,7 @@ void Rail::count_error(FabricError error) {
   self_.last_error = static_cast<std::uint8_t>(error);
 }
 
-// Where the partner's page is read, its beat is known from there.
+// If the partner's page is readable, that already shows its heartbeat.
 void Rail::hear_beat(Instant now) {
   RefusalList refusals;
   if (handshake_.take_beat(fabric_->mailbox_memory(), refusals)) {
@@ -157,7 +157,7 @@ void Rail::measure_read(Instant now) {
   if (last_page_) take_mean(self_.mean_arrival_ns, ns_between(*last_page_, now));
   last_page_ = now;
   const auto last = static_cast<std::uint64_t>(std::max<Duration::rep>(fabric_->last_round_trip().count(), 0));
-  if (last == self_.round_trip_ns) return;  // nothing was measured since
+  if (last == self_.round_trip_ns) return;  // no new measurement
   observation_.round_trip_ns = last;
   self_.round_trip_min_ns = self_.round_trip_ns == 0 ? last : std::min(self_.round_trip_min_ns, last);
   self_.round_trip_max_ns = std::max(self_.round_trip_max_ns, last);
@@ -167,8 +167,7 @@ void Rail::measure_read(Instant now) {
 
 void Rail::poll_fabric(Instant now) {
   std::array<FabricEvent, 8> events;
-  // A fabric that completes within poll() can answer what its answers led to; the bound is against one that always
-  // does.
+  // A fabric may complete new requests inside poll(). The limit stops one that always does.
   for (int round = 0; round < 32; ++round) {
     const std::size_t count = fabric_->poll(now, events);
     for (std::size_t i = 0; i < count; ++i) take(now, events[i]);
@@ -202,7 +201,7 @@ void Rail::take(Instant now, const FabricEvent& event) {
       }
       measure_read(now);
       self_.last_error = static_cast<std::uint8_t>(FabricError::none);
-      // The part that was not read is another one, or the page was being written: this read is not over.
+      // The unread part has changed, or the page was being written, so the read must continue.
       if (read_bytes_ < kPageBytes && !page_is_whole(read_buffer_) && post_read(now, kPageBytes)) {
         handshake_.read_goes_on(now);
         return;
@@ -211,7 +210,7 @@ void Rail::take(Instant now, const FabricEvent& event) {
       if (output.page) sealed_ = output.page->readable && output.page->proof == PageProof::session;
       still_known_ = output.page && sealed_;
       if (output.page) note_poison_sight();
-      // A torn page is no news: it is read again.
+      // A torn page is not reported; it is read again.
       if (output.page && (output.page->readable || output.page->error != PageError::torn)) {
         observe(now, output.page->readable ? ObservationKind::page : ObservationKind::unreadable, FabricError::none,
                 &*output.page);
@@ -247,7 +246,7 @@ void Rail::carry_out(Instant now, const HandshakeOutput& output) {
   }
   if (output.publish) publish(now);
   if (output.drop) {
-    // What is still outstanding completes as disconnected, because it was given up: the deadline is what happened.
+    // Outstanding operations will complete as disconnected, but the cause to report is the deadline.
     if (*output.drop == FabricError::deadline) {
       observe(now, ObservationKind::failed, FabricError::deadline, nullptr);
       read_given_up_ = read_posted_.has_value();
@@ -257,7 +256,7 @@ void Rail::carry_out(Instant now, const HandshakeOutput& output) {
     read_posted_.reset();
   }
   if (output.connect) fabric_->connect(now);
-  // Within a session the look goes first: what is written wakes a partner that rests, and both have their answer.
+  // During a session, post the read first. The write wakes a sleeping partner, which then answers both.
   const bool looks_first = connected();
   if (output.read && looks_first) look(now);
   if (output.write) {
@@ -290,8 +289,8 @@ void Rail::observe(Instant now, ObservationKind kind, FabricError error, const P
     constexpr PageJudgement kOtherVersion{.error = PageError::no_layout};
     return observe(now, ObservationKind::unreadable, FabricError::none, &kOtherVersion);
   }
-  // A page of the session that says no more than the one before is no news; the first such page after something else
-  // is.
+  // An authenticated page counts as a change only if its content differs, or the previous observation was not such a
+  // page.
   const bool sealed_page = kind == ObservationKind::page && judgement->proof == PageProof::session;
   if (!sealed_page) page_news_.forget();
   const bool as_before = sealed_page && !page_news_.take(read_buffer_);
@@ -332,7 +331,7 @@ void Rail::log_trouble() {
 
 void Rail::log_refusals(Instant now, const RefusalList& refusals) {
   for (const Refusal& refusal : refusals.items()) {
-    // Whoever has no key can cause these as often as it likes, under as many incarnations.
+    // A peer without the key can cause these at any rate, with any incarnation.
     auto& logged = logged_refusals_[static_cast<std::size_t>(refusal.kind)];
     if (logged && now - *logged < kLogAgain) continue;
     logged = now;

@@ -1,5 +1,5 @@
-// One rail of the CCM: its fabric, its own handshake with the partner, its own status page (nonces and proofs are a
-// rail's), and what was seen through it. The CCM's loop drives it; nothing here waits, allocates or owns a descriptor.
+// One rail: its fabric, its handshake with the partner, its own copy of the status page (nonces and proofs differ by
+// rail), and its observations. ccmd's loop drives it. Nothing here blocks, allocates or owns a descriptor.
 #pragma once
 
 #include <array>
@@ -22,19 +22,19 @@
 
 namespace hapair::ccm {
 
-// What its observations tell: nothing was observed; all goes on as before; more than that.
+// Whether there were no observations, only unchanged ones, or a change.
 enum class RailNews : std::uint8_t { none, as_before, some };
 
 class Rail {
  public:
-  // `fabric` is open; it, `random`, `journal` and whatever `observations` points to later outlive this.
+  // `fabric` is open. It, `random`, `journal` and the observation writer outlive this.
   Rail(RailId id, const RailName& name, const HandshakeIdentity& identity, const HandshakeSettings& settings,
        const LinkKeys& keys, Fabric& fabric, Random& random, Journal& journal = daemon_journal());
 
   // Where observations go, once clients are served.
   void set_observations(ObservationWriter& observations) { observations_ = &observations; }
 
-  // What all rails publish alike is written here by the CCM; the handshake's part is this rail's own.
+  // ccmd writes the fields that all rails share here. The rail writes the handshake's fields.
   StatusPageLayout& page() { return page_.draft(); }
   void publish(Instant now);
   void withdraw(Instant now);
@@ -44,36 +44,38 @@ class Rail {
   // reported as an unreadable page, for which it is not fenced.
   void note_other_version(Instant now);
 
-  // One turn. `beats`: a beat is due, and looking without seeing counts; `late`: by how much the loop missed it.
+  // One iteration of the loop. `beats`: a heartbeat is due, so seeing nothing counts as silence. `late`: the loop's
+  // delay.
   void turn(Instant now, bool beats, Duration late);
   [[nodiscard]] std::optional<Instant> next_wake() const { return handshake_.next_wake(); }
-  // After each turn. `in_step`: the partner beats at this node's side, so while all goes on as before, what it wants of
-  // this one and what it answers is early enough at the next beat, and wakes nobody until then.
+  // Call after each turn. With `in_step` (beat_grid.h) and no recent change, the partner's traffic does not wake the
+  // loop before the next heartbeat.
   void rest(bool in_step);
-  // True where news at this descriptor comes of what the partner does itself: it is not the answer to a read of this
-  // node's, or one that waited for the partner's beat.
+  // True if an event on `fd` follows the partner's own schedule, rather than being an immediate answer to this node's
+  // read.
   [[nodiscard]] bool hears_partner_at(int fd, Instant now) const;
   // True where this node's own end, its interface or its device, cannot be used.
   [[nodiscard]] bool unusable() const {
     return !fabric_->trouble().empty() || self_.last_error == static_cast<std::uint8_t>(FabricError::link_down);
   }
   std::optional<Instant> take_look() { return fabric_->take_look(); }
-  // Of the observations that were written since this was asked last.
+  // Covers the observations since the last call.
   RailNews take_news() { return std::exchange(news_, RailNews::none); }
-  // The last look at the partner found a page with the session's MAC.
+  // The last read returned an authenticated page.
   [[nodiscard]] bool shows_partner() const { return shows_partner_; }
 
   [[nodiscard]] RailId id() const { return id_; }
   [[nodiscard]] const RailName& name() const { return name_; }
   [[nodiscard]] const Handshake& handshake() const { return handshake_; }
   [[nodiscard]] const RailSelfLayout& self() const { return self_; }
-  // The partner's page as the last turn read it, where it carries the session's MAC; once a page.
+  // The authenticated page that the last turn read. Each is returned once.
   std::optional<std::span<const std::byte>> take_sealed_page();
-  // What concerns poison of such a page, as it was when it was judged; once a page.
+  // The poison fields of that page, copied when it was verified. Each is returned once.
   std::optional<PoisonSight> take_poison_sight();
-  // A session stands, so that orders can be given and taken.
+  // A session is established, so poison orders can be exchanged.
   [[nodiscard]] bool connected() const { return handshake_.session().has_value(); }
-  // Gives the partner that order at the next turn; takes one that it gave over this rail, newer than `newest`.
+  // give_poison() sends the order in the next turn. take_poison() returns an order from this rail that is newer than
+  // `newest`.
   void give_poison(const PoisonWrite& order) { handshake_.give_poison(order); }
   std::optional<PoisonOrder> take_poison(Instant now, const PoisonOrder& newest);
 
@@ -108,7 +110,7 @@ class Rail {
   bool limitation_logged_ = false;
   bool observed_since_beat_ = false;
   PageNews own_news_;
-  int beats_as_before_ = 0;  // since either node's page had news
+  int beats_as_before_ = 0;  // since either node's page changed
   RailNews news_ = RailNews::none;
   bool shows_partner_ = false;
   PageNews page_news_;
@@ -119,11 +121,11 @@ class Rail {
   std::uint64_t next_operation_ = 1;
   std::optional<Instant> read_posted_;
   std::optional<Instant> last_page_;
-  std::size_t read_bytes_ = 0;  // of the one that is posted, or was last
-  bool read_given_up_ = false;  // its completion is no observation of its own
+  std::size_t read_bytes_ = 0;  // the size of the current or last read
+  bool read_given_up_ = false;  // its completion is not reported
   // When each kind was logged last, since the last session; the counters have every occurrence.
   std::array<std::optional<Instant>, kRefusalKinds> logged_refusals_;
-  // The partner's page. Where it was of the session, the next read leaves the part that seldom changes as it is.
+  // The partner's page. After an authenticated one, the next read skips the part that seldom changes.
   alignas(64) std::array<std::byte, kPageBytes> read_buffer_{};
   bool still_known_ = false;
   StillDigest still_;

@@ -1,4 +1,4 @@
-// What carries the beats of one channel between the two nodes: a UDP socket, a mailbox disk. Nothing here waits.
+// The transport for one link's heartbeats: a UDP socket or a mailbox disk. Nothing here blocks.
 #pragma once
 
 #include <cstddef>
@@ -9,10 +9,10 @@
 namespace hapair::ccm {
 
 struct Datagram {
-  // Over an IP network what is longer than a beat is cut to one byte more, so that it can be told from one; of a disk,
-  // the partner's whole block, which begins with its beat.
+  // From a network, an oversized datagram is cut to one byte more than a heartbeat, so that it is still rejected. From
+  // a disk, this is the partner's whole block, which begins with its heartbeat.
   std::span<const std::byte> bytes;
-  Duration age{};  // since it came, by a clock that may be set: never trusted for more than the time between two looks
+  Duration age{};  // from the wall clock, so it is capped at the time since the last receive()
 };
 
 inline constexpr std::size_t kBeatBatch = 16;
@@ -20,12 +20,11 @@ inline constexpr std::size_t kBeatBatch = 16;
 class BeatCarrier {
  public:
   virtual ~BeatCarrier() = default;
-  // A beat; on a disk the whole of this node's block, zeros where it is shorter. False where it cannot go out; error()
-  // says why.
+  // Sends a heartbeat; on a disk, this node's whole block, padded with zeros. Returns false on failure: see error().
   virtual bool send(std::span<const std::byte> datagram) = 0;
-  // What has come, in the order in which it came; less than kBeatBatch where that is all. Valid until the next call.
+  // Returns up to kBeatBatch datagrams in order of arrival. They are valid until the next call.
   virtual std::span<const Datagram> receive() = 0;
-  // errno of the last that was to go out, 0 where it did.
+  // errno of the last send, or 0.
   [[nodiscard]] virtual int error() const = 0;
 };
 

@@ -6,8 +6,8 @@ namespace hapair::ccm {
 namespace {
 
 constexpr Duration::rep kMeanOver = 16;
-// A life whose beats count is answered before one that only greets until so many of its beats are missing. A new life
-// of the partner need not wait for that: it hears this node, answers it, and counts at once.
+// Keep answering the established incarnation, not a new one, until this many of its heartbeats are missing. A restarted
+// partner need not wait: it answers this node's heartbeat and counts at once.
 constexpr int kFaithfulBeats = 10;
 
 Duration moved_mean(Duration mean, Duration value) {
@@ -101,7 +101,7 @@ void BeatExchange::note_newest(Instant now, const BeatView& beat, Life& life) {
 }
 
 void BeatExchange::greet(Instant now, const BeatView& beat) {
-  // The newest to come, whatever it says of its age: of a recording and the partner itself each gets its turn.
+  // Answer the latest arrival, whatever age it claims, so that a replay cannot shut out the real partner.
   if (beat.incarnation != partner_.incarnation) note_newest(now, beat, greeting_ = {});
 }
 
@@ -136,11 +136,10 @@ void BeatExchange::accept(Instant now, const BeatView& beat, const Answer& answe
   if (greeting_.incarnation == beat.incarnation) greeting_ = {};
   made_after_ = answer.sent_at;
   ++counters_.heard;
-  // The partner may say what it heard long ago again and again; only news of it tells how long the way is.
+  // The partner may repeat an old answer. Only a new one measures the round trip.
   if (answer.sequence <= answer_.sequence) return;
   answer_ = answer;
-  // The times are those of both nodes' turns, so one that is shorter than a turn may come out as none: it tells
-  // nothing.
+  // Times are taken once per loop iteration on each node, so a short round trip can come out as zero, which is ignored.
   const Duration round_trip = now - answer.sent_at - beat.held;
   if (round_trip <= Duration{}) return;
   RoundTrips& trips = round_trips_;

@@ -1,15 +1,11 @@
-// The beats of one IP network: makes this node's, and says which of the partner's count. Pure: every call is
-// (now, event); no socket, clock or allocation.
+// Creates this node's heartbeats for one link, and validates the partner's. Pure; it does not allocate.
 //
-// Each beat says which beat of the other's its sender heard last and how long ago, so whoever gets it knows three
-// things without comparing two machines' clocks: the round trip, whether the other direction works, and that the beat
-// was made a moment ago and not recorded. A beat counts where
-//   its MAC is the pair's, and its names, version and network are as configured;
-//   it is newer than every one that counted before (a window of 64, as in RFC 4303, section 3.4.3, tells a replayed
-//   beat from one that the network put out of order); it answers a beat of this very life of this node, and was under
-//   way for no longer than kMaxRoundTrip.
-// Until both nodes have heard each other none counts: one exchange of datagrams. What does not count changes nothing
-// but a counter.
+// Each heartbeat names the last one that its sender received, and how long ago. Without comparing clocks, the receiver
+// learns the round trip, that the other direction works, and that the heartbeat is not a replay. It counts if:
+//   1. Its MAC, names, version and network match the configuration.
+//   2. It is newer than all that counted. A window of 64 (RFC 4303, section 3.4.3) tells replays from reordering.
+//   3. It answers a heartbeat of this ccmd incarnation, with a round trip of at most kMaxRoundTrip.
+// So none counts before the first exchange. A rejected heartbeat changes only a counter.
 #pragma once
 
 #include <array>
@@ -40,7 +36,7 @@ struct BeatIdentity {
 struct RoundTrips {
   Duration last{};
   Duration min{};
-  Duration mean{};  // moving: each counts one in sixteen
+  Duration mean{};  // a moving average; each sample weighs 1/16
   Duration max{};
 };
 
@@ -63,20 +59,20 @@ class BeatExchange {
 
   // The next beat, to be sent at `now`.
   std::array<std::byte, kBeatBytes> make(Instant now, const BeatNews& news);
-  // One datagram that came. The beat where it counts.
+  // Takes one datagram. Returns the heartbeat if it counts.
   std::expected<BeatView, BeatRefusal> take(Instant now, std::span<const std::byte> bytes);
 
   [[nodiscard]] const BeatCounters& counters() const { return counters_; }
   [[nodiscard]] const RoundTrips& round_trips() const { return round_trips_; }
   [[nodiscard]] Duration mean_arrival() const { return mean_arrival_; }
-  // When the last one that counted came; nothing before the first.
+  // When the last valid heartbeat arrived.
   [[nodiscard]] std::optional<Instant> heard_at() const;
-  // When this node sent the beat that the last one that counted answers: the partner made that one after this.
+  // When this node sent the heartbeat that the last valid one answers. The partner created that one later.
   [[nodiscard]] Instant made_after() const { return made_after_; }
-  // When this node sent the newest beat that the partner has said it heard. Far behind heard_at(): the way to the
-  // partner is cut, the way back is not.
+  // When this node sent the newest heartbeat that the partner has acknowledged. If that is long before heard_at(), only
+  // the outgoing direction is cut.
   [[nodiscard]] std::optional<Instant> reached_partner_at() const;
-  // What the last foreign beat called itself.
+  // The names in the last heartbeat from another pair or node.
   [[nodiscard]] const PairName& foreign_pair() const { return foreign_pair_; }
   [[nodiscard]] const NodeName& foreign_node() const { return foreign_node_; }
 
@@ -85,12 +81,12 @@ class BeatExchange {
   static constexpr std::size_t kPastLives = 8;
   static constexpr std::size_t kWindow = 64;
 
-  // One life of the partner, as far as its beats go.
+  // The heartbeats of one incarnation of the partner's ccmd.
   struct Life {
     Incarnation incarnation;
     std::uint64_t newest = 0;
     std::uint64_t seen = 0;  // bit i: newest - i was seen
-    Instant when;            // the newest came
+    Instant when;            // when the newest arrived
 
     [[nodiscard]] bool known() const { return incarnation.value() != 0; }
   };
@@ -112,7 +108,7 @@ class BeatExchange {
   LinkKeys keys_;
   std::uint64_t sequence_ = 0;
   std::array<Instant, kSentKept> sent_at_{};
-  Life partner_;   // the life whose beats count
+  Life partner_;   // the established incarnation
   Life greeting_;  // another one, which has not answered yet
   std::array<Incarnation, kPastLives> past_lives_{};
   std::size_t next_past_ = 0;

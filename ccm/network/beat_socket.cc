@@ -16,7 +16,7 @@
 namespace hapair::ccm {
 namespace {
 
-// Some hundred beats.
+// Room for a few hundred heartbeats.
 constexpr int kReceiveBytes = 128 * 1024;
 // Class selector 6, network control (RFC 2474, RFC 4594): a busy network drops others' packets first.
 constexpr int kClass = 48 << 2;

@@ -1,6 +1,6 @@
-// The UDP socket of one network. It is open even while its address is not there yet: an interface may come up later. It
-// is read at each beat and wakes nobody: the kernel notes when each datagram came, and drops those that are not from
-// the partner's address.
+// The UDP socket of one heartbeat network. It opens even if its address does not exist yet, because the interface may
+// come up later. It is polled at each heartbeat and never wakes the loop. The kernel timestamps each datagram, and
+// drops those from other hosts.
 #pragma once
 
 #include <array>
@@ -19,7 +19,6 @@ namespace hapair::ccm {
 
 class BeatSocket final : public BeatCarrier {
  public:
-  // The error is a sentence.
   static std::expected<BeatSocket, std::string> open(const Endpoint& local, const Endpoint& partner);
 
   bool send(std::span<const std::byte> datagram) override;

@@ -22,7 +22,7 @@ namespace {
 
 static_assert(kDiskBlockBytes == kDirectBlockBytes);
 constexpr int kOpenAgainMs = 1000;
-constexpr unsigned kFirstFd = 3;  // after the standard ones
+constexpr unsigned kFirstFd = 3;  // after stdin, stdout and stderr
 #if defined(__has_feature)
 constexpr bool kThreadSanitizer = __has_feature(thread_sanitizer);
 #else
@@ -32,12 +32,12 @@ constexpr std::size_t kStackBytes = std::size_t{128} * 1024;  // locked in memor
 
 }  // namespace
 
-// What the loop and the thread hand each other: one block each way. Whoever sees a flag owns the bytes beside it until
-// it turns the flag over; neither ever waits for the other.
+// The event loop and the thread exchange one block in each direction. A flag says which side owns each block, so
+// neither waits for the other.
 struct DiskCarrier::Shared {
   std::string device;
   DiskPair of;
-  Fd wake;  // eventfd: a beat is to go out, or the end
+  Fd wake;  // eventfd: write a heartbeat, or exit
 
   std::atomic<bool> out_full{false};
   DiskBlock out{};
@@ -66,7 +66,7 @@ void* DiskCarrier::Shared::run_of(void* shared) {
   return nullptr;
 }
 
-// Looked at before anything is opened for writing: closing that would have udev probe the disk anew.
+// Checks the disk read-only first, because closing a writable descriptor makes udev probe the disk again.
 Fd DiskCarrier::Shared::open(DirectBlock& block) {
   Fd disk(::open(device.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC));
   int failed = disk.valid() ? check_header(disk, block) : errno;
@@ -79,7 +79,7 @@ Fd DiskCarrier::Shared::open(DirectBlock& block) {
   return {};
 }
 
-// 0, or errno: ENOTUNIQ where the disk is not this pair's.
+// Returns 0 or an errno: ENOTUNIQ if the disk is not this pair's.
 int DiskCarrier::Shared::check_header(const Fd& disk, DirectBlock& block) {
   if (const int failed = read_block(disk, 0, block); failed != 0) return failed;
   const auto checked = check_disk_header(block.bytes(), of);
@@ -87,14 +87,14 @@ int DiskCarrier::Shared::check_header(const Fd& disk, DirectBlock& block) {
   return checked ? 0 : ENOTUNIQ;
 }
 
-// 0, or errno. Whoever made something else of the disk meanwhile is not written over.
+// Returns 0 or an errno. Never overwrites a disk that has been reused for something else.
 int DiskCarrier::Shared::write(const Fd& disk, DirectBlock& block) {
   if (const int failed = check_header(disk, block); failed != 0) return failed;
   std::memcpy(block.bytes().data(), out.data(), out.size());
   return write_block(disk, beat_block(of.node, of.partner), block);
 }
 
-// 0, or errno.
+// Returns 0 or an errno.
 int DiskCarrier::Shared::beat(const Fd& disk, DirectBlock& own, DirectBlock& partners) {
   if (out_full.load(std::memory_order_acquire)) {
     const int failed = write(disk, own);
@@ -105,8 +105,8 @@ int DiskCarrier::Shared::beat(const Fd& disk, DirectBlock& own, DirectBlock& par
   std::array<std::byte, kBeatBytes> before{};
   std::memcpy(before.data(), partners.bytes().data(), before.size());
   if (const int failed = read_block(disk, beat_block(of.partner, of.node), partners); failed != 0) return failed;
-  // What the loop has not taken yet is read again after the next beat. What stands beside a beat is of the same write,
-  // so where only that is another, half a write was read, and the next beat brings the whole.
+  // A block that the loop has not taken is read again after the next heartbeat. If only the part after the heartbeat
+  // has changed, the read was torn, and the next one gets all of it.
   if (std::ranges::equal(partners.bytes().first(kBeatBytes), before)) return 0;
   if (in_full.load(std::memory_order_acquire)) {
     std::memcpy(partners.bytes().data(), before.data(), before.size());
@@ -125,10 +125,10 @@ void DiskCarrier::Shared::wait() const {
   (void)!::read(wake.get(), &count, sizeof count);
 }
 
-// A disk that never answers keeps this thread in the kernel, also when the process is killed. Its lock and its sockets
-// must not stay with it: the next ccmd needs them.
+// A hung disk keeps this thread in the kernel even after the process is killed. It must not hold ccmd's lock and
+// sockets, which the next ccmd needs.
 void DiskCarrier::Shared::let_go_of_others() const {
-  // ThreadSanitizer knows one table of descriptors a process, and would call each number that is in both a race.
+  // ThreadSanitizer assumes one descriptor table per process, and would report false races.
   if (kThreadSanitizer) return;
   if (::unshare(CLONE_FILES) != 0) return;
   const auto own = static_cast<unsigned>(wake.get());
@@ -154,7 +154,7 @@ void DiskCarrier::Shared::run() {
         disk.reset();
       }
     } else {
-      out_full = false;  // what cannot be written is not kept
+      out_full = false;  // a block that cannot be written is dropped
     }
     wait();
   }
@@ -171,7 +171,7 @@ std::expected<std::unique_ptr<DiskCarrier>, std::string> DiskCarrier::open(const
   ::pthread_attr_init(&attributes);
   (void)::pthread_attr_setstacksize(&attributes, kStackBytes);
   ::pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
-  // Whoever waits for a disk has no real-time priority, and all signals are for the loop's thread.
+  // The thread has no real-time priority, and leaves all signals to the loop's thread.
   ::pthread_attr_setinheritsched(&attributes, PTHREAD_EXPLICIT_SCHED);
   ::pthread_attr_setschedpolicy(&attributes, SCHED_OTHER);
   const sched_param lowest{};

@@ -1,7 +1,6 @@
-// Beats over a mailbox disk (ccm/wire/mailbox_disk.h): this node's newest beat is written to its block, with what
-// stands beside it there, and the partner's block is read, by direct I/O in a thread of its own, for a disk may keep
-// whoever asks it waiting for ever. The loop that sends and receives never waits: where the thread has not come back,
-// what is to go out is refused, and nothing comes.
+// Carries heartbeats over a mailbox disk (ccm/wire/mailbox_disk.h). A separate thread writes this node's block and
+// reads the partner's with direct I/O, because a disk can block for ever. The loop never waits: while the thread is
+// busy, sends fail and nothing arrives.
 #pragma once
 
 #include <array>
@@ -23,8 +22,8 @@ namespace hapair::ccm {
 
 class DiskCarrier final : public BeatCarrier {
  public:
-  // Returns at once: the disk is opened by the thread, and again a second after each error. The partner's block is read
-  // after each beat that was written. The error is a sentence: there is no thread to be had.
+  // Returns at once. The thread opens the disk, and retries a second after each error. It reads the partner's block
+  // after each write. Fails only if the thread cannot be created.
   static std::expected<std::unique_ptr<DiskCarrier>, std::string> open(const std::string& device, const DiskPair& of);
   ~DiskCarrier() override;  // does not wait for a disk that does not answer
   DiskCarrier(const DiskCarrier&) = delete;
@@ -41,10 +40,10 @@ class DiskCarrier final : public BeatCarrier {
   struct Shared;
   explicit DiskCarrier(std::shared_ptr<Shared> shared) : shared_(std::move(shared)) {}
 
-  std::shared_ptr<Shared> shared_;  // with the thread, which may outlive this in the kernel
+  std::shared_ptr<Shared> shared_;  // the thread may outlive this object in a blocked call
   DiskBlock came_{};
   Datagram datagram_;
-  int unwritten_ = 0;  // beats in a row that the thread had not come back for
+  int unwritten_ = 0;  // consecutive heartbeats that found the thread busy
 };
 
 }  // namespace hapair::ccm

@@ -13,7 +13,7 @@ void PoisonGiver::ask(std::uint64_t number) {
   if (number != 0) ++serial_;
 }
 
-// Of another order nothing needs to be withdrawn: the target takes the newer one in its place.
+// A replaced order needs no withdrawal, because the newer one supersedes it.
 void PoisonGiver::withdraw() {
   if (!target_ || progress_ == PoisonProgress::stopped) return;
   let_go_ = target_;
@@ -48,7 +48,7 @@ void PoisonGiver::sees(const PoisonSight& sight) {
   }
 }
 
-// What a later version may say besides changes nothing.
+// States that a later version may add are ignored.
 void PoisonGiver::take_answer(const PoisonAnswerLayout& answer) {
   if (answer.state >= kPoisonStates) return;
   switch (static_cast<PoisonState>(answer.state)) {
@@ -76,11 +76,11 @@ std::optional<PoisonWrite> PoisonGiver::advance(Instant now, bool connected) {
   if (!pending()) return withdrawal(now, connected);
   const bool taken = progress_ == PoisonProgress::accepted || progress_ == PoisonProgress::resetting;
   if (!connected) {
-    if (resets() && taken) return std::nullopt;  // as it should be: its next life is waited for
+    if (resets() && taken) return std::nullopt;  // expected; wait for the new boot ID
     progress_ = target_ ? PoisonProgress::lost : PoisonProgress::no_rail;
     return std::nullopt;
   }
-  if (!sight_) return std::nullopt;  // its next page says whom the order is for
+  if (!sight_) return std::nullopt;  // the order needs the incarnation from the partner's next page
   const std::uint64_t needed = resets() ? kCapabilityPoison | kCapabilityPoisonReset : kCapabilityPoison;
   if ((sight_->capabilities & needed) != needed) {
     progress_ = PoisonProgress::not_known;

@@ -1,8 +1,8 @@
-// Poison, of the node that gives the order: from the agent's wish to what became of it. Pure.
+// Handles a poison order on the node that sends it, from hapaird's request to the result. Pure.
 //
-// An order is for the partner's CCM as it was seen when the order was first written. It ends with the answer, or with
-// anything by which the answer could not be told any more: another incarnation, another boot id, every rail lost. None
-// of these proves that the partner has stopped; another boot id is a proof by itself (TakeoverPermit::from_reboot).
+// An order is addressed to the ccmd incarnation that was seen when it was first written. It ends with the answer, or
+// when no answer can come: a new incarnation, a new boot ID, or the loss of every rail. Those do not prove that the
+// partner obeyed, but a new boot ID is a proof of its own (TakeoverPermit::from_reboot).
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace hapair::ccm {
 
-// Of a page of the partner's with the session's MAC.
+// From an authenticated page of the partner.
 struct PoisonSight {
   Incarnation incarnation;
   BootId boot_id;
@@ -24,24 +24,22 @@ struct PoisonSight {
 
 class PoisonGiver {
  public:
-  // `again`: an order that is not accepted yet is written once more after so long; what was written just when a session
-  // ended is gone.
+  // An order that is not yet accepted is rewritten after `again`, because a write is lost if the session ends.
   PoisonGiver(Incarnation own, Duration again) : own_(own), again_(again) {}
 
-  // What the agent wants, as often as it is looked at: another number is another order, 0 is none any more. With
-  // kPoisonResets in it the partner is to be reset.
+  // hapaird's current request. A new number is a new order, and 0 withdraws it. The bit kPoisonResets asks for a reset.
   void ask(std::uint64_t number);
   void sees(const PoisonSight& sight);
-  // `connected`: a session over any rail stands. What is to be written now over each of them: the order, or, when
-  // nobody waits for it any more and the target may still act upon it, that it is withdrawn.
+  // `connected`: some rail has a session. Returns what to write over each rail: the order, or its withdrawal if the
+  // target may still act on it.
   std::optional<PoisonWrite> advance(Instant now, bool connected);
 
   [[nodiscard]] std::uint64_t asked() const { return asked_; }
   [[nodiscard]] PoisonProgress progress() const { return progress_; }
-  // Of `cannot`.
+  // Valid if the answer is `cannot`.
   [[nodiscard]] std::uint8_t partner_reason() const { return partner_reason_; }
   [[nodiscard]] std::int32_t partner_error() const { return partner_error_; }
-  // There is more to come of it.
+  // True until the order has a final result.
   [[nodiscard]] bool pending() const { return asked_ != 0 && !is_final(progress_); }
 
  private:
@@ -58,14 +56,14 @@ class PoisonGiver {
   Duration again_;
   std::uint64_t asked_ = 0;
   std::uint64_t serial_ = 0;      // of the last order
-  std::optional<Target> target_;  // once it was written
-  std::optional<Target> let_go_;  // of the order that was withdrawn, until it is seen to know
+  std::optional<Target> target_;  // set once the order was written
+  std::optional<Target> let_go_;  // the target of a withdrawn order, until it has seen the withdrawal
   std::uint64_t let_go_serial_ = 0;
   Instant write_at_;
   PoisonProgress progress_ = PoisonProgress::none;
   std::uint8_t partner_reason_ = 0;
   std::int32_t partner_error_ = 0;
-  std::optional<PoisonSight> sight_;  // of the session that stands
+  std::optional<PoisonSight> sight_;  // from the current session
 };
 
 }  // namespace hapair::ccm

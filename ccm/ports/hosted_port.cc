@@ -60,7 +60,7 @@ void HostedPort::post_free_slots() {
   }
 }
 
-// The partner's bytes; nothing in them is believed beyond what it costs the partner itself.
+// The message is untrusted. A false value can harm only the partner's own messages.
 void HostedPort::received(const PortEvent& event) {
   const auto slot = static_cast<std::size_t>(event.operation.value());
   HAPAIR_CHECK(slot < slots_.size() && slots_.at(slot) == Slot::posted, "a message fills a posted buffer");
@@ -146,7 +146,7 @@ HostedPort::News HostedPort::take(Instant now, const PortEvent& event) {
       return News::none;
     case PortEvent::Kind::partner_in:
     case PortEvent::Kind::partner_out:
-      return News::none;  // that the partner reaches this memory is told by its page
+      return News::none;  // the partner's page reports that it has reached this memory
   }
   return News::none;
 }
@@ -154,7 +154,7 @@ HostedPort::News HostedPort::take(Instant now, const PortEvent& event) {
 // ---- the client --------------------------------------------------------------------------------------------------
 
 void HostedPort::tell(const PortStanding& standing) {
-  // What a partner had sent that its client never knew of goes with it.
+  // Discard undelivered messages from a partner client that has ended.
   if (standing.state == PortStandingState::waiting || standing.partner_life != standing_.partner_life) {
     for (; !arrived_.empty(); arrived_.pop()) slots_.at(arrived_.front().slot) = Slot::free;
     post_free_slots();
@@ -181,7 +181,7 @@ void HostedPort::push_standing() {
   push_messages();
 }
 
-// Behind the standing that says whose they are.
+// Messages follow the state update that identifies their sender.
 void HostedPort::push_messages() {
   if (standing_waits_ || standing_.state != PortStandingState::ready) return;
   for (; !arrived_.empty(); arrived_.pop()) {
@@ -204,7 +204,7 @@ bool HostedPort::take_wake() { return std::exchange(wake_, false); }
 
 std::uint32_t HostedPort::completions_waiting() const { return completed_ - load(memory_.channel().consumed); }
 
-// For this one, for those that are outstanding, and for a message in every buffer that is posted or has arrived.
+// Needs room for this operation, the outstanding ones, and a message in every posted or filled buffer.
 bool HostedPort::room_for_completion() const {
   return completions_waiting() + outstanding_.size() + posted_slots_ + arrived_.size() < kCompletionSlots;
 }
@@ -212,7 +212,7 @@ bool HostedPort::room_for_completion() const {
 void HostedPort::push(const PortCompletion& completion) {
   if (ended_ || broken_) return;
   if (completions_waiting() >= kCompletionSlots) {
-    broken_ = true;  // its count of what it has read runs ahead of what was written
+    broken_ = true;  // its read index is ahead of what was written
     return;
   }
   PortChannel& channel = memory_.channel();

@@ -1,5 +1,5 @@
-// One port of one client as the CCM serves it: it carries the client's submissions to the fabric and what comes of them
-// back, over whichever rail the session says. It owns the memory; nothing of it is freed while a fabric may use it.
+// One port of one client inside ccmd. It passes the client's submissions to the fabric of the rail that the session
+// chose, and returns the results. It owns the memory, and frees none while a fabric may use it.
 #pragma once
 
 #include <array>
@@ -18,16 +18,16 @@
 namespace hapair::ccm {
 
 struct PortTraffic {
-  std::uint64_t operations = 0;  // done
+  std::uint64_t operations = 0;  // completed
   std::uint64_t failed = 0;
-  std::uint64_t refused = 0;  // outside, no right, not ready
-  std::uint64_t bytes = 0;    // of the operations that were done
+  std::uint64_t refused = 0;  // out of range, forbidden, or not ready
+  std::uint64_t bytes = 0;    // in completed operations
   std::uint64_t messages = 0;
 };
 
 class HostedPort {
  public:
-  // The way in of an exposure, or the way out of a connection: a port of one rail's fabric.
+  // The fabric port of an exposure or of a connection.
   struct Way {
     PortFabric* fabric = nullptr;
     PortId id;
@@ -42,11 +42,11 @@ class HostedPort {
   [[nodiscard]] const PortMemory& memory() const { return memory_; }
   [[nodiscard]] const PortTraffic& traffic() const { return traffic_; }
 
-  // Exposure. The fabric's sentence where it refuses.
+  // Exposure. The error comes from the fabric.
   std::expected<void, std::string> expose(PortFabric& fabric, PortId id, std::uint32_t exposure,
                                           const PortToken& token);
   [[nodiscard]] const std::optional<Way>& open() const { return open_; }
-  void concealed();  // the fabric has let it go, and told all that had arrived
+  void concealed();  // the fabric has released it, and delivered everything that arrived
 
   // Connection. It begins once nothing of an earlier one is outstanding.
   void connect(PortFabric& fabric, PortId id, std::uint32_t exposure, const PortToken& token);
@@ -55,21 +55,21 @@ class HostedPort {
   [[nodiscard]] bool outstanding() { return !outstanding_.empty(); }
 
   void tell(const PortStanding& standing);
-  // The client is gone: its rings are not looked at any more.
+  // The client has ended, so its rings are no longer read.
   void end() { ended_ = true; }
   [[nodiscard]] bool ended() const { return ended_; }
 
-  // An event of a fabric with one of this port's numbers.
+  // Takes a fabric event for this port.
   enum class News : std::uint8_t { none, connected, not_connected };
   News take(Instant now, const PortEvent& event);
   [[nodiscard]] bool knows(PortId id) const;
-  // What the client has submitted, and what is due by itself.
+  // Processes the client's submissions and the timeouts.
   void work(Instant now);
-  // Something is under way, with a time limit or with a client that may go on without a kick.
+  // True if the port needs polling: a timeout is running, or the client may continue without a notification.
   [[nodiscard]] bool waiting() const;
   // True once after completions were written or the standing changed.
   bool take_wake();
-  // The client's rings hold what no honest library writes; it is not served any more.
+  // The client has corrupted its rings, and is no longer served.
   [[nodiscard]] bool broken() const { return broken_; }
   void turn_away() { broken_ = true; }
 
@@ -92,7 +92,7 @@ class HostedPort {
   void push(const PortCompletion& completion);
   void push_standing();
   void push_messages();
-  // False: it has to wait, with all behind it.
+  // Returns false if this submission, and all later ones, must wait.
   bool carry_out(Instant now, const PortSubmission& submission);
   bool refuse(const PortSubmission& submission, PortResult result);
   bool send(Instant now, const PortSubmission& submission);
@@ -115,7 +115,7 @@ class HostedPort {
   std::optional<Wish> wish_;
   PortStanding standing_;
   std::uint32_t standing_serial_ = 0;
-  bool standing_waits_ = false;  // its client has not read enough: the newest is told when it has
+  bool standing_waits_ = false;  // the completion ring is full, so the latest state is sent later
   std::uint64_t partner_memory_ = 0;
   FixedRing<Outstanding, PortFabric::kQueueDepth> outstanding_;
   std::array<Slot, kMessageSlots> slots_{};
@@ -124,7 +124,7 @@ class HostedPort {
     std::uint32_t slot = 0;
     std::uint64_t bytes = 0;
   };
-  FixedRing<Arrived, kMessageSlots> arrived_;          // before the client was told that their sender is ready
+  FixedRing<Arrived, kMessageSlots> arrived_;          // received before the client was told that the port is ready
   FixedRing<std::uint32_t, kMessageSlots> delivered_;  // slots that the client holds, oldest first
   MessageGrants grants_;
   bool grant_outstanding_ = false;

@@ -1,7 +1,6 @@
-// Who may send how many messages on a port. A message without a receive buffer at the other end would end the
-// connection, so an end sends only what the other has granted. Grants are running totals of one exposure: a later one
-// contains all before it. They count from what the sender says it has sent, not from what has arrived: what went down
-// with a connection takes up no buffer, and the next connection into the same exposure goes on counting. Pure.
+// Credit-based flow control for a port's messages. A message without a receive buffer would end the connection, so each
+// end sends only what the other has granted. Grants are running totals for one exposure. They count from what the
+// sender reports as sent, because a message that was lost with a connection uses no buffer. Pure.
 #pragma once
 
 #include <algorithm>
@@ -20,10 +19,10 @@ class MessageGrants {
     std::uint64_t total = 0;
   };
 
-  // ---- what this end grants, over its own exposure
-  // Buffers that are never granted: grants themselves arrive in them.
+  // ---- credits that this end grants ----
+  // Buffers that are reserved for the grants themselves.
   static constexpr std::uint32_t kReserved = 4;
-  // So much more than was told last is worth a message of its own.
+  // Send a separate grant once this many new credits are available.
   static constexpr std::uint64_t kWorthTelling = 8;
 
   void opened(std::uint32_t exposure) {
@@ -33,16 +32,16 @@ class MessageGrants {
     posted_ = 0;
     untold();
   }
-  // What was granted came in over this exposure, from a partner that may be another one when the next is open.
+  // The exposure has ended, and its grants with it.
   void closed() {
     exposure_ = 0;
     allowed_ = {};
   }
   void buffer_posted() { ++posted_; }
   void buffer_filled() { --posted_; }
-  // What the partner says it has sent so far. One that lies harms its own messages only.
+  // The partner's count of sent messages. A false one harms only its own messages.
   void heard(std::uint64_t sent) { heard_ = sent; }
-  // The way to the other end is a new one: what was told over the old one may not have arrived.
+  // The connection is new, so the last grant may have been lost.
   void untold() { told_.reset(); }
   [[nodiscard]] Grant grant() const { return {exposure_, heard_ + (posted_ > kReserved ? posted_ - kReserved : 0)}; }
   [[nodiscard]] bool worth_telling() const {
@@ -53,7 +52,7 @@ class MessageGrants {
     if (grant.exposure == exposure_) told_ = grant.total;
   }
 
-  // ---- what this end was granted, for the partner's exposure
+  // ---- credits that this end has received ----
   void granted(const Grant& grant) {
     if (grant.exposure != allowed_.exposure) {
       allowed_ = grant;
@@ -61,7 +60,7 @@ class MessageGrants {
       allowed_.total = std::max(allowed_.total, grant.total);
     }
   }
-  // A new connection into it; it may be the one of before, whose count goes on.
+  // A new connection. If it is to the same exposure, the count continues.
   void reaches(std::uint32_t exposure) {
     if (std::exchange(reached_, exposure) != exposure) sent_ = 0;
   }

@@ -1,5 +1,5 @@
-// Who carries out what the session says of ports, as the CCM's loop sees it: commands go in, news come back, and
-// nothing waits. The daemon's is a thread (port_thread.h).
+// The non-blocking interface through which ccmd's loop sends port commands and receives their results. port_thread.h
+// implements it.
 #pragma once
 
 #include <cstdint>
@@ -11,12 +11,12 @@ namespace hapair::ccm {
 
 class PortCarrier {
  public:
-  // False: it is behind; the command is given again at the next turn.
+  // Returns false if the queue is full. Repeat the command in the next turn.
   virtual bool give(const PortCommand& command) = 0;
   virtual bool take(PortNews& into) = 0;
   // What the port has moved so far.
   [[nodiscard]] virtual PortTraffic traffic(PortRef port) const = 0;
-  // What came to the ports of that rail from the network and was refused.
+  // Counts the rejected input on that rail's ports.
   [[nodiscard]] virtual std::uint64_t turned_away(RailId rail) const = 0;
 
  protected:

@@ -12,12 +12,12 @@
 namespace hapair::ccm {
 namespace {
 
-// A port's number in a fabric: which of its lives, and where it is.
+// A fabric's port ID combines a generation and a slot.
 constexpr unsigned kPlaceBits = 8;
 constexpr std::uint64_t kPlaceMask = (1U << kPlaceBits) - 1;
-constexpr int kRoundsAPoll = 8;  // a fabric that always has more leaves the others their turn
+constexpr int kRoundsAPoll = 8;  // so that a busy fabric cannot starve the others
 constexpr std::size_t kEventsARound = 64;
-// What one fabric can have waiting, every port's operations and messages, and as much again for its connections.
+// Enough for every port's operations and messages, doubled for the connection events.
 constexpr int kRoundsToDrain =
     2 * PortFabric::kMaxPorts * (PortFabric::kQueueDepth + PortFabric::kMaxReceives) / kEventsARound;
 
@@ -137,7 +137,7 @@ void PortHost::destroy(Instant now, std::uint8_t slot) {
     port->drop(now);
   }
   Client& client = clients_.at(slot);
-  // The client holds the kick too, so closing it here would leave it in the epoll set, where nobody could quiet it.
+  // The client also holds this eventfd, so closing it would not remove it from the epoll set.
   if (client.kick.valid()) ::epoll_ctl(epoll_, EPOLL_CTL_DEL, client.kick.get(), nullptr);
   client = {};
 }
@@ -163,7 +163,7 @@ void PortHost::expose(const PortCommand& command, HostedPort& port) {
   }
 }
 
-// What had arrived before the memory was closed is still taken: its sender was told that it has.
+// Deliver what arrived before the memory was closed, because its sender has been told so.
 void PortHost::conceal(Instant now, HostedPort& port) {
   if (!port.open()) return;
   PortFabric& fabric = *port.open()->fabric;
@@ -173,11 +173,11 @@ void PortHost::conceal(Instant now, HostedPort& port) {
 }
 
 void PortHost::connect(Instant now, const PortCommand& command, HostedPort& port) {
-  // An answer of the connection before may have crossed this command, and let the session think that there is none.
+  // A result of the previous connection may have crossed this command, so that one may still exist.
   port.drop(now);
   PortFabric& fabric = *fabrics_.at(command.rail.value());
   const PortId id = new_id(port);
-  PortToken unused{};  // nobody is told it: the partner reaches this port's memory over the exposure's own number
+  PortToken unused{};  // never published: the partner uses the exposure's own port ID
   random_->fill(std::as_writable_bytes(std::span(unused)));
   const auto added = fabric.add(id, unused, {.memory = {}, .local = {port.memory().memory(), port.memory().control()}});
   if (!added) return tell(PortNews::Kind::not_connected, port, command.exposure, added.error());
@@ -213,7 +213,7 @@ void PortHost::poll(Instant now, PortFabric& fabric, int rounds) {
   }
 }
 
-// All of the client's: whoever breaks one does not keep to the rules of the others.
+// Closes all of the client's ports, because it cannot be trusted with the others either.
 void PortHost::close_broken(Instant now, const HostedPort& broken) {
   for (auto& port : places_) {
     if (!port || port->ended() || port->ref().slot != broken.ref().slot) continue;

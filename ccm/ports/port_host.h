@@ -1,6 +1,5 @@
-// All ports of this node's clients, over the port fabrics of all rails. What to do with them is decided by the session,
-// in the CCM's loop; here it is carried out, in a thread of its own, so that however much a client moves, the early
-// channel keeps its pace. This class has no thread and does not wait; port_thread.h gives it one.
+// Runs the ports of all local clients on all rails. The session in ccmd's loop decides, and this class carries it out
+// on a separate thread (port_thread.h), so that client traffic cannot delay heartbeats. It never blocks.
 #pragma once
 
 #include <array>
@@ -24,9 +23,9 @@ namespace hapair::ccm {
 struct PortCommand {
   enum class Kind : std::uint8_t { create, destroy, expose, conceal, connect, drop, tell };
   Kind kind = Kind::tell;
-  PortRef port;            // of create and destroy: all ports of that slot
-  std::uint64_t life = 0;  // of the client
-  PortWants wants;         // of create
+  PortRef port;            // create and destroy apply to all ports of the slot
+  std::uint64_t life = 0;  // identifies the client's registration
+  PortWants wants;         // for create
   std::uint64_t staging_bytes = 0;
   RailId rail;
   std::uint32_t exposure = 0;
@@ -39,9 +38,9 @@ struct PortNews {
     created,        // the descriptors are in `grant`
     not_created,    // `text` says why
     connected,      // answers to connect
-    not_connected,  // ... or its end
+    not_connected,  // or the connection has ended
     not_exposed,    // `text` says why
-    broken,         // the client wrote what no library of ours writes; its ports are closed
+    broken,         // the client corrupted its rings, so its ports are closed
   };
   // What the client gets; the descriptors are the host's, until destroy.
   struct Grant {
@@ -61,21 +60,22 @@ struct PortNews {
 
 class PortHost {
  public:
-  // `fabrics` are open, one for each rail; they and `random` outlive this. The clients' kicks are added to `epoll`.
+  // `fabrics` has an open fabric for each rail. They and `random` outlive this. The clients' eventfds are added to
+  // `epoll`.
   PortHost(std::span<PortFabric* const> fabrics, Random& random, int epoll);
 
   void carry_out(Instant now, const PortCommand& command);
   // Polls every fabric, serves every client, wakes those that have something to see.
   void turn(Instant now);
   std::optional<PortNews> next_news();
-  [[nodiscard]] bool idle() const;     // no port at all
-  [[nodiscard]] bool waiting() const;  // any port is
+  [[nodiscard]] bool idle() const;     // there are no ports
+  [[nodiscard]] bool waiting() const;  // some port needs polling
   // Afterwards no fabric touches a port's memory any more.
   void close_all(Instant now);
-  // Consumes a client's kick.
+  // Consumes a client's notification.
   void kicked(int fd);
 
-  // Of the live port; zeros where there is none.
+  // Zeros if the port does not exist.
   [[nodiscard]] PortTraffic traffic(PortRef port) const;
 
  private:

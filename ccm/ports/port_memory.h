@@ -1,5 +1,5 @@
-// The two memories of one port, shared with its client: the channel with the staging bytes, and what the partner may
-// reach. Sealed against shrinking, and really there: neither side can be ended by touching them.
+// A port's two shared memories: the channel with its staging area, and the memory that the partner may access. Both are
+// allocated up front and sealed against shrinking, so an access cannot raise SIGBUS.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace hapair::ccm {
 
 class PortMemory {
  public:
-  // The error says which memory could not be had. Takes as long as it takes to clear the bytes.
+  // Takes as long as zeroing the memory does.
   static std::expected<PortMemory, std::string> make(std::uint64_t memory_bytes, std::uint64_t staging_bytes);
 
   [[nodiscard]] PortChannel& channel() const { return *reinterpret_cast<PortChannel*>(control_.bytes().data()); }

@@ -13,9 +13,9 @@ namespace hapair::ccm {
 namespace {
 
 constexpr std::size_t kStackBytes = std::size_t{256} * 1024;  // ccmd locks its memory, and a default stack is 8 MiB
-// The fabrics look at their limits when they are polled.
+// The fabrics check their timeouts only when polled.
 constexpr int kLookEveryMs = 10;
-constexpr int kRestingLookEveryMs = 200;  // the ports are open, but no limit is running
+constexpr int kRestingLookEveryMs = 200;  // while ports are open but no timeout is running
 constexpr int kIdleLookEveryMs = 1000;
 constexpr Duration kTrafficEvery = std::chrono::milliseconds(100);
 

@@ -1,5 +1,4 @@
-// The thread in which ports live. The CCM's loop hands it commands and takes its news; between the two there are only
-// two queues without locks.
+// The thread that runs the ports. It exchanges commands and results with ccmd's loop through two lock-free queues.
 #pragma once
 
 #include <pthread.h>
@@ -23,7 +22,7 @@ namespace hapair::ccm {
 
 class PortThread final : public PortCarrier {
  public:
-  // The fabrics are this thread's from here on. `clock` outlives it.
+  // The thread takes ownership of the fabrics. `clock` outlives it.
   PortThread(std::vector<std::unique_ptr<PortFabric>> fabrics, const Clock& clock);
   ~PortThread();  // ends the thread, which closes every port
   PortThread(const PortThread&) = delete;
@@ -49,7 +48,7 @@ class PortThread final : public PortCarrier {
   void give_news();
   void show_traffic(Instant now);
 
-  // Written by the thread, read by the CCM; each number by itself is right.
+  // Written by the thread and read by the loop. The fields are not consistent with each other.
   struct SharedTraffic {
     std::atomic<std::uint64_t> operations, failed, refused, bytes, messages;
   };

@@ -21,7 +21,7 @@
 namespace hapair::ccm {
 namespace {
 
-// A client that has so many of the ring's observations still to read is woken, however slow its pace is.
+// A client with this many unread observations is woken, whatever its interval.
 constexpr std::uint64_t kUnreadSlots = kObservationSlots / 4;
 
 std::expected<void, std::string> watch(int epoll, int fd) {
@@ -51,7 +51,7 @@ bool send_packet(int socket, const ClientPacket& packet, std::span<const int> fd
   return ::sendmsg(socket, &message, MSG_NOSIGNAL | MSG_DONTWAIT) == static_cast<ssize_t>(sizeof copy);
 }
 
-// Before the agent's block is read: the agent asks after it has published why.
+// Read these before hapaird's block, because hapaird publishes the reason before it makes the request.
 PoisonWords words_of(ClientBlock& block) {
   const auto word = [](std::uint64_t& shared) {
     return std::atomic_ref<std::uint64_t>(shared).load(std::memory_order_acquire);
@@ -81,7 +81,7 @@ std::expected<void, std::string> ClientRegistry::open(const std::string& path, i
   auto ring = sealed_memory("hapair-observations", sizeof(ObservationRing));
   if (!ring) return std::unexpected(ring.error());
   ring_fd_ = std::move(*ring);
-  // A description of its own, so that clients cannot map it for writing.
+  // Reopen it read-only, so that clients cannot map it for writing.
   ring_read_only_ = Fd(::open(("/proc/self/fd/" + std::to_string(ring_fd_.get())).c_str(), O_RDONLY | O_CLOEXEC));
   if (!ring_read_only_.valid()) return std::unexpected(errno_text("/proc/self/fd (is /proc mounted?)"));
   auto mapping = Mapping::map(ring_fd_, sizeof(ObservationRing), true);
@@ -118,7 +118,7 @@ void ClientRegistry::accept_one() {
   Fd socket(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
   if (!socket.valid()) return;
   const auto free = std::ranges::find_if(connections_, [](const Connection& c) { return !c.socket.valid(); });
-  if (free == connections_.end()) return;  // closed at once: as many as can be were accepted
+  if (free == connections_.end()) return;  // all connection slots are in use, so close it
   if (!watch(epoll_, socket.get())) return;
   free->socket = std::move(socket);
   free->slot = -1;
@@ -193,8 +193,8 @@ int ClientRegistry::slot_for(const std::array<char, 24>& name, ClientRefusal& re
       return -1;
     }
     if (slot.state != ClientState::none && slot.state != ClientState::registered) {
-      if (name_in(slot.name) == name_in(name)) return i;  // its earlier life's place
-      // Whoever left needs no place any more; that another is gone is still news to the partner.
+      if (name_in(slot.name) == name_in(name)) return i;  // the slot of its previous registration
+      // Prefer the slot of a client that left. The partner may still need to see that another is gone.
       if (ended < 0 ||
           (slot.state == ClientState::left && slots_[static_cast<std::size_t>(ended)].state == ClientState::gone)) {
         ended = i;
@@ -315,8 +315,8 @@ void ClientRegistry::close(Connection& connection, ClientState end) {
     ports_->ended(static_cast<std::uint8_t>(connection.slot));
     Slot& slot = slots_[static_cast<std::size_t>(connection.slot)];
     slot.state = end;
-    take_fed_until(slot);  // its last word: it may have said since the last beat that it has stopped all that it serves
-    // As is what it said of an order against this node; it asks for none any more.
+    take_fed_until(slot);  // it may have cleared its deadline since the last heartbeat
+    // Also keep its final answer to a poison order, and drop its own request.
     if (name_in(slot.name) == kAgentClientName && !slot.block.bytes().empty()) {
       const PoisonWords last = words_of(*reinterpret_cast<ClientBlock*>(slot.block.bytes().data()));
       poison_words_ = {.asked = 0, .stopped = last.stopped, .cannot = last.cannot};
@@ -377,7 +377,7 @@ void ClientRegistry::copy_to(StatusPageLayout& page) {
       if (name_in(slot.name) == kAgentClientName) {
         agent_trouble_ = refused_config(block) ? kTroubleAgentConfig : 0;
         const PoisonWords words = words_of(block);
-        // An agent that died in the middle of writing leaves its last whole block standing.
+        // If hapaird died while writing, its last complete block stays.
         if (const auto agent = sequence_read(block.agent_sequence, block.agent)) {
           if (agent->serial != 0) agent_ = *agent;
           poison_words_ = words;

@@ -1,6 +1,6 @@
-// The CCM's side of its clients: the socket where they register, the ring that all of them read, and one block of
-// memory for each, which the CCM copies into the status page at its own pace. Nothing a client does can stop the CCM:
-// its memory is sealed against shrinking, its packets are bounded and checked, its descriptors are non-blocking.
+// The CCM's side of its clients: the registration socket, the observation ring, and one memory block per client, which
+// the CCM copies into the status page. A client cannot stall the CCM: its memory is sealed against shrinking, its
+// packets are bounded and checked, and its descriptors are non-blocking.
 #pragma once
 
 #include <array>
@@ -21,7 +21,7 @@
 
 namespace hapair::ccm {
 
-// Answers a client's wish for another boot phase.
+// Handles a client's request for another boot phase.
 class PhaseSetter {
  public:
   virtual ClientRefusal set_phase(BootPhase phase) = 0;
@@ -30,12 +30,12 @@ class PhaseSetter {
   ~PhaseSetter() = default;
 };
 
-// Hears until when a client wants this node to be watched over: again and again, as it stands in the client's memory.
+// Receives each client's watchdog deadline, repeatedly, as it is in the client's memory.
 class FedUntilTaker {
  public:
-  // `until_ns` as in ccm/wire/watchdog_layout.h. False where it could not be taken, and is not in force.
+  // For `until_ns`, see ccm/wire/watchdog_layout.h. Returns false if it could not be applied.
   virtual bool take(const ClientName& name, std::int64_t until_ns) = 0;
-  // What stands for that name, be it from an earlier life of the client or of the CCM; kSaysNothing: nothing.
+  // The deadline for that name, possibly from before a restart of the client or the CCM; kSaysNothing if there is none.
   [[nodiscard]] virtual std::int64_t standing(const ClientName& name) const = 0;
 
  protected:
@@ -51,7 +51,7 @@ struct PortRequest {
   std::uint64_t memory_bytes = 0;
   std::uint64_t staging_bytes = 0;
 };
-// What a refused client could have had.
+// The limits that are reported to a refused client.
 struct PortLimits {
   std::uint32_t ports = 0;
   std::uint64_t memory_bytes = 0;
@@ -64,8 +64,7 @@ struct PortGrant {
   std::array<int, kMaxClientPorts> channel{};
 };
 
-// Answers a client's wish for ports, at once or later (PortClients), and hears of its
-// end.
+// Handles a client's request for ports, at once or later through PortClients, and its disconnection.
 class PortRequests {
  public:
   virtual ClientRefusal request(const PortRequest& request, PortLimits& limits) = 0;
@@ -75,20 +74,20 @@ class PortRequests {
   ~PortRequests() = default;
 };
 
-// Who hears what came of it.
+// Receives the results of port requests.
 class PortClients {
  public:
-  // The answer to a request that was taken; nothing where the client is gone meanwhile.
+  // Answers an accepted request. Does nothing if the client is gone.
   virtual void ports_made(std::uint8_t slot, std::uint64_t life, const PortGrant& grant) = 0;
   virtual void ports_refused(std::uint8_t slot, std::uint64_t life, ClientRefusal refusal) = 0;
-  // Ends a client that does not keep to the protocol of its ports.
+  // Disconnects a client that violates the port protocol.
   virtual void expel(std::uint8_t slot, std::uint64_t life) = 0;
 
  protected:
   ~PortClients() = default;
 };
 
-// What the agent says of poison in its memory; all zero while there is no agent.
+// hapaird's poison request and answer; all zero while it is not connected.
 struct PoisonWords {
   std::uint64_t asked = 0;
   std::uint64_t stopped = 0;
@@ -108,22 +107,22 @@ class ClientRegistry final : public PortClients {
   // kTroubleAgentConfig, kTroubleAgentVersion or 0. It outlasts the client that caused it.
   [[nodiscard]] std::uint8_t agent_trouble() const { return agent_trouble_; }
 
-  // True where the event was of one of this registry's descriptors.
+  // Returns true if `fd` belongs to this registry.
   bool handle(int fd, std::uint32_t events);
 
   [[nodiscard]] ObservationWriter& observations() { return *writer_; }
-  // Wakes those for whom there are new observations: all where they are news, else who has not been woken for its own
-  // pace, to the nearest `turn`. Real-time.
+  // Wakes clients that have new observations: all if there is `news`, otherwise those whose interval has passed,
+  // rounded to `turn`. Real-time.
   void wake_clients(Instant now, Duration turn, bool news);
   // PortClients
   void ports_made(std::uint8_t slot, std::uint64_t life, const PortGrant& grant) override;
   void ports_refused(std::uint8_t slot, std::uint64_t life, ClientRefusal refusal) override;
   void expel(std::uint8_t slot, std::uint64_t life) override;
-  // Copies who is registered, each beat, and the agent's block into the page. Real-time.
+  // Copies the client list and hapaird's block into the page at each heartbeat. Real-time.
   void copy_to(StatusPageLayout& page);
-  // Takes until when each client wants the watchdog fed, each beat. Real-time.
+  // Reads each client's watchdog deadline at each heartbeat. Real-time.
   void take_fed_until();
-  // As they were when the agent's block was copied last: what it asks for rests on what its page shows by then.
+  // As of the last copy of hapaird's block, so that the page already shows the basis of a request.
   [[nodiscard]] const PoisonWords& poison_words() const { return poison_words_; }
 
  private:
@@ -143,7 +142,7 @@ class ClientRegistry final : public PortClients {
     Mapping block;
     Fd event;
     Instant woken_at;
-    std::uint64_t woken_for = 0;  // the newest observation then
+    std::uint64_t woken_for = 0;  // the newest observation at the last wakeup
     bool fed_until_refused = false;
   };
 

@@ -99,7 +99,7 @@ void PortBroker::take_rails(std::span<Rail> rails) {
 
 // ---- the ports ---------------------------------------------------------------------------------------------------
 
-// The thread takes commands in their order; one that does not fit waits here, and nothing overtakes it.
+// The thread takes commands in order. If its queue is full, they wait here, still in order.
 void PortBroker::give(const PortCommand& command) {
   flush();
   if (!waiting_.empty() || !carrier_->give(command)) waiting_.push(command);
@@ -116,7 +116,7 @@ void PortBroker::take_news(Instant now) {
 
 void PortBroker::take(Instant now, const PortNews& news) {
   Held& held = held_.at(news.port.slot);
-  if (held.life != news.life) return;  // of a client that is gone
+  if (held.life != news.life) return;  // that client is gone
   switch (news.kind) {
     case PortNews::Kind::created: {
       held.made = true;
@@ -185,7 +185,7 @@ PortCommand PortBroker::command_of(const SessionCommand& command, std::span<cons
 bool PortBroker::turn(Instant now, std::span<const Rail> rails) {
   take_news(now);
   flush();
-  if (waiting_.empty()) {  // else the session's state waits with them: it says the same again later
+  if (waiting_.empty()) {  // otherwise the session repeats the command later
     for (const SessionCommand& command : session_.advance(now)) {
       log(command, rails);
       give(command_of(command, rails));
@@ -195,7 +195,7 @@ bool PortBroker::turn(Instant now, std::span<const Rail> rails) {
   return session_.take_changed();
 }
 
-// ---- what people see ---------------------------------------------------------------------------------------------
+// ---- logging and status
 
 void PortBroker::log(const SessionCommand& command, std::span<const Rail> rails) {
   if (command.kind != SessionCommand::Kind::tell) return;

@@ -1,5 +1,5 @@
-// Between the CCM's loop, its clients and the ports: it takes what clients ask for, feeds the session, and hands what
-// the session says to the thread in which the ports live.
+// Connects the CCM's loop, its clients and the ports. It passes client requests to the session, and the session's
+// commands to the port thread.
 #pragma once
 
 #include <array>
@@ -22,8 +22,7 @@ namespace hapair::ccm {
 
 class PortBroker final : public PortRequests {
  public:
-  // `most_bytes`: of all ports together. `carrier` has begun; it and `journal` outlive this, and so do `clients` once
-  // set.
+  // `most_bytes` limits all ports together. `carrier` is running. It, `journal` and `clients` must outlive this.
   PortBroker(const NodeName& node, const NodeName& partner, Incarnation own, std::uint64_t most_bytes,
              PortCarrier& carrier, Journal& journal = daemon_journal());
   void set_clients(PortClients& clients) { clients_ = &clients; }
@@ -32,9 +31,9 @@ class PortBroker final : public PortRequests {
   ClientRefusal request(const PortRequest& request, PortLimits& limits) override;
   void ended(std::uint8_t slot) override;
 
-  // What the early channel brings: how each rail stands, and pages under the session's MAC.
+  // Takes each rail's state and authenticated pages from the early channel.
   void take_rails(std::span<Rail> rails);
-  // Does what is due. True: `block()` changed, and the partner must see it.
+  // Does what is due. Returns true if block() has changed and must be published.
   bool turn(Instant now, std::span<const Rail> rails);
   [[nodiscard]] std::optional<Instant> next_wake() const { return session_.next_wake(); }
   [[nodiscard]] const SessionBlockLayout& block() const { return session_.block(); }
@@ -66,8 +65,8 @@ class PortBroker final : public PortRequests {
   Session session_;
   SessionState logged_ = SessionState::none;
   std::array<Held, kMaxClients> held_;
-  std::array<std::array<bool, kMaxClientPorts>, kMaxClients> ready_{};  // as it was logged last
-  FixedRing<PortCommand, 256> waiting_;                                 // the thread was behind
+  std::array<std::array<bool, kMaxClientPorts>, kMaxClients> ready_{};  // as last logged
+  FixedRing<PortCommand, 256> waiting_;                                 // commands that did not fit the thread's queue
 };
 
 }  // namespace hapair::ccm

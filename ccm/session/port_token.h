@@ -1,4 +1,5 @@
-// What lets the partner's connection to a port in: known to whoever is in the rail's session, good for one exposure.
+// The token that admits the partner's connection to a port. It derives from the rail's session key, and is valid for
+// one exposure.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,7 @@
 
 namespace hapair::ccm {
 
-// `exposer`: the node whose memory it is. `session`: the key of the rail over which the port is exposed.
+// `exposer` owns the memory. `session` is the key of the rail that exposes the port.
 PortToken port_token(const Key& session, const NodeName& exposer, std::string_view client, std::uint8_t index,
                      std::uint32_t exposure);
 

@@ -17,8 +17,7 @@
 //   1. A port has at most one exposure, and advance() ends the old one (`conceal`) before it begins the next.
 //   2. The caller carries out the commands in order, and after `conceal` no write of that exposure reaches the memory.
 //
-// Not covered: writes in flight when an exposure ends may be lost. The client sees a new `exposure` and must repeat
-// them.
+// Not covered: an operation in flight when an exposure ends may or may not have arrived. It is not repeated.
 #pragma once
 
 #include <array>

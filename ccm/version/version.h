@@ -1,4 +1,4 @@
-// Which hapair this program is.
+// The version of this build.
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 
 namespace hapair {
 
-// The first release has no build ID, and its ccmd does not tell its clients a version.
+// The first release has no build ID, and its ccmd reports no version to clients.
 inline constexpr const char* kFirstRelease = "0.1.0";
 
 const char* version();   // "0.2.0"

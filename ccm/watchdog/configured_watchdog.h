@@ -1,5 +1,5 @@
-// The watchdog that the configuration names: what is found there when it is taken up says of which kind it is. A
-// character device is the machine's (linux_watchdog.h), a socket a container's (container_watchdog.h).
+// Chooses the implementation when the watchdog is opened: linux_watchdog.h for a character device, container_watchdog.h
+// for a socket.
 #pragma once
 
 #include <optional>
@@ -30,7 +30,7 @@ class ConfiguredWatchdog final : public Watchdog {
   Watchdog* held_ = &linux_;
 };
 
-// What is there now; nothing where there is neither kind.
+// Empty if the path is neither kind.
 std::optional<WatchdogKind> watchdog_kind_at(const std::string& path);
 
 }  // namespace hapair::ccm

@@ -27,7 +27,7 @@ std::unexpected<WatchdogFault> no_watchdog() { return std::unexpected(WatchdogFa
 int send(const Fd& socket, const ContainerWatchdogPacket& packet) {
   const ssize_t sent = ::send(socket.get(), &packet, sizeof packet, MSG_DONTWAIT | MSG_NOSIGNAL);
   if (sent >= 0) return 0;
-  // Process 1 has closed the connection: it is not held any more, as a device that is gone.
+  // Process 1 has closed the connection. Treat it like a device that is gone.
   return errno == EPIPE || errno == ECONNRESET || errno == ENOTCONN ? ENODEV : errno;
 }
 
@@ -41,7 +41,7 @@ std::expected<Fd, WatchdogFault> connect_to(const std::string& path) {
   Fd socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!socket.valid()) return cannot_open(errno);
   if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
-    if (errno == EPROTOTYPE) return no_watchdog();  // a socket of another kind: somebody else's
+    if (errno == EPROTOTYPE) return no_watchdog();  // another program's socket
     return cannot_open(errno);
   }
   return socket;
@@ -80,7 +80,7 @@ Watchdog::Answer ContainerWatchdog::look() {
                 .kind = WatchdogKind::container};
   }
   socket_.reset();
-  // Turned out before the answer was read: so is who comes while another holds it.
+  // Process 1 closes the connection at once if another client holds the watchdog.
   if (got <= 0) return cannot_open(got == 0 || error == ECONNRESET ? EBUSY : error);
   if (packet && packet->message == static_cast<std::uint32_t>(Message::refused)) return cannot_open(packet->error);
   return no_watchdog();
@@ -105,7 +105,7 @@ int ContainerWatchdog::feed(Instant decided) {
   if (!read_answers()) return ENODEV;
   const bool answered = unanswered_ns_ == 0;
   const int error = send(socket_, container_watchdog_packet(Message::feed, decided));
-  // What found no room lies behind others that were not read.
+  // The socket is full of unread feeds.
   if (error == EAGAIN) return kFeedBeforeUnanswered;
   if (error != 0) return error;
   unanswered_ns_ = ns_of(decided);

@@ -1,5 +1,5 @@
-// Watchdog of a node that is a container: its process 1 (ccm/container, hapair-node-init) keeps the time, and ends with
-// everything in the container where it is not fed. What that covers, and what not: ccm/container/node_init.h.
+// The watchdog of a node that is a container. Its process 1, hapair-node-init, ends the container if it is not fed. For
+// the limits, see ccm/container/node_init.h.
 #pragma once
 
 #include <cstdint>
@@ -17,19 +17,19 @@ class ContainerWatchdog final : public Watchdog {
   // Never waits.
   Answer hold(Duration timeout, Duration pretimeout, Instant decided) override;
   Answer look() override;
-  // Each feed is answered, by the time of the next: a process 1 that stands still would not end anything.
+  // Each feed must be answered before the next, because a stalled process 1 could not end the container.
   int feed(Instant decided) override;
   void stop() override;
-  // The time runs on; unlike a device's driver nobody feeds it on that occasion.
+  // The timer keeps running. Unlike closing a device, this does not feed it.
   void leave_running() override;
 
  private:
-  // False: the connection is closed.
+  // Returns false if the connection is closed.
   bool read_answers();
 
   std::string path_;
   Fd socket_;
-  std::int64_t unanswered_ns_ = 0;  // the time of the feed that was sent last; 0: it was answered
+  std::int64_t unanswered_ns_ = 0;  // the time of the last feed; 0 once it is answered
 };
 
 }  // namespace hapair::ccm

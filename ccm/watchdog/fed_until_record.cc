@@ -27,7 +27,7 @@ std::expected<FedUntilRecord, std::string> FedUntilRecord::open(const std::strin
                            " was written by another version of hapair and is left unchanged; the watchdog is not fed "
                            "until that version runs again or the node reboots");
   }
-  // Never writes into a hole later: a file system that is full by then would end the process.
+  // Allocate now: a write to a hole on a full file system would raise SIGBUS.
   if (const int error = ::posix_fallocate(fd.get(), 0, sizeof(FedUntilLayout)); error != 0) {
     errno = error;
     return std::unexpected(errno_text(file));

@@ -1,6 +1,5 @@
-// Until when each client wants the watchdog fed, kept where a CCM that restarts finds it: else a restart would make a
-// time that has passed, or is about to, forgotten. A file in run_dir that is mapped, so that the loop writes memory
-// only; run_dir is of a tmpfs, and the file's blocks are there from the start.
+// Keeps each client's watchdog deadline across restarts of ccmd. It is a mapped, preallocated file in run_dir, a tmpfs,
+// so the loop only writes memory.
 #pragma once
 
 #include <array>
@@ -30,8 +29,8 @@ inline constexpr std::uint64_t kFedUntilMagic = 0x3254444546504148;  // "HAPFEDT
 
 class FedUntilRecord {
  public:
-  // Goes on with what is in `file` where it is of this life of the kernel, whose clock the times are of; else begins
-  // anew. A file of another version is refused, because its deadlines are unknown. The error is a sentence.
+  // Keeps the file's content if it is from this boot, whose clock the deadlines use, and otherwise clears it. A file of
+  // another version is refused, because its deadlines are unknown.
   static std::expected<FedUntilRecord, std::string> open(const std::string& file, const BootId& boot_id);
 
   [[nodiscard]] FedUntilTable table() const;

@@ -1,11 +1,9 @@
-// Whether the watchdog is to be fed now. Pure.
+// Decides whether to feed the watchdog now. Pure.
 //
-// It is fed every quarter of its time-out, by the CCM's one loop, so a loop that stands feeds it no more. And it is fed
-// only while every client that has given a time T still has it before it: "should I not have said more by T, this node
-// must not run on". When T has passed the feeding stops, and only that client makes it go on, by a later T or by saying
-// that it has stopped all that it serves. A client that dies leaves its T standing, for what it served may still run;
-// another life of it, known by its name, takes over with its first word. What that means in time:
-// ccm/wire/watchdog_layout.h.
+// ccmd's loop feeds it every quarter of its timeout, so a stalled loop stops feeding. Feeding also stops once any
+// client's deadline has passed. Only that client can resume it, by extending or clearing the deadline. The deadline of
+// a dead client stays, because what it served may still run. A new client of the same name can replace it. For the
+// resulting bounds, see ccm/wire/watchdog_layout.h.
 #pragma once
 
 #include <cstdint>
@@ -23,20 +21,18 @@ using FedUntilTable = std::span<FedUntilEntry, kMaxClients>;
 enum class Feeding : std::uint8_t {
   due,
   not_yet,  // less than a quarter of the time-out has gone by
-  overdue,  // the time of a client has passed
+  overdue,  // a client's deadline has passed
   no_device,
 };
 
 class WatchdogFeed {
  public:
-  // `table` outlives this; what stands in it already is what the clients of an earlier CCM said. A process that is
-  // ended in the middle of any call leaves a table that says what it said before or after.
+  // `table` must outlive this, and may hold deadlines from an earlier ccmd. Every update is atomic if the process dies.
   explicit WatchdogFeed(FedUntilTable table) : table_(table) {}
 
-  // What the client said last, as often as it is looked at. False where it is not in force: as many others as there are
-  // places have a time that stands.
+  // Sets the client's deadline; it may be repeated. Returns false if the table is full.
   bool take(const ClientName& name, std::int64_t until_ns);
-  // What stands for that name; kSaysNothing: nothing.
+  // The deadline for that name, or kSaysNothing.
   [[nodiscard]] std::int64_t standing(const ClientName& name) const;
 
   // The device runs with this time-out, and was fed at `now` or later.
@@ -46,7 +42,7 @@ class WatchdogFeed {
 
   [[nodiscard]] Feeding at(Instant now) const;
   [[nodiscard]] bool overdue(Instant now) const;
-  // The client whose time comes first.
+  // The client with the earliest deadline.
   [[nodiscard]] std::optional<FedUntilEntry> first() const;
 
  private:

@@ -22,16 +22,16 @@ int whole_seconds(Duration time) {
   return static_cast<int>(std::chrono::duration_cast<std::chrono::seconds>(time).count());
 }
 
-// What the device runs with, whether or not it took `wanted`.
+// Returns the effective timeout, which may differ from `wanted`.
 Duration set_timeout(int fd, std::uint32_t options, Duration wanted) {
   int seconds = whole_seconds(wanted);
   if ((options & WDIOF_SETTIMEOUT) != 0) (void)::ioctl(fd, WDIOC_SETTIMEOUT, &seconds);
   int got = 0;
-  if (::ioctl(fd, WDIOC_GETTIMEOUT, &got) != 0) got = seconds;  // as SETTIMEOUT left it, which tells what it took
+  if (::ioctl(fd, WDIOC_GETTIMEOUT, &got) != 0) got = seconds;  // SETTIMEOUT stored the effective value there
   return std::chrono::seconds(got);
 }
 
-// A device that had one from an earlier holder loses it where none is wanted.
+// Clears a pretimeout from an earlier holder if none is wanted.
 Duration set_pretimeout(int fd, std::uint32_t options, Duration wanted) {
   int seconds = whole_seconds(wanted);
   if ((options & WDIOF_PRETIMEOUT) == 0 || ::ioctl(fd, WDIOC_SETPRETIMEOUT, &seconds) != 0) return {};
@@ -45,7 +45,7 @@ LinuxWatchdog::LinuxWatchdog(std::string device) : device_(std::move(device)) {}
 Watchdog::Answer LinuxWatchdog::hold(Duration timeout, Duration pretimeout, Instant /*decided*/) {
   struct stat st{};
   if (::stat(device_.c_str(), &st) != 0) return std::unexpected(WatchdogFault{WatchdogProblem::cannot_open, errno});
-  // Opening starts a watchdog, and may block or do what not on something else.
+  // Check the type first: opening another kind of file may block or have side effects.
   if (!S_ISCHR(st.st_mode)) return std::unexpected(WatchdogFault{WatchdogProblem::no_watchdog, 0});
   Fd fd(::open(device_.c_str(), O_WRONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK));
   if (!fd.valid()) return std::unexpected(WatchdogFault{WatchdogProblem::cannot_open, errno});
@@ -68,7 +68,7 @@ Watchdog::Answer LinuxWatchdog::hold(Duration timeout, Duration pretimeout, Inst
 int LinuxWatchdog::feed(Instant /*decided*/) { return ::ioctl(fd_.get(), WDIOC_KEEPALIVE, nullptr) == 0 ? 0 : errno; }
 
 void LinuxWatchdog::stop() {
-  // A driver without the magic close takes the word for one more feed, and stops when the descriptor is closed.
+  // A driver without magic close treats this as a feed, and stops when the descriptor is closed.
   (void)!::write(fd_.get(), kStopWord.data(), kStopWord.size());
   fd_.reset();
 }

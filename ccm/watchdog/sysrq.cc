@@ -25,7 +25,7 @@ int SysrqTrigger::reset() const {
   if (!file.valid()) return errno;
   const char reboot = 'b';
   if (::write(file.get(), &reboot, 1) != 1) return errno;
-  return ENOTSUP;  // this runs on
+  return ENOTSUP;  // the machine did not reset
 }
 
 }  // namespace hapair::ccm

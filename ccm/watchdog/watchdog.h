@@ -1,6 +1,5 @@
-// The seam to the watchdog: a timer outside of this process that resets the machine, or ends the container that is the
-// node, where nobody has fed it for its time-out. The real sides are Linux's (linux_watchdog.h) and process 1 of a
-// container (container_watchdog.h).
+// The watchdog interface: an external timer that resets the machine, or ends the container, if it is not fed in time.
+// See linux_watchdog.h and container_watchdog.h.
 #pragma once
 
 #include <cerrno>
@@ -12,7 +11,7 @@
 
 namespace hapair::ccm {
 
-// Of a feed() that did its part: whoever keeps the time has not said that it read the one before.
+// feed() has sent this feed, but the previous one is still unacknowledged.
 inline constexpr int kFeedBeforeUnanswered = ETIMEDOUT;
 
 struct WatchdogFault {
@@ -25,27 +24,27 @@ struct WatchdogFault {
 class Watchdog {
  public:
   struct Held {
-    Duration timeout{};           // with which it runs; devices round, and may not take what they are given
+    Duration timeout{};           // the effective value; a device may round or ignore the request
     Duration pretimeout{};        // zero: none, or not supported
     bool can_stop = true;         // false: nowayout
-    bool outlives_holder = true;  // false: it is stopped when the holder's descriptor is closed, however that happens
+    bool outlives_holder = true;  // false: any close of the descriptor stops it
     bool resets = true;           // false: it only gives an alarm
-    bool hardware = true;         // false: a timer of the kernel that it is to guard against
+    bool hardware = true;         // false: a software timer, which fails with the kernel
     WatchdogKind kind = WatchdogKind::machine;
   };
-  // Nothing: it was asked, and has not answered yet.
+  // Empty while the answer is pending.
   using Answer = std::expected<std::optional<Held>, WatchdogFault>;
-  // Takes the device up and starts it, or goes on with one that runs. Either feeds it. `decided`: when the clock was
-  // looked at; a container's that runs counts from then on, a device from when it is told.
+  // Opens and starts the watchdog, or takes over a running one. Both feed it. A container's running watchdog counts
+  // from `decided`, and a device from the call.
   virtual Answer hold(Duration timeout, Duration pretimeout, Instant decided) = 0;
-  // Looks whether what was not answered is by now.
+  // Polls for a pending answer.
   virtual Answer look() = 0;
-  // Zero, or an errno; kFeedBeforeUnanswered: it was fed. Short: a register is written, except where a device is behind
-  // a management controller (IPMI), whose answer the kernel waits for.
+  // Returns zero or an errno; with kFeedBeforeUnanswered it was still fed. It is fast, except that the kernel waits for
+  // the BMC of an IPMI watchdog.
   virtual int feed(Instant decided) = 0;
-  // Lets go of it and stops it, where it can be stopped.
+  // Releases it, and stops it if possible.
   virtual void stop() = 0;
-  // Lets go of it: it runs on, after one feed more by the kernel.
+  // Releases it and leaves it running. The kernel feeds it once more.
   virtual void leave_running() = 0;
 
  protected:

@@ -8,7 +8,7 @@ namespace hapair::ccm {
 namespace {
 
 constexpr std::size_t kMacAt = offsetof(BeatDatagramLayout, mac);
-// Longer than any machine runs, and far from where nanoseconds overflow.
+// Longer than any uptime, and far below nanosecond overflow.
 constexpr std::uint64_t kMaxHeldUs = 100ULL * 365 * 24 * 3600 * 1'000'000;
 
 bool begins_as_beat(std::span<const std::byte> bytes) {

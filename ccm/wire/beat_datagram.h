@@ -1,7 +1,6 @@
-// The beat that a node sends its partner over an IP network, one datagram each: where the node is in its life, what
-// beats on it, and which beat of the partner's it heard last. 176 bytes, little-endian, of fixed width; the MAC is
-// under a key of its own, derived from the pair's, and covers everything before it. Which beats count is ccm/network's
-// to say.
+// The heartbeat datagram on an IP network. It carries the sender's boot phase, the state of its daemons, and the last
+// heartbeat that it received. 176 bytes, little-endian, fixed width. The MAC covers everything before it, under a key
+// derived from the pair's. ccm/network decides which heartbeats are accepted.
 #pragma once
 
 #include <array>
@@ -26,18 +25,18 @@ inline constexpr std::size_t kMaxNetworks = 4;
 struct BeatDatagramLayout {
   std::uint64_t magic;
   std::uint16_t version;
-  std::uint8_t network;      // its number, in the order of the configuration
+  std::uint8_t network;      // its index in the configuration
   std::uint8_t phase;        // BootPhase
-  std::uint8_t agent_state;  // ClientState of the agent's slot
+  std::uint8_t agent_state;  // ClientState of hapaird
   std::array<std::uint8_t, 3> zero;
   std::array<char, kNameBytes> pair;
   std::array<char, kNameBytes> sender;
   std::uint64_t incarnation;
   std::array<std::uint8_t, 16> boot_id;
   std::uint64_t sequence;           // from 1 in each incarnation, on each network
-  std::uint64_t heard_incarnation;  // the receiver's, which the sender heard last; 0: none yet
-  std::uint64_t heard_sequence;     // the newest of it
-  std::uint64_t held_us;            // how long ago that was, by the sender's clock
+  std::uint64_t heard_incarnation;  // the receiver's incarnation as the sender last saw it; 0: none yet
+  std::uint64_t heard_sequence;     // the newest sequence received from it
+  std::uint64_t held_us;            // the time since then, by the sender's clock
   std::uint64_t ccm_beat;
   std::uint64_t agent_beat;
   std::uint64_t agent_life;
@@ -52,7 +51,7 @@ static_assert(offsetof(BeatDatagramLayout, held_us) == 128);
 static_assert(offsetof(BeatDatagramLayout, ccm_beat) == 136);
 static_assert(offsetof(BeatDatagramLayout, mac) == 160);
 
-// What one beat tells of the node that sent it.
+// What a heartbeat reports about its sender.
 struct BeatNews {
   BootPhase phase = BootPhase::unknown;
   ClientState agent_state = ClientState::none;
@@ -75,38 +74,38 @@ struct BeatView {
 };
 
 enum class BeatError : std::uint8_t {
-  truncated,   // begins as a beat does, and is not as long
+  truncated,   // the magic matches, but the length does not
   not_a_beat,  // no magic
-  version,     // a beat of a version that this node does not read
+  version,     // an unsupported version
   malformed,   // a field has a value that no version defines
 };
 std::string_view text_of(BeatError error);
 
-// Why a whole datagram did not count (ccm/network).
+// Why a datagram was rejected (ccm/network).
 enum class BeatRefusal : std::uint8_t {
-  malformed,    // no beat at all
-  version,      // of a version that this node does not read
-  foreign,      // another pair's or node's, also this node's own reflected
+  malformed,    // not a heartbeat
+  version,      // an unsupported version
+  foreign,      // from another pair or node, or this node's own, reflected
   forged,       // the right names, not the pair's key
-  misdirected,  // sent on another network than it came on: the two nodes number their networks differently
-  replayed,     // seen before, or of a life of the partner that is over
-  reordered,    // the partner's, and older than one that counted: the network did that
-  unanswered,   // the partner's, and it has not heard this life of this node: a greeting, or an old recording
-  late,         // was under way for too long, or answers what this node never sent
-  truncated,    // begins as a beat does, and is not as long
+  misdirected,  // sent on a different network: the nodes list their networks in different orders
+  replayed,     // seen before, or from an earlier incarnation of the partner
+  reordered,    // authentic, but older than one that was accepted
+  unanswered,   // authentic, but it does not acknowledge this incarnation: a first heartbeat, or a replay
+  late,         // delayed too long, or it acknowledges one that this node never sent
+  truncated,    // the magic matches, but the length does not
 };
 inline constexpr std::size_t kBeatRefusals = 10;
 std::string_view text_of(BeatRefusal refusal);
-// What any network of UDP does by itself: counted, and no refusal that an operator has to hear of.
+// True for what is normal on any UDP network. It is counted, but not reported.
 constexpr bool nobodys_fault(BeatRefusal refusal) {
   return refusal == BeatRefusal::reordered || refusal == BeatRefusal::unanswered;
 }
 
-// The key of a pair's beats.
+// Derives the key for heartbeats.
 Key beat_key(const Key& pair_key);
 
 std::array<std::byte, kBeatBytes> encode_beat(const BeatView& beat, const Key& key);
-// No input is trusted. Says nothing about authenticity.
+// Validates untrusted input, but does not authenticate it.
 std::expected<BeatView, BeatError> parse_beat(std::span<const std::byte> bytes);
 bool beat_is_authentic(std::span<const std::byte> bytes, const Key& key);
 

@@ -1,11 +1,11 @@
-// The private data of a connection: what both ends tell each other while a reliable connection is made over verbs or
-// iWARP. Layouts are fixed, little-endian, versioned and checksummed. An InfiniBand request carries 56 bytes at most,
-// and some devices pad what arrives: a longer field is read up to the layout's own length.
+// The private data that both ends exchange while they connect over verbs or iWARP. The layouts are fixed,
+// little-endian, versioned and checksummed. An InfiniBand request carries at most 56 bytes. Some devices add padding,
+// which is ignored.
 //
 // Request, 48 bytes                     Answer, 48 bytes
 //   0  magic "HAPC", version, service     0  magic "HAPA", version, service
-//   8  token (of a port; else zero)       8  two regions: address u64, length u32, key u32
-//  40  zero, crc32c of what is before    40  zero, crc32c of what is before
+//   8  token (zero except for a port)     8  two regions: address u64, length u32, key u32
+//  40  zero, crc32c of the above         40  zero, crc32c of the above
 #pragma once
 
 #include <array>
@@ -20,7 +20,7 @@ namespace hapair::ccm {
 inline constexpr std::size_t kConnectDataBytes = 48;
 inline constexpr std::uint16_t kConnectVersion = 1;
 using ConnectBytes = std::array<std::byte, kConnectDataBytes>;
-// What lets a port's connection in; drawn by the node that exposes the port's memory, told under the session's MAC.
+// Admits a connection to a port. See ccm/session/port_token.h.
 using PortToken = std::array<std::uint8_t, 32>;
 
 // What the connection is for.
@@ -34,8 +34,8 @@ struct ConnectRequest {
   PortToken token{};
 };
 
-// Memory that the answering side exposes. Where the device lets us choose, the address and (iWARP in user space) the
-// key are constants; where it does not, this is how the other side learns them. A length of zero: not there.
+// Memory that the answering side exposes. The address, and for user-space iWARP the key, are constants where the device
+// allows it. Otherwise the peer learns them here. A length of zero means that there is no region.
 struct RemoteRegion {
   std::uint64_t address = 0;
   std::uint32_t length = 0;
@@ -60,7 +60,7 @@ std::string_view text_of(ConnectDataError error);
 
 ConnectBytes encode(const ConnectRequest& request);
 ConnectBytes encode(const ConnectAnswer& answer);
-// No input is trusted.
+// The input is untrusted.
 std::expected<ConnectRequest, ConnectDataError> parse_connect_request(std::span<const std::byte> bytes);
 std::expected<ConnectAnswer, ConnectDataError> parse_connect_answer(std::span<const std::byte> bytes);
 

@@ -1,6 +1,5 @@
-// What the holder of a container's watchdog (ccmd) and the container's process 1 (hapair-node-init) tell each other,
-// over a SOCK_SEQPACKET socket: one packet a message. Holding is one connection; a second one is refused while it
-// lasts.
+// The messages between ccmd and hapair-node-init about a container's watchdog, one per SOCK_SEQPACKET packet. One
+// connection holds the watchdog, and others are refused meanwhile.
 #pragma once
 
 #include <cstddef>
@@ -12,12 +11,12 @@
 
 namespace hapair::ccm {
 
-inline constexpr std::uint32_t kContainerWatchdogMagic = 0x31445743;  // "CWD1"; another layout has another one
+inline constexpr std::uint32_t kContainerWatchdogMagic = 0x31445743;  // "CWD1"; it changes with the layout
 
 enum class ContainerWatchdogMessage : std::uint32_t {
-  hold = 1,     // `timeout_ms` is wanted, fed at `at_ns`; answered by held or refused
+  hold = 1,     // start with `timeout_ms`, fed at `at_ns`; answered by held or refused
   feed = 2,     // fed at `at_ns`; answered by fed
-  stop = 3,     // the magic word: who closes without it leaves the time running
+  stop = 3,     // like a magic close: closing without it leaves the timer running
   held = 4,     // it runs with `timeout_ms`; `cannot_stop`
   refused = 5,  // `error`; the connection is closed
   fed = 6,      // the feed of `at_ns` was read
@@ -26,7 +25,7 @@ enum class ContainerWatchdogMessage : std::uint32_t {
 struct ContainerWatchdogPacket {
   std::uint32_t magic;
   std::uint32_t message;
-  std::int64_t at_ns;  // CLOCK_BOOTTIME of the holder's decision: what was late on its way fed no later for that
+  std::int64_t at_ns;  // CLOCK_BOOTTIME when the holder decided to feed, so that a delay cannot extend the timeout
   std::uint32_t timeout_ms;
   std::uint32_t cannot_stop;
   std::int32_t error;  // errno
@@ -36,11 +35,11 @@ static_assert(sizeof(ContainerWatchdogPacket) == 32);
 static_assert(offsetof(ContainerWatchdogPacket, at_ns) == 8);
 static_assert(offsetof(ContainerWatchdogPacket, error) == 24);
 
-// What configurations may ask for (ccm/config), and thus what is taken.
+// The range that the configuration allows (ccm/config).
 inline constexpr std::uint32_t kShortestContainerTimeoutMs = 1'000;
 inline constexpr std::uint32_t kLongestContainerTimeoutMs = 600'000;
 
-// Nothing where the bytes are no packet of this layout.
+// Empty if the bytes are not a packet of this layout.
 std::optional<ContainerWatchdogPacket> container_watchdog_packet(std::span<const std::byte> bytes);
 ContainerWatchdogPacket container_watchdog_packet(ContainerWatchdogMessage message, Instant at = {});
 

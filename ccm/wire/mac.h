@@ -22,12 +22,12 @@ using Mac = std::array<std::uint8_t, kMacBytes>;
 using ShortMac = std::array<std::uint8_t, kShortMacBytes>;
 using Nonce = std::array<std::uint8_t, kNonceBytes>;
 
-// 32 secret bytes; wiped when they go. The pair's key comes from its key file, a session's from the pair's key and
-// both nonces.
+// 32 secret bytes, wiped on destruction. The pair's key comes from its key file, and a session's from the pair's key
+// and both nonces.
 class Key {
  public:
   Key() = default;
-  // Any secret of at least 32 bytes; it is hashed, so every byte of it counts.
+  // Hashes a secret of at least 32 bytes.
   static Key from_secret(std::span<const std::byte> secret);
   // The inverse of bytes().
   static Key from_bytes(std::span<const std::uint8_t, kKeyBytes> bytes);
@@ -43,7 +43,7 @@ class Key {
   std::array<std::uint8_t, kKeyBytes> bytes_{};
 };
 
-// The MAC of all parts, in order. Parts are of fixed width wherever this is used, so their borders need no mark.
+// The MAC of the concatenated parts. All callers use fixed-width parts, so no separator is needed.
 Mac mac_of(const Key& key, std::initializer_list<std::span<const std::byte>> parts);
 ShortMac short_mac_of(const Key& key, std::initializer_list<std::span<const std::byte>> parts);
 // Without a key.
@@ -51,7 +51,7 @@ Digest digest_of(std::span<const std::byte> bytes);
 // In constant time.
 bool same(std::span<const std::uint8_t> a, std::span<const std::uint8_t> b);
 
-// Starts libsodium. Safe to call more than once; false means that the machine has no source of randomness.
+// Initializes libsodium; it may be called repeatedly. Returns false if there is no source of randomness.
 bool start_crypto();
 
 class SystemRandom final : public Random {

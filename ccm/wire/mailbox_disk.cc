@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t kCovered = offsetof(DiskHeaderLayout, crc);
 
-// Of versions 1 and 2 the checksum lay before where the id lies now.
+// Versions 1 and 2 had the checksum where the ID is now.
 DiskError older_one(std::span<const std::byte> block) {
   constexpr std::size_t kCoveredThen = 116;
   std::uint32_t crc = 0;
@@ -66,7 +66,7 @@ std::expected<DiskAreaId, DiskError> check_disk_header(std::span<const std::byte
     return std::unexpected(blank ? DiskError::blank : DiskError::no_area);
   }
   if (header.version == 1 || header.version == 2) return std::unexpected(older_one(block));
-  // Before the checksum, which a newer version may have moved.
+  // Check this before the checksum, which a newer version may have moved.
   if (header.version > kDiskVersion) return std::unexpected(DiskError::version);
   if (header.crc != crc32c(block.first(kCovered))) return std::unexpected(DiskError::malformed);
   if (header.version != kDiskVersion) return std::unexpected(DiskError::version);

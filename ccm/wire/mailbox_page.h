@@ -1,6 +1,6 @@
-// The mailbox page: the 4096 bytes of a node that its partner may write. Sixteen slots of 256 bytes; each kind of
-// record has its own slot, so a late write of one kind never covers another. Every record carries a MAC: a byte that is
-// not authenticated changes nothing but a counter.
+// The mailbox page: the 4096 bytes of a node that its partner may write. It has sixteen slots of 256 bytes, one for
+// each kind of record, so a late write never overwrites another kind. Every record has a MAC. Unauthenticated data only
+// increments a counter.
 //
 //   slot 0 hello (step 2)   slot 1 connected (step 4)   slot 2 poison (poison.h)   slot 3 beat   slots 4 to 15 zero
 #pragma once
@@ -35,14 +35,14 @@ struct RecordLayout {
   std::array<char, kNameBytes> pair;
   std::array<char, kNameBytes> from;
   std::uint64_t from_incarnation;
-  std::uint64_t to_incarnation;  // "I saw i"
+  std::uint64_t to_incarnation;  // the receiver's, as the writer read it
   std::array<std::uint8_t, 16> from_boot_id;
   Nonce from_nonce;
   Nonce to_nonce;                           // the nonce read in step 1: a record for an older nonce is stale
-  std::array<std::uint8_t, 16> to_boot_id;  // of poison; zero in the others
-  std::uint64_t serial;                     // of poison and beat: rises in the life of the writer
-  std::uint64_t order_mark;  // of poison. 1: the order of that serial is withdrawn; 2: the node is to be reset
-  Mac mac;                   // hello and beat: under the pair's key; connected and poison: under the session's
+  std::array<std::uint8_t, 16> to_boot_id;  // poison only; otherwise zero
+  std::uint64_t serial;                     // poison and beat: rises within the writer's incarnation
+  std::uint64_t order_mark;                 // poison only. 1: that order is withdrawn; 2: it demands a reset
+  Mac mac;  // hello and beat: under the pair's key; connected and poison: under the session's
   std::array<std::uint8_t, 16> zero_c;
 };
 static_assert(sizeof(RecordLayout) == kRecordBytes);
@@ -67,21 +67,21 @@ struct RecordView {
   BootId from_boot_id;
   Nonce from_nonce{};
   Nonce to_nonce{};
-  BootId to_boot_id{};       // of poison, never the unknown one
-  std::uint64_t serial = 0;  // of poison and beat, never 0
-  bool withdrawn = false;    // of poison, as the next
+  BootId to_boot_id{};       // poison only; never the unknown ID
+  std::uint64_t serial = 0;  // poison and beat; never 0
+  bool withdrawn = false;    // this and the next: poison only
   bool resets = false;
 };
 
 enum class RecordError : std::uint8_t {
   empty,      // all zero: nothing was written yet
-  torn,       // the CRC does not match: look again
-  malformed,  // whole, but not a record of that slot
+  torn,       // the CRC does not match; read it again
+  malformed,  // intact, but not valid for that slot
 };
 std::string_view text_of(RecordError error);
 
 std::array<std::byte, kRecordBytes> encode_record(const RecordView& record, const Key& key);
-// `bytes` is one slot. Says nothing about authenticity.
+// Parses one slot, but does not authenticate it.
 std::expected<RecordView, RecordError> parse_record(std::span<const std::byte> bytes, RecordKind expected_kind);
 bool record_is_authentic(std::span<const std::byte> bytes, const Key& key);
 

@@ -1,14 +1,13 @@
-// A notice: what a node's agent publishes (AgentBlockLayout), as it stands beside the node's beat in the same block of
-// a mailbox disk, so that a planned move works with every network gone. One write carries both.
+// A notice is hapaird's published block (AgentBlockLayout), written to a mailbox disk together with the heartbeat. It
+// lets a planned move work without any network.
 //
-//   of the node's block
-//      0  the beat (BeatDatagramLayout)
-//    512  the notice (NoticeLayout), in sectors of its own where they are small
+//   offset in the node's block
+//      0  the heartbeat (BeatDatagramLayout)
+//    512  the notice (NoticeLayout)
 //
-// The MAC is under a key of its own, derived from the pair's, and covers the beat too: so whose the notice is, of which
-// life, and that it was made a moment ago, is what the beat beside it proves (ccm/network/beat_exchange.h), and a
-// notice of another write than its beat's is none. Whether what it says is newer than what a page said is
-// agent/core/partner/partner_blocks.h's to decide.
+// The MAC uses a key derived from the pair's, and also covers the heartbeat. So the heartbeat proves the notice's
+// sender, incarnation and freshness (ccm/network/beat_exchange.h), and a notice from a different write is rejected.
+// agent/core/partner/partner_blocks.h decides whether it is newer than the last page.
 #pragma once
 
 #include <array>
@@ -34,11 +33,11 @@ struct NoticeLayout {
   std::uint64_t magic;
   std::uint16_t version;
   std::array<std::uint8_t, 6> zero;
-  std::uint64_t incarnation;  // of the beat in the same write, as is its sequence
+  std::uint64_t incarnation;  // this and the sequence match the heartbeat's
   std::uint64_t sequence;
   AgentBlockLayout agent;
-  ShortMac mac;       // of the beat's bytes and of all before it here
-  std::uint32_t crc;  // CRC32C of all before it: tells half a write from a forgery
+  ShortMac mac;       // over the heartbeat and the fields above
+  std::uint32_t crc;  // CRC32C of the fields above; it distinguishes a torn write from a forgery
   std::uint32_t zero_b;
 };
 static_assert(sizeof(NoticeLayout) == 1144);
@@ -50,32 +49,32 @@ static_assert(offsetof(NoticeLayout, mac) == 1120);
 static_assert(offsetof(NoticeLayout, crc) == 1136);
 static_assert(kBeatBytes <= kNoticeAt && kNoticeAt + sizeof(NoticeLayout) <= kDiskBlockBytes);
 
-// Why the notice beside a beat that counts does not.
+// Why the notice beside an accepted heartbeat was rejected.
 enum class NoticeRefusal : std::uint8_t {
-  malformed,  // neither a notice nor the zeros that a node without one leaves there
-  version,    // of a version that this node does not read
-  torn,       // half a write, or of another write than the beat beside it
-  forged,     // whole, and without the pair's key over it and that beat
+  malformed,  // neither a notice nor all zeros
+  version,    // an unsupported version
+  torn,       // partly written, or from a different write than the heartbeat
+  forged,     // intact, but the MAC is wrong
 };
 inline constexpr std::size_t kNoticeRefusals = 4;
 std::string_view text_of(NoticeRefusal refusal);
-// Half a write is read where both nodes come to the block at once: the next beat brings the whole.
+// A torn read is normal when both nodes access the block at once. The next heartbeat repairs it.
 constexpr bool nobodys_fault(NoticeRefusal refusal) { return refusal == NoticeRefusal::torn; }
 
 using DiskBlock = std::array<std::byte, kDiskBlockBytes>;
 
-// The key of a pair's notices.
+// Derives the key for notices.
 Key notice_key(const Key& pair_key);
 
-// Makes `block` the one to write: `beat` (as encoded) and beside it the notice. No allocation.
+// Fills `block` with the encoded `beat` and the notice. Does not allocate.
 void encode_notice(DiskBlock& block, std::span<const std::byte, kBeatBytes> beat, const AgentBlockLayout& agent,
                    const Key& key);
 struct Notice {
-  bool there = false;  // false: zeros, of a ccmd that writes none
+  bool there = false;  // false: all zeros, from a ccmd that writes no notices
   AgentBlockLayout agent{};
 };
-// Beside `beat`, which came in that very block and counts. No input is trusted; what the agent's block says is checked
-// by whoever reads it.
+// `beat` is the accepted heartbeat from the same block. The input is untrusted, and the caller must validate hapaird's
+// block.
 std::expected<Notice, NoticeRefusal> open_notice(std::span<const std::byte> block, const BeatView& beat,
                                                  const Key& key);
 

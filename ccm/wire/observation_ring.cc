@@ -70,7 +70,7 @@ ObservationReader::ObservationReader(ObservationRing& ring)
 bool ObservationReader::next(ObservationLayout& into) {
   const std::uint64_t written = std::atomic_ref<std::uint64_t>(ring_->written).load(std::memory_order_acquire);
   while (seen_ < written) {
-    // The slot after the newest may be in the middle of being written, so one less than all can be counted on.
+    // The slot after the newest may be partly overwritten, so one slot less is usable.
     if (written - seen_ >= kObservationSlots) {
       const std::uint64_t oldest = written - kObservationSlots + 1;
       missed_ += oldest - seen_;

@@ -1,5 +1,5 @@
-// The two ends of the ring of observations: one writer (the CCM), any number of readers (its clients), no locks. A
-// reader that is slower than the ring loses the oldest observations and knows how many.
+// The lock-free ring of observations, with one writer (the CCM) and any number of readers. A slow reader loses the
+// oldest observations and learns how many.
 #pragma once
 
 #include <cstdint>
@@ -10,9 +10,9 @@ namespace hapair::ccm {
 
 class ObservationWriter {
  public:
-  // `ring` outlives this; it is zero before the first writer takes it.
+  // `ring` must outlive this, and is initially zero.
   explicit ObservationWriter(ObservationRing& ring);
-  // Gives the observation its serial and shows it.
+  // Assigns the serial and publishes the observation.
   void write(ObservationLayout& observation);
   void write_self(const CcmSelfLayout& self);
   [[nodiscard]] std::uint64_t newest() const { return serial_; }  // 0: none yet
@@ -24,7 +24,7 @@ class ObservationWriter {
 
 class ObservationReader {
  public:
-  // Begins behind the newest observation: what was seen before this reader came is not news to it.
+  // Starts after the newest observation.
   explicit ObservationReader(ObservationRing& ring);
   bool next(ObservationLayout& into);
   [[nodiscard]] std::uint64_t missed() const { return missed_; }

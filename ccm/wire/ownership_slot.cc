@@ -16,12 +16,12 @@ bool is_side(std::uint8_t value) {
   return value == static_cast<std::uint8_t>(PairSide::lower) || value == static_cast<std::uint8_t>(PairSide::upper);
 }
 
-// A value is there where there must be one, and whole.
+// A value must be complete if `there`, and otherwise zero.
 bool value_fits(bool there, std::uint64_t epoch, std::uint8_t owner) {
   return there ? epoch != 0 && is_side(owner) : epoch == 0 && owner == 0;
 }
 
-// The writer's numbers are odd of the lower node and even of the upper, so no two nodes ever use one.
+// The lower node uses odd numbers and the upper node even ones, so they never collide.
 bool number_is_of(std::uint64_t number, PairSide side) {
   return number == 0 || number % 2 == (side == PairSide::lower ? 1 : 0);
 }

@@ -1,9 +1,8 @@
-// What one node has written about the ownership of one pool on one mailbox disk: its block of Disk Paxos (Gafni,
-// Lamport 2002). 216 bytes at the start of the slot's block (mailbox_disk.h), so that a write is whole or not there on
-// disks with either size of sector; little-endian, of fixed width; the MAC is under a key of its own, derived from the
-// pair's, and covers everything before it.
+// One node's Disk Paxos block (Gafni and Lamport, 2002) for one pool on one mailbox disk. Its 216 bytes start the
+// slot's block (mailbox_disk.h), so a write is atomic with either sector size. Fields are little-endian and of fixed
+// width. The MAC covers everything before it, under a key derived from the pair's.
 //
-// Ownership is a row of instances, numbered from 1. Each decides one value: at which epoch which node owns the pool.
+// Ownership is a sequence of Paxos instances, numbered from 1. Each decides one value: an owner and an epoch.
 #pragma once
 
 #include <array>
@@ -24,7 +23,7 @@ inline constexpr std::uint16_t kSlotVersion = 1;
 inline constexpr std::size_t kSlotBytes = 216;
 inline constexpr std::size_t kMaxOwnershipDisks = 3;
 
-// Of the two nodes' names the one that sorts first, or the other. Values are the disk's.
+// The lower node's name sorts first. The values are disk format.
 enum class PairSide : std::uint8_t { none = 0, lower = 1, upper = 2 };
 inline constexpr PairSide other(PairSide side) {
   switch (side) {
@@ -45,9 +44,9 @@ struct OwnershipSlotLayout {
   std::uint64_t magic;
   std::uint16_t version;
   std::uint8_t side;   // PairSide of the writer
-  std::uint8_t pool;   // its place in the configuration
-  std::uint8_t disk;   // this disk's place among the disks that decide
-  std::uint8_t disks;  // how many of them there are
+  std::uint8_t pool;   // its index in the configuration
+  std::uint8_t disk;   // this disk's index among the voting disks
+  std::uint8_t disks;  // the number of voting disks
   std::uint8_t founded;
   std::uint8_t zero;
   std::array<char, kNameBytes> pair;
@@ -82,26 +81,26 @@ struct OwnershipValue {
   PairSide owner = PairSide::none;
   bool operator==(const OwnershipValue&) const = default;
 };
-// What an instance came to; instance 0: none has come to anything yet.
+// The value that an instance decided. Instance 0 means that none has been decided.
 struct OwnershipDecision {
   std::uint64_t instance = 0;
   OwnershipValue value;
   bool operator==(const OwnershipDecision&) const = default;
 };
-// The words of the paper are in parentheses.
+// The paper's names are in parentheses.
 struct OwnershipSlot {
-  std::uint64_t life = 0;       // of the writer's program: drawn at its start, never 0
-  std::uint64_t sequence = 0;   // of the writes of that life, from 1
-  bool founded = false;         // all disks have a slot of the writer; before, it uses no ballot
+  std::uint64_t life = 0;       // identifies one run of the writer; random, never 0
+  std::uint64_t sequence = 0;   // counts the writes of that run, from 1
+  bool founded = false;         // the writer has a slot on every disk; until then it starts no ballot
   std::uint64_t instance = 0;   // that `ballot` and `vote` belong to: the last decided one or the next
-  std::uint64_t ballot = 0;     // (mbal) the highest that the writer began; odd of the lower node, even of the upper
+  std::uint64_t ballot = 0;     // (mbal) the highest that the writer began; odd for the lower node, even for the upper
   std::uint64_t voted_in = 0;   // (bal) the ballot of `vote`; 0: no vote in this instance
   OwnershipValue vote{};        // (inp)
   OwnershipDecision decided{};  // the last decision that the writer knows
   bool operator==(const OwnershipSlot&) const = default;
 };
 
-// Which slot of which disk.
+// Identifies a slot on a disk.
 struct SlotPlace {
   DiskPair of;  // as this node sees it
   PairSide writer = PairSide::none;
@@ -114,23 +113,23 @@ struct SlotPlace {
 };
 
 enum class SlotError : std::uint8_t {
-  blank,         // zeros: nothing was written there since the area was made
-  garbage,       // no slot, or half of one
-  version,       // of a version that this node does not read
+  blank,         // all zeros: never written
+  garbage,       // not a slot, or torn
+  version,       // an unsupported version
   foreign_pair,  // another pair's
-  foreign_node,  // not the node's whose place it is
+  foreign_node,  // written by the wrong node
   foreign_pool,  // another pool's: the nodes list their pools in different orders
-  misplaced,     // written for another disk, pool place or number of disks
-  forged,        // not under the pair's key
-  malformed,     // the pair's own, and its numbers contradict each other
+  misplaced,     // written for another disk, pool index or number of disks
+  forged,        // the MAC is wrong
+  malformed,     // authentic, but inconsistent
 };
 std::string_view text_of(SlotError error);
 
-// The key of a pair's slots.
+// Derives the key for slots.
 Key slot_key(const Key& pair_key);
 
 std::array<std::byte, kSlotBytes> encode_slot(const OwnershipSlot& slot, const SlotPlace& place, const Key& key);
-// `block` is the slot's, whole. No input is trusted.
+// `block` is the slot's whole block. It is untrusted.
 std::expected<OwnershipSlot, SlotError> decode_slot(std::span<const std::byte> block, const SlotPlace& place,
                                                     const Key& key);
 // The same, but an authentic slot of a pool that is not among `pools` is blank: that pool was removed, and the

@@ -1,5 +1,5 @@
-// Tells a page that says no more than the one before, but that everything beats on, from one that has news: who acts on
-// news wants it at once, and need not be woken for the rest. Pure; no allocation.
+// Detects whether a page differs from the previous one in more than its heartbeats. Clients are woken at once only for
+// such changes. Pure; does not allocate.
 #pragma once
 
 #include <array>
@@ -13,13 +13,13 @@ namespace hapair::ccm {
 
 class PageNews {
  public:
-  // `page` is whole, and the next that was read after the one given before; the first has news. So has one whose CCM
-  // has not beaten since, and the first in which it has again. What clients tell of their beats and work, and how long
-  // a phase lasts, is no news.
+  // Takes each intact page in order, and returns true if it has news. The first page does. So does a page whose
+  // heartbeat has not advanced, and the first after it resumes. Clients' heartbeats and progress, and the age of the
+  // phase, are ignored.
   bool take(std::span<const std::byte, kPageBytes> page);
-  // The last one said something else than the one before: it has news not only because nothing beats.
+  // True if the last page's content changed, rather than only its heartbeat having stopped.
   [[nodiscard]] bool says_other() const { return says_other_; }
-  // The next page has news, whatever it says.
+  // Makes the next page count as news.
   void forget() { known_ = false; }
 
  private:
@@ -27,7 +27,7 @@ class PageNews {
   bool stood_ = false;
   bool says_other_ = false;
   std::uint64_t beat_ = 0;
-  std::array<std::byte, kPageBytes> last_{};  // with zeros for what moves by itself
+  std::array<std::byte, kPageBytes> last_{};  // with the ignored fields zeroed
 };
 
 }  // namespace hapair::ccm

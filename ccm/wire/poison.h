@@ -1,14 +1,13 @@
-// Poison: a node tells its partner's CCM to stop every pool that runs there, and learns from it when that is true. What
-// crosses the wire and what a node's own processes tell each other of it.
+// Poison: a node orders its partner's CCM to stop all pools there, and learns when they have stopped. This file has the
+// wire format, and the messages between a node's own daemons.
 //
-// The order is a record of the mailbox page (mailbox_page.h, slot 2), under the session's key. It names the two CCMs by
-// their incarnations and this session's nonces, the life of the target's kernel, and a serial: one that is late,
-// repeated, or for another life of the target changes nothing but a counter. One that the giver waits for no more is
-// written again with the mark that it is withdrawn: else a node that was hung would stop everything for nobody.
+// The order is a record in slot 2 of the mailbox page (mailbox_page.h), under the session's key. It names both
+// incarnations, the session's nonces, the target's boot ID and a serial. A late or repeated order, or one for another
+// boot, only increments a counter. If the sender stops waiting, it rewrites the order as withdrawn. Otherwise a node
+// that recovers from a hang would stop its pools for nothing.
 //
-// The answer is on the target's status page, in the part that seldom changes. It counts only from a page with the
-// session's MAC, which covers it together with the incarnation and the boot id of whoever answers: so it has no MAC of
-// its own. It names the order that it answers.
+// The answer is in the rarely changing part of the target's status page, and names the order. It needs no MAC of its
+// own: it counts only on a page with the session's MAC, which also covers the incarnation and the boot ID.
 #pragma once
 
 #include <cstddef>
@@ -20,19 +19,19 @@
 
 namespace hapair::ccm {
 
-// Of SessionBlockLayout::capabilities.
+// Bits of SessionBlockLayout::capabilities.
 inline constexpr std::uint64_t kCapabilityPoison = 1;
 inline constexpr std::uint64_t kCapabilityPoisonReset = 2;  // PoisonOrder::resets is understood
 
 struct PoisonOrder {
-  Incarnation from;          // of the CCM that gives it
+  Incarnation from;          // the sender's
   std::uint64_t serial = 0;  // 0: none was given
-  bool withdrawn = false;    // nobody waits for it any more: what has not been done for it need not be done
-  bool resets = false;       // the node is to be reset at once, whatever runs there: more hangs on it than pools
+  bool withdrawn = false;    // the sender no longer waits, so remaining steps may be skipped
+  bool resets = false;       // reset at once, because more than pools depends on it
   bool operator==(const PoisonOrder&) const = default;
 };
 
-// What is to be written of this node's own order.
+// This node's own order, as it is to be written.
 struct PoisonWrite {
   std::uint64_t serial = 0;
   bool withdrawn = false;
@@ -40,32 +39,32 @@ struct PoisonWrite {
   bool operator==(const PoisonWrite&) const = default;
 };
 
-// Of the number by which an agent asks for an order (PoisonSelfLayout::asked): the partner is to be reset.
+// A bit in the request number (PoisonSelfLayout::asked) that demands a reset.
 inline constexpr std::uint64_t kPoisonResets = std::uint64_t{1} << 63;
 
-// How far the target is. Wire format.
+// The target's progress. Wire format.
 enum class PoisonState : std::uint8_t {
   none = 0,
-  accepted = 1,   // taken; its agent is to stop the pools
-  stopped = 2,    // nothing of any pool runs there, and nothing is started there without a proof that is newer
-  resetting = 3,  // they did not stop in time: it resets itself, and only its next life shows that it did
+  accepted = 1,   // its hapaird must now stop the pools
+  stopped = 2,    // no resource runs there, and none starts without newer proof
+  resetting = 3,  // they did not stop in time, so it resets; only a new boot ID confirms that
   cannot = 4,     // they did not stop, and it cannot reset itself either: PoisonReason
 };
 inline constexpr std::uint8_t kPoisonStates = 5;
 std::string_view text_of(PoisonState state);
 
-// Why a target cannot. Wire format; what a later version adds is shown as unknown.
+// Why a target cannot reset. Wire format; later values are shown as unknown.
 enum class PoisonReason : std::uint8_t {
   none = 0,
   no_reset = 1,         // ccm.poison.reset is "none"
   no_watchdog = 2,      // it holds no watchdog that could reset it
-  watchdog_failed = 3,  // the watchdog was not fed any more, and did not reset it within its bound
-  sysrq_failed = 4,     // the kernel did not take it; `error` is its errno
+  watchdog_failed = 3,  // the starved watchdog did not reset it within its bound
+  sysrq_failed = 4,     // the write failed with errno `error`
 };
 std::string_view text_of(PoisonReason reason);
 
 struct PoisonAnswerLayout {
-  std::uint64_t from_incarnation;  // of the order that is answered, as `serial`
+  std::uint64_t from_incarnation;  // this and `serial` identify the order
   std::uint64_t serial;
   std::uint8_t state;   // PoisonState
   std::uint8_t reason;  // PoisonReason
@@ -79,26 +78,26 @@ static_assert(offsetof(PoisonAnswerLayout, serial) == 8);
 static_assert(offsetof(PoisonAnswerLayout, state) == 16);
 static_assert(offsetof(PoisonAnswerLayout, error) == 20);
 
-// How far this node's own order against its partner is, as its CCM tells the agent that wanted it.
+// The progress of this node's own order, as ccmd reports it to hapaird.
 enum class PoisonProgress : std::uint8_t {
   none = 0,
   written = 1,    // it is in the partner's mailbox, or on its way
-  accepted = 2,   // PoisonState, as the next three
-  resetting = 3,  // goes on until the partner is seen no more, or in another life
+  accepted = 2,   // this and the next three mirror PoisonState
+  resetting = 3,  // lasts until the partner disappears or shows a new boot ID
   stopped = 4,
   cannot = 5,
   no_rail = 6,    // no rail is connected, so nothing was written
-  not_known = 7,  // the partner's CCM does not know poison, so nothing was written
+  not_known = 7,  // the partner's ccmd does not support poison, so nothing was written
   lost = 8,       // every rail was lost before there was an answer
   restarted = 9,  // the partner's CCM restarted before there was an answer
-  rebooted = 10,  // the partner is in another life of its kernel
+  rebooted = 10,  // the partner has a new boot ID
 };
-// Nothing more comes of that order.
+// True if the order can make no further progress.
 bool is_final(PoisonProgress progress);
 
 struct PoisonSelfLayout {
   // The partner's order against this node.
-  std::uint64_t number;  // counts orders in this CCM's life, from 1; 0: there was none
+  std::uint64_t number;  // counts the orders of this incarnation, from 1; 0: none
   std::uint64_t from_incarnation;
   std::uint64_t serial;
   std::int64_t accepted_at_ns;  // CLOCK_BOOTTIME
@@ -106,9 +105,9 @@ struct PoisonSelfLayout {
   std::uint8_t reason;          // PoisonReason
   // This node's order against its partner.
   std::uint8_t progress;        // PoisonProgress
-  std::uint8_t partner_reason;  // of `cannot`
+  std::uint8_t partner_reason;  // set for `cannot`
   std::int32_t partner_error;
-  std::uint64_t asked;  // the number by which the agent asked for what `progress` is about; 0: it asks for none
+  std::uint64_t asked;  // the request number that `progress` refers to; 0: none
 };
 static_assert(sizeof(PoisonSelfLayout) == 48);
 static_assert(offsetof(PoisonSelfLayout, state) == 32);

@@ -28,7 +28,7 @@ bool session_block_is_sound(const SessionBlockLayout& block) {
     return port.slot < kMaxClients && port.index < kMaxClientPorts && port.rail < kMaxRails &&
            port.rights <= (kPartnerReads | kPartnerWrites) && port.avoids < 1U << kMaxRails;
   });
-  // A port is told once.
+  // Each port may appear only once.
   const auto twice = [&](const SessionPortLayout& one) {
     return std::ranges::count_if(ports, [&](const SessionPortLayout& other) {
              return other.slot == one.slot && other.index == one.index;

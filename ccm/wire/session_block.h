@@ -1,13 +1,11 @@
-// The session's part of a status page: what a node tells its partner of itself and of its clients' ports. It is state,
-// not messages: each node shows all of it on every rail, so nothing can be lost, and whoever reads the newest page
-// knows everything. It counts only from a page that carries the session's MAC.
+// The session's part of a status page, which describes the node and its clients' ports. It is state rather than
+// messages: every rail shows all of it, so nothing can be lost. It counts only on a page with the session's MAC.
 //
 //   offset in the page
 //   1840  protocol_min, protocol_max, rails, port_count, capabilities, software   64 bytes
-//   1904  16 ports of 24 bytes: of which client, how large, over which rail it is reached, what it reaches
+//   1904  16 ports of 24 bytes: client, size, rail, exposure and connection
 //
-// The clients themselves are in the page's client slots; a port belongs to the partner's port of the same client name
-// and index.
+// The clients are in the page's client slots. A port pairs with the partner's port of the same client name and index.
 #pragma once
 
 #include <array>
@@ -19,7 +17,7 @@ namespace hapair::ccm {
 
 inline constexpr std::uint16_t kSessionProtocolMin = 1;
 inline constexpr std::uint16_t kSessionProtocolMax = 1;
-inline constexpr std::size_t kMaxPorts = 16;  // of a node
+inline constexpr std::size_t kMaxPorts = 16;  // per node
 inline constexpr std::size_t kMaxClientPorts = 4;
 
 // What the partner may do with a port's memory.
@@ -27,12 +25,12 @@ inline constexpr std::uint8_t kPartnerReads = 1;
 inline constexpr std::uint8_t kPartnerWrites = 2;
 
 struct SessionPortLayout {
-  std::uint8_t slot;       // of its client on this page
+  std::uint8_t slot;       // its client's slot on this page
   std::uint8_t index;      // among that client's ports
   std::uint8_t rail;       // over which the partner reaches it
   std::uint8_t rights;     // kPartnerReads, kPartnerWrites
-  std::uint32_t exposure;  // another number each time the memory is opened to the partner; 0: it is not
-  std::uint32_t reaches;   // the partner's exposure that this node's connection is up to; 0: none
+  std::uint32_t exposure;  // changes each time the memory is exposed to the partner; 0: not exposed
+  std::uint32_t reaches;   // the partner's exposure that this node is connected to; 0: none
   std::uint8_t avoids;     // bit i: over rail i this node could not reach the partner's port, and asks for another one
   std::array<std::uint8_t, 3> zero;
   std::uint64_t memory_bytes;
@@ -51,7 +49,7 @@ struct SessionBlockLayout {
   std::uint8_t port_count;
   std::uint16_t zero_a;
   std::uint64_t capabilities;     // kCapability... (poison.h); unknown bits are no error
-  std::array<char, 24> software;  // version, for people
+  std::array<char, 24> software;  // the version, for display
   std::uint64_t serial;           // rises with every change: pages of several rails may be read in any order
   std::array<std::uint8_t, 16> zero_b;
   std::array<SessionPortLayout, kMaxPorts> ports;
@@ -63,7 +61,7 @@ static_assert(offsetof(SessionBlockLayout, software) == 16);
 static_assert(offsetof(SessionBlockLayout, serial) == 40);
 static_assert(offsetof(SessionBlockLayout, ports) == 64);
 
-// How the negotiation of the protocol stands.
+// The state of the protocol negotiation.
 enum class SessionState : std::uint8_t {
   none = 0,         // the partner has not been heard
   established = 1,  // both speak `protocol()`
@@ -71,7 +69,7 @@ enum class SessionState : std::uint8_t {
 };
 std::string_view text_of(SessionState state);
 
-// Every field has a value that this version defines; authenticity is the caller's to know.
+// True if every field has a value that this version defines. The caller checks authenticity.
 bool session_block_is_sound(const SessionBlockLayout& block);
 
 }  // namespace hapair::ccm

@@ -29,7 +29,7 @@ constexpr std::uint64_t kLargestMs = (std::uint64_t{1} << 42) - 1;
 bool known_phase(std::uint8_t value) { return value <= static_cast<std::uint8_t>(BootPhase::panicked); }
 bool known_handshake(std::uint8_t value) { return value <= static_cast<std::uint8_t>(HandshakeState::refused); }
 bool known_client_state(std::uint8_t value) { return value <= static_cast<std::uint8_t>(ClientState::left); }
-// As the registry lets one in: operators see it in their terminal.
+// Applies the registry's rule, because the name is shown in terminals.
 bool is_client_name(const std::array<char, 24>& field) {
   const std::string_view name = name_in(field);
   return !name.empty() && name.size() < field.size() &&

@@ -1,18 +1,17 @@
-// The status page: the 4096 bytes of a node that its partner may read, at a predetermined remote address.
+// The status page: the 4096 bytes of a node that its partner may read, at a fixed remote address.
 //
-// Everything is little-endian and of fixed width. A reader takes the whole page in one read, so it can be torn by the
-// writer; `sequence` (even when whole) and the CRC32C tell. So they do of a page whose first part alone was read anew.
-// After the handshake `page_mac` proves, under the session's key, that the partner wrote it. Before, a page proves
-// nothing but that something answers. The MAC is over the digest of what seldom changes instead of that itself, so that
-// a beat costs neither side the hash of a whole page.
+// Fields are little-endian and of fixed width. A read can race with the writer. `sequence` (even when stable) and the
+// CRC32C detect that, also if only the first part was reread. After the handshake, `page_mac` proves under the
+// session's key that the partner wrote the page. Before it, a page only shows that something answers. The MAC covers a
+// digest of the rarely changing part, so that a heartbeat does not hash the whole page.
 //
 //   offset
 //      0  magic, sequence, crc32c            the CRC covers all bytes from 16 on
 //     16  layout_min, layout_max             the layouts that the writer can read and write
 //     24  pair, node, incarnation, boot id, phase, handshake, nonce, beat, proof
-//    240  8 client slots of 64 bytes         who is registered with the CCM, each one's own beat, and its progress
-//         from here on what seldom changes
-//    752  the agent's block, 64 + 16 * 64    pools, owners and epochs as the agent sees them; the CCM only copies it
+//    240  8 client slots of 64 bytes         each registered client, its heartbeat and its progress
+//         the rest changes rarely
+//    752  hapaird's block, 64 + 16 * 64      pools, owners and epochs; the CCM only copies it
 //   1840  the session's block (session_block.h)
 //   2288  the answer to the partner's poison (poison.h)
 //   2320  zero
@@ -45,18 +44,18 @@ inline constexpr std::size_t kNameBytes = 32;  // zero-padded
 inline constexpr std::size_t kMaxClients = 8;
 inline constexpr std::size_t kMaxPools = 16;
 
-// The remote addresses (IOVA) are constants of the layout: a partner needs no exchange to know where to read.
+// The remote addresses (IOVA) are constants, so the partner knows where to read without an exchange.
 inline constexpr std::uint64_t kStatusAddress = 0x4841'0000'0000;
 inline constexpr std::uint64_t kMailboxAddress = 0x4841'0001'0000;
 
 struct ClientSlotLayout {
   std::array<char, 24> name;
   std::uint64_t beat;
-  std::uint64_t life;  // drawn at registration: a restarted client is another one
+  std::uint64_t life;  // random for each registration, so that a restart is visible
   std::uint32_t pace_us;
   std::uint8_t state;  // ClientState
   std::array<std::uint8_t, 3> zero;
-  // What it tells of its own work (Progress of ccm/client); all zero where it tells nothing.
+  // The client's Progress (ccm/client); all zero if it reports none.
   std::uint64_t completed;
   std::uint32_t outstanding;
   std::uint32_t stall_limit_ms;
@@ -69,7 +68,7 @@ static_assert(offsetof(ClientSlotLayout, completed) == 48);
 static_assert(offsetof(ClientSlotLayout, outstanding) == 56);
 static_assert(offsetof(ClientSlotLayout, stall_limit_ms) == 60);
 
-// The meaning of the numbers is agent/core's; the CCM neither reads nor checks them.
+// agent/core defines these values. The CCM neither reads nor checks them.
 struct PoolEntryLayout {
   std::array<char, kNameBytes> name;
   std::uint64_t epoch;
@@ -96,17 +95,16 @@ static_assert(offsetof(PoolEntryLayout, directive) == 60);
 
 struct AgentBlockLayout {
   std::uint64_t serial;              // rises with every publication; 0: the agent has published nothing yet
-  std::uint64_t agent_life;          // drawn at the agent's start
-  std::uint64_t shared_config_hash;  // of what both nodes' configurations must agree on
+  std::uint64_t agent_life;          // random for each run of hapaird
+  std::uint64_t shared_config_hash;  // a hash of the settings that both nodes must share
   std::uint16_t pool_count;
   std::uint8_t node_state;
   std::uint8_t flags;
-  std::uint32_t
-      maintenance_left_s;  // of a node in maintenance: how long it still lasts, rounded up; 0: no end was given
+  std::uint32_t maintenance_left_s;  // the remaining time of maintenance, rounded up; 0: unlimited
   std::uint64_t saw_partner_serial;  // the partner's `serial` that this publication has taken into account
-  std::uint64_t saw_partner_life;    // of its agent whose publications are taken now; 0: none are
-  std::uint64_t lease_over_ms;  // from a claim that is decided until a lease of the publisher's is over; 0: it has none
-  std::uint64_t mailbox;        // which mailbox disks the publisher's leases rest on; 0: none
+  std::uint64_t saw_partner_life;    // the run of the partner's hapaird whose publications are accepted; 0: none
+  std::uint64_t lease_over_ms;  // the time from a decided claim until the publisher's lease has expired; 0: no leases
+  std::uint64_t mailbox;        // identifies the mailbox disks of the publisher's leases; 0: none
   std::array<PoolEntryLayout, kMaxPools> pools;
 };
 static_assert(sizeof(AgentBlockLayout) == 64 + kMaxPools * 64);
@@ -130,14 +128,14 @@ struct StatusPageLayout {
   std::uint8_t handshake;  // HandshakeState
   std::uint8_t trouble;    // bits: kTroubleNoKey and so on
   std::uint8_t zero_a;
-  std::uint32_t pace_us;         // between two of the CCM's beats
+  std::uint32_t pace_us;         // the CCM's heartbeat interval
   std::uint64_t phase_since_ms;  // how long the node has been in this phase
   Nonce nonce;
   std::uint64_t ccm_beat;
-  std::uint64_t proof_for_incarnation;  // whose nonce `proof` is over; 0: none
+  std::uint64_t proof_for_incarnation;  // the incarnation whose nonce `proof` covers; 0: none
   Mac proof;
-  // Under the session key, of bytes 16 to 751 with zeros for itself, and of the digest of the rest; zero while there is
-  // no session.
+  // Under the session key, over bytes 16 to 751 (with this field zero) and the digest of the rest. Zero without a
+  // session.
   ShortMac page_mac;
   std::array<std::uint8_t, 16> zero_b;
   std::array<ClientSlotLayout, kMaxClients> clients;
@@ -167,7 +165,7 @@ static_assert(offsetof(StatusPageLayout, poison) == 2288);
 inline constexpr std::size_t kStillFrom = offsetof(StatusPageLayout, agent);
 inline constexpr std::size_t kStillBytes = kPageBytes - kStillFrom;
 
-// The digest of the part of a page that seldom changes; made anew only where its bytes are others than the last time.
+// Caches the digest of the rarely changing part of a page.
 class StillDigest {
  public:
   const Digest& of(std::span<const std::byte, kPageBytes> page);
@@ -177,7 +175,7 @@ class StillDigest {
   std::optional<Digest> digest_;
 };
 
-// What a reader can rely on, parsed. `authenticated` is set by whoever checked the MAC.
+// A parsed client slot.
 struct ClientView {
   std::string name;
   std::uint64_t beat = 0;
@@ -186,20 +184,20 @@ struct ClientView {
   ClientState state = ClientState::none;
   std::uint64_t completed = 0;
   std::uint32_t outstanding = 0;
-  Duration stall_limit{};  // zero: it tells no progress
+  Duration stall_limit{};  // zero: it reports no progress
 };
 
 enum class PageError : std::uint8_t {
   torn,           // odd sequence or a CRC that does not match: read again
   not_a_page,     // no magic: nothing was published there yet, or it is not hapair's
   no_layout,      // a hapair page, but no layout version in common
-  malformed,      // whole, but a field has a value that no version defines
-  not_authentic,  // whole and readable, but without the MAC of the session that both are in
+  malformed,      // intact, but a field has an undefined value
+  not_authentic,  // valid, but without the current session's MAC
 };
 std::string_view text_of(PageError error);
 
-// The part of a page that the CCM itself needs. Every field of the page was checked as for a StatusView, but nothing is
-// allocated: this is what runs at every read.
+// The part of a page that the CCM needs at every read. All fields are validated as for StatusView, but nothing is
+// allocated.
 struct StatusHead {
   PairName pair;
   NodeName node;
@@ -215,21 +213,21 @@ struct StatusHead {
   Incarnation proof_for;
   Mac proof{};
 };
-// The whole of it, for those who decide.
+// The whole page, for hapaird.
 struct StatusView : StatusHead {
   std::vector<ClientView> clients;  // registered, gone and left ones; free slots are skipped
-  AgentBlockLayout agent{};         // as it came: agent/core reads it with its own checks
+  AgentBlockLayout agent{};         // unvalidated; agent/core checks it
 };
 
-// Magic, sequence and CRC tell that all of the page was read as it was at one moment.
+// True if magic, sequence and CRC show a consistent read.
 bool page_is_whole(std::span<const std::byte, kPageBytes> bytes);
 
 std::expected<StatusHead, PageError> parse_status_head(std::span<const std::byte> bytes);
 
-// Checks magic, sequence, CRC and every field; `bytes` must be kPageBytes long. No input is trusted.
+// Validates an untrusted page of kPageBytes: magic, sequence, CRC and every field.
 std::expected<StatusView, PageError> parse_status_page(std::span<const std::byte> bytes);
 
-// True where the page carries the MAC of `key`. `still`: of the pages that are read there.
+// True if the page has the MAC of `key`. `still` is the digest cache for that source of pages.
 bool page_is_authentic(std::span<const std::byte> bytes, StillDigest& still, const Key& key);
 
 // The layouts that an unreadable page (PageError::no_layout) offers, for the message to the operator.
@@ -239,16 +237,16 @@ struct LayoutRange {
 };
 LayoutRange layouts_of(std::span<const std::byte> bytes);
 
-// Owns the words of this node's page and writes them to shared memory so that every reader sees a whole page or knows
-// that it does not. One writer; no allocation.
+// Writes this node's page to shared memory, so that a reader can always detect a torn read. One writer; does not
+// allocate.
 class StatusPublisher {
  public:
   // `memory` is kPageBytes long, outlives this object and is zero or an earlier page of this node.
   explicit StatusPublisher(std::span<std::byte> memory);
   StatusPageLayout& draft() { return draft_; }
-  // Publishes the draft: MAC (where `session` is given), CRC, sequence. The beat is the caller's to advance.
+  // Publishes the draft with its CRC, its sequence and, given a `session`, its MAC. The caller advances the heartbeat.
   void publish(const std::optional<Key>& session);
-  // Zeroes the page: what is read there afterwards is no page of this node any more.
+  // Zeroes the page.
   void withdraw();
 
  private:

@@ -75,7 +75,7 @@ enum class WatchdogProblem : std::uint8_t {
   software = 9,         // softdog: it dies with the kernel
   processes_only = 10,  // a container's, and the pools are not declared to end with its processes
   hosts_boot_id = 11,   // a container's, whose boot ID is the host's and so survives it
-  unanswered = 12,      // process 1 of the container has not said that it read the last feed
+  unanswered = 12,      // process 1 of the container has not acknowledged the last feed
 };
 
 // Stands in for a client name when the watchdog is starved to reset a poisoned node. Client names have no spaces, so no

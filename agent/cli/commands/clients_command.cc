@@ -12,11 +12,11 @@ namespace hapair::cli {
 namespace {
 
 constexpr std::string_view kName = "hapair-clients";
-// Three beats of an agent, which takes a tenth of a second for one, and some more for reading them late.
+// Three heartbeats of hapaird at 100 ms, and a margin for a late read.
 constexpr Duration kApart = std::chrono::milliseconds(350);
 constexpr useconds_t kClientsPollUs = 5'000;
 
-// The CCM's word of itself, and the partner's newest page that is proved to be its own.
+// ccmd's own status, and the partner's newest authenticated page.
 struct Look {
   std::optional<ccm::CcmSelfLayout> self;
   std::optional<ccm::StatusPageLayout> page;

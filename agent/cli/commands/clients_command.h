@@ -5,7 +5,7 @@
 
 namespace hapair::cli {
 
-// Asks the CCM: this works without the agent, which adds how it judges the partner's clients.
+// Asks ccmd, so it works without hapaird. If hapaird runs, its assessment of the partner's clients is added.
 Exit show_clients(const Common& common);
 
 }  // namespace hapair::cli

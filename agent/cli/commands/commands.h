@@ -1,5 +1,5 @@
-// What each sub-command of `hapair` does. Each returns the program's exit status; answers go to standard output,
-// complaints to standard error.
+// The subcommands of `hapair`. Each returns the exit status. Results go to standard output, and errors to standard
+// error.
 #pragma once
 
 #include <cstdint>
@@ -19,21 +19,21 @@ struct MoveOptions {
 };
 
 Exit show_status(const Common& common);
-Exit show_fleet(const Common& common);  // where there is none too: the answer says so
+Exit show_fleet(const Common& common);  // also works without a fleet, and says so
 Exit take_over(const Common& common, const MoveOptions& options);
 Exit give_back(const Common& common, const MoveOptions& options);
-// What an operator forbids and allows again: takeover, giveback or maintenance (which `on` puts in force).
+// The options for disabling takeover or giveback, or for starting maintenance.
 struct InhibitOptions {
   std::string what;
   std::string reason;
-  std::string length;  // "30m", "2h"; empty: until it is allowed again
+  std::string length;  // "30m", "2h"; empty: no time limit
 };
 Exit inhibit(const Common& common, const InhibitOptions& options);
 Exit allow(const Common& common, const std::string& what);
 Exit confirm_down(const Common& common, const std::string& partner, const MoveOptions& options);
 Exit reset_state(const Common& common, bool certain);
 Exit set_phase(const Common& common, const std::string& phase);
-// Asks the CCM itself: this works without the agent, which adds how it judges the partner.
+// Asks ccmd, so it works without hapaird. If hapaird runs, its assessment of the partner is added.
 Exit show_rails(const Common& common);
 Exit show_version(const Common& common);
 

@@ -7,7 +7,7 @@
 namespace hapair::cli {
 namespace {
 
-// The states of a pool in which nothing is under way (agent/core/model/transitions.h).
+// The pool states in which nothing is in progress (agent/core/model/transitions.h).
 bool at_rest(const std::string& state) {
   return state == "serving" || state == "elsewhere" || state == "failed" || state == "unsettled" ||
          state == "held back";

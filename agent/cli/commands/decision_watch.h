@@ -1,4 +1,4 @@
-// Follows the records of one decision until every pool in it has come to rest: what `--wait` waits for.
+// Follows the events of one decision until all its pools have settled, for `--wait`.
 #pragma once
 
 #include <map>
@@ -15,18 +15,18 @@ class DecisionWatch {
   enum class Goal : std::uint8_t { served_here, served_by_partner };
   struct Outcome {
     bool succeeded = false;
-    std::string text;  // where each pool stands, and the last error on the way
+    std::string text;  // each pool's state, and the last error
   };
 
   explicit DecisionWatch(Goal goal) : goal_(goal) {}
   void add(const control::v1::RecordEntry& record);
   [[nodiscard]] std::vector<std::string> pools() const;
-  // Set once all is at rest.
+  // Set once all pools have settled.
   [[nodiscard]] std::optional<Outcome> outcome() const;
 
  private:
   Goal goal_;
-  std::map<std::string, std::string> pools_;  // by name: the state that each was last seen to enter
+  std::map<std::string, std::string> pools_;  // the last state of each pool
   std::string trouble_;
 };
 

@@ -1,5 +1,5 @@
-// The commands that there are: names, options, and the words of their help. What each does:
-// agent/cli/commands/commands.h, cluster_commands.h, mailbox_commands.h.
+// Defines the commands' names, options and help. They are implemented in commands.h, cluster_commands.h and
+// mailbox_commands.h.
 #pragma once
 
 #include "agent/cli/parser/command_line.h"
@@ -24,6 +24,6 @@ void add_reload(CommandLine& line);
 void add_restart(CommandLine& line);
 void add_key(CommandLine& line);
 void add_metrics(CommandLine& line);
-void add_hidden(CommandLine& line);  // what the build and the completion ask hapair itself
+void add_hidden(CommandLine& line);  // used by the build and by shell completion
 
 }  // namespace hapair::cli

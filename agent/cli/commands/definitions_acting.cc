@@ -9,14 +9,14 @@ namespace {
 
 constexpr const char* kWait = "wait for the operation to finish, and fail if it does not succeed";
 
-// Of a command that forbids something.
+// Runs a command that disables something.
 Exit forbid(const Common& common, InhibitOptions inhibited, const std::string& what) {
   inhibited.what = what;
   if (!inhibited.reason.empty()) return inhibit(common, inhibited);
   return complain(common, {Exit::usage, "--reason TEXT is required; the reason is shown in hapair status"});
 }
 
-// Whether the first argument of `disable` and `enable` is one of the two; said where it is not.
+// Checks the first argument of `disable` and `enable`, and prints an error if it is invalid.
 bool names_one(const Common& common, const std::string& what) {
   if (what == "takeover" || what == "giveback") return true;
   const std::string found = what.empty() ? std::string("nothing") : "\"" + what + "\"";

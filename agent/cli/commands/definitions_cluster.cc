@@ -8,7 +8,7 @@ namespace {
 
 constexpr int kLongestWaitS = 31'536'000;  // a year
 
-// What CLI11 reads of a number is more: -3 as one near 2^64, 010 as eight.
+// CLI11 is too lenient: it reads -3 as nearly 2^64, and 010 as eight.
 std::string no_plain_number(const std::string& given) {
   const bool digits = !given.empty() && given.find_first_not_of("0123456789") == std::string::npos;
   if (digits && (given.size() == 1 || given.front() != '0')) return {};

@@ -67,7 +67,7 @@ void add_others(CommandLine& line) {
 
 namespace {
 
-// What completes a pool's or a node's name: nothing, and no word of it, where no agent answers.
+// Lists pool or node names for shell completion. Prints nothing if hapaird does not answer.
 Exit print_names(const Common& common, const std::string& kind) {
   const AgentsWord agent = agents_word(common);
   if (!agent) return Exit::ok;
@@ -78,7 +78,7 @@ Exit print_names(const Common& common, const std::string& kind) {
   return Exit::ok;
 }
 
-// All that the build makes of the program's own words. `proto`: control.proto as protoc describes it, with its
+// Generates the manual page, completions and schemas. `proto` is protoc's description of control.proto, with its
 // comments.
 Exit generate(const CommandLine& line, const std::string& folder, const std::string& proto) {
   std::map<std::string, std::string> files{{"hapair.bash", bash_completion(line.words())},

@@ -97,7 +97,7 @@ void add_schedule(CommandLine& line, arguments::Command drill) {
   schedule.add_flag("--remove", options->remove, "remove the schedule");
 }
 
-// What `run` starts here and on the partner. Nobody is told of them.
+// Hidden commands that `run` starts on both nodes.
 void add_parts(CommandLine& line, arguments::Command drill) {
   const auto options = std::make_shared<InjectOptions>();
   arguments::Command inject = line.add(

@@ -1,4 +1,4 @@
-// What `--wait` waits for, judged from one status. Each returns nothing while the outcome is open.
+// What `--wait` waits for, judged from one status. Each returns empty while the outcome is open.
 #pragma once
 
 #include <optional>
@@ -23,7 +23,7 @@ Judgement judge_stored(const control::v1::StatusReply& status, const std::string
 
 // Something is starting or stopping, so the outcome may still come.
 bool anything_moves(const control::v1::StatusReply& status);
-// Where each pool stands.
+// Describes each pool's state.
 std::string standing_of(const control::v1::StatusReply& status);
 // Null if there is none of that name.
 const control::v1::PoolStatus* pool_named(const control::v1::StatusReply& status, const std::string& name);

@@ -48,7 +48,7 @@ struct InitOptions {
   bool force = false;
 };
 
-// Asks where there is somebody who can answer. A wrong answer is told, and asked for again.
+// Prompts if a user can answer. After an invalid answer it shows the error and asks again.
 class Dialog {
  public:
   explicit Dialog(bool asks) : asks_(asks) {}
@@ -58,7 +58,8 @@ class Dialog {
   void say(const std::string& text) const {
     if (asks_) std::fprintf(stderr, "%s\n", text.c_str());
   }
-  // `take` reads an answer; an empty one is `usual`. Nothing, and failure() says why: there is no answer.
+  // `take` parses an answer, and an empty answer means `usual`. Without an answer it returns empty, and failure() says
+  // why.
   template <class Take>
   auto ask(const std::string& question, const std::string& usual, const Take& take)
       -> std::optional<typename decltype(take(std::string()))::value_type> {
@@ -78,7 +79,7 @@ class Dialog {
     }
     return std::nullopt;
   }
-  // Of a flag, a question where it is missing.
+  // Uses the flag's value, or asks if it is missing.
   template <class Take>
   auto flag_or_ask(const char* flag, const std::string& given, const std::string& question, const std::string& usual,
                    const Take& take) -> std::optional<typename decltype(take(std::string()))::value_type> {
@@ -174,7 +175,7 @@ void plan_fences(const InitOptions& options, const NodeSurvey& survey, Dialog& d
                                           std::string(kNoneWord), take);
   if (!partner) return;
   plan.against_partner = *partner;
-  // One node that can fence and one that cannot would be no pair with one rule.
+  // Either both nodes can fence or neither can.
   if (!*partner && !options.partner_fence.empty()) dialog.fail("--partner-fence needs --fence; give both or neither");
   if (!*partner) return;
   const auto node = dialog.flag_or_ask(
@@ -186,7 +187,7 @@ void plan_fences(const InitOptions& options, const NodeSurvey& survey, Dialog& d
   if (node) plan.against_node = *node;
 }
 
-// A number of the list, or a path.
+// A number from the list, or a path.
 Taken<std::string> take_disk(const std::string& text, const std::vector<FoundDisk>& disks) {
   const bool number = !text.empty() && text.size() < 4 && text.find_first_not_of("0123456789") == std::string::npos;
   if (!number || disks.empty()) return take_path(text);
@@ -222,7 +223,7 @@ void plan_mailboxes(const InitOptions& options, const NodeSurvey& survey, Dialog
   if (path && !path->empty()) plan.mailboxes.push_back(*path);
 }
 
-// Nothing for "none".
+// Empty for "none".
 Taken<std::optional<PlannedPool>> take_storage(const std::string& text, const NodeSurvey& survey,
                                                const PairPlan& plan) {
   if (text == kNoneWord && !plan.pools.empty()) return std::nullopt;
@@ -320,7 +321,7 @@ struct PlannedFile {
   std::string what;
 };
 
-// An option that looks like a password makes the file its owner's alone.
+// If an option looks like a password, only the owner may read the file.
 mode_t mode_for(const std::optional<PlannedFence>& fence) {
   const auto secret = [](const auto& option) {
     return agent::names_secret(option.first) && !option.first.ends_with("_script");
@@ -334,7 +335,7 @@ std::string new_key() {
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
-// Whole or not at all: under another name first. What was there is kept beside it.
+// Replaces the file atomically, and keeps a backup of the old one.
 std::expected<void, std::string> write_file(const PlannedFile& file) {
   const std::string fresh = file.path + ".new";
   ::unlink(fresh.c_str());
@@ -400,7 +401,7 @@ std::string listed(const std::string& title, const std::vector<std::string>& lin
   return text;
 }
 
-// What the two files say to `hapair check`: an agent that is not installed yet is the operator's to install.
+// Validates both files as `hapair check` would, except that agents need not be installed yet.
 std::vector<std::string> problems_of(const std::string& one, const std::string& other) {
   std::vector<std::string> problems;
   const auto first = agent::load_agent_config(one);
@@ -427,7 +428,7 @@ Exit initialise(const Common& common, const InitOptions& options) {
     if (there.empty()) return "";
     return there + " already exists; nothing was written. Use --force to replace it and keep a backup as FILE~";
   };
-  // Before anything is asked: the answers would be lost.
+  // Check this before asking, or the answers would be lost.
   if (const std::string there = refuse_existing({own, options.folder + "/pair.key"}); !there.empty())
     return complain(common, {Exit::failed, there});
   Dialog dialog(::isatty(STDIN_FILENO) == 1);

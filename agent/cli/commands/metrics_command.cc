@@ -1,4 +1,4 @@
-// hapair metrics: what the agent says of itself, once, as Prometheus reads it.
+// hapair metrics: prints hapaird's state once, in Prometheus format.
 #include "agent/cli/commands/commands.h"
 #include "agent/cli/commands/definitions.h"
 #include "agent/metrics/exporter.h"
@@ -7,7 +7,7 @@
 namespace hapair::cli {
 namespace {
 
-// Where there is no agent to ask, that is printed too: a collector keeps what it got last.
+// It also prints a result if hapaird is down, because a collector would keep the last values.
 Exit show_metrics(const Common& common) {
   control::v1::Request request;
   request.mutable_status();

@@ -15,7 +15,7 @@
 namespace hapair::cli {
 namespace {
 
-// Of xterm, as every terminal of today has them: the other screen, the cursor, where a line wraps.
+// xterm sequences that all current terminals support: alternate screen, cursor and line wrap.
 constexpr std::string_view kBegin = "\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[2J";
 constexpr std::string_view kEnd = "\x1b[?7h\x1b[?25h\x1b[?1049l";
 
@@ -23,7 +23,7 @@ void write_all(std::string_view text) {
   while (!text.empty()) {
     const ssize_t n = ::write(STDOUT_FILENO, text.data(), text.size());
     if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) return;  // the terminal is gone: the next wait tells
+    if (n <= 0) return;  // the terminal is gone; the next wait reports that
     text.remove_prefix(static_cast<std::size_t>(n));
   }
 }
@@ -45,7 +45,7 @@ std::expected<Screen, std::string> Screen::open() {
   ::sigprocmask(SIG_BLOCK, &signals, nullptr);
   Fd fd(::signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK));
   if (!fd.valid()) return std::unexpected(errno_text("signalfd"));
-  // Each key at once and unseen; Ctrl-C and Ctrl-Z come as keys too.
+  // Raw mode without echo. Ctrl-C and Ctrl-Z arrive as keys.
   termios raw = before;
   raw.c_lflag &= static_cast<tcflag_t>(~(ICANON | ECHO | ISIG));
   raw.c_cc[VMIN] = 0;
@@ -81,7 +81,7 @@ Screen::Size Screen::size() const {
 void Screen::draw(const std::vector<std::string>& lines) {
   std::string out = "\x1b[H";
   for (const std::string& line : lines) {
-    out += line + "\x1b[K";  // and nothing of what stood there longer
+    out += line + "\x1b[K";  // clear the rest of the line
     if (&line != &lines.back()) out += "\r\n";
   }
   write_all(out + "\x1b[J");

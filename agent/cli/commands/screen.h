@@ -1,5 +1,4 @@
-// The terminal as a screen that is drawn anew in place. It is as it was before when this ends, however that comes about
-// (but by SIGKILL).
+// A full-screen terminal display. The terminal is restored on any exit except SIGKILL.
 #pragma once
 
 #include <termios.h>
@@ -17,7 +16,7 @@ namespace hapair::cli {
 
 class Screen {
  public:
-  // Why there can be none; empty: there can.
+  // Why there is no usable terminal; empty if there is one.
   static std::string missing();
   static std::expected<Screen, std::string> open();
   Screen(Screen&& other) noexcept;
@@ -32,7 +31,7 @@ class Screen {
   [[nodiscard]] Size size() const;
   [[nodiscard]] bool coloured() const { return coloured_; }
 
-  // In one write: nobody sees it half drawn.
+  // Uses one write, to avoid flicker.
   void draw(const std::vector<std::string>& lines);
 
   enum class Event : std::uint8_t { time_passed, resized, end };  // end: q, Ctrl-C, a signal, the terminal is gone

@@ -14,7 +14,7 @@ using control::v1::Request;
 constexpr Duration kEvery = std::chrono::milliseconds(500);
 constexpr std::uint32_t kMostRecords = 200;  // more than any screen has lines
 
-// Over one connection as long as that lasts.
+// Reuses one connection while it lasts.
 class Asker {
  public:
   explicit Asker(const Common& common) : common_(&common) {}
@@ -53,7 +53,7 @@ Exit show_top(const Common& common) {
   }
   Asker asker(common);
   TopView view;
-  // Before the screen is taken: whoever cannot ask is told so where it stays to be read.
+  // Connect before switching screens, so that an error stays visible.
   if (const auto first = asker.look(view); !first) return complain(common, first.error());
   auto screen = Screen::open();
   if (!screen) return complain(common, {Exit::failed, screen.error()});

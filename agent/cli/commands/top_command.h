@@ -5,7 +5,7 @@
 
 namespace hapair::cli {
 
-// Until it is ended, also while the agent is away.
+// Runs until the user ends it, even while hapaird is down.
 Exit show_top(const Common& common);
 
 }  // namespace hapair::cli

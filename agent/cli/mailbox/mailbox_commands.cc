@@ -19,12 +19,11 @@
 namespace hapair::cli {
 namespace {
 
-// So long a beat is looked at before it is said to stand: five of the disk's paces, where they are not too quick for
-// it.
+// How long to watch a heartbeat before calling it stopped: five of the disk's intervals, with a minimum.
 Duration patience_of(const ccm::NetworkConfig& disk) {
   return std::max<Duration>(5 * disk.pace, std::chrono::milliseconds(500));
 }
-// ccmd reads twice and writes once for each beat.
+// ccmd reads twice and writes once for each heartbeat.
 constexpr int kAccessesABeat = 3;
 
 struct Chosen {
@@ -39,7 +38,7 @@ struct Chosen {
   [[nodiscard]] MailboxSight look(const ccm::NetworkConfig& disk, const ccm::PairKeys& keys) const {
     return look_at_mailbox(disk.device, of(), number_of(disk), keys.link(), patience_of(disk));
   }
-  // Nothing where it cannot be read, or decides nothing.
+  // Empty if the disk is unreadable or does not vote.
   [[nodiscard]] std::optional<PoolsOnDisk> look_at_ownership(const ccm::NetworkConfig& disk, const MailboxSight& sight,
                                                              const ccm::Key& key) const {
     const auto deciding = agent::deciding_disks(pair);
@@ -51,7 +50,7 @@ struct Chosen {
   [[nodiscard]] ccm::DiskPair of() const { return {pair.pair, pair.node, pair.partner}; }
 };
 
-// The configuration's disks, or those of them that were named: a disk by a wrong name is a disk with somebody's data.
+// The configured disks, or the named ones among them. Any other name is refused, because that disk may hold data.
 std::expected<Chosen, Exit> choose(const Common& common, const std::vector<std::string>& devices) {
   const auto config = agent::load_agent_config(common.config);
   if (!config) {
@@ -242,7 +241,7 @@ Exit show_mailboxes(const Common& common, const std::vector<std::string>& device
   for (const ccm::NetworkConfig& disk : chosen->disks) {
     if (!common.json) {
       print(fmt::format("{}: {}\n", disk.title(), disk.device));
-      std::fflush(stdout);  // a disk that does not answer keeps this program waiting
+      std::fflush(stdout);  // a hung disk may block this program
     }
     const MailboxSight sight = chosen->look(disk, *key);
     const auto pools = chosen->look_at_ownership(disk, sight, key->storage);

@@ -1,4 +1,4 @@
-// `hapair mailbox init|show|check`: the disks of ccm.mailbox_disks. All of it works without the agent and without ccmd.
+// `hapair mailbox init|show|check`, for ccm.mailbox_disks. They work without hapaird and ccmd.
 #pragma once
 
 #include <string>
@@ -8,14 +8,13 @@
 
 namespace hapair::cli {
 
-// `device` and `devices`: as the configuration names them; no devices: all that it has.
+// Devices are named as in the configuration. An empty list means all.
 
-// Makes the mailbox area of one disk.
+// Creates the mailbox area on one disk.
 Exit init_mailbox(const Common& common, const std::string& device, bool overwrite);
-// Whose each disk is, which node beats there, and what is decided there about each pool's ownership. Fails where one is
-// not this pair's or cannot be read.
+// Shows each disk's pair, heartbeats and ownership decisions. Fails if a disk is unreadable or not this pair's.
 Exit show_mailboxes(const Common& common, const std::vector<std::string>& devices);
-// Whether each can be a mailbox disk, and what is to be corrected.
+// Checks whether each can be a mailbox disk.
 Exit check_mailboxes(const Common& common, const std::vector<std::string>& devices);
 
 }  // namespace hapair::cli

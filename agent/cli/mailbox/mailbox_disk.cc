@@ -35,7 +35,7 @@ std::expected<Fd, std::string> open_alone(const std::string& device) {
 }
 
 std::expected<void, std::string> write_area(const Fd& disk, const std::string& device, const ccm::DiskPair& of) {
-  // The header last: an area is there when all of it is.
+  // Write the header last, so that an incomplete area is not valid.
   std::vector<std::byte> area(ccm::kDiskBytes);
   ccm::DiskAreaId id{};
   if (::getrandom(id.data(), id.size(), 0) != static_cast<ssize_t>(id.size())) return failed(errno_text("getrandom"));
@@ -48,7 +48,7 @@ std::expected<void, std::string> write_area(const Fd& disk, const std::string& d
   return std::unexpected(errno_text(device + " cannot be written"));
 }
 
-// Past the page cache, which shows nothing of what another node writes.
+// Bypasses the page cache, which would hide the other node's writes.
 std::expected<bool, std::string> beats_move(const std::string& device) {
   constexpr useconds_t kStepUs = 100'000;
   constexpr int kSteps = 25;

@@ -28,7 +28,7 @@ ccm::OwnershipDecision decided_of(const PoolOnDisk& pool) {
   return newest;
 }
 
-// A ballot that may still come to something.
+// A ballot that may still be decided.
 bool under_way(const OwnershipSlot& slot, const ccm::OwnershipDecision& decided) {
   return slot.instance > decided.instance && slot.ballot > 0;
 }

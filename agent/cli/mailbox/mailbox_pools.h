@@ -1,4 +1,4 @@
-// What a mailbox disk says about the ownership of each pool (ccm/wire/ownership_slot.h); nothing is written.
+// Reads each pool's ownership from a mailbox disk (ccm/wire/ownership_slot.h).
 #pragma once
 
 #include <array>
@@ -22,18 +22,18 @@ struct PoolOnDisk {
   std::array<SlotOnDisk, 2> slots;  // the lower node's, the upper's
 };
 struct PoolsOnDisk {
-  int error = 0;  // errno of what failed
+  int error = 0;  // errno
   std::vector<PoolOnDisk> pools;
 };
 
-// `disk` of `disks` that decide. The disk's header was looked at. Waits for as long as the disk does.
+// Reads voting disk number `disk` of `disks`, whose header has been checked. Blocks for as long as the disk does.
 PoolsOnDisk look_at_pools(const std::string& device, const ccm::DiskPair& of, const std::vector<PoolName>& pools,
                           std::size_t disk, std::size_t disks, const ccm::Key& key);
 
-// A line for each pool, and one for each ballot under way and each slot that cannot be used.
+// One line for each pool, open ballot and unusable slot.
 std::string text_of(const PoolsOnDisk& sight);
 Json json_of(const PoolsOnDisk& sight);
-// The slots that cannot be used, each a sentence.
+// Describes the unusable slots.
 std::vector<std::string> problems_of(const PoolsOnDisk& sight);
 
 }  // namespace hapair::cli

@@ -76,7 +76,7 @@ MailboxSight look_at_mailbox(const std::string& device, const ccm::DiskPair& of,
   MailboxSight sight;
   sight.blocks[0].node = of.node;
   sight.blocks[1].node = of.partner;
-  // Not to wait where somebody put a FIFO.
+  // O_NONBLOCK, in case the path is a FIFO.
   const Fd disk(::open(device.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC | O_NONBLOCK));
   if (!disk.valid()) {
     sight.error = errno;

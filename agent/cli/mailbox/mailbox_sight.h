@@ -1,4 +1,4 @@
-// What stands on a mailbox disk (ccm/wire/mailbox_disk.h), looked at for a while; nothing is written.
+// Watches a mailbox disk (ccm/wire/mailbox_disk.h) for a while, without writing.
 #pragma once
 
 #include <array>
@@ -18,18 +18,18 @@ namespace hapair::cli {
 // One node's block.
 struct BlockSight {
   enum class State : std::uint8_t {
-    blank,        // no beat was ever written there
-    beats,        // it moved while it was looked at
+    blank,        // never written
+    beats,        // its heartbeat advanced
     stands,       // it did not
-    garbage,      // what is there is no beat of that node
-    version,      // a beat of a version that this node does not read
-    forged,       // its MAC is not of the pair's key
-    misdirected,  // a beat of another disk or network of the pair
+    garbage,      // not a heartbeat of that node
+    version,      // an unsupported version
+    forged,       // its MAC is wrong
+    misdirected,  // a heartbeat for another disk or network of the pair
   };
   NodeName node;
   State state = State::blank;
-  std::optional<ccm::BeatView> last;  // of one that beats or stands
-  std::uint64_t moved_by = 0;         // beats, within one incarnation
+  std::optional<ccm::BeatView> last;  // set for `beats` and `stands`
+  std::uint64_t moved_by = 0;         // heartbeats, within one incarnation
 
   void take(std::span<const std::byte> block, const ccm::DiskPair& of, std::uint8_t network, const ccm::LinkKeys& keys);
 };
@@ -37,23 +37,22 @@ std::string_view text_of(BlockSight::State state);
 
 struct MailboxSight {
   std::optional<ccm::DiskError> not_ours;
-  int error = 0;                     // errno of what failed
+  int error = 0;                     // errno
   std::array<BlockSight, 2> blocks;  // this node's, the partner's
   std::vector<Duration> reads;       // how long each took, the shortest first
-  Duration span{};                   // from the first look at both blocks to the last
+  Duration span{};                   // from the first read of both blocks to the last
 
   [[nodiscard]] bool whole() const { return error == 0 && !not_ours; }
 };
 
-// Looks until both nodes were seen to beat, or for `patience` after the first look. `network`: the disk's number among
-// the configuration's. Waits for as long as the disk does.
+// Watches until both heartbeats have advanced, or for `patience` after the first read. `network` is the disk's number
+// in the configuration. Blocks for as long as the disk does.
 MailboxSight look_at_mailbox(const std::string& device, const ccm::DiskPair& of, std::uint8_t network,
                              const ccm::LinkKeys& keys, Duration patience);
 
-// What is to be corrected of the device itself, each a sentence; of two devices of one configuration that are one disk
-// as well.
+// Problems of the device itself.
 std::vector<std::string> problems_of_device(const std::string& device);
-// Such a name the kernel gives in the order in which disks appear.
+// True for a kernel name, which depends on the order in which disks appear.
 bool name_may_move(std::string_view device);
 bool same_disk(const std::string& one, const std::string& other);
 

@@ -1,4 +1,4 @@
-// What alert_hapair asks of the agent of its node: see cluster_commands.h.
+// The command behind alert_hapair; see cluster_commands.h.
 #include <unistd.h>
 
 #include <cerrno>
@@ -19,7 +19,7 @@ std::optional<std::string> variable(const std::string& name) {
   return value == nullptr ? std::nullopt : std::optional<std::string>(value);
 }
 
-// hacluster, as which Pacemaker calls its alert agents, may not be let read the configuration.
+// Pacemaker runs alert agents as hacluster, which may be unable to read the configuration.
 bool is_hidden(const Common& common) {
   return common.socket.empty() && ::access(common.config.c_str(), R_OK) != 0 && errno == EACCES;
 }
@@ -31,7 +31,7 @@ std::expected<std::string, Failure> alert_socket(const Common& common) {
   return *run_dir + "/alerts.sock";
 }
 
-// It may run, at a place that only the configuration tells.
+// hapaird may still run, with a socket path that only the configuration gives.
 Failure not_at_the_usual_place(const Common& common, const std::string& socket) {
   return {
       Exit::not_running,

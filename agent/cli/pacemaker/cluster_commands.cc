@@ -63,7 +63,7 @@ std::expected<void, Failure> order(const Common& common, const ClusterOptions& o
   request.mutable_cluster()->set_pool(options.pool);
   request.mutable_cluster()->set_promote(promoted);
   request.mutable_cluster()->set_above(options.above);
-  // It outlives the wait for it, which withdraws it; this is for one that was killed.
+  // The wait withdraws the request. The expiry covers a waiter that was killed.
   if (promoted) request.mutable_cluster()->set_seconds(options.timeout_s + kOutlivesWaitS);
   const auto reply = ask(common, request);
   if (!reply) return std::unexpected(Failure{reply.error().exit, "refused: " + reply.error().text});
@@ -84,13 +84,13 @@ bool at_rest(const PoolStatus& pool) {
   return pool.state() == "released" || pool.state() == "elsewhere" || pool.state() == "unsettled";
 }
 
-// Not before the record, too, says that a restarted agent has nothing here to resume.
+// A demotion is complete only when the record shows it too, so that a restarted hapaird resumes nothing.
 Progress demotion(const PoolStatus& pool) {
   if (pool.state() == "failed") return Progress::impossible;
   return at_rest(pool) && !pool.may_be_held() ? Progress::done : Progress::under_way;
 }
 
-// One that is on its way is waited for: what runs of it is not known.
+// Wait for a pool in transition, because its state is unknown.
 Progress settling(const PoolStatus& pool) {
   const bool known = at_rest(pool) || pool.state() == "serving" || pool.state() == "failed" ||
                      pool.state() == "asking" || pool.state() == "requesting" || pool.state() == "claiming" ||
@@ -104,7 +104,7 @@ std::string where_it_stands(const StatusReply& status, const PoolStatus& pool) {
   return text;
 }
 
-// Looks until the pool is as it was ordered; the error says why it is not.
+// Polls until the pool has reached the requested state.
 std::expected<PoolStatus, Failure> await(const Common& common, const ClusterOptions& options, Instant end,
                                          Progress (*look)(const PoolStatus&)) {
   const SystemClock clock;
@@ -129,10 +129,10 @@ std::expected<PoolStatus, Failure> await(const Common& common, const ClusterOpti
   }
 }
 
-// A rail or a mailbox disk is lost, or the CCM: what is served is served with less than was configured.
+// Describes a lost rail, mailbox disk or ccmd. The pool is then served with less redundancy than configured.
 std::string degraded(const StatusReply& status) {
   if (!status.ccm().running()) return "ccmd is not running on this node";
-  // One that is alive without a rail is heard by other ways.
+  // A partner that is alive without a rail is heard over other links.
   const std::string& verdict = status.partner_status().verdict();
   const bool partner_there = verdict == "alive" || verdict == "interconnect-lost" || verdict == "storage-stalled";
   for (const auto& rail : status.ccm().rails()) {
@@ -150,10 +150,10 @@ std::string degraded(const StatusReply& status) {
   return {};
 }
 
-// By their names in the cluster the nodes tell it which of them is down.
+// The nodes use their cluster names to report a failed node.
 std::string misnamed(const StatusReply& status, const std::string& node) {
   const std::string& known = status.node_in_cluster();
-  // Without regard to case, as Pacemaker compares them.
+  // Pacemaker ignores case.
   if (node.empty() || known.empty() || ::strcasecmp(node.c_str(), known.c_str()) == 0) return {};
   return fmt::format(
       "this node is \"{0}\" in the cluster but \"{1}\" in hapair's configuration, so the wrong node could be reported "
@@ -162,12 +162,12 @@ std::string misnamed(const StatusReply& status, const std::string& node) {
       node, known, status.partner());
 }
 
-// By the record that an agent which does not run left behind; nothing: it cannot be told.
+// Reads the ownership record while hapaird is down. Empty if that does not show the answer.
 std::optional<bool> may_run_by_record(const Common& common, const std::string& pool) {
   const auto config = agent::load_agent_config(common.config, agent::AgentPlaces::from_environment());
   if (!config) return std::nullopt;
   const std::string path = config->state_dir + "/state";
-  // Not what it points to: a link into a disk that is not mounted is no node on which nothing was ever served.
+  // Use lstat: a link into an unmounted disk does not mean that nothing was ever served here.
   struct stat st{};
   if (::lstat(path.c_str(), &st) != 0) return errno == ENOENT ? std::optional(false) : std::nullopt;
   std::ifstream in(path, std::ios::binary);
@@ -182,8 +182,8 @@ std::optional<bool> may_run_by_record(const Common& common, const std::string& p
 
 Instant end_of(const ClusterOptions& options) { return SystemClock().now() + std::chrono::seconds(options.timeout_s); }
 
-// A hapaird that died or hung is started anew by systemd within moments, and goes on with what it served: until then
-// that is neither stopped nor failed. True: ask again.
+// systemd restarts a dead or hung hapaird within moments, and it resumes its pools. Until then they are neither stopped
+// nor failed. Returns true to ask again.
 bool comes_again(const Common& common, const ClusterOptions& options, const Failure& failure, Instant end) {
   if (failure.exit != Exit::not_running || SystemClock().now() >= end) return false;
   if (!options.started && !may_run_by_record(common, options.pool).value_or(false)) return false;

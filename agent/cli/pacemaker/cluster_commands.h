@@ -1,5 +1,5 @@
-// What Pacemaker's resource agent (resource-agents/storage-pair) asks of the agent of its node. Answers are for a
-// script: one sentence on standard error where something is wrong, and an exit status.
+// The commands behind Pacemaker's resource agent (resource-agents/storage-pair). They answer with an exit status, and
+// on failure one line on standard error.
 #pragma once
 
 #include <cstdint>
@@ -12,42 +12,45 @@ namespace hapair::cli {
 struct ClusterOptions {
   std::string pool;
   std::uint32_t timeout_s = 0;
-  std::uint64_t above = 0;  // of promote: an epoch
-  std::string node;         // of monitor: what the cluster calls this node; empty: not looked at
-  bool started = false;     // of monitor: the instance was started here, so a hapaird that does not run is to come back
+  std::uint64_t above = 0;  // promote: an epoch
+  std::string node;         // monitor: this node's name in the cluster; empty: not checked
+  bool started = false;     // monitor: the instance was started here, so a missing hapaird is expected back
 };
 
-// What the agent says of its node.
+// Gets hapaird's status.
 std::expected<control::v1::StatusReply, Failure> status_of(const Common& common);
 
-// promote prints the epoch at which it is served then. Both wait until it is so, or cannot be, or the timeout has
-// passed; an order that was not fulfilled is withdrawn.
+// promote prints the new epoch. Both wait for success, failure or the timeout, and withdraw an unfulfilled request.
 Exit promote(const Common& common, const ClusterOptions& options);
 Exit demote(const Common& common, const ClusterOptions& options);
 
-// Prints the epoch that the cluster is to keep before it promotes the pool here: none at which this node then claims it
-// is higher, so a promotion that is not seen to its end is known to the next one, wherever that is.
+// Prints the epoch that the cluster must store before it promotes the pool here. This node will claim no higher one, so
+// the next promotion on either node knows about an interrupted one.
 Exit epoch_to_keep(const Common& common, const ClusterOptions& options);
 
-// The exit status is that of an OCF agent's monitor (OCF Resource Agent API 1.1, section "Exit status codes"): 8
-// promoted (191 where something is degraded), 0 not promoted (190), 9 promoted and failed, 7 nothing runs and no agent
-// that could start it, 1 no agent and it may run, 5 this node's agent is not for a cluster or of another release, 2
-// this node's configuration has no such pool, or another name of the node. Never 6: that is fatal on every node, and
-// this one knows of itself only.
+// Exits like an OCF monitor (OCF Resource Agent API 1.1, "Exit status codes"):
+//   8  promoted (191 if degraded)
+//   0  not promoted (190 if degraded)
+//   9  promoted and failed
+//   7  nothing runs, and hapaird is down
+//   1  hapaird is down, and the pool may run
+//   5  hapaird is not configured for Pacemaker, or is another release
+//   2  the configuration has no such pool, or another node name
+// It never returns 6, which would be fatal on every node.
 Exit cluster_monitor(const Common& common, const ClusterOptions& options);
 
-// For the alert agent (resource-agents/alert_hapair): tells hapaird what Pacemaker says in CRM_alert_*. 2 where that is
-// no alert, 3 where hapaird does not run; never waits for long.
+// For resource-agents/alert_hapair: passes CRM_alert_* to hapaird. Exits with 2 for an invalid alert, and 3 if hapaird
+// is down. It waits only briefly.
 Exit tell_alert(const Common& common);
 
-// For the fence agent (resource-agents/fence_hapair). Has the partner's node reset, and waits until it is seen in
-// another life of its kernel, or the timeout has passed. Success at once where it is found in its initramfs.
+// For resource-agents/fence_hapair: resets the partner, and waits for its new boot ID or the timeout. Succeeds at once
+// if the partner is in its initramfs.
 Exit fence_partner(const Common& common, const std::string& node, std::uint32_t timeout_s);
-// FenceAgentAPI, action "status": 0 the partner runs; 1 that cannot be told. Never 2: who resets itself is on again.
+// FenceAgentAPI "status": 0 if the partner runs, 1 if unknown. Never 2 (off), because a reset leaves the power on.
 Exit partner_power(const Common& common, const std::string& node);
-// FenceAgentAPI, action "list": the one node that can be fenced from here.
+// FenceAgentAPI "list": the only node that can be fenced from here.
 Exit list_partner(const Common& common);
-// FenceAgentAPI, action "monitor": whether an order could be given now.
+// FenceAgentAPI "monitor": whether an order could be sent now.
 Exit fence_monitor(const Common& common);
 
 }  // namespace hapair::cli

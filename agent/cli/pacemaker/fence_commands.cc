@@ -1,4 +1,4 @@
-// What fence_hapair asks of the agent of its node: see cluster_commands.h.
+// The commands behind fence_hapair; see cluster_commands.h.
 #include <fmt/core.h>
 #include <unistd.h>
 
@@ -91,7 +91,7 @@ Exit partner_power(const Common& common, const std::string& node) {
 Exit list_partner(const Common& common) {
   const auto status = status_of(common);
   if (!status) return complain(common, status.error());
-  if (status->partner_in_cluster().empty()) return fence_monitor(common);  // which says why
+  if (status->partner_in_cluster().empty()) return fence_monitor(common);  // it reports the reason
   if (common.json) {
     print_json({{"nodes", Json::array({status->partner_in_cluster()})}});
   } else {
@@ -111,7 +111,7 @@ Exit fence_monitor(const Common& common) {
   if (!status->ccm().running()) {
     return complain(common, {Exit::failed, "ccmd is not running on this node, so no reset order can be sent"});
   }
-  // While nothing is seen of the partner, nothing could be told to it, and the device is in order.
+  // An absent partner cannot be sent an order, but that is not a fault of the device.
   if (is_seen(*status) && !has_rail(*status)) {
     return complain(common, {Exit::failed,
                              fmt::format("no rail to {} is connected, so no reset order can be sent; run: hapair rails",

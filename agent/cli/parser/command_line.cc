@@ -22,7 +22,7 @@ std::string joined(const std::vector<std::string>& words, const std::string& sep
   return text;
 }
 
-// Behind what was not expected: which of the command's options is like it.
+// Suggests the option that is closest to an unexpected argument.
 std::string likely_option(arguments::Command command, const std::vector<std::string>& rest) {
   std::vector<std::string> known;
   for (const arguments::OptionInfo& option : command.options()) {
@@ -38,7 +38,7 @@ std::string likely_option(arguments::Command command, const std::vector<std::str
   return {};
 }
 
-// What was wrong with the arguments, in one line, and where to look.
+// A one-line usage error, with a pointer to the help.
 std::string usage_sentence(arguments::Command chosen, const arguments::UsageError& error) {
   std::string name;
   while (const auto below = chosen.chosen_subcommand()) {
@@ -50,7 +50,7 @@ std::string usage_sentence(arguments::Command chosen, const arguments::UsageErro
   const auto& rest = error.unparsed;
   std::string what = error.message;
   if (known.empty()) {
-    // It takes no command: what CLI11 says of its arguments is a sentence, but tells what is left over backwards.
+    // It has no subcommands. CLI11's own message lists the extra arguments in reverse.
     if (error.caused_by_unparsed) what = "unexpected argument: " + joined(rest, " ") + likely_option(chosen, rest);
   } else if (!rest.empty() && !rest.front().starts_with('-')) {
     const std::string nearest = ccm::nearest_word(rest.front(), known);

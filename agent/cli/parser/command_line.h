@@ -1,5 +1,5 @@
-// The command line of hapair. A command is added with the words that its help, its completion and its manual are made
-// of, by a function like those of agent/cli/commands/definitions.h, and that by one line in main.cc.
+// The command line of hapair. To add a command, write a function like those in agent/cli/commands/definitions.h, and
+// call it in main.cc. Its texts become its help, completion and manual page.
 #pragma once
 
 #include <functional>
@@ -14,15 +14,15 @@
 
 namespace hapair::cli {
 
-// Of a command that asks the agent.
+// The exit statuses of a command that asks hapaird.
 std::vector<Ending> usual_endings();
 
 struct Help {
-  std::string what;     // in the list of the commands: what it does or shows
+  std::string what;     // its summary in the list of commands
   std::string example;  // a whole command line, as an operator would type it
   std::vector<Ending> endings = usual_endings();
   bool json = true;        // it has --json
-  std::string notes = {};  // a paragraph on what the options do not say
+  std::string notes = {};  // an extra paragraph
 };
 
 class CommandLine {
@@ -32,16 +32,15 @@ class CommandLine {
   CommandLine& operator=(const CommandLine&) = delete;
   ~CommandLine() = default;
 
-  // `run` is the command; it is called when all was parsed. `above`: the one that it belongs to, as `init` to
-  // `mailbox`.
+  // `run` is called after parsing. `above` is the parent command, such as `mailbox` for `init`.
   arguments::Command add(const std::string& name, Help help, std::function<Exit()> run,
                          std::optional<arguments::Command> above = {});
-  // One that only has others below it.
+  // A command that only has subcommands.
   arguments::Command add_group(const std::string& name, Help help);
-  // For hapair's own use: nobody is told of it.
+  // An internal command, which the help omits.
   arguments::Command add_hidden(const std::string& name, std::function<Exit()> run);
 
-  // What every command is told besides; as it was parsed when that runs.
+  // The options that all commands share. They are parsed before a command runs.
   [[nodiscard]] Common& common() { return common_; }
   [[nodiscard]] const Common& common() const { return common_; }
   [[nodiscard]] CommandWords words() const { return words_of(parser_.root(), ""); }

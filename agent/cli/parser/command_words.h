@@ -1,4 +1,4 @@
-// What is said of the commands: help, completion and manual are all made of it. Pure.
+// The descriptions of the commands, from which help, completion and manual page are generated. Pure.
 #pragma once
 
 #include <string>
@@ -11,32 +11,32 @@ struct Ending {
   std::string when;
 };
 
-// What stands for a value in the help also says what completes it: POOL a pool that the agent knows, PARTNER the other
-// node, FILE and DEVICE a path, words with | between them one of these. For any other nothing is offered.
+// A value's placeholder also selects its completion: POOL a pool's name, PARTNER the other node, FILE and DEVICE a
+// path, and a|b one of those words. Others have no completion.
 struct OptionWords {
-  std::vector<std::string> names;  // "-f", "--follow"; of an argument, one without dashes
-  std::string value;               // what stands for it; empty: it takes none
-  std::string usual;               // what it is where it is not given; may be empty
+  std::vector<std::string> names;  // "-f", "--follow"; a positional argument has one name, without dashes
+  std::string value;               // the placeholder; empty for a flag
+  std::string usual;               // the default; may be empty
   std::string what;
   bool required = false;
   bool many = false;
 };
 
 struct CommandWords {
-  std::string name;  // with those above it: "mailbox init"; of hapair itself: empty
+  std::string name;  // with its parents: "mailbox init"; empty for hapair itself
   std::string what;
   std::string notes;    // a paragraph; may be empty
   std::string example;  // one command line
   std::vector<Ending> endings;
   std::vector<OptionWords> options;
   std::vector<OptionWords> arguments;
-  std::vector<CommandWords> commands;  // below it
+  std::vector<CommandWords> commands;  // subcommands
 };
 
-// "0 done", one a line, each behind `indent`.
+// One exit status per line, such as "0 done", after `indent`.
 std::string endings_text(const std::vector<Ending>& endings, const std::string& indent);
 
-// What bash and zsh read (share/bash-completion/completions/hapair, share/zsh/site-functions/_hapair).
+// The contents of share/bash-completion/completions/hapair and share/zsh/site-functions/_hapair.
 std::string bash_completion(const CommandWords& hapair);
 std::string zsh_completion(const CommandWords& hapair);
 // hapair(1), for man.

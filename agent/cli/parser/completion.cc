@@ -115,7 +115,7 @@ complete -F _hapair hapair
 
 // ---- zsh ----------------------------------------------------------------------------------------------------------
 
-// Between brackets and colons of _arguments.
+// Escapes text for the brackets and colons of _arguments.
 std::string escaped(std::string_view text) {
   std::string out;
   for (const char c : text) {

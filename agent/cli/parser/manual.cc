@@ -7,7 +7,7 @@
 namespace hapair::cli {
 namespace {
 
-// As text of a manual page: no character of it is a command of troff's.
+// Escapes text for troff.
 std::string plain(std::string_view text) {
   std::string out;
   for (const char c : text) {
@@ -20,7 +20,7 @@ std::string plain(std::string_view text) {
     } else if (c == '`') {
       out += "\\(ga";
     } else if (c == ',') {
-      out += ",\\:";  // a line may end there, also within a long word
+      out += ",\\:";  // allow a line break here, even within a word
     } else {
       out += c;
     }
@@ -33,7 +33,7 @@ std::string italic(std::string_view text) { return "\\fI" + plain(text) + "\\fR"
 
 std::string in_brackets(const std::string& text, bool required) { return required ? text : "[" + text + "]"; }
 
-// The first that says what it means.
+// The first long name.
 const std::string& long_name(const OptionWords& option) {
   const auto it = std::ranges::find_if(option.names, [](const std::string& name) { return name.starts_with("--"); });
   return it == option.names.end() ? option.names.front() : *it;

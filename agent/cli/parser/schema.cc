@@ -57,7 +57,7 @@ Json field_schema(const FieldDescriptor& field) {
   return schema;
 }
 
-// That of `message` and of all that it has in it.
+// Defines `message` and all messages that it contains.
 void define(const Descriptor& message, Json& definitions) {
   if (definitions.contains(message.name())) return;
   Json& schema = definitions[message.name()];

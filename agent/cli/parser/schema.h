@@ -1,5 +1,5 @@
-// The JSON Schema of what --json prints of a message of control.proto (json_of): the published form of the same fields,
-// with the comments of that file as descriptions. The schemas of all other answers are files of deploy/schema.
+// Generates the JSON Schema of a control.proto message as --json prints it (json_of), with that file's comments as
+// descriptions. The other schemas are in deploy/schema.
 #pragma once
 
 #include <expected>
@@ -9,7 +9,7 @@
 
 namespace hapair::cli {
 
-// `described`: a file that `protoc --include_source_info --descriptor_set_out` wrote; `message`: a name in that.
+// `described` is a file from `protoc --include_source_info --descriptor_set_out`, and `message` is a name in it.
 std::expected<Json, std::string> message_schema(const std::string& described, const std::string& message,
                                                 const std::string& title);
 

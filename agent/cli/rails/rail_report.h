@@ -26,7 +26,7 @@ struct RailFindings {
   std::string fabric;
   std::map<std::string, std::string> device{};  // from ccmd --probe-rails; empty for other fabrics
   bool port_mapper_runs = false;
-  std::optional<RailTraffic> traffic{};  // nothing: ccmd does not run this rail
+  std::optional<RailTraffic> traffic{};  // empty: ccmd does not run this rail
   std::string early_boot{};
 };
 

@@ -27,7 +27,7 @@
 namespace hapair::cli {
 namespace {
 
-// Of the configured one: what is there, or, where the container does not run yet, what its path says.
+// Judges by the file, or by its path if the container is not running yet.
 std::optional<ccm::WatchdogKind> watchdog_kind_of(const agent::AgentConfig& config) {
   if (!config.pair.watchdog) return std::nullopt;
   if (const auto found = ccm::watchdog_kind_at(config.pair.watchdog->device)) return found;
@@ -40,7 +40,7 @@ std::string watchdog_limits_text(const agent::AgentConfig& config, const std::st
   return container_watchdog_text(watchdog.device, watchdog.container_covers_pools ? file : "", style);
 }
 
-// A container that is started anew would pass for one that never ended.
+// With the kernel's boot ID, a restarted container would look as if it had never ended.
 void check_boot_id(const agent::AgentConfig& config, std::vector<std::string>& problems) {
   if (watchdog_kind_of(config) != ccm::WatchdogKind::container || config.pair.boot_id_file != ccm::kKernelsBootId)
     return;
@@ -58,7 +58,7 @@ void add_watchdog(const agent::AgentConfig& config, Json& json) {
                       {"not_covered", container ? container_watchdog_limits() : std::vector<std::string_view>{}}};
 }
 
-// What is wrong on this node as it runs now, and may be right in a minute; and what is allowed, and better known.
+// Possibly temporary problems of the running node, and allowed settings that deserve a warning.
 std::vector<std::string> warnings_of(const agent::AgentConfig& config, const QuorumLook& quorum,
                                      const CheckFindings& found) {
   std::vector<std::string> warnings = found.warnings;

@@ -12,7 +12,7 @@
 namespace hapair::cli {
 namespace {
 
-// Runs one operation of a device to its end, and returns what `read` makes of the device.
+// Runs one operation of a device to completion, and returns the result of `read`.
 template <class Read>
 auto with_device(const agent::FenceDeviceConfig& config, void (agent::FenceDevice::*operation)(), Read read) {
   sd_event* made = nullptr;

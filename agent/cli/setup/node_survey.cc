@@ -40,13 +40,13 @@ std::string first_word_of(const fs::path& file) {
   return word;
 }
 
-// By the interface that each is on.
+// Keyed by network interface.
 std::map<std::string, std::string> rdma_devices(const fs::path& sys) {
   std::map<std::string, std::string> devices;
   const fs::path all = sys / "class/infiniband";
   for (const std::string& device : names_in(all)) {
     for (const std::string& interface : names_in(all / device / "device/net")) devices[interface] = device;
-    // Of RoCE and iWARP, in software too.
+    // This exists for RoCE and iWARP devices, including soft ones.
     const std::string interface = first_word_of(all / device / "ports/1/gid_attrs/ndevs/0");
     if (!interface.empty()) devices[interface] = device;
   }
@@ -64,7 +64,7 @@ std::set<std::string> with_default_route(const fs::path& proc) {
   return interfaces;
 }
 
-// Empty where the partner cannot be told it: link-local ones are no place of their own.
+// Empty for a link-local address, which the partner cannot use without a zone.
 std::string address_of(const sockaddr& address) {
   std::array<char, INET6_ADDRSTRLEN> text{};
   if (address.sa_family == AF_INET) {
@@ -121,7 +121,7 @@ std::set<std::string> mounted_devices(const fs::path& proc) {
   return numbers;
 }
 
-// Which of a disk's names under by-id is the best: smaller is better; nothing: it says that the disk is local.
+// Ranks a disk's by-id name; smaller is better. Empty if the name shows that the disk is local.
 constexpr std::array<std::string_view, 3> kLocal{"ata-", "usb-", "nvme-"};
 constexpr std::array<std::string_view, 4> kNames{"dm-uuid-mpath-", "wwn-", "scsi-", "virtio-"};
 
@@ -137,7 +137,7 @@ std::string file_system_on(const fs::path& root, const std::string& number) {
 bool is_used(const fs::path& sys, const std::string& device, const std::set<std::string>& mounted) {
   const fs::path block = sys / "class/block" / device;
   if (mounted.contains(first_word_of(block / "dev")) || !names_in(block / "holders").empty()) return true;
-  // Of a whole disk: its partitions.
+  // For a whole disk, check its partitions too.
   return std::ranges::any_of(names_in(block), [&](const std::string& part) {
     return part.starts_with(device) && mounted.contains(first_word_of(block / part / "dev"));
   });
@@ -176,7 +176,7 @@ std::vector<FoundDisk> disks_of(const fs::path& root) {
 }
 
 std::vector<std::string> fence_agents_of(const fs::path& root) {
-  // Parts of Pacemaker and of hapair, which switch nothing off by themselves.
+  // Agents of Pacemaker and hapair that cannot switch power themselves.
   constexpr std::array<std::string_view, 3> kNone{"fence_hapair", "fence_legacy", "fence_watchdog"};
   std::vector<std::string> agents = names_in(root / "usr/sbin");
   std::erase_if(agents, [&](const std::string& name) {

@@ -1,5 +1,4 @@
-// What this node has that a configuration could name: interfaces, RDMA devices, disks that may be shared, fence agents.
-// Looks, and changes nothing.
+// Finds this node's interfaces, RDMA devices, possibly shared disks and fence agents. It changes nothing.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +19,7 @@ struct FoundInterface {
   int prefix_length = 0;
 };
 
-// Neither ATA, USB nor NVMe, which one node has for itself, nor used here.
+// A disk that is not in use here, and is not ATA, USB or NVMe, which are usually local.
 struct FoundDisk {
   std::string path;  // below /dev/disk/by-id: the same on both nodes
   std::uint64_t bytes = 0;
@@ -35,7 +34,7 @@ struct NodeSurvey {
   std::string watchdog;  // a hardware watchdog's device; empty: there is none
 };
 
-// Where the system tells of itself; another root for tests.
+// `root` is empty, except in tests.
 NodeSurvey survey_node(const std::string& root = "");
 
 }  // namespace hapair::cli

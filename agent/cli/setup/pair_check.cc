@@ -16,9 +16,9 @@
 namespace hapair::cli {
 namespace {
 
-constexpr std::size_t kFingerprintGroups = 4;  // of four digits: enough to tell two keys apart
+constexpr std::size_t kFingerprintGroups = 4;  // groups of four digits; enough to tell two keys apart
 
-// The partner's file is often looked at beside a copy of its key.
+// The partner's file is often checked beside a copy of its key.
 std::string key_beside(const agent::AgentConfig& config) {
   const std::filesystem::path named = config.pair.key_file;
   const auto beside = std::filesystem::path(config.source.file()).parent_path() / named.filename();
@@ -74,7 +74,7 @@ std::vector<std::string> key_problems_of_refused(const std::string& file) {
   if (!document) return {};
   const auto named = document->root->find("key_file");
   const bool given = named != document->root->end();
-  // What is no path was told with the rest.
+  // An invalid path has already been reported.
   if (given && (!named->is_string() || !named->get_ref<const std::string&>().starts_with('/'))) return {};
   const auto key = ccm::load_keys(given ? named->get<std::string>() : ccm::kUsualKeyFile);
   if (key) return {};

@@ -11,18 +11,18 @@
 
 namespace hapair::cli {
 
-// Each file by itself, as far as it can be checked on one node, then whether the two belong together.
+// Checks each file as far as one node can, and then whether the two match.
 Exit check_pair(const Common& common, const std::string& one, const std::string& other);
 
 // For a file that describes both nodes: checks the partner's section, and compares the two.
 CheckFindings compare_sections(const agent::AgentConfig& config);
 
-// Tells whether two nodes have the same key, and nothing else of it: "3f2a-90c1-77d0-4e1b".
+// A hash such as "3f2a-90c1-77d0-4e1b", which shows only whether two keys are the same.
 std::string key_fingerprint(const std::string& key_file);
 std::string key_fingerprint(const ccm::Key& key);
-// A sentence where the key cannot be used.
+// Why the key is unusable, if it is.
 std::vector<std::string> key_problems(const agent::AgentConfig& config);
-// The same of a file that is refused for something else, so that all is told in one run.
+// The same for a file that has other errors, so that one run reports everything.
 std::vector<std::string> key_problems_of_refused(const std::string& file);
 
 }  // namespace hapair::cli

@@ -1,4 +1,4 @@
-// What `hapair init` is told of a pair, and the two files that come of it. Pure.
+// The input of `hapair init`, and the two configurations that it produces. Pure.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +11,8 @@
 
 namespace hapair::cli {
 
-// One way between the two nodes. Where an RDMA device is on it, or it is not the way to everybody else, it becomes a
-// rail, else a network of beats; the first one is a rail whatever it is, if there is no other.
+// A link between the nodes. It becomes a rail if it has an RDMA device or lacks the default route, and otherwise a
+// heartbeat network. If that leaves no rail, the first link becomes one.
 struct PlannedLink {
   std::string name;
   std::string address;  // of this node
@@ -51,7 +51,7 @@ struct PlannedPool {
 
 struct PairPlan {
   std::string pair;
-  std::string node;  // where it is planned
+  std::string node;  // the node on which init runs
   std::string partner;
   std::string key_file;
   std::vector<PlannedLink> links;
@@ -69,14 +69,14 @@ enum class Side : std::uint8_t { node, partner };
 // The text of its hapair.json, with comments.
 std::string configuration_of(const PairPlan& plan, Side side);
 
-// What is given for one question or flag, read and checked: the error is "found ...; allowed: ...".
+// The parsed value of a question or flag. The error is "found ...; allowed: ...".
 template <class T>
 using Taken = std::expected<T, std::string>;
 Taken<std::string> take_name(std::string_view text);
 Taken<std::string> take_address(std::string_view text);
 Taken<std::string> take_path(std::string_view text);    // absolute
 Taken<PlannedFence> take_fence(std::string_view text);  // "fence_ipmilan ip=10.0.0.12 lanplus=1"
-// "192.0.2.10/24", or without its length, into the pool.
+// Sets the pool's address from "192.0.2.10/24". The prefix length is optional.
 std::expected<void, std::string> take_service_address(std::string_view text, PlannedPool& into);
 
 }  // namespace hapair::cli

@@ -1,4 +1,4 @@
-// Reads and checks what `hapair init` is told of one pool.
+// Parses and checks one pool for `hapair init`.
 #pragma once
 
 #include "agent/cli/setup/pair_plan.h"

@@ -45,7 +45,7 @@ void add_needs(const agent::ResourceConfig& resource, StackNeeds& needs) {
     needs.lio_targets.insert(resource.parameter("iqn"));
 }
 
-// Nothing if the program is missing or fails.
+// Empty if the program is missing or fails.
 std::optional<std::string> answer_of(std::vector<std::string> command) {
   command.front() = drills::program_named(command.front());
   if (command.front().empty()) return std::nullopt;

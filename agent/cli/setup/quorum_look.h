@@ -1,4 +1,4 @@
-// What `hapair check` says of the Corosync that runs on this node, where leases are to rest on its quorum.
+// Checks the local Corosync for `hapair check`, if leases depend on its quorum.
 #pragma once
 
 #include <expected>
@@ -13,16 +13,16 @@
 namespace hapair::cli {
 
 struct QuorumFound {
-  std::string problem;  // why no lease rests on it; empty: leases do
+  std::string problem;  // why it is unusable for leases; otherwise empty
   std::string trouble;
   std::string text;
   Duration slack{};
 };
-// Nothing where the arbiter is another one; an error where Corosync does not answer.
+// Empty for another arbiter; an error if Corosync does not answer.
 using QuorumLook = std::optional<std::expected<QuorumFound, std::string>>;
 
-// hapaird asks: it has Corosync's libraries, and each call of hapair would spend most of its time on loading them.
-// Waits for a Corosync that hangs, some seconds.
+// Runs hapaird for the query, because loading Corosync's libraries would slow down every call of hapair. Waits some
+// seconds for a hung Corosync.
 QuorumLook look_at_quorum(const agent::AgentConfig& config);
 // Why there would be no leases now; empty: there would be.
 std::string quorum_warning(const QuorumLook& look);

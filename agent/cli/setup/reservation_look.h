@@ -1,4 +1,4 @@
-// Whether the disks of a configuration's reservations can be taken by this node, as hapair-reserve finds them.
+// Uses hapair-reserve to check whether this node can reserve the configured disks.
 #pragma once
 
 #include <string>
@@ -13,9 +13,9 @@ struct ReservationLook {
   std::size_t disks = 0;  // how many are listed
   std::size_t pools = 0;  // how many have a reservation that follows their storage
   std::vector<std::string> warnings;
-  std::vector<std::string> problems;  // sentences; each names its disk
+  std::vector<std::string> problems;  // each names its disk
 };
-// Changes nothing on any disk. A disk that does not answer is waited for as long as the configuration says, no longer.
+// Changes nothing on any disk. The configured timeout bounds the wait for a hung one.
 ReservationLook look_at_reservations(const agent::AgentConfig& config);
 
 }  // namespace hapair::cli

@@ -63,7 +63,7 @@ struct SlotSight {
   State state = State::unreadable;
   ccm::OwnershipSlot slot{};  // if `written`
 };
-// Both slots of a pool on one disk.
+// Both nodes' slots for a pool on one disk.
 struct DiskSight {
   SlotSight own;
   SlotSight partner;
@@ -135,7 +135,7 @@ class OwnershipBallot {
   enum class Phase : std::uint8_t {
     idle,
     reading,   // reads both slots and writes nothing (phase 0)
-    founding,  // writes the first slot to every disk
+    founding,  // writes the initial slot to every disk
     preparing,
     voting,
     telling,  // publishes the decision; nothing waits for it
@@ -190,7 +190,7 @@ class OwnershipBallot {
 
   bool recovered_ = false;  // R1 is satisfied, and this node is founded
   bool saw_founded_ = false;
-  ccm::OwnershipSlot own_;  // what this node writes; before it has recovered, what its slots said
+  ccm::OwnershipSlot own_;  // what this node writes; during recovery, what its slots contained
   ccm::OwnershipDecision decided_;
   Epoch highest_epoch_;           // ever seen
   bool partner_founded_ = false;  // some disk has shown it

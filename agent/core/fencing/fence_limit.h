@@ -22,7 +22,7 @@ class FenceLimit {
   // Converts the times from an earlier boot. A wrong wall clock puts none in the future.
   void rebase(Instant now);
 
-  // Nothing if there is no limit or no device.
+  // Empty if there is no limit or no device.
   [[nodiscard]] std::optional<std::uint32_t> left(Instant now) const;
   [[nodiscard]] bool reached(Instant now) const { return left(now) == 0U; }
   // Only if reached().

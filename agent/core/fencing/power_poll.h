@@ -12,7 +12,7 @@ class PowerPoll {
  public:
   // Called after every step. Returns true if a query starts now.
   bool update(Instant now, bool wanted);
-  // Returns false if polling was interrupted since this query began; its answer is then void.
+  // Returns false if polling was interrupted since this query began. Its answer is then ignored.
   bool on_answer(Instant now, bool off);
   // A new claim needs a new query. Returns the number of the first query that counts for it.
   std::uint64_t request(Instant now);

@@ -1,4 +1,4 @@
-// What this node's leases rest on: the watchdog, and the identity of the mailbox disks or the Corosync cluster.
+// What this node's leases depend on: the watchdog, and the identity of the mailbox disks or the Corosync cluster.
 #pragma once
 
 #include <chrono>
@@ -20,9 +20,9 @@ class LeaseBasis {
 
   // Returns true if the watchdog has just begun to be fed as leases need it.
   bool update(Instant now, const LeaseGround& ground);
-  // Nothing means without a limit.
+  // Empty means no limit.
   void feed_until(std::optional<Instant> until);
-  // The watchdog is not fed after `at`, whatever the leases allow. Nothing cancels that.
+  // Sets a final deadline for the watchdog, whatever the leases allow. It cannot be cancelled.
   void reset_at(std::optional<Instant> at) { reset_at_ = at; }
 
   // The arbiter grants leases.
@@ -40,7 +40,7 @@ class LeaseBasis {
   [[nodiscard]] std::optional<Instant> deadline() const { return requested_ ? requested_->until : std::nullopt; }
   // The deadline that an earlier hapaird set.
   [[nodiscard]] std::optional<Instant> inherited_deadline() const { return inherited_; }
-  // The partner waits as long as it was told, and claims where it was told. A later configuration must keep to both.
+  // The partner relies on the published lease time and arbiter. A later configuration must keep to both.
   [[nodiscard]] bool keeps_promise(PoolIndex pool) const;
 
  private:

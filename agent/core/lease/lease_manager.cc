@@ -168,7 +168,7 @@ bool LeaseManager::left_running(PoolIndex pool) const {
   return lifecycle_.shutting_down() && (!inhibitions_.hands_over(pool) || pools_[pool].in(PoolState::failed));
 }
 
-// When a pool that is served beside a healthy partner should long have had a lease.
+// When a pool that is served beside a healthy partner is overdue for a lease.
 std::optional<Instant> LeaseManager::absence_at(PoolIndex pool) const {
   const Lease& lease = leases_[pool];
   if (!basis_.enabled() || lease.offered || lease.absence_logged || !pools_[pool].in(PoolState::serving) ||

@@ -7,7 +7,7 @@
 namespace hapair::agent {
 namespace {
 
-// After a ballot that came to nothing and gave no time of its own.
+// After an undecided ballot that gave no retry time.
 constexpr Duration kBallotRetry = std::chrono::seconds(1);
 
 }  // namespace

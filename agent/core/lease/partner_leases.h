@@ -1,4 +1,4 @@
-// The partner's leases. A record that is *armed* lets this node take the pool when the lease has expired
+// The partner's leases. An *armed* record lets this node take the pool when the lease has expired
 // (agent/core/arbiter/lease.h).
 #pragma once
 

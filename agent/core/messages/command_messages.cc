@@ -78,8 +78,8 @@ std::string_view cluster_command_for(OperatorCommand::Kind kind) {
   return found == kCommands.end() ? std::string_view() : found->second;
 }
 
-// What this node would not pass over by itself, and an operator without --force mostly not either: "it is alive, it is
-// in maintenance". Empty where nothing stands against a fence.
+// What a forced takeover overrides, such as "it is alive, it is in maintenance". Empty if nothing speaks against a
+// fence.
 std::string overridden(Verdict verdict, const std::vector<InhibitionReport>& inhibitions, bool fence_limit_reached) {
   std::string text;
   const auto add = [&text](const std::string& what) { text += (text.empty() ? "" : ", ") + what; };

@@ -1,4 +1,4 @@
-// What each kind of permit rests on, as an operator reads it.
+// Describes the proof behind each kind of permit.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// What an engine is configured with, what it is told, and what it asks for (agent/core/engine.h).
+// The engine's configuration, input events and output commands (agent/core/engine.h).
 #pragma once
 
 #include <algorithm>
@@ -32,8 +32,8 @@ struct PoolPlan {
   PoolName name;
   NodeName home;
   std::vector<ResourcePlan> resources;
-  std::vector<std::string> vetoes{};  // who is asked before a planned move; shown, not interpreted
-  Duration vetoes_time{};             // the longest that all of them may take
+  std::vector<std::string> vetoes{};  // the veto programs' names, for display
+  Duration vetoes_time{};             // their total timeout
   SequenceLimits limits{};
   OnStopFailure on_stop_failure = OnStopFailure::fence;
   bool reserves_disks = false;     // a failure may then mean that the partner has preempted this node
@@ -43,32 +43,32 @@ struct PoolPlan {
   bool has_storage = false;        // CheckStorage applies to it
 };
 
-// What ends a lease, and shows its claimant that it must have ended (lease.h).
+// What proves that a lease has expired (lease.h).
 enum class LeaseArbiter : std::uint8_t {
   none,     // no pool runs under a lease
-  mailbox,  // the ballots on the mailbox disks
-  quorum,   // Corosync's (quorum_lease.h)
+  mailbox,  // ballots on the mailbox disks
+  quorum,   // Corosync's quorum (quorum_lease.h)
 };
 
 struct EnginePolicy {
   bool automatic_takeover = true;
-  Duration takeover_hold{};                 // how long a verdict must stand before it costs a takeover
-  Duration agent_silent{};                  // how long a partner may be without its agent, while the rest of it lives
-  Duration ccm_silent{};                    // likewise without its CCM
-  std::optional<Duration> storage_stalled;  // likewise with a storage that stands still; nothing: an operator decides
-  // How long a partner may be dark that goes down in an orderly way and said that it keeps its pools: it may well be
-  // rebooting, and then its next life is the proof.
+  Duration takeover_hold{};                 // how long a verdict must last before a takeover
+  Duration agent_silent{};                  // how long the partner's hapaird may be missing while its node is alive
+  Duration ccm_silent{};                    // the same for its ccmd
+  std::optional<Duration> storage_stalled;  // the same for stalled storage; empty: an operator decides
+  // How long a partner may be silent after a clean shutdown that keeps its pools. It may be rebooting, and its new boot
+  // ID is then the proof.
   Duration reboot_silent{};
   int fence_attempts = 3;
-  // So many times within that time this node fences its partner by itself; then an operator decides. 0: no limit.
+  // The most automatic fences within that time. After that an operator decides. 0: no limit.
   int fence_limit = 3;
   Duration fence_window = std::chrono::hours(1);
   Duration fence_retry{};
-  Duration beats_end{};  // by then the beats of a partner that was fenced are known to have ended
+  Duration beats_end{};  // a fenced partner's heartbeats must have stopped by then
   bool automatic_giveback = true;
   Duration giveback_stable{};                          // how long the home node must be alive and ready first
   Duration giveback_bound = std::chrono::seconds(10);  // how long a release is offered before it is taken back
-  // A pool that was given back by itself so many times within that time, and came back, stays. 0: no limit.
+  // After this many automatic givebacks within that time, a pool that has come back stays here. 0: no limit.
   int giveback_limit = 3;
   Duration giveback_window = std::chrono::hours(1);
   bool hand_over_at_shutdown = true;
@@ -79,16 +79,17 @@ struct EnginePolicy {
   Duration standby_probe = std::chrono::seconds(60);    // between two probes of a pool that is served elsewhere
   Duration stray_probe = std::chrono::seconds(5);       // the same, once something of it was found in use here
   Duration fence_wait = std::chrono::seconds(30);       // after a failed stop, before this node resets itself instead
-  bool fences = true;                                   // a fence device is there
-  // The cluster says which node serves a pool (arbiter pacemaker): nothing of the above but giveback_bound is in force.
+  bool fences = true;                                   // a fence device is configured
+  // Pacemaker places the pools. Of the settings above, only giveback_bound applies.
   bool cluster_decides = false;
-  // Of cluster_decides, of a partner that is silent: Corosync is to look for it at once; the cluster is to fence it.
+  // With cluster_decides, for a silent partner: whether to trigger a Corosync membership check, and whether to request
+  // a fence.
   bool has_cluster_look = false;
   bool asks_for_fences = false;
   LeaseArbiter lease_arbiter = LeaseArbiter::none;
-  // What follows counts only with one.
-  Duration lease{};            // how long a look at the mailbox disks, or at Corosync, lets a pool run
-  Duration lease_stop{};       // so long its stop may take after that, before the watchdog ends this node
+  // The following settings apply only with a lease arbiter.
+  Duration lease{};            // how long a check of the mailbox disks or Corosync lets a pool run
+  Duration lease_stop{};       // the time allowed for the stop after that, before the watchdog resets this node
   Duration silence{};          // without proof, nothing destructive starts before the partner has been silent this long
   Duration fence_delay{};      // the configured delay before the first device that works in a split
   Duration fence_acting{};     // FenceTiming::acting, as long as no device has been measured
@@ -111,8 +112,8 @@ struct EngineConfig {
   std::vector<PoolPlan> pools;
   EnginePolicy policy;
   std::uint64_t shared_config_hash = 0;
-  std::uint64_t life = 0;            // drawn at the agent's start, never 0
-  std::uint64_t first_decision = 1;  // above every decision in the records of earlier lives
+  std::uint64_t life = 0;            // random for each run of hapaird, never 0
+  std::uint64_t first_decision = 1;  // above every decision number in the event log
 
   [[nodiscard]] bool at_home(PoolIndex pool) const { return pools[pool].home == self; }
   [[nodiscard]] ccm::PairSide own_side() const { return ccm::side_of(self, partner); }
@@ -120,30 +121,30 @@ struct EngineConfig {
 
 // Events.
 struct Started {
-  std::optional<DurableState> durable;        // nothing: there was no record
-  std::optional<std::string> record_problem;  // the record is there and cannot be read: the node stays offline
+  std::optional<DurableState> durable;        // empty: there was no record
+  std::optional<std::string> record_problem;  // the record is unreadable, so the node stays offline
   BootId boot_id;
 };
 struct PartnerAssessed {
   heartbeat::Assessment assessment;
 };
-// This node's own state changed, and with it the limits of what it watches.
+// Local overload has changed, and with it the heartbeat timeouts.
 struct LocalStrained {
   heartbeat::Strain strain;
 };
-struct PartnerBlock {  // from a page that was proved to be the partner's, or beside such a beat (partner_blocks.h)
+struct PartnerBlock {  // from an authenticated page or notice (partner_blocks.h)
   ccm::AgentBlockLayout block;
-  BootId boot_id{};       // of that page or beat
+  BootId boot_id{};       // from that page or heartbeat
   std::string channel{};  // "mailbox disk shared"; empty: a rail
-  bool heard = false;     // over a disk: as PartnerHeard
+  bool heard = false;     // for a disk: see PartnerHeard
 };
-// Whether the partner's agent is heard over mailbox disks while the rails are silent; told when it changes.
+// Whether the partner's hapaird is heard over mailbox disks while the rails are silent. Sent on a change.
 struct PartnerHeard {
   bool heard = false;
   std::string channel{};
 };
-// A page with the session's MAC, told before its verdict and its block: where the place is another one than before, and
-// every one while wants_sighting().
+// An authenticated page, sent before its verdict and its block. It is sent when the boot ID or phase changes, and for
+// every page while wants_sighting().
 struct PartnerSeen {
   heartbeat::Sighting sighting;
 };
@@ -159,7 +160,7 @@ struct StateDiskSuspect {};  // a write would probably fail
 struct OwnPhase {            // what this node's ccmd publishes when hapaird connects to it
   ccm::BootPhase phase = ccm::BootPhase::unknown;
 };
-struct ClientNetworkSeen {  // told when it changes
+struct ClientNetworkSeen {  // sent on a change
   PoolIndex pool = 0;
   NetworkFaults faults;
   std::string detail{};  // "eth0 has no link"
@@ -169,7 +170,7 @@ struct ResourceSuspect {  // it may have died, so its monitor should not wait fo
   PoolIndex pool = 0;
   std::string resource;
 };
-struct FenceProgress {  // what a device did on the way; recorded, nothing else
+struct FenceProgress {  // a device's intermediate result; only logged
   std::string text;
 };
 struct FenceDone {
@@ -211,7 +212,7 @@ struct StorageChecked {  // answers CheckStorage
   std::string holder{};  // a sentence that names what can still write to the storage; empty: it is free
 };
 struct OperatorCommand {
-  // promote and demote are the cluster's, of one pool.
+  // Only Pacemaker uses promote and demote, each for one pool.
   enum class Kind : std::uint8_t {
     takeover,
     giveback,
@@ -233,18 +234,17 @@ struct OperatorCommand {
     cleanup_resource,
   };
   Kind kind = Kind::takeover;
-  std::vector<PoolIndex> pools{};        // empty: every pool that the command can mean
-  bool force = false;                    // of takeover and confirm_down: although something answers
-  std::string by{};                      // who asked, for the record
-  bool ignore_vetoes = false;            // of takeover and giveback: they are asked, and only recorded
-  Inhibited what = Inhibited::takeover;  // of inhibit and allow
-  std::string reason{};                  // of inhibit
-  std::optional<std::chrono::seconds>
-      length{};            // of inhibit; nothing: until it is allowed again. Of promote: so long it counts
-  std::string partner{};   // of confirm_down: the name that was typed
-  Epoch above{};           // of promote: the highest epoch that the cluster has seen it served at
-  std::string node{};      // of move_pool and standby, as it was typed; empty: this node
-  std::string resource{};  // of restart_resource and cleanup_resource, likewise
+  std::vector<PoolIndex> pools{};                // empty: every eligible pool
+  bool force = false;                            // takeover, confirm_down: even if something answers
+  std::string by{};                              // who asked, for the log
+  bool ignore_vetoes = false;                    // takeover, giveback: vetoes run, but are only logged
+  Inhibited what = Inhibited::takeover;          // inhibit, allow
+  std::string reason{};                          // inhibit
+  std::optional<std::chrono::seconds> length{};  // inhibit: empty means unlimited. promote: when the request expires
+  std::string partner{};                         // confirm_down: the name that was typed
+  Epoch above{};                                 // promote: the highest epoch that the cluster has seen
+  std::string node{};                            // move_pool, standby: as typed; empty: this node
+  std::string resource{};                        // restart_resource, cleanup_resource: as typed
 };
 // A reload. Pools that the engine does not have are ignored, and those that are not listed are stopped. Answered with
 // PoolsChanged; one at a time.
@@ -258,50 +258,50 @@ struct ChangePools {
   std::uint64_t shared_config_hash = 0;
   std::vector<Move> moves{};
 };
-struct FaultsSeen {  // told when it changes
+struct FaultsSeen {  // sent on a change
   NodeFaults faults;
 };
 struct VetoDone {  // answers AskVetoes
   PoolIndex pool = 0;
-  std::vector<std::string> said;  // what stands against the move, with who says so; empty: nothing
+  std::vector<std::string> said;  // the objections, each with its source
 };
-// What this node's leases rest on (lease.h); told when it changes.
+// What this node's leases depend on (lease.h). Sent on a change.
 struct LeaseGround {
-  bool watchdog = false;             // it is armed, and resets this node where it is not fed
-  Duration bound{};                  // at the latest so long after `fed_until`
-  std::optional<Instant> fed_until;  // what the CCM has taken of FeedUntil
-  std::uint64_t mailbox = 0;         // mailbox_digest(), or quorum_digest(); 0: not known yet, or they give no leases
-  std::string problem{};             // of arbiter corosync: why its quorum gives none; empty: it does
+  bool watchdog = false;             // the watchdog is armed
+  Duration bound{};                  // it resets this node at most this long after `fed_until`
+  std::optional<Instant> fed_until;  // the FeedUntil deadline that ccmd has applied
+  std::uint64_t mailbox = 0;         // mailbox_digest() or quorum_digest(); 0: unknown, or unusable for leases
+  std::string problem{};             // arbiter corosync: why its quorum is unusable; otherwise empty
 };
-struct OwnershipSeen {  // against lease_decision() of the pool; told when it is newer than before
+struct OwnershipSeen {  // compared with the pool's lease_decision(); sent for each newer read
   PoolIndex pool = 0;
   CompleteLook look;
 };
-struct QuorumSeen {  // answers LookAtQuorum, when the look was completed; one that is not is asked for again
+struct QuorumSeen {  // answers LookAtQuorum if the check completed; otherwise the engine asks again
   QuorumLook look;
 };
 struct BallotDone {  // answers RunBallot
   PoolIndex pool = 0;
   BallotOutcome outcome;
 };
-// The partner's order to stop every pool here, as this node's CCM took it; told again to an agent that comes after.
+// The partner's order to stop every pool, as ccmd accepted it. A restarted hapaird receives it again.
 struct Poisoned {
   ccm::PoisonOrder order;
 };
-// Nobody waits for the answer to that order any more, and this node has not obeyed it yet.
+// The order was withdrawn before this node obeyed it.
 struct PoisonOver {
   ccm::PoisonOrder order;
 };
-// What the cluster is told of the partner, by its own documented ways.
+// A request to the cluster about the partner.
 enum class ClusterWord : std::uint8_t {
-  look,   // Corosync is to look at once who is there, instead of waiting for its token: what follows is what it finds
-  fence,  // Pacemaker is to fence it
-  down,   // the life of its kernel that had its pools is over, by proof
+  look,   // make Corosync check its membership now, instead of waiting for the token timeout
+  fence,  // make Pacemaker fence it
+  down,   // report proof that the boot which held its pools has ended
 };
-struct ClusterTold {  // answers TellCluster: for `look` where it was to look first, and for the word
+struct ClusterTold {  // answers TellCluster: once for a preceding membership check, and once for the request
   ClusterWord word = ClusterWord::look;
   bool done = false;
-  std::string said{};  // why not
+  std::string said{};  // the error
   Duration took{};
 };
 struct ShutdownAsked {
@@ -334,12 +334,12 @@ struct CheckStorage {
   std::uint64_t serial = 0;
   bool for_reload = false;  // only what the other configuration of ChangePools does not have in this pool
 };
-// Of the partner; one round through the configured devices.
+// One round through the configured fence devices.
 struct StartFence {
   std::optional<Turns> turns{};  // nothing if the partner cannot be fencing too, or an operator has decided
   bool partner_runs = false;     // its pools may be healthy, so taking only its disks would do nothing but harm
 };
-struct AbandonFence {};  // that is under way: its answer is not waited for, and no further device is tried
+struct AbandonFence {};  // stop waiting for the round in flight, and try no further device
 // The round in flight starts no further destructive step. It still answers.
 struct CancelFence {
   bool withdraw_poison = false;  // no claim is left that an answer from the partner could prove
@@ -350,29 +350,29 @@ struct ReadSigns {};
 struct ResetNode {};     // at once, without a shutdown
 struct QueryPower {};    // switches nothing; one at a time
 struct RestorePower {};  // the last query proved a takeover: its devices with action reboot switch the partner on
-struct AskVetoes {       // all of the pool's, while it is served on; once at a time
+struct AskVetoes {       // runs all of the pool's vetoes while it is still served; one request at a time
   PoolIndex pool = 0;
 };
 struct SetPhase {
   ccm::BootPhase phase = ccm::BootPhase::unknown;
 };
-struct DiscardRecord {};  // the operator decided: the unreadable record goes
-struct RunBallot {        // one of a pool at a time; its luck is the shell's to draw
+struct DiscardRecord {};  // an operator gives up the unreadable record
+struct RunBallot {        // one per pool at a time; the daemon supplies the random backoff
   PoolIndex pool = 0;
   std::optional<Proposal> proposal{};
 };
-struct LookAtDisks {  // at what the mailbox disks say of the pool; looks need no answer
+struct LookAtDisks {  // reads the pool's slots on the mailbox disks; no answer is required
   PoolIndex pool = 0;
 };
-struct LookAtQuorum {};  // at what Corosync says of the ring that this node is in
-struct FeedUntil {       // the watchdog; nothing: whatever becomes of this agent. It stands until the next one
+struct LookAtQuorum {};  // queries this node's Corosync ring
+struct FeedUntil {       // sets the watchdog's deadline until the next one; empty clears it
   std::optional<Instant> until;
 };
-// Of the partner, at once, that the cluster need not wait until it misses it by itself.
+// Reports a failed partner, so that the cluster need not wait for its own timeout.
 struct TellCluster {
   ClusterWord word = ClusterWord::look;
 };
-// Of that order: nothing of any pool runs here, and the record on disk holds nothing; or that cannot be reached.
+// Answers the order: no resource runs here and the durable record holds no pool, or that cannot be achieved.
 struct AnswerPoison {
   ccm::PoisonOrder order;
   bool obeyed = false;
@@ -401,10 +401,10 @@ struct EngineOutput {
   std::vector<Command> commands;
   std::vector<Record> records;
   bool publish = false;
-  std::optional<CommandReply> reply;  // of an OperatorCommand
+  std::optional<CommandReply> reply;  // to an OperatorCommand
 };
 
-// Why a node is in its state, and what an operator can do; both empty where there is nothing to say.
+// Why the node is in its state, and what an operator can do. Both may be empty.
 struct NodeReason {
   std::string why;
   std::string to_do;
@@ -412,11 +412,10 @@ struct NodeReason {
   [[nodiscard]] std::string text() const { return why.empty() ? std::string() : why + "; " + to_do; }
 };
 
-// How a pool stands, for status.
 struct InhibitionReport {
   Inhibited what = Inhibited::takeover;
   Inhibition inhibition;
-  std::optional<Duration> left;  // nothing: until an operator ends it
+  std::optional<Duration> left;  // empty: until an operator ends it
 };
 
 struct PoolReport {
@@ -425,19 +424,19 @@ struct PoolReport {
   NodeName owner;  // by the durable record and the partner's page; empty: not known
   Epoch epoch;
   Epoch claim;
-  std::string reason;                      // the sentence of the last transition, or why it needs an operator
-  std::optional<PoolState> partner_state;  // as the partner reports it; nothing while it does not answer
+  std::string reason;                      // the text of the last transition, or why it needs an operator
+  std::optional<PoolState> partner_state;  // as the partner reports it; empty while it does not answer
   bool failed_here = false;
   std::optional<Instant> retry_due;  // when this node may try a pool again that failed here
   std::string network_problem;
   std::optional<Instant> giveback_due;
   bool leased = false;                // it runs here under a lease
-  std::optional<Instant> lease_over;  // when that is over, if it is not renewed
-  bool armed = false;                 // it may be taken when the partner's lease is over
-  std::optional<Instant> expiry;      // when that is, since this node's claim is decided
-  bool ordered = false;               // the cluster wants it here
-  bool may_be_held = false;           // by what is on disk, on its way there, or may be there
-  Epoch highest;                      // that this node knows of; it claims it at most at kClaimReach above it
+  std::optional<Instant> lease_over;  // when it expires without a renewal
+  bool armed = false;                 // this node may take over when the partner's lease expires
+  std::optional<Instant> expiry;      // when that is, once this node's claim is decided
+  bool ordered = false;               // the cluster has promoted it here
+  bool may_be_held = false;           // by any version of the record that may be on disk
+  Epoch highest;                      // the highest known epoch; a claim is at most kClaimReach above it
   bool stopped = false;               // by an operator
   bool maintenance = false;
   NodeName pinned_to{};

@@ -1,5 +1,5 @@
-// What an operator has forbidden for a while. On disk, so that neither a restarted agent nor a reboot forgets it; each
-// ends when the operator says so, or at the end that was given with it.
+// Maintenance and disabled automatic actions. They are stored on disk, so they survive restarts and reboots. Each lasts
+// until an operator ends it or its time limit passes.
 #pragma once
 
 #include <array>
@@ -13,44 +13,43 @@
 
 namespace hapair::agent {
 
-// Milliseconds since 1970 by the wall clock: what is to outlive a boot cannot be told by CLOCK_BOOTTIME. Within a boot
-// it counts for nothing.
+// Wall-clock milliseconds since 1970, for times that must survive a reboot. Within one boot, only CLOCK_BOOTTIME
+// counts.
 using WallTime = std::chrono::duration<std::int64_t, std::milli>;
 
 inline constexpr Duration kMinute = std::chrono::minutes(1);
 
-// The wire and the disk know them by their numbers.
+// The numbers are wire and disk format.
 enum class Inhibited : std::uint8_t {
-  takeover = 0,  // this node takes nothing over by itself
-  giveback = 1,  // and gives nothing back by itself
-  maintenance =
-      2,  // neither, and its resources are left alone: not watched, not restarted, not started, not handed over
-  // The partner is in maintenance, as far as it was seen: its pools are left alone here too, though it goes dark.
+  takeover = 0,     // no automatic takeover
+  giveback = 1,     // no automatic giveback
+  maintenance = 2,  // neither, and resources are not monitored, restarted, started or handed over
+  // The partner was last seen in maintenance, so its pools are left alone even if it becomes unreachable.
   partner_maintenance = 3,
 };
 inline constexpr std::size_t kInhibited = 4;
 std::string_view text_of(Inhibited what);
 
-// What fits on disk.
+// The size of the field on disk.
 inline constexpr std::size_t kReasonBytes = 120;
 inline constexpr std::size_t kByBytes = 48;
 
 struct Inhibition {
   bool on = false;
   WallTime since{};
-  WallTime length{};  // 0: until somebody ends it
-  WallTime until{};   // of one with an end, as what follows; in another boot than the record's
-  Instant ends;       // in the boot of the record
+  WallTime length{};  // 0: unlimited
+  WallTime until{};   // the end, for use after a reboot
+  Instant ends;       // the end, within the record's boot
   std::string by;
   std::string reason;
   bool operator==(const Inhibition&) const = default;
 };
 using Inhibitions = std::array<Inhibition, kInhibited>;
 
-// When this node began to fence its partner by itself.
+// The start of an automatic fence.
 struct FenceStamp {
-  WallTime wall{};  // counts in another boot than the record's
-  Instant when;     // and in that one
+  WallTime wall{};  // for use after a reboot
+  Instant when;     // within the record's boot
   bool operator==(const FenceStamp&) const = default;
 };
 

@@ -1,4 +1,4 @@
-// The words of the agent's thinking. No file descriptor, thread, clock or protobuf here or anywhere in agent/core.
+// The basic types of the decision logic. Nothing in agent/core uses a descriptor, thread, clock or Protobuf.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@
 
 namespace hapair::agent {
 
-// A pool and a resource by their places in the configuration.
+// A pool and a resource by their indexes in the configuration.
 using PoolIndex = std::size_t;
 struct ResourceId {
   PoolIndex pool = 0;
@@ -26,12 +26,12 @@ struct ResourceId {
 enum class ResourceAction : std::uint8_t { start, stop, monitor };
 std::string_view text_of(ResourceAction action);
 
-// What one action of a resource agent came to. The shell maps exit codes of OCF agents and systemd's answers to these.
+// The result of a resource action. The daemon maps OCF exit codes and systemd's answers to these.
 enum class ActionOutcome : std::uint8_t {
   succeeded,    // started, stopped, or running
-  not_running,  // of a monitor: cleanly stopped (OCF_NOT_RUNNING)
-  failed,       // the agent says so; `reason` is its own sentence
-  timed_out,    // the action was ended at its timeout; what it left behind is not known
+  not_running,  // monitor only: cleanly stopped (OCF_NOT_RUNNING)
+  failed,       // `reason` is the agent's own message
+  timed_out,    // killed at its timeout; the resource's state is unknown
 };
 std::string_view text_of(ActionOutcome outcome);
 struct ActionResult {
@@ -40,7 +40,7 @@ struct ActionResult {
   std::string reason;  // for the operator; empty on success
   Duration took{};
   bool unusable = false;  // it failed because the resource is not installed or is misconfigured on this node
-  std::string output{};   // of a failure: the end of the program's error output
+  std::string output{};   // after a failure: the end of the program's error output
 };
 
 // What keeps clients from reaching a pool on one node. Less is better, and links count first.
@@ -69,23 +69,23 @@ struct NodeFaults {
   bool operator==(const NodeFaults&) const = default;
 };
 
-// A fence method's answer. Unknown is not confirmed.
+// A fence device's answer. Only `confirmed` is proof.
 enum class FenceResult : std::uint8_t { confirmed, failed, unknown };
 std::string_view text_of(FenceResult result);
 struct FenceReport {
   FenceResult result = FenceResult::unknown;
   std::string device;  // which one answered last
-  std::string reason;  // empty where confirmed
+  std::string reason;  // empty if confirmed
   Duration took{};
-  bool by_operator = false;  // `device` is who said so
-  bool by_partner = false;   // confirmed by the partner itself: it lives, and has stopped every pool (poison)
-  bool by_disks = false;     // only its disks were taken from it: it may run on
+  bool by_operator = false;  // `device` then names the operator
+  bool by_partner = false;   // the partner runs, and confirms that it has stopped every pool (poison)
+  bool by_disks = false;     // only its disks were taken, so it may still run
   bool by_query = false;     // the power was off already; nothing was switched
 };
 
-// No pool comes to an epoch above it: there is room over it for what is added.
+// The highest valid epoch. It leaves room for additions without overflow.
 inline constexpr std::uint64_t kHighestKeptEpoch = std::uint64_t{1} << 62;
-// A claim is at most so far above the highest epoch that its node knows of.
+// A claim is at most this far above the highest epoch that its node knows.
 inline constexpr std::uint64_t kClaimReach = 3;
 
 // How often this node was fenced or reset because it could not stop a pool (agent/core/fencing/reset_limit.h).
@@ -100,27 +100,27 @@ struct ResetRecord {
   bool operator==(const ResetRecord&) const = default;
 };
 
-// What must survive a crash of this node, pool by pool. Written whole, before anything that rests on it is done.
+// The state of a pool that must survive a crash. It is written atomically, before any action that relies on it.
 struct PoolDurable {
   PoolName pool;
   Epoch epoch;            // the highest epoch known
   NodeName owner;         // who holds `epoch`; empty: nobody yet
   bool released = false;  // `owner` stopped the pool and offers it to its partner
-  Epoch claim;            // this node's claim under way; 0: none
-  // The life of the partner's kernel in which it holds the pool, or may have started it with this node's consent. Of
-  // `owner` partner only; not known after this node's own kernel booted, until the partner's page tells it again.
+  Epoch claim;            // this node's pending claim; 0: none
+  // If the partner is the owner: the boot in which it holds the pool, or may have started it with this node's consent.
+  // It is unknown after this node reboots, until the partner's page is read again.
   BootId partner_boot;
-  bool held = false;  // acquired in the life of the kernel that `boot_id` names: its resources may run here
-  // Written in an earlier life of this kernel, and whose the pool is was not seen since: the partner may have come to
-  // it, or given it away, without this node.
+  bool held = false;  // acquired in the boot that `boot_id` names, so its resources may run here
+  // Written in an earlier boot and not yet confirmed. The partner may have taken or released the pool meanwhile.
   bool earlier_life = false;
-  // Of `owner` this node: its partner may take the pool when this node's lease must have run out (lease.h), so nothing
-  // of it runs here without one.
+  // If this node is the owner: the partner may take the pool when the lease has expired (lease.h), so it never runs
+  // here without one.
   bool leased = false;
-  // Of `owner` partner, and while it lives as `partner_boot`: what `leased` is there. 0: it may serve without a lease.
+  // If the partner is the owner, within `partner_boot`: the epoch at which it runs under a lease. 0: it may serve
+  // without one.
   Epoch armed{};
-  // Of `leased` and `armed`, as the owner told it: from a decided claim until its lease is over, and which mailbox
-  // disks it looks at (mailbox_digest()).
+  // The owner's lease terms, for `leased` and `armed`: the time from a decided claim until expiry, and its arbiter
+  // (mailbox_digest()).
   std::chrono::milliseconds lease_over{};
   std::uint64_t mailbox = 0;
   Directive directive{};
@@ -134,7 +134,7 @@ struct PoolDurable {
 inline constexpr std::uint16_t kUsageDiffers = 0xffff;
 inline constexpr std::size_t kFencesKept = 16;
 struct DurableState {
-  BootId boot_id;  // of the life of the kernel in which this was written; in another life nothing is held
+  BootId boot_id;  // the boot that wrote this; after a reboot nothing is held
   std::vector<PoolDurable> pools;
   Inhibitions inhibitions{};
   std::vector<FenceStamp> fences{};  // oldest first, at most kFencesKept
@@ -145,9 +145,8 @@ struct DurableState {
 enum class Severity : std::uint8_t { info, notice, warning, error };
 std::string_view text_of(Severity severity);
 
-// One entry of the node's history: the same in the journal, the scenario files, `hapair events` and `hapair why`.
-// `kind` is a stable word such as "verdict" or "takeover-started"; `text` says what happened, to what, why, and what to
-// do. `decision` ties together what belongs to one decision; 0: to none.
+// One event, as shown in the journal, the scenario files, `hapair events` and `hapair why`. `kind` is a stable name
+// such as "verdict". `text` says what happened, why, and what to do. `decision` groups related events; 0 means none.
 struct Record {
   Instant when;
   Severity severity = Severity::info;

@@ -156,7 +156,7 @@ bool may_run(const PartnerPool& pool) {
     case PoolState::failed:
       return true;
     case PoolState::probing:
-      return pool.owner == PoolOwner::publisher;  // its agent restarted; its resources did not
+      return pool.owner == PoolOwner::publisher;  // its hapaird restarted, but its resources did not
     case PoolState::unsettled:
     case PoolState::asking:
     case PoolState::elsewhere:

@@ -1,5 +1,5 @@
-// What two agents say to each other: each publishes its whole view of the pools on its status page, and reads the
-// other's. States, not messages: nothing can be lost, and the newest is all there is to know.
+// What the two hapairds exchange. Each publishes its whole view of the pools on its status page. This is state rather
+// than messages, so nothing can be lost and only the newest version matters.
 #pragma once
 
 #include <cstdint>
@@ -21,15 +21,15 @@ enum class PoolOwner : std::uint8_t { nobody = 0, publisher = 1, reader = 2 };
 // What the publisher asks of its partner. Wire format.
 enum class PoolRequest : std::uint8_t {
   none = 0,
-  hand_over = 1,      // you have it: stop it and release it to me
-  answer = 2,         // I am about to start it: say that you neither have nor claim it
-  hand_over_now = 3,  // as 1, whatever is against it there
+  hand_over = 1,      // stop the pool and release it
+  answer = 2,         // confirm that you neither hold nor claim it, because I am about to start it
+  hand_over_now = 3,  // like hand_over, but ignoring vetoes
 };
 
 // The states of a node that an operator sees. Wire format.
 enum class NodeState : std::uint8_t {
-  offline = 0,  // its record cannot be read; it touches nothing until an operator decides
-  joining = 1,  // it looks at its resources and for its partner
+  offline = 0,  // its record is unreadable; it does nothing until an operator decides
+  joining = 1,  // it probes its resources and waits for its partner
   standby = 2,  // it serves nothing and has no pool of its own to wait for
   serving = 3,
   taking_over = 4,
@@ -38,7 +38,7 @@ enum class NodeState : std::uint8_t {
   waiting_for_giveback = 7,
   isolated = 8,  // it cannot see its partner and cannot prove anything about it
   failed = 9,
-  maintenance = 10,  // an operator has it leave everything as it is
+  maintenance = 10,  // an operator has suspended automatic actions
 };
 std::string_view text_of(NodeState state);
 
@@ -59,18 +59,18 @@ struct PartnerPool {
   bool wants_fence = false;  // it cannot stop the pool, and asks to be fenced
   std::optional<NetworkFaults> network{};  // older nodes publish none
   Directive directive{};
-  std::optional<std::uint16_t> digest{};  // nothing if the partner is older, or does not have the pool
+  std::optional<std::uint16_t> digest{};  // empty if the partner is older, or does not have the pool
   std::uint16_t usage_digest = 0;         // 0 in the same cases
   Settings unsynced = kAllSettings;
   bool disk_missing = false;
   bool in_use = false;  // there, although hapair has not started it
 };
 
-// True where the partner asks this node to hand it over.
+// True if the partner requests the pool.
 bool wants_pool(const PartnerPool& pool);
-// True where the partner certainly has no resource of the pool started and is not on the way to it.
+// True if the partner certainly runs no resource of the pool and is not about to start one.
 bool holds_nothing(const PartnerPool& pool);
-// True where the partner has, or may have, resources of the pool started.
+// True if the partner runs, or may run, resources of the pool.
 bool may_run(const PartnerPool& pool);
 
 struct PartnerView {
@@ -80,15 +80,15 @@ struct PartnerView {
   std::uint64_t saw_serial = 0;
   std::uint64_t saw_life = 0;
   NodeState node_state = NodeState::joining;
-  bool leaving = false;      // it shuts down: it takes nothing any more
+  bool leaving = false;      // it is shutting down and takes no pool
   bool keeps_pools = false;  // and keeps its pools while it does (shutdown.hand_over false)
   bool evacuating = false;   // it cannot stop a pool, and hands the others over before it is reset
   bool no_takeover = false;  // automatic takeover is off there
   bool fences_on_request = false;
   std::uint32_t maintenance_left_s =
-      0;  // of a node in maintenance: from the publication on, rounded up to minutes; 0: no end
-  std::chrono::milliseconds lease_over{};  // from a decided claim until a lease of its is over; 0: it has no leases
-  std::uint64_t mailbox = 0;               // mailbox_digest(); 0: it looks at none
+      0;  // the remaining maintenance time at publication, rounded up to minutes; 0: unlimited
+  std::chrono::milliseconds lease_over{};  // from a decided claim until its lease has expired; 0: it has no leases
+  std::uint64_t mailbox = 0;               // mailbox_digest(); 0: it has no arbiter
   std::vector<PartnerPool> pools;          // in this node's order; a pool that the partner does not list is `probing`
   std::string unknown_pool{};              // one that may run there, and that this node does not have
   // The first release publishes none of the rest.
@@ -103,7 +103,7 @@ struct PartnerView {
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };
 
-// Reads the partner's block; nothing where it has published none yet or a field has no meaning.
+// Parses the partner's block. Empty if it has published none yet, or a field is invalid.
 std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const std::vector<PoolName>& pools);
 
 struct PublishedPool {

@@ -13,8 +13,8 @@ enum class ResourceRole : std::uint8_t { other, address, reservation };
 
 struct ResourcePlan {
   std::string name;
-  std::string type;                // "ocf:heartbeat:Filesystem"; shown, not interpreted
-  std::vector<std::size_t> after;  // places in the pool's list; the configuration was checked for circles
+  std::string type;                // "ocf:heartbeat:Filesystem"; for display
+  std::vector<std::size_t> after;  // indexes into the pool's list; the configuration has no cycles
   Duration start_timeout{};
   Duration stop_timeout{};
   Duration monitor_timeout{};
@@ -26,11 +26,11 @@ struct ResourcePlan {
 };
 
 struct SequenceLimits {
-  int parallel_actions = 8;                             // of starts and stops, and separately of monitors
+  int parallel_actions = 8;                             // the limit for starts and stops, and separately for monitors
   Duration failure_timeout = std::chrono::minutes(10);  // failure counts expire this long after the last failure
 };
 
-// What is worth telling about one resource.
+// A reportable event of one resource.
 struct ResourceNote {
   enum class Kind : std::uint8_t {
     started,

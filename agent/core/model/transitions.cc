@@ -231,7 +231,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::failed, E::cluster_demote, G::always, S::stopping, "the cluster demotes it; retrying the stop"},
 });
 
-// Groups of events that a state does nothing about, for one reason.
+// Events that a state ignores for the same reason.
 struct IgnoredGroup {
   S state;
   std::initializer_list<E> events;

@@ -1,7 +1,7 @@
-// How one node sees one pool, and every way from one state to another, as data. The table is the design: the engine
-// walks it, the operator reads its sentences in the log, and `hapair fsm` draws it.
+// A pool's states on one node, and all transitions between them, as data. The engine follows the table, the log shows
+// its texts, and `hapair fsm` draws it.
 //
-// A (state, event) pair is in the table or in the list of the ignored ones, each with its reason; one test proves it.
+// Every (state, event) pair is either in the table or listed as ignored with a reason. A test checks that.
 #pragma once
 
 #include <cstdint>
@@ -12,26 +12,26 @@ namespace hapair::agent {
 
 // Wire format (the partner reads it): values are never reused.
 enum class PoolState : std::uint8_t {
-  probing = 0,     // looks which resources run; left when every monitor has answered
-  unsettled = 1,   // nothing runs here, and it is not known who may serve it; left when the partner's page tells
-  asking = 2,      // asks the partner whether it neither has nor claims it; left by its answer
-  elsewhere = 3,   // the partner's
-  requesting = 4,  // asks the partner to release it; left by the release or at the bound
-  claiming = 5,    // the claim is being made durable; of a partner that boots, until its next page proves that
-  fencing = 6,     // the claim is durable; proof that the partner stopped is being sought
-  acquiring = 7,   // permit in hand; the new epoch is being made durable
+  probing = 0,     // checks which resources run, until every monitor has answered
+  unsettled = 1,   // stopped here, and the owner is unknown until the partner's page is read
+  asking = 2,      // asks the partner to confirm that it neither holds nor claims it
+  elsewhere = 3,   // the partner owns it
+  requesting = 4,  // asks the partner to release it, until the release or a timeout
+  claiming = 5,    // the claim is being written; for a rebooted partner, also until its next page proves the reboot
+  fencing = 6,     // the claim is durable; waits for proof that the partner has stopped
+  acquiring = 7,   // has a permit; the new epoch is being written
   starting = 8,
   serving = 9,
   stopping = 10,
-  releasing = 11,  // everything is stopped; the release is being made durable
-  released = 12,   // offered to the partner; left when it has it, or at the bound
+  releasing = 11,  // everything is stopped; the release is being written
+  released = 12,   // offered to the partner, until it takes it or a timeout
   failed = 13,     // it could not be stopped or released; still this node's if the record says so
 };
 inline constexpr std::uint8_t kPoolStates = 14;
 std::string_view text_of(PoolState state);
 
 enum class PoolEvent : std::uint8_t {
-  all_running,  // of a probe
+  all_running,  // the result of a probe
   some_running,
   none_running,
   partner_holds,     // the partner's page: it has the pool
@@ -39,15 +39,15 @@ enum class PoolEvent : std::uint8_t {
   partner_released,  // the partner's page: stopped, and offered
   partner_wants,     // the partner's page: asks for it
   partner_answered,  // the partner's page: asked, and it neither has nor claims it
-  partner_vetoes,    // the partner's page: asked to hand it over, and something there is against it
+  partner_vetoes,    // the partner's page: it refuses to hand it over
   superseded,        // the partner runs it at a higher epoch than this node's
-  partner_down,      // the verdict has stood as long as the configuration asks, and allows a takeover
-  partner_rebooted,  // it is seen in a later life of its kernel than the one in which it held the pool
-  reboot_proved,     // and still, by a page that was read after the claim was durable
+  partner_down,      // the verdict allows a takeover, and has lasted for its timeout
+  partner_rebooted,  // the partner has rebooted since it held the pool
+  reboot_proved,     // a page that was read after the claim was durable confirms that
   poisoned,          // the partner has told this node to stop every pool (PoisonHandler)
-  partner_back,      // the verdict no longer carries the claim: the partner is back, or nobody can tell
-  durable,           // what this pool waited for is on disk
-  not_durable,       // and cannot be written
+  partner_back,      // the verdict no longer supports the claim: the partner is back, or its state is unknown
+  durable,           // the write that this pool waited for is on disk
+  not_durable,       // that write failed
   fence_confirmed,
   fence_failed,  // this round; another will be tried
   fence_given_up,
@@ -56,16 +56,16 @@ enum class PoolEvent : std::uint8_t {
   all_stopped,
   stop_failed,
   resource_lost,
-  lease_lost,     // the lease under which it runs here is over, or the partner's claim is decided
-  lease_expired,  // the partner's must be over since this node's claim was decided
-  bound_passed,   // this state has lasted as long as it may
+  lease_lost,     // the lease has expired, or the partner's claim is decided
+  lease_expired,  // the partner's lease must have expired since this node's claim was decided
+  bound_passed,   // the state has timed out
   giveback_due,   // the home node was stable for long enough
   operator_takeover,
   operator_force,
   operator_giveback,
-  cluster_order,    // of arbiter pacemaker: the cluster promoted it here (PacemakerPlacement)
-  cluster_vouches,  // and its word is the proof that the partner, which is not heard, has stopped it
-  cluster_demote,   // it runs here, or is asked for, and the cluster does not, or no longer, want it here
+  cluster_order,    // Pacemaker has promoted it here (PacemakerPlacement)
+  cluster_vouches,  // the promotion is the proof that the unreachable partner has stopped it
+  cluster_demote,   // it runs here or is requested, but Pacemaker does not want it here
   shutdown,
   retry_stop,     // the pause after a failed stop is over
   roll_back,      // the stop keeps failing, and the pool is better served here again
@@ -79,38 +79,38 @@ enum class PoolEvent : std::uint8_t {
 inline constexpr std::uint8_t kPoolEvents = 44;
 std::string_view text_of(PoolEvent event);
 
-// What must hold besides. Evaluated by PoolMachine; the first row whose guard holds is taken.
+// A transition's condition. PoolMachine takes the first row whose guard holds.
 enum class Guard : std::uint8_t {
   always,
-  held_here,           // the record: this node's, not released, written in this life of the kernel
-  offered_here,        // the record: released by this node, and so in this life of the kernel
-  partners_by_record,  // the record: the partner's, as seen in this life of the kernel
+  held_here,           // the record: owned here, not released, written in this boot
+  offered_here,        // the record: released by this node in this boot
+  partners_by_record,  // the record: the partner's, as seen in this boot
   runs_above,          // the partner runs it, and its ownership is the newer one
   home_or_owner_here,  // at home here, or this node's by the record
   owner_here,          // this node's by the record
-  may_take,            // this node can take a pool now: it does not leave, and did not fail with this one
-  automatic_may_take,  // both
+  may_take,            // this node is not shutting down, and the pool has not failed here
+  automatic_may_take,  // may_take, and automatic takeover is on
   partner_alive,
-  hands_over,        // shutdown gives the pools away
-  was_superseded,    // what is stopped was the partner's all along
-  was_stray,         // what is stopped was never this node's
-  was_poisoned,      // it is stopped because the partner told this node to
+  hands_over,        // a shutdown hands the pools over
+  was_superseded,    // it was stopped because the partner has a newer ownership
+  was_stray,         // it was stopped because this node never owned it
+  was_poisoned,      // it was stopped on the partner's order
   by_partner,        // the fence was confirmed by the partner itself
-  lease_awaited,     // nothing of it runs here, and it is started when there is a lease
-  lease_may_return,  // its lease was over, and nobody's claim is known: it is still this node's
-  give_back_home,    // what was not taken by the partner is this node's to serve again
-  taker_is_deaf,     // it is stopped for the partner to have, and the two do not hear each other
-  clusters_held,     // likewise as held here, and a cluster says which node serves it
-  cluster_decides,   // a cluster says which node serves it
-  clusters_to_give,  // the cluster decides, wants it elsewhere, and it is this node's by the record only
+  lease_awaited,     // it is stopped, and starts when there is a lease
+  lease_may_return,  // its lease expired, but no claim is known, so it is still this node's
+  give_back_home,    // the partner did not take the offer, so this node may serve it again
+  taker_is_deaf,     // it was stopped for the partner, but the nodes cannot hear each other
+  clusters_held,     // held_here, and Pacemaker places the pools
+  cluster_decides,   // Pacemaker places the pools
+  clusters_to_give,  // Pacemaker wants it elsewhere, and only the record says that it is this node's
   heard_may_take,  // as automatic_may_take, and the partner's status was seen: this node did not just boot into a split
   alone_may_take,  // as automatic_may_take, and the partner reads off after this node has waited for it
   retries_here,    // it failed here, and the partner cannot take it
-  retry_awaited,   // nothing of it runs here, and it is started again after a pause
+  retry_awaited,   // it is stopped, and is retried after a pause
   stop_wanted,     // see PoolEvent::operator_stop
   held_but_stopped,  // both held_here and stop_wanted
   was_stopped,       // the stop was for that reason
-  held_back,         // it was not started because of maintenance, and the shutdown gives the pools away
+  held_back,         // it was not started because of maintenance, and the shutdown hands the pools over
 };
 std::string_view text_of(Guard guard);
 
@@ -119,7 +119,7 @@ struct Transition {
   PoolEvent event;
   Guard guard;
   PoolState to;
-  const char* sentence;  // what the operator reads
+  const char* sentence;  // the text for the log
 };
 std::span<const Transition> transitions();
 
@@ -132,7 +132,7 @@ inline bool supersedes(const Transition& row) {
   return row.event == PoolEvent::superseded || row.guard == Guard::runs_above;
 }
 
-// Events that a state may meet and does nothing about.
+// An event that can occur in a state and is ignored.
 struct Ignored {
   PoolState state;
   PoolEvent event;

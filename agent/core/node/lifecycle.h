@@ -1,4 +1,4 @@
-// Where this run of hapaird stands: started, offline or shutting down, and the time of the current step.
+// The phase of this run of hapaird (started, offline or shutting down), and the time of the current step.
 #pragma once
 
 #include <chrono>

@@ -20,7 +20,7 @@ std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableSt
     if (it == wanted_.pools.end()) {
       if (same_boot && entry.leased) dropped = entry.pool;
       if (same_boot && entry.held) unlisted_ = entry.pool;
-      dirty_ |= entry.directive != Directive{};  // it must not return with the name
+      dirty_ |= entry.directive != Directive{};  // a pool that is added again must not inherit it
       continue;
     }
     *it = entry;
@@ -36,7 +36,7 @@ std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableSt
       it->lease_over = {};
       it->mailbox = 0;
     }
-    it->claim = Epoch();  // nobody pursues the claim of an earlier hapaird
+    it->claim = Epoch();  // the claim of an earlier hapaird is dropped
   }
   if (!dropped.empty() || !unlisted_.empty()) dirty_ = false;
   if (!dropped.empty()) return std::unexpected(dropped);

@@ -8,7 +8,7 @@
 namespace hapair::agent {
 namespace {
 
-// Above everything that anyone has seen for the pool.
+// Above every epoch that either node has seen for the pool.
 Epoch next_epoch(const PoolDurable& mine, const PartnerPool& partner, Epoch known) {
   return std::max({mine.epoch, mine.claim, partner.epoch, partner.claim, known}).next();
 }
@@ -37,7 +37,7 @@ std::optional<TakeoverPermit> TakeoverPermit::from_release(const PoolDurable& mi
                                                            Epoch known, std::string_view channel) {
   const bool offered =
       partner.owner == PoolOwner::publisher && partner.released && partner.state == PoolState::released;
-  // An offer below an epoch that this node has held itself is an old one.
+  // An offer below an epoch that this node has held is stale.
   const bool current = mine.owner.empty() || partner.epoch >= mine.epoch;
   if (!offered || !current) return std::nullopt;
   return TakeoverPermit(PermitKind::released, mine.pool, next_epoch(mine, partner, known),
@@ -49,7 +49,7 @@ std::optional<TakeoverPermit> TakeoverPermit::from_disclaimer(const PoolDurable&
                                                               std::uint64_t own_life, std::uint64_t asked_serial,
                                                               std::string_view channel) {
   const bool answered = view.saw_life == own_life && asked_serial != 0 && view.saw_serial >= asked_serial;
-  // One that still counts on an earlier lease of this node's could let it run out, and be right.
+  // A partner that still relies on an earlier lease of this node could rightly take over when that expires.
   if (!answered || !holds_nothing(partner) || partner.armed) return std::nullopt;
   return TakeoverPermit(PermitKind::released, mine.pool, next_epoch(mine, partner, known), msg::consent_proof(channel));
 }

@@ -48,7 +48,7 @@ struct BlockReading {
   Instant until;
 };
 
-// Beside a notice: what its beat told of the agent whose block it is.
+// For a notice: what its heartbeat reported about the publishing hapaird.
 struct AgentBeat {
   ccm::ClientState state = ccm::ClientState::none;
   std::uint64_t beat = 0;

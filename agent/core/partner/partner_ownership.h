@@ -44,7 +44,7 @@ class PartnerOwnership {
   // At most kClaimReach above known_epoch(), so that a cluster can store it before there is a claim.
   [[nodiscard]] Epoch epoch_to_claim(PoolIndex pool, bool uses_leases) const;
 
-  // The proofs that rest on the partner's status or on a fence. Each is nothing while it is incomplete.
+  // The proofs that use the partner's status or a fence. Each is empty while it is incomplete.
   [[nodiscard]] std::optional<TakeoverPermit> release_permit(PoolIndex pool) const;
   [[nodiscard]] std::optional<TakeoverPermit> consent_permit(PoolIndex pool, std::uint64_t asked_serial) const;
   [[nodiscard]] std::optional<TakeoverPermit> reboot_permit(PoolIndex pool, Instant claimed_at) const;

@@ -19,7 +19,7 @@ class PartnerStatus {
   explicit PartnerStatus(const EngineConfig& config);
 
   News take(const PartnerBlock& block);
-  // A status from another boot is void, but its epochs still count.
+  // A status from another boot is discarded, but its epochs still count.
   void on_boot_seen(const BootId& boot_id);
   // After a confirmed fence, the status is set aside until the partner shows signs of life.
   void prove_down();

@@ -70,7 +70,7 @@ void PartnerTracker::log_hung_consumer(Instant now, const std::string& before) {
   if (!hung.empty()) out_.log(now, decision_, msg::ConsumerHung{hung});
 }
 
-// A partner that went down in an orderly way and keeps its pools says so first; what it does after it is dark.
+// A partner that shuts down and keeps its pools announces that before it becomes unreachable.
 void PartnerTracker::note_going_down(Verdict before) {
   switch (assessment_.verdict) {
     case Verdict::unreachable:
@@ -182,7 +182,7 @@ std::optional<Instant> PartnerTracker::down_at() const {
     case Verdict::agent_hung:
       if (assessment_.agent_left) return std::nullopt;  // an operator stopped it on purpose; its pools run on
       return assessment_.since + policy.agent_silent;
-    case Verdict::ccm_restarted:  // and its agent has not come back to it
+    case Verdict::ccm_restarted:  // its hapaird has not reconnected
       return assessment_.since + policy.agent_silent;
     case Verdict::ccm_gone:
       return assessment_.since + std::max(policy.ccm_silent, went_down_with_pools_ ? policy.reboot_silent : Duration{});
@@ -194,8 +194,8 @@ std::optional<Instant> PartnerTracker::down_at() const {
     case Verdict::unknown:
     case Verdict::unproven:
     case Verdict::alive:
-    case Verdict::rebooted:  // it boots: it is never fenced for that, and it asks before it serves
-    case Verdict::leaving:   // it hands over, or goes dark and becomes unreachable
+    case Verdict::rebooted:  // a booting partner is never fenced, and it asks before it serves
+    case Verdict::leaving:   // it hands over, or becomes unreachable
       return std::nullopt;
   }
   return std::nullopt;

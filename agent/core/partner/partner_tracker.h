@@ -107,7 +107,7 @@ class PartnerTracker {
     return view() && view()->saw_life == config_.life && view()->saw_serial >= serial;
   }
 
-  // When the verdict has lasted long enough for a takeover; nothing if it never allows one.
+  // When the verdict has lasted long enough for a takeover; empty if it never allows one.
   [[nodiscard]] std::optional<Instant> down_at() const;
   [[nodiscard]] Duration silence_timeout() const;
   [[nodiscard]] Instant silence_over_at() const {

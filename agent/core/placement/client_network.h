@@ -27,7 +27,7 @@ class ClientNetwork {
   [[nodiscard]] std::optional<Instant> partner_better_since(PoolIndex pool) const {
     return entries_[pool].better_since;
   }
-  // Nothing while the partner is worse off.
+  // Empty while the partner is worse off.
   [[nodiscard]] std::optional<Instant> partner_no_worse_since(PoolIndex pool) const {
     return entries_[pool].no_worse_since;
   }

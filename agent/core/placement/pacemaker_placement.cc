@@ -57,7 +57,7 @@ bool PacemakerPlacement::heeds(PoolIndex pool, PoolEvent event) const {
   // If both nodes were promoted, the home node's question goes first.
   if (event == PoolEvent::partner_vacant)
     return partner_.pool(pool)->state != PoolState::asking || pools_[pool].at_home();
-  // Of two promotions the older one stands, until the cluster demotes it.
+  // Of two promotions, the older one holds until the cluster demotes it.
   return event != PoolEvent::partner_wants || !orders_[pool].promoted;
 }
 
@@ -72,8 +72,8 @@ bool PacemakerPlacement::order_is_proof(PoolIndex pool) const {
     case Verdict::panicked:
     case Verdict::rebooted:
       return true;
-    case Verdict::unknown:  // this node's own CCM is not there: it sees nothing
-    case Verdict::alive:    // it is about to speak
+    case Verdict::unknown:  // the local ccmd is missing, so there is no evidence
+    case Verdict::alive:    // it is about to respond
     case Verdict::storage_stalled:
       return false;
     case Verdict::agent_hung:
@@ -168,7 +168,7 @@ bool PacemakerPlacement::should_request(PoolIndex pool) const {
 
 void PacemakerPlacement::on_transition(PoolIndex pool, const Transition& row) {
   Order& order = orders_[pool];
-  // What ran under the previous hapaird was promoted then, and stays so until the cluster says otherwise.
+  // A pool that ran under the previous hapaird counts as promoted until the cluster demotes it.
   if (resumes(row)) order.promoted = !order.demoted;
   if (row.to == PoolState::stopping) order.promoted = false;
   if (row.to == PoolState::acquiring || row.to == PoolState::serving || row.to == PoolState::stopping)

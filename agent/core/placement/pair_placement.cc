@@ -23,7 +23,7 @@ bool PairPlacement::claim_holds(Instant now, PoolIndex pool) const {
   const Claim& claim = pools_[pool].claim();
   switch (claim.cause) {
     case ClaimCause::force:
-      // Without a fence only the lease's expiry is left, and that never comes while the partner renews it.
+      // Without a fence, only the lease's expiry can prove the claim, and the partner keeps renewing it.
       return (config_.policy.fences && !claim.fence_failed) || !partner_.responds() || !source_.partner_is_member();
     case ClaimCause::operator_: {
       const bool heard_again =

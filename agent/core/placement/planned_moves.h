@@ -64,7 +64,7 @@ class PlannedMoves {
     std::vector<std::string> vetoes;  // the last answer
     std::optional<Instant> retry_at;
     bool request_vetoed = false;  // until the partner withdraws it
-    bool rolled_back = false;     // likewise, after the pool failed to stop for it
+    bool rolled_back = false;     // the same, after the pool failed to stop for that request
     Instant giveback_from;        // pauses after a move that failed
     Instant network_move_from;
     bool giveback_refused = false;

@@ -55,7 +55,7 @@ struct PoolFacts {
   bool takeover_inhibited = false;
   bool stop_wanted = false;
   bool barred = false;                // see InhibitionSet::bars()
-  std::optional<bool> pinned_here{};  // nothing if the pool is not pinned
+  std::optional<bool> pinned_here{};  // empty if the pool is not pinned
   bool partner_in_standby = false;
   bool poisoned = false;
   bool partner_responds = false;

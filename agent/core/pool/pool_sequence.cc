@@ -80,8 +80,8 @@ PoolSequence::Output PoolSequence::start(Instant now, const TakeoverPermit& /*pe
     entry.start_from.reset();
     entry.status.restarts_used = 0;
   }
-  // What is there in part, was started by someone else, or runs without what it needs, is stopped before it is started.
-  // What has just refused to stop is not asked again.
+  // Stop a resource before starting it if it is partly running, was started by someone else, or runs without its
+  // dependencies. Do not retry one that has just failed to stop.
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     const ResourceState state = entries_[i].status.state;
     if ((state == ResourceState::failed && !entries_[i].stop_failed) || entries_[i].status.stray) mark_for_stop(i);
@@ -204,7 +204,7 @@ PoolSequence::Output PoolSequence::resume(Instant now) {
   return out;
 }
 
-// A stop that is under way is still the request's. One that a failure needs goes on.
+// A stop in progress still belongs to the request. One that a failure requires continues.
 void PoolSequence::withdraw_requests() {
   for (Entry& entry : entries_) {
     if (entry.requested && entry.status.busy != ResourceAction::stop)
@@ -235,7 +235,7 @@ PoolSequence::Output PoolSequence::done(Instant now, std::size_t resource, Resou
                                         const ActionResult& result) {
   Output out;
   Entry& entry = entries_.at(resource);
-  if (entry.status.busy != action) return out;  // an answer to a question of an earlier life of this agent
+  if (entry.status.busy != action) return out;  // the answer to an action of an earlier hapaird
   entry.status.busy.reset();
   --(action == ResourceAction::monitor ? monitors_ : changes_);
   entry.status.last = result;
@@ -298,8 +298,8 @@ void PoolSequence::stopped(Output& out, Instant now, std::size_t resource, const
     fail_request(out, resource, ResourceAction::stop, result);
     return withdraw_requests();
   }
-  if (goal_ != Goal::down && goal_ != Goal::up) return;  // a probe is under way: its monitor tells
-  // What was there in part is stopped before it is started: where that fails, so does the start.
+  if (goal_ != Goal::down && goal_ != Goal::up) return;  // the running probe will report it
+  // A partly running resource is stopped before it is started. If that fails, so does the start.
   const SequenceOutcome going_up = announced_up_ ? SequenceOutcome::resource_lost : SequenceOutcome::start_failed;
   fail(out, resource, ResourceAction::stop, result, goal_ == Goal::down ? SequenceOutcome::stop_failed : going_up);
 }
@@ -313,7 +313,7 @@ void PoolSequence::monitored(Output& out, Instant now, std::size_t resource, con
   if (goal_ == Goal::probed) return probed(out, now, resource, result);
   if (now - entry.restarted_at >= limits_.failure_timeout) entry.status.restarts_used = 0;
   if (goal_ != Goal::up || failed_ || !watched_ || result.outcome == ActionOutcome::succeeded) return;
-  if (entry.must_stop) return;  // it is stopped already for what it needs: no failure of its own
+  if (entry.must_stop) return;  // it is already being stopped for a dependency, so this is not its own failure
   if (entry.timed_out) {
     entry.monitor_due = now;
     out.notes.push_back({ResourceNote::Kind::slow, resource, ResourceAction::monitor, result});
@@ -411,7 +411,7 @@ void PoolSequence::fail(Output& out, std::size_t resource, ResourceAction action
 }
 
 void PoolSequence::advance(Output& out, Instant now) {
-  if (failed_) return;  // whoever drives this decides what comes next
+  if (failed_) return;  // the caller decides what comes next
   switch (goal_) {
     case Goal::none:
       return;
@@ -429,7 +429,7 @@ void PoolSequence::advance(Output& out, Instant now) {
 
 void PoolSequence::advance_probe(Output& out, Instant now) {
   for (std::size_t i = 0; i < entries_.size(); ++i) {
-    // What was under way when the probe began is looked at once that has ended.
+    // A resource that was busy when the probe began is probed when its action ends.
     if (!entries_[i].probed && !entries_[i].status.busy) run(out, now, i, ResourceAction::monitor);
   }
   if (!std::ranges::all_of(entries_, &Entry::probed)) return;

@@ -1,13 +1,12 @@
-// The order in which one pool's resources are started, watched and stopped. Pure: actions out, results in.
+// Orders the starts, monitors and stops of one pool's resources. Pure: results in, actions out.
 //
-// A resource starts once all that it comes `after` run, so independent ones start side by side; it stops once all that
-// come after it are stopped. At most one action of a resource is under way at any time, as OCF agents may expect.
-// Starting needs a permit; stopping never does.
+// A resource starts once all in its `after` list run, so independent ones start in parallel. It stops once all its
+// dependents have stopped. It has at most one action at a time, as OCF agents expect. Starting needs a permit; stopping
+// never does.
 //
-// A monitor that times out says nothing about its resource, because a healthy one is slow on an overloaded machine.
-// Only a second timeout in a row counts as a failure. And what died may have died of what it stands on (a LUN whose
-// iSCSI target is gone), of which the next monitor in turn would tell only when all restarts were spent: so that is
-// looked at before the dead one is started again.
+// One monitor timeout is not a failure, because a healthy resource is slow on an overloaded machine. Two in a row are.
+// A resource may also have failed because of a dependency, such as a LUN whose iSCSI target is gone. So its
+// dependencies are monitored before it is restarted; otherwise it could use up its restarts first.
 #pragma once
 
 #include <optional>
@@ -42,9 +41,9 @@ struct RunAction {
 };
 
 enum class SequenceOutcome : std::uint8_t {
-  all_running,   // of a probe
-  some_running,  // of a probe: some run, or one cannot be told
-  none_running,  // of a probe
+  all_running,   // a probe's result
+  some_running,  // a probe's result: some run, or one's state is unknown
+  none_running,  // a probe's result
   all_started,
   start_failed,
   all_stopped,
@@ -68,7 +67,7 @@ class PoolSequence {
   // Probes one resource of a stopped pool. It changes only `stray` and `unusable`.
   Output inspect(Instant now, std::size_t resource);
   Output start(Instant now, const TakeoverPermit& permit);
-  // The resources were found running under a permit that this node never gave up: watch them from now on.
+  // Monitors resources that were found running under a permit which this node still holds.
   Output adopt(Instant now, const TakeoverPermit& permit);
   // `after_loss`: a stop that has just timed out in a restart is not tried again, and fails this one.
   // `addresses_first`: the partner may have them too, so they do not wait for their dependents.
@@ -94,11 +93,11 @@ class PoolSequence {
 
   // Everything runs, and nothing is being started or stopped.
   [[nodiscard]] bool steady() const;
-  // False: its monitors are not run, and what one says that is under way has no consequence.
+  // If false, no monitor starts, and the results of running ones are ignored.
   void set_watched(bool watched) { watched_ = watched; }
   Output tick(Instant now);  // starts the monitors that are due
   Output monitor_now(Instant now, std::string_view resource);
-  // The same resources with other times and limits. What runs keeps the time-out that it began with.
+  // Applies new timeouts and limits to the same resources. Running actions keep their timeouts.
   void take_times(Instant now, const std::vector<ResourcePlan>& plan, SequenceLimits limits = {});
   [[nodiscard]] std::optional<Instant> next_due() const;
 
@@ -109,21 +108,21 @@ class PoolSequence {
   [[nodiscard]] bool any_unusable() const { return unusable_ > 0; }
   [[nodiscard]] bool any_stray() const;
   [[nodiscard]] bool stop_hung() const;
-  // The resource whose failure led to the last start_failed, stop_failed or resource_lost, and what it said.
+  // The resource behind the last start_failed, stop_failed or resource_lost, with its message.
   [[nodiscard]] std::string failure() const { return failure_; }
 
  private:
   enum class Goal : std::uint8_t { none, probed, up, down };
-  // Something that stands on this resource died, and only a monitor that begins after that tells whether it runs.
+  // A dependent has failed. Only a monitor that begins afterwards shows whether this resource still runs.
   enum class Doubt : std::uint8_t { none, open, asked };
   struct Entry {
     ResourceStatus status;
-    std::vector<std::size_t> dependents;  // those that come after it, directly
-    bool must_stop = false;               // on the way to a restart
+    std::vector<std::size_t> dependents;  // its direct dependents
+    bool must_stop = false;               // it is being restarted
     bool probed = false;
-    bool timed_out = false;    // its last monitor did
+    bool timed_out = false;    // its last monitor timed out
     bool inspected = false;    // the monitor under way came from inspect()
-    bool stop_failed = false;  // its last stop did
+    bool stop_failed = false;  // its last stop failed
     bool untouched = false;    // no start has had an effect on it, so it is stopped if it is unusable
     bool requested = false;    // `must_stop` is for an operator's request
     bool alone = false;        // it stops although its dependents keep running
@@ -183,7 +182,7 @@ class PoolSequence {
   bool retiring_ = false;
   bool addresses_first_ = false;
   bool stop_refused_ = false;
-  bool by_request_ = false;  // the starts under way are no recovery
+  bool by_request_ = false;  // the running starts are an operator's request, not a recovery
   std::string failure_;
   std::string request_failure_;
 };

@@ -29,7 +29,7 @@ void StandbyProbe::run(Instant now) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     Round& round = rounds_[i];
     if (!applies(i)) round.next = 0;
-    if (inhibitions_.in_maintenance(i)) hurry(i);  // when it ends
+    if (inhibitions_.in_maintenance(i)) hurry(i);  // probe when maintenance ends
     if (const auto due = due_at(i); !due || now < *due) continue;
     const PoolSequence& sequence = pools_[i].sequence();
     const auto skipped = [&sequence](std::size_t resource) {

@@ -41,7 +41,7 @@ std::string VerdictExplainer::inhibition_text() const {
 std::string VerdictExplainer::implication() const {
   const EnginePolicy& policy = config_.policy;
   if (!placement_.decides_takeovers()) return "Pacemaker decides on any action";
-  // A claim under way is of a pool that is served there too; this verdict may withdraw it.
+  // A pending claim also means that the pool is served there. This verdict may withdraw it.
   const bool settled = std::ranges::any_of(pools_, [](const PoolMachine& p) {
     return p.state() == PoolState::elsewhere || p.state() == PoolState::claiming || p.state() == PoolState::fencing;
   });

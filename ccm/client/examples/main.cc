@@ -1,4 +1,4 @@
-// mirror: a log that one node writes and its partner's memory holds, over a port of the CCM.
+// mirror: an example that replicates a log into the partner's memory over a port.
 
 #include "ccm/arguments/arguments.h"
 #include "ccm/client/examples/options.h"

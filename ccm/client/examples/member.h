@@ -1,4 +1,4 @@
-// What both sides of the mirror do alike: register with the CCM, get their port, wait, and end when asked.
+// Common to both sides of the mirror: registers with the CCM, gets a port, and waits for events.
 #pragma once
 
 #include <poll.h>
@@ -50,7 +50,7 @@ class Member {
   [[nodiscard]] const RecordLayout& layout() const { return layout_; }
   [[nodiscard]] Instant now() const { return clock_.now(); }
 
-  // Until something happened, or `patience`. False: this process was asked to end, or its CCM is gone.
+  // Waits for an event, at most `patience`. Returns false after a stop signal, or if the CCM is gone.
   bool wait(Duration patience) {
     client_.beat();
     const auto ms = static_cast<int>(std::chrono::ceil<std::chrono::milliseconds>(patience).count());

@@ -1,4 +1,4 @@
-// What the mirror is told on its command line.
+// The mirror's command line.
 #pragma once
 
 #include <cstdint>
@@ -14,12 +14,11 @@ struct Options {
   std::uint64_t records = 0;  // to send; 0: until ended
   double pause_ms = 0;        // between two records
   bool checksum = true;
-  std::string acknowledged;  // of the sender: a file that holds how far the mirror is, also after a crash
-  std::string log;           // of the receiver: the file that gets every record
+  std::string acknowledged;  // sender: a file with the last mirrored record, valid after a crash
+  std::string log;           // receiver: the file that gets every record
   bool json = false;
-  double patience_s = 60;    // without a partner
-  double stall_limit_s = 0;  // of the receiver: how long a write to its log may take before its storage stands still;
-                             // 0: not told
+  double patience_s = 60;    // how long to wait for a partner
+  double stall_limit_s = 0;  // receiver: a log write that takes longer is a stall; 0: progress is not reported
 };
 
 int run_sender(const Options& options);

@@ -1,6 +1,5 @@
-// The receiver: records appear in its port memory. It checks each, appends it to its log, and tells the sender, by
-// writing into the sender's memory, which slots are free again. When the sender is gone it takes what had arrived and
-// had not been announced.
+// The receiver checks each record in its port memory and appends it to its log. It frees slots by writing into the
+// sender's memory. When the sender is gone, it also takes the records that arrived unannounced.
 #include <fcntl.h>
 
 #include <cstdio>
@@ -38,7 +37,7 @@ class Receiver final : public ccm::PortHandler {
   void partner_ready(std::size_t /*port*/) override {
     std::fprintf(stderr, "mirror: the sender is ready, over rail %u\n", member_.port().partner().rail);
     if (run_ != 0) last_run_ = run_;
-    begin(0);  // another sender, so another run
+    begin(0);  // a new sender starts a new run
     shown_ = 0;
     progress_out_ = wake_out_ = false;
   }
@@ -55,7 +54,7 @@ class Receiver final : public ccm::PortHandler {
   }
   void completed(std::size_t /*port*/, const ccm::PortDone& done) override {
     (done.id == kProgress ? progress_out_ : wake_out_) = false;
-    if (done.result != ccm::PortResult::done) shown_ = 0;  // told again
+    if (done.result != ccm::PortResult::done) shown_ = 0;  // send it again
   }
   void received(std::size_t /*port*/, std::span<const std::byte> message) override {
     Note note{};
@@ -86,7 +85,7 @@ class Receiver final : public ccm::PortHandler {
 
   void take_up_to(std::uint64_t acknowledged) {
     while (taken_ < acknowledged && !failed_) {
-      // A receiver that was replaced begins where the sender does: with the oldest that nobody took.
+      // A new receiver begins where the sender does: at the oldest record that was not consumed.
       if (taken_ == 0 && !is_there(1)) taken_ = first_there(acknowledged) - 1;
       if (!is_there(taken_ + 1)) return fail(taken_ + 1);
       append(taken_ + 1);
@@ -112,7 +111,7 @@ class Receiver final : public ccm::PortHandler {
     tell_progress(0);
   }
 
-  // What this node's storage is asked for: the log. A write that does not come back says so by itself.
+  // Reports the log writes as this node's storage I/O, so that a hung write shows as a stall.
   void tell_progress(std::uint32_t outstanding) {
     member_.progress({.completed = records_,
                       .outstanding = outstanding,
@@ -125,7 +124,7 @@ class Receiver final : public ccm::PortHandler {
     failed_ = true;
   }
 
-  // Also where the sender ended before it had announced any.
+  // Works even if the sender ended before it announced any record.
   void take_what_is_there() {
     if (run_ == 0) {
       const auto first = read_record(slot_of(1));

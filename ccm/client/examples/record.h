@@ -18,16 +18,16 @@ inline constexpr std::uint64_t kRecordMagic = 0x3152494d50414821;
 
 struct RecordHeader {
   std::uint64_t magic;
-  std::uint64_t run;  // drawn by the sender
+  std::uint64_t run;  // chosen at random by the sender
   std::uint64_t sequence;
   std::uint32_t bytes;    // of the payload
-  std::uint32_t payload;  // CRC32C of it; 0 where the run does without
+  std::uint32_t payload;  // CRC32C of the payload; 0 if checksums are off
   std::uint32_t crc;      // CRC32C of the header before this
   std::uint32_t zero;
 };
 static_assert(sizeof(RecordHeader) == 40);
 
-// What the sender tells in a message: records up to this one are in the receiver's memory.
+// The sender's message: records up to this one are in the receiver's memory.
 struct Note {
   std::uint64_t run;
   std::uint64_t acknowledged;
@@ -49,7 +49,7 @@ struct RecordLayout {
 
 // Fills a slot; the payload's bytes follow from run and sequence.
 void make_record(std::span<std::byte> slot, std::uint64_t run, std::uint64_t sequence, bool checksum);
-// The header of a slot that holds a whole record; nothing where it is torn, stale or none.
+// The slot's header, or empty if the record is torn, stale or missing.
 std::optional<RecordHeader> read_record(std::span<const std::byte> slot);
 
 }  // namespace hapair::mirror

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::uint64_t kNoteId = 0;  // records have their own numbers, from 1
 
-// How far the mirror is, in a file that is right whenever this process dies.
+// Stores the last mirrored record in a file that stays valid if this process dies.
 class AcknowledgedFile {
  public:
   bool open(const std::string& path, std::uint64_t run) {
@@ -61,7 +61,7 @@ class Sender final : public ccm::PortHandler {
 
   void partner_ready(std::size_t /*port*/) override {
     std::fprintf(stderr, "mirror: the receiver is ready, over rail %u\n", member_.port().partner().rail);
-    // Another receiver: it has nothing of what the one before had not taken out of its memory.
+    // A new receiver lacks the records that the old one had not consumed.
     *progress() = {};
     begin_again(consumed_ + 1);
   }
@@ -80,7 +80,7 @@ class Sender final : public ccm::PortHandler {
       return;
     }
     if (done.result != ccm::PortResult::done) return;  // it is written again when the port is back
-    // In order: a record that completes was preceded by all before it, each done or written again since.
+    // Completions are in order, so all earlier records are done or have been written again.
     if (done.id == acknowledged_ + 1) {
       acknowledged_ = done.id;
       file_.set(acknowledged_);
@@ -109,7 +109,7 @@ class Sender final : public ccm::PortHandler {
     if (seen.run == run_ && seen.consumed > consumed_ && seen.consumed <= acknowledged_) consumed_ = seen.consumed;
   }
 
-  // False: nothing more can be posted now.
+  // Returns false if nothing more can be posted now.
   bool post_record() {
     if (all_posted() || next_ - consumed_ > member_.layout().slots) return false;
     const Instant now = member_.now();
@@ -167,9 +167,9 @@ class Sender final : public ccm::PortHandler {
   AcknowledgedFile file_;
   std::uint64_t run_ = 0;
   std::uint64_t next_ = 1;          // to be written
-  std::uint64_t made_ = 0;          // the newest whose bytes are in staging memory
+  std::uint64_t made_ = 0;          // the newest record in staging memory
   std::uint64_t acknowledged_ = 0;  // all up to this one are in the receiver's memory
-  std::uint64_t consumed_ = 0;      // all up to this one are taken out of it
+  std::uint64_t consumed_ = 0;      // all up to this one are consumed
   std::uint64_t noted_ = 0;
   bool note_out_ = false;
   std::uint64_t rewritten_ = 0;

@@ -1,4 +1,4 @@
-// After the fact, from files alone: the receiver's log holds every record that the sender had been told is mirrored.
+// Checks offline that the receiver's log holds every record that was acknowledged to the sender.
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -22,7 +22,7 @@ struct Found {
   std::uint64_t torn = 0;
 };
 
-// Of one run; a receiver that was replaced may have taken a record a second time.
+// Examines one run. A replaced receiver may have logged a record twice.
 Found look_at(const Fd& log, std::size_t record_bytes, std::uint64_t run) {
   Found found;
   found.run = run;

@@ -1,4 +1,4 @@
-// An IP address with a port, of a rail's either end.
+// The IP address and port of one end of a rail.
 #pragma once
 
 #include <net/if.h>
@@ -11,10 +11,9 @@
 
 namespace hapair::ccm {
 
-// An IP address with a port.
 class Endpoint {
  public:
-  // `address` is numeric IPv4, or IPv6 with an optional zone; the error is a sentence.
+  // `address` is numeric IPv4, or IPv6 with an optional zone.
   static std::expected<Endpoint, std::string> make(const std::string& address, std::uint16_t port);
 
   [[nodiscard]] const sockaddr* address() const;
@@ -22,7 +21,7 @@ class Endpoint {
   [[nodiscard]] int family() const { return storage_.ss_family; }
   // The same address, whatever the port.
   [[nodiscard]] bool same_host(const sockaddr_storage& other) const;
-  [[nodiscard]] bool loopback() const;  // of IPv4
+  [[nodiscard]] bool loopback() const;  // IPv4 only
 
  private:
   mutable sockaddr_storage storage_{};

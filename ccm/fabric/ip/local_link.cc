@@ -20,7 +20,7 @@ void LocalLink::look_for_interface() {
     if (one->ifa_addr == nullptr || one->ifa_addr->sa_family != local_.family()) continue;
     sockaddr_storage storage{};
     std::memcpy(&storage, one->ifa_addr, local_.length());
-    // All of 127.0.0.0/8 is the loopback's, whatever single address it shows.
+    // The loopback interface has all of 127.0.0.0/8, although it lists one address.
     const bool own = local_.same_host(storage) || (local_.loopback() && (one->ifa_flags & IFF_LOOPBACK) != 0);
     if (!own) continue;
     interface_ = one->ifa_name;

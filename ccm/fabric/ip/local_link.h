@@ -1,4 +1,4 @@
-// Whether the local end of a rail has a link at all.
+// Checks the carrier of a rail's local interface.
 #pragma once
 
 #include <string>
@@ -8,11 +8,10 @@
 
 namespace hapair::ccm {
 
-// The interface that has an address, and whether it has a link.
 class LocalLink {
  public:
   explicit LocalLink(const Endpoint& local);
-  // False: no interface has the address, or the one that has it is down or without carrier. Cheap while it is found.
+  // False if no interface has the address, or that interface is down or has no carrier. Cheap once it is found.
   [[nodiscard]] bool up();
 
  private:

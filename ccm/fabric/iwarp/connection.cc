@@ -17,7 +17,7 @@ namespace hapair::ccm::iwarp {
 namespace {
 
 constexpr std::uint16_t kReads = 16;  // IRD and ORD that we offer
-constexpr int kReceivesATurn = 16;    // then others get their turn
+constexpr int kReceivesATurn = 16;    // then other connections get their turn
 
 }  // namespace
 
@@ -60,7 +60,7 @@ void Connection::accept(const ConnectAnswer& answer, std::span<const Region> reg
   frame.reply = true;
   frame.crc = crc_ || peer_.crc;
   frame.revision = peer_.revision;
-  // An initiator of revision 2 wants to know how many reads we answer at a time, also where it did not ask.
+  // A revision 2 initiator expects our IRD even if it did not ask for it.
   frame.enhanced = peer_.revision == 2;
   frame.ird = kReads;
   frame.ord = kReads;
@@ -80,7 +80,7 @@ void Connection::reject() {
   frame.enhanced = peer_.enhanced;
   queue(frame);
   (void)send_negotiation();
-  // The other end must be able to read it: no reset.
+  // Close without a reset, so that the peer can read the rejection.
   const linger orderly{0, 0};
   (void)::setsockopt(socket_.get(), SOL_SOCKET, SO_LINGER, &orderly, sizeof orderly);
   end(FabricError::refused);
@@ -128,7 +128,7 @@ void Connection::queue(const MpaFrame& frame) {
   out_sent_ = 0;
 }
 
-// True where all of our frame is on its way.
+// Returns true once our whole frame has been sent.
 bool Connection::send_negotiation() {
   while (out_sent_ < out_bytes_) {
     const ssize_t n = ::send(socket_.get(), out_.data() + out_sent_, out_bytes_ - out_sent_, MSG_NOSIGNAL);
@@ -152,7 +152,7 @@ void Connection::work() {
     if (error != 0) return end(fabric_error(error, FabricError::retry_exceeded));
     sockaddr_storage peer{};
     length = sizeof peer;
-    if (::getpeername(socket_.get(), reinterpret_cast<sockaddr*>(&peer), &length) != 0) return;  // not yet
+    if (::getpeername(socket_.get(), reinterpret_cast<sockaddr*>(&peer), &length) != 0) return;  // not connected yet
     if (!send_negotiation()) return;
     phase_ = Phase::awaiting_reply;
   }
@@ -165,7 +165,7 @@ void Connection::work() {
 
 void Connection::read_negotiation() {
   while (phase_ == Phase::awaiting_reply || phase_ == Phase::awaiting_request) {
-    // No byte beyond the frame is taken: what follows belongs to the stream.
+    // Read only the frame, because the following bytes belong to the stream.
     const bool reply = phase_ == Phase::awaiting_reply;
     std::size_t wanted = kMpaHeaderBytes;
     if (in_bytes_ >= kMpaHeaderBytes) {
@@ -266,7 +266,7 @@ void Connection::read_stream() {
     moved_ += static_cast<std::size_t>(n);
     const bool goes_on = stream_.received(static_cast<std::size_t>(n));
     if (!goes_on) {
-      // The last word must reach the other end: no reset behind it.
+      // Close without a reset, so that the peer can read the Terminate.
       const linger orderly{0, 0};
       (void)::setsockopt(socket_.get(), SOL_SOCKET, SO_LINGER, &orderly, sizeof orderly);
       flush();

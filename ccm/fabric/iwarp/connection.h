@@ -1,5 +1,5 @@
-// One iWARP connection on a TCP socket: the MPA negotiation with hapair's own data in it, then the stream. Either end.
-// It does not wait, and all of its memory is there from the beginning.
+// Either end of one iWARP connection on a TCP socket: the MPA negotiation with hapair's private data, and then the
+// stream. It never blocks, and allocates only in its constructor.
 #pragma once
 
 #include <sys/types.h>
@@ -24,16 +24,16 @@ class Connection {
   enum class Phase : std::uint8_t {
     idle,
     dialling,          // the TCP connection is being made
-    awaiting_reply,    // our request is out
-    awaiting_request,  // accepted by TCP; the other end has to speak first
-    requested,         // its request is whole: accept() or reject()
+    awaiting_reply,    // our request was sent
+    awaiting_request,  // TCP has accepted it, and the peer's request is due
+    requested,         // the request is complete: call accept() or reject()
     up,
-    ended,  // error() says how; what is left is in stream()
+    ended,  // see error(); stream() has the remaining completions
   };
 
   explicit Connection(std::size_t max_payload) : stream_(max_payload) {}
 
-  // The active end. False: it ended at once.
+  // The active end. Returns false if it failed at once.
   bool dial(const Endpoint& local, const Endpoint& remote, const ConnectRequest& request, bool crc,
             Duration user_timeout, Instant now);
   // The passive end.
@@ -41,30 +41,30 @@ class Connection {
   void accept(const ConnectAnswer& answer, std::span<const Region> regions);
   void reject();
 
-  // Everything that the socket allows at this moment.
+  // Reads and writes as much as the socket allows.
   void work();
-  // Sends what is due; after posting.
+  // Call after posting.
   void flush();
-  // At once and without a word more.
+  // Closes at once, without sending anything.
   void close();
 
   [[nodiscard]] Phase phase() const { return phase_; }
   [[nodiscard]] int socket() const { return socket_.get(); }
   [[nodiscard]] FabricError error() const { return error_; }
-  // The other end's bytes were not of this protocol.
+  // The peer does not speak this protocol.
   [[nodiscard]] bool malformed() const { return malformed_; }
   [[nodiscard]] bool other_version() const { return other_version_; }
   [[nodiscard]] Instant since() const { return since_; }
   [[nodiscard]] const ConnectRequest& request() const { return request_; }
   [[nodiscard]] const ConnectAnswer& answer() const { return answer_; }
   [[nodiscard]] Stream& stream() { return stream_; }
-  // Bytes of the stream that the socket took or gave, since the connection began.
+  // Stream bytes sent and received on this connection.
   [[nodiscard]] std::uint64_t moved() const { return moved_; }
-  // When what came last had come, which may be before work(); told by a clock that may be set meanwhile.
+  // When the last bytes arrived, which may be before work(). Derived from the wall clock, so it can be wrong.
   [[nodiscard]] Instant came() const { return came_; }
-  // Only so many bytes that wait to be read are news to epoll; the end of the connection always is.
+  // epoll reports input only once this many bytes are waiting, or when the connection ends.
   void wake_from(int bytes);
-  // Has `epoll` wait for what this connection waits for, under `number`.
+  // Registers the events that this connection needs with `epoll`, under `number`.
   void watch(const Fd& epoll, std::uint64_t number);
 
  private:
@@ -83,7 +83,7 @@ class Connection {
   Fd socket_;
   Stream stream_;
   bool crc_ = true;
-  bool blocked_ = false;  // the socket takes no more now
+  bool blocked_ = false;  // the socket's send buffer is full
   bool malformed_ = false;
   bool other_version_ = false;
   FabricError error_ = FabricError::none;
@@ -91,8 +91,8 @@ class Connection {
   std::uint64_t moved_ = 0;
   Instant came_;
   int wakes_from_ = 1;
-  std::uint32_t watched_ = 0;  // what epoll was last told to wait for,
-  std::uint64_t number_ = 0;   // and under which number
+  std::uint32_t watched_ = 0;  // the events registered with epoll
+  std::uint64_t number_ = 0;   // their number in epoll
   ConnectRequest request_;
   ConnectAnswer answer_;
   MpaFrame peer_;  // the other end's frame, without its private data

@@ -32,13 +32,13 @@ std::uint32_t queue_of(Opcode opcode) {
   return kSendQueue;
 }
 
-// Layer, type and code that the standard has.
+// True if the standard defines this layer, type and code.
 bool known(const TerminateCode& code) {
   switch (code.layer) {
     case 0:
       return code.type <= 2;
     case 1:
-      // "Local catastrophic" of DDP is what a swapped "remote protection error" looks like, and nobody sends it.
+      // DDP's "local catastrophic" is never sent, and equals a swapped "remote protection error".
       return code.type == 1 || code.type == 2;
     case 2:
       return code.type == 0;

@@ -1,5 +1,4 @@
-// Direct data placement and RDMAP: the headers of one segment, and the codes with which an end says what was wrong (RFC
-// 5041; RFC 5040). Pure.
+// DDP and RDMAP segment headers and Terminate codes (RFC 5041, RFC 5040). Pure.
 #pragma once
 
 #include <array>
@@ -27,14 +26,14 @@ inline constexpr std::uint32_t kReadQueue = 1;
 inline constexpr std::uint32_t kTerminateQueue = 2;
 
 inline constexpr std::size_t kTaggedHeaderBytes = 14;    // without the ULPDU length
-inline constexpr std::size_t kUntaggedHeaderBytes = 18;  // likewise
+inline constexpr std::size_t kUntaggedHeaderBytes = 18;  // without the ULPDU length
 inline constexpr std::size_t kReadRequestBytes = 28;
 
 struct Segment {
   Opcode opcode = Opcode::write;
   bool last = false;
   bool tagged = false;
-  std::uint32_t stag = 0;    // tagged: where to; send with invalidate: what to invalidate
+  std::uint32_t stag = 0;    // the target of a tagged segment, or the STag that a send invalidates
   std::uint64_t offset = 0;  // tagged: TO
   std::uint32_t queue = 0;   // untagged
   std::uint32_t message = 0;
@@ -50,7 +49,7 @@ struct ReadRequest {
   std::uint64_t source_offset = 0;
 };
 
-// What a Terminate says (RFC 5040, section 4.8): who noticed, what kind, which code.
+// The content of a Terminate (RFC 5040, section 4.8).
 struct TerminateCode {
   std::uint8_t layer = 0;
   std::uint8_t type = 0;
@@ -81,19 +80,18 @@ inline constexpr TerminateCode kMpaCrc{2, 0, 2};
 inline constexpr TerminateCode kMpaLength{2, 0, 3};
 }  // namespace terminate
 
-// True where the code says that memory was not there or not to be touched.
+// True if the code reports missing or forbidden memory.
 bool is_access_error(const TerminateCode& code);
 
-// Headers of a segment whose payload follows; returns how many bytes of `into` (at least kUntaggedHeaderBytes) they
-// take.
+// Encodes a segment's headers and returns their length. `into` has at least kUntaggedHeaderBytes.
 std::size_t encode_header(const Segment& segment, std::span<std::byte> into);
 void encode(const ReadRequest& request, std::span<std::byte, kReadRequestBytes> into);
 std::array<std::byte, 4> encode(const TerminateCode& code);
 
-// The ULPDU of one frame. The error is what the sender is to be told. No input is trusted.
+// Parses one frame's untrusted ULPDU. The error is the code to send back.
 std::expected<Segment, TerminateCode> parse_segment(std::span<const std::byte> ulpdu);
 std::expected<ReadRequest, TerminateCode> parse_read_request(std::span<const std::byte> payload);
-// Some senders swap layer and type; where only one order has a meaning, that is taken.
+// Some senders swap layer and type. If only one order is valid, that is used.
 TerminateCode parse_terminate(std::span<const std::byte> payload);
 
 }  // namespace hapair::ccm::iwarp

@@ -20,17 +20,17 @@ using iwarp::fpdu_shape;
 
 constexpr std::uint64_t kListener = 100;
 constexpr std::uint64_t kOutbound = 101;
-// A newcomer has this long to make its request; one that was let in and moves nothing gives way after it.
+// A new connection has this long to send its request. An accepted one that is idle this long can be evicted.
 constexpr Duration kSilenceAllowed = std::chrono::seconds(2);
-// A kernel's passive end may not look at the stream until something more arrives.
+// A kernel's passive end may ignore the stream until more data arrives.
 constexpr Duration kNudgeAfter = std::chrono::milliseconds(5);
-// Where an answer is late; what is answered in time shows by itself that the link is up.
+// Checked only while an answer is late, because a timely answer proves that the link is up.
 constexpr Duration kLinkCheckEvery = std::chrono::milliseconds(20);
 constexpr Duration kLinkCheckWell = std::chrono::milliseconds(200);
-// More than one request to read; what is written comes with one that tells when it was placed.
+// More bytes than one read request. A write is always followed by a read, so it exceeds this.
 constexpr int kMoreThanALook =
     static_cast<int>(fpdu_shape(iwarp::kUntaggedHeaderBytes + iwarp::kReadRequestBytes).bytes) + 1;
-// The answer with a whole page, and no other.
+// Only the answer with a whole page is this long.
 constexpr int kWholePage = static_cast<int>(kPageBytes);
 static_assert(fpdu_shape(iwarp::kTaggedHeaderBytes + kStillFrom).bytes +
                   fpdu_shape(iwarp::kTaggedHeaderBytes + iwarp::Stream::kProbeBytes).bytes <
@@ -116,7 +116,7 @@ void IwarpFabric::work_outbound(Instant now) {
   collect(now);
 }
 
-// What the stream has completed, and whether the connection still is.
+// Collects the stream's completions, and notices the end of the connection.
 void IwarpFabric::collect(Instant now) {
   const bool ended = outbound_.phase() == Connection::Phase::ended;
   while (own_.up()) {
@@ -206,9 +206,9 @@ void IwarpFabric::accept_all(Instant now) {
   }
 }
 
-// A free place; else that of a connection which has moved nothing, the oldest first; else of one that has moved nothing
-// for long, because a partner that restarts leaves such behind; else the youngest: whoever floods this port with
-// connections that read takes the places of its own ones, never that of a partner which was there before.
+// Chooses a slot for a new connection: a free one; else the oldest that never carried data; else one that has long been
+// idle, as a restarted partner leaves; else the youngest. So a flood of connections evicts its own, never the
+// partner's.
 IwarpFabric::Inbound* IwarpFabric::place_for_newcomer(Instant now) {
   const auto worth = [now](const Inbound& one) -> std::pair<int, Duration> {
     if (one.connection.phase() == Connection::Phase::idle) return {0, {}};
@@ -237,7 +237,7 @@ void IwarpFabric::work_inbound(Inbound& inbound, Instant now) {
   if (const std::uint64_t sum = moved.reads_served + moved.writes_placed; sum != inbound.moved) {
     inbound.moved = sum;
     inbound.active = now;
-    // What had come before was taken then.
+    // Earlier reads were counted in an earlier turn.
     if (std::exchange(inbound.answered, moved.reads_served) != moved.reads_served && !inbound.on_probation) {
       look_ = std::clamp(connection.came(), polled_before_, now);
     }
@@ -273,7 +273,7 @@ void IwarpFabric::take_ready(Instant now) {
     }
   }
   if (wakes_ == Wakes::everything) return;
-  // These wait without a word of epoll.
+  // epoll reports nothing for these, so check their timeouts.
   for (Inbound& inbound : inbound_) {
     if (inbound.connection.phase() == Connection::Phase::up) work_inbound(inbound, now);
   }
@@ -288,12 +288,12 @@ void IwarpFabric::wake_for(Wakes what) {
 }
 
 std::size_t IwarpFabric::poll(Instant now, std::span<FabricEvent> into) {
-  // Once an instant: what comes later in the same turn leaves the descriptor readable.
+  // Once for each `now`. Later input leaves the descriptor readable.
   if (polled_at_ != now) {
     polled_before_ = std::exchange(polled_at_, now);
     take_ready(now);
   }
-  // A post may have met the end of the connection before epoll told of it.
+  // A post may have found the connection closed before epoll reported it.
   if (outbound_.phase() == Connection::Phase::ended) collect(now);
   check_times(now);
   for (Inbound& inbound : inbound_) {

@@ -1,20 +1,18 @@
-// Fabric iwarp: iWARP over TCP in user space, for any network interface. The other end may be this same code, a
-// kernel's soft-iWARP or an RNIC. Each node serves its partner's connection, which reads and writes this node's pages,
-// and opens its own. One-sided towards the partner's storage and agent; the partner's CCM has to run, unlike with a
-// kernel or a device at the other end.
+// Fabric iwarp: iWARP over TCP in user space, on any network interface. The peer may be this code, a kernel's
+// soft-iWARP or an RNIC. Each node serves its partner's connection and opens its own. Unlike with a kernel or a device,
+// ccmd must run to answer reads; hapaird and the storage need not.
 //
-// | what is found                                     | connect          | operation, and then the connection   |
-// | no interface has our address, or it has no link   | link_down        | link_down, lost (link_down)          |
-// | no answer within retry_timeout or stall_timeout   | retry_exceeded   | retry_exceeded, lost (retry_exceeded)|
-// | the host refuses the port                         | not_listening    |                                      |
-// | the other end rejects, or speaks something else   | refused          |                                      |
-// | it ends the connection, or dies                   | disconnected     | disconnected, lost (disconnected)    |
-// | it has no such memory, or gives no right to it    |                  | remote_access, lost (remote_access)  |
+//   Condition                                        connect()       Operation, then connection
+//   no interface has our address, or no carrier      link_down       link_down, lost (link_down)
+//   no answer within retry_timeout or stall_timeout  retry_exceeded  retry_exceeded, lost (retry_exceeded)
+//   the host refuses the port                        not_listening
+//   the peer rejects, or uses another protocol       refused
+//   the peer closes the connection, or dies          disconnected    disconnected, lost (disconnected)
+//   the memory does not exist, or is forbidden                       remote_access, lost (remote_access)
 //
-// Who is let in: only the configured partner's address. Where all places are taken, a newcomer takes the place of one
-// that has moved no data, or none for long, or else of the youngest: so the pair's own stays. All of it is counted.
-// A connection that arrives during a session is on probation until the session ends: it gives way first, and its
-// writes go to a spare page instead of the mailbox.
+// Only the partner's address may connect. If all slots are taken, place_for_newcomer() evicts a connection, and that is
+// counted. A connection that arrives during a session is on probation until the session ends: it is evicted first, and
+// its writes go to a spare page instead of the mailbox.
 #pragma once
 
 #include <array>
@@ -33,7 +31,7 @@
 
 namespace hapair::ccm {
 
-// Of the pages, as our own end has them; a device chooses its own and says so in its answer.
+// The STags of our pages. A device chooses its own, and sends them in its answer.
 inline constexpr std::uint32_t kStatusStag = 0x4841'0001;
 inline constexpr std::uint32_t kMailboxStag = 0x4841'0002;
 
@@ -45,18 +43,18 @@ struct IwarpSettings {
   std::string address;  // numeric, IPv4 or IPv6
   std::string partner_address;
   std::uint16_t service_port = 7480;
-  Duration retry_timeout = std::chrono::milliseconds(50);  // of a connection attempt
+  Duration retry_timeout = std::chrono::milliseconds(50);  // for a connection attempt
   bool crc = true;
-  Duration stall_timeout = kTcpStallTimeout;  // of an established connection
+  Duration stall_timeout = kTcpStallTimeout;  // for an established connection
 };
 
 struct IwarpCounters {
-  std::uint64_t refused_address = 0;    // not the partner's
-  std::uint64_t refused_limit = 0;      // more connections than are served at a time: one gave way
+  std::uint64_t refused_address = 0;    // not from the partner's address
+  std::uint64_t refused_limit = 0;      // evicted because all slots were taken
   std::uint64_t refused_malformed = 0;  // no MPA, or not hapair's request
-  std::uint64_t other_versions = 0;     // those of them that are of another hapair version
-  std::uint64_t refused_silent = 0;     // connected and asked for nothing
-  std::uint64_t terminated = 0;         // a frame that broke the rules: told with a Terminate
+  std::uint64_t other_versions = 0;     // those of the malformed ones that came from another hapair version
+  std::uint64_t refused_silent = 0;     // connected but sent no request
+  std::uint64_t terminated = 0;         // a protocol violation, answered with a Terminate
 };
 
 class IwarpFabric final : public Fabric {
@@ -77,7 +75,7 @@ class IwarpFabric final : public Fabric {
   std::size_t poll(Instant now, std::span<FabricEvent> into) override;
   [[nodiscard]] int poll_fd() const override { return service_ ? service_->epoll.get() : -1; }
   void wake_for(Wakes what) override;
-  // Of the last that was written, once something was: an answer may have waited for the partner's beat.
+  // Measured on the last write, if there was one, because a read's answer may have waited for the partner's heartbeat.
   [[nodiscard]] Duration last_round_trip() const override { return round_trip_; }
   [[nodiscard]] std::string_view kind() const override { return "iwarp"; }
   [[nodiscard]] std::uint64_t remote_address(RemotePage page) const override { return remote(page, 0).offset; }

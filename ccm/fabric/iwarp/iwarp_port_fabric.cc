@@ -14,12 +14,12 @@ namespace {
 using iwarp::Connection;
 using iwarp::PortEnd;
 
-// In epoll: the listener, newcomers, and of each port its own connection (even) and the partner's (odd).
+// epoll numbers: the listener, new connections, and each port's outbound (even) and inbound (odd) connection.
 constexpr std::uint64_t kListener = 1000;
 constexpr std::uint64_t kFirstNewcomer = 500;
 constexpr Duration kSilenceAllowed = std::chrono::seconds(2);
 constexpr Duration kLinkCheckEvery = std::chrono::milliseconds(20);
-// Never those of an earlier port: what is on its way to that one must not reach this one.
+// STags are never reused, so that traffic for an earlier port cannot reach a new one.
 constexpr std::uint32_t kFirstStag = 0x5000'0000;
 constexpr std::uint32_t kStagMask = 0x0fff'fffe;
 
@@ -122,7 +122,7 @@ void IwarpPortFabric::accept_all(Instant now) {
       ++counters_.refused_strangers;
       continue;
     }
-    // A free place, else that of the one that has waited longest.
+    // A free slot, or else the one that has waited longest.
     const auto place = std::ranges::min_element(newcomers_, {}, [](const auto& one) {
       return std::pair(one->phase() != Connection::Phase::idle, one->since());
     });
@@ -159,7 +159,7 @@ void IwarpPortFabric::let_in(std::size_t place) {
     newcomer.close();
     return;
   }
-  if (!wanted->takes_partner()) return;  // asked again at the next poll
+  if (!wanted->takes_partner()) return;  // retried at the next poll
   wanted->take_partner(newcomers_.at(place));
   work_partner(number_of(*wanted) + 1);
 }
@@ -193,7 +193,7 @@ void IwarpPortFabric::check_times(Instant now) {
   }
   for (auto& port : ports_) {
     if (!port || port->removed()) continue;
-    // A post may have met the end of the connection before epoll told of it.
+    // A post may have found the connection closed before epoll reported it.
     if (port->own_ended()) port->work_own(now, way_of(*port), link_up_);
     if (!link_up_) port->end_own(FabricError::link_down, FabricError::link_down);
     port->check_time(now, settings_.retry_timeout, settings_.stall_timeout);

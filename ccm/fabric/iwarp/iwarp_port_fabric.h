@@ -1,8 +1,8 @@
-// Ports over iWARP. A listener of their own, beside the early channel's, because they belong to another thread. Errors
-// as in iwarp_fabric.h; a request with a token that nobody has is `refused`.
+// Ports over iWARP. They have a separate listener from the early channel, because another thread runs them. Errors are
+// as in iwarp_fabric.h; an unknown token gives `refused`.
 //
-// A connection that shows a port's token replaces the partner's earlier one of that port: only the partner was told the
-// token, so it is the partner that connects anew. The wire is not encrypted: who can read it can show the token too.
+// A connection with a port's token replaces the earlier one, because only the partner was given the token. The wire is
+// not encrypted, so an eavesdropper can use the token too.
 #pragma once
 
 #include <array>
@@ -18,12 +18,12 @@ namespace hapair::ccm {
 
 class IwarpPortFabric final : public PortFabric {
  public:
-  // `service_port` is the ports' own. `stall_timeout`: without an answer, and without a byte moved.
+  // `service_port` is the ports' listener. `stall_timeout` applies while no byte moves.
   explicit IwarpPortFabric(IwarpSettings settings);
   ~IwarpPortFabric() override;
 
   std::expected<void, std::string> open() override;
-  // Refused: more than kMaxPorts, or 4 GiB and more of memory.
+  // Refuses more than kMaxPorts, and memory of 4 GiB or more.
   std::expected<void, std::string> add(PortId port, const PortToken& own_token, const PortExposure& exposure) override;
   void remove(Instant now, PortId port) override;
   void connect(Instant now, PortId port, const PortToken& partner_token) override;
@@ -39,7 +39,7 @@ class IwarpPortFabric final : public PortFabric {
   [[nodiscard]] std::string_view kind() const override { return "iwarp"; }
 
  private:
-  static constexpr std::size_t kNewcomers = 8;  // accepted by TCP, and not let in yet
+  static constexpr std::size_t kNewcomers = 8;  // accepted by TCP, but not yet admitted
 
   [[nodiscard]] iwarp::PortEnd* find(PortId port);
   [[nodiscard]] iwarp::PortEnd::Way way_of(const iwarp::PortEnd& port);

@@ -17,7 +17,7 @@ constexpr std::uint8_t kMarkers = 0x80;
 constexpr std::uint8_t kCrc = 0x40;
 constexpr std::uint8_t kReject = 0x20;
 constexpr std::uint8_t kEnhanced = 0x10;
-// Of the two words behind the flag E; each carries a count in its low 14 bits.
+// Flags in the two words that follow the flag E. Their low 14 bits are counts.
 constexpr std::uint16_t kHigh = 0x8000;
 constexpr std::uint16_t kLow = 0x4000;
 constexpr std::uint16_t kCount = 0x3fff;

@@ -1,9 +1,9 @@
-// Marker PDU aligned framing: how an iWARP connection begins on a TCP stream, and how its frames lie in it (RFC 5044;
-// enhanced negotiation: RFC 6581). Big-endian, but for the CRC. Pure: bytes in, bytes out. Markers are not used.
+// MPA (RFC 5044, with the enhanced negotiation of RFC 6581): the setup and framing of an iWARP connection on TCP.
+// Big-endian, except for the CRC. Markers are not used. Pure.
 //
-// Request and reply: 16 bytes of text, flags, revision, u16 length of what follows: with the flag E four bytes of
-// IRD/ORD, then private data. A frame (FPDU): u16 ULPDU length, ULPDU, zeros to a multiple of four, CRC32C (as zero
-// where the connection has none).
+// A request or reply has a 16-byte key, flags, the revision and a u16 length. With the flag E, four bytes of IRD and
+// ORD follow, and then the private data. A frame (FPDU) has a u16 ULPDU length, the ULPDU, padding to a multiple of
+// four, and a CRC32C, which is zero if the connection uses none.
 #pragma once
 
 #include <array>
@@ -24,9 +24,9 @@ struct MpaFrame {
   bool reply = false;
   bool markers = false;   // M: the sender wants markers in what it receives
   bool crc = false;       // C
-  bool rejected = false;  // R, of a reply
+  bool rejected = false;  // R, in a reply
   std::uint8_t revision = 2;
-  // Of revision 2 with the flag E; how many reads one end answers at a time (IRD) and asks at a time (ORD).
+  // Revision 2 with the flag E. IRD and ORD are the numbers of concurrent inbound and outbound reads.
   bool enhanced = false;
   std::uint16_t ird = 0;
   std::uint16_t ord = 0;
@@ -37,7 +37,7 @@ struct MpaFrame {
 };
 
 enum class MpaError : std::uint8_t {
-  not_mpa,        // other bytes than the frame's text
+  not_mpa,        // the key does not match
   wrong_frame,    // a request where a reply was due, or the other way round
   revision,       // neither 1 nor 2
   too_much_data,  // more private data than the standard has, or less than the flag E needs
@@ -48,14 +48,13 @@ std::string_view text_of(MpaError error);
 std::size_t encode(const MpaFrame& frame, std::span<std::byte> into);
 
 struct ParsedMpa {
-  MpaFrame frame;         // private_data lies in what was parsed
+  MpaFrame frame;         // private_data points into the input
   std::size_t bytes = 0;  // of the whole frame
 };
-// Nothing while `bytes` is only the beginning of a frame; wrong bytes are told as early as they can be. No input is
-// trusted.
+// Returns nothing while the untrusted `bytes` are an incomplete frame. Reports an error as early as possible.
 std::expected<std::optional<ParsedMpa>, MpaError> parse_mpa(std::span<const std::byte> bytes, bool reply);
 
-// Where the parts of a frame with a ULPDU of `length` lie.
+// The layout of a frame with a ULPDU of `length` bytes.
 struct FpduShape {
   std::size_t padding = 0;
   std::size_t bytes = 0;  // of the whole frame

@@ -8,7 +8,7 @@
 namespace hapair::ccm::iwarp {
 namespace {
 
-// The offset of an operation counts from here, in every port alike.
+// The base address of every port's memory.
 constexpr std::uint64_t kPortAddress = 0;
 
 }  // namespace
@@ -113,7 +113,7 @@ void PortEnd::collect(Instant now, bool link_up) {
   end_own(error, error);
 }
 
-// Bulk data may take as long as it needs, while bytes move.
+// A transfer does not time out while bytes are moving.
 void PortEnd::check_time(Instant now, Duration retry_timeout, Duration stall_timeout) {
   if (book_.none()) return;
   if (std::exchange(moved_, own_->moved()) != own_->moved()) progress_ = now;

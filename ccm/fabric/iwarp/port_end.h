@@ -1,5 +1,5 @@
-// This node's end of one port over iWARP: its own connection, over which it reaches the partner's memory, and the
-// partner's, which reaches the exposed memory and fills the receive buffers. Allocates only when it is made.
+// The local end of one iWARP port. Its outbound connection reaches the partner's memory; the inbound one reaches the
+// exposed memory and fills the receive buffers. It allocates only in its constructor.
 #pragma once
 
 #include <array>
@@ -15,7 +15,7 @@
 
 namespace hapair::ccm::iwarp {
 
-// Of outgoing frames: many bytes for one header and one turn, within what a frame's length field can say.
+// The payload of an outgoing frame: as large as the length field allows, to save headers and iterations.
 inline constexpr std::size_t kPortPayload = std::size_t{60} * 1024;
 
 class PortEnd {
@@ -25,7 +25,7 @@ class PortEnd {
   [[nodiscard]] PortId id() const { return book_.id(); }
   [[nodiscard]] bool is_token(const PortToken& shown) const { return !removed() && same_token(token_, shown); }
 
-  // The own connection. Its sockets are told to `epoll` under `number`.
+  // The outbound connection. Its sockets are registered with `epoll` under `number`.
   struct Way {
     const Endpoint& local;
     const Endpoint& partner;
@@ -41,7 +41,7 @@ class PortEnd {
   bool post_read(Instant now, OperationId id, std::uint64_t offset, std::span<std::byte> into);
   bool post_send(Instant now, OperationId id, std::span<const std::byte> message);
   void flush(const Way& way);
-  // What its socket has; and then whether it takes too long.
+  // Serves the socket, and then checks the timeouts.
   void work_own(Instant now, const Way& way, bool link_up);
   void check_time(Instant now, Duration retry_timeout, Duration stall_timeout);
   [[nodiscard]] bool own_ended() const { return own_->phase() == Connection::Phase::ended; }
@@ -49,12 +49,12 @@ class PortEnd {
   // The partner's connection.
   bool post_receive(OperationId id, std::span<std::byte> into);
   [[nodiscard]] bool takes_partner() const { return book_.takes_partner(); }
-  // In exchange for the connection of before, which is closed. The request has been read and not answered.
+  // Replaces and closes the previous inbound connection. The request has been read, but not answered.
   void take_partner(std::unique_ptr<Connection>& requested);
-  // The code with which it was ended, where it broke a rule.
+  // Returns the Terminate code if the connection broke the protocol.
   std::optional<TerminateCode> work_partner(const Fd& epoll, std::uint64_t number);
 
-  // From here on only what was not polled yet is left of it.
+  // Afterwards, only unpolled events remain.
   void remove();
   [[nodiscard]] bool removed() const { return book_.removed(); }
   [[nodiscard]] bool drained() const { return book_.drained(); }
@@ -68,12 +68,12 @@ class PortEnd {
 
   PortBook book_;
   PortToken token_;
-  alignas(8) std::array<std::byte, 8> control_{};  // what a partner may always read: nothing of interest
+  alignas(8) std::array<std::byte, 8> control_{};  // a harmless target that the partner may always read
   std::array<Region, 2> regions_;
   std::unique_ptr<Connection> own_;
   std::unique_ptr<Connection> partners_;
-  Instant progress_;         // of the own connection, while something is awaited
-  std::uint64_t moved_ = 0;  // by the own connection, when it was last looked at
+  Instant progress_;         // the outbound connection's last progress while an answer is due
+  std::uint64_t moved_ = 0;  // its byte count at the last check
 };
 
 }  // namespace hapair::ccm::iwarp

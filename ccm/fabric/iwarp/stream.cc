@@ -12,10 +12,10 @@
 namespace hapair::ccm::iwarp {
 namespace {
 
-// STags of the answers to our own reads; nothing else of ours is registered under them.
+// STags for the answers to our reads. They are used for nothing else.
 constexpr std::uint32_t kSinkStags = 0x5200'0000;
 
-constexpr std::size_t kOutputFrames = 4;  // of the largest size, on their way into the socket
+constexpr std::size_t kOutputFrames = 4;  // the output buffer holds this many of the largest frames
 
 std::size_t output_capacity(std::size_t max_payload) {
   return kOutputFrames * fpdu_shape(kUntaggedHeaderBytes + max_payload).bytes;
@@ -105,7 +105,7 @@ void Stream::nudge(RemoteBuffer to) {
   if (!ended_) (void)emit(segment, {});
 }
 
-// Moves what is due into the output, as far as there is room. Answers go first: the other end waits for them.
+// Fills the output buffer. Read responses go first, because the peer is waiting for them.
 void Stream::pump() {
   while (!ended_ && pump_answer()) {
   }
@@ -116,7 +116,7 @@ void Stream::pump() {
   }
 }
 
-// True where one segment of an answer was put out.
+// Returns true if it emitted a segment of a read response.
 bool Stream::pump_answer() {
   if (answers_.empty()) return false;
   PendingAnswer& answer = answers_.front();
@@ -137,7 +137,7 @@ bool Stream::pump_answer() {
   return true;
 }
 
-// True where all of the operation is in the output.
+// Returns true once the whole operation is in the output.
 bool Stream::pump_operation(Operation& operation) {
   while (!operation.data_out) {
     const std::size_t left = operation.from.size() - operation.emitted;
@@ -198,7 +198,7 @@ std::span<std::byte> Stream::output_space(std::size_t bytes) {
   return {out_.get() + out_last_, bytes};
 }
 
-// One frame into the output; false where it has no room now.
+// Appends one frame to the output. Returns false if there is no room.
 bool Stream::emit(Segment segment, std::span<const std::byte> payload) {
   const std::size_t header = segment.tagged ? kTaggedHeaderBytes : kUntaggedHeaderBytes;
   const FpduShape shape = fpdu_shape(header + payload.size());
@@ -230,7 +230,7 @@ void Stream::sent(std::size_t bytes) {
 
 std::span<std::byte> Stream::receive_space() {
   if (in_first_ == in_last_) in_first_ = in_last_ = 0;
-  // What is left is the beginning of a frame, and the largest frame fits twice.
+  // Only a partial frame remains, and the buffer holds two of the largest frames.
   if (in_first_ > 0 && in_capacity_ - in_last_ < in_capacity_ / 2) {
     std::memmove(in_.get(), in_.get() + in_first_, in_last_ - in_first_);
     in_last_ -= in_first_;
@@ -247,7 +247,7 @@ bool Stream::received(std::size_t bytes) {
     const std::span<const std::byte> rest(in_.get() + in_first_, in_last_ - in_first_);
     const std::size_t length = get_u16(rest);
     const FpduShape shape = fpdu_shape(length);
-    // Told at once: it would never be a segment, however much came.
+    // Fail now, because no further input could make this a valid segment.
     if (length < kTaggedHeaderBytes) {
       fail(terminate::kMpaLength);
       break;
@@ -287,7 +287,7 @@ bool Stream::take_frame(std::span<const std::byte> ulpdu) {
       return take_send(*segment);
     case Opcode::send_invalidate:
     case Opcode::send_solicited_invalidate:
-      // Nothing of ours may be invalidated by the other end.
+      // The peer may not invalidate any of our STags.
       fail(terminate::kInvalidateStag);
       return false;
     case Opcode::terminate:
@@ -341,7 +341,7 @@ bool Stream::take_read_request(const Segment& segment) {
       region->memory.size() - at < request->length) {
     return refuse(terminate::kReadBounds);
   }
-  // A read of nothing shows nothing; it tells when what came before it was placed.
+  // A zero-length read exposes nothing. It only confirms that earlier writes were placed.
   if (request->length > 0 && !region->remote_read) return refuse(terminate::kReadRights);
   ++expect_read_;
   answers_.push({*request, region->memory.subspan(at, request->length), 0});
@@ -416,7 +416,7 @@ bool Stream::take_terminate(const Segment& segment) {
 
 // ---- the end -----------------------------------------------------------------------------------------------------
 
-// The last word: what the other end did wrong. Frames that were not sent yet go before it.
+// Queues a Terminate, after the frames that are still unsent.
 void Stream::fail(const TerminateCode& code) {
   Segment segment;
   segment.opcode = Opcode::terminate;
@@ -424,7 +424,7 @@ void Stream::fail(const TerminateCode& code) {
   segment.queue = kTerminateQueue;
   segment.message = 1;
   const auto payload = encode(code);
-  (void)emit(segment, payload);  // without room for it the connection just ends
+  (void)emit(segment, payload);  // if it does not fit, the connection just ends
   terminate_sent_ = code;
   end(OperationError::disconnected);
 }
@@ -433,7 +433,7 @@ void Stream::closed() {
   if (!ended_) end(OperationError::disconnected);
 }
 
-// The first operation met the error; those behind it were flushed.
+// The first operation gets the error, and the others are flushed.
 void Stream::end(OperationError first) {
   ended_ = true;
   while (!operations_.empty()) {

@@ -1,13 +1,13 @@
-// One iWARP connection after its negotiation: RDMAP over DDP over MPA (RFC 5040, 5041, 5044). Pure: bytes of the TCP
-// stream in, bytes out, completions to the side. It has no socket, clock or thread, and allocates only when it is made.
+// One iWARP connection after its negotiation: RDMAP over DDP over MPA (RFC 5040, 5041, 5044). Pure: it consumes and
+// produces TCP bytes and completions, and allocates only in its constructor.
 //
-// Order and ownership:
-//  - Own operations are carried out and complete in the order of posting. A posted buffer belongs to the stream until
-//    its completion was taken.
-//  - A write or a send is followed by a zero-length read: TCP's acknowledgement says nothing about placement, a read's
-//    answer does (RFC 5040, section 5.5: a read response follows the placement of earlier writes).
-//  - Nothing is placed before its CRC, its STag, its bounds and the right to it were checked, not even zero bytes.
-//  - Whatever the other end sends, the worst that comes of it is a Terminate and the end of this one connection.
+// Ordering and ownership
+//   - Operations run and complete in the order of posting. A posted buffer belongs to the stream until its completion
+//     has been taken.
+//   - A read follows each write or send. A TCP acknowledgement does not prove placement, but a read response does (RFC
+//     5040, section 5.5).
+//   - Nothing is placed, not even zero bytes, before its CRC, STag, bounds and access rights are checked.
+//   - Bad input can at worst cause a Terminate and end this connection.
 #pragma once
 
 #include <array>
@@ -32,13 +32,13 @@ struct Region {
   bool remote_write = false;
 };
 
-// What the negotiation came to, and what the other end may reach.
+// The negotiated parameters, and the memory that the peer may access.
 struct StreamTerms {
   bool crc = true;
   std::uint32_t reads_out = 16;     // ORD: own reads outstanding at a time, 1 to kMaxReads
   std::uint32_t reads_in = 16;      // IRD: the other end's, at most kMaxReads; one more is a Terminate
   std::span<const Region> regions;  // outlive the connection
-  bool ready_to_receive = false;    // the other end's first frame is a zero-length write to nowhere (RFC 6581, 9.2)
+  bool ready_to_receive = false;    // the peer's first frame is a zero-length write with no target (RFC 6581, 9.2)
 };
 
 enum class OperationError : std::uint8_t {
@@ -52,10 +52,10 @@ struct StreamEvent {
   Kind kind = Kind::done;
   OperationId operation;
   OperationError error = OperationError::none;
-  std::uint32_t bytes = 0;  // of a received message
+  std::uint32_t bytes = 0;  // the length of a received message
 };
 
-// Where memory of the other end is.
+// An address in the peer's memory.
 struct RemoteBuffer {
   std::uint32_t stag = 0;
   std::uint64_t offset = 0;
@@ -75,24 +75,23 @@ class Stream {
   static constexpr std::size_t kProbeBytes = 8;
   static constexpr std::size_t kMaxReceives = 64;
 
-  // `max_payload`: of outgoing frames, a multiple of four; the sizes of the buffers follow from it.
+  // `max_payload` limits outgoing frames and sets the buffer sizes. It is a multiple of four.
   explicit Stream(std::size_t max_payload);
-  // A new connection: everything of an earlier one is forgotten, the buffers are used again.
+  // Resets the stream for a new connection, and reuses the buffers.
   void begin(const StreamTerms& terms);
 
   // False: the queue is full, or the stream has ended.
   bool post_read(OperationId id, RemoteBuffer from, std::span<std::byte> into);
-  // `probe`: kProbeBytes of the other end that may be read: the read that follows tells when the bytes were placed. It
-  // is not of zero length, which would do, because the kernel's soft-iWARP answers that with as much as it answered
-  // last where another read is still being answered.
+  // `probe`: kProbeBytes of readable remote memory, for the read that confirms placement. A zero-length read would be
+  // enough, but while another read is in progress, Linux's soft-iWARP answers it with the previous response's length.
   bool post_write(OperationId id, RemoteBuffer to, RemoteBuffer probe, std::span<const std::byte> from);
   bool post_send(OperationId id, RemoteBuffer probe, std::span<const std::byte> message);
   bool post_receive(OperationId id, std::span<std::byte> into);
-  // A zero-length write without an operation: what some passive ends need to see before they look at the stream.
+  // Sends a zero-length write, which some passive ends need before they process the stream.
   void nudge(RemoteBuffer to);
 
-  // Where bytes of the TCP stream go; then how many came. False: the stream has ended, and what is left to send is its
-  // last word.
+  // Read TCP input into receive_space(), and then report its length. False means that the stream has ended, and only
+  // its Terminate remains to be sent.
   [[nodiscard]] std::span<std::byte> receive_space();
   bool received(std::size_t bytes);
   // The TCP connection ended.
@@ -114,15 +113,15 @@ class Stream {
     enum class Kind : std::uint8_t { read, write, send };
     Kind kind = Kind::read;
     OperationId id;
-    RemoteBuffer remote;              // of a write: where to
-    RemoteBuffer probe;               // what its read asks for
-    std::span<std::byte> into;        // of a read
-    std::span<const std::byte> from;  // of a write or send
+    RemoteBuffer remote;              // a write's target
+    RemoteBuffer probe;               // the target of its read
+    std::span<std::byte> into;        // a read's destination
+    std::span<const std::byte> from;  // the source of a write or send
     std::size_t emitted = 0;          // bytes that are in the output
-    bool data_out = false;            // all segments are
-    bool read_out = false;            // the read request is: its own, or the one that follows a write
+    bool data_out = false;            // all segments are in the output
+    bool read_out = false;            // the read request is in the output
     std::uint32_t sink = 0;           // STag of its read's answer
-    std::size_t placed = 0;           // of a read's answer
+    std::size_t placed = 0;           // bytes of the read response so far
   };
   struct PendingAnswer {
     ReadRequest request;
@@ -168,7 +167,7 @@ class Stream {
   std::size_t out_first_ = 0;
   std::size_t out_last_ = 0;
 
-  std::array<std::byte, kProbeBytes> probed_{};  // what probes read; nobody looks at it
+  std::array<std::byte, kProbeBytes> probed_{};  // receives the probes' data, which is ignored
   FixedRing<Operation, kQueueDepth> operations_;
   FixedRing<PendingAnswer, kMaxReads> answers_;
   FixedRing<Receive, kMaxReceives> receives_;
@@ -177,7 +176,7 @@ class Stream {
   std::uint32_t next_sink_ = 0;
   std::uint32_t send_message_ = 1;  // MSN of the next message that we send, by queue
   std::uint32_t read_message_ = 1;
-  std::uint32_t expect_send_ = 1;  // MSN that is due from the other end
+  std::uint32_t expect_send_ = 1;  // the next MSN expected from the peer
   std::uint32_t expect_read_ = 1;
   std::size_t send_placed_ = 0;  // bytes of the message that is being received
   bool ended_ = true;

@@ -56,7 +56,7 @@ std::expected<Fd, FabricError> dial(const Endpoint& local, const Endpoint& remot
     reinterpret_cast<sockaddr_in6&>(from).sin6_port = 0;
   }
   if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(&from), local.length()) != 0) {
-    return std::unexpected(FabricError::link_down);  // the address is not there
+    return std::unexpected(FabricError::link_down);  // the local address does not exist
   }
   if (::connect(socket.get(), remote.address(), remote.length()) != 0 && errno != EINPROGRESS) {
     return std::unexpected(fabric_error(errno, FabricError::retry_exceeded));
@@ -70,7 +70,7 @@ void tune(const Fd& socket, Duration user_timeout) {
   (void)set(socket, IPPROTO_TCP, TCP_THIN_LINEAR_TIMEOUTS, 1);
   const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(user_timeout).count();
   (void)set(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<unsigned>(std::max<std::int64_t>(ms, 1)));
-  // A connection that is given up says so at once, whatever is still unsent.
+  // Closing sends a reset at once, and discards unsent data.
   (void)set(socket, SOL_SOCKET, SO_LINGER, linger{1, 0});
   stamp_received(socket);
 }

@@ -1,4 +1,4 @@
-// The little of TCP that an iWARP connection needs: a listener, and a dial that does not wait.
+// The TCP calls that an iWARP connection needs: a listener and a non-blocking connect.
 #pragma once
 
 #include <sys/socket.h>
@@ -18,7 +18,7 @@ namespace hapair::ccm::iwarp {
 
 // Listens without blocking. The address need not be there yet: an interface may come up later.
 std::expected<Fd, std::string> listen_at(const Endpoint& local);
-// Who has connected. Nothing where nobody waits.
+// An accepted connection.
 struct Newcomer {
   Fd socket;
   bool partner = false;  // it comes from the partner's address
@@ -26,12 +26,12 @@ struct Newcomer {
 std::optional<Newcomer> accept_one(const Fd& listener, const Endpoint& partner);
 // Begins to connect from the address of `local`, any port.
 std::expected<Fd, FabricError> dial(const Endpoint& local, const Endpoint& remote);
-// Of an accepted or dialled socket: small frames at once, and an end of what is never acknowledged.
+// Disables Nagle's algorithm, and limits how long data may stay unacknowledged.
 void tune(const Fd& socket, Duration user_timeout);
-// What the kernel's error says; `fallback` where it says nothing of the path.
+// Translates an errno. Returns `fallback` if it says nothing about the path.
 FabricError fabric_error(int error, FabricError fallback);
 
-// What a rail's service begins with: both addresses, the own one's link, and a listener that `epoll` tells of.
+// A rail's two addresses, its local link, and a listener that is registered with `epoll`.
 struct Service {
   Endpoint local;
   Endpoint partner;
@@ -39,7 +39,7 @@ struct Service {
   Fd epoll;
   Fd listener;
 };
-// `number`: the listener's in epoll. The error is a sentence for the operator.
+// `number` identifies the listener in epoll.
 std::expected<Service, std::string> open_service(const std::string& address, const std::string& partner_address,
                                                  std::uint16_t port, std::uint64_t number);
 

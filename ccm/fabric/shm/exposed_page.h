@@ -1,5 +1,5 @@
-// A page that this node exposes to its partner: one file, new for each life of the CCM, so that a connection to an
-// earlier life cannot reach into this one's memory.
+// A page that this node exposes to its partner. Each ccmd incarnation creates a new file, so that an old connection
+// cannot reach the new memory.
 #pragma once
 
 #include <cstddef>
@@ -13,14 +13,14 @@ namespace hapair::ccm {
 
 class ExposedPage {
  public:
-  // Makes DIR/NAME anew, zeroed, with mode 0600, locked where `lock`, and puts it in the place of an earlier life's.
+  // Creates a zeroed file with mode 0600, locks it if `lock` is set, and replaces any earlier one at `path`.
   static std::expected<ExposedPage, std::string> make(const std::string& path, bool lock);
   ExposedPage() = default;
   ExposedPage(ExposedPage&&) noexcept = default;
   ExposedPage& operator=(ExposedPage&&) noexcept = default;
   ExposedPage(const ExposedPage&) = delete;
   ExposedPage& operator=(const ExposedPage&) = delete;
-  ~ExposedPage();  // takes the file away, then lets the lock go
+  ~ExposedPage();  // removes the file, and then releases the lock
 
   [[nodiscard]] std::span<std::byte> bytes() const { return mapping_.bytes(); }
 

@@ -1,5 +1,5 @@
-// Write locks of open file descriptions (fcntl(2), F_OFD_SETLK): they end with the description, so with the process,
-// however it ends; and two in one process exclude each other as two in two processes do.
+// Write locks on open file descriptions (fcntl(2), F_OFD_SETLK). They end with the process, however it ends, and also
+// conflict within one process.
 #pragma once
 
 #include <fcntl.h>

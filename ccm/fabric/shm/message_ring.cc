@@ -22,7 +22,7 @@ ExposerRing::ExposerRing(Mapping memory) : memory_(std::move(memory)) {
   shared(layout().head.magic).store(kMessageRingMagic, std::memory_order_release);
 }
 
-// Here the order is: revoked, then busy; at the poster busy, then revoked. One of the two sees the other.
+// This side writes `revoked` and reads `busy`; the poster does the reverse. So at least one sees the other.
 bool ExposerRing::revoke() {
   shared(layout().exposer.revoked).store(1, std::memory_order_seq_cst);
   return shared(layout().poster.busy).load(std::memory_order_seq_cst) == 0;
@@ -31,7 +31,7 @@ bool ExposerRing::revoke() {
 ExposerRing::Look ExposerRing::look() {
   const std::uint64_t sent = shared(layout().poster.sent).load(std::memory_order_acquire);
   if (sent == taken_) return Look::nothing;
-  // Beyond the places, or backwards, which in unsigned numbers is far beyond.
+  // A counter that went backwards also exceeds this, because it is unsigned.
   if (sent - taken_ > kRingPlaces) return Look::broken;
   length_ = shared(layout().length[taken_ % kRingPlaces]).load(std::memory_order_relaxed);
   return length_ > PortFabric::kMaxMessage ? Look::broken : Look::message;

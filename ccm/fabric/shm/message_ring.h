@@ -1,15 +1,14 @@
-// The memory that one connection of a port over shm has for itself: the messages on their way, and the word with which
-// the exposing side takes its memory back. Made by the exposing side, anew for each connection, mapped by both.
+// The shared memory of one shm port connection: the messages in transit, and the flag that revokes access to the
+// exposed memory. The exposing side creates it for each connection, and both map it.
 //
 //   offset  written by  what
 //      0    exposer     magic u64 "HAPMSGR1"
 //     64    exposer     taken u64: messages that reached a receive buffer; revoked u32 at 72
-//    128    poster      sent u64: messages placed; busy u32 at 136: it is moving bytes of the exposed memory
-//    256    poster      length u32 of each of the 64 places
-//   4096    poster      the places, 4096 bytes each; message i is in place i % 64
+//    128    poster      sent u64: messages placed; busy u32 at 136: it is accessing the exposed memory
+//    256    poster      length u32 of each of the 64 slots
+//   4096    poster      the slots, 4096 bytes each; message i is in slot i % 64
 //
-// Neither side trusts a word of the other: each keeps its own count, and takes the other's only as far as it makes
-// sense.
+// Each side keeps its own count, and validates the other's.
 #pragma once
 
 #include <cstddef>
@@ -54,13 +53,13 @@ class ExposerRing {
   // `memory` is kRingBytes, zeroed.
   explicit ExposerRing(Mapping memory);
 
-  // Tells the poster that the memory is no longer its. False: it is in the midst of a piece. A poster of this library
-  // looks before each piece, so once it was seen idle after this, it touches the memory no more.
+  // Revokes the poster's access. Returns false if it is in the middle of a copy. This library checks before each copy,
+  // so after a true result the poster never touches the memory again.
   bool revoke();
 
   enum class Look : std::uint8_t { nothing, message, broken };
-  Look look();                                    // for a message that was not taken yet
-  std::uint32_t take(std::span<std::byte> into);  // what look() found, at least kMaxMessage bytes; its length
+  Look look();                                    // checks for a new message
+  std::uint32_t take(std::span<std::byte> into);  // copies the message that look() found, and returns its length
 
  private:
   [[nodiscard]] RingLayout& layout() { return *reinterpret_cast<RingLayout*>(memory_.bytes().data()); }
@@ -72,15 +71,15 @@ class ExposerRing {
 // The other side's half.
 class PosterRing {
  public:
-  // Nothing: it is no such ring.
+  // Empty if the memory is not a ring.
   static std::optional<PosterRing> attach(Mapping memory);
 
   // The caller has at most kRingPlaces messages outstanding. Counted from 1.
   std::uint64_t put(std::span<const std::byte> message);
-  // How many were taken; nothing where the other side says what cannot be.
+  // How many messages were taken; empty if the other side's count is impossible.
   [[nodiscard]] std::optional<std::uint64_t> taken();
 
-  // A piece of the exposed memory is moved between begin() and end(). False: it was taken back, there is no piece.
+  // Bracket each copy to or from the exposed memory. False means that access was revoked.
   bool begin_piece();
   void end_piece();
 

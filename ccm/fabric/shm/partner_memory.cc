@@ -12,7 +12,7 @@
 namespace hapair::ccm {
 namespace {
 
-// A page file, whole: a shorter one would end this process at the first touch.
+// Checks the size, because touching a mapping beyond the end of the file raises SIGBUS.
 std::expected<Fd, FabricError> open_page(const std::string& path, int mode, struct stat& st) {
   Fd fd(::open(path.c_str(), mode | O_NOFOLLOW | O_CLOEXEC));
   if (!fd.valid()) return std::unexpected(errno == ENOENT ? FabricError::not_listening : FabricError::refused);
@@ -43,7 +43,7 @@ std::expected<PartnerMemory, FabricError> PartnerMemory::attach(const std::strin
   memory.inode_ = status_stat.st_ino;
   memory.status_ = std::move(*status);
   memory.mailbox_ = std::move(*mailbox);
-  // A life places its mailbox before its status page: where the status page is still the same, so is the mailbox.
+  // ccmd replaces its mailbox before its status page, so an unchanged status page implies an unchanged mailbox.
   if (!memory.alive()) return std::unexpected(FabricError::not_listening);
   return memory;
 }

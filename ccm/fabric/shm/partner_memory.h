@@ -1,5 +1,5 @@
-// The partner's two pages, mapped: one connection of fabric shm. It is bound to the files that were there when it was
-// made, so to one life of the partner's CCM.
+// One connection of fabric shm: mappings of the partner's two pages. It stays bound to those files, and so to one
+// incarnation of the partner's ccmd.
 #pragma once
 
 #include <sys/types.h>
@@ -16,11 +16,11 @@ namespace hapair::ccm {
 
 class PartnerMemory {
  public:
-  // not_listening: no CCM holds its page there. refused: it is there, and this process may not have it.
+  // Fails with not_listening if no ccmd holds the page, and with refused if this process lacks permission.
   static std::expected<PartnerMemory, FabricError> attach(const std::string& status_path,
                                                           const std::string& mailbox_path);
 
-  // That life of the CCM still holds its page, and the page is still the one that others would find.
+  // True while that incarnation holds its page, and the file has not been replaced.
   [[nodiscard]] bool alive() const;
   [[nodiscard]] std::span<const std::byte> status() const { return status_.bytes(); }
   [[nodiscard]] std::span<std::byte> mailbox() const { return mailbox_.bytes(); }

@@ -32,7 +32,7 @@ void PortView::refresh() {
     return;
   }
   if (!mapping_.valid() || st.st_dev != device_ || st.st_ino != inode_) {
-    // A file that is being made, or that is not a port's: a machine that is not on yet.
+    // An incomplete or foreign file counts as a machine that is not on yet.
     if (!map_anew()) {
       link_up_ = true;
       powered_ = false;

@@ -1,16 +1,15 @@
-// The port file of a node on fabric shm: what stands for its network port and for its machine's power.
+// A file that simulates a node's network port and power on fabric shm.
 //
 //   DIR/NODE.port, 64 bytes, mapped by both nodes, little-endian
 //      0  magic     u64  "HAPPORT1"
 //      8  link_up   u32  0: the link is cut; anything else: it is up
 //     12  zero
 //
-// Link: a node's port without a file is up. A cut of either port cuts the path, in both directions.
-// Power: whoever stands for the machine (the PID 1 of a namespace node, `hapair-shm-port hold`) keeps an OFD write lock
-// (F_OFD_SETLK, F_WRLCK, the whole file) on it as long as the machine is on; the kernel drops the lock when that
-// process dies, however it dies. A POSIX record lock (fcntl F_SETLK, Python's fcntl.lockf) is seen as well; flock(2) is
-// not. A port file that exists and that nobody has locked is a machine without power: nothing answers there. Without a
-// port file the machine counts as on, and only the CCM's own lock tells whether it runs.
+// Link: a port without a file is up. Cutting either port cuts both directions.
+// Power: the process that represents the machine (PID 1 of a namespace node, or `hapair-shm-port hold`) holds an OFD
+// write lock on the whole file while the machine is on. The kernel drops the lock when it dies. A POSIX record lock
+// (F_SETLK, Python's fcntl.lockf) also works; flock(2) does not. An unlocked file is a machine without power. Without a
+// file the machine counts as on, and only ccmd's own lock shows whether that runs.
 #pragma once
 
 #include <sys/types.h>
@@ -40,7 +39,7 @@ class PortView {
  public:
   explicit PortView(std::string path) : path_(std::move(path)) {}
 
-  // Looks at the file anew; the answers below are of that look.
+  // Reads the file again. The getters below return the result.
   void refresh();
   [[nodiscard]] bool link_up() const { return link_up_; }
   [[nodiscard]] bool powered() const { return powered_; }
@@ -57,7 +56,7 @@ class PortView {
   bool powered_ = true;
 };
 
-// The path between the two nodes, as their ports tell it.
+// The state of the path, from both nodes' port files.
 class PortPath {
  public:
   enum class State : std::uint8_t { open, own_link_down, no_answer };

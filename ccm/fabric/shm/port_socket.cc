@@ -37,7 +37,7 @@ std::expected<Fd, std::string> listen_at(const std::string& path) {
   Fd socket = new_socket();
   if (!socket.valid()) return std::unexpected(errno_text("socket"));
   if (::unlink(path.c_str()) != 0 && errno != ENOENT) return std::unexpected(errno_text(path));
-  // Before bind(): the file is never there with other rights.
+  // Before bind(), so that the file never has other permissions.
   if (::fchmod(socket.get(), 0600) != 0 || ::bind(socket.get(), generic(*address), sizeof *address) != 0 ||
       ::listen(socket.get(), kBacklog) != 0) {
     return std::unexpected(errno_text(path));

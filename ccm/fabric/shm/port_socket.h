@@ -1,6 +1,6 @@
-// The Unix socket over which two ends of a port meet: SOCK_SEQPACKET at a path, which reaches across network
-// namespaces. It carries the request and the answer of ccm/wire/connect_data.h, the descriptors of shared memory, then
-// only bells. It hangs up when the process at the other end dies, however it dies.
+// The Unix socket that connects the two ends of a port: SOCK_SEQPACKET at a path, which works across network
+// namespaces. It carries the request and answer of ccm/wire/connect_data.h and the shared memory's descriptors, and
+// afterwards only notifications. It hangs up when the peer process dies.
 #pragma once
 
 #include <algorithm>
@@ -18,9 +18,9 @@ namespace hapair::ccm {
 
 // A packet of one byte.
 enum class PortWord : std::uint8_t {
-  bell = 1,      // look at the ring: there is a message, or one was taken
-  no_right = 2,  // to the exposing side: an operation reached for what it gives no right to; nothing was moved
-  refused = 3,   // the answer to a request whose token nobody has
+  bell = 1,      // the ring has a new message, or one was taken
+  no_right = 2,  // to the exposing side: a forbidden operation was refused
+  refused = 3,   // the request's token is unknown
 };
 
 struct PortPacket {
@@ -33,16 +33,16 @@ struct PortPacket {
   [[nodiscard]] std::span<const std::byte> bytes() const { return std::span(data).first(std::min(size, data.size())); }
 };
 
-// Only for this user; in the place of what an earlier life left there.
+// Accessible only to this user. Replaces a leftover socket.
 std::expected<Fd, std::string> listen_at(const std::string& path);
-// not_listening: nobody does. none: too many wait there already; try again.
+// The error is not_listening if there is no listener, and none if its backlog is full: try again.
 std::expected<Fd, FabricError> dial(const std::string& path);
-// Invalid: nobody waits.
+// Invalid if no connection is pending.
 Fd accept_from(const Fd& listener);
 // The process at the other end runs as this user, or as root.
 bool is_own_user(const Fd& socket);
 
-// Never blocks. False: there was no room, or nobody to take it.
+// Never blocks. Returns false if the socket is full or closed.
 bool send_packet(const Fd& socket, std::span<const std::byte> bytes, std::span<const int> memory = {});
 bool send_word(const Fd& socket, PortWord word);
 PortPacket receive_packet(const Fd& socket);

@@ -18,7 +18,7 @@ bool sealed(int memory) {
   return seals >= 0 && (seals & F_SEAL_SHRINK) != 0;
 }
 
-// Of at least `bytes`, in ordinary pages: huge ones can run out at a touch, which ends the process too.
+// Requires at least `bytes` in ordinary pages. Huge pages can run out on access, which raises SIGBUS.
 bool holds(int memory, std::size_t bytes) {
   struct stat st{};
   struct statfs fs{};
@@ -46,7 +46,7 @@ std::expected<Fd, std::string> share_memory(int memory, std::size_t bytes, bool 
     return std::unexpected("the port's memfd has fewer than the " + std::to_string(bytes) +
                            " bytes that it exposes, or uses huge pages");
   }
-  // Opened anew: a duplicate would carry the caller's own rights to it.
+  // Reopen it, because a duplicate would keep the caller's access mode.
   const std::string path = "/proc/self/fd/" + std::to_string(memory);
   Fd shared(::open(path.c_str(), (writable ? O_RDWR : O_RDONLY) | O_CLOEXEC));
   if (!shared.valid())

@@ -1,5 +1,4 @@
-// Memory shared between two processes by its descriptor (memfd_create(2)), sealed so that neither can shorten it under
-// the other: a touch beyond its end would end the process.
+// Shared memory (memfd_create(2)) that is sealed against shrinking, because an access beyond its end raises SIGBUS.
 #pragma once
 
 #include <cstddef>
@@ -14,8 +13,7 @@ namespace hapair::ccm {
 // New, zeroed, of a fixed size.
 std::expected<Fd, std::string> make_sealed_memory(const char* name, std::size_t bytes);
 
-// A descriptor to hand to the partner, for memory that a caller made: read-only where `writable` is false. Seals it
-// against shortening; the error says what is wrong with it.
+// Seals the caller's memory against shrinking, and returns a descriptor for the partner, read-only unless `writable`.
 std::expected<Fd, std::string> share_memory(int memory, std::size_t bytes, bool writable);
 
 // Maps what another process sent. refused: it is no sealed memory of at least `bytes`, or not writable as wanted.

@@ -54,8 +54,7 @@ void ShmFabric::connect(Instant now) {
 }
 
 void ShmFabric::drop(Instant /*now*/) {
-  // What the caller has not polled yet is about a connection that it no longer wants: an unheard "connected" becomes
-  // the answer that its attempt ended, an unheard "lost" is no news.
+  // An unpolled `connected` becomes `not_connected`, and an unpolled `lost` is discarded.
   const std::size_t waiting = events_.size();
   bool owes_answer = link_ == Link::attempt;
   for (std::size_t i = 0; i < waiting; ++i) {
@@ -151,7 +150,7 @@ void ShmFabric::advance_operations(Instant now) {
   if (!partner_->alive()) return end_connection(FabricError::remote_access, FabricError::disconnected);
   while (!operations_.empty()) {
     const Instant posted = operations_.front().posted;
-    // Within one turn the copy is all the time that it takes, and `now` stands still meanwhile.
+    // `now` does not advance within a turn, so time the copy itself.
     const auto began = std::chrono::steady_clock::now();
     const FabricError error = perform(operations_.front());
     const Duration copied = std::chrono::steady_clock::now() - began;
@@ -178,7 +177,7 @@ void ShmFabric::complete(FabricError error) {
   operations_.pop();
 }
 
-// The operation that met the error tells it; those behind it are flushed.
+// The first operation gets the error, and the others are flushed.
 void ShmFabric::end_connection(FabricError first_operation, FabricError why) {
   if (!operations_.empty()) complete(first_operation);
   while (!operations_.empty()) complete(FabricError::disconnected);

@@ -1,19 +1,18 @@
-// Fabric shm: two nodes on one machine, for demonstrations and tests. It is truly one-sided: a stopped partner can
-// still be read and written, a killed one cannot, and a machine without power or link does not answer.
+// Fabric shm: two nodes on one machine, for demos and tests. It is one-sided: a stopped partner can still be read and
+// written, a killed one cannot, and a machine without power or link does not answer.
 //
-// Files in `dir`, each node's its own; both nodes must see the same folder:
-//   NODE.status   4096 bytes, mode 0600, locked by the CCM while it lives: the lock is what "listens" here
+// Each node's files in `dir`, which both must see:
+//   NODE.status   4096 bytes, mode 0600. ccmd locks it while it runs, which corresponds to listening.
 //   NODE.mailbox  4096 bytes, mode 0600, written by the partner
-//   NODE.lock     held by the CCM, so that a second one of the same node is refused
-//   NODE.port     the node's port and power, where somebody stands for them (port_file.h)
-//   NODE.ports    where the ports of clients listen (shm_port_fabric.h)
+//   NODE.lock     keeps a second ccmd of the same node from starting
+//   NODE.port     the simulated port and power; optional (port_file.h)
+//   NODE.ports    the listener for clients' ports (shm_port_fabric.h)
 //
-// | what is found                                   | connect          | operation, and then the connection        |
-// | own link down                                   | link_down        | link_down, lost (link_down)               |
-// | the partner's link down or its machine off      | retry_exceeded   | retry_exceeded, lost (retry_exceeded)     |
-// | its page missing, not locked, or another life's | not_listening    | remote_access, lost (disconnected)        |
-// Without an answer, an operation or an attempt ends only after `retry_timeout`; a link that returns before then hides
-// that it was gone.
+//   Condition                                  connect()       Operation, then connection
+//   the local link is down                     link_down       link_down, lost (link_down)
+//   the partner's link is down, or it is off   retry_exceeded  retry_exceeded, lost (retry_exceeded)
+//   its page is missing, unlocked or replaced  not_listening   remote_access, lost (disconnected)
+// An unanswered operation or attempt fails only after `retry_timeout`, so a shorter outage goes unnoticed.
 #pragma once
 
 #include <array>
@@ -39,7 +38,7 @@ struct ShmSettings {
   NodeName node;
   NodeName partner;
   Duration retry_timeout = std::chrono::milliseconds(20);  // where the link is cut or the machine off
-  // Of ports, for what needs the partner's process: a connection let in, a message taken.
+  // For ports: the limit for steps that need the partner's process, such as accepting a connection or taking a message.
   Duration answer_timeout = std::chrono::seconds(1);
 };
 
@@ -74,8 +73,8 @@ class ShmFabric final : public Fabric {
     Instant posted;
     RemotePage page = RemotePage::status;
     std::size_t offset = 0;
-    std::span<std::byte> into;        // of a read
-    std::span<const std::byte> from;  // of a write
+    std::span<std::byte> into;        // a read's destination
+    std::span<const std::byte> from;  // a write's source
     [[nodiscard]] bool reads() const { return !into.empty(); }
   };
 
@@ -91,7 +90,7 @@ class ShmFabric final : public Fabric {
 
   ShmSettings settings_;
   Fd own_lock_;
-  ExposedPage mailbox_;  // before the status page: it must be there when that one is found
+  ExposedPage mailbox_;  // created first, so that it exists when the status page is found
   ExposedPage status_;
   PortPath path_;
 

@@ -14,10 +14,10 @@
 namespace hapair::ccm {
 namespace {
 
-// In the key of the answer's first region, which is the exposed memory; the second is the ring.
+// Flags in the key of the answer's first region, which is the exposed memory. The second is the ring.
 constexpr std::uint32_t kReads = 1;
 constexpr std::uint32_t kWrites = 2;
-// How often remove() lets others run while a poster is in the midst of a piece: more than a piece takes, and bounded.
+// How often remove() yields while the poster is copying: enough for one copy, but bounded.
 constexpr int kTurnsToWait = 1000;
 
 bool watch(const Fd& epoll, const Fd& socket, std::uint64_t number) {
@@ -82,7 +82,7 @@ void ShmPortEnd::hear_own() {
       own_ended_ = true;
     } else if (book_.attempting() && !answer_) {
       answer_ = std::move(packet);
-    }  // A bell says no more than that the ring has news, which every turn looks for.
+    }  // A notification only wakes this side, which checks the ring in every turn.
   }
 }
 
@@ -127,7 +127,7 @@ void ShmPortEnd::work_attempt(Instant now, const Way& way) {
   end_where_late(now, way.answer_timeout);
 }
 
-// Nothing in it is trusted; what it names is mapped only as large as it is.
+// The packet is untrusted, so each descriptor is mapped only to its real size.
 std::optional<ShmPortEnd::Remote> ShmPortEnd::remote_of(const PortPacket& packet) {
   const auto answer = parse_connect_answer(packet.bytes());
   if (packet.size != kConnectDataBytes || !answer || answer->service != ConnectService::port) return std::nullopt;
@@ -266,7 +266,7 @@ ShmPortEnd::Broken ShmPortEnd::hear_partner() {
       broken = Broken::rule;
     }
   }
-  // What it sent before it ended has arrived.
+  // Deliver the messages that it sent before it ended.
   bool took = false;
   while (ring_) {
     const auto look = ring_->look();
@@ -286,7 +286,7 @@ ShmPortEnd::Broken ShmPortEnd::hear_partner() {
   return broken;
 }
 
-// Across a cut link nothing is heard, its end neither.
+// Nothing crosses a cut link, not even a close.
 void ShmPortEnd::work_partner(PortPath::State path) {
   if (!partner_ended_ || path != PortPath::State::open) return;
   close_partner();

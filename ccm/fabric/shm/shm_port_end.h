@@ -1,5 +1,5 @@
-// This node's end of one port over shm: its own connection, over which it moves bytes straight between its memory and
-// the partner's, and the partner's connection, which does the same with what is exposed here.
+// This node's end of one shm port. Its outbound connection copies directly between local and partner memory. The
+// partner's inbound connection does the same with the memory exposed here.
 #pragma once
 
 #include <cstddef>
@@ -24,7 +24,7 @@ namespace hapair::ccm {
 
 class ShmPortEnd {
  public:
-  // What a port moves in one turn, so that it does not keep the others waiting.
+  // The most that a port copies in one turn, so that it does not delay the others.
   static constexpr std::size_t kPieceBytes = std::size_t{512} * 1024;
 
   static std::expected<std::unique_ptr<ShmPortEnd>, std::string> make(PortId id, const PortToken& token,
@@ -35,7 +35,7 @@ class ShmPortEnd {
   [[nodiscard]] bool removed() const { return book_.removed(); }
   [[nodiscard]] bool drained() const { return book_.drained(); }
 
-  // ---- own connection; its socket is told to `epoll` under `number`
+  // ---- the outbound connection; its socket is registered with `epoll` under `number`
   struct Way {
     const std::string& partner;  // where it listens
     PortPath::State path;
@@ -49,20 +49,19 @@ class ShmPortEnd {
   bool post_write(Instant now, OperationId id, std::uint64_t offset, std::span<const std::byte> from);
   bool post_read(Instant now, OperationId id, std::uint64_t offset, std::span<std::byte> into);
   bool post_send(Instant now, OperationId id, std::span<const std::byte> message);
-  // Takes what its socket has; work() then does one turn. In this order: what ends the process at the other end has
-  // ended the power of its machine before.
+  // Reads the socket. Call it before work(): when a simulated power loss ends the peer, its power state changes first.
   void hear_own();
   void work(Instant now, const Way& way);
   [[nodiscard]] bool has_work() const { return book_.up() && next_ < works_.size(); }
 
   // ---- the partner's connection
   enum class Broken : std::uint8_t { no, right, rule };
-  // Answers its request in place of the connection of before. False: there is no memory or descriptor left for it.
+  // Accepts the request and replaces the previous connection. Returns false if memory or descriptors run out.
   bool take_partner(Fd socket, const Fd& epoll, std::uint64_t number);
   Broken hear_partner();
   void work_partner(PortPath::State path);
 
-  // From here on only what was not polled yet is left of it; see shm_port_fabric.h for what a partner can still do.
+  // Afterwards only unpolled events remain. See shm_port_fabric.h for what a partner can still do.
   void remove();
 
  private:
@@ -74,7 +73,7 @@ class ShmPortEnd {
     std::byte* into = nullptr;
     std::size_t bytes = 0;
     std::size_t moved = 0;
-    std::uint64_t message = 0;  // of a send that was placed: its number
+    std::uint64_t message = 0;  // the number of a delivered send
   };
   // What the partner exposes.
   struct Remote {
@@ -105,16 +104,16 @@ class ShmPortEnd {
   std::uint32_t length_;
   bool partner_reads_;
   bool partner_writes_;
-  Fd shared_;  // what the partner gets; none where it may neither read nor write
+  Fd shared_;  // passed to the partner; unset if it may neither read nor write
 
   PortToken partner_token_{};
   Fd own_;
-  std::optional<PortPacket> answer_;  // heard, and not looked at while the link is cut
+  std::optional<PortPacket> answer_;  // received, but held while the link is cut
   bool own_ended_ = false;
   std::optional<Remote> remote_;
-  Instant progress_;                                // when last something moved, while something is awaited
-  FixedRing<Work, PortFabric::kQueueDepth> works_;  // as the book's operations
-  std::size_t next_ = 0;                            // those before it are carried out
+  Instant progress_;                                // the last progress of a pending operation
+  FixedRing<Work, PortFabric::kQueueDepth> works_;  // parallel to the book's operations
+  std::size_t next_ = 0;                            // earlier ones are done
 
   Fd partners_;
   bool partner_ended_ = false;

@@ -17,7 +17,7 @@
 namespace hapair::ccm {
 namespace {
 
-// In epoll: of each port its own connection (even) and the partner's (odd), newcomers, and these.
+// epoll numbers: each port's outbound (even) and inbound (odd) connection, then unidentified connections, then these.
 constexpr std::uint64_t kFirstNewcomer = 500;
 constexpr std::uint64_t kListener = 1000;
 constexpr std::uint64_t kWork = 1001;
@@ -151,7 +151,7 @@ void ShmPortFabric::accept_all(Instant now) {
       ++counters_.refused_strangers;
       continue;
     }
-    // A free place, else that of the one that has waited longest.
+    // Use a free slot, or else the oldest.
     const auto place = std::ranges::min_element(
         newcomers_, {}, [](const Newcomer& one) { return std::pair(one.socket.valid(), one.since); });
     if (place->socket.valid()) ++counters_.refused_limit;
@@ -168,7 +168,7 @@ void ShmPortFabric::hear_newcomer(Newcomer& newcomer) {
   if (packet.kind == PortPacket::Kind::nothing) return;
   const auto request = parse_connect_request(packet.bytes());
   const bool good = packet.size == kConnectDataBytes && request && request->service == ConnectService::port;
-  // Its second packet too: it asks once, and then waits for the answer.
+  // A second packet is an error too: a peer asks once and then waits.
   if (!good || newcomer.token) {
     if (packet.kind == PortPacket::Kind::bytes) ++counters_.refused_malformed;
     newcomer.socket.reset();
@@ -192,7 +192,7 @@ void ShmPortFabric::let_in(Newcomer& newcomer) {
     newcomer.socket.reset();
     return;
   }
-  if (!wanted->book().takes_partner()) return;  // asked again at the next turn
+  if (!wanted->book().takes_partner()) return;  // retried at the next turn
   ::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, newcomer.socket.get(), nullptr);
   if (!wanted->take_partner(std::move(newcomer.socket), epoll_, number)) ++counters_.refused_limit;
 }

@@ -1,30 +1,29 @@
-// Ports over shm: between two processes of one machine that share the folder `dir`, each in namespaces of its own if it
-// likes. A node listens at DIR/NODE.ports (a Unix socket); whoever shows a port's token there gets the descriptor of
-// its memory and of a ring for messages, and from then on moves bytes straight between the two memories: writes and
-// reads need nothing of the partner's process, which may stand; connecting and messages need it.
+// Ports between two processes of one machine that share the folder `dir`, possibly in separate namespaces. Each node
+// listens on the Unix socket DIR/NODE.ports. A peer that presents a port's token gets descriptors for its memory and
+// message ring, and then copies directly. Reads and writes work while the partner's process is stopped; connects and
+// messages do not.
 //
-// | what is found                                  | connect        | operation, and then the connection           |
-// | own link down                                  | link_down      | link_down, lost (link_down)                  |
-// | the partner's link down or its machine off     | retry_exceeded | retry_exceeded, lost (same), in retry_timeout|
-// | its process stands                             | retry_exceeded | a send as above, in answer_timeout           |
-// | nobody listens                                 | not_listening  |                                              |
-// | nobody has the token, or the answer is no such | refused        |                                              |
-// | its process died, or took the port back        | disconnected   | disconnected, lost (disconnected)            |
-// | no right to its memory                         |                | remote_access, lost (remote_access)          |
-// Times run only while poll() is called, as everywhere (port_fabric.h).
+// Condition                                 connect         operation, then connection
+// local link down                           link_down       link_down, lost
+// partner's link down or machine off        retry_exceeded  retry_exceeded, lost, after retry_timeout
+// partner's process stopped                 retry_exceeded  the same for a send, after answer_timeout
+// no listener                               not_listening
+// unknown token or invalid answer           refused
+// partner died or removed the port          disconnected    disconnected, lost
+// no right to the memory                                    remote_access, lost
 //
-// What protects the exposed memory, and from whom:
-//  - A partner without the right to write gets a descriptor that was opened read-only, and no mapping of it becomes
-//    writable. A process of the same user can open the memory anew through /proc: who has to fear that seals its memfd
-//    with F_SEAL_FUTURE_WRITE once it has mapped it.
-//  - A partner with the right to write, and not to read, can map the memory, so it could read it; this library does
-//    not: it is refused, and told to the exposing side, which counts it.
-//  - remove(), and a connection that replaces another, revoke by a word that this library looks at before every piece.
-//    remove() waits a bounded time for a piece that is being moved; only where the partner's process was stopped in
-//    the midst of one (at most ShmPortEnd::kPieceBytes) can the rest of it still come later. A partner that does not
-//    follow this library keeps its mapping for ever. Neither reaches anything but that memfd: whoever gives each add()
-//    a memfd of its own is safe from both.
-//  - The memory cannot be shortened (seals), and what comes from the partner is mapped only where it cannot be either.
+// Timeouts are checked only in poll() (port_fabric.h).
+//
+// Protection of the exposed memory
+//   - A partner without the write right gets a read-only descriptor. A process of the same user could reopen it through
+//     /proc. To prevent that, seal the memfd with F_SEAL_FUTURE_WRITE after mapping it.
+//   - A partner with only the write right can map the memory, and so could read it. This library refuses the read and
+//     reports it to the exposing side, which counts it.
+//   - remove() and a replacing connection revoke access through a flag that this library checks before each piece.
+//     remove() waits a bounded time for a piece in progress. If the partner was stopped within one, the rest (at most
+//     ShmPortEnd::kPieceBytes) can arrive later. A partner that does not use this library keeps its mapping. Both reach
+//     only that memfd, so give each add() its own.
+//   - Memory is sealed against shrinking, and the partner's is mapped only if it is sealed too.
 #pragma once
 
 #include <array>
@@ -45,7 +44,7 @@ class ShmPortFabric final : public PortFabric {
   ~ShmPortFabric() override;
 
   std::expected<void, std::string> open() override;
-  // Refused: more than kMaxPorts, 4 GiB and more of memory, or memory that is no memfd which can be sealed.
+  // Refuses more than kMaxPorts, memory of 4 GiB or more, and memory that is not a sealable memfd.
   std::expected<void, std::string> add(PortId port, const PortToken& own_token, const PortExposure& exposure) override;
   void remove(Instant now, PortId port) override;
   void connect(Instant now, PortId port, const PortToken& partner_token) override;
@@ -61,11 +60,11 @@ class ShmPortFabric final : public PortFabric {
   [[nodiscard]] std::string_view kind() const override { return "shm"; }
 
  private:
-  static constexpr std::size_t kNewcomers = 8;  // connected, and not let in yet
+  static constexpr std::size_t kNewcomers = 8;  // connected, but not yet admitted
   struct Newcomer {
     Fd socket;
     Instant since;
-    std::optional<PortToken> token;  // of its request, where the port cannot take it yet
+    std::optional<PortToken> token;  // from its request, while the port cannot accept it
   };
 
   [[nodiscard]] ShmPortEnd* find(PortId port);
@@ -89,7 +88,7 @@ class ShmPortFabric final : public PortFabric {
   Fd lock_;
   Fd listener_;
   Fd epoll_;
-  Fd work_;  // an eventfd in epoll_: readable where poll() has something that no socket tells
+  Fd work_;  // an eventfd in epoll_, for work that no socket signals
   bool work_told_ = false;
   std::array<std::unique_ptr<ShmPortEnd>, kMaxPorts> ports_;
   std::array<Newcomer, kNewcomers> newcomers_;

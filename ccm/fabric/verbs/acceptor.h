@@ -1,8 +1,8 @@
 // Listens for the partner's connections and admits them. Its calls may wait for firmware.
 //
-// A request proves nothing but its source address. While a session stands, the partner needs no new connection, so a
-// request gets no memory and displaces nobody. It waits briefly, because a partner that reconnects ends the session
-// within a heartbeat, and is then rejected.
+// A request proves nothing but its source address. During a session the partner needs no new connection, so a request
+// gets no memory and displaces nobody. It waits briefly, because a partner that reconnects ends the session within a
+// heartbeat, and is then rejected.
 #pragma once
 
 #include <array>

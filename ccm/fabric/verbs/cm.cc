@@ -12,7 +12,7 @@
 namespace hapair::ccm::verbs {
 namespace {
 
-// Why the other end's connection manager rejects (IBTA 12.6.7.2); iWARP gives an errno instead.
+// Rejection reasons of the peer's connection manager (IBTA 12.6.7.2). iWARP gives an errno instead.
 constexpr int kInvalidServiceId = 8;
 
 sockaddr_storage without_port(const Endpoint& end) {
@@ -177,7 +177,7 @@ std::expected<Handle<rdma_cm_id>, int> begin_to_resolve(rdma_event_channel& chan
 std::expected<void, int> resolve_route(rdma_cm_id& id, std::uint8_t ack_timeout_exponent, std::uint8_t traffic_class,
                                        Duration patience) {
   if (const auto set = set_traffic_class(id, traffic_class); !set) return set;
-  // Not every device has it; the deadline decides where it has not.
+  // Some devices lack this option. The operation deadline then applies.
   (void)::rdma_set_option(&id, RDMA_OPTION_ID, RDMA_OPTION_ID_ACK_TIMEOUT, &ack_timeout_exponent,
                           sizeof ack_timeout_exponent);
   if (::rdma_resolve_route(&id, whole_ms(patience)) != 0) return std::unexpected(errno);

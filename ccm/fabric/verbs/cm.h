@@ -1,4 +1,4 @@
-// What both fabrics of verbs say to the connection manager, and what its answers mean.
+// Calls to librdmacm that both verbs fabrics use, and the meaning of its events.
 #pragma once
 
 #include <infiniband/verbs.h>
@@ -32,14 +32,14 @@ struct ReadDepth {
   }
 };
 
-// What an event says, after it was acknowledged: an identifier cannot go before that.
+// A copy of an acknowledged event. An identifier cannot be destroyed before the acknowledgement.
 struct CmEvent {
   rdma_cm_event_type type = RDMA_CM_EVENT_TIMEWAIT_EXIT;
   rdma_cm_id* id = nullptr;
   int status = 0;
   std::array<std::byte, 256> data{};
   std::size_t bytes = 0;
-  ReadDepth requested;  // of a connection request
+  ReadDepth requested;  // for a connection request
   [[nodiscard]] std::span<const std::byte> private_data() const { return std::span(data).first(bytes); }
 };
 void set_nonblocking(int fd);
@@ -47,14 +47,14 @@ std::expected<Handle<rdma_event_channel>, std::string> open_channel();
 // False: there is none.
 bool next_event(rdma_event_channel& channel, CmEvent& event);
 
-// Why an own attempt or connection ended by this event; nothing where it goes on.
+// The error if this event ends the outbound attempt or connection.
 std::optional<FabricError> error_of(const CmEvent& event);
 // True where the event ends the partner's connection.
 bool ends_inbound(const CmEvent& event);
 FabricError error_of(ibv_wc_status status);
 FabricError error_of_errno(int error);
 
-// An identifier with an address of the RDMA device at `local`, its port or any. The error is a sentence.
+// Binds an identifier to the RDMA device at `local`, on that port or on any.
 enum class Port : std::uint8_t { own, any };
 std::expected<Handle<rdma_cm_id>, std::string> make_bound(rdma_event_channel& channel, const Endpoint& local, Port port,
                                                           const std::string& address);
@@ -63,7 +63,7 @@ std::expected<void, std::string> listen(rdma_cm_id& bound, int backlog, std::uin
 // An iWARP adapter shares its TCP ports with the host, which does not know of the adapter's listener. This keeps the
 // host from choosing the port for a connection. It fails harmlessly on soft-iWARP, whose listener is a host socket.
 Fd reserve_tcp_port(const Endpoint& local);
-// Begins to resolve the way from `local` to `partner`; the error is an errno.
+// Starts resolving `partner` from `local`. The error is an errno.
 std::expected<Handle<rdma_cm_id>, int> begin_to_resolve(rdma_event_channel& channel, const Endpoint& local,
                                                         const Endpoint& partner, Duration patience);
 // The next step, once the address is resolved. The error is an errno.

@@ -34,7 +34,7 @@ class Connector {
   Connector& operator=(const Connector&) = delete;
 
  private:
-  // Counts the failures in a row of one direction's setup.
+  // Counts consecutive setup failures in one direction.
   struct Failures {
     int count = 0;
     std::string call;

@@ -12,7 +12,7 @@ namespace hapair::ccm::verbs {
 namespace {
 
 constexpr std::size_t kSlots = OwnConnection::kQueueDepth;
-constexpr int kCompletions = 256;              // own operations, and the flushed ones of connections before
+constexpr int kCompletions = 256;              // current operations, and flushed ones of earlier connections
 constexpr std::uint32_t kPosted = 2 * kSlots;  // a write may take two work requests
 
 }  // namespace
@@ -34,7 +34,7 @@ std::expected<std::shared_ptr<Device>, std::string> Device::open(Handle<rdma_cm_
     if (const auto opened = completions->open(context, kCompletions); !opened) return std::unexpected(opened.error());
   }
   device->status_ = device->expose(status, 0, IBV_ACCESS_REMOTE_READ);
-  // A device writes for the partner only where it may write for us.
+  // Remote write access requires local write access.
   device->mailbox_ = device->expose(mailbox, IBV_ACCESS_LOCAL_WRITE, IBV_ACCESS_REMOTE_WRITE);
   device->buffers_.reset(static_cast<std::byte*>(std::aligned_alloc(kPageBytes, kSlots * kPageBytes)));
   HAPAIR_CHECK(device->buffers_ != nullptr, "memory for the buffers of operations");

@@ -1,8 +1,8 @@
-// One RDMA device as a rail uses it: one protection domain for the peer, the two pages, the buffers of own operations,
-// and two completion queues. Made when the device appears, gone with it.
+// One RDMA device as a rail uses it: a protection domain, the two pages, the operation buffers and two completion
+// queues. It exists while the device does.
 //
-// The device's context is the connection manager's, one for all rails of this process that use the device. It closes it
-// with the last identifier once the device was removed: hence the anchor.
+// librdmacm owns the device context and shares it among all rails. After a removal it closes the context with the last
+// identifier, so this class holds one, the anchor.
 #pragma once
 
 #include <cstddef>
@@ -20,32 +20,32 @@
 
 namespace hapair::ccm::verbs {
 
-// The pages as the device exposes them: memory windows of type 2 where it has them (IBTA 10.6.7.2), bound to the one
-// queue pair that may use them; where not, the registrations themselves, which every queue pair of the domain can use.
+// The pages are exposed through type 2 memory windows (IBTA 10.6.7.2), each bound to one queue pair, if the device has
+// them. Otherwise every queue pair of the domain can use the registrations.
 class Device {
  public:
-  // `anchor` is bound to the device. The pages lie at their predetermined addresses. The error is a sentence.
+  // `anchor` is bound to the device. The pages are at their fixed addresses.
   static std::expected<std::shared_ptr<Device>, std::string> open(Handle<rdma_cm_id> anchor,
                                                                   std::span<std::byte> status,
                                                                   std::span<std::byte> mailbox);
 
   [[nodiscard]] ibv_context* context() const { return anchor_->verbs; }
   [[nodiscard]] ibv_pd* domain() const { return domain_.get(); }
-  // Of this node's reads and writes; the heartbeat thread polls it.
+  // For this node's reads and writes. The heartbeat thread polls it.
   [[nodiscard]] const Completions& operations() const { return operations_; }
-  // Of the windows of the partner's connections; the connector's thread polls it.
+  // For binding the windows of inbound connections. The connector's thread polls it.
   [[nodiscard]] const Completions& bindings() const { return bindings_; }
   [[nodiscard]] int async_fd() const { return context()->async_fd; }
   [[nodiscard]] const ibv_mr& status() const { return *status_; }
   [[nodiscard]] const ibv_mr& mailbox() const { return *mailbox_; }
   [[nodiscard]] const Capabilities& capabilities() const { return capabilities_; }
 
-  // Memory of the operation in place `slot`, a page long.
+  // The buffer of the operation in `slot`, one page long.
   [[nodiscard]] std::span<std::byte> buffer(std::size_t slot) const;
   [[nodiscard]] ibv_sge piece(std::size_t slot, std::size_t bytes) const;
   [[nodiscard]] static ibv_qp_init_attr pair_attributes(const Completions& completions);
 
-  // The port, as the device itself says; true where its state is active.
+  // Queries the device for the port's state.
   [[nodiscard]] bool port_active() const;
 
  private:

@@ -1,4 +1,4 @@
-// Tries on an RDMA device what a rail needs, without listening or connecting.
+// Tests whether an RDMA device supports what a rail needs, without listening or connecting.
 #pragma once
 
 #include <expected>

@@ -1,5 +1,5 @@
-// The partner's connection at this end: a queue pair that reads the status page and writes the mailbox page, and may do
-// nothing else. This node's software takes no part in what goes over it.
+// The local end of the partner's connection: a queue pair that can only read the status page and write the mailbox
+// page. Its traffic does not involve this node's software.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ namespace hapair::ccm::verbs {
 
 class Inbound {
  public:
-  // `id` is the partner's request. The error is a sentence; for take_apart() there is something even then.
+  // `id` is the partner's request. Call take_apart() even after an error.
   Inbound(std::shared_ptr<Device> device, Handle<rdma_cm_id> id, ReadDepth requested, std::uint64_t number);
   std::expected<void, std::string> begin();
   // Answers the request once the windows are bound, because the partner's first read may follow the answer at once. The
@@ -28,9 +28,9 @@ class Inbound {
   // A later connection has a higher number.
   [[nodiscard]] std::uint64_t number() const { return number_; }
   [[nodiscard]] bool answered() const { return answered_; }
-  // True: the completion was that of one of its windows.
+  // Returns true if the completion belongs to one of its windows.
   bool take_bound(const ibv_wc& completion);
-  // For SlowCalls; nothing is left here.
+  // Moves everything out, for SlowCalls to release.
   Remains take_apart() {
     device_.reset();
     return std::move(parts_);
@@ -43,7 +43,7 @@ class Inbound {
   std::uint32_t mailbox_key_ = 0;
   int to_bind_ = 0;
   bool answered_ = false;
-  // The queue pair is of our own making where windows are bound, else the id's.
+  // With windows, this class creates the queue pair; otherwise it belongs to the identifier.
   Remains parts_;
   std::uint64_t number_;
 };

@@ -1,5 +1,5 @@
-// A rail's status page and mailbox page, mapped at their predetermined addresses. The partner's remote address is then
-// a constant, whatever the device makes of an address that is chosen for a registration.
+// A rail's status page and mailbox page, mapped at fixed addresses. The remote address is then a constant, even on
+// devices that ignore a chosen address for a registration.
 #pragma once
 
 #include <cstddef>

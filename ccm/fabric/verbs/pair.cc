@@ -22,7 +22,7 @@ std::expected<Handle<ibv_qp>, std::string> make_ready_pair(rdma_cm_id& id, const
     if (::rdma_init_qp_attr(&id, &attributes, &mask) != 0) return std::unexpected(errno_text("rdma_init_qp_attr"));
     if (state == IBV_QPS_RTR) attributes.max_dest_rd_atomic = needs.reads.partners;
     if (state == IBV_QPS_RTS) attributes.max_rd_atomic = needs.reads.own;
-    // As librdmacm does for queue pairs that it makes: on InfiniBand the kernel also names attributes of Ethernet.
+    // On InfiniBand the kernel also sets Ethernet attributes. Remove them, as librdmacm does for its own queue pairs.
     if (state == IBV_QPS_RTR && needs.infiniband_link) mask &= ~kEthernetAttributes;
     if (const int error = ::ibv_modify_qp(pair.get(), &attributes, mask); error != 0) {
       errno = error;

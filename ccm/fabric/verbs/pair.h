@@ -13,7 +13,7 @@
 
 namespace hapair::ccm::verbs {
 
-// Work requests that bind windows; no operation has this number.
+// The ID of work requests that bind windows. No operation uses it.
 inline constexpr std::uint64_t kBindWork = ~std::uint64_t{0};
 
 struct PairNeeds {
@@ -23,12 +23,12 @@ struct PairNeeds {
   bool infiniband_link = false;
 };
 
-// Ready to send, for the request that `id` is. Where the connection manager makes the queue pair it readies it only
-// within rdma_accept(): too late for windows. The errors are sentences.
+// Creates a queue pair in the ready-to-send state for the request `id`. librdmacm would do that only in rdma_accept(),
+// which is too late for binding windows.
 std::expected<Handle<ibv_qp>, std::string> make_ready_pair(rdma_cm_id& id, const PairNeeds& needs);
 
-// A window of type 2 (IBTA 10.6.7.2) onto all of `region`, which only `pair` can use. Its key; it holds once the work
-// request kBindWork has completed.
+// Binds a type 2 window (IBTA 10.6.7.2) over all of `region` to `pair`. The returned key is valid once the work request
+// kBindWork has completed.
 std::expected<std::uint32_t, std::string> bind_window(ibv_qp& pair, const ibv_mr& region, unsigned int right,
                                                       Handle<ibv_mw>& window);
 

@@ -13,8 +13,8 @@ namespace {
 
 using Kind = PortEvent::Kind;
 
-constexpr int kConnectPatience = 10;  // times retry_timeout: it needs several messages of both kernels
-constexpr std::uint64_t kReceiveWork = std::uint64_t{1} << 62U;  // in the number of a receive's work request
+constexpr int kConnectPatience = 10;  // multiples of retry_timeout, because setup takes several round trips
+constexpr std::uint64_t kReceiveWork = std::uint64_t{1} << 62U;  // marks the work request ID of a receive
 constexpr std::size_t kDirectBytes = std::size_t{256} * 1024;    // a piece that needs no copy
 constexpr std::uint8_t kRnrRetries = 6;                          // 7 would be for ever
 
@@ -139,7 +139,7 @@ void PortEnd::fail_own(FabricError error) {
   end_own(error, error);
 }
 
-// The operation that met the error tells it; those behind it are flushed.
+// The first operation gets the error, and the others are flushed.
 void PortEnd::end_own(FabricError first, FabricError why) {
   if (link_ == Link::none) return;
   const bool attempt = std::exchange(link_, Link::none) == Link::attempt;
@@ -151,7 +151,7 @@ void PortEnd::end_own(FabricError first, FabricError why) {
   push(attempt ? Kind::not_connected : Kind::lost, {}, why);
 }
 
-// An unheard "connected" becomes the answer that its attempt ended; an unheard "lost" is no news.
+// An unpolled `connected` becomes `not_connected`, and an unpolled `lost` is discarded.
 void PortEnd::drop() {
   bool owes_answer = link_ == Link::attempt;
   const std::size_t waiting = events_.size();
@@ -252,7 +252,7 @@ bool PortEnd::give_piece(Operation& operation) {
   return true;
 }
 
-// On iWARP a read follows (`probe`), whose answer tells that what went before has arrived.
+// On iWARP a read (`probe`) follows, whose response proves that the data was placed.
 bool PortEnd::give(ibv_send_wr& work, const std::optional<ibv_sge>& piece, bool probe) {
   ibv_sge first = piece.value_or(ibv_sge{});
   work.wr_id = generation_;
@@ -292,7 +292,7 @@ void PortEnd::take_own(Instant now, const ibv_wc& completion) {
   --first_to_give_;
 }
 
-// Bulk data may take as long as it needs, while pieces move.
+// A transfer does not time out while pieces are completing.
 void PortEnd::check_time(Instant now, const Way& way) {
   if (link_ == Link::none) return;
   if (link_ == Link::attempt && own_ && memory_->device().iwarp) {
@@ -319,7 +319,7 @@ void PortEnd::post_receive_buffer(std::uint64_t sequence) {
   work.num_sge = 1;
   ibv_recv_wr* refused = nullptr;
   ibv_qp* const pair = partners_.pair ? partners_.pair.get() : partners_.id->qp;
-  // One that the device does not take ends the connection when the partner sends to it, and is posted with the next.
+  // If the device refuses the buffer, the partner's next send ends the connection, and the new one posts it again.
   (void)::ibv_post_recv(pair, &work, &refused);
 }
 
@@ -332,7 +332,7 @@ bool PortEnd::post_receive(OperationId id, std::span<std::byte> into) {
 }
 
 bool PortEnd::take_partner(Instant now, Handle<rdma_cm_id> request, ReadDepth requested) {
-  if (memory_) take_completions(now);  // what the connection of before still brought
+  if (memory_) take_completions(now);  // the previous connection's last messages
   bury_partners();
   if (!memory_ || request->verbs != memory_->device().context()) {
     slow_->release({.id = std::move(request)});
@@ -401,7 +401,7 @@ bool PortEnd::take_partner_event(Instant now, const CmEvent& event) {
   if (!is_partners(event.id)) return false;
   if (event.type == RDMA_CM_EVENT_ESTABLISHED) note_partner_in();
   if (!ends_inbound(event)) return false;
-  // It is still in order where the partner left; where the partner reached for what it may not, the device stopped it.
+  // The queue pair is in the error state only if the device stopped a forbidden access.
   ibv_qp_attr attributes{};
   ibv_qp_init_attr made{};
   ibv_qp* const pair = partners_.pair ? partners_.pair.get() : partners_.id->qp;
@@ -413,7 +413,7 @@ bool PortEnd::take_partner_event(Instant now, const CmEvent& event) {
 
 void PortEnd::take_received(const ibv_wc& completion) {
   if (completion.wr_id != (kReceiveWork | partners_generation_) || completion.status != IBV_WC_SUCCESS) return;
-  note_partner_in();  // its first message may be here before the connection manager tells of it
+  note_partner_in();  // its first message may arrive before the connection event
   if (receives_.empty()) return;
   const Receive one = receives_.front();
   receives_.pop();

@@ -1,9 +1,8 @@
-// This node's end of one port over verbs: its own connection, over which it reaches the partner's memory, and the
-// partner's, which reaches the exposed memory and fills the receive buffers. Allocates only when it is made or
-// connected.
+// The local end of one verbs port. Its outbound connection reaches the partner's memory; the inbound one reaches the
+// exposed memory and fills the receive buffers. It allocates only when it is created or connected.
 //
-// An operation goes to the device in pieces: straight from and to memory that the port's owner named when it was added,
-// through buffers of its own for any other.
+// An operation is posted in pieces. Memory that was named in add() is used directly, and other memory is copied through
+// buffers.
 #pragma once
 
 #include <array>
@@ -34,10 +33,10 @@ class PortEnd {
   PortEnd& operator=(const PortEnd&) = delete;
 
   [[nodiscard]] PortId id() const { return id_; }
-  // In constant time: how much of a wrong token is right shows nowhere.
+  // Compares in constant time.
   [[nodiscard]] bool is_token(const PortToken& shown) const;
 
-  // The device is there; the error is a sentence. And it is gone: connections end.
+  // Call when the device appears or disappears. Without it, the connections end.
   std::expected<void, std::string> attach(std::shared_ptr<PortDevice> device);
   void detach();
   [[nodiscard]] bool attached() const { return memory_ != nullptr; }
@@ -64,18 +63,18 @@ class PortEnd {
 
   // The partner's connection.
   bool post_receive(OperationId id, std::span<std::byte> into);
-  // False: too much of earlier ones was not polled yet; the request has to be turned away.
+  // False while too many events of earlier connections are unpolled. The request must then be rejected.
   [[nodiscard]] bool takes_partner() const { return partner_events_ + 2 <= kPartnerEvents; }
-  // In exchange for the connection of before. False: the device could not make it.
+  // Replaces the previous inbound connection. Returns false if the device fails.
   bool take_partner(Instant now, Handle<rdma_cm_id> request, ReadDepth requested);
   [[nodiscard]] bool is_partners(const rdma_cm_id* id) const { return partners_.id && partners_.id.get() == id; }
-  // True: it ended because the partner reached for what it has no right to.
+  // Returns true if the connection ended because of a forbidden access.
   bool take_partner_event(Instant now, const CmEvent& event);
 
   void take_completions(Instant now);
   void check_time(Instant now, const Way& way);
 
-  // From here on only what was not polled yet is left of it.
+  // Afterwards, only unpolled events remain.
   void remove();
   [[nodiscard]] bool removed() const { return removed_; }
   [[nodiscard]] bool drained() const { return events_.empty(); }
@@ -91,14 +90,14 @@ class PortEnd {
     const std::byte* from = nullptr;
     std::byte* into = nullptr;
     std::size_t bytes = 0;
-    std::size_t given = 0;  // to the device
+    std::size_t given = 0;  // bytes posted to the device
     bool all_given = false;
   };
   struct Work {
-    std::byte* into = nullptr;  // of a piece that was read into a buffer of ours
+    std::byte* into = nullptr;  // the destination of a piece that is read through a buffer
     std::size_t bytes = 0;
     std::size_t slot = 0;
-    bool last = false;  // of its operation
+    bool last = false;  // the operation's last piece
   };
   struct Receive {
     OperationId id;
@@ -109,7 +108,7 @@ class PortEnd {
   static constexpr std::size_t kEvents =
       PortFabric::kQueueDepth + PortFabric::kMaxReceives + kPartnerEvents + kLinkEvents;
 
-  // What went wrong with the own connection; asks whether it is this node that has no link.
+  // Ends the outbound connection. Reports link_down instead if the local link is down.
   void fail_own(FabricError error);
   void push(PortEvent::Kind kind, OperationId operation, FabricError error, std::uint32_t bytes = 0);
   void complete_front(FabricError error);

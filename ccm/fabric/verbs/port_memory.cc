@@ -14,9 +14,9 @@ namespace {
 
 constexpr std::size_t kPiecesBytes = PortMemory::kPieces * PortMemory::kPieceBytes;
 constexpr std::size_t kReceivesBytes = PortMemory::kReceives * PortFabric::kMaxMessage;
-constexpr std::size_t kControlBytes = kPageBytes;  // zeros, which a partner may always read: a page of their own
+constexpr std::size_t kControlBytes = kPageBytes;  // a page of zeros that the partner may always read
 constexpr std::size_t kBuffersBytes = kPiecesBytes + kReceivesBytes + kControlBytes;
-// Own pieces (on iWARP with a probe each), received messages, and the flushed ones of the connections before.
+// Room for posted pieces (each with a probe on iWARP), received messages, and flushed ones of earlier connections.
 constexpr int kCompletions = 2 * (2 * PortMemory::kPieces + PortMemory::kReceives) + 64;
 
 bool lies_within(std::span<const std::byte> bytes, const ibv_mr& region) {
@@ -57,7 +57,7 @@ std::expected<std::shared_ptr<PortMemory>, std::string> PortMemory::make(std::sh
   HAPAIR_CHECK(made->buffers_ != nullptr, "memory for the buffers of a port");
   std::byte* const control = made->buffers_.get() + kPiecesBytes + kReceivesBytes;
   std::fill_n(control, kControlBytes, std::byte{0});
-  // On iWARP what a read brings is a write of the partner's, so the device wants that right.
+  // On iWARP a read response arrives as a remote write, so the target needs that right.
   const unsigned int target = IBV_ACCESS_LOCAL_WRITE | (of.iwarp ? unsigned{IBV_ACCESS_REMOTE_WRITE} : 0U);
   made->buffers_region_.reset(
       ::ibv_reg_mr(made->domain_.get(), made->buffers_.get(), kPiecesBytes + kReceivesBytes, target));

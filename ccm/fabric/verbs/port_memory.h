@@ -1,5 +1,5 @@
-// What the device knows of one port: a protection domain of its own, so that no key of one port serves a connection of
-// another; the exposed memory; buffers for what lies outside it; and its completions.
+// One port's device resources: the exposed memory, copy buffers, completions, and a separate protection domain, so that
+// one port's key is useless on another.
 #pragma once
 
 #include <array>
@@ -19,7 +19,7 @@ namespace hapair::ccm::verbs {
 
 // The device as all ports of a fabric use it.
 struct PortDevice : Capabilities {
-  // `anchor` is bound to the device and keeps it (see device.h). The error is a sentence.
+  // `anchor` is bound to the device and keeps it open (see device.h).
   static std::expected<std::shared_ptr<PortDevice>, std::string> open(Handle<rdma_cm_id> anchor);
 
   [[nodiscard]] ibv_context* context() const { return anchor->verbs; }
@@ -39,17 +39,16 @@ class PortMemory {
 
   [[nodiscard]] const PortDevice& device() const { return *device_; }
   [[nodiscard]] ibv_pd* domain() const { return domain_.get(); }
-  [[nodiscard]] const ibv_mr* exposed() const { return exposed_.get(); }  // null: nothing is
+  [[nodiscard]] const ibv_mr* exposed() const { return exposed_.get(); }  // null if nothing is exposed
   [[nodiscard]] const ibv_mr& control() const { return *control_region_; }
   [[nodiscard]] unsigned int partners_rights() const { return partners_rights_; }
 
-  // A buffer of an operation's piece, and of a message to receive.
+  // The buffers for an operation's piece and for a received message.
   [[nodiscard]] std::span<std::byte> piece(std::size_t slot) const;
   [[nodiscard]] std::span<std::byte> receive(std::size_t slot) const;
   [[nodiscard]] ibv_sge in_buffers(std::span<const std::byte> bytes) const;
-  // Where the bytes lie within what the device knows (the exposed memory, and what the owner said that operations will
-  // use): they need no copy. A piece read from the partner may go there only where that gives the partner no right that
-  // it has not.
+  // Returns the entry for `bytes` if they are in registered memory, and so need no copy. A read's target qualifies only
+  // if that gives the partner no extra right.
   [[nodiscard]] std::optional<ibv_sge> in_registered(std::span<const std::byte> bytes, bool as_target) const;
 
   [[nodiscard]] ibv_qp_init_attr pair_attributes() const;

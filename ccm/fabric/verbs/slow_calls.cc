@@ -10,7 +10,7 @@
 namespace hapair::ccm::verbs {
 namespace {
 
-// The connection manager compares its devices with the machine's only when it is asked for them.
+// librdmacm refreshes its list of devices only when it is asked for that list.
 void let_go_of_removed_devices() {
   if (ibv_context** const devices = ::rdma_get_devices(nullptr); devices != nullptr) ::rdma_free_devices(devices);
 }
@@ -135,7 +135,7 @@ void SlowCalls::work_until_closed() {
   std::unique_lock lock(mutex_);
   while (true) {
     changed_.wait(lock, [this] { return closed_ || connect_ || (!waiting_.empty() && !held_); });
-    // Before what waits to be released: its own identifier may be there already.
+    // Connect first, because its identifier may already be queued for release.
     if (connect_) {
       make_connect(lock);
       continue;

@@ -1,9 +1,8 @@
-// The calls of rdma-core that may block, made by a thread of their own, one after the other; it shares nothing else
-// with anybody.
+// Runs the rdma-core calls that may block, one at a time, on a separate thread.
 //
-// To destroy a queue pair or an identifier can take many seconds: a device waits for its firmware, the kernel's
-// soft-RoCE for packets that a dead link still holds (50 s were seen). The kernel's soft-iWARP makes its TCP connection
-// within rdma_connect(), which takes 67 s where nobody answers.
+// Destroying a queue pair or an identifier can take many seconds: a device waits for its firmware, and soft-RoCE for
+// packets on a dead link (50 s were measured). Soft-iWARP makes its TCP connection inside rdma_connect(), which takes
+// 67 s without an answer.
 #pragma once
 
 #include <pthread.h>
@@ -22,19 +21,19 @@
 
 namespace hapair::ccm::verbs {
 
-// Members in the opposite order of their release. The device, or what else it needs, outlives what was made on it; a
-// window goes before the queue pair that it is bound to, since soft-RoCE waits 50 s for it otherwise.
+// The members are released in reverse order. The device outlives everything created on it. A window goes before its
+// queue pair, or soft-RoCE waits 50 s.
 struct Remains {
   std::shared_ptr<const void> device{};
   Handle<rdma_cm_id> id{};
   Handle<ibv_qp> pair{};
   std::array<Handle<ibv_mw>, 2> windows{};
-  // The device is gone: after this nothing of it is left here, and the connection manager may let it go too. Until then
-  // the kernel waits with the removal of a device whose driver cannot be taken from its users.
+  // The device was removed, and these are its last objects, so librdmacm may release it too. With some drivers, the
+  // kernel delays the removal until then.
   bool removed = false;
 };
 
-// The connection's queue pair serves nobody from here on.
+// Stops the queue pair from serving the peer.
 void disable(ibv_qp& pair);
 inline void disable(rdma_cm_id& id) {
   if (id.qp != nullptr) disable(*id.qp);
@@ -50,8 +49,8 @@ class SlowCalls {
 
   // Disables at once, releases when it can.
   void release(Remains remains);
-  // Without a link nothing is released until there is one again: the connection manager's farewell cannot leave the
-  // machine then, and where that happens soft-RoCE (6.1) never sends another of its messages, of anybody.
+  // Holds all releases while the link is down. Otherwise the disconnect request cannot be sent, and soft-RoCE (Linux
+  // 6.1) then never sends another connection manager message.
   void hold(bool without_link);
   // False while too much waits to be released. Requests from the network then have to wait too.
   [[nodiscard]] bool has_room();
@@ -62,11 +61,11 @@ class SlowCalls {
   // rdma_connect(). `id` stays valid until it is given to release(), which waits for this call. One at a time.
   void connect(rdma_cm_id* id, const rdma_conn_param& parameters, const ConnectBytes& data);
   [[nodiscard]] bool connecting();
-  // The errno of the last one for `id`, once it has failed.
+  // The errno of the last connect for `id`, if it has failed.
   std::optional<int> take_connect_error(const rdma_cm_id* id);
-  // Nobody waits for the one of `id` any more.
+  // Abandons the connect for `id`.
   void interrupt_connect(const rdma_cm_id* id);
-  // Again, while connecting(): an interrupt comes to nothing where the call is just about to be made.
+  // Repeat while connecting(), because a signal just before the call has no effect.
   void interrupt_abandoned();
 
  private:
@@ -87,7 +86,7 @@ class SlowCalls {
   std::deque<Remains> waiting_;
   std::optional<Connect> connect_;  // to be made, or being made
   bool abandoned_ = false;
-  const rdma_cm_id* failed_ = nullptr;  // the one that connect_error_ is of
+  const rdma_cm_id* failed_ = nullptr;  // the identifier that connect_error_ belongs to
   std::optional<int> connect_error_;
   bool held_ = false;
   bool closed_ = false;

@@ -103,7 +103,7 @@ bool VerbsFabric::post(Instant now, OperationId id, ibv_send_wr& work, std::size
   work.wr_id = attempt_;
   work.sg_list = &piece;
   work.num_sge = 1;
-  // On iWARP a write is followed by a read, whose answer tells that the write was placed.
+  // On iWARP a read follows each write, and its response proves that the write was placed.
   ibv_sge probe = device_->piece(slot, sizeof(std::uint64_t));
   ibv_send_wr read = work_on(RemotePage::status, 0);
   if (device_->capabilities().iwarp && into.empty()) {
@@ -146,7 +146,7 @@ void VerbsFabric::take_completions(Instant now) {
   while (device_ != nullptr) {
     const auto completion = device_->operations().next();
     if (!completion) return;
-    // Of an earlier connection.
+    // Ignore completions of an earlier connection.
     if (completion->wr_id != attempt_ || !own_.up() || !own_.outstanding()) continue;
     if (completion->status != IBV_WC_SUCCESS) {
       const FabricError error = verbs::error_of(completion->status);

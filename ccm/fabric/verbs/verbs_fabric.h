@@ -1,19 +1,18 @@
-// Fabric verbs: rdma-core (libibverbs, librdmacm) on an RNIC, RoCE or InfiniBand device, or the kernel's soft-RoCE and
-// soft-iWARP. Each node serves its partner's connection, which reads and writes this node's pages without this node's
-// software, and opens its own. A device that is not there yet, or goes away, is taken up when it appears.
+// Fabric verbs: rdma-core on an RNIC, RoCE or InfiniBand device, or on soft-RoCE or soft-iWARP. Each node opens its own
+// connection and accepts the partner's, which accesses this node's pages without its software. A missing device is used
+// as soon as it appears.
 //
-// | what is found                                     | connect          | operation, and then the connection    |
-// | no device, its port or our interface has no link  | link_down        | link_down, lost (link_down)           |
-// | no answer within retry_timeout, or within the     | retry_exceeded   | retry_exceeded, lost (retry_exceeded) |
-// |   device's own retries                            |                  |                                       |
-// | nobody listens                                    | not_listening    |                                       |
-// | the other end rejects, or speaks something else   | refused          |                                       |
-// | it ends the connection                            | disconnected     | disconnected, lost (disconnected)     |
-// | it dies: told by its kernel, or found by silence  |                  | disconnected or retry_exceeded        |
-// | it has no such memory, or gives no right to it    |                  | remote_access, lost (remote_access);  |
-// |                                                   |                  | on soft-iWARP: disconnected           |
+//   Condition                                       connect()       Operation, then connection
+//   no device, or no link on its port or interface  link_down       link_down, lost (link_down)
+//   retry_timeout or the device's retries run out   retry_exceeded  retry_exceeded, lost (retry_exceeded)
+//   there is no listener                            not_listening
+//   the peer rejects, or uses another protocol      refused
+//   the peer closes the connection                  disconnected    disconnected, lost (disconnected)
+//   the peer dies                                                   disconnected or retry_exceeded
+//   the memory does not exist, or is forbidden                      remote_access, lost (remote_access);
+//                                                                   on soft-iWARP: disconnected
 //
-// This class is the data path. Connections are set up by verbs::Connector, and AttemptTimeout bounds an attempt.
+// This class is the data path. verbs::Connector sets connections up, and AttemptTimeout bounds an attempt.
 #pragma once
 
 #include <cstdint>
@@ -61,12 +60,12 @@ class VerbsFabric final : public Fabric {
   [[nodiscard]] std::uint64_t remote_address(RemotePage page) const override {
     return answer_.regions.at(page == RemotePage::status ? 0 : 1).address;
   }
-  // How often a device was taken up.
+  // How many times a device has been opened.
   [[nodiscard]] std::uint64_t devices() const { return devices_; }
 
  private:
   struct Read {
-    std::span<std::byte> into;  // empty: a write's
+    std::span<std::byte> into;  // empty for a write
     std::size_t slot = 0;
   };
 
@@ -90,7 +89,7 @@ class VerbsFabric final : public Fabric {
   Instant next_link_check_;
   Instant polled_at_;
 
-  const verbs::Device* device_ = nullptr;  // the connector's
+  const verbs::Device* device_ = nullptr;  // owned by the connector
   std::uint64_t devices_ = 0;
   verbs::ShortText device_name_;
   verbs::ShortText no_device_;
@@ -99,10 +98,10 @@ class VerbsFabric final : public Fabric {
   OwnConnection own_;
   verbs::AttemptTimeout attempt_timeout_;
   std::uint64_t attempt_ = 0;  // also the ID of the connection's work requests
-  ibv_qp* pair_ = nullptr;     // the connector's
+  ibv_qp* pair_ = nullptr;     // owned by the connector
   ConnectAnswer answer_;
   std::uint64_t next_work_ = 0;
-  FixedRing<Read, OwnConnection::kQueueDepth> reads_;  // as own_'s operations
+  FixedRing<Read, OwnConnection::kQueueDepth> reads_;  // parallel to own_'s operations
 
   verbs::Exchange exchange_;
   std::optional<verbs::Connector> connector_;  // last, because it uses the members above

@@ -231,7 +231,7 @@ void VerbsPortFabric::take_request(Instant now, const CmEvent& event) {
   slow_.release({.id = std::move(id)});
 }
 
-// Every queue of completions tells over the one channel.
+// All completion queues share one channel.
 void VerbsPortFabric::rearm() const {
   ibv_cq* queue = nullptr;
   void* context = nullptr;
@@ -272,7 +272,7 @@ void VerbsPortFabric::check_times(Instant now) {
   }
 }
 
-// By turns, so that a busy port does not keep the others waiting.
+// Round-robin, so that a busy port cannot starve others.
 std::size_t VerbsPortFabric::deliver(std::span<PortEvent> into) {
   std::size_t count = 0;
   bool any = true;

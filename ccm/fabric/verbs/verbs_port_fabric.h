@@ -1,15 +1,13 @@
-// Ports over verbs. A listener, event channel and thread for slow calls of their own, beside the early channel's,
-// because they belong to another thread; only the device's context is shared within rdma-core. Errors as in
-// verbs_fabric.h; a request with a token that nobody has is `refused`. Each port has a protection domain of its own;
-// the exposed memory is reached through a window that is bound to the partner's queue pair, where the device has
-// windows of type 2.
+// Ports over verbs. Another thread runs them, so they have their own listener, event channel and SlowCalls, and share
+// only the device context with the early channel. Errors are as in verbs_fabric.h; an unknown token gives `refused`.
+// Each port has its own protection domain. If the device has type 2 windows, the memory is exposed through one that is
+// bound to the partner's queue pair.
 //
-// Operations on memory that add() was told of need no copy; any other goes through buffers that are registered once.
+// Memory that was named in add() needs no copy. Other memory goes through registered buffers.
 //
-// A connection that shows a port's token replaces the partner's earlier one of that port: only the partner was told the
-// token, so it is the partner that connects anew.
+// A connection with a port's token replaces the earlier one, because only the partner was given the token.
 //
-// On soft-iWARP a missing right is told as a lost connection, and the kernel (6.1) does not look at the right to read.
+// Soft-iWARP reports a forbidden access as a lost connection, and does not check the right to read (Linux 6.1).
 #pragma once
 
 #include <array>
@@ -31,13 +29,13 @@ namespace hapair::ccm {
 
 class VerbsPortFabric final : public PortFabric {
  public:
-  // `service_port` is the ports' own. `retry_timeout`: without an answer, and without a piece moved.
+  // `service_port` is the ports' listener. `retry_timeout` applies while no piece completes.
   explicit VerbsPortFabric(VerbsSettings settings);
   ~VerbsPortFabric() override;
 
-  // A device that is not there yet is taken up when it is.
+  // A missing device is used as soon as it appears.
   std::expected<void, std::string> open() override;
-  // Refused: more than kMaxPorts, 4 GiB and more of memory, memory that the device does not take.
+  // Refuses more than kMaxPorts, memory of 4 GiB or more, and memory that the device cannot register.
   std::expected<void, std::string> add(PortId port, const PortToken& own_token, const PortExposure& exposure) override;
   void remove(Instant now, PortId port) override;
   void connect(Instant now, PortId port, const PortToken& partner_token) override;

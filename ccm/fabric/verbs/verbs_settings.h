@@ -13,7 +13,7 @@ struct VerbsSettings {
   std::string partner_address;
   std::uint16_t service_port = 7480;
   Duration retry_timeout = std::chrono::milliseconds(50);
-  // Of the queue pair: a try lasts 4.096 us x 2^exponent; retries 1 to 6 (7 means for ever on some devices).
+  // Each transmission waits 4.096 us x 2^exponent. Retries are 1 to 6, because 7 means for ever on some devices.
   std::uint8_t ack_timeout_exponent = 10;
   std::uint8_t retry_count = 3;
   std::uint8_t rail = 0;           // its number among the rails of this node; the partner's need not be the same

@@ -39,7 +39,7 @@ std::uint32_t pool_number(std::string_view pool) { return crc32c(std::as_bytes(s
 
 void write_block(const BlockName& name, std::span<std::byte> into) {
   HAPAIR_CHECK(into.size() == kBlockBytes, "a block has one size");
-  // The body differs from write to write in every word, so that a block put together from two writes shows.
+  // Every word differs between writes, so a block that mixes two writes is detected.
   std::uint64_t word = name.run ^ (name.sequence * 0x9e3779b97f4a7c15U);
   for (std::size_t at = sizeof(Head); at + sizeof(word) <= into.size(); at += sizeof(word)) {
     word ^= word << 13U;

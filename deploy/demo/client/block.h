@@ -1,4 +1,4 @@
-// What the client writes: blocks that say which run, pool, slot and write they belong to, and that are whole or not.
+// The client's data blocks. Each has a checksum and names its run, pool, slot and write.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +13,7 @@ namespace hapair::demo {
 inline constexpr std::size_t kBlockBytes = 4096;
 
 struct BlockName {
-  std::uint64_t run = 0;       // drawn at each start of the client: blocks of an older run are not this run's
+  std::uint64_t run = 0;       // random for each start of the client
   std::uint64_t sequence = 0;  // of the write, from 1
   std::uint64_t slot = 0;      // the block's place on the LUN
   std::uint32_t pool = 0;      // a checksum of the pool's name
@@ -22,7 +22,7 @@ struct BlockName {
 
 enum class BlockFault : std::uint8_t {
   empty,    // nothing was ever written there
-  foreign,  // bytes that are no block of this client
+  foreign,  // data from something else
   torn,     // a block whose checksum does not match
 };
 std::string_view text_of(BlockFault fault);

@@ -1,5 +1,4 @@
-// The client's own record of what was acknowledged to it, on its own disk. A write counts as acknowledged once its line
-// is durable here; what the storage promised before that, nobody could hold it to.
+// The client's local record of acknowledged writes. A write counts as acknowledged once its line is durable here.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +30,7 @@ static_assert(sizeof(LedgerLine) == 32);
 
 class Ledger {
  public:
-  // A new file; one that is there is replaced.
+  // Creates the file, or replaces it.
   static std::expected<Ledger, std::string> create(const std::string& file, const LedgerHead& head);
 
   void add(const LedgerLine& line) { pending_.push_back(line); }
@@ -45,7 +44,7 @@ class Ledger {
   std::vector<LedgerLine> pending_;
 };
 
-// What a ledger demands of the LUN: for each slot the newest acknowledged write; 0: none.
+// What the LUN must contain: for each slot, the newest acknowledged write, or 0.
 struct Demands {
   std::uint64_t run = 0;
   std::uint32_t pool = 0;

@@ -53,7 +53,7 @@ void Load::issue(Instant now, bool stopping) {
     was_ready_ = true;
     ++result_.sessions;
     say_(nlohmann::json{{"event", "session"}, {"when_ns", ns_of(now)}}.dump());
-    next_write_ = std::max(next_write_, now);  // no rush to catch up on what could not be written
+    next_write_ = std::max(next_write_, now);  // do not catch up on missed writes
   }
   while (!stopping && under_way_.size() < plan_.depth && now >= next_write_) {
     auto write = std::make_unique<Write>();

@@ -1,5 +1,5 @@
-// The load: numbered writes at a steady pace, sent again over a new session until they are acknowledged, and how long
-// the storage was away in between.
+// Issues numbered writes at a steady rate, resends them over a new session until they are acknowledged, and measures
+// the outages.
 #pragma once
 
 #include <array>
@@ -23,13 +23,13 @@ struct LoadPlan {
   iscsi::Target target;
   std::string ledger_file;
   std::uint64_t slots = 0;
-  unsigned depth = 4;  // writes under way at once
+  unsigned depth = 4;  // the queue depth
   unsigned writes_per_second = 400;
-  bool durable = true;  // with FUA; without it an acknowledgement promises nothing, which is what a test shows
+  bool durable = true;                                    // use FUA; without it an acknowledged write may be lost
   Duration outage_from = std::chrono::milliseconds(100);  // a longer gap between two acknowledgements is an outage
 };
 
-// Between the last acknowledgement before and the first one after.
+// The gap between two acknowledgements.
 struct Outage {
   Instant from;
   Instant to;
@@ -47,12 +47,12 @@ struct LoadResult {
 
 class Load {
  public:
-  // Lines for whoever watches: one JSON object each.
+  // Receives the progress output, one JSON object per line.
   using Say = std::function<void(const std::string& line)>;
 
   Load(LoadPlan plan, std::uint64_t run, Ledger ledger, Say say);
-  // Writes until `stop` turns true and everything sent is acknowledged, at most `drain` after that. The error is a
-  // sentence about this client's own disk, never about the storage.
+  // Writes until `stop` returns true, then waits up to `drain` for the acknowledgements. An error is about the client's
+  // own disk, never about the storage.
   std::expected<void, std::string> run(const std::function<bool()>& stop, Duration drain);
   [[nodiscard]] const LoadResult& result() const { return result_; }
 
@@ -84,7 +84,7 @@ class Load {
   Instant next_progress_;
   Instant last_acknowledged_;
   std::string last_reason_;
-  std::deque<std::unique_ptr<Write>> under_way_;  // in order of sequence
+  std::deque<std::unique_ptr<Write>> under_way_;  // in sequence order
 };
 
 }  // namespace hapair::demo

@@ -1,7 +1,7 @@
-// hapair-demo-client: an iSCSI initiator that knows what it was promised.
+// hapair-demo-client: an iSCSI initiator that verifies its acknowledged writes.
 //   load    writes numbered blocks until SIGTERM or SIGINT, then reads everything back
-//   verify  only reads back what a ledger demands
-// Standard output: one JSON object a line. Exit status: 0 nothing lost, 1 something lost or not verifiable, 2 usage.
+//   verify  only reads back the writes in a ledger
+// It prints one JSON object per line. Exit status: 0 nothing lost, 1 something lost or not verifiable, 2 usage.
 #include <sys/random.h>
 
 #include <algorithm>
@@ -86,14 +86,14 @@ int fail(const std::string& why) {
 int run_load(const hapair::demo::LoadPlan& plan, const std::string& result_file) {
   std::uint64_t run = 0;
   if (::getrandom(&run, sizeof(run), 0) != static_cast<ssize_t>(sizeof(run))) return fail("no random number");
-  run >>= 1U;  // readable by every JSON reader
+  run >>= 1U;  // keep it within a signed 64-bit integer
   auto ledger = hapair::demo::Ledger::create(
       plan.ledger_file,
       {.magic = 0, .run = run, .slots = plan.slots, .pool = hapair::demo::pool_number(plan.pool), .zero = 0});
   if (!ledger) return fail(ledger.error());
   hapair::demo::Load load(plan, run, std::move(*ledger), say);
   if (const auto ended = load.run([] { return stop_asked != 0; }, kDrain); !ended) return fail(ended.error());
-  // What counts is the ledger as it stands on the disk, not what this process remembers.
+  // Verify against the ledger on disk, not against this process's memory.
   const auto demands = hapair::demo::read_ledger(plan.ledger_file);
   if (!demands) return fail(demands.error());
   const auto verified = hapair::demo::verify(plan.target, *demands, kVerifyPatience);

@@ -13,19 +13,19 @@ namespace {
 constexpr std::uint64_t kSlotsARead = 64;
 constexpr std::size_t kLostKept = 20;
 
-// One login's worth of reading: goes on at `next` until everything is read or the session fails.
+// Reads over one session, from `next` until the end or a failure.
 class Reading {
  public:
   Reading(const Demands& demands, Verification& into)
       : demands_(demands), into_(into), buffer_(kSlotsARead * kBlockBytes) {
-    // Slots after the last one written demand nothing.
+    // Skip the unwritten slots at the end.
     const auto last = std::find_if(demands.newest.rbegin(), demands.newest.rend(), [](auto s) { return s != 0; });
     end_ = static_cast<std::uint64_t>(std::distance(last, demands.newest.rend()));
   }
 
   [[nodiscard]] bool finished() const { return next_ >= end_; }
 
-  // The reason why the session ended, empty where everything was read.
+  // Returns why the session ended, or an empty string if everything was read.
   std::string go_on(const iscsi::Target& target, const SystemClock& clock) {
     under_way_ = false;
     iscsi::Session session(target, {}, clock.now(), [this](Instant, std::uint64_t, bool ok) {

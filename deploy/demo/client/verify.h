@@ -1,4 +1,4 @@
-// Reads a LUN back and holds it to what a ledger demands.
+// Reads a LUN back and compares it with a ledger.
 #pragma once
 
 #include <cstdint>
@@ -21,14 +21,14 @@ struct LostWrite {
 struct Verification {
   std::uint64_t slots_checked = 0;
   std::uint64_t lost_count = 0;
-  std::vector<LostWrite> lost;  // the first of them
+  std::vector<LostWrite> lost;  // only the first few
 };
 
-// What is wrong with `block` at `slot`; empty where it satisfies the demand.
+// What is wrong with `block` at `slot`; empty if it matches the ledger.
 std::string fault_of(const Demands& demands, std::uint64_t slot, std::span<const std::byte> block);
 
-// Reads every slot that the ledger demands something of. Dials as often as needed within `patience`; the error is a
-// sentence that says why the LUN could not be read completely.
+// Reads every slot in the ledger, and reconnects as needed within `patience`. Fails if the LUN could not be read
+// completely.
 std::expected<Verification, std::string> verify(const iscsi::Target& target, const Demands& demands, Duration patience);
 
 }  // namespace hapair::demo

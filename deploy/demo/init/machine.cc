@@ -17,7 +17,7 @@ using std::chrono::seconds;
 
 // Only a bound for the loop: everything urgent has a descriptor that wakes it.
 constexpr int kTurnMs = 20;
-// A loop that was away longer than this was stopped itself.
+// A longer gap in the loop means that this process was stopped.
 constexpr Duration kOwnAbsence = milliseconds(500);
 constexpr Duration kStartPatience = seconds(15);
 constexpr Duration kCommandPatience = seconds(5);

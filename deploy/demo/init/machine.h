@@ -1,4 +1,4 @@
-// PID 1 of a node: brings it up in the order in which a real one comes up, supervises, and takes it down in order.
+// PID 1 of a node. It boots the node in the order of a real one, supervises it, and shuts it down.
 #pragma once
 
 #include <sys/types.h>
@@ -14,7 +14,7 @@
 
 namespace hapair::demo {
 
-// The exit status of a node's PID 1: what the machine wants of its power supply.
+// The exit status of PID 1 tells the power supply what to do.
 inline constexpr int kPowerOff = 0;
 inline constexpr int kReboot = 3;
 
@@ -22,15 +22,15 @@ class Machine {
  public:
   // `status` receives one word a line: "kernel", "ccm", "root", "services", "up", "stopping", "down".
   Machine(NodeSpec spec, Fd status);
-  // Lives the node's life; returns kPowerOff or kReboot.
+  // Runs the node from boot to shutdown. Returns kPowerOff or kReboot.
   int run();
 
  private:
-  // One round of the loop: signals, children, notifications, whatever is due. Waits at most until the next is due.
+  // One iteration of the loop: signals, children, notifications and timers.
   void turn();
   void take_signals();
   void reap();
-  // Turns until `done` or until `patience` is over or (where `stop_ends_it`) an orderly end was asked for.
+  // Runs the loop until `done`, the end of `patience`, or with `stop_ends_it` a shutdown request.
   bool turn_until(const std::function<bool()>& done, Duration patience, bool stop_ends_it);
   // Runs one command to its end; false where it failed or took longer than `patience`.
   bool run_command(const std::vector<std::string>& argv, Duration patience);
@@ -48,7 +48,7 @@ class Machine {
   Service ccmd_;
   Service tgtd_;
   Service hapaird_;
-  pid_t port_ = 0;     // holds this machine's port of the shared-memory interconnect: while it lives the power is on
+  pid_t port_ = 0;     // holds this node's end of the shm interconnect; while it lives, the power is on
   pid_t command_ = 0;  // the one command that run_command waits for
   int command_status_ = 0;
   bool stop_asked_ = false;

@@ -1,11 +1,11 @@
 // hapair-demo-init SPEC: one node of the demonstration, from power-on to power-off.
 //
-// The process that is started stays outside: it is the node's power supply. Its child is PID 1 of the node. When the
-// standard input of the power supply closes (whoever owns the demonstration is gone, however it went), or when the
-// power supply itself is killed, PID 1 is killed, and the kernel ends everything in its PID namespace.
-// Where the node has a watchdog, hapair-node-init becomes its PID 1 and this program, called once more inside, its
-// command. Prints "PID N" (as seen from outside) once. Exit status: that of the node's PID 1 (0 powered off in order, 3
-// wants to be powered on again), 128 + the signal that ended it, 1 where it could not be powered on.
+// The first process stays outside as the node's power supply, and its child is the node's PID 1. If the power supply is
+// killed or its standard input closes, PID 1 is killed, and with it the whole PID namespace. In a node with a watchdog,
+// hapair-node-init is PID 1 and runs this program again as its command.
+//
+// It prints "PID N", the outside PID, once. The exit status is that of PID 1 (0 clean power-off, 3 reboot), 128 + the
+// signal that ended it, or 1 if the node could not be powered on.
 #include <fcntl.h>
 #include <poll.h>
 #include <sched.h>
@@ -35,7 +35,7 @@ using hapair::Fd;
 constexpr const char* kServices = "--services";
 constexpr const char* kPrograms = "/usr/local/sbin/";
 
-// In the node, whose file system has neither of the two files: both stay open under these numbers.
+// The node's file system has neither file, so both are passed as open descriptors.
 int become_node_init(const hapair::demo::NodeSpec& spec, const Fd& spec_file, const Fd& status) {
   const std::string init = std::string(kPrograms) + "hapair-node-init";
   const std::string own = std::string(kPrograms) + "hapair-demo-init";
@@ -61,7 +61,7 @@ int live(const hapair::demo::NodeSpec& spec, const char* spec_path) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   ::setsid();
   const Fd null(::open("/dev/null", O_RDONLY | O_CLOEXEC));
-  if (null.valid()) ::dup2(null.get(), STDIN_FILENO);  // the life line belongs to the power supply alone
+  if (null.valid()) ::dup2(null.get(), STDIN_FILENO);  // only the power supply keeps standard input
   ::dup2(STDERR_FILENO, STDOUT_FILENO);
   Fd status(::open(spec.status.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
   const Fd spec_file(::open(spec_path, O_RDONLY | O_CLOEXEC));
@@ -78,7 +78,7 @@ int live(const hapair::demo::NodeSpec& spec, const char* spec_path) {
   return hapair::demo::Machine(spec, std::move(status)).run();
 }
 
-// Holds the node's power until it ends by itself or the life line breaks.
+// Waits until the node ends or standard input closes.
 int supply(pid_t node) {
   const Fd life(static_cast<int>(::syscall(SYS_pidfd_open, node, 0)));
   std::array<pollfd, 2> fds{{{life.get(), POLLIN, 0}, {STDIN_FILENO, POLLIN, 0}}};

@@ -39,7 +39,7 @@ Outcome make_file(const std::string& path, const std::string& content) {
   return {};
 }
 
-// The first error of several steps ends them.
+// Runs steps until one fails.
 class Steps {
  public:
   Steps& then(auto&& step) {
@@ -136,7 +136,7 @@ Outcome enter_machine(const NodeSpec& spec) {
     return move_into(spec.root);
   });
   for (const auto& disk : spec.disks) steps.then([&disk] { return name_disk(disk.first, disk.second); });
-  // The kernel's boot id is the host's; this machine draws its own each time it is powered on.
+  // The kernel's boot ID is the host's, so the node gets a new random one at each power-on.
   steps.then([&]() -> Outcome {
     const auto id = read_file("/proc/sys/kernel/random/uuid", 64);
     if (!id) return std::unexpected(id.error());

@@ -1,5 +1,4 @@
-// The node's own view of a machine: namespaces and a root file system of its own. The host's /usr is there read-only;
-// everything that a node may change is its own.
+// Gives a node its own namespaces and root file system, with the host's /usr mounted read-only.
 #pragma once
 
 #include <expected>
@@ -9,9 +8,8 @@
 
 namespace hapair::demo {
 
-// Called by the process that is PID 1 of its new PID namespace. Afterwards this process lives in the node's network,
-// mount, UTS and IPC namespaces and sees nothing of the host's mounts: a node that kept a copy of them would also keep
-// another node's disks busy. The error is a sentence.
+// Called by PID 1 of the new PID namespace. It enters the node's network, mount, UTS and IPC namespaces. It drops the
+// host's mounts, because copies of them would keep the other node's disks busy.
 std::expected<void, std::string> enter_machine(const NodeSpec& spec);
 
 }  // namespace hapair::demo

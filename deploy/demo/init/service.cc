@@ -27,7 +27,7 @@ void console(const std::string& text) {
   const double seconds = ms_of(SystemClock().now().time_since_epoch()) / 1000;
   std::snprintf(stamp.data(), stamp.size(), "[%12.6f] init: ", seconds);
   const std::string line = stamp.data() + text + "\n";
-  if (::write(STDERR_FILENO, line.data(), line.size()) < 0) return;  // a console that is gone has no reader either
+  if (::write(STDERR_FILENO, line.data(), line.size()) < 0) return;  // the console is gone
 }
 
 pid_t spawn(const std::vector<std::string>& argv, const std::vector<std::string>& environment, int stdout_fd) {
@@ -111,7 +111,7 @@ void Service::read_notifications(Instant now) {
     const ssize_t n = ::recv(notify_.get(), message.data(), message.size() - 1, 0);
     if (n <= 0) return;
     const std::string_view text(message.data(), static_cast<std::size_t>(n));
-    if (pid_ == 0) continue;  // a last word of the one that ended
+    if (pid_ == 0) continue;  // a late message from a process that has ended
     if (text.find("READY=1") != std::string_view::npos) {
       if (!ready_) console(plan_.name + " is ready");
       ready_ = true;

@@ -1,5 +1,5 @@
-// One supervised program of a node, run as systemd runs a service of Type=notify with Restart=always: readiness and
-// watchdog by datagrams, a restart after any end, only the main process signalled.
+// Supervises one program like a systemd service with Type=notify and Restart=always: readiness and watchdog by
+// datagrams, a restart after any exit, and signals only to the main process.
 #pragma once
 
 #include <sys/types.h>
@@ -15,7 +15,7 @@ namespace hapair::demo {
 
 inline constexpr Duration kRestartAfter = std::chrono::milliseconds(100);    // RestartSec
 inline constexpr Duration kWatchdogLimit = std::chrono::milliseconds(3000);  // WatchdogSec
-// From SIGABRT, which a stopped process does not see, to SIGKILL, which it does.
+// The time from SIGABRT to SIGKILL. A stopped process reacts only to the latter.
 inline constexpr Duration kAbortPatience = std::chrono::milliseconds(200);
 
 class Service {
@@ -24,7 +24,7 @@ class Service {
     std::string name;
     std::vector<std::string> argv;
     bool notifies = true;   // false: ready as soon as it runs
-    bool watchdog = false;  // it is ended when it says nothing for kWatchdogLimit
+    bool watchdog = false;  // it is killed after kWatchdogLimit without a notification
   };
   explicit Service(Plan plan) : plan_(std::move(plan)) {}
 
@@ -38,7 +38,7 @@ class Service {
   bool ended(Instant now, pid_t pid, int wait_status);
   // Reads its notifications and does what is due.
   void turn(Instant now);
-  // Time that this process itself did not see (it was stopped) does not count against the service.
+  // Excludes time during which this supervisor was stopped from the service's timeouts.
   void forgive(Duration missed);
 
   [[nodiscard]] const std::string& name() const { return plan_.name; }

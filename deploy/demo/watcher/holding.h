@@ -1,4 +1,4 @@
-// What is watched: the pools and what a node can hold of each.
+// The pools to watch, and the resources that show that a node holds one.
 #pragma once
 
 #include <array>
@@ -12,7 +12,7 @@
 
 namespace hapair::demo {
 
-// A resident tgtd listens on every node all the time, so a listener says nothing; these do.
+// tgtd always listens on both nodes, so a listener is not evidence.
 enum class Holding : std::uint8_t {
   mount,    // the kernel has a superblock on the node's own loop device of the pool's image
   address,  // an interface of the node has the pool's address
@@ -31,7 +31,7 @@ struct WatchedPool {
 
 struct WatchedNode {
   std::string name;
-  std::string power_file;  // there while the node is on: its namespaces and loop devices
+  std::string power_file;  // exists while the node is on, and lists its namespaces and loop devices
 };
 
 struct WatchSpec {
@@ -40,7 +40,6 @@ struct WatchSpec {
   Duration interval = std::chrono::milliseconds(2);
 };
 
-// The error is a sentence.
 std::expected<WatchSpec, std::string> load_watch_spec(const std::string& file);
 
 }  // namespace hapair::demo

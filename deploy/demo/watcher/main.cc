@@ -1,6 +1,6 @@
-// hapair-demo-watcher SPEC [RESULT]: looks at both nodes from outside, some hundred times a second, until SIGTERM.
-// Standard output: one JSON object for each change of what a node holds. At the end the result goes to RESULT: for each
-// pool how long two nodes held something of it at once, how many samples were taken and the largest gap between two.
+// hapair-demo-watcher SPEC [RESULT]: samples both nodes from outside, several hundred times a second, until SIGTERM. It
+// prints a JSON object for each change in what a node holds. RESULT gets each pool's time with two owners, the number
+// of samples and the largest gap between two.
 #include <dirent.h>
 #include <poll.h>
 #include <sched.h>
@@ -28,7 +28,7 @@ using nlohmann::json;
 volatile std::sig_atomic_t stop_asked = 0;
 void on_signal(int) { stop_asked = 1; }
 
-// Looking into tgtd's open files and over all loop devices costs more than the rest: every so many samples.
+// Scanning tgtd's open files and all loop devices is expensive, so it is done only every few samples.
 constexpr std::uint64_t kSamplesPerSlowLook = 8;
 
 class Watch {
@@ -43,8 +43,8 @@ class Watch {
     for (NodeView& view : views_) look(view, now, slow);
     for (std::size_t pool = 0; pool < spec_.pools.size(); ++pool) {
       std::size_t owners = count_owners(pool);
-      // The nodes are looked at one after the other. One that let go between the two looks is no second owner: look
-      // again, in the other order.
+      // The nodes are sampled in turn, so a handover in between can look like two owners. Sample again in reverse
+      // order.
       if (owners >= 2) {
         for (auto view = views_.rbegin(); view != views_.rend(); ++view) look(*view, clock_.now(), true);
         owners = count_owners(pool);
@@ -144,7 +144,7 @@ int main(int argc, char** argv) {
   }
   std::signal(SIGTERM, on_signal);
   std::signal(SIGINT, on_signal);
-  // A sampler that is crowded out sees nothing; where real-time priority is not allowed the largest gap tells.
+  // A starved sampler would miss overlaps. Without real-time priority, the largest gap shows how reliable it was.
   const sched_param priority{.sched_priority = 1};
   ::sched_setscheduler(0, SCHED_FIFO, &priority);
 

@@ -41,7 +41,7 @@ struct FolderCloser {
   void operator()(DIR* folder) const { ::closedir(folder); }
 };
 
-// A look that fails must not pass for one that saw nothing: two owners could be there unseen.
+// A failed sample must not count as an empty one, which could hide two owners.
 [[noreturn]] void cannot_look(const std::string& at) {
   std::fprintf(stderr, "hapair-demo-watcher: cannot inspect %s: %s\n", at.c_str(), std::strerror(errno));
   std::abort();
@@ -81,13 +81,13 @@ void NodeView::open_address_socket(const std::string& netns) {
   if (!own.valid() || !theirs.valid() || ::setns(theirs.get(), CLONE_NEWNET) != 0) cannot_look(netns);
   addresses_ = Fd(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
   if (!addresses_.valid()) cannot_look(netns);
-  if (::setns(own.get(), CLONE_NEWNET) != 0) std::abort();  // from here on this process would look at the wrong network
+  if (::setns(own.get(), CLONE_NEWNET) != 0) std::abort();  // this process would sample the wrong network
 }
 
 void NodeView::follow_power() {
   struct stat st{};
   if (::stat(node_.power_file.c_str(), &st) != 0) return;
-  // A file system gives the number of a removed file to the next one: only with its time it names one power-on.
+  // Inode numbers are reused, so a power-on is identified by inode and change time.
   const std::int64_t written_ns = std::int64_t{st.st_ctim.tv_sec} * 1'000'000'000 + st.st_ctim.tv_nsec;
   if (st.st_ino == power_inode_ && written_ns == power_written_ns_) return;
   const auto content = read_file(node_.power_file, kMaxPowerFileBytes);

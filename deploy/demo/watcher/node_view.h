@@ -1,4 +1,4 @@
-// One node as it is seen from outside: nothing here asks the node's own software.
+// Observes one node from outside, without asking its software.
 #pragma once
 
 #include <sys/types.h>
@@ -17,7 +17,7 @@ class NodeView {
  public:
   NodeView(const WatchedNode& node, const std::vector<WatchedPool>& pools);
 
-  // Looks again. `with_luns`: also at the files that tgtd has open, which costs more than the rest together.
+  // Takes a sample. `with_luns` includes tgtd's open files, which cost more than all the rest.
   void look(Instant now, bool with_luns);
   [[nodiscard]] bool holds(std::size_t pool, Holding holding) const {
     return held_[pool][static_cast<std::size_t>(holding)];
@@ -27,16 +27,16 @@ class NodeView {
 
  private:
   struct Disk {
-    std::string superblock;  // the path under /sys/fs that is there while the kernel has the file system in use
-    // A loop device that was detached goes to whoever asks next, and its diskseq rises (Linux 5.15; before that, a
-    // stranger's file system is held against the node).
+    std::string superblock;  // a path under /sys/fs that exists while the file system is in use
+    // A detached loop device can be reused, which raises its diskseq. Before Linux 5.15, the new user's file system is
+    // attributed to this node.
     std::string sequence_file;
     std::string sequence;  // while it is this node's
     [[nodiscard]] std::string sequence_now() const;
     [[nodiscard]] bool mounted() const;
   };
-  // Follows the node to its next life: another power file means other namespaces and loop devices. A power file that
-  // is gone changes nothing: what the last life left behind is watched until the next one begins.
+  // Follows the node across a reboot: a new power file means new namespaces and loop devices. While there is no power
+  // file, the remains of the last boot are still watched.
   void follow_power();
   void open_address_socket(const std::string& netns);
   void look_at_addresses();

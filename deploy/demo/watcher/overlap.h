@@ -1,4 +1,4 @@
-// Adds up how long more than one node held something of the same pool. Pure: it is told what was seen and when.
+// Sums the time during which more than one node held resources of a pool. Pure.
 #pragma once
 
 #include <cstddef>
@@ -11,8 +11,8 @@ namespace hapair::demo {
 
 class Overlap {
  public:
-  // `owners`: how many nodes hold something of the pool, seen at `now`. Two or more count from this sample until the
-  // first one with fewer: what lies between two samples is held against the nodes.
+  // `owners` is the number of nodes that hold part of the pool at `now`. An overlap counts until the first sample with
+  // fewer than two.
   void sample(Instant now, std::size_t owners);
 
   // Up to `now`.

@@ -1,4 +1,4 @@
-// hapair-shm-port: stands for a node's network port and its machine's power on fabric shm (port_file.h).
+// hapair-shm-port: simulates a node's network port and power on fabric shm (port_file.h).
 #include <unistd.h>
 
 #include <csignal>
@@ -24,7 +24,7 @@ int hold(hapair::ccm::PortFile& port) {
   port.set_link(true);
   std::puts("held");
   std::fflush(stdout);
-  while (true) ::pause();  // the default action of SIGTERM ends it, and the kernel lets the lock go
+  while (true) ::pause();  // SIGTERM ends the process, and the kernel releases the lock
 }
 
 }  // namespace
