@@ -42,14 +42,14 @@ std::string_view reference_in(std::string_view desc) {
 
 // The parts of "Operation off of beta by alpha for pacemaker-controld.7@alpha: OK (ref=...)". Missing ones are empty.
 // CRM_alert_task cannot be used, because Pacemaker sets it to "st_notify_fence".
-struct FenceWords {
+struct FenceSummary {
   std::string action;
   std::string by;
   std::string outcome;
 };
 
-FenceWords words_in(const std::string& desc) {
-  FenceWords words;
+FenceSummary words_in(const std::string& desc) {
+  FenceSummary words;
   constexpr std::string_view kOperation = "Operation ";
   if (desc.starts_with(kOperation)) {
     words.action = desc.substr(kOperation.size(), desc.find(' ', kOperation.size()) - kOperation.size());
@@ -69,7 +69,7 @@ FenceWords words_in(const std::string& desc) {
 }
 
 std::string fence_text(const ClusterAlert& alert, std::string_view node) {
-  const FenceWords words = words_in(alert.desc);
+  const FenceSummary words = words_in(alert.desc);
   const std::string by = words.by.empty() ? "" : " by " + words.by;
   const std::string outcome = words.outcome.empty() ? alert.desc : words.outcome;
   const std::string action = words.action.empty() ? alert.task : words.action;

@@ -6,11 +6,11 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           commands/pool_commands.cc commands/prepare_command.cc commands/reload_command.cc commands/resource_command.cc
           commands/restart_command.cc commands/screen.cc commands/top_command.cc keys/key_commands.cc
           keys/local_keys.cc keys/rotation_step.cc mailbox/mailbox_commands.cc mailbox/mailbox_disk.cc
-          mailbox/mailbox_pools.cc mailbox/mailbox_sight.cc pacemaker/alert_command.cc pacemaker/cluster_commands.cc
+          mailbox/mailbox_pools.cc mailbox/mailbox_observation.cc pacemaker/alert_command.cc pacemaker/cluster_commands.cc
           pacemaker/fence_commands.cc parser/command_line.cc parser/completion.cc parser/manual.cc parser/schema.cc
           rails/rail_report.cc rails/rails_test_command.cc setup/early_boot_survey.cc
           report/redaction.cc report/report_command.cc setup/check_command.cc setup/fence_check.cc
-          setup/node_survey.cc setup/pair_check.cc setup/pair_plan.cc setup/quorum_look.cc setup/reservation_look.cc
+          setup/node_survey.cc setup/pair_check.cc setup/pair_plan.cc setup/quorum_check.cc setup/reservation_check.cc
           setup/plan_text.cc setup/pool_plan.cc setup/pool_recipe.cc setup/preparation.cc setup/resource_check.cc setup/stack_check.cc
           setup/protection_plan.cc setup/storage_check.cc
   LINKS hapair_ccm_version Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics

@@ -81,7 +81,7 @@ std::expected<ccm::Client, Failure> ccm_client(const Common& common, std::string
   }
 }
 
-AgentsWord agents_word(const Common& common) {
+OptionalStatus optional_status(const Common& common) {
   auto client = connect(common, kPatience);
   if (!client) return std::unexpected(client.error().text);
   Request request;

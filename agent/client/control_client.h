@@ -24,7 +24,7 @@ struct Failure {
 };
 
 // hapaird's status, or why there is none.
-using AgentsWord = std::expected<control::v1::StatusReply, std::string>;
+using OptionalStatus = std::expected<control::v1::StatusReply, std::string>;
 
 inline constexpr Duration kAgentPatience = std::chrono::seconds(10);  // a healthy hapaird answers within milliseconds
 

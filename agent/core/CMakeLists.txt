@@ -1,5 +1,5 @@
 hapair_library(hapair_agent_core OPTIMISED
-  SOURCES arbitration.cc engine.cc arbiter/lease.cc arbiter/ownership_ballot.cc arbiter/ownership_look.cc
+  SOURCES arbitration.cc engine.cc arbiter/lease.cc arbiter/ownership_ballot.cc arbiter/ownership_reader.cc
           arbiter/quorum_lease.cc commands/cluster_commands.cc commands/command_router.cc
           commands/confirm_down_command.cc commands/directive_commands.cc commands/giveback_command.cc
           commands/inhibition_commands.cc commands/resource_commands.cc commands/takeover_command.cc

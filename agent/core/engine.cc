@@ -125,13 +125,13 @@ void Engine::route(Instant now, const Event& event) {
                  [&](const VetoDone& e) {
                    if (auto move = moves_.on_vetoes(now, e)) driver_.fire(now, e.pool, std::move(move));
                  },
-                 [&](const LeaseGround& e) { on_ground(now, e); },
+                 [&](const LeasePreconditions& e) { on_lease_preconditions(now, e); },
                  [&](const OwnershipSeen& e) { leases_.on_checks(now, source_->on_disks_read(now, e)); },
                  [&](const QuorumSeen& e) { leases_.on_checks(now, source_->on_quorum_seen(now, e)); },
                  [&](const BallotDone& e) { source_->on_ballot_done(now, e); },
                  [&](const Poisoned& e) { poisoning_.on_order(now, e.order); },
                  [&](const PoisonOver& e) { poisoning_.on_withdrawn(now, e.order); },
-                 [&](const ClusterTold& e) { out_.log(now, partner_.decision(), msg::ClusterAnswered{e}); },
+                 [&](const ClusterReported& e) { out_.log(now, partner_.decision(), msg::ClusterAnswered{e}); },
                  [&](const StateDiskSuspect&) {
                    if (lifecycle_.active()) store_.rewrite();
                  },
@@ -175,9 +175,9 @@ void Engine::on_block(Instant now, const PartnerBlock& block) {
   partner_.compare_configuration(now, restarted);
 }
 
-void Engine::on_ground(Instant now, const LeaseGround& ground) {
+void Engine::on_lease_preconditions(Instant now, const LeasePreconditions& ground) {
   const std::uint64_t digest = basis_.digest();
-  leases_.on_ground(now, ground);
+  leases_.on_lease_preconditions(now, ground);
   // A takeover may have been refused only because the arbiter was not known yet.
   if (basis_.digest() == digest || config_.policy.fences) return;
   for (PoolMachine& pool : pools_) pool.allow_takeover_unless_disk_failed();

@@ -52,7 +52,7 @@ class Engine {
 
   EngineOutput step(Instant now, const Event& event);
   // Called before each step, because the wall clock may be set at any time.
-  void tell_wall(Instant now, WallTime wall) { lifecycle_.set_wall(now, wall); }
+  void set_wall_clock(Instant now, WallTime wall) { lifecycle_.set_wall(now, wall); }
   // Applies the policy, vetoes and resource timeouts of an otherwise equal configuration, while under_way() is empty.
   // With `anew`, what failed under the old policy is retried.
   void take_policy(Instant now, const EngineConfig& next, bool anew);
@@ -102,7 +102,7 @@ class Engine {
   void route(Instant now, const Event& event);
   void on_verdict(Instant now, const heartbeat::Assessment& assessment);
   void on_block(Instant now, const PartnerBlock& block);
-  void on_ground(Instant now, const LeaseGround& ground);
+  void on_lease_preconditions(Instant now, const LeasePreconditions& ground);
   void on_tick(Instant now);
   void settle(Instant now);
 

@@ -16,6 +16,6 @@ else()
   list(APPEND to_corosync quorum_watch_absent.cc)
 endif()
 hapair_library(hapair_agent_corosync
-  SOURCES fleet_message.cc fleet_table.cc monitor_keys.cc quorum_arbiter.cc quorum_standing.cc ring_look.cc ${to_corosync}
+  SOURCES fleet_message.cc fleet_table.cc monitor_keys.cc quorum_arbiter.cc quorum_standing.cc ring_check.cc ${to_corosync}
   LINKS fmt::fmt ${libraries}
   PUBLIC_LINKS hapair_agent_config hapair_agent_core hapair_agent_os hapair_ccm_client hapair_ccm_wire Threads::Threads)

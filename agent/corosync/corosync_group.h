@@ -11,7 +11,7 @@
 #include <string>
 
 #include "agent/corosync/fleet_table.h"
-#include "agent/corosync/ring_look.h"
+#include "agent/corosync/ring_check.h"
 
 namespace hapair::agent {
 

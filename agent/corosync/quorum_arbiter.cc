@@ -16,7 +16,7 @@ QuorumArbiter::QuorumArbiter(sd_event* loop, const Clock& clock, const AgentConf
                         .lease = config.lease.duration},
               .life = life}) {
   if (!QuorumWatch::is_built()) {
-    ground_.problem =
+    preconditions_.problem =
         "this hapaird was built without Corosync's libraries; install libcpg-dev, libcmap-dev and libvotequorum-dev "
         "and rebuild it";
     return;
@@ -34,10 +34,10 @@ void QuorumArbiter::take() {
   QuorumNews news = watch_.take(clock_->now());
   // Keep the last digest while Corosync is down. Only a restarted Corosync can change it.
   const bool known = news.look.has_value();
-  if (known && (news.digest != ground_.mailbox || news.problem != ground_.problem)) {
-    ground_.mailbox = news.digest;
-    ground_.problem = news.problem;
-    events_.step(ground_);
+  if (known && (news.digest != preconditions_.mailbox || news.problem != preconditions_.problem)) {
+    preconditions_.mailbox = news.digest;
+    preconditions_.problem = news.problem;
+    events_.step(preconditions_);
   }
   text_ = std::move(news.text);
   if (std::exchange(trouble_, news.trouble) != news.trouble) events_.trouble(trouble_);
@@ -45,15 +45,15 @@ void QuorumArbiter::take() {
 }
 
 void QuorumArbiter::watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) {
-  ground_.watchdog = standing.armed;
-  ground_.bound = standing.bound;
-  ground_.fed_until = fed_until;
-  events_.step(ground_);
+  preconditions_.watchdog = standing.armed;
+  preconditions_.bound = standing.bound;
+  preconditions_.fed_until = fed_until;
+  events_.step(preconditions_);
 }
 
 std::vector<std::string> QuorumArbiter::troubles() const {
   std::vector<std::string> all;
-  if (!ground_.problem.empty()) all.push_back("no leases: " + ground_.problem);
+  if (!preconditions_.problem.empty()) all.push_back("no leases: " + preconditions_.problem);
   if (!trouble_.empty()) all.push_back(trouble_);
   return all;
 }

@@ -42,7 +42,7 @@ class QuorumArbiter {
   const Clock* clock_;
   Events events_;
   QuorumWatch watch_;
-  LeaseGround ground_;  // as last reported to the engine
+  LeasePreconditions preconditions_;  // as last reported to the engine
   std::string trouble_;
   std::string text_;
   EventSource news_;

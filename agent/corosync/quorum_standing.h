@@ -69,7 +69,7 @@ std::optional<std::uint32_t> node_id_of(const QuorumConfiguration& configuration
 std::string no_leases_on(const QuorumConfiguration& configuration, const QuorumVotes& votes, const QuorumSides& sides);
 // All configured votes, including the device's.
 std::uint32_t configured_votes(const QuorumConfiguration& configuration, const QuorumVotes& votes);
-// QuorumLook::slack.
+// QuorumCheck::slack.
 Duration vote_slack(const QuorumConfiguration& configuration, const QuorumVotes& votes);
 // A lease must be longer than this.
 Duration shortest_lease(const QuorumConfiguration& configuration);

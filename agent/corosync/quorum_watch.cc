@@ -16,7 +16,7 @@
 #include "agent/corosync/corosync_configuration.h"
 #include "agent/corosync/corosync_group.h"
 #include "agent/corosync/corosync_votes.h"
-#include "agent/corosync/ring_look.h"
+#include "agent/corosync/ring_check.h"
 #include "agent/os/worker_thread.h"
 #include "ccm/base/check.h"
 #include "ccm/base/fd.h"
@@ -75,8 +75,8 @@ struct QuorumWatch::Shared {
   std::unique_ptr<CorosyncVotes> votes;
   QuorumConfiguration configuration;
   Instant read_again;
-  RingLook ring{kLost};
-  std::uint64_t standing = 0;  // QuorumLook::standing
+  RingCheck ring{kLost};
+  std::uint64_t standing = 0;  // QuorumCheck::standing
   std::uint64_t losses = 0;    // the losses of `votes` that `standing` already reflects
   // The votes that the current check read before its last message.
   std::optional<QuorumVotes> found;
@@ -168,12 +168,12 @@ void QuorumWatch::Shared::message(FleetMember from, std::span<const std::byte> b
   std::memcpy(&message, bytes.data(), sizeof message);
   if (message.magic != kMagic || message.life != settings.life) return;
   switch (ring.came(message.number)) {
-    case RingLook::Came::nothing:
+    case RingCheck::Came::nothing:
       return;
-    case RingLook::Came::second:
+    case RingCheck::Came::second:
       failed = ask_votes();
       return;
-    case RingLook::Came::third:
+    case RingCheck::Came::third:
       failed = complete();
       return;
   }
@@ -211,12 +211,12 @@ std::expected<void, std::string> QuorumWatch::Shared::complete() {
   const std::string name = fmt::format("{:x}.{:x}", ring.ring().node, ring.ring().sequence);
   backoff = kFirstBackoff;
   const std::lock_guard lock(mutex);
-  told.look = QuorumLook{.began = ring.began(),
-                         .quorate = counted.quorate && problem.empty(),
-                         .partner_member = partner && ring.has_member(*partner),
-                         .standing = standing,
-                         .slack = vote_slack(configuration, counted),
-                         .ring = name};
+  told.look = QuorumCheck{.began = ring.began(),
+                          .quorate = counted.quorate && problem.empty(),
+                          .partner_member = partner && ring.has_member(*partner),
+                          .standing = standing,
+                          .slack = vote_slack(configuration, counted),
+                          .ring = name};
   told.digest = problem.empty() ? quorum_digest(what_decides(configuration, settings.sides)) : 0;
   told.problem = problem;
   told.trouble = quorum_trouble(configuration, counted);

@@ -22,9 +22,9 @@ struct QuorumWatchSettings {
 };
 
 struct QuorumNews {
-  std::optional<QuorumLook> look;  // completed since the last call
-  std::uint64_t digest = 0;        // quorum_digest(); 0 if unknown, or if leases are disabled
-  std::string problem;             // no_leases_on()
+  std::optional<QuorumCheck> look;  // completed since the last call
+  std::uint64_t digest = 0;         // quorum_digest(); 0 if unknown, or if leases are disabled
+  std::string problem;              // no_leases_on()
   bool connected = false;
   // Why checks do not complete, or another problem. Empty if none is known. A lost connection is reported until a check
   // completes.

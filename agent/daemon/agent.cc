@@ -84,7 +84,7 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
       signs_(clock, runner_, config_, link_, [this](const Event& event) { step(event); }),
       cluster_(
           {.loop = loop, .clock = &clock, .runner = &runner_, .config = &config_.pacemaker}, config_.pair.partner,
-          [this](const ClusterTold& told) { step(told); },
+          [this](const ClusterReported& told) { step(told); },
           [this](const std::string& sentence) { tell(Severity::warning, "cluster-trouble", sentence); }),
       partner_fence_(config_.pair.partner),
       alert_book_(alert_scope(config_)),
@@ -142,7 +142,7 @@ void Agent::start_arbiter(std::uint64_t life, const ccm::Key& pair_key, std::sha
 // Read the latest observations first, because a claim or renewal may concern a partner that was just seen. That read
 // also updates the watchdog's state, which is older in `event`.
 void Agent::step_for_lease(const Event& event) {
-  if (!std::holds_alternative<LeaseGround>(event)) link_.look();
+  if (!std::holds_alternative<LeasePreconditions>(event)) link_.look();
   step(event);
 }
 
@@ -183,7 +183,7 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   take_leftovers();
   for (const std::string& sentence : programs_missing(config_)) tell(Severity::warning, "program-missing", sentence);
   start_fleet();
-  look_at_self();
+  sample_self();
   if (config_.arbiter == ArbiterKind::pacemaker) cluster_.take_up();
   link_.start();
   Started started;
@@ -205,7 +205,7 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   pools_.start();
   fencing_->test({});
   reloader_.start(notes);
-  look_for_faults();
+  update_faults();
   return {};
 }
 
@@ -237,7 +237,7 @@ void Agent::take_leftovers() {
 
 void Agent::step(const Event& event) {
   const Instant now = clock_->now();
-  engine_.tell_wall(now, std::chrono::duration_cast<WallTime>(std::chrono::microseconds(clock_->wall_us())));
+  engine_.set_wall_clock(now, std::chrono::duration_cast<WallTime>(std::chrono::microseconds(clock_->wall_us())));
   apply(engine_.step(now, event));
 }
 
@@ -282,15 +282,15 @@ void Agent::run(const Command& command) {
                  [this](const RunBallot& c) {
                    if (mailbox_) mailbox_->run(c);
                  },
-                 [this](const LookAtDisks& c) {
+                 [this](const ReadOwnership& c) {
                    if (mailbox_) mailbox_->look(c.pool);
                  },
-                 [this](const LookAtQuorum&) {
+                 [this](const CheckQuorum&) {
                    if (quorum_) quorum_->look();
                  },
                  [this](const FeedUntil& c) { link_.feed(c.until); },
                  [this](const AnswerPoison& c) { link_.answer_poison(c.order, c.obeyed); },
-                 [this](const TellCluster& c) { cluster_.tell(c.word); },
+                 [this](const ReportToCluster& c) { cluster_.tell(c.word); },
                  [this](const SwapResources&) { reloader_.swap_resources(); },
                  [this](const PoolsChanged& c) { reloader_.on_pools_changed(c.problem); },
              },
@@ -413,10 +413,10 @@ void Agent::take_settings(AgentConfig next, const ConfigChange& change) {
     for (const std::string& sentence : programs_missing(config_)) tell(Severity::warning, "program-missing", sentence);
   }
   fencing_->test({});
-  look_for_faults();
+  update_faults();
 }
 
-void Agent::look_for_faults() {
+void Agent::update_faults() {
   files_.look(config_);
   NodeFaults faults{static_cast<std::uint16_t>(files_.faults() | fencing_->faults()), pools_missing_disks(config_)};
   if (state_disk_full_) faults.node |= NodeFaults::kStateDiskFull;
@@ -491,18 +491,18 @@ bool Agent::partner_sighting_wanted() const { return engine_.wants_sighting(); }
 void Agent::poisoned(const ccm::PoisonOrder& order) { step(Poisoned{order}); }
 void Agent::poison_over(const ccm::PoisonOrder& order) { step(PoisonOver{order}); }
 
-void Agent::came_late() { look_at_self(); }
+void Agent::came_late() { sample_self(); }
 
 void Agent::watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) {
   if (mailbox_) return mailbox_->watchdog_changed(standing, fed_until);
   if (quorum_) return quorum_->watchdog_changed(standing, fed_until);
   // The engine ends a deadline that an earlier hapaird set, and can use the watchdog to reset this node.
-  step(LeaseGround{
+  step(LeasePreconditions{
       .watchdog = standing.armed, .bound = standing.bound, .fed_until = fed_until, .mailbox = 0, .problem = {}});
 }
 
 // Call before any assessment, so that it uses timeouts that suit the local load.
-void Agent::look_at_self() {
+void Agent::sample_self() {
   constexpr Duration kEvery = std::chrono::seconds(1);
   const Instant now = clock_->now();
   heartbeat::LocalSample sample = sample_local_state(*clock_);
@@ -518,10 +518,10 @@ void Agent::look_at_self() {
   if (quorum_) quorum_->look_at_watch();
   tell_fleet();
   look_at_partner();
-  if (next_self_look_) {
+  if (next_self_sample_) {
     pools_.storage().poll();
     signs_.poll_mailbox();
-    look_for_faults();
+    update_faults();
     bool settled = true;
     for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
       const PoolReport report = engine_.pool_report(i);
@@ -530,11 +530,11 @@ void Agent::look_at_self() {
     reloader_.poll(settled);
   }
   if (restarting_) exit_if_due();
-  if (next_self_look_) return call_again_at(next_self_look_, now + kEvery);
-  next_self_look_ = call_at(
+  if (next_self_sample_) return call_again_at(next_self_sample_, now + kEvery);
+  next_self_sample_ = call_at(
       loop_, now + kEvery,
       [](sd_event_source*, std::uint64_t, void* self) {
-        static_cast<Agent*>(self)->look_at_self();
+        static_cast<Agent*>(self)->sample_self();
         return 0;
       },
       this);

@@ -31,7 +31,7 @@
 #include "agent/os/action_ledger.h"
 #include "agent/os/event_source.h"
 #include "agent/os/process.h"
-#include "agent/pacemaker/cluster_teller.h"
+#include "agent/pacemaker/cluster_reporter.h"
 #include "agent/relay/relay.h"
 #include "agent/resources/vetoes.h"
 #include "agent/state/state_store.h"
@@ -119,10 +119,10 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void open_alert_agents();
   [[nodiscard]] std::string why_not_now() const;
   void take_settings(AgentConfig next, const ConfigChange& change);
-  void look_for_faults();
+  void update_faults();
   void arm_wakeup();
   void take_leftovers();
-  void look_at_self();
+  void sample_self();
   void look_at_partner();
   void exit_if_due();
   void describe_partner(control::v1::StatusReply& reply) const;
@@ -154,7 +154,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   PartnerLink link_;
   SignService signs_;
   std::optional<FenceService> fencing_;  // made last, because it may log
-  ClusterTeller cluster_;
+  ClusterReporter cluster_;
   PartnerFence partner_fence_;  // a fence that the cluster requested
   EventSource fence_limit_;
   AlertBook alert_book_;                   // Pacemaker's alerts; they never reach the engine
@@ -171,7 +171,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   EventSource reset_;
   heartbeat::LocalHealth health_;
   heartbeat::ClockWatch clocks_;
-  EventSource next_self_look_;
+  EventSource next_self_sample_;
   std::optional<CommandReply> reply_;
   std::string ccm_problem_;  // why ccmd is unavailable; otherwise empty
   Instant started_at_;

@@ -37,7 +37,7 @@ void BeatTimes::take(const ccm::ObservationLayout& seen) {
   if (kind == ccm::ObservationKind::beat && seen.channel < networks_.size()) note(seen, networks_.at(seen.channel));
 }
 
-void BeatTimes::begin_anew() {
+void BeatTimes::reset_intervals() {
   for (Channel& rail : rails_) rail.last.reset();
   for (Channel& network : networks_) network.last.reset();
 }

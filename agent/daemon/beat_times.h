@@ -22,7 +22,7 @@ class BeatTimes {
   BeatTimes();
   void take(const ccm::ObservationLayout& seen);
   // Call after ccmd was unavailable, so that the gap does not count as an interval.
-  void begin_anew();
+  void reset_intervals();
 
   // By their numbers, as in ObservationLayout::channel.
   [[nodiscard]] const Channel& rail(std::size_t number) const { return rails_.at(number); }

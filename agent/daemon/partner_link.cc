@@ -125,7 +125,7 @@ void PartnerLink::try_connect() {
   client_ = std::move(*client);
   ticks_without_news_ = 0;
   told_lost_ = false;
-  beat_times_.begin_anew();
+  beat_times_.reset_intervals();
   blocks_.forget_told();
   end_poison();  // a restarted ccmd knows no order, and will answer none
   listener_->own_ccm_changed(true, "");

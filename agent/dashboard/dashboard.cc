@@ -310,7 +310,8 @@ std::string Dashboard::rails() {
   request.mutable_status();
   const auto status = client->ask(request);
   cli::Json json = cli::rails_json(self, SystemClock().now());
-  json.update(cli::judgement_json(status ? cli::AgentsWord(status->status()) : std::unexpected(status.error().text)));
+  json.update(
+      cli::judgement_json(status ? cli::OptionalStatus(status->status()) : std::unexpected(status.error().text)));
   return cli::line_of(json);
 }
 

@@ -21,9 +21,9 @@ constexpr int kBacklog = 128;  // httplib uses 5, but all pages reconnect at onc
 thread_local bool turned_away = false;
 
 // A thread pool with a bounded queue. httplib's own queue is unbounded.
-class Crew final : public httplib::TaskQueue {
+class BoundedPool final : public httplib::TaskQueue {
  public:
-  explicit Crew(const WebLimits& limits) : most_waiting_(limits.waiting) {
+  explicit BoundedPool(const WebLimits& limits) : most_waiting_(limits.waiting) {
     for (std::size_t i = 0; i < limits.threads; ++i) threads_.emplace_back([this] { work(); });
   }
   // Its result is void in cpp-httplib 0.11 and bool in 0.18.
@@ -149,7 +149,7 @@ thread_local Conversation* conversation = nullptr;
 
 WebServer::WebServer(WebLimits limits, TlsContext tls, TakeWire take_wire)
     : limits_(limits), tls_(std::move(tls)), take_wire_(std::move(take_wire)) {
-  new_task_queue = [this] { return new Crew(limits_); };
+  new_task_queue = [this] { return new BoundedPool(limits_); };
   set_payload_max_length(limits_.body_bytes);
   // httplib's own options let a second program listen at the same port.
   set_socket_options([](socket_t socket) {

@@ -15,7 +15,7 @@
 #include <thread>
 #include <utility>
 
-#include "agent/drills/deeds.h"
+#include "agent/drills/fault_injectors.h"
 #include "agent/drills/recovery.h"
 #include "agent/render/json.h"
 
@@ -44,12 +44,12 @@ Exit refuse(const std::string& sentence) {
 
 class Guardian {
  public:
-  Guardian(const cli::Common& common, InjectOptions options, const Fault& fault, std::unique_ptr<Deed> deed,
+  Guardian(const cli::Common& common, InjectOptions options, const Fault& fault, std::unique_ptr<FaultInjector> deed,
            Duration longest, const agent::AgentConfig& config)
       : common_(common),
         options_(std::move(options)),
         fault_(&fault),
-        deed_(std::move(deed)),
+        injector_(std::move(deed)),
         longest_(longest),
         config_(&config) {}
 
@@ -121,7 +121,7 @@ class Guardian {
            Duration{});
     }
     say({{"injecting_ns", ns_of(clock_.now())}});
-    const Done done = deed_->inject();
+    const Done done = injector_->inject();
     if (!done) {
       problem_ = done.error();
       say({{"failed", problem_}});
@@ -137,7 +137,7 @@ class Guardian {
     ended_ = true;
     gone_ = why == "gone";
     if (!going_) return;
-    const Done undone = deed_->undo();
+    const Done undone = injector_->undo();
     undone_ = undone.has_value();
     if (!undone) problem_ = undone.error();
     say({{"undone_ns", ns_of(clock_.now())}, {"why", why}, {"problem", problem_}});
@@ -158,7 +158,7 @@ class Guardian {
   cli::Common common_;
   InjectOptions options_;
   const Fault* fault_;
-  std::unique_ptr<Deed> deed_;
+  std::unique_ptr<FaultInjector> injector_;
   Duration longest_;
   const agent::AgentConfig* config_;
   SystemClock clock_;
@@ -228,8 +228,8 @@ Exit inject(const cli::Common& common, const InjectOptions& options) {
   if (!options.observer && std::ranges::find(drills->allow, options.fault) == drills->allow.end()) {
     return refuse(fmt::format("{} does not allow {}; add it to drills.allow on that node", node, options.fault));
   }
-  const DeedPlace place{.common = common, .config = *config, .drills = *drills};
-  auto deed = options.observer ? deed_on_observer(*fault, place) : deed_on_partner(*fault, place);
+  const InjectorContext place{.common = common, .config = *config, .drills = *drills};
+  auto deed = options.observer ? injector_on_observer(*fault, place) : injector_on_partner(*fault, place);
   if (!deed) return refuse(fmt::format("{} cannot be injected on {}: {}", options.fault, node, deed.error()));
   Fd lock(options.lock_fd);
   if (options.lock_fd < 0) {

@@ -35,7 +35,7 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 // A child of the guardian that causes the fault, and exits with the guardian.
-class Helper final : public Deed {
+class Helper final : public FaultInjector {
  public:
   // The child calls `ready` once, with an error or an empty string, and returns when `wait` returns false.
   struct Guardian {
@@ -174,9 +174,9 @@ void stand_still(const std::string& ccm_socket, const Helper::Guardian& guardian
 }
 
 // The file is unlinked before it grows, so the space is freed however the guardian or the node ends.
-class DiskDeed final : public Deed {
+class DiskInjector final : public FaultInjector {
  public:
-  explicit DiskDeed(std::string folder) : path_(std::move(folder) + "/drill-fills-this-disk") {}
+  explicit DiskInjector(std::string folder) : path_(std::move(folder) + "/drill-fills-this-disk") {}
   Done inject() override {
     file_ = Fd(::open(path_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
     if (!file_.valid() || ::unlink(path_.c_str()) != 0) return std::unexpected(errno_text(path_));
@@ -206,7 +206,7 @@ class DiskDeed final : public Deed {
   Fd file_;
 };
 
-class ClockDeed final : public Deed {
+class ClockInjector final : public FaultInjector {
  public:
   Done inject() override {
     before_ns_ = ahead_ns();
@@ -241,16 +241,16 @@ class ClockDeed final : public Deed {
 
 }  // namespace
 
-std::unique_ptr<Deed> processor_deed() { return std::make_unique<Helper>(count, seconds(5)); }
-std::unique_ptr<Deed> memory_deed() { return std::make_unique<Helper>(take_memory, seconds(60)); }
-std::unique_ptr<Deed> clock_deed() { return std::make_unique<ClockDeed>(); }
+std::unique_ptr<FaultInjector> processor_injector() { return std::make_unique<Helper>(count, seconds(5)); }
+std::unique_ptr<FaultInjector> memory_injector() { return std::make_unique<Helper>(take_memory, seconds(60)); }
+std::unique_ptr<FaultInjector> clock_injector() { return std::make_unique<ClockInjector>(); }
 
-std::unique_ptr<Deed> stall_deed(const std::string& ccm_socket) {
+std::unique_ptr<FaultInjector> stall_injector(const std::string& ccm_socket) {
   const auto work = [ccm_socket](const Helper::Guardian& guardian) { stand_still(ccm_socket, guardian); };
   return std::make_unique<Helper>(work, seconds(5));
 }
 
-std::expected<std::unique_ptr<Deed>, std::string> disk_deed(const std::string& folder) {
+std::expected<std::unique_ptr<FaultInjector>, std::string> disk_injector(const std::string& folder) {
   struct stat own{};
   struct stat above{};
   if (::stat(folder.c_str(), &own) != 0 || ::stat((folder + "/..").c_str(), &above) != 0) {
@@ -261,7 +261,7 @@ std::expected<std::unique_ptr<Deed>, std::string> disk_deed(const std::string& f
   constexpr std::array<std::uint32_t, 2> kSharing{0x9123683e, 0x2fc12fc1};  // btrfs, ZFS
   const bool shares = ::statfs(folder.c_str(), &kind) != 0 ||
                       std::ranges::find(kSharing, static_cast<std::uint32_t>(kind.f_type)) != kSharing.end();
-  if (own.st_dev != above.st_dev && !shares) return std::make_unique<DiskDeed>(folder);
+  if (own.st_dev != above.st_dev && !shares) return std::make_unique<DiskInjector>(folder);
   return std::unexpected(
       fmt::format("{} is not a separate file system, so filling it would affect other data", folder));
 }

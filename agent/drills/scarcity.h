@@ -7,20 +7,20 @@
 #include <memory>
 #include <string>
 
-#include "agent/drills/deeds.h"
+#include "agent/drills/fault_injectors.h"
 #include "ccm/base/time.h"
 
 namespace hapair::drills {
 
-std::unique_ptr<Deed> processor_deed();
+std::unique_ptr<FaultInjector> processor_injector();
 // Takes 95 % of the memory, in a process that is the OOM killer's first choice.
-std::unique_ptr<Deed> memory_deed();
+std::unique_ptr<FaultInjector> memory_injector();
 // Refused if `folder` shares its file system with other data.
-std::expected<std::unique_ptr<Deed>, std::string> disk_deed(const std::string& folder);
+std::expected<std::unique_ptr<FaultInjector>, std::string> disk_injector(const std::string& folder);
 // Sets the clock an hour ahead. Undoes only the remaining offset, because NTP may have corrected it.
-std::unique_ptr<Deed> clock_deed();
+std::unique_ptr<FaultInjector> clock_injector();
 // A consumer of the local ccmd reports no I/O progress, with this limit. No real I/O is delayed.
 inline constexpr Duration kStallLimit = std::chrono::seconds(1);
-std::unique_ptr<Deed> stall_deed(const std::string& ccm_socket);
+std::unique_ptr<FaultInjector> stall_injector(const std::string& ccm_socket);
 
 }  // namespace hapair::drills

@@ -50,20 +50,20 @@ void MailboxArbiter::run(const RunBallot& command) {
 }
 
 void MailboxArbiter::seen(PoolIndex pool) {
-  if (const std::uint64_t mailbox = mailbox_digest(disks_->areas()); mailbox != ground_.mailbox) {
-    ground_.mailbox = mailbox;
-    step_(ground_);
+  if (const std::uint64_t mailbox = mailbox_digest(disks_->areas()); mailbox != preconditions_.mailbox) {
+    preconditions_.mailbox = mailbox;
+    step_(preconditions_);
   }
   const std::optional<ccm::OwnershipDecision>& mine = mine_(pool);
   if (!mine) return;
-  if (const auto newest = disks_->newest_look(pool, *mine)) step_(OwnershipSeen{pool, *newest});
+  if (const auto newest = disks_->newest_read(pool, *mine)) step_(OwnershipSeen{pool, *newest});
 }
 
 void MailboxArbiter::watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) {
-  ground_.watchdog = standing.armed;
-  ground_.bound = standing.bound;
-  ground_.fed_until = fed_until;
-  step_(ground_);
+  preconditions_.watchdog = standing.armed;
+  preconditions_.bound = standing.bound;
+  preconditions_.fed_until = fed_until;
+  step_(preconditions_);
 }
 
 void MailboxArbiter::look_for_areas() {

@@ -44,8 +44,8 @@ class MailboxArbiter {
   std::function<void(const Event&)> step_;
   std::function<const std::optional<ccm::OwnershipDecision>&(PoolIndex)> mine_;
   ccm::SystemRandom random_;
-  LeaseGround ground_;  // as last sent to the engine
-  std::size_t pools_;   // the number of pools
+  LeasePreconditions preconditions_;  // as last sent to the engine
+  std::size_t pools_;                 // the number of pools
   std::unique_ptr<OwnershipDisks> disks_;
 };
 

@@ -22,9 +22,10 @@ namespace {
 static_assert(ccm::kDiskBlockBytes == kDirectBlockBytes);
 constexpr Duration kOpenAgain = std::chrono::seconds(1);
 
-SlotSight sight_of(const std::expected<ccm::OwnershipSlot, ccm::SlotError>& slot) {
-  if (slot) return {SlotSight::State::written, *slot};
-  return {slot.error() == ccm::SlotError::blank ? SlotSight::State::blank : SlotSight::State::unreadable, {}};
+SlotObservation sight_of(const std::expected<ccm::OwnershipSlot, ccm::SlotError>& slot) {
+  if (slot) return {SlotObservation::State::written, *slot};
+  return {slot.error() == ccm::SlotError::blank ? SlotObservation::State::blank : SlotObservation::State::unreadable,
+          {}};
 }
 
 }  // namespace
@@ -64,8 +65,8 @@ struct OwnershipDisk::Shared {
   int open();
   int check_header(const Fd& on);
   int write(const DiskJob& job);
-  int read(const DiskJob& job, DiskSight& into);
-  int read_slot(const DiskJob& job, ccm::PairSide of, SlotSight& into);
+  int read(const DiskJob& job, DiskObservation& into);
+  int read_slot(const DiskJob& job, ccm::PairSide of, SlotObservation& into);
   [[nodiscard]] ccm::SlotPlace place_of(const DiskJob& job, ccm::PairSide of) const;
 };
 
@@ -115,14 +116,15 @@ int OwnershipDisk::Shared::write(const DiskJob& job) {
 
 // Returns 0 or errno. A valid slot is authentic by itself, but a blank one counts only if the disk is still this
 // pair's.
-int OwnershipDisk::Shared::read(const DiskJob& job, DiskSight& into) {
+int OwnershipDisk::Shared::read(const DiskJob& job, DiskObservation& into) {
   if (const int failed = read_slot(job, own, into.own); failed != 0) return failed;
   if (const int failed = read_slot(job, ccm::other(own), into.partner); failed != 0) return failed;
-  const bool blank = into.own.state == SlotSight::State::blank || into.partner.state == SlotSight::State::blank;
+  const bool blank =
+      into.own.state == SlotObservation::State::blank || into.partner.state == SlotObservation::State::blank;
   return blank ? check_header(disk) : 0;
 }
 
-int OwnershipDisk::Shared::read_slot(const DiskJob& job, ccm::PairSide of, SlotSight& into) {
+int OwnershipDisk::Shared::read_slot(const DiskJob& job, ccm::PairSide of, SlotObservation& into) {
   const ccm::SlotPlace place = place_of(job, of);
   if (const int failed = read_block(disk, place.block(), block); failed != 0) return failed;
   into = sight_of(ccm::decode_slot(block.bytes(), place, settings.key, settings.pools));
@@ -227,7 +229,7 @@ int OwnershipDisk::on_answers(sd_event_source*, int fd, std::uint32_t, void* con
     if (!one.without_disk) {
       self->error_ = one.answer.error;
       self->refused_ = one.refused;
-      self->made_anew_ = self->made_anew_ || (one.area && self->area_ && *one.area != *self->area_);
+      self->recreated_ = self->recreated_ || (one.area && self->area_ && *one.area != *self->area_);
       if (one.area) self->area_ = one.area;
       self->note_slots(one.answer);
     }
@@ -271,9 +273,9 @@ void OwnershipDisk::note_slots(const DiskAnswer& answer) {
 }
 
 // The first pool of which a slot is in that state.
-std::optional<PoolName> OwnershipDisk::pool_with(SlotSight::State state) const {
+std::optional<PoolName> OwnershipDisk::pool_with(SlotObservation::State state) const {
   for (PoolIndex i = 0; i < sights_.size(); ++i) {
-    const std::optional<DiskSight>& sight = sights_[i];
+    const std::optional<DiskObservation>& sight = sights_[i];
     if (sight && (sight->own.state == state || sight->partner.state == state)) return shared_->settings.pools[i];
   }
   return std::nullopt;
@@ -287,12 +289,12 @@ std::string OwnershipDisk::trouble() const {
   }
   if (silent_) return device_ + ": does not respond; check the disk and its path";
   if (error_ != 0) return device_ + ": " + std::strerror(error_) + "; check the disk and its path";
-  if (made_anew_ && pool_with(SlotSight::State::blank)) {
+  if (recreated_ && pool_with(SlotObservation::State::blank)) {
     return device_ +
            ": was reinitialized while hapaird was running, and does not count for leases yet; restart hapaird on both "
            "nodes, one at a time";
   }
-  if (const auto pool = pool_with(SlotSight::State::unreadable)) {
+  if (const auto pool = pool_with(SlotObservation::State::unreadable)) {
     return device_ + ": the ownership slot for " + pool->text() +
            " is unusable, so the disk does not count for its lease; run hapair mailbox check";
   }

@@ -47,7 +47,7 @@ struct DiskAnswer {
   DiskJob job;
   int error = 0;  // errno; ETIMEDOUT: silent; ENOTUNIQ: not this pair's, nothing was written
   Instant began;  // for a read: taken before the first request to the disk
-  DiskSight sight;
+  DiskObservation sight;
 };
 
 class OwnershipDisk {
@@ -74,7 +74,7 @@ class OwnershipDisk {
   static int on_deadline(sd_event_source* source, std::uint64_t at, void* context);
   void take(const DiskAnswer& answer, bool without_disk);
   void note_slots(const DiskAnswer& answer);
-  [[nodiscard]] std::optional<PoolName> pool_with(SlotSight::State state) const;
+  [[nodiscard]] std::optional<PoolName> pool_with(SlotObservation::State state) const;
   void watch_deadline();
 
   std::string device_;
@@ -86,8 +86,8 @@ class OwnershipDisk {
   int error_ = 0;                   // of the disk's last answer
   std::optional<ccm::DiskError> refused_;
   std::optional<ccm::DiskAreaId> area_;
-  bool made_anew_ = false;                        // the area ID has changed, so both nodes' slots are gone
-  std::vector<std::optional<DiskSight>> sights_;  // the newest of each pool
+  bool recreated_ = false;                              // the area ID has changed, so both nodes' slots are gone
+  std::vector<std::optional<DiskObservation>> sights_;  // the newest of each pool
   EventSource answers_;
   EventSource timer_;
 };

@@ -18,7 +18,7 @@ OwnershipDisks::OwnershipDisks(sd_event* loop, const OwnershipDisksSettings& set
                                                  .life = settings.life,
                                                  .patience = settings.patience,
                                                  .backoff = settings.backoff}),
-                      .look = OwnershipLook(n, own),
+                      .look = OwnershipReader(n, own),
                       .outcome = std::nullopt});
   }
   for (std::size_t disk = 0; disk < n; ++disk) {
@@ -54,7 +54,7 @@ void OwnershipDisks::look(PoolIndex pool) {
   }
 }
 
-std::optional<CompleteLook> OwnershipDisks::newest_look(PoolIndex pool, const ccm::OwnershipDecision& mine) const {
+std::optional<CompleteRead> OwnershipDisks::newest_read(PoolIndex pool, const ccm::OwnershipDecision& mine) const {
   return pools_.at(pool).look.newest(mine);
 }
 

@@ -1,5 +1,5 @@
 // Runs each pool's ballots and lease reads on the voting mailbox disks (agent/core/arbiter/ownership_ballot.h and
-// ownership_look.h), with one thread per disk. The caller chooses the proposals and interprets the results.
+// ownership_reader.h), with one thread per disk. The caller chooses the proposals and interprets the results.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "agent/core/arbiter/ownership_ballot.h"
-#include "agent/core/arbiter/ownership_look.h"
+#include "agent/core/arbiter/ownership_reader.h"
 #include "agent/core/model/model.h"
 #include "agent/mailbox/ownership_disk.h"
 #include "agent/os/event_source.h"
@@ -41,7 +41,7 @@ class OwnershipDisks {
   // Called from the loop, never from within a call to this object.
   struct Events {
     std::function<void(PoolIndex, const BallotOutcome&)> outcome;
-    std::function<void(PoolIndex)> seen;  // a disk's slots of the pool were read: newest_look() may be newer
+    std::function<void(PoolIndex)> seen;  // a disk's slots of the pool were read: newest_read() may be newer
   };
   OwnershipDisks(sd_event* loop, const OwnershipDisksSettings& settings, Events events);
   OwnershipDisks(const OwnershipDisks&) = delete;
@@ -53,8 +53,8 @@ class OwnershipDisks {
   [[nodiscard]] bool busy(PoolIndex pool) const;
   // Reads the pool's slots on each disk that has no such read pending.
   void look(PoolIndex pool);
-  // See OwnershipLook::newest().
-  [[nodiscard]] std::optional<CompleteLook> newest_look(PoolIndex pool, const ccm::OwnershipDecision& mine) const;
+  // See OwnershipReader::newest().
+  [[nodiscard]] std::optional<CompleteRead> newest_read(PoolIndex pool, const ccm::OwnershipDecision& mine) const;
   [[nodiscard]] const ccm::OwnershipDecision& decided(PoolIndex pool) const;
   // For each disk, in order; see OwnershipDisk::area().
   [[nodiscard]] std::vector<std::optional<ccm::DiskAreaId>> areas() const;
@@ -64,7 +64,7 @@ class OwnershipDisks {
  private:
   struct Pool {
     OwnershipBallot ballot;
-    OwnershipLook look;
+    OwnershipReader look;
     std::array<bool, ccm::kMaxOwnershipDisks> looking{};  // a read is pending on that disk
     std::optional<BallotOutcome> outcome;                 // delivered in the loop's next iteration
   };

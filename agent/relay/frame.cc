@@ -19,13 +19,13 @@ struct HeaderLayout {
 };
 static_assert(sizeof(HeaderLayout) + ccm::kMacBytes == kRelayOverheadBytes);
 
-ccm::Mac frame_mac(std::string_view bytes, const RelayLives& lives, const ccm::Key& key) {
+ccm::Mac frame_mac(std::string_view bytes, const RelayRunIds& lives, const ccm::Key& key) {
   return ccm::mac_of(key.derive("relay 1", {}), {std::as_bytes(std::span(&lives, 1)), std::as_bytes(std::span(bytes))});
 }
 
 }  // namespace
 
-std::string seal_frame(const RelayFrame& frame, RelayLives lives, const ccm::Key& key) {
+std::string seal_frame(const RelayFrame& frame, RelayRunIds lives, const ccm::Key& key) {
   const HeaderLayout header{kRelayMagic,
                             kRelayVersion,
                             static_cast<std::uint16_t>(frame.kind),
@@ -38,7 +38,7 @@ std::string seal_frame(const RelayFrame& frame, RelayLives lives, const ccm::Key
   return bytes.append(mac.begin(), mac.end());
 }
 
-std::optional<RelayFrame> open_frame(std::string_view bytes, RelayLives lives, const ccm::LinkKeys& keys) {
+std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds lives, const ccm::LinkKeys& keys) {
   if (bytes.size() < kRelayOverheadBytes) return std::nullopt;
   const std::string_view signed_bytes = bytes.substr(0, bytes.size() - ccm::kMacBytes);
   ccm::Mac mac{};

@@ -30,13 +30,13 @@ struct RelayFrame {
 
 // The run IDs of both hapairds. A frame from an earlier run, or one that is reflected to its sender, fails
 // authentication.
-struct RelayLives {
+struct RelayRunIds {
   std::uint64_t sender = 0;
   std::uint64_t receiver = 0;
 };
 
-std::string seal_frame(const RelayFrame& frame, RelayLives lives, const ccm::Key& key);
+std::string seal_frame(const RelayFrame& frame, RelayRunIds lives, const ccm::Key& key);
 // The input is untrusted.
-std::optional<RelayFrame> open_frame(std::string_view bytes, RelayLives lives, const ccm::LinkKeys& keys);
+std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds lives, const ccm::LinkKeys& keys);
 
 }  // namespace hapair::agent

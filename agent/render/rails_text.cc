@@ -140,7 +140,7 @@ bool is_container(const ccm::WatchdogSelfLayout& watchdog) {
   return static_cast<ccm::WatchdogKind>(watchdog.kind) == ccm::WatchdogKind::container;
 }
 
-WatchdogWords watchdog_of(const ccm::CcmSelfLayout& self) {
+WatchdogSummary watchdog_of(const ccm::CcmSelfLayout& self) {
   return {.device = std::string(ccm::name_in(self.watchdog.device)),
           .state = std::string(ccm::text_of(static_cast<ccm::WatchdogState>(self.watchdog.state))),
           .problem = ccm::problem_of(self.watchdog),
@@ -266,7 +266,7 @@ Json rails_json(const ccm::CcmSelfLayout& self, Instant now) {
           {"ports", ports}};
 }
 
-std::string judgement_text(const AgentsWord& agent, const Style& style) {
+std::string judgement_text(const OptionalStatus& agent, const Style& style) {
   if (!agent) return "\nthe partner's state is unavailable: " + agent.error() + "\n";
   const control::v1::PartnerStatus& partner = agent->partner_status();
   std::string out = fmt::format("\n{}: {}, {}\n", agent->partner(), partner.verdict(), suspicion_text(partner));
@@ -274,7 +274,7 @@ std::string judgement_text(const AgentsWord& agent, const Style& style) {
   return out;
 }
 
-Json judgement_json(const AgentsWord& agent) {
+Json judgement_json(const OptionalStatus& agent) {
   if (!agent) return {{"judgement", nullptr}, {"no_judgement", agent.error()}};
   const Json partner = json_of(agent->partner_status());
   return {{"judgement",

@@ -14,7 +14,7 @@ namespace hapair::cli {
 std::string rails_text(const ccm::CcmSelfLayout& self, Instant now, const Style& style);
 Json rails_json(const ccm::CcmSelfLayout& self, Instant now);
 
-std::string judgement_text(const AgentsWord& agent, const Style& style);
-Json judgement_json(const AgentsWord& agent);
+std::string judgement_text(const OptionalStatus& agent, const Style& style);
+Json judgement_json(const OptionalStatus& agent);
 
 }  // namespace hapair::cli

@@ -69,7 +69,7 @@ struct ClusterShare {
 };
 
 // Since when the partner had not been alive at `at_ns`, within that boot; `at_ns` if it was alive.
-std::int64_t unwell_since(const RecordsReply& records, const std::string& boot, std::int64_t at_ns) {
+std::int64_t not_alive_since(const RecordsReply& records, const std::string& boot, std::int64_t at_ns) {
   std::int64_t since_ns = at_ns;
   for (int i = records.records_size() - 1; i >= 0; --i) {
     const RecordEntry& verdict = records.records(i);
@@ -95,7 +95,7 @@ ClusterShare cluster_share(const RecordsReply& records, const std::vector<const 
   const std::int64_t first_ns = own.front()->when_ns();
   const std::int64_t last_ns = own.back()->when_ns();
   const bool returned = verdict != own.end() && field_of(**verdict, "verdict") == "alive";
-  share.from_ns = returned ? first_ns : unwell_since(records, share.boot, first_ns);
+  share.from_ns = returned ? first_ns : not_alive_since(records, share.boot, first_ns);
   share.before_ns = last_ns + (verdict == own.end() ? kPoolTailNs : kVerdictTailNs);
   for (const RecordEntry& record : records.records()) {
     if (record.boot_id() != share.boot || record.when_ns() <= last_ns) continue;

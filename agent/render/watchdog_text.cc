@@ -6,7 +6,7 @@ namespace hapair::cli {
 namespace {
 
 // Until when it is fed, and what happens then.
-std::string feeding(const WatchdogWords& watchdog, std::int64_t now_ns, const Style& style) {
+std::string feeding(const WatchdogSummary& watchdog, std::int64_t now_ns, const Style& style) {
   if (watchdog.fed_until_ns == 0) return "fed while ccmd runs";
   if (watchdog.fed_until_ns > now_ns) {
     return fmt::format("fed for another {}, unless {} extends that", duration_text(watchdog.fed_until_ns - now_ns),
@@ -19,7 +19,7 @@ std::string feeding(const WatchdogWords& watchdog, std::int64_t now_ns, const St
 
 }  // namespace
 
-std::string watchdog_text(const WatchdogWords& watchdog, std::int64_t now_ns, const Style& style) {
+std::string watchdog_text(const WatchdogSummary& watchdog, std::int64_t now_ns, const Style& style) {
   if (watchdog.state.empty() || watchdog.state == "none") return "not configured (ccm.watchdog)";
   std::string problem = toned(watchdog.problem, Tone::bad, style);
   if (watchdog.timeout_ms == 0) return problem;

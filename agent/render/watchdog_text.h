@@ -11,7 +11,7 @@
 namespace hapair::cli {
 
 // The fields that hapaird's status and ccmd's share.
-struct WatchdogWords {
+struct WatchdogSummary {
   std::string device;
   std::string state;  // absent, armed, unfit; none or empty: none is configured
   std::string problem;
@@ -21,7 +21,7 @@ struct WatchdogWords {
   bool container = false;  // it ends the container that is the node; false: it resets the machine
 };
 
-std::string watchdog_text(const WatchdogWords& watchdog, std::int64_t now_ns, const Style& style);
+std::string watchdog_text(const WatchdogSummary& watchdog, std::int64_t now_ns, const Style& style);
 
 // What a container's watchdog does not cover, unlike a device (ccm/container/node_init.h).
 std::vector<std::string_view> container_watchdog_limits();

@@ -8,8 +8,8 @@
 namespace hapair::agent {
 namespace {
 
-constexpr unsigned kLifeBits = 24;
-constexpr std::uint64_t kLifeMask = (std::uint64_t{1} << kLifeBits) - 1;
+constexpr unsigned kBootBits = 24;
+constexpr std::uint64_t kBootMask = (std::uint64_t{1} << kBootBits) - 1;
 
 using NameBytes = std::array<std::byte, 32>;
 
@@ -30,14 +30,14 @@ std::uint64_t node_bits(const ccm::Key& pair_key, const PairName& pair, const No
   const NameBytes pair_name = padded(pair);
   const NameBytes node_name = padded(node);
   const auto drawn = number_from(pair_key.derive("hapair scsi reservation node", {pair_name, node_name}));
-  return (drawn & ~kLifeMask) | (std::uint64_t{1} << kLifeBits);
+  return (drawn & ~kBootMask) | (std::uint64_t{1} << kBootBits);
 }
 
-std::uint64_t life_bits(const ccm::Key& pair_key, const NodeName& node, const BootId& boot_id) {
+std::uint64_t boot_bits(const ccm::Key& pair_key, const NodeName& node, const BootId& boot_id) {
   const NameBytes name = padded(node);
   const auto drawn =
       number_from(pair_key.derive("hapair scsi reservation life", {name, std::as_bytes(std::span(boot_id.bytes))}));
-  return drawn & kLifeMask;
+  return drawn & kBootMask;
 }
 
 }  // namespace
@@ -50,13 +50,13 @@ std::string text_of(ReservationKey key) {
 
 Keyring::Keyring(const ccm::Key& pair_key, const PairNames& names, const BootId& boot_id)
     : names_(names),
-      own_(node_bits(pair_key, names_.pair, names_.node) | life_bits(pair_key, names_.node, boot_id)),
+      own_(node_bits(pair_key, names_.pair, names_.node) | boot_bits(pair_key, names_.node, boot_id)),
       partner_node_(node_bits(pair_key, names_.pair, names_.partner)) {}
 
 KeyOwner Keyring::owner_of(ReservationKey key) const {
   if (key == own_) return KeyOwner::own;
-  const std::uint64_t node = key.value() & ~kLifeMask;
-  if (node == (own_.value() & ~kLifeMask)) return KeyOwner::own_earlier;
+  const std::uint64_t node = key.value() & ~kBootMask;
+  if (node == (own_.value() & ~kBootMask)) return KeyOwner::own_earlier;
   return node == partner_node_ ? KeyOwner::partner : KeyOwner::foreign;
 }
 

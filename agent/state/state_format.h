@@ -35,7 +35,7 @@ inline constexpr std::uint32_t kVersionWithoutDirectives = 5;
 inline constexpr std::uint32_t kOldestStateVersion = 1;
 inline constexpr std::uint32_t kFirstVersionWithOrders = 3;
 inline constexpr std::uint32_t kFirstVersionWithLeases = 4;       // earlier versions read as having no leases
-inline constexpr std::uint32_t kFirstVersionWithEarlierLife = 5;  // earlier versions read as having it set
+inline constexpr std::uint32_t kFirstVersionWithEarlierBoot = 5;  // earlier versions read as having it set
 
 struct StateHeaderLayout {
   std::uint64_t magic;
@@ -62,7 +62,7 @@ struct StatePoolLayout {
   std::uint8_t released;      // 0 or 1
   std::uint8_t held;          // 0 or 1
   std::uint8_t leased;        // 0 or 1
-  std::uint8_t earlier_life;  // 0 or 1
+  std::uint8_t earlier_boot;  // 0 or 1
   std::uint32_t lease_over_ms;
   std::uint64_t armed;
   std::array<std::uint8_t, 16> partner_boot;  // all zero: not known
@@ -77,7 +77,7 @@ static_assert(offsetof(StatePoolLayout, epoch) == 64);
 static_assert(offsetof(StatePoolLayout, claim) == 72);
 static_assert(offsetof(StatePoolLayout, released) == 80);
 static_assert(offsetof(StatePoolLayout, leased) == 82);
-static_assert(offsetof(StatePoolLayout, earlier_life) == 83);
+static_assert(offsetof(StatePoolLayout, earlier_boot) == 83);
 static_assert(offsetof(StatePoolLayout, lease_over_ms) == 84);
 static_assert(offsetof(StatePoolLayout, armed) == 88);
 

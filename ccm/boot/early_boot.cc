@@ -10,7 +10,7 @@
 namespace hapair::ccm {
 namespace {
 
-void let_go_of_terminal() {
+void detach_terminal() {
   ::setsid();
   (void)!::chdir("/");
   const Fd nothing(::open("/dev/null", O_RDWR | O_CLOEXEC));
@@ -38,7 +38,7 @@ EarlyDaemon EarlyDaemon::become(const std::function<void()>& afterwards) {
   const pid_t child = ::fork();
   if (child < 0) return daemon;  // stay in the foreground
   if (child == 0) {
-    let_go_of_terminal();
+    detach_terminal();
     return daemon;
   }
   daemon.to_parent_.reset();

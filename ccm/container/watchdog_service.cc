@@ -37,7 +37,7 @@ bool is_inside(const Fd& peer) {
 Fd new_socket() { return Fd(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)); }
 
 // Empty if the path is free or is a stale socket.
-std::string what_is_in_the_way(const std::string& path, const sockaddr_un& address) {
+std::string path_obstacle(const std::string& path, const sockaddr_un& address) {
   struct stat st{};
   if (::lstat(path.c_str(), &st) != 0) return "";
   if (!S_ISSOCK(st.st_mode)) return path + ": exists and is not a socket; it was left unchanged";
@@ -57,7 +57,7 @@ std::expected<WatchdogService, std::string> WatchdogService::open(const std::str
                            std::to_string(sizeof address.sun_path - 1) + " bytes");
   }
   std::memcpy(address.sun_path, path.c_str(), path.size() + 1);
-  if (std::string why = what_is_in_the_way(path, address); !why.empty()) return std::unexpected(std::move(why));
+  if (std::string why = path_obstacle(path, address); !why.empty()) return std::unexpected(std::move(why));
   Fd socket = new_socket();
   if (!socket.valid()) return std::unexpected(errno_text("socket"));
   if (::unlink(path.c_str()) != 0 && errno != ENOENT) return std::unexpected(errno_text(path));

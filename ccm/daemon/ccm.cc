@@ -105,7 +105,7 @@ Instant Ccm::turn(Instant now) {
     const AgentBlockLayout& agent = rails_.front().page().agent;
     for (Network& network : networks_) network.beat(now, own, agent, at_once);
   }
-  if (poison_.turn(now, rails_, clients_.poison_words())) publish(now);
+  if (poison_.turn(now, rails_, clients_.agent_poison_state())) publish(now);
   ports_.take_rails(rails_);
   if (ports_.turn(now, rails_)) publish(now);
   if (beats) {

@@ -132,9 +132,9 @@ struct Loop {
 // Moves an early ccmd to the real root when it is adopted, or is given a phase after `early`. `config` is its file in
 // the initramfs, which is deleted at the switch. The phase then becomes `root` even if no service adopts this process,
 // because the partner takes `early` as proof that nothing else runs here.
-class WayToRealRoot {
+class RootSwitch {
  public:
-  WayToRealRoot(std::string run_dir, std::string config) : run_dir_(std::move(run_dir)), config_(std::move(config)) {}
+  RootSwitch(std::string run_dir, std::string config) : run_dir_(std::move(run_dir)), config_(std::move(config)) {}
 
   void follow() {
     if (std::exchange(followed_, true)) return;
@@ -193,7 +193,7 @@ struct Around {
   std::span<Fabric* const> fabrics;
   const PortThread* ports = nullptr;
   const Clock* clock = nullptr;
-  std::optional<WayToRealRoot>* way = nullptr;
+  std::optional<RootSwitch>* way = nullptr;
 };
 
 void run(const Loop& loop, Ccm& ccm, const Around& around, ServiceNotifier& notifier) {
@@ -201,7 +201,7 @@ void run(const Loop& loop, Ccm& ccm, const Around& around, ServiceNotifier& noti
   for (const Fabric* fabric : around.fabrics) {
     if (fabric->poll_fd() >= 0) loop.watch(fabric->poll_fd());
   }
-  std::optional<WayToRealRoot>& way = *around.way;
+  std::optional<RootSwitch>& way = *around.way;
   Instant next_watchdog = around.clock->now();
   std::array<epoll_event, 16> events{};
   while (true) {
@@ -288,7 +288,7 @@ class NodeWatchdog {
     device_.emplace(held ? held->device : std::string());
     // Compare the values, because another path can hold a copy or a mount of the kernel's boot ID.
     const auto kernels = load_boot_id(kKernelsBootId);
-    const WatchdogGround ground{.kept = kept, .kernels_boot_id = kernels && *kernels == identity.boot_id};
+    const WatchdogPreconditions ground{.kept = kept, .kernels_boot_id = kernels && *kernels == identity.boot_id};
     keeper_.emplace(held, identity.config.pace, *device_, kept ? record_->table() : FedUntilTable(own_table_), running,
                     ground, clock);
   }
@@ -311,7 +311,7 @@ int serve(const Options& options, Startup& startup, Random& random, EarlyDaemon*
   auto lock = take_lock(config);
   if (!lock) return lock.error();
   save_accepted_config(options, startup);
-  std::optional<WayToRealRoot> way;
+  std::optional<RootSwitch> way;
   if (options.early) {
     way.emplace(config.run_dir, options.config);
     startup.note.pid = ::getpid();

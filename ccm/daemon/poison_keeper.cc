@@ -33,7 +33,7 @@ PoisonKeeper::PoisonKeeper(const PairConfig& config, const Clock& clock, Incarna
       taker_({config.poison.bound, config.poison.reset, kToldInPaces * config.pace}),
       giver_(own, kAgainInPaces * config.pace) {}
 
-bool PoisonKeeper::turn(Instant now, std::span<Rail> rails, const PoisonWords& agent) {
+bool PoisonKeeper::turn(Instant now, std::span<Rail> rails, const AgentPoisonState& agent) {
   const PoisonAnswerLayout before = taker_.answer();
   taker_.agent_says(agent.stopped, agent.cannot);
   take_orders(now, rails);
@@ -55,14 +55,14 @@ void PoisonKeeper::take_orders(Instant now, std::span<Rail> rails) {
 
 void PoisonKeeper::carry_out(Instant now) {
   switch (taker_.advance(now)) {
-    case PoisonTaker::Deed::none:
+    case PoisonTaker::FaultInjector::none:
       return;
-    case PoisonTaker::Deed::reset_by_sysrq:
+    case PoisonTaker::FaultInjector::reset_by_sysrq:
       say(0, "ccmd: " + partner_.text() + " sent a poison order; resetting this node by sysrq" +
                  std::string(why_reset(taker_.resets())));
       taker_.sysrq_failed(sysrq_->reset());
       [[fallthrough]];
-    case PoisonTaker::Deed::starve_watchdog:
+    case PoisonTaker::FaultInjector::starve_watchdog:
       taker_.starved(now, watchdog_->starve());
       return;
   }

@@ -26,7 +26,7 @@ class PoisonKeeper {
 
   // Call after the rails' turn and before their pages are published. Returns true if answer() has changed and must be
   // published now.
-  bool turn(Instant now, std::span<Rail> rails, const PoisonWords& agent);
+  bool turn(Instant now, std::span<Rail> rails, const AgentPoisonState& agent);
 
   [[nodiscard]] PoisonAnswerLayout answer() const { return taker_.answer(); }
   [[nodiscard]] PoisonSelfLayout self() const;

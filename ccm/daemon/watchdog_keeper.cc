@@ -35,12 +35,13 @@ std::optional<WatchdogConfig> watchdog_to_hold(const std::optional<WatchdogConfi
 }
 
 WatchdogKeeper::WatchdogKeeper(const std::optional<WatchdogConfig>& config, Duration pace, Watchdog& device,
-                               FedUntilTable table, RunningWatchdog& running, WatchdogGround ground, const Clock& clock)
+                               FedUntilTable table, RunningWatchdog& running, WatchdogPreconditions ground,
+                               const Clock& clock)
     : config_(config),
       pace_(pace),
       device_(&device),
       running_(&running),
-      ground_(ground),
+      preconditions_(ground),
       clock_(&clock),
       feed_(table) {
   if (!config_) return;
@@ -97,7 +98,7 @@ void WatchdogKeeper::tell_overdue(bool overdue) {
 void WatchdogKeeper::take_up(Instant now) {
   next_try_ = now + kRetry;
   if (feed_.overdue(now)) return fail(WatchdogState::absent, {WatchdogProblem::time_has_passed, 0});
-  if (!ground_.kept) return fail(WatchdogState::absent, {WatchdogProblem::not_kept, 0});
+  if (!preconditions_.kept) return fail(WatchdogState::absent, {WatchdogProblem::not_kept, 0});
   ran_before_ = running_->timeout_ms != 0;
   note_running();
   const Watchdog::Answer answer = device_->hold(config_->timeout, config_->pretimeout, now);
@@ -152,7 +153,7 @@ WatchdogProblem WatchdogKeeper::unfitness_of(const Watchdog::Held& held) const {
   }
   if (!held.hardware) return WatchdogProblem::software;
   if (held.kind == WatchdogKind::container) {
-    if (ground_.kernels_boot_id) return WatchdogProblem::hosts_boot_id;
+    if (preconditions_.kernels_boot_id) return WatchdogProblem::hosts_boot_id;
     if (!config_->container_covers_pools) return WatchdogProblem::processes_only;
   }
   return held.outlives_holder ? WatchdogProblem::none : WatchdogProblem::ends_with_ccm;

@@ -20,7 +20,7 @@ namespace hapair::ccm {
 std::optional<WatchdogConfig> watchdog_to_hold(const std::optional<WatchdogConfig>& configured,
                                                const RunningWatchdog& running);
 
-struct WatchdogGround {
+struct WatchdogPreconditions {
   bool kept = true;              // the clients' deadlines and the running watchdog are recorded across restarts
   bool kernels_boot_id = false;  // this node's boot ID is the kernel's, not a container's
 };
@@ -29,7 +29,7 @@ class WatchdogKeeper final : public FedUntilTaker {
  public:
   // Without `config`, it only records the clients' deadlines. All references must outlive this.
   WatchdogKeeper(const std::optional<WatchdogConfig>& config, Duration pace, Watchdog& device, FedUntilTable table,
-                 RunningWatchdog& running, WatchdogGround ground, const Clock& clock);
+                 RunningWatchdog& running, WatchdogPreconditions ground, const Clock& clock);
 
   bool take(const ClientName& name, std::int64_t until_ns) override { return feed_.take(name, until_ns); }
   [[nodiscard]] std::int64_t standing(const ClientName& name) const override { return feed_.standing(name); }
@@ -61,7 +61,7 @@ class WatchdogKeeper final : public FedUntilTaker {
   Duration pace_;
   Watchdog* device_;
   RunningWatchdog* running_;
-  WatchdogGround ground_;
+  WatchdogPreconditions preconditions_;
   const Clock* clock_;
   WatchdogFeed feed_;
   WatchdogSelfLayout self_{};

@@ -119,7 +119,7 @@ std::optional<std::span<const std::byte>> Rail::take_sealed_page() {
   return read_buffer_;
 }
 
-std::optional<PoisonSight> Rail::take_poison_sight() { return std::exchange(poison_sight_, std::nullopt); }
+std::optional<PoisonObservation> Rail::take_poison_sight() { return std::exchange(poison_sight_, std::nullopt); }
 
 std::optional<PoisonOrder> Rail::take_poison(Instant now, const PoisonOrder& newest) {
   RefusalList refusals;

@@ -71,7 +71,7 @@ class Rail {
   // The authenticated page that the last turn read. Each is returned once.
   std::optional<std::span<const std::byte>> take_sealed_page();
   // The poison fields of that page, copied when it was verified. Each is returned once.
-  std::optional<PoisonSight> take_poison_sight();
+  std::optional<PoisonObservation> take_poison_sight();
   // A session is established, so poison orders can be exchanged.
   [[nodiscard]] bool connected() const { return handshake_.session().has_value(); }
   // give_poison() sends the order in the next turn. take_poison() returns an order from this rail that is newer than
@@ -114,7 +114,7 @@ class Rail {
   RailNews news_ = RailNews::none;
   bool shows_partner_ = false;
   PageNews page_news_;
-  std::optional<PoisonSight> poison_sight_;
+  std::optional<PoisonObservation> poison_sight_;
   std::uint64_t other_versions_ = 0;  // the fabric's count at the last heartbeat
   Instant other_version_until_;
   bool sealed_ = false;

@@ -76,7 +76,7 @@ std::optional<BeatRefusal> BeatExchange::stranger(std::span<const std::byte> byt
 }
 
 std::optional<BeatRefusal> BeatExchange::out_of_turn(const BeatView& beat) {
-  if (std::ranges::find(past_lives_, beat.incarnation) != past_lives_.end()) return BeatRefusal::replayed;
+  if (std::ranges::find(past_incarnations_, beat.incarnation) != past_incarnations_.end()) return BeatRefusal::replayed;
   if (beat.incarnation != partner_.incarnation || beat.sequence > partner_.newest) return std::nullopt;
   const std::uint64_t behind = partner_.newest - beat.sequence;
   if (behind >= kWindow || ((partner_.seen >> behind) & 1U) != 0) return BeatRefusal::replayed;
@@ -129,8 +129,8 @@ void BeatExchange::accept(Instant now, const BeatView& beat, const Answer& answe
     counters_.lost += beat.sequence - partner_.newest - 1;
     mean_arrival_ = moved_mean(mean_arrival_, now - partner_.when);
   } else if (partner_.known()) {
-    past_lives_[next_past_] = partner_.incarnation;
-    next_past_ = (next_past_ + 1) % kPastLives;
+    past_incarnations_[next_past_] = partner_.incarnation;
+    next_past_ = (next_past_ + 1) % kPastIncarnations;
   }
   note_newest(now, beat, partner_);
   if (greeting_.incarnation == beat.incarnation) greeting_ = {};

@@ -78,7 +78,7 @@ class BeatExchange {
 
  private:
   static constexpr std::size_t kSentKept = 1024;
-  static constexpr std::size_t kPastLives = 8;
+  static constexpr std::size_t kPastIncarnations = 8;
   static constexpr std::size_t kWindow = 64;
 
   // The heartbeats of one incarnation of the partner's ccmd.
@@ -110,7 +110,7 @@ class BeatExchange {
   std::array<Instant, kSentKept> sent_at_{};
   Life partner_;   // the established incarnation
   Life greeting_;  // another one, which has not answered yet
-  std::array<Incarnation, kPastLives> past_lives_{};
+  std::array<Incarnation, kPastIncarnations> past_incarnations_{};
   std::size_t next_past_ = 0;
   Instant made_after_;
   Answer answer_;  // the newest; kept when it falls out of `sent_at_`

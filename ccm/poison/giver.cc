@@ -36,7 +36,7 @@ std::optional<PoisonWrite> PoisonGiver::withdrawal(Instant now, bool connected) 
   return PoisonWrite{let_go_serial_, true};
 }
 
-void PoisonGiver::sees(const PoisonSight& sight) {
+void PoisonGiver::sees(const PoisonObservation& sight) {
   sight_ = sight;
   if (!pending() || !target_) return;
   if (sight.boot_id != target_->boot_id) {

@@ -53,34 +53,34 @@ void PoisonTaker::agent_says(std::uint64_t stopped, std::uint64_t cannot) {
   agent_cannot_ = cannot == number_;
 }
 
-PoisonTaker::Deed PoisonTaker::advance(Instant now) {
+PoisonTaker::FaultInjector PoisonTaker::advance(Instant now) {
   switch (state_) {
     case PoisonState::none:
     case PoisonState::stopped:
     case PoisonState::cannot:
-      return Deed::none;
+      return FaultInjector::none;
     case PoisonState::accepted:
-      return agent_cannot_ || now >= bound_at_ ? reset() : Deed::none;
+      return agent_cannot_ || now >= bound_at_ ? reset() : FaultInjector::none;
     case PoisonState::resetting:
       if (reset_by_ && now >= *reset_by_) fail(PoisonReason::watchdog_failed, 0);
-      return Deed::none;
+      return FaultInjector::none;
   }
-  return Deed::none;
+  return FaultInjector::none;
 }
 
-PoisonTaker::Deed PoisonTaker::reset() {
+PoisonTaker::FaultInjector PoisonTaker::reset() {
   switch (settings_.reset) {
     case PoisonReset::none:
       fail(PoisonReason::no_reset, 0);
-      return Deed::none;
+      return FaultInjector::none;
     case PoisonReset::watchdog:
       state_ = PoisonState::resetting;
-      return Deed::starve_watchdog;
+      return FaultInjector::starve_watchdog;
     case PoisonReset::sysrq:
       state_ = PoisonState::resetting;
-      return Deed::reset_by_sysrq;
+      return FaultInjector::reset_by_sysrq;
   }
-  return Deed::none;
+  return FaultInjector::none;
 }
 
 void PoisonTaker::starved(Instant now, std::optional<Duration> resets_within) {

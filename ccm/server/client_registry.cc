@@ -52,7 +52,7 @@ bool send_packet(int socket, const ClientPacket& packet, std::span<const int> fd
 }
 
 // Read these before hapaird's block, because hapaird publishes the reason before it makes the request.
-PoisonWords words_of(ClientBlock& block) {
+AgentPoisonState words_of(ClientBlock& block) {
   const auto word = [](std::uint64_t& shared) {
     return std::atomic_ref<std::uint64_t>(shared).load(std::memory_order_acquire);
   };
@@ -318,8 +318,8 @@ void ClientRegistry::close(Connection& connection, ClientState end) {
     take_fed_until(slot);  // it may have cleared its deadline since the last heartbeat
     // Also keep its final answer to a poison order, and drop its own request.
     if (name_in(slot.name) == kAgentClientName && !slot.block.bytes().empty()) {
-      const PoisonWords last = words_of(*reinterpret_cast<ClientBlock*>(slot.block.bytes().data()));
-      poison_words_ = {.asked = 0, .stopped = last.stopped, .cannot = last.cannot};
+      const AgentPoisonState last = words_of(*reinterpret_cast<ClientBlock*>(slot.block.bytes().data()));
+      agent_poison_state_ = {.asked = 0, .stopped = last.stopped, .cannot = last.cannot};
     }
     if (slot.block.valid() && refused_config(*reinterpret_cast<ClientBlock*>(slot.block.bytes().data()))) {
       agent_trouble_ = kTroubleAgentConfig;
@@ -376,11 +376,11 @@ void ClientRegistry::copy_to(StatusPageLayout& page) {
       slot.stall_limit_ms = std::atomic_ref<std::uint32_t>(block.stall_limit_ms).load(std::memory_order_relaxed);
       if (name_in(slot.name) == kAgentClientName) {
         agent_trouble_ = refused_config(block) ? kTroubleAgentConfig : 0;
-        const PoisonWords words = words_of(block);
+        const AgentPoisonState words = words_of(block);
         // If hapaird died while writing, its last complete block stays.
         if (const auto agent = sequence_read(block.agent_sequence, block.agent)) {
           if (agent->serial != 0) agent_ = *agent;
-          poison_words_ = words;
+          agent_poison_state_ = words;
         }
       }
     }

@@ -88,7 +88,7 @@ class PortClients {
 };
 
 // hapaird's poison request and answer; all zero while it is not connected.
-struct PoisonWords {
+struct AgentPoisonState {
   std::uint64_t asked = 0;
   std::uint64_t stopped = 0;
   std::uint64_t cannot = 0;
@@ -123,7 +123,7 @@ class ClientRegistry final : public PortClients {
   // Reads each client's watchdog deadline at each heartbeat. Real-time.
   void take_fed_until();
   // As of the last copy of hapaird's block, so that the page already shows the basis of a request.
-  [[nodiscard]] const PoisonWords& poison_words() const { return poison_words_; }
+  [[nodiscard]] const AgentPoisonState& agent_poison_state() const { return agent_poison_state_; }
 
  private:
   struct Connection {
@@ -174,7 +174,7 @@ class ClientRegistry final : public PortClients {
   std::array<Connection, 2 * kMaxClients> connections_;
   std::array<Slot, kMaxClients> slots_;
   AgentBlockLayout agent_{};
-  PoisonWords poison_words_;
+  AgentPoisonState agent_poison_state_;
   std::function<ClientRefusal()> reload_keys_;
   std::uint8_t agent_trouble_ = 0;
 };

@@ -8,7 +8,7 @@
 namespace hapair::world {
 namespace {
 
-using agent::ClusterWord;
+using agent::ClusterNotice;
 using agent::OperatorCommand;
 using agent::PoolState;
 
@@ -41,7 +41,7 @@ void PacemakerModel::repair() {
   for (Clone& clone : clones_) clone.banned_until = {};
 }
 
-void PacemakerModel::told(NodeIndex by, ClusterWord word) { words_.push_back({by, word}); }
+void PacemakerModel::told(NodeIndex by, ClusterNotice word) { words_.push_back({by, word}); }
 
 bool PacemakerModel::runs(NodeIndex node) const {
   const auto& since = members_[node].up_since;
@@ -92,13 +92,13 @@ void PacemakerModel::hear_words() {
     Member& member = members_[partner];
     const bool counts = takes_part(word.by) && member.boots != 0;
     switch (word.word) {
-      case ClusterWord::look:  // it asks Corosync, which finds what there is
+      case ClusterNotice::look:  // it asks Corosync, which finds what there is
         if (counts && member.missed_since) member.lost = true;
         break;
-      case ClusterWord::fence:
+      case ClusterNotice::fence:
         if (counts) member.condemned = true;
         break;
-      case ClusterWord::down:
+      case ClusterNotice::down:
         if (counts) gone(partner);
         break;
     }

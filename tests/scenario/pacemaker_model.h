@@ -28,7 +28,7 @@ class PacemakerModel {
   // Every kTurn, from the world's own events, never from within a step of an engine.
   void turn();
   // What that node's agent was told to tell it; carried out at the next turn.
-  void told(NodeIndex by, agent::ClusterWord word);
+  void told(NodeIndex by, agent::ClusterNotice word);
 
   void set_ring(bool up) { ring_up_ = up; }  // Corosync's links between the nodes
   void set_fence_works(bool works) { fence_works_ = works; }
@@ -60,7 +60,7 @@ class PacemakerModel {
   };
   struct Word {
     NodeIndex by = 0;
-    agent::ClusterWord word = agent::ClusterWord::look;
+    agent::ClusterNotice word = agent::ClusterNotice::look;
   };
 
   [[nodiscard]] bool runs(NodeIndex node) const;

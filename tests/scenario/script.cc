@@ -327,10 +327,10 @@ Script::Script()
     : policy_(scenario_policy()),
       hidden_({"evidence", "implication", "resource-probed", "resource-started", "resource-stopped", "epoch-durable",
                "claim-durable", "fence-device"}) {
-  begin_anew();
+  reset_intervals();
 }
 
-void Script::begin_anew() {
+void Script::reset_intervals() {
   WorldOptions options;
   options.policy = policy_;
   options.network = network_;
@@ -419,20 +419,20 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     } else {
       return std::unexpected("no such policy");
     }
-    begin_anew();
+    reset_intervals();
     return {};
   }
   if (what == "quick-timings") {
     // Before the first boot: no silence timeout, no turns and no power queries, so that a story reaches its fence at
     // once.
     shipped_ = false;
-    begin_anew();
+    reset_intervals();
     return {};
   }
   if (what == "wiring" || what == "power-drop" || what == "firmware" || what == "fence-action") {
     // Before the first boot: wiring two-outlets, power-drop 13s, firmware 2m, fence-action reboot.
     if (const Done set = set_room(room_, words); !set) return set;
-    begin_anew();
+    reset_intervals();
     return {};
   }
   if (what == "fence-delay") {
@@ -441,7 +441,7 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     const auto delay = duration_of(words.size() > 2 ? words[2] : "");
     if (!node || !delay) return std::unexpected("fence-delay NODE TIME");
     fence_delays_.at(*node) = *delay;
-    begin_anew();
+    reset_intervals();
     return {};
   }
   if (what == "earlier-release") {
@@ -449,20 +449,20 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     const auto node = node_of(words);
     if (!node) return std::unexpected(node.error());
     without_signs_ = *node;
-    begin_anew();
+    reset_intervals();
     return {};
   }
   if (what == "with-network") {
     // Before the first boot: beats go over an IP network too.
     network_ = true;
-    begin_anew();
+    reset_intervals();
     return {};
   }
   if (what == "rails") {
     // Before the first boot: rails 1 or 2: so many, with the shipped handshake and session over them.
     if (words.size() != 2 || (words[1] != "1" && words[1] != "2")) return std::unexpected("how many rails? 1 or 2");
     rails_ = words[1] == "1" ? 1 : 2;
-    begin_anew();
+    reset_intervals();
     return {};
   }
   if (what == "cut-rail" || what == "heal-rail") {
@@ -486,7 +486,7 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     policy_.lease_arbiter = agent::LeaseArbiter::mailbox;
     policy_.lease = seconds(2);
     policy_.lease_stop = seconds(4);
-    begin_anew();
+    reset_intervals();
     return {};
   }
   if (what == "with-quorum") {
@@ -500,7 +500,7 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
       if (!slack) return std::unexpected(slack.error());
       device_slack_ = *slack;
     }
-    begin_anew();
+    reset_intervals();
     return {};
   }
   if (what == "cut-ring" || what == "heal-ring") {
@@ -512,7 +512,7 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     mailbox_beats_ = true;
     mailbox_disks_ = std::max<std::size_t>(mailbox_disks_, 1);
     policy_.beats_end = milliseconds(670);
-    begin_anew();
+    reset_intervals();
     return {};
   }
   if (what == "mailbox-record" || what == "mailbox-replay") {
@@ -541,7 +541,7 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
   if (what == "with-vetoes") {
     // Before the first boot: a veto program for each pool.
     vetoes_ = true;
-    begin_anew();
+    reset_intervals();
     return {};
   }
   if (what == "show" || what == "hide") {

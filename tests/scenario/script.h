@@ -30,7 +30,7 @@ class Script {
  private:
   std::expected<void, std::string> run_command(const std::string& line, std::vector<std::string>& log);
   void collect(std::vector<std::string>& log);
-  void begin_anew();
+  void reset_intervals();
 
   std::unique_ptr<World> world_;
   agent::EnginePolicy policy_;

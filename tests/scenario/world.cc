@@ -107,10 +107,11 @@ void World::pacemaker_turn() {
   schedule(PacemakerModel::kTurn, Scope::world, 0, [this] { pacemaker_turn(); });
 }
 
-void World::cluster_told(NodeIndex by, agent::ClusterWord word) {
+void World::cluster_told(NodeIndex by, agent::ClusterNotice word) {
   if (!nodes_[by].agent) return;
-  schedule(vary(milliseconds(100)), Scope::agent, by,
-           [this, by, word] { step(by, agent::ClusterTold{.word = word, .done = true, .took = milliseconds(100)}); });
+  schedule(vary(milliseconds(100)), Scope::agent, by, [this, by, word] {
+    step(by, agent::ClusterReported{.word = word, .done = true, .took = milliseconds(100)});
+  });
 }
 
 void World::violation(std::string text) {

@@ -205,7 +205,7 @@ class World {
   void replay_block(NodeIndex node, std::size_t disk);
   // Where the world has one.
   PacemakerModel* pacemaker() { return pacemaker_ ? &*pacemaker_ : nullptr; }
-  void cluster_told(NodeIndex by, agent::ClusterWord word);  // it has done so
+  void cluster_told(NodeIndex by, agent::ClusterNotice word);  // it has done so
   void repair_everything();  // links, disks, resources, fence devices, hung agents, paused nodes
   void advance(Duration time);
   // Until `done` or `at_most` has passed; checked after every event.
@@ -319,7 +319,7 @@ class World {
   };
   struct Mailbox {  // an agent's
     std::vector<agent::OwnershipBallot> ballots;
-    std::vector<agent::OwnershipLook> looks;
+    std::vector<agent::OwnershipReader> looks;
   };
   enum class WriteEnd : std::uint8_t {
     done,
@@ -328,7 +328,7 @@ class World {
   };
   struct MailboxDisk {
     bool lost = false;
-    std::array<std::map<agent::PoolIndex, agent::SlotSight>, 2> slots;  // of each node
+    std::array<std::map<agent::PoolIndex, agent::SlotObservation>, 2> slots;  // of each node
     std::array<std::array<ccm::DiskBlock, 2>, 2> beats{};  // of each node: the newest write, and the one before it
     std::array<std::optional<ccm::DiskBlock>, 2> recorded;
     std::array<bool, 2> replays{};
@@ -342,7 +342,7 @@ class World {
     bool partner = false;  // is a member of its ring
     bool quorate = false;
     std::uint64_t ring = 0;
-    std::uint64_t standing = 0;  // QuorumLook::standing
+    std::uint64_t standing = 0;  // QuorumCheck::standing
     Instant formed;              // nothing is delivered in that ring before
     Instant votes_until;         // that it does not have any more, of the device
   };
@@ -389,7 +389,7 @@ class World {
     LookNotes looks;
     std::unique_ptr<Mailbox> mailbox;
     std::optional<agent::FeedUntil> fed_until;  // asked of the CCM
-    std::optional<agent::LeaseGround> told_ground;
+    std::optional<agent::LeasePreconditions> told_ground;
     bool knows_corosync = false;  // how it decides; with the first look that was completed
     // Its words in the CCM's memory, and what it knows of the CCM's.
     std::uint64_t poison_asked = 0;
@@ -523,7 +523,7 @@ class World {
   // world_node.cc, again
   Duration lateness();
   bool answer_is_late(Ccm& own);
-  void look_at_self(NodeIndex node);
+  void sample_self(NodeIndex node);
   void register_agent(NodeIndex node);
   void step(NodeIndex node, const agent::Event& event);
   void carry_out(NodeIndex node, agent::EngineOutput output);
@@ -574,14 +574,14 @@ class World {
   void request_of_ballot(NodeIndex node, agent::PoolIndex pool, std::size_t disk, agent::DiskRequest request,
                          std::uint64_t round, const ccm::OwnershipSlot& slot);
   void look_at_disks(NodeIndex node, agent::PoolIndex pool);
-  [[nodiscard]] agent::DiskSight sight_of(NodeIndex node, agent::PoolIndex pool, std::size_t disk) const;
+  [[nodiscard]] agent::DiskObservation sight_of(NodeIndex node, agent::PoolIndex pool, std::size_t disk) const;
   Duration disk_time(NodeIndex node, std::size_t disk);
   [[nodiscard]] bool disk_answers(NodeIndex node, std::size_t disk) const;
   [[nodiscard]] bool disk_stalls(NodeIndex node, std::size_t disk) const;
   WriteEnd end_of_write();
   void write_late(NodeIndex node, agent::PoolIndex pool, std::size_t disk, const ccm::OwnershipSlot& slot);
   // world_quorum.cc
-  void look_at_quorum(NodeIndex node);
+  void check_quorum(NodeIndex node);
   void complete_look(NodeIndex node, Instant began, std::uint64_t life);
   void follow_corosync();
   void form_rings();

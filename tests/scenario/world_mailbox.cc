@@ -11,7 +11,7 @@ namespace hapair::world {
 namespace {
 
 using agent::DiskRequest;
-using agent::SlotSight;
+using agent::SlotObservation;
 
 constexpr Duration kRequestTime = milliseconds(2);
 constexpr Duration kDiskDeadline = milliseconds(400);
@@ -92,11 +92,12 @@ void World::write_late(NodeIndex index, agent::PoolIndex pool, std::size_t disk,
   const Duration lasts =
       kDiskDeadline + milliseconds(std::uniform_int_distribution<int>(1, kLatestWriteMs)(of_writes_));
   nodes_[index].mailbox_free_at.at(disk) += lasts;
-  const auto put = [this, index, pool, disk](const SlotSight& what) {
+  const auto put = [this, index, pool, disk](const SlotObservation& what) {
     if (disk_answers(index, disk)) disks_.at(disk).slots.at(index)[pool] = what;
   };
-  if (of_writes_() % 2 == 0) schedule(begins, Scope::node, index, [put] { put({SlotSight::State::unreadable, {}}); });
-  schedule(begins + lasts, Scope::node, index, [put, slot] { put({SlotSight::State::written, slot}); });
+  if (of_writes_() % 2 == 0)
+    schedule(begins, Scope::node, index, [put] { put({SlotObservation::State::unreadable, {}}); });
+  schedule(begins + lasts, Scope::node, index, [put, slot] { put({SlotObservation::State::written, slot}); });
 }
 
 void World::request_of_ballot(NodeIndex index, agent::PoolIndex pool, std::size_t disk, DiskRequest request,
@@ -111,11 +112,11 @@ void World::request_of_ballot(NodeIndex index, agent::PoolIndex pool, std::size_
     const bool there = answers && end != WriteEnd::late && disk_answers(index, disk);
     const bool works = there && end == WriteEnd::done;
     if (there && request == DiskRequest::write && (works || half)) {
-      disks_.at(disk).slots.at(index)[pool] =
-          works ? SlotSight{SlotSight::State::written, slot} : SlotSight{SlotSight::State::unreadable, {}};
+      disks_.at(disk).slots.at(index)[pool] = works ? SlotObservation{SlotObservation::State::written, slot}
+                                                    : SlotObservation{SlotObservation::State::unreadable, {}};
     }
     if (nodes_[index].agent_life != life) return;
-    const agent::DiskSight sight = sight_of(index, pool, disk);
+    const agent::DiskObservation sight = sight_of(index, pool, disk);
     schedule(Duration{}, Scope::agent, index, [this, index, pool, disk, request, round, works, sight] {
       agent::OwnershipBallot& ballot = nodes_[index].agent->mailbox->ballots[pool];
       carry_ballot(index, pool,
@@ -126,11 +127,11 @@ void World::request_of_ballot(NodeIndex index, agent::PoolIndex pool, std::size_
   });
 }
 
-agent::DiskSight World::sight_of(NodeIndex index, agent::PoolIndex pool, std::size_t disk) const {
+agent::DiskObservation World::sight_of(NodeIndex index, agent::PoolIndex pool, std::size_t disk) const {
   const auto sight = [&](NodeIndex writer) {
     const auto& slots = disks_.at(disk).slots.at(writer);
     const auto slot = slots.find(pool);
-    return slot == slots.end() ? SlotSight{SlotSight::State::blank, {}} : slot->second;
+    return slot == slots.end() ? SlotObservation{SlotObservation::State::blank, {}} : slot->second;
   };
   return {sight(index), sight(1 - index)};
 }
@@ -142,9 +143,9 @@ void World::look_at_disks(NodeIndex index, agent::PoolIndex pool) {
              [this, index, pool, disk, began = now_, life = nodes_[index].agent_life] {
                if (!disk_answers(index, disk) || nodes_[index].agent_life != life) return;
                // Read now; told whenever the agent comes to it.
-               const agent::DiskSight sight = sight_of(index, pool, disk);
+               const agent::DiskObservation sight = sight_of(index, pool, disk);
                schedule(Duration{}, Scope::agent, index, [this, index, pool, disk, began, sight] {
-                 agent::OwnershipLook& look = nodes_[index].agent->mailbox->looks[pool];
+                 agent::OwnershipReader& look = nodes_[index].agent->mailbox->looks[pool];
                  look.take(disk, began, sight);
                  const auto& mine = nodes_[index].agent->engine.lease_decision(pool);
                  if (!mine) return;
@@ -171,10 +172,10 @@ void World::feed_watchdog(NodeIndex index) {
   const std::vector<std::optional<ccm::DiskAreaId>> areas(options_.mailbox_disks, ccm::DiskAreaId{7});
   Agent& own = *node.agent;
   const std::uint64_t of_corosync = own.knows_corosync ? agent::quorum_digest("the world's") : 0;
-  const agent::LeaseGround ground{.watchdog = true,
-                                  .bound = kWatchdogBound,
-                                  .fed_until = node.fed_until,
-                                  .mailbox = options_.corosync ? of_corosync : agent::mailbox_digest(areas)};
+  const agent::LeasePreconditions ground{.watchdog = true,
+                                         .bound = kWatchdogBound,
+                                         .fed_until = node.fed_until,
+                                         .mailbox = options_.corosync ? of_corosync : agent::mailbox_digest(areas)};
   if (own.told_ground && own.told_ground->fed_until == ground.fed_until && own.told_ground->watchdog) return;
   own.told_ground = ground;
   step(index, ground);

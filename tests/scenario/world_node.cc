@@ -111,7 +111,7 @@ void World::ccm_tick(NodeIndex index, Incarnation incarnation) {
   }
   if (!node.ccm || node.ccm->incarnation != incarnation) return;
   if (served) {
-    if (!node.agent_hung) look_at_self(index);
+    if (!node.agent_hung) sample_self(index);
     if (node.agent && !node.agent_hung) take_in(index);
     if (node.agent && !node.agent_hung) note_look(index);
   }
@@ -155,7 +155,7 @@ bool World::answer_is_late(Ccm& own) {
 }
 
 // As agent/daemon does each second.
-void World::look_at_self(NodeIndex index) {
+void World::sample_self(NodeIndex index) {
   Node& node = nodes_[index];
   Agent& own = *node.agent;
   if (own.sample.when != Instant() && now_ - own.sample.when < seconds(1)) return;
@@ -296,7 +296,7 @@ void World::step(NodeIndex index, const agent::Event& event) {
   Node& node = nodes_[index];
   ++node.engine_steps;
   const bool tick = std::holds_alternative<agent::Tick>(event);
-  node.agent->engine.tell_wall(now_, wall(index));
+  node.agent->engine.set_wall_clock(now_, wall(index));
   carry_out(index, node.agent->engine.step(now_, event));
   if (std::holds_alternative<agent::PartnerAssessed>(event)) room_.on_partner_changed(index);
   if (std::holds_alternative<agent::Poisoned>(event)) node.agent->saw_partner = false;
@@ -370,11 +370,11 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
       ask_vetoes(index, vetoes->pool);
     } else if (const auto* ballot = std::get_if<agent::RunBallot>(&command)) {
       run_ballot(index, *ballot);
-    } else if (const auto* disks = std::get_if<agent::LookAtDisks>(&command)) {
+    } else if (const auto* disks = std::get_if<agent::ReadOwnership>(&command)) {
       look_at_disks(index, disks->pool);
-    } else if (std::holds_alternative<agent::LookAtQuorum>(command)) {
-      look_at_quorum(index);
-    } else if (const auto* told = std::get_if<agent::TellCluster>(&command)) {
+    } else if (std::holds_alternative<agent::CheckQuorum>(command)) {
+      check_quorum(index);
+    } else if (const auto* told = std::get_if<agent::ReportToCluster>(&command)) {
       // Else the script is the cluster; what it is told is in the records.
       if (pacemaker_) pacemaker_->told(index, told->word);
     } else if (const auto* feed = std::get_if<agent::FeedUntil>(&command)) {

@@ -29,9 +29,9 @@ void World::poison_turn(NodeIndex index, bool sees_partner) {
   const bool keys = rails_ || (!node.wrong_key && !nodes_[1 - index].wrong_key);
   if (const auto write = own.poison_giver.advance(now_, keys && own.session.value() != 0)) give_poison(index, *write);
   switch (own.poison_taker.advance(now_)) {
-    case ccm::PoisonTaker::Deed::none:
+    case ccm::PoisonTaker::FaultInjector::none:
       return;
-    case ccm::PoisonTaker::Deed::starve_watchdog:
+    case ccm::PoisonTaker::FaultInjector::starve_watchdog:
       node.starved = true;
       own.poison_taker.starved(now_, 2 * kWatchdogTime + seconds(1));
       // The device itself, where the mailbox disks have given the world none (world_mailbox.cc).
@@ -39,7 +39,7 @@ void World::poison_turn(NodeIndex index, bool sees_partner) {
       return schedule(kWatchdogTime, Scope::world, index, [this, index, life = node.power_life] {
         if (nodes_[index].power_life == life) reset_by(index, "the watchdog");
       });
-    case ccm::PoisonTaker::Deed::reset_by_sysrq:
+    case ccm::PoisonTaker::FaultInjector::reset_by_sysrq:
       return reset_by(index, "sysrq");
   }
 }
@@ -62,7 +62,7 @@ void World::take_poison(NodeIndex index) {
 
 void World::see_poisoned(NodeIndex index) {
   Ccm& own = *nodes_[index].ccm;
-  const auto sees = [&own](const ccm::PoisonSight& sight) {
+  const auto sees = [&own](const ccm::PoisonObservation& sight) {
     own.poison_taker.sees_giver(sight.incarnation);
     own.poison_giver.sees(sight);
   };

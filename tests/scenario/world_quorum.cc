@@ -118,7 +118,7 @@ bool World::counts_votes(NodeIndex node) const {
   return (vote_ && *vote_ == node) || now_ < corosync_.at(node).votes_until;
 }
 
-void World::look_at_quorum(NodeIndex index) {
+void World::check_quorum(NodeIndex index) {
   if (!corosync_.at(index).running) return;  // never answered
   complete_look(index, now_, nodes_[index].agent_life);
 }
@@ -131,12 +131,12 @@ void World::complete_look(NodeIndex index, Instant began, std::uint64_t life) {
     const Corosync& then = corosync_.at(index);
     if (nodes_[index].agent_life != life || !then.running) return;
     if (then.ring != ring) return complete_look(index, began, life);
-    const agent::QuorumLook look{.began = began,
-                                 .quorate = then.quorate,
-                                 .partner_member = then.partner,
-                                 .standing = then.standing,
-                                 .slack = options_.device_slack,
-                                 .ring = fmt::format("{}.{}", index + 1, then.ring)};
+    const agent::QuorumCheck look{.began = began,
+                                  .quorate = then.quorate,
+                                  .partner_member = then.partner,
+                                  .standing = then.standing,
+                                  .slack = options_.device_slack,
+                                  .ring = fmt::format("{}.{}", index + 1, then.ring)};
     schedule(Duration{}, Scope::agent, index, [this, index, look] {
       Agent& asker = *nodes_[index].agent;
       if (!std::exchange(asker.knows_corosync, true) && asker.told_ground) {

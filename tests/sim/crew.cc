@@ -72,7 +72,7 @@ int status_of(pid_t child) {
   return status;
 }
 
-bool went_well(int status) { return WIFEXITED(status) && WEXITSTATUS(status) == 0; }
+bool exited_cleanly(int status) { return WIFEXITED(status) && WEXITSTATUS(status) == 0; }
 
 void write_all(int fd, const std::string& text) {
   for (std::size_t done = 0; done < text.size();) {
@@ -92,7 +92,7 @@ std::string read_all(int fd) {
 }
 
 // Each seed below the lowest that fails is run, so what is found does not depend on the number of processes.
-void run_share(const Crew& crew, unsigned job, SharedBoard& board, int out) {
+void run_share(const BoundedPool& crew, unsigned job, SharedBoard& board, int out) {
   Tally tally;
   for (std::uint64_t i = board->started++; i < crew.runs && crew.first + i < board->failing.load();
        i = board->started++) {
@@ -107,8 +107,8 @@ void run_share(const Crew& crew, unsigned job, SharedBoard& board, int out) {
 
 }  // namespace
 
-CrewResult run_crew(const Crew& given) {
-  Crew crew = given;
+CrewResult run_crew(const BoundedPool& given) {
+  BoundedPool crew = given;
   crew.jobs = static_cast<unsigned>(std::min<std::uint64_t>({crew.jobs, crew.runs, kMostJobs}));
   SharedBoard board;
   struct Member {
@@ -132,7 +132,7 @@ CrewResult run_crew(const Crew& given) {
   for (unsigned job = 0; job < crew.jobs; ++job) {
     result.tally.add(Tally::parse(read_all(members[job].in)));
     close(members[job].in);
-    if (!went_well(status_of(members[job].process))) board->found(board->seed.at(job).load());
+    if (!exited_cleanly(status_of(members[job].process))) board->found(board->seed.at(job).load());
   }
   if (board->failing != UINT64_MAX) result.failing = board->failing.load();
   return result;
@@ -146,7 +146,7 @@ bool fails(const world::Plan& plan) {
     Tally tally;
     _exit(run_counted(plan, tally).empty() ? 0 : kViolated);
   }
-  return !went_well(status_of(process));
+  return !exited_cleanly(status_of(process));
 }
 
 void tell_apart(const std::function<void()>& tell) {

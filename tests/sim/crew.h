@@ -10,7 +10,7 @@
 
 namespace hapair::sim {
 
-struct Crew {
+struct BoundedPool {
   std::uint64_t first = 1;
   std::uint64_t runs = 1;
   unsigned jobs = 1;
@@ -24,7 +24,7 @@ struct CrewResult {
   std::optional<std::uint64_t> failing;
 };
 
-CrewResult run_crew(const Crew& crew);
+CrewResult run_crew(const BoundedPool& crew);
 // In a process of its own; true where it shows a violation or ends itself.
 bool fails(const world::Plan& plan);
 // What `tell` prints is printed, also where it ends the process it runs in; how that ended is told too.

@@ -18,7 +18,7 @@
 
 namespace {
 
-using hapair::sim::Crew;
+using hapair::sim::BoundedPool;
 using hapair::sim::CrewResult;
 using hapair::sim::Tally;
 
@@ -121,8 +121,8 @@ int run_many(const Arguments& arguments) {
     const double left_s = elapsed_s * static_cast<double>(*arguments.runs - finished) / static_cast<double>(finished);
     fmt::print(stderr, "[{}/{}] runs, about {:.0f} s left\n", finished, *arguments.runs, left_s);
   };
-  const Crew crew{arguments.first, *arguments.runs, arguments.jobs,
-                  [&](std::uint64_t seed) { return plan_of(seed, arguments); }, show_progress};
+  const BoundedPool crew{arguments.first, *arguments.runs, arguments.jobs,
+                         [&](std::uint64_t seed) { return plan_of(seed, arguments); }, show_progress};
   const CrewResult result = hapair::sim::run_crew(crew);
   const double wall_s = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
   const bool explained = arguments.brief || print_summary(result.tally, wall_s, cpu_seconds_of_children());

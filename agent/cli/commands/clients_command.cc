@@ -52,7 +52,7 @@ Exit show_clients(const Common& common) {
     return complain(common,
                     {Exit::failed, "ccmd is not publishing its status and may be hung; run: systemctl status ccmd"});
   }
-  const AgentsWord agent = agents_word(common);
+  const OptionalStatus agent = optional_status(common);
   NodeClients own{.node = agent ? agent->node() : "",
                   .problem = "",
                   .clients = client_rows(first.self->clients, second.self->clients, kApart, kName)};

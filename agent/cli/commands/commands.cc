@@ -135,7 +135,7 @@ Exit show_rails(const Common& common) {
     return complain(common,
                     {Exit::failed, "ccmd is not publishing its status and may be hung; run: systemctl status ccmd"});
   const Instant now = clock.now();
-  const AgentsWord agent = agents_word(common);
+  const OptionalStatus agent = optional_status(common);
   if (common.json) {
     Json json = rails_json(*self, now);
     json.update(judgement_json(agent));

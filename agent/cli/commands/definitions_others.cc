@@ -69,7 +69,7 @@ namespace {
 
 // Lists pool or node names for shell completion. Prints nothing if hapaird does not answer.
 Exit print_names(const Common& common, const std::string& kind) {
-  const AgentsWord agent = agents_word(common);
+  const OptionalStatus agent = optional_status(common);
   if (!agent) return Exit::ok;
   if (kind == "PARTNER") print(agent->partner() + "\n");
   for (const auto& pool : agent->pools()) {

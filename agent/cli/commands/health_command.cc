@@ -7,7 +7,7 @@ namespace hapair::cli {
 namespace {
 
 Exit show_health(const Common& common) {
-  const AgentsWord status = agents_word(common);
+  const OptionalStatus status = optional_status(common);
   control::v1::Health health;
   if (status && status->has_health()) {
     health = status->health();

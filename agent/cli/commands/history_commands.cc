@@ -82,7 +82,7 @@ Exit show_why(const Common& common, std::uint64_t decision) {
                                             : fmt::format("decision {} is not in the event log", decision);
     return complain(common, {Exit::failed, which + "; hapair events lists what is kept"});
   }
-  const AgentsWord agent = agents_word(common);
+  const OptionalStatus agent = optional_status(common);
   const std::string arbiter = agent ? agent->arbiter() : "";
   const RecordsReply partner = related_events(chosen, partner_events(common, {}).value_or(RecordsReply()));
   if (common.json) {

@@ -34,7 +34,7 @@ Exit operate(const Common& common, const std::string& action, const OperationOpt
 
 Exit move_pool(const Common& common, const OperationOptions& options) {
   const Wait wait = [&options](const Common& same, std::uint64_t decision) -> std::expected<Outcome, Failure> {
-    const AgentsWord status = agents_word(same);
+    const OptionalStatus status = optional_status(same);
     const bool here = status && status->node() == options.node;
     auto moved =
         wait_for_move(here ? DecisionWatch::Goal::served_here : DecisionWatch::Goal::served_by_partner)(same, decision);

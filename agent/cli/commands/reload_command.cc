@@ -63,7 +63,7 @@ std::expected<control::v1::ConfigurationStatus, Failure> wait_for_reload(const C
   constexpr Duration kLongestRestart = std::chrono::seconds(30);
   const SystemClock clock;
   for (Instant answered_at = clock.now();; ::usleep(50'000)) {
-    const AgentsWord status = agents_word(common);
+    const OptionalStatus status = optional_status(common);
     if (status && !status->configuration().reloading()) return status->configuration();
     if (status) answered_at = clock.now();
     if (clock.now() - answered_at > kLongestRestart)

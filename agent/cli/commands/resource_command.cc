@@ -63,7 +63,7 @@ std::expected<Outcome, Failure> wait_for_restart(const Common& common, std::uint
 }
 
 Exit restart_resource(const Common& common, const ResourceOptions& options) {
-  const AgentsWord status = agents_word(common);
+  const OptionalStatus status = optional_status(common);
   const control::v1::PoolStatus* pool = status ? pool_named(*status, options.pool()) : nullptr;
   const bool remote = pool != nullptr && pool->partner_state() == "serving" && status->arbiter() != "pacemaker";
   const Ask asker = remote ? ask_partner_daemon : ask;

@@ -41,7 +41,7 @@ std::expected<StatusReply, Failure> wait_for_status(const Common& common, const 
                                                     const std::function<bool(const StatusReply&)>& done) {
   const SystemClock clock;
   for (const Instant end = clock.now() + kRestartTimeout; clock.now() < end; ::usleep(100'000)) {
-    if (const AgentsWord status = agents_word(common); status && done(*status)) return *status;
+    if (const OptionalStatus status = optional_status(common); status && done(*status)) return *status;
   }
   return std::unexpected(Failure{Exit::failed, "timed out waiting until " + what + "; see hapair status"});
 }

@@ -15,9 +15,9 @@ constexpr Duration kEvery = std::chrono::milliseconds(500);
 constexpr std::uint32_t kMostRecords = 200;  // more than any screen has lines
 
 // Reuses one connection while it lasts.
-class Asker {
+class StatusPoller {
  public:
-  explicit Asker(const Common& common) : common_(&common) {}
+  explicit StatusPoller(const Common& common) : common_(&common) {}
 
   std::expected<void, Failure> look(TopView& view) {
     if (!client_) {
@@ -51,7 +51,7 @@ Exit show_top(const Common& common) {
   if (const std::string why = Screen::missing(); !why.empty()) {
     return complain(common, {Exit::usage, why + "; use hapair status or hapair events --follow instead"});
   }
-  Asker asker(common);
+  StatusPoller asker(common);
   TopView view;
   // Connect before switching screens, so that an error stays visible.
   if (const auto first = asker.look(view); !first) return complain(common, first.error());

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "agent/cli/mailbox/mailbox_disk.h"
+#include "agent/cli/mailbox/mailbox_observation.h"
 #include "agent/cli/mailbox/mailbox_pools.h"
-#include "agent/cli/mailbox/mailbox_sight.h"
 #include "agent/config/agent_config.h"
 #include "agent/render/answer.h"
 #include "agent/render/text.h"
@@ -35,11 +35,12 @@ struct Chosen {
     const auto found = std::ranges::find(pair.networks, disk.device, &ccm::NetworkConfig::device);
     return static_cast<std::uint8_t>(found - pair.networks.begin());
   }
-  [[nodiscard]] MailboxSight look(const ccm::NetworkConfig& disk, const ccm::PairKeys& keys) const {
-    return look_at_mailbox(disk.device, of(), number_of(disk), keys.link(), patience_of(disk));
+  [[nodiscard]] MailboxObservation look(const ccm::NetworkConfig& disk, const ccm::PairKeys& keys) const {
+    return observe_mailbox(disk.device, of(), number_of(disk), keys.link(), patience_of(disk));
   }
   // Empty if the disk is unreadable or does not vote.
-  [[nodiscard]] std::optional<PoolsOnDisk> look_at_ownership(const ccm::NetworkConfig& disk, const MailboxSight& sight,
+  [[nodiscard]] std::optional<PoolsOnDisk> look_at_ownership(const ccm::NetworkConfig& disk,
+                                                             const MailboxObservation& sight,
                                                              const ccm::Key& key) const {
     const auto deciding = agent::deciding_disks(pair);
     const auto place = std::ranges::find(deciding, disk.device);
@@ -81,7 +82,7 @@ std::expected<Chosen, Exit> choose(const Common& common, const std::vector<std::
 }
 
 // What is wrong with the disk, and what to do; empty where nothing is.
-std::string trouble_of(const ccm::NetworkConfig& disk, const MailboxSight& sight) {
+std::string trouble_of(const ccm::NetworkConfig& disk, const MailboxObservation& sight) {
   if (sight.not_ours) {
     return disk.device + ": " + std::string(text_of(*sight.not_ours)) +
            ". To prepare it for this pair, run: hapair mailbox init " + disk.device +
@@ -101,28 +102,28 @@ std::string trouble_of(const ccm::NetworkConfig& disk, const MailboxSight& sight
   }
 }
 
-std::string sentence_of(const BlockSight& block, Duration span) {
+std::string sentence_of(const BlockObservation& block, Duration span) {
   const auto beat_text = [&] {
     return fmt::format("heartbeat {} of incarnation {}, phase {}, hapaird {}", block.last->sequence,
                        block.last->incarnation.value(), ccm::text_of(block.last->news.phase),
                        ccm::text_of(block.last->news.agent_state));
   };
   switch (block.state) {
-    case BlockSight::State::blank:
+    case BlockObservation::State::blank:
       return "no heartbeat written yet";
-    case BlockSight::State::garbage:
+    case BlockObservation::State::garbage:
       return "its block does not hold a heartbeat of this node";
-    case BlockSight::State::forged:
+    case BlockObservation::State::forged:
       return "its block failed authentication; compare the two key files. After a key change this lasts until the node "
              "writes its next heartbeat";
-    case BlockSight::State::version:
+    case BlockObservation::State::version:
       return "its heartbeat has a different format version; install the same hapair version on both nodes";
-    case BlockSight::State::misdirected:
+    case BlockObservation::State::misdirected:
       return "its heartbeat belongs to another disk or network; list ccm.networks and ccm.mailbox_disks in the same "
              "order on both nodes";
-    case BlockSight::State::beats:
+    case BlockObservation::State::beats:
       return fmt::format("active: {}", beat_text());
-    case BlockSight::State::stands:
+    case BlockObservation::State::stands:
       return fmt::format("no change for at least {:.0f} ms: {}", ms_of(span), beat_text());
   }
   return {};
@@ -134,12 +135,12 @@ std::string reads_text(const std::vector<Duration>& reads) {
                      ms_of(reads[reads.size() / 2]), ms_of(reads.back()), reads.size());
 }
 
-Json json_of(const ccm::NetworkConfig& disk, const MailboxSight& sight, const std::optional<PoolsOnDisk>& pools) {
+Json json_of(const ccm::NetworkConfig& disk, const MailboxObservation& sight, const std::optional<PoolsOnDisk>& pools) {
   Json out{{"name", disk.name.text()}, {"device", disk.device}, {"ours", !sight.not_ours && sight.error == 0}};
   out["problem"] = trouble_of(disk, sight);
   out["looked_ms"] = ms_of(sight.span);
   Json nodes = Json::array();
-  for (const BlockSight& block : sight.blocks) {
+  for (const BlockObservation& block : sight.blocks) {
     if (!sight.whole()) break;
     Json node{{"node", block.node.text()}, {"state", std::string(text_of(block.state))}};
     if (block.last) {
@@ -164,7 +165,7 @@ Json json_of(const ccm::NetworkConfig& disk, const MailboxSight& sight, const st
   return out;
 }
 
-void print_sight(const Chosen& chosen, const ccm::NetworkConfig& disk, const MailboxSight& sight,
+void print_sight(const Chosen& chosen, const ccm::NetworkConfig& disk, const MailboxObservation& sight,
                  const std::optional<PoolsOnDisk>& pools) {
   if (const std::string trouble = trouble_of(disk, sight); !trouble.empty()) {
     print(fmt::format("  {}\n", trouble));
@@ -173,14 +174,14 @@ void print_sight(const Chosen& chosen, const ccm::NetworkConfig& disk, const Mai
   print(fmt::format("  mailbox area of pair {}, version {}, {} blocks of {} bytes\n", chosen.pair.pair.view(),
                     ccm::kDiskVersion, ccm::kDiskBlocks, ccm::kDiskBlockBytes));
   const std::size_t columns = std::max(chosen.pair.node.view().size(), chosen.pair.partner.view().size());
-  for (const BlockSight& block : sight.blocks) {
+  for (const BlockObservation& block : sight.blocks) {
     print(fmt::format("  {}  {}\n", padded(block.node.view(), columns), sentence_of(block, sight.span)));
   }
   print(pools ? text_of(*pools) : "  not used for arbitration, because the number of disks is even\n");
   print(fmt::format("  a direct read takes {}\n", reads_text(sight.reads)));
 }
 
-std::vector<std::string> problems_of(const ccm::NetworkConfig& disk, const MailboxSight& sight) {
+std::vector<std::string> problems_of(const ccm::NetworkConfig& disk, const MailboxObservation& sight) {
   std::vector<std::string> problems = problems_of_device(disk.device);
   if (const std::string trouble = trouble_of(disk, sight); !trouble.empty() && sight.error != ENOENT) {
     problems.push_back(trouble);
@@ -192,9 +193,9 @@ std::vector<std::string> problems_of(const ccm::NetworkConfig& disk, const Mailb
                     "pace_ms or use a faster path",
                     disk.device, ms_of(usual), kAccessesABeat, ms_of(disk.pace)));
   }
-  for (const BlockSight& block : sight.blocks) {
-    const bool right = block.state == BlockSight::State::blank || block.state == BlockSight::State::beats ||
-                       block.state == BlockSight::State::stands;
+  for (const BlockObservation& block : sight.blocks) {
+    const bool right = block.state == BlockObservation::State::blank || block.state == BlockObservation::State::beats ||
+                       block.state == BlockObservation::State::stands;
     if (sight.whole() && !right) {
       problems.push_back(fmt::format("{}: {}: {}", disk.device, block.node.view(), sentence_of(block, sight.span)));
     }
@@ -243,7 +244,7 @@ Exit show_mailboxes(const Common& common, const std::vector<std::string>& device
       print(fmt::format("{}: {}\n", disk.title(), disk.device));
       std::fflush(stdout);  // a hung disk may block this program
     }
-    const MailboxSight sight = chosen->look(disk, *key);
+    const MailboxObservation sight = chosen->look(disk, *key);
     const auto pools = chosen->look_at_ownership(disk, sight, key->storage);
     if (!sight.whole() || (pools && pools->error != 0)) exit = Exit::failed;
     if (common.json) {
@@ -265,7 +266,7 @@ Exit check_mailboxes(const Common& common, const std::vector<std::string>& devic
   std::vector<std::string> notes;
   for (std::size_t i = 0; i < chosen->disks.size(); ++i) {
     const ccm::NetworkConfig& disk = chosen->disks[i];
-    const MailboxSight sight = chosen->look(disk, *key);
+    const MailboxObservation sight = chosen->look(disk, *key);
     std::vector<std::string> found = problems_of(disk, sight);
     if (const auto pools = chosen->look_at_ownership(disk, sight, key->storage)) {
       const std::vector<std::string> unusable = problems_of(*pools);

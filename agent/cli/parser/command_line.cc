@@ -121,16 +121,16 @@ arguments::Command CommandLine::add_hidden(const std::string& name, std::functio
   return command;
 }
 
-CommandWords CommandLine::words_of(arguments::Command app, const std::string& name) const {
+CommandDescription CommandLine::words_of(arguments::Command app, const std::string& name) const {
   const Help& help = help_.at(app);
-  CommandWords words{.name = name,
-                     .what = help.what,
-                     .notes = help.notes,
-                     .example = help.example,
-                     .endings = help.endings,
-                     .options = {},
-                     .arguments = {},
-                     .commands = {}};
+  CommandDescription words{.name = name,
+                           .what = help.what,
+                           .notes = help.notes,
+                           .example = help.example,
+                           .endings = help.endings,
+                           .options = {},
+                           .arguments = {},
+                           .commands = {}};
   for (const arguments::OptionInfo& option : app.options()) {
     auto& list = option.positional ? words.arguments : words.options;
     list.push_back({.names = option.names,

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/cli/parser/command_words.h"
+#include "agent/cli/parser/command_description.h"
 #include "agent/client/contact.h"
 #include "ccm/arguments/arguments.h"
 
@@ -43,14 +43,14 @@ class CommandLine {
   // The options that all commands share. They are parsed before a command runs.
   [[nodiscard]] Common& common() { return common_; }
   [[nodiscard]] const Common& common() const { return common_; }
-  [[nodiscard]] CommandWords words() const { return words_of(parser_.root(), ""); }
+  [[nodiscard]] CommandDescription words() const { return words_of(parser_.root(), ""); }
 
   // The program's exit status.
   int run(int argc, char** argv);
 
  private:
   arguments::Command add_below(arguments::Command above, const std::string& name, Help help);
-  [[nodiscard]] CommandWords words_of(arguments::Command app, const std::string& name) const;
+  [[nodiscard]] CommandDescription words_of(arguments::Command app, const std::string& name) const;
 
   arguments::Parser parser_;
   Common common_;

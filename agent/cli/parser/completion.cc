@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "agent/cli/parser/command_words.h"
+#include "agent/cli/parser/command_description.h"
 
 namespace hapair::cli {
 namespace {
@@ -19,9 +19,9 @@ std::string last_word(const std::string& name) { return name.substr(name.rfind('
 // ---- bash ---------------------------------------------------------------------------------------------------------
 
 // "--json --last:NUMBER": each option, and what its value is.
-std::string bash_options(const std::vector<OptionWords>& options) {
+std::string bash_options(const std::vector<OptionDescription>& options) {
   std::string out;
-  for (const OptionWords& option : options) {
+  for (const OptionDescription& option : options) {
     for (const std::string& name : option.names) {
       out += (out.empty() ? "" : " ") + name + (option.value.empty() ? "" : ":" + option.value);
     }
@@ -29,16 +29,16 @@ std::string bash_options(const std::vector<OptionWords>& options) {
   return out;
 }
 
-void add_bash_cases(const CommandWords& command, std::string& out) {
+void add_bash_cases(const CommandDescription& command, std::string& out) {
   std::string below;
-  for (const CommandWords& each : command.commands) below += (below.empty() ? "" : " ") + last_word(each.name);
+  for (const CommandDescription& each : command.commands) below += (below.empty() ? "" : " ") + last_word(each.name);
   std::string arguments;
-  for (const OptionWords& argument : command.arguments) {
+  for (const OptionDescription& argument : command.arguments) {
     arguments += (arguments.empty() ? "" : " ") + argument.value + (argument.many ? "..." : "");
   }
   out += fmt::format("    {})\n      commands={} options={} arguments={}\n      ;;\n", in_quotes(command.name),
                      in_quotes(below), in_quotes(bash_options(command.options)), in_quotes(arguments));
-  for (const CommandWords& each : command.commands) add_bash_cases(each, out);
+  for (const CommandDescription& each : command.commands) add_bash_cases(each, out);
 }
 
 constexpr const char* kBashHead =
@@ -140,17 +140,17 @@ std::string zsh_function(const std::string& name) {
   return out;
 }
 
-void add_zsh_functions(const CommandWords& command, std::string& out) {
-  for (const CommandWords& each : command.commands) add_zsh_functions(each, out);
+void add_zsh_functions(const CommandDescription& command, std::string& out) {
+  for (const CommandDescription& each : command.commands) add_zsh_functions(each, out);
   std::string specs;
-  for (const OptionWords& option : command.options) {
+  for (const OptionDescription& option : command.options) {
     for (const std::string& name : option.names) {
       std::string spec = name + "[" + escaped(option.what) + "]";
       if (!option.value.empty()) spec += ":" + escaped(option.value) + ":" + zsh_action(option.value);
       specs += " \\\n    " + in_quotes(spec);
     }
   }
-  for (const OptionWords& argument : command.arguments) {
+  for (const OptionDescription& argument : command.arguments) {
     specs += " \\\n    " + in_quotes((argument.many ? "*:" : (argument.required ? ":" : "::")) +
                                      escaped(argument.names.front()) + ":" + zsh_action(argument.value));
   }
@@ -163,12 +163,12 @@ void add_zsh_functions(const CommandWords& command, std::string& out) {
   if (command.name.empty()) out += "  local hapair=$words[1]\n";
   out += "  _arguments -C" + specs + " \\\n    '1: :->command' '*:: :->rest'\n";
   out += "  case $state in\n    command)\n      local -a commands=(\n";
-  for (const CommandWords& each : command.commands) {
+  for (const CommandDescription& each : command.commands) {
     std::string described = last_word(each.name) + ":" + each.what;
     out += "        " + in_quotes(described) + "\n";
   }
   out += "      )\n      _describe command commands\n      ;;\n    rest)\n      case $words[1] in\n";
-  for (const CommandWords& each : command.commands) {
+  for (const CommandDescription& each : command.commands) {
     out += fmt::format("        {}) {} ;;\n", last_word(each.name), zsh_function(each.name));
   }
   out += "      esac\n      ;;\n  esac\n}\n";
@@ -176,13 +176,13 @@ void add_zsh_functions(const CommandWords& command, std::string& out) {
 
 }  // namespace
 
-std::string bash_completion(const CommandWords& hapair) {
+std::string bash_completion(const CommandDescription& hapair) {
   std::string out = kBashHead;
   add_bash_cases(hapair, out);
   return out + kBashRest;
 }
 
-std::string zsh_completion(const CommandWords& hapair) {
+std::string zsh_completion(const CommandDescription& hapair) {
   std::string out =
       "#compdef hapair\n"
       "# Completes hapair's commands in zsh. Generated from hapair's command definitions.\n\n"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "agent/cli/parser/command_words.h"
+#include "agent/cli/parser/command_description.h"
 
 namespace hapair::cli {
 namespace {
@@ -34,22 +34,22 @@ std::string italic(std::string_view text) { return "\\fI" + plain(text) + "\\fR"
 std::string in_brackets(const std::string& text, bool required) { return required ? text : "[" + text + "]"; }
 
 // The first long name.
-const std::string& long_name(const OptionWords& option) {
+const std::string& long_name(const OptionDescription& option) {
   const auto it = std::ranges::find_if(option.names, [](const std::string& name) { return name.starts_with("--"); });
   return it == option.names.end() ? option.names.front() : *it;
 }
 
-bool of_every_command(const OptionWords& option) {
+bool of_every_command(const OptionDescription& option) {
   return long_name(option) == "--help" || long_name(option) == "--json";
 }
 
 // "hapair takeover [pools...] [--force]"
-std::string synopsis(const CommandWords& command) {
+std::string synopsis(const CommandDescription& command) {
   std::string out = bold(command.name.empty() ? "hapair" : "hapair " + command.name);
-  for (const OptionWords& argument : command.arguments) {
+  for (const OptionDescription& argument : command.arguments) {
     out += " " + in_brackets(italic(argument.names.front()) + (argument.many ? "..." : ""), argument.required);
   }
-  for (const OptionWords& option : command.options) {
+  for (const OptionDescription& option : command.options) {
     if (of_every_command(option) || long_name(option) == "--version") continue;
     out += " " + in_brackets(bold(long_name(option)) + (option.value.empty() ? "" : " " + italic(option.value)),
                              option.required);
@@ -57,9 +57,9 @@ std::string synopsis(const CommandWords& command) {
   return out;
 }
 
-std::string paragraphs(const std::vector<OptionWords>& options) {
+std::string paragraphs(const std::vector<OptionDescription>& options) {
   std::string out;
-  for (const OptionWords& option : options) {
+  for (const OptionDescription& option : options) {
     std::string names;
     const bool argument = !option.names.front().starts_with('-');
     for (const std::string& name : option.names) {
@@ -73,7 +73,7 @@ std::string paragraphs(const std::vector<OptionWords>& options) {
   return out;
 }
 
-std::string endings(const CommandWords& command) {
+std::string endings(const CommandDescription& command) {
   std::string out;
   for (const Ending& ending : command.endings) {
     out += fmt::format("{}{} {}", out.empty() ? "" : ", ", ending.status, plain(ending.when));
@@ -81,7 +81,7 @@ std::string endings(const CommandWords& command) {
   return out;
 }
 
-void add_command(CommandWords command, const std::string& usual_endings, std::string& out) {
+void add_command(CommandDescription command, const std::string& usual_endings, std::string& out) {
   std::erase_if(command.options, of_every_command);
   if (command.commands.empty()) {
     out += ".SS " + plain(command.name) + "\n" + synopsis(command) + "\n.PP\n" + plain(command.what) + "\n";
@@ -91,7 +91,7 @@ void add_command(CommandWords command, const std::string& usual_endings, std::st
     if (endings(command) != usual_endings) out += ".PP\nExit status: " + endings(command) + "\n";
     return;
   }
-  for (const CommandWords& each : command.commands) add_command(each, usual_endings, out);
+  for (const CommandDescription& each : command.commands) add_command(each, usual_endings, out);
 }
 
 }  // namespace
@@ -104,7 +104,7 @@ std::string endings_text(const std::vector<Ending>& endings, const std::string& 
   return out;
 }
 
-std::string manual_page(const CommandWords& hapair, const std::string& version) {
+std::string manual_page(const CommandDescription& hapair, const std::string& version) {
   std::string out = fmt::format(
       ".\\\" Generated from hapair's command definitions.\n"
       ".TH HAPAIR 1 \"\" \"hapair {}\" \"hapair\"\n"
@@ -122,7 +122,7 @@ std::string manual_page(const CommandWords& hapair, const std::string& version) 
       plain(version), synopsis(hapair), italic("COMMAND"), paragraphs(hapair.options));
   out += ".TP\n" + bold("--json") + "\nprint JSON; give it after any command except top and metrics\n";
   out += ".SH COMMANDS\n";
-  for (const CommandWords& command : hapair.commands) add_command(command, endings(hapair), out);
+  for (const CommandDescription& command : hapair.commands) add_command(command, endings(hapair), out);
   out += ".SH EXIT STATUS\nUnless a command lists its own:\n";
   for (const Ending& ending : hapair.endings) {
     out += fmt::format(".TP\n{}\n{}\n", bold(std::to_string(ending.status)), plain(ending.when));

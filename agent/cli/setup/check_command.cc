@@ -9,8 +9,8 @@
 
 #include "agent/cli/setup/fence_check.h"
 #include "agent/cli/setup/pair_check.h"
-#include "agent/cli/setup/quorum_look.h"
-#include "agent/cli/setup/reservation_look.h"
+#include "agent/cli/setup/quorum_check.h"
+#include "agent/cli/setup/reservation_check.h"
 #include "agent/cli/setup/resource_check.h"
 #include "agent/cli/setup/stack_check.h"
 #include "agent/cli/setup/storage_check.h"
@@ -59,7 +59,7 @@ void add_watchdog(const agent::AgentConfig& config, Json& json) {
 }
 
 // Possibly temporary problems of the running node, and allowed settings that deserve a warning.
-std::vector<std::string> warnings_of(const agent::AgentConfig& config, const QuorumLook& quorum,
+std::vector<std::string> warnings_of(const agent::AgentConfig& config, const QuorumCheck& quorum,
                                      const CheckFindings& found) {
   std::vector<std::string> warnings = found.warnings;
   const auto& watchdog = config.pair.watchdog;
@@ -96,7 +96,7 @@ std::string verdict_text(const std::string& file, const std::vector<std::string>
   return text + "\n";
 }
 
-std::string reservations_text(const ReservationLook& look) {
+std::string reservations_text(const ReservationCheck& look) {
   if (look.disks + look.pools == 0) return "";
   const std::string disks = look.pools > 0
                                 ? "The pools' reserved disks"
@@ -108,7 +108,7 @@ std::string reservations_text(const ReservationLook& look) {
 
 Exit check(const Common& common, const std::string& file) {
   std::vector<std::string> problems;
-  ReservationLook reservations;
+  ReservationCheck reservations;
   CheckFindings found;
   const Style style = style_of_terminal();
   const auto config = agent::load_agent_config(file);
@@ -146,7 +146,7 @@ Exit check(const Common& common, const std::string& file) {
     json["reserved_disks"] = {
         {"count", reservations.disks}, {"followed_pools", reservations.pools}, {"asked", reservations.asked}};
     if (problems.empty()) {
-      const auto quorum = look_at_quorum(*config);
+      const auto quorum = check_quorum(*config);
       json["warnings"] = warnings_of(*config, quorum, found);
       add_watchdog(*config, json);
       json.update(forecast_json(*config));
@@ -154,7 +154,7 @@ Exit check(const Common& common, const std::string& file) {
     }
     print_json(json);
   } else if (problems.empty()) {
-    const auto quorum = look_at_quorum(*config);
+    const auto quorum = check_quorum(*config);
     print(verdict_text(file, warnings_of(*config, quorum, found), style) +
           "Key fingerprint: " + key_fingerprint(config->pair.key_file) + ". Verify that it matches on the partner.\n" +
           (config->fencing.devices.empty() ? "" : "The fence devices were not contacted. Run: hapair fence test\n") +

@@ -38,7 +38,7 @@ void add_unreserved_pools(const agent::AgentConfig& config, std::vector<agent::F
 }
 
 void add_daemon_findings(const agent::AgentConfig& config, std::vector<std::string>& warnings) {
-  const AgentsWord status = agents_word({.config = config.source.file(), .socket = config.control_socket()});
+  const OptionalStatus status = optional_status({.config = config.source.file(), .socket = config.control_socket()});
   if (!status || status->configuration().file() != config.source.file()) return;
   for (const auto& device : status->fence_health()) {
     if (device.health() != "failed" && device.health() != "untrusted") continue;

@@ -11,7 +11,8 @@
 //
 // Protocol. A pool starts without a lease. Each node makes its record durable before the other relies on it.
 //   P1. The owner commits its ownership to the mailbox disks (ownership_ballot.h).
-//   P2. It gives its watchdog a deadline (Client::fed_until), and then reads the disks (ownership_look.h). If the read
+//   P2. It gives its watchdog a deadline (Client::fed_until), and then reads the disks (ownership_reader.h). If the
+//   read
 //       finds no claim, the lease is valid for `lease` from the start of that read.
 //   P3. It becomes bound, and then publishes that the pool is leased.
 //   P4. The partner reads that, finds the owner's decision on the same disks, and becomes armed.
@@ -26,7 +27,7 @@
 //   3. The owner has not acquired the pool again without a lease: a release, a consent and an answer to poison each
 //      require that the claimant is not armed.
 //   4. Both nodes use the same disks: the claimant has compared their digests and has read the owner's decision there.
-//   5. Every read that starts after the claim is committed shows it (ownership_look.h). So the last renewal started
+//   5. Every read that starts after the claim is committed shows it (ownership_reader.h). So the last renewal started
 //      earlier, and the lease ends at most `lease` after the commit.
 //   6. By P6, the pool is stopped or the owner is reset at most `lease_over` after the commit.
 //   7. The claimant waits that long, plus 1/kDrift because each node uses its own clock.

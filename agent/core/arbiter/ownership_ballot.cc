@@ -11,7 +11,7 @@ namespace {
 using ccm::OwnershipSlot;
 using ccm::OwnershipValue;
 using ccm::PairSide;
-using State = SlotSight::State;
+using State = SlotObservation::State;
 
 constexpr int kMostDoublings = 4;
 
@@ -80,7 +80,7 @@ BallotOutput OwnershipBallot::wrote(std::size_t disk, std::uint64_t round) {
   return finish(out);
 }
 
-BallotOutput OwnershipBallot::read(std::size_t disk, std::uint64_t round, const DiskSight& sight) {
+BallotOutput OwnershipBallot::read(std::size_t disk, std::uint64_t round, const DiskObservation& sight) {
   BallotOutput out;
   note(sight);
   if (!answers_this_round(disk, round, out)) return finish(out);
@@ -153,8 +153,8 @@ void OwnershipBallot::note_decision(const ccm::OwnershipDecision& decision) {
 }
 
 // Records the facts that hold no matter when they were read.
-void OwnershipBallot::note(const DiskSight& sight) {
-  for (const SlotSight* slot : {&sight.own, &sight.partner}) {
+void OwnershipBallot::note(const DiskObservation& sight) {
+  for (const SlotObservation* slot : {&sight.own, &sight.partner}) {
     if (slot->state != State::written) continue;
     note_decision(slot->slot.decided);
     highest_epoch_ = std::max(highest_epoch_, slot->slot.vote.epoch);
@@ -173,7 +173,7 @@ void OwnershipBallot::note(const DiskSight& sight) {
 }
 
 // Recovers this node's highest ballot and vote in its latest instance.
-void OwnershipBallot::read_at_start(Disk& disk, const DiskSight& sight) {
+void OwnershipBallot::read_at_start(Disk& disk, const DiskObservation& sight) {
   if (sight.own.state == State::unreadable || sight.partner.state == State::unreadable) {
     disk.state = Disk::State::failed;
     return;
@@ -198,7 +198,7 @@ void OwnershipBallot::read_at_start(Disk& disk, const DiskSight& sight) {
   }
 }
 
-void OwnershipBallot::read_in_ballot(Disk& disk, const DiskSight& sight, BallotOutput& out) {
+void OwnershipBallot::read_in_ballot(Disk& disk, const DiskObservation& sight, BallotOutput& out) {
   if (decided_.instance >= own_.instance) return settle(false, out);
   if (lost_to_partner()) return lose(out);
   const bool counts =

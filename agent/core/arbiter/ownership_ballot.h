@@ -54,7 +54,7 @@
 namespace hapair::agent {
 
 // What a read found in one slot.
-struct SlotSight {
+struct SlotObservation {
   enum class State : std::uint8_t {
     unreadable,  // torn, or with another key, pair, version or position
     blank,
@@ -64,9 +64,9 @@ struct SlotSight {
   ccm::OwnershipSlot slot{};  // if `written`
 };
 // Both nodes' slots for a pool on one disk.
-struct DiskSight {
-  SlotSight own;
-  SlotSight partner;
+struct DiskObservation {
+  SlotObservation own;
+  SlotObservation partner;
 };
 
 struct BallotSettings {
@@ -119,7 +119,7 @@ class OwnershipBallot {
   // Report the end of the request to `disk` in `round`. A request that the caller reports as failed may still be in
   // flight; until it ends, the caller fails every further request to that disk.
   BallotOutput wrote(std::size_t disk, std::uint64_t round);
-  BallotOutput read(std::size_t disk, std::uint64_t round, const DiskSight& sight);
+  BallotOutput read(std::size_t disk, std::uint64_t round, const DiskObservation& sight);
   BallotOutput failed(std::size_t disk, std::uint64_t round);
   // At `next_wake()`, or at any time.
   BallotOutput tick(Instant now);
@@ -155,10 +155,10 @@ class OwnershipBallot {
   void begin_round(Phase phase, BallotOutput& out);
   void ask(std::size_t disk, BallotOutput& out);
   bool answers_this_round(std::size_t disk, std::uint64_t round, BallotOutput& out);
-  void note(const DiskSight& sight);
+  void note(const DiskObservation& sight);
   void note_decision(const ccm::OwnershipDecision& decision);
-  void read_at_start(Disk& disk, const DiskSight& sight);
-  void read_in_ballot(Disk& disk, const DiskSight& sight, BallotOutput& out);
+  void read_at_start(Disk& disk, const DiskObservation& sight);
+  void read_in_ballot(Disk& disk, const DiskObservation& sight, BallotOutput& out);
   void advance(BallotOutput& out);
   void recover(BallotOutput& out);
   void go_on(BallotOutput& out);

@@ -8,11 +8,11 @@
 //   A3. After the device moves its vote to one ring, a node of the other counts that vote for at most `slack`.
 //
 // Terms
-//   check  A QuorumLook (agent/corosync/ring_look.h). It proves that this node was in a ring whose token every member
+//   check  A QuorumCheck (agent/corosync/ring_check.h). It proves that this node was in a ring whose token every member
 //          handled after `began`, and says whether that ring had quorum.
-//   wait   A QuorumVigil. It starts at time V, when the claim is durable and a check with quorum and without the owner
+//   wait   A QuorumWait. It starts at time V, when the claim is durable and a check with quorum and without the owner
 //          completes. It is broken by a new ring, a loss of quorum, a reconnection to Corosync (each changes
-//          QuorumLook::standing), or the owner's membership.
+//          QuorumCheck::standing), or the owner's membership.
 //
 // Invariant: when the claimant B gets the permit `expired`, the owner A has stopped the pool or has been reset.
 //
@@ -51,7 +51,7 @@
 
 namespace hapair::agent {
 
-struct QuorumLook {
+struct QuorumCheck {
   Instant began;
   bool quorate = false;         // and the votes are safe (quorum_standing.h)
   bool partner_member = false;  // of this node's ring
@@ -63,7 +63,7 @@ struct QuorumLook {
 };
 
 // The wait for a claimed pool, during which this node has quorum without the partner.
-struct QuorumVigil {
+struct QuorumWait {
   Instant since;  // when the first check completed
   std::uint64_t standing = 0;
   Duration slack{};

@@ -14,8 +14,8 @@ constexpr Duration kFallbackLease = std::chrono::seconds(5);
 LeaseBasis::LeaseBasis(const EngineConfig& config, Outbox& out, const OwnershipStore& store, bool enabled)
     : config_(config), out_(out), store_(store), enabled_(enabled) {}
 
-bool LeaseBasis::update(Instant now, const LeaseGround& ground) {
-  ground_ = ground;
+bool LeaseBasis::update(Instant now, const LeasePreconditions& ground) {
+  preconditions_ = ground;
   if (!requested_ && !inherited_) inherited_ = ground.fed_until;
   const bool guarded = ground.watchdog && ground.fed_until && *ground.fed_until > now;
   if (!guarded) guarded_since_.reset();
@@ -26,7 +26,7 @@ bool LeaseBasis::update(Instant now, const LeaseGround& ground) {
 
 void LeaseBasis::feed_until(std::optional<Instant> until) {
   if (reset_at_) until = std::min(until.value_or(*reset_at_), *reset_at_);
-  if (requested_ ? requested_->until == until : !until && !ground_.fed_until) return;
+  if (requested_ ? requested_->until == until : !until && !preconditions_.fed_until) return;
   requested_ = FeedUntil{until};
   out_.send(*requested_);
 }
@@ -36,13 +36,14 @@ Duration LeaseBasis::duration() const {
 }
 
 std::chrono::milliseconds LeaseBasis::lease_over() const {
-  if (!enabled_ || !ground_.watchdog) return {};
-  return std::chrono::ceil<std::chrono::milliseconds>(duration() + config_.policy.lease_stop + ground_.bound);
+  if (!enabled_ || !preconditions_.watchdog) return {};
+  return std::chrono::ceil<std::chrono::milliseconds>(duration() + config_.policy.lease_stop + preconditions_.bound);
 }
 
 bool LeaseBasis::keeps_promise(PoolIndex pool) const {
   const PoolDurable& record = store_.wanted(pool);
-  return !store_.leased(pool) || (lease_over() <= record.lease_over && same_mailbox(record.mailbox, ground_.mailbox));
+  return !store_.leased(pool) ||
+         (lease_over() <= record.lease_over && same_mailbox(record.mailbox, preconditions_.mailbox));
 }
 
 }  // namespace hapair::agent

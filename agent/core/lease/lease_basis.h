@@ -19,7 +19,7 @@ class LeaseBasis {
   LeaseBasis(const EngineConfig& config, Outbox& out, const OwnershipStore& store, bool enabled);
 
   // Returns true if the watchdog has just begun to be fed as leases need it.
-  bool update(Instant now, const LeaseGround& ground);
+  bool update(Instant now, const LeasePreconditions& ground);
   // Empty means no limit.
   void feed_until(std::optional<Instant> until);
   // Sets a final deadline for the watchdog, whatever the leases allow. It cannot be cancelled.
@@ -31,10 +31,10 @@ class LeaseBasis {
   // From a committed claim until this node has stopped or was reset; zero without leases.
   [[nodiscard]] std::chrono::milliseconds lease_over() const;
   // Identifies the arbiter; zero while it is unknown.
-  [[nodiscard]] std::uint64_t digest() const { return enabled_ ? ground_.mailbox : 0; }
+  [[nodiscard]] std::uint64_t digest() const { return enabled_ ? preconditions_.mailbox : 0; }
   // Why Corosync's quorum is unusable for leases; otherwise empty.
-  [[nodiscard]] const std::string& problem() const { return ground_.problem; }
-  [[nodiscard]] bool has_watchdog() const { return ground_.watchdog; }
+  [[nodiscard]] const std::string& problem() const { return preconditions_.problem; }
+  [[nodiscard]] bool has_watchdog() const { return preconditions_.watchdog; }
   // Since when the watchdog has been fed only up to a deadline.
   [[nodiscard]] std::optional<Instant> guarded_since() const { return guarded_since_; }
   [[nodiscard]] std::optional<Instant> deadline() const { return requested_ ? requested_->until : std::nullopt; }
@@ -48,7 +48,7 @@ class LeaseBasis {
   Outbox& out_;
   const OwnershipStore& store_;
   bool enabled_;
-  LeaseGround ground_;
+  LeasePreconditions preconditions_;
   std::optional<Instant> guarded_since_;
   std::optional<FeedUntil> requested_;
   std::optional<Instant> inherited_;

@@ -38,7 +38,7 @@ void LeaseManager::assume_unknown_past() {
   for (Lease& lease : leases_) lease.past_unknown = true;
 }
 
-void LeaseManager::on_ground(Instant now, const LeaseGround& ground) {
+void LeaseManager::on_lease_preconditions(Instant now, const LeasePreconditions& ground) {
   if (!basis_.update(now, ground)) return;
   for (PoolIndex i = 0; i < leases_.size(); ++i) source_.check_soon(now, i);
 }

@@ -117,12 +117,12 @@ void MailboxSource::update(Instant now, PoolIndex pool) {
       (slot.own->value.epoch < store_.wanted(pool).epoch || !allows_renewal(pool))) {
     slot.own.reset();
     slot.current = false;
-    slot.shows = ClaimSight::none;
+    slot.shows = ClaimObservation::none;
   }
   if (!pools_[pool].may_run()) {
     slot.own.reset();
     slot.checked_at = Instant();
-    slot.shows = ClaimSight::none;
+    slot.shows = ClaimObservation::none;
   }
   if (slot.own && now - slot.checked_at >= basis_.duration() / 2 && now >= partner_.silence().caught_up_at()) {
     log_loss(now, pool, std::nullopt);
@@ -145,7 +145,7 @@ bool MailboxSource::poll_pool(Instant now, PoolIndex pool, bool claim_holds) {
   }
   if (!slot.own || !pools_[pool].may_run() || now < slot.read_at) return false;
   slot.read_at = now + renewal_interval(basis_.duration());
-  out_.send(LookAtDisks{pool});
+  out_.send(ReadOwnership{pool});
   return true;
 }
 
@@ -195,7 +195,7 @@ std::optional<Epoch> MailboxSource::partner_epoch(PoolIndex pool) const {
 }
 
 bool MailboxSource::partner_claimed(PoolIndex pool) const {
-  if (slots_[pool].own) return slots_[pool].shows == ClaimSight::decided;
+  if (slots_[pool].own) return slots_[pool].shows == ClaimObservation::decided;
   const auto epoch = partner_epoch(pool);
   return epoch && *epoch > store_.wanted(pool).epoch;
 }
@@ -206,7 +206,7 @@ bool MailboxSource::confirms_owner(PoolIndex pool) const {
 }
 
 msg::LeaseProblem MailboxSource::renewal_problem(Instant now, PoolIndex pool) const {
-  if (slots_[pool].shows == ClaimSight::forgotten) return {msg::LeaseCause::disks_reinitialized};
+  if (slots_[pool].shows == ClaimObservation::forgotten) return {msg::LeaseCause::disks_reinitialized};
   if (!allows_renewal(pool)) return {msg::LeaseCause::claimed_on_disks};
   if (now - checked_at(pool) >= basis_.duration() / 2) return {msg::LeaseCause::too_few_disks};
   return {msg::LeaseCause::not_renewed};

@@ -8,7 +8,7 @@
 
 #include "agent/core/arbiter/lease.h"
 #include "agent/core/arbiter/ownership_ballot.h"
-#include "agent/core/arbiter/ownership_look.h"
+#include "agent/core/arbiter/ownership_reader.h"
 #include "agent/core/lease/lease_basis.h"
 #include "agent/core/lease/lease_source.h"
 #include "agent/core/lease/partner_leases.h"
@@ -67,7 +67,7 @@ class MailboxSource final : public LeaseSource {
     std::optional<ccm::OwnershipDecision> own;
     Instant checked_at;
     Instant read_at;
-    ClaimSight shows = ClaimSight::none;
+    ClaimObservation shows = ClaimObservation::none;
     bool loss_logged = false;
     std::optional<ccm::OwnershipDecision> claim;
     Instant claim_committed_at;

@@ -31,7 +31,7 @@ QuorumSource::QuorumSource(const EngineConfig& config, Outbox& out, const Lifecy
       partner_leases_(partner_leases) {}
 
 std::vector<LeaseSource::Check> QuorumSource::on_quorum_seen(Instant now, const QuorumSeen& event) {
-  const QuorumLook& check = event.look;
+  const QuorumCheck& check = event.look;
   if (newest_ && check.began <= newest_->began) return {};
   newest_ = check;
   unanswered_ = 0;
@@ -49,8 +49,8 @@ std::vector<LeaseSource::Check> QuorumSource::on_quorum_seen(Instant now, const 
   return checks;
 }
 
-void QuorumSource::continue_wait(Instant now, PoolIndex pool, const QuorumLook& check) {
-  std::optional<QuorumVigil>& wait = entries_[pool].wait;
+void QuorumSource::continue_wait(Instant now, PoolIndex pool, const QuorumCheck& check) {
+  std::optional<QuorumWait>& wait = entries_[pool].wait;
   const bool alone = check.quorate && !check.partner_member;
   if (wait && alone && check.standing == wait->standing && check.slack <= wait->slack) {
     wait->newest = check.began;
@@ -58,7 +58,7 @@ void QuorumSource::continue_wait(Instant now, PoolIndex pool, const QuorumLook& 
   }
   if (std::exchange(wait, std::nullopt)) out_.log(now, pool, pools_[pool].decision(), msg::QuorumWaitBroken{check});
   if (!alone) return;
-  wait = QuorumVigil{
+  wait = QuorumWait{
       .since = now, .standing = check.standing, .slack = check.slack, .ring = check.ring, .newest = check.began};
   entries_[pool].loss_logged = false;
   out_.log(now, pool, pools_[pool].decision(),
@@ -96,7 +96,7 @@ bool QuorumSource::poll_node(Instant now) {
     if (const auto at = expiry_at(i); at && *at > now) check_at_ = std::min(check_at_, *at);
   }
   ++unanswered_;
-  out_.send(LookAtQuorum{});
+  out_.send(CheckQuorum{});
   return true;
 }
 

@@ -60,10 +60,10 @@ class QuorumSource final : public LeaseSource {
   struct Entry {
     Instant checked_at;
     bool loss_logged = false;
-    std::optional<QuorumVigil> wait;
+    std::optional<QuorumWait> wait;
   };
 
-  void continue_wait(Instant now, PoolIndex pool, const QuorumLook& check);
+  void continue_wait(Instant now, PoolIndex pool, const QuorumCheck& check);
   void log_loss(Instant now, PoolIndex pool);
   void log_blocked_wait(Instant now, PoolIndex pool);
   void log_standby(Instant now);
@@ -87,7 +87,7 @@ class QuorumSource final : public LeaseSource {
   const LeaseBasis& basis_;
   const PartnerLeases& partner_leases_;
   std::vector<Entry> entries_ = std::vector<Entry>(pools_.size());
-  std::optional<QuorumLook> newest_;
+  std::optional<QuorumCheck> newest_;
   Instant check_at_;
   Duration interval_{};
   std::int64_t unanswered_ = 0;  // checks requested since one completed

@@ -40,13 +40,13 @@ Message ClusterNotified::render(const Names& names) const {
       power_off ? "its power is off" : fmt::format("it is {} on all of hapair's links", heartbeat::text_of(verdict));
   std::string text;
   switch (word) {
-    case ClusterWord::look:
+    case ClusterNotice::look:
       text = fmt::format("asking Corosync to check the membership of {}: {}", names.partner, why);
       break;
-    case ClusterWord::fence:
+    case ClusterNotice::fence:
       text = fmt::format("asking the cluster to fence {}: {}", names.partner, why);
       break;
-    case ClusterWord::down:
+    case ClusterNotice::down:
       text = fmt::format("reporting {} to the cluster as down: it {}, so its pools have stopped", names.partner,
                          verdict == heartbeat::Verdict::panicked ? "panicked" : "rebooted");
       break;
@@ -59,7 +59,7 @@ Message ClusterAnswered::render(const Names& names) const {
   const double took = ms_of(event.took);
   std::string text;
   switch (event.word) {
-    case ClusterWord::look:
+    case ClusterNotice::look:
       text = event.done ? fmt::format(
                               "Corosync is checking the membership of {} (request took {:.0f} ms); if it does not "
                               "answer, Pacemaker fences it",
@@ -69,14 +69,14 @@ Message ClusterAnswered::render(const Names& names) const {
                               "after its token timeout",
                               partner, event.said);
       break;
-    case ClusterWord::fence:
+    case ClusterNotice::fence:
       text = event.done ? fmt::format("the cluster fenced {} after {:.0f} ms", partner, took)
                         : fmt::format(
                               "cannot ask the cluster to fence {}: {}. The cluster will detect a failure after "
                               "Corosync's token timeout",
                               partner, event.said);
       break;
-    case ClusterWord::down:
+    case ClusterNotice::down:
       text = event.done ? fmt::format("the cluster accepted that {} is down, after {:.0f} ms", partner, took)
                         : fmt::format(
                               "cannot report {} to the cluster as down: {}. The cluster will detect the failure after "

@@ -43,14 +43,14 @@ struct PromotionTimedOut {
 };
 
 struct ClusterNotified {
-  ClusterWord word{};
+  ClusterNotice word{};
   heartbeat::Verdict verdict{};
   bool power_off = false;
   [[nodiscard]] Message render(const Names& names) const;
 };
 
 struct ClusterAnswered {
-  const ClusterTold& event;
+  const ClusterReported& event;
   [[nodiscard]] Message render(const Names& names) const;
 };
 

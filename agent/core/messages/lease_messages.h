@@ -33,7 +33,7 @@ enum class LeaseCause : std::uint8_t {
   claimed_on_disks,
   too_few_disks,
   // Corosync:
-  unusable_quorum,  // detail: LeaseGround::problem
+  unusable_quorum,  // detail: LeasePreconditions::problem
   configuration_unread,
   corosync_silent,
   no_quorum,  // detail: the ring
@@ -115,7 +115,7 @@ struct QuorumWaitStarted {
 };
 
 struct QuorumWaitBroken {
-  const QuorumLook& check;
+  const QuorumCheck& check;
   [[nodiscard]] Message render(const Names& names) const;
 };
 

@@ -49,7 +49,7 @@ std::string expiry_proof(Duration waited, Duration wait) {
       ms_of(waited), ms_of(wait));
 }
 
-std::string quorum_proof(const QuorumVigil& vigil, Duration wait) {
+std::string quorum_proof(const QuorumWait& vigil, Duration wait) {
   return fmt::format(
       "this node has had quorum without the partner for {:.0f} ms (Corosync ring {}), and the partner's "
       "lease expired within {:.0f} ms of that, so it has stopped the pool or was reset by its watchdog",

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "agent/core/arbiter/ownership_ballot.h"
-#include "agent/core/arbiter/ownership_look.h"
+#include "agent/core/arbiter/ownership_reader.h"
 #include "agent/core/arbiter/quorum_lease.h"
 #include "agent/core/model/fence_timing.h"
 #include "agent/core/model/model.h"
@@ -266,7 +266,7 @@ struct VetoDone {  // answers AskVetoes
   std::vector<std::string> said;  // the objections, each with its source
 };
 // What this node's leases depend on (lease.h). Sent on a change.
-struct LeaseGround {
+struct LeasePreconditions {
   bool watchdog = false;             // the watchdog is armed
   Duration bound{};                  // it resets this node at most this long after `fed_until`
   std::optional<Instant> fed_until;  // the FeedUntil deadline that ccmd has applied
@@ -275,10 +275,10 @@ struct LeaseGround {
 };
 struct OwnershipSeen {  // compared with the pool's lease_decision(); sent for each newer read
   PoolIndex pool = 0;
-  CompleteLook look;
+  CompleteRead look;
 };
-struct QuorumSeen {  // answers LookAtQuorum if the check completed; otherwise the engine asks again
-  QuorumLook look;
+struct QuorumSeen {  // answers CheckQuorum if the check completed; otherwise the engine asks again
+  QuorumCheck look;
 };
 struct BallotDone {  // answers RunBallot
   PoolIndex pool = 0;
@@ -293,13 +293,13 @@ struct PoisonOver {
   ccm::PoisonOrder order;
 };
 // A request to the cluster about the partner.
-enum class ClusterWord : std::uint8_t {
+enum class ClusterNotice : std::uint8_t {
   look,   // make Corosync check its membership now, instead of waiting for the token timeout
   fence,  // make Pacemaker fence it
   down,   // report proof that the boot which held its pools has ended
 };
-struct ClusterTold {  // answers TellCluster: once for a preceding membership check, and once for the request
-  ClusterWord word = ClusterWord::look;
+struct ClusterReported {  // answers ReportToCluster: once for a preceding membership check, and once for the request
+  ClusterNotice word = ClusterNotice::look;
   bool done = false;
   std::string said{};  // the error
   Duration took{};
@@ -311,9 +311,9 @@ struct Tick {};
 using Event =
     std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable, NotDurable,
                  FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, FenceTurnMeasured, ActionDone,
-                 OperatorCommand, VetoDone, LeaseGround, OwnershipSeen, QuorumSeen, BallotDone, Poisoned, PoisonOver,
-                 ClusterTold, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ResourceSuspect, ChangePools, FaultsSeen,
-                 StorageChecked, SignGiven, SignsRead, MailboxSeen, ShutdownAsked, Tick>;
+                 OperatorCommand, VetoDone, LeasePreconditions, OwnershipSeen, QuorumSeen, BallotDone, Poisoned,
+                 PoisonOver, ClusterReported, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ResourceSuspect,
+                 ChangePools, FaultsSeen, StorageChecked, SignGiven, SignsRead, MailboxSeen, ShutdownAsked, Tick>;
 
 // Commands.
 struct RunResource {
@@ -361,16 +361,16 @@ struct RunBallot {        // one per pool at a time; the daemon supplies the ran
   PoolIndex pool = 0;
   std::optional<Proposal> proposal{};
 };
-struct LookAtDisks {  // reads the pool's slots on the mailbox disks; no answer is required
+struct ReadOwnership {  // reads the pool's slots on the mailbox disks; no answer is required
   PoolIndex pool = 0;
 };
-struct LookAtQuorum {};  // queries this node's Corosync ring
-struct FeedUntil {       // sets the watchdog's deadline until the next one; empty clears it
+struct CheckQuorum {};  // queries this node's Corosync ring
+struct FeedUntil {      // sets the watchdog's deadline until the next one; empty clears it
   std::optional<Instant> until;
 };
 // Reports a failed partner, so that the cluster need not wait for its own timeout.
-struct TellCluster {
-  ClusterWord word = ClusterWord::look;
+struct ReportToCluster {
+  ClusterNotice word = ClusterNotice::look;
 };
 // Answers the order: no resource runs here and the durable record holds no pool, or that cannot be achieved.
 struct AnswerPoison {
@@ -384,8 +384,8 @@ struct PoolsChanged {
 };
 using Command =
     std::variant<RunResource, HurryMonitor, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower, AskVetoes,
-                 SetPhase, DiscardRecord, RunBallot, LookAtDisks, LookAtQuorum, FeedUntil, AnswerPoison, TellCluster,
-                 SwapResources, PoolsChanged, CheckStorage, GiveSign, ReadSigns, ResetNode>;
+                 SetPhase, DiscardRecord, RunBallot, ReadOwnership, CheckQuorum, FeedUntil, AnswerPoison,
+                 ReportToCluster, SwapResources, PoolsChanged, CheckStorage, GiveSign, ReadSigns, ResetNode>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;

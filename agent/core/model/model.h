@@ -112,7 +112,7 @@ struct PoolDurable {
   BootId partner_boot;
   bool held = false;  // acquired in the boot that `boot_id` names, so its resources may run here
   // Written in an earlier boot and not yet confirmed. The partner may have taken or released the pool meanwhile.
-  bool earlier_life = false;
+  bool earlier_boot = false;
   // If this node is the owner: the partner may take the pool when the lease has expired (lease.h), so it never runs
   // here without one.
   bool leased = false;

@@ -29,7 +29,7 @@ std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableSt
       it->resets = {.count = std::min<std::uint8_t>(entry.resets.count + 1, ResetRecord::kLimit)};
     // While this node was down, the partner may have taken the pool without its consent.
     if (!same_boot) {
-      it->earlier_life = true;
+      it->earlier_boot = true;
       it->partner_boot = BootId();
       it->leased = false;
       it->armed = Epoch();
@@ -75,7 +75,7 @@ void OwnershipStore::release(PoolIndex pool) {
   PoolDurable& record = edit(pool);
   record.released = true;
   record.held = false;
-  record.earlier_life = false;
+  record.earlier_boot = false;
 }
 
 void OwnershipStore::disarm(PoolIndex pool) {

@@ -87,7 +87,7 @@ std::optional<TakeoverPermit> TakeoverPermit::from_expiry(const PoolDurable& dur
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_quorum(const PoolDurable& durable, const NodeName& partner,
-                                                          const QuorumVigil& vigil) {
+                                                          const QuorumWait& vigil) {
   const bool armed = durable.owner == partner && durable.armed.value() != 0 && durable.armed == durable.epoch;
   const Duration wait = vigil_wait(vigil.slack, durable.lease_over);
   if (durable.claim.value() == 0 || !armed || !of_quorum(durable.mailbox) || vigil.newest - vigil.since < wait) {

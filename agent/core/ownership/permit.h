@@ -91,7 +91,7 @@ class TakeoverPermit {
   // The same for Corosync's quorum. `durable` was on disk before `vigil` began, and `vigil` was unbroken at its newest
   // check. The argument is in agent/core/arbiter/quorum_lease.h.
   static std::optional<TakeoverPermit> from_quorum(const PoolDurable& durable, const NodeName& partner,
-                                                   const QuorumVigil& vigil);
+                                                   const QuorumWait& vigil);
 
   [[nodiscard]] PermitKind kind() const { return kind_; }
   // The epoch under which the pool may be started, once it is durable.

@@ -18,7 +18,7 @@ PoolDurable merge_entries(const PoolDurable& found, const PoolDurable& written) 
   merged.unsynced = written.unsynced;
   merged.resets = written.resets;
   merged.agreed_usage = written.agreed_usage;
-  merged.earlier_life = found.earlier_life || written.earlier_life || found.owner != written.owner;
+  merged.earlier_boot = found.earlier_boot || written.earlier_boot || found.owner != written.owner;
   if (found.armed != written.armed) merged.armed = Epoch();
   if (found.partner_boot != written.partner_boot) merged.partner_boot = BootId();
   return merged;
@@ -39,7 +39,7 @@ DurableState merge_records(const DurableState& found, const DurableState& writte
                               .owner = entry.owner,
                               .claim = {},
                               .partner_boot = {},
-                              .earlier_life = true});
+                              .earlier_boot = true});
     }
   }
   return merged;

@@ -16,7 +16,7 @@ void PartnerOwnership::follow(PoolIndex pool, PoolState state) {
   const PoolDurable& mine = store_.wanted(pool);
   const Epoch epoch = std::max(mine.epoch, theirs->epoch);
   const bool known =
-      mine.owner == config_.partner && mine.epoch == epoch && !mine.released && !mine.held && !mine.earlier_life;
+      mine.owner == config_.partner && mine.epoch == epoch && !mine.released && !mine.held && !mine.earlier_boot;
   if (known && mine.partner_boot == partner_.status().boot_id()) return;
   PoolDurable& record = store_.edit(pool);
   record.owner = config_.partner;
@@ -24,7 +24,7 @@ void PartnerOwnership::follow(PoolIndex pool, PoolState state) {
   record.epoch = epoch;
   record.released = false;
   record.held = false;
-  record.earlier_life = false;
+  record.earlier_boot = false;
 }
 
 void PartnerOwnership::note_asking_boot(PoolIndex pool, PoolState state) {

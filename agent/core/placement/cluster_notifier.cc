@@ -28,11 +28,11 @@ void ClusterNotifier::update(Instant now) {
   reported_ = partner_.assessment().since;
   const Verdict verdict = partner_.verdict();
   const bool down = verdict == Verdict::rebooted || verdict == Verdict::panicked;
-  const ClusterWord word = down                             ? ClusterWord::down
-                           : config_.policy.asks_for_fences ? ClusterWord::fence
-                                                            : ClusterWord::look;
+  const ClusterNotice word = down                             ? ClusterNotice::down
+                             : config_.policy.asks_for_fences ? ClusterNotice::fence
+                                                              : ClusterNotice::look;
   out_.log(now, partner_.decision(), msg::ClusterNotified{word, verdict, power_.reads_off()});
-  out_.send(TellCluster{word});
+  out_.send(ReportToCluster{word});
 }
 
 // Only while the partner owns a pool: one that left the cluster cleanly may be switched off on purpose. With different
@@ -40,7 +40,7 @@ void ClusterNotifier::update(Instant now) {
 bool ClusterNotifier::has_news() const {
   return reported_ != partner_.assessment().since && !lifecycle_.shutting_down() && !partner_.configuration_differs() &&
          std::ranges::any_of(store_.wanted().pools, [this](const PoolDurable& record) {
-           return record.owner == config_.partner && !record.released && !record.earlier_life;
+           return record.owner == config_.partner && !record.released && !record.earlier_boot;
          });
 }
 

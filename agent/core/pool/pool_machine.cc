@@ -122,9 +122,9 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
     case Guard::held_here:
       return held_here;
     case Guard::offered_here:
-      return owner_here && record.released && !record.earlier_life;
+      return owner_here && record.released && !record.earlier_boot;
     case Guard::partners_by_record:
-      return record.owner == config_.partner && !record.earlier_life;
+      return record.owner == config_.partner && !record.earlier_boot;
     case Guard::runs_above:
       return facts.partner_runs_above;
     case Guard::home_or_owner_here:

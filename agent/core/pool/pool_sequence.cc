@@ -368,14 +368,14 @@ void PoolSequence::restart_or_lose(Output& out, Instant now, std::size_t resourc
     ++status.restarts_used;
     entries_[resource].restarted_at = entries_[resource].start_from.value_or(now);
     mark_for_stop(resource);
-    doubt_what_it_stands_on(resource);
+    recheck_dependencies(resource);
     out.notes.push_back({ResourceNote::Kind::restarting, resource, action, result});
     return;
   }
   fail(out, resource, action, result, SequenceOutcome::resource_lost);
 }
 
-void PoolSequence::doubt_what_it_stands_on(std::size_t resource) {
+void PoolSequence::recheck_dependencies(std::size_t resource) {
   std::vector<bool> seen(plan_.size());
   std::vector<std::size_t> open = plan_[resource].after;
   while (!open.empty()) {

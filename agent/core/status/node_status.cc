@@ -155,7 +155,7 @@ bool NodeStatus::may_run_on_partner(PoolIndex pool) const {
   const PoolDurable& record = store_.wanted(pool);
   const bool can_be_taken = config_.policy.lease_arbiter != LeaseArbiter::none || config_.policy.cluster_decides ||
                             config_.pools[pool].reserves_disks;
-  return can_be_taken || record.owner != config_.self || record.released || record.earlier_life ||
+  return can_be_taken || record.owner != config_.self || record.released || record.earlier_boot ||
          !pools_[pool].stopped_as_owner();
 }
 

@@ -85,13 +85,13 @@ void Connector::turn() {
 void Connector::look_for_device(Instant now) {
   if (device_ || lost_device_ || now < next_device_look_) return;
   next_device_look_ = now + std::chrono::milliseconds(kDeviceLookEveryMs);
-  const auto taken = take_up_device();
+  const auto taken = open_device();
   if (taken || taken.error() == no_device_ || !unsent_.empty()) return;
   no_device_ = taken.error();
   unsent_.push_back({.kind = News::Kind::no_device, .text = ShortText(no_device_)});
 }
 
-std::expected<void, std::string> Connector::take_up_device() {
+std::expected<void, std::string> Connector::open_device() {
   if (!channel_) {
     auto channel = open_channel();
     if (!channel) return std::unexpected(channel.error());

@@ -44,7 +44,7 @@ class Connector {
   void turn();
   void wait() const;
   void look_for_device(Instant now);
-  std::expected<void, std::string> take_up_device();
+  std::expected<void, std::string> open_device();
   void lose_device(const std::string& why);
   void release_lost_device();
   void follow_wanted();

@@ -39,7 +39,7 @@ std::expected<void, std::string> VerbsPortFabric::open() {
   interface_.emplace(*local_);
   epoll_ = Fd(::epoll_create1(EPOLL_CLOEXEC));
   if (!epoll_.valid()) return std::unexpected(errno_text("epoll_create1"));
-  if (auto taken = take_up_device(); !taken) trouble_ = taken.error();
+  if (auto taken = open_device(); !taken) trouble_ = taken.error();
   look_at_link();
   return {};
 }
@@ -53,7 +53,7 @@ void VerbsPortFabric::watch(int fd) const {
   (void)::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, fd, &event);
 }
 
-std::expected<void, std::string> VerbsPortFabric::take_up_device() {
+std::expected<void, std::string> VerbsPortFabric::open_device() {
   if (!channel_) {
     auto channel = verbs::open_channel();
     if (!channel) return std::unexpected(channel.error());
@@ -97,7 +97,7 @@ void VerbsPortFabric::lose_device(const std::string& why) {
 void VerbsPortFabric::look_for_device(Instant now) {
   if (device_ || now < next_device_look_) return;
   next_device_look_ = now + kDeviceLookEvery;
-  if (auto taken = take_up_device(); !taken) {
+  if (auto taken = open_device(); !taken) {
     trouble_ = taken.error();
     for (auto& port : ports_) {
       if (port) port->detach();

@@ -56,7 +56,7 @@ class VerbsPortFabric final : public PortFabric {
   [[nodiscard]] verbs::PortEnd* find(PortId port);
   [[nodiscard]] verbs::PortEnd::Way way();
   void look_at_link();
-  std::expected<void, std::string> take_up_device();
+  std::expected<void, std::string> open_device();
   void lose_device(const std::string& why);
   void look_for_device(Instant now);
   void watch(int fd) const;

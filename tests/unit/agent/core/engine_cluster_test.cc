@@ -335,9 +335,9 @@ class EngineTellsTheCluster : public EngineFollows {
     id.bytes[0] = number;
     return id;
   }
-  static const TellCluster* told(const EngineOutput& output) {
+  static const ReportToCluster* told(const EngineOutput& output) {
     for (const Command& command : output.commands) {
-      if (const auto* found = std::get_if<TellCluster>(&command)) return found;
+      if (const auto* found = std::get_if<ReportToCluster>(&command)) return found;
     }
     return nullptr;
   }
@@ -350,7 +350,7 @@ TEST_F(EngineTellsTheCluster, to_fence_a_partner_that_has_a_pool_when_its_silenc
   now_ += milliseconds(25);
   const EngineOutput out = step(Tick{});
   ASSERT_NE(told(out), nullptr);
-  EXPECT_EQ(told(out)->word, ClusterWord::fence);
+  EXPECT_EQ(told(out)->word, ClusterNotice::fence);
   now_ += seconds(60);
   EXPECT_EQ(told(step(Tick{})), nullptr);
   verdict(Verdict::alive);
@@ -402,22 +402,22 @@ TEST_F(EngineTellsTheCluster, to_look_for_a_partner_that_it_is_not_to_fence_by_t
   now_ += milliseconds(25);
   const EngineOutput out = step(Tick{});
   ASSERT_NE(told(out), nullptr);
-  EXPECT_EQ(told(out)->word, ClusterWord::look);
-  const auto answer = [this](ClusterWord word, bool done) {
+  EXPECT_EQ(told(out)->word, ClusterNotice::look);
+  const auto answer = [this](ClusterNotice word, bool done) {
     const EngineOutput answered =
-        step(ClusterTold{.word = word, .done = done, .said = done ? "" : "it says no", .took = milliseconds(40)});
+        step(ClusterReported{.word = word, .done = done, .said = done ? "" : "it says no", .took = milliseconds(40)});
     return answered.records.empty() ? "" : answered.records.front().text;
   };
   EXPECT_EQ(
-      answer(ClusterWord::look, true),
+      answer(ClusterNotice::look, true),
       "Corosync is checking the membership of b (request took 40 ms); if it does not answer, Pacemaker fences it");
-  EXPECT_EQ(answer(ClusterWord::look, false),
+  EXPECT_EQ(answer(ClusterNotice::look, false),
             "cannot ask Corosync to check the membership of b: it says no. Corosync will detect a failure after its "
             "token timeout");
-  EXPECT_EQ(answer(ClusterWord::fence, false),
+  EXPECT_EQ(answer(ClusterNotice::fence, false),
             "cannot ask the cluster to fence b: it says no. The cluster will detect a failure after Corosync's token "
             "timeout");
-  EXPECT_EQ(answer(ClusterWord::down, true), "the cluster accepted that b is down, after 40 ms");
+  EXPECT_EQ(answer(ClusterNotice::down, true), "the cluster accepted that b is down, after 40 ms");
 }
 
 // Later in its boot the partner may be a member again, and a third node may be meant where the files differ.
@@ -435,8 +435,8 @@ TEST_F(EngineTellsTheCluster, that_the_partner_is_down_only_while_no_cluster_can
     now_ += milliseconds(10);
     step(PartnerSeen{{now_, boot_of(++life), phase}});
     const EngineOutput out = verdict(Verdict::rebooted);
-    const TellCluster* said = told(out);
-    return said != nullptr && said->word == ClusterWord::down;
+    const ReportToCluster* said = told(out);
+    return said != nullptr && said->word == ClusterNotice::down;
   };
   settle();
   EXPECT_FALSE(reboot_at(ccm::BootPhase::root, 0));
@@ -456,7 +456,7 @@ TEST_F(EngineTellsTheCluster, nothing_while_it_is_strained_itself) {
   EXPECT_EQ(told(step(Tick{})), nullptr);
   const EngineOutput well = step(LocalStrained{});
   ASSERT_NE(told(well), nullptr) << "and when that is over";
-  EXPECT_EQ(told(well)->word, ClusterWord::fence);
+  EXPECT_EQ(told(well)->word, ClusterNotice::fence);
 }
 
 TEST_F(EngineTellsTheCluster, nothing_where_it_is_not_to) {

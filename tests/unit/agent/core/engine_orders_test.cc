@@ -76,7 +76,7 @@ class EngineRemembers : public EngineObeys {
     return kept;
   }
   void start(const DurableState& kept, WallTime wall) {
-    engine_->tell_wall(now_, wall);
+    engine_->set_wall_clock(now_, wall);
     if (const auto out = step(Started{kept, std::nullopt, boot_}); out.persist) step(Durable{out.persist->generation});
     probed(ActionOutcome::not_running);
     if (state() != PoolState::elsewhere) {

@@ -45,7 +45,7 @@ class QuorumPermit : public ::testing::Test {
   }
   std::optional<TakeoverPermit> permit() { return TakeoverPermit::from_quorum(durable_, kPartner, vigil_); }
   PoolDurable durable_;
-  QuorumVigil vigil_;
+  QuorumWait vigil_;
 };
 
 TEST_F(QuorumPermit, is_made_by_an_unbroken_vigil_over_an_owner_that_this_node_is_armed_against) {
@@ -97,8 +97,8 @@ class QuorumEngine : public EngineContract {
     }
   }
   EngineOutput ground(std::optional<Instant> fed_until) {
-    return step(
-        LeaseGround{.watchdog = true, .bound = seconds(3), .fed_until = fed_until, .mailbox = kDigest, .problem = {}});
+    return step(LeasePreconditions{
+        .watchdog = true, .bound = seconds(3), .fed_until = fed_until, .mailbox = kDigest, .problem = {}});
   }
   PublishedView partners_view(bool leased) {
     PublishedView view;
@@ -113,16 +113,16 @@ class QuorumEngine : public EngineContract {
   EngineOutput partner_says(const PublishedView& view, std::uint64_t saw_serial = 0) {
     return step(PartnerBlock{write_block(view, ++partner_serial_, 9, partner_config_hash_, saw_serial, 5)});
   }
-  EngineOutput look(QuorumLook look) {
+  EngineOutput look(QuorumCheck look) {
     look.began = now_;
     now_ += milliseconds(5);
     return step(QuorumSeen{look});
   }
-  const QuorumLook kBoth{
+  const QuorumCheck kBoth{
       .began = {}, .quorate = true, .partner_member = true, .standing = 1, .slack = seconds(3), .ring = {}};
-  const QuorumLook kAlone{
+  const QuorumCheck kAlone{
       .began = {}, .quorate = true, .partner_member = false, .standing = 2, .slack = seconds(3), .ring = {}};
-  const QuorumLook kNone{
+  const QuorumCheck kNone{
       .began = {}, .quorate = false, .partner_member = false, .standing = 0, .slack = seconds(3), .ring = {}};
   bool armed() { return engine_->pool_report(0).armed; }
 
@@ -159,7 +159,7 @@ TEST_F(QuorumClaimant, is_armed_by_a_look_with_quorum_that_shows_the_owner) {
   EXPECT_FALSE(armed());
   write(look(kAlone));
   EXPECT_FALSE(armed()) << "the owner is in another ring, or another Corosync";
-  QuorumLook without_quorum = kBoth;
+  QuorumCheck without_quorum = kBoth;
   without_quorum.quorate = false;
   write(look(without_quorum));
   EXPECT_FALSE(armed());
@@ -207,16 +207,16 @@ TEST_F(QuorumClaimant, asks_for_that_look_when_the_wait_is_over) {
   int asked = 0;
   while (engine_->next_wakeup() && *engine_->next_wakeup() <= over) {
     now_ = *engine_->next_wakeup();
-    asked = count<LookAtQuorum>(step(Tick{}));
+    asked = count<CheckQuorum>(step(Tick{}));
   }
   EXPECT_EQ(now_, over);
   EXPECT_EQ(asked, 1);
 }
 
 TEST_F(QuorumClaimant, begins_anew_where_its_vigil_is_broken) {
-  QuorumLook other_ring = kAlone;
+  QuorumCheck other_ring = kAlone;
   other_ring.standing = 7;
-  for (const QuorumLook& breaks : {kBoth, kNone, other_ring}) {
+  for (const QuorumCheck& breaks : {kBoth, kNone, other_ring}) {
     engine_.emplace(EngineConfig(engine_->config()));
     partner_serial_ = generation_ = 0;
     armed_and_claiming();
@@ -251,7 +251,7 @@ TEST_F(QuorumClaimant, waits_for_nothing_while_the_owner_is_in_its_ring) {
 
 TEST_F(QuorumClaimant, waits_for_a_slack_that_grew_meanwhile) {
   armed_and_claiming();
-  QuorumLook plain = kAlone;
+  QuorumCheck plain = kAlone;
   plain.slack = {};
   look(plain);
   now_ += vigil_wait({}, kLeaseOver);

@@ -15,7 +15,7 @@ class LeaseRig : public PartnerRig {
 
   LeaseRig() {
     theirs_.mailbox = kQuorum ? quorum_digest("cluster") : 1;
-    leases_.on_ground(now_, {true, seconds(2), now_ + seconds(60), theirs_.mailbox});
+    leases_.on_lease_preconditions(now_, {true, seconds(2), now_ + seconds(60), theirs_.mailbox});
     verdict(Verdict::alive);
   }
 

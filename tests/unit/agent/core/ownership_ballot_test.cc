@@ -275,8 +275,8 @@ TEST(OwnershipOfOneDisk, WhatCannotBeReadDoesNotCount) {
   const auto begun = machine.begin(now, Proposal{.epoch = Epoch(1), .owner = PairSide::lower});
   EXPECT_EQ(begun.requests[0], DiskRequest::read);
   EXPECT_EQ(machine.next_wake(), now + std::chrono::seconds(1));
-  const SlotSight blank{SlotSight::State::blank, {}};
-  const auto out = machine.read(0, begun.round, {blank, {SlotSight::State::unreadable, {}}});
+  const SlotObservation blank{SlotObservation::State::blank, {}};
+  const auto out = machine.read(0, begun.round, {blank, {SlotObservation::State::unreadable, {}}});
   ASSERT_TRUE(out.outcome.has_value());
   EXPECT_EQ(out.outcome->kind, Kind::no_majority);
   EXPECT_FALSE(machine.busy());

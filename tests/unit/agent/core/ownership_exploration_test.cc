@@ -286,7 +286,7 @@ class Walk {
   World world_;
   std::mt19937 generator_;
   std::size_t disks_;
-  OwnershipLook look_{disks_, ccm::PairSide::upper};
+  OwnershipReader look_{disks_, ccm::PairSide::upper};
   std::int64_t now_ = 0;
   std::vector<std::uint64_t> newest_at_;
   bool forgotten_ = false;

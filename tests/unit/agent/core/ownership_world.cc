@@ -95,10 +95,11 @@ bool World::begin(std::size_t n, Wish wish, std::optional<std::uint64_t> rests_o
   return true;
 }
 
-DiskSight World::sight(std::size_t n, std::size_t disk) const {
+DiskObservation World::sight(std::size_t n, std::size_t disk) const {
   const auto seen = [&](std::size_t of) {
     const auto& slot = slots_.at(disk).at(of);
-    return slot ? SlotSight{SlotSight::State::written, *slot} : SlotSight{SlotSight::State::blank, {}};
+    return slot ? SlotObservation{SlotObservation::State::written, *slot}
+                : SlotObservation{SlotObservation::State::blank, {}};
   };
   return {seen(n), seen(1 - n)};
 }
@@ -231,7 +232,7 @@ void World::learn(std::size_t n) {
 
 // `n` looks at those disks; it does not remember what it saw before.
 void World::look(std::size_t n, unsigned disks) {
-  OwnershipLook look(disks_, side_of(n));
+  OwnershipReader look(disks_, side_of(n));
   for (std::size_t disk = 0; disk < disks_; ++disk) {
     if ((disks >> disk & 1U) != 0) look.take(disk, kNow, sight(n, disk));
   }
@@ -239,11 +240,11 @@ void World::look(std::size_t n, unsigned disks) {
   const std::uint64_t mine = partners ? newest_ - 1 : newest_;
   const auto seen = look.newest({mine, decided_.at(mine)});
   if (!seen) return;
-  if (partners && seen->shows != ClaimSight::voted && seen->shows != ClaimSight::decided) {
+  if (partners && seen->shows != ClaimObservation::voted && seen->shows != ClaimObservation::decided) {
     broken_ = "a complete look at disks " + std::to_string(disks) + " does not show the decision of instance " +
               std::to_string(newest_) + " for the partner, but " + std::string(text_of(seen->shows));
   }
-  if (!partners && seen->shows == ClaimSight::forgotten) {
+  if (!partners && seen->shows == ClaimObservation::forgotten) {
     broken_ = "a complete look at disks " + std::to_string(disks) + " does not show what this node owns";
   }
 }

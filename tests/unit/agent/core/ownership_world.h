@@ -8,7 +8,7 @@
 #include <string>
 
 #include "agent/core/arbiter/ownership_ballot.h"
-#include "agent/core/arbiter/ownership_look.h"
+#include "agent/core/arbiter/ownership_reader.h"
 
 namespace hapair::agent {
 
@@ -56,7 +56,7 @@ class World {
   [[nodiscard]] const std::optional<ccm::OwnershipSlot>& slot(std::size_t n, std::size_t disk) const {
     return slots_.at(disk).at(n);
   }
-  [[nodiscard]] DiskSight sight(std::size_t n, std::size_t disk) const;
+  [[nodiscard]] DiskObservation sight(std::size_t n, std::size_t disk) const;
   [[nodiscard]] std::string words() const;
   // Complete looks at the disks as they are now show what is decided now.
   void look_around();

@@ -175,14 +175,14 @@ TEST_P(OwnershipOnSomeDisks, IsShownByACompleteLook) {
     const Instant asked = SystemClock().now();
     alpha->disks.look(0);
     EXPECT_TRUE(loop_.run_until([&] {
-      const auto look = alpha->disks.newest_look(0, mine);
+      const auto look = alpha->disks.newest_read(0, mine);
       return look && look->began >= asked;
     }));
-    return alpha->disks.newest_look(0, mine).value_or(CompleteLook{}).shows;
+    return alpha->disks.newest_read(0, mine).value_or(CompleteRead{}).shows;
   };
-  EXPECT_EQ(looked(), ClaimSight::none);
+  EXPECT_EQ(looked(), ClaimObservation::none);
   ASSERT_EQ(claimed(*beta), Kind::decided);
-  EXPECT_GE(looked(), ClaimSight::voted);
+  EXPECT_GE(looked(), ClaimObservation::voted);
   EXPECT_FALSE(renews_lease(looked()));
   EXPECT_GT(alpha->seen, 0);
 }

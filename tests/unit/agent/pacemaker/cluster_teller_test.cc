@@ -1,4 +1,4 @@
-#include "agent/pacemaker/cluster_teller.h"
+#include "agent/pacemaker/cluster_reporter.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -43,30 +43,31 @@ class AClusterTeller : public testing::Test {
     folder_.write("keys/" + key, key + " (" + type + ") = " + value + "\n");
   }
   [[nodiscard]] std::string keys() const { return folder_.path() + "/keys"; }
-  MembershipLook::Parts parts(Duration after = std::chrono::milliseconds(1)) {
+  MembershipCheck::Parts parts(Duration after = std::chrono::milliseconds(1)) {
     return {.loop = loop_.get(), .clock = &clock_, .runner = &runner_, .config = &config_, .after = after, .pause = {}};
   }
-  ClusterTold tell(const std::string& program, ClusterWord word) {
+  ClusterReported tell(const std::string& program, ClusterNotice word) {
     config_.stonith_admin = program;
-    std::optional<ClusterTold> answer;
-    ClusterTeller teller(parts(), beta_, [&](const ClusterTold& told) { answer = told; }, [](const std::string&) {});
+    std::optional<ClusterReported> answer;
+    ClusterReporter teller(
+        parts(), beta_, [&](const ClusterReported& told) { answer = told; }, [](const std::string&) {});
     teller.tell(word);
     EXPECT_FALSE(answer) << "the answer came from inside tell()";
     EXPECT_TRUE(loop_.run_until([&] { return answer.has_value(); }));
-    return answer.value_or(ClusterTold{});
+    return answer.value_or(ClusterReported{});
   }
   [[nodiscard]] std::string log() const { return read_file(keys() + ".log", 4096).value_or(""); }
   [[nodiscard]] bool put_back() const { return log().find("hapair-look.consensus is away") != std::string::npos; }
   // One look to its end, and until what it lowered is put back.
   std::string look() {
     config_.look_at_once = true;
-    std::optional<ClusterTold> answer;
-    ClusterTeller teller(
-        parts(), beta_, [&](const ClusterTold& told) { answer = told; },
+    std::optional<ClusterReported> answer;
+    ClusterReporter teller(
+        parts(), beta_, [&](const ClusterReported& told) { answer = told; },
         [&](const std::string& sentence) { trouble_ = sentence; });
-    teller.tell(ClusterWord::look);
+    teller.tell(ClusterNotice::look);
     EXPECT_TRUE(loop_.run_until([&] { return answer && (put_back() || !trouble_.empty()); }));
-    EXPECT_TRUE(answer && answer->word == ClusterWord::look && answer->done == answer->said.empty());
+    EXPECT_TRUE(answer && answer->word == ClusterNotice::look && answer->done == answer->said.empty());
     return answer ? answer->said : "";
   }
 
@@ -81,35 +82,35 @@ class AClusterTeller : public testing::Test {
 
 TEST_F(AClusterTeller, AsksForAFenceAndConfirmsADeathByTheNodesNameInTheCluster) {
   const std::string program = folder_.write_script("stonith_admin", "echo \"$@\" >&2; exit 1");
-  EXPECT_EQ(tell(program, ClusterWord::fence).said, "--reboot beta");
-  EXPECT_EQ(tell(program, ClusterWord::down).said, "--confirm beta");
+  EXPECT_EQ(tell(program, ClusterNotice::fence).said, "--reboot beta");
+  EXPECT_EQ(tell(program, ClusterNotice::down).said, "--confirm beta");
   config_.partner_node = "beta.example";
-  const ClusterTold told = tell(program, ClusterWord::down);
+  const ClusterReported told = tell(program, ClusterNotice::down);
   EXPECT_EQ(told.said, "--confirm beta.example");
-  EXPECT_EQ(told.word, ClusterWord::down);
+  EXPECT_EQ(told.word, ClusterNotice::down);
   EXPECT_FALSE(told.done);
   EXPECT_EQ(log(), "") << "Corosync is not to look";
 }
 
 TEST_F(AClusterTeller, SaysThatItIsDoneOnlyWhereTheProgramSaysSo) {
-  EXPECT_TRUE(tell(folder_.write_script("good", "exit 0"), ClusterWord::fence).done);
-  EXPECT_FALSE(tell(folder_.write_script("bad", "exit 7"), ClusterWord::fence).done);
-  EXPECT_THAT(tell(folder_.write_script("bad", "exit 7"), ClusterWord::fence).said, HasSubstr("exited with code 7"));
-  const ClusterTold none = tell("/nowhere/stonith_admin", ClusterWord::fence);
+  EXPECT_TRUE(tell(folder_.write_script("good", "exit 0"), ClusterNotice::fence).done);
+  EXPECT_FALSE(tell(folder_.write_script("bad", "exit 7"), ClusterNotice::fence).done);
+  EXPECT_THAT(tell(folder_.write_script("bad", "exit 7"), ClusterNotice::fence).said, HasSubstr("exited with code 7"));
+  const ClusterReported none = tell("/nowhere/stonith_admin", ClusterNotice::fence);
   EXPECT_FALSE(none.done);
   EXPECT_FALSE(none.said.empty());
 }
 
 TEST_F(AClusterTeller, EndsARequestThatALaterOneReplaces) {
   config_.stonith_admin = folder_.write_script("slow", "[ \"$1\" = --confirm ] || sleep 60");
-  std::vector<ClusterTold> answers;
-  ClusterTeller teller(
-      parts(), beta_, [&](const ClusterTold& told) { answers.push_back(told); }, [](const std::string&) {});
-  teller.tell(ClusterWord::fence);
-  teller.tell(ClusterWord::down);
+  std::vector<ClusterReported> answers;
+  ClusterReporter teller(
+      parts(), beta_, [&](const ClusterReported& told) { answers.push_back(told); }, [](const std::string&) {});
+  teller.tell(ClusterNotice::fence);
+  teller.tell(ClusterNotice::down);
   EXPECT_TRUE(loop_.run_until([&] { return !answers.empty(); }));
   ASSERT_EQ(answers.size(), 1U);
-  EXPECT_EQ(answers[0].word, ClusterWord::down);
+  EXPECT_EQ(answers[0].word, ClusterNotice::down);
   EXPECT_TRUE(answers[0].done);
 }
 
@@ -117,15 +118,15 @@ TEST_F(AClusterTeller, HasCorosyncLookBeforeItSaysMoreAndSaysTheLatestWord) {
   config_.look_at_once = true;
   config_.stonith_admin =
       folder_.write_script("stonith_admin", "echo \"$1 after $(grep -c gather " + keys() + ".log)\" >&2; exit 1");
-  std::vector<ClusterTold> answers;
-  ClusterTeller teller(
-      parts(), beta_, [&](const ClusterTold& told) { answers.push_back(told); }, [](const std::string&) {});
-  teller.tell(ClusterWord::look);
-  teller.tell(ClusterWord::down);
+  std::vector<ClusterReported> answers;
+  ClusterReporter teller(
+      parts(), beta_, [&](const ClusterReported& told) { answers.push_back(told); }, [](const std::string&) {});
+  teller.tell(ClusterNotice::look);
+  teller.tell(ClusterNotice::down);
   EXPECT_TRUE(loop_.run_until([&] { return answers.size() == 2; }));
-  EXPECT_EQ(answers[0].word, ClusterWord::look);
+  EXPECT_EQ(answers[0].word, ClusterNotice::look);
   EXPECT_TRUE(answers[0].done) << answers[0].said;
-  EXPECT_EQ(answers[1].word, ClusterWord::down);
+  EXPECT_EQ(answers[1].word, ClusterNotice::down);
   EXPECT_EQ(answers[1].said, "--confirm after 1") << "one look is enough for both";
 }
 
@@ -147,15 +148,16 @@ TEST_F(AClusterTeller, PutsBackWhatTheOperatorHadSet) {
 TEST_F(AClusterTeller, LowersNothingThatIsLowEnoughOrThatItCouldNotPutBack) {
   set("totem.consensus", "400");
   config_.look_at_once = true;
-  std::optional<ClusterTold> answer;
-  ClusterTeller teller(parts(), beta_, [&](const ClusterTold& told) { answer = told; }, [](const std::string&) {});
-  teller.tell(ClusterWord::look);
+  std::optional<ClusterReported> answer;
+  ClusterReporter teller(
+      parts(), beta_, [&](const ClusterReported& told) { answer = told; }, [](const std::string&) {});
+  teller.tell(ClusterNotice::look);
   EXPECT_TRUE(loop_.run_until([&] { return answer.has_value(); }));
   EXPECT_EQ(log(), "runtime.force_gather=yes\n");
   set("totem.consensus", "3600");
   folder_.write("keys.refuse", "hapair-look.consensus\n");
   answer.reset();
-  teller.tell(ClusterWord::look);
+  teller.tell(ClusterNotice::look);
   EXPECT_TRUE(loop_.run_until([&] { return answer.has_value(); }));
   EXPECT_EQ(log(), "runtime.force_gather=yes\nhapair-look.consensus=3600 500\nruntime.force_gather=yes\n");
 }
@@ -170,7 +172,7 @@ TEST_F(AClusterTeller, PutsBackWhatAnAgentBeforeItLeftLowered) {
   set("totem.consensus", "500");
   set("hapair-look.consensus", "3600 500", "str");
   config_.look_at_once = true;
-  ClusterTeller teller(parts(), beta_, [](const ClusterTold&) {}, [](const std::string&) {});
+  ClusterReporter teller(parts(), beta_, [](const ClusterReported&) {}, [](const std::string&) {});
   teller.take_up();
   EXPECT_TRUE(loop_.run_until([&] { return put_back(); }));
   EXPECT_EQ(log(), "totem.consensus=3600\nhapair-look.consensus is away\n");
@@ -178,11 +180,11 @@ TEST_F(AClusterTeller, PutsBackWhatAnAgentBeforeItLeftLowered) {
 
 TEST_F(AClusterTeller, PutsNothingBackIntoACorosyncThatHasRestarted) {
   config_.look_at_once = true;
-  std::optional<ClusterTold> answer;
-  ClusterTeller teller(
-      parts(std::chrono::milliseconds(50)), beta_, [&](const ClusterTold& told) { answer = told; },
+  std::optional<ClusterReported> answer;
+  ClusterReporter teller(
+      parts(std::chrono::milliseconds(50)), beta_, [&](const ClusterReported& told) { answer = told; },
       [&](const std::string& sentence) { trouble_ = sentence; });
-  teller.tell(ClusterWord::look);
+  teller.tell(ClusterNotice::look);
   EXPECT_TRUE(loop_.run_until([&] { return answer.has_value(); }));
   const std::string before = log();
   EXPECT_THAT(before, HasSubstr("totem.consensus=500\nruntime.force_gather=yes\n"));
@@ -193,7 +195,7 @@ TEST_F(AClusterTeller, PutsNothingBackIntoACorosyncThatHasRestarted) {
 TEST_F(AClusterTeller, LeavesWhatSomebodyHasSetMeanwhile) {
   set("totem.consensus", "9000");
   set("hapair-look.consensus", "3600 500", "str");
-  ClusterTeller teller(parts(), beta_, [](const ClusterTold&) {}, [](const std::string&) {});
+  ClusterReporter teller(parts(), beta_, [](const ClusterReported&) {}, [](const std::string&) {});
   teller.take_up();
   EXPECT_TRUE(loop_.run_until([&] { return put_back(); }));
   EXPECT_EQ(log(), "hapair-look.consensus is away\n");
@@ -203,15 +205,15 @@ TEST_F(AClusterTeller, LooksAlsoWhileItWaitsToAskAgainWhatWasLeft) {
   config_.look_at_once = true;
   config_.timeout = std::chrono::milliseconds(200);
   const std::string good = std::exchange(config_.cmapctl, folder_.write_script("hangs", "sleep 60"));
-  std::optional<ClusterTold> answer;
-  ClusterTeller teller(
-      parts(std::chrono::seconds(60)), beta_, [&](const ClusterTold& told) { answer = told; },
+  std::optional<ClusterReported> answer;
+  ClusterReporter teller(
+      parts(std::chrono::seconds(60)), beta_, [&](const ClusterReported& told) { answer = told; },
       [](const std::string&) {});
   teller.take_up();
   EXPECT_FALSE(loop_.run_until([] { return false; }, std::chrono::seconds(1))) << "it was not answered in time";
   config_.cmapctl = good;
   config_.timeout = std::chrono::seconds(20);
-  teller.tell(ClusterWord::look);
+  teller.tell(ClusterNotice::look);
   EXPECT_TRUE(loop_.run_until([&] { return answer.has_value(); }));
   EXPECT_TRUE(answer && answer->done);
   EXPECT_THAT(log(), HasSubstr("runtime.force_gather=yes"));
@@ -221,14 +223,14 @@ TEST_F(AClusterTeller, LooksAgainOnlyAfterAPause) {
   config_.look_at_once = true;
   auto with_pause = parts(std::chrono::seconds(60));
   with_pause.pause = std::chrono::seconds(60);
-  std::vector<ClusterTold> answers;
-  ClusterTeller teller(
-      with_pause, beta_, [&](const ClusterTold& told) { answers.push_back(told); }, [](const std::string&) {});
-  teller.tell(ClusterWord::look);
+  std::vector<ClusterReported> answers;
+  ClusterReporter teller(
+      with_pause, beta_, [&](const ClusterReported& told) { answers.push_back(told); }, [](const std::string&) {});
+  teller.tell(ClusterNotice::look);
   EXPECT_TRUE(loop_.run_until([&] { return answers.size() == 1; }));
   EXPECT_TRUE(answers[0].done) << answers[0].said;
   const std::string before = log();
-  teller.tell(ClusterWord::look);
+  teller.tell(ClusterNotice::look);
   EXPECT_EQ(answers.size(), 1U) << "the answer came from inside tell()";
   EXPECT_TRUE(loop_.run_until([&] { return answers.size() == 2; }));
   EXPECT_EQ(answers[1].said, "a check has just been made");
@@ -245,15 +247,15 @@ TEST_F(AClusterTeller, TellsAnOperatorWhatItCannotPutBack) {
 
 TEST_F(AClusterTeller, DoesNotCallAPartnerDownThatHasGoneOnWithItsBoot) {
   config_.stonith_admin = folder_.write_script("stonith_admin", "exec sleep 60\n");
-  std::vector<ClusterTold> answers;
-  ClusterTeller teller(
-      parts(), beta_, [&](const ClusterTold& told) { answers.push_back(told); }, [](const std::string&) {});
+  std::vector<ClusterReported> answers;
+  ClusterReporter teller(
+      parts(), beta_, [&](const ClusterReported& told) { answers.push_back(told); }, [](const std::string&) {});
   teller.take_back_down();
   EXPECT_TRUE(answers.empty()) << "nothing was said";
-  teller.tell(ClusterWord::fence);
+  teller.tell(ClusterNotice::fence);
   teller.take_back_down();
   EXPECT_TRUE(answers.empty()) << "that is another word";
-  teller.tell(ClusterWord::down);
+  teller.tell(ClusterNotice::down);
   teller.take_back_down();
   ASSERT_EQ(answers.size(), 1U);
   EXPECT_FALSE(answers[0].done);

@@ -95,7 +95,7 @@ TEST(JudgementText, TellsSuspicionAndWhichLimitsAreInForceAndWhy) {
 }
 
 TEST(JudgementText, SaysWhyThereIsNone) {
-  const AgentsWord none = std::unexpected(std::string("hapaird does not run"));
+  const OptionalStatus none = std::unexpected(std::string("hapaird does not run"));
   EXPECT_EQ(judgement_text(none, {}),
             "\n"
             "the partner's state is unavailable: hapaird does not run\n");

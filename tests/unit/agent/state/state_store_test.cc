@@ -43,7 +43,7 @@ DurableState some_state() {
   state.pools[0].armed = Epoch(7);
   state.pools[0].lease_over = std::chrono::milliseconds(42);
   state.pools[0].mailbox = 0x0a0b;
-  state.pools[1].earlier_life = true;
+  state.pools[1].earlier_boot = true;
   state.inhibitions.at(2) = {.on = true,
                              .since = WallTime(0x0102030405),
                              .length = WallTime(0x0100000000),
@@ -157,7 +157,7 @@ TEST_F(AState, OfAnOlderVersionIsReadWithoutWhatItDidNotHave) {
     state.pools[0].armed = {};
     state.pools[0].lease_over = {};
     state.pools[0].mailbox = 0;
-    state.pools[1].earlier_life = false;
+    state.pools[1].earlier_boot = false;
     const std::vector<std::byte> bytes = encode_state(identity(), state);
     StateHeaderLayout header{};
     std::memcpy(&header, bytes.data(), sizeof header);
@@ -176,7 +176,7 @@ TEST_F(AState, OfAnOlderVersionIsReadWithoutWhatItDidNotHave) {
     std::memcpy(old.data(), &header, sizeof header);
     const auto decoded = decode_state(identity(), old);
     ASSERT_TRUE(decoded) << decoded.error();
-    state.pools[1].earlier_life = true;  // what is not held here was not seen, for all that is known
+    state.pools[1].earlier_boot = true;  // what is not held here was not seen, for all that is known
     EXPECT_EQ(*decoded, state) << version;
   }
 }

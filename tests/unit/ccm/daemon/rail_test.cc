@@ -427,7 +427,7 @@ class KeptPoison : public RailPoison {
     config_.poison = {.bound = seconds(1), .reset = reset};
     keeper_.emplace(config_, clock_, Incarnation(22), watchdog_, sysrq_);
   }
-  bool turn_kept(const PoisonWords& agent = {}) {
+  bool turn_kept(const AgentPoisonState& agent = {}) {
     turn();
     const bool told = keeper_->turn(clock_.now(), std::span(&beta_.rail, 1), agent);
     beta_.rail.page().poison = keeper_->answer();
@@ -452,7 +452,7 @@ class KeptPoison : public RailPoison {
                            device_,
                            FedUntilTable(table_),
                            running_,
-                           WatchdogGround{},
+                           WatchdogPreconditions{},
                            clock_};
   const SysrqTrigger sysrq_{folder_ / "trigger", folder_ / "pid"};
   std::optional<PoisonKeeper> keeper_;

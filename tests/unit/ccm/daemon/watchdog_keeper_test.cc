@@ -32,9 +32,9 @@ class WatchdogKeeperTest : public testing::Test {
 
   // Another ccmd, which finds what the one before has kept.
   void start(bool kept = true) {
-    ground_.kept = kept;
-    keeper_.emplace(watchdog_to_hold(configured_, running_), kPace, device_, FedUntilTable(table_), running_, ground_,
-                    clock_);
+    preconditions_.kept = kept;
+    keeper_.emplace(watchdog_to_hold(configured_, running_), kPace, device_, FedUntilTable(table_), running_,
+                    preconditions_, clock_);
   }
   void run(Duration time) {
     for (const Instant end = clock_.now() + time; clock_.now() < end;) {
@@ -55,7 +55,7 @@ class WatchdogKeeperTest : public testing::Test {
   SimulatedWatchdog device_{clock_};
   std::array<FedUntilEntry, kMaxClients> table_{};
   RunningWatchdog running_{};
-  WatchdogGround ground_;
+  WatchdogPreconditions preconditions_;
   std::optional<WatchdogConfig> configured_ =
       WatchdogConfig{.device = "/dev/watchdog7", .timeout = kTimeout, .pretimeout = {}};
   std::optional<WatchdogKeeper> keeper_;
@@ -289,7 +289,7 @@ TEST_F(WatchdogKeeperTest, ThePromiseIsThatOfTheConfigurationAlsoForOneThatRuns)
 
 TEST_F(WatchdogKeeperTest, OnAContainersWithTheHostsBootIdNobodyIsToRely) {
   configured_->container_covers_pools = true;
-  ground_.kernels_boot_id = true;
+  preconditions_.kernels_boot_id = true;
   start();
   run(seconds(1));
   EXPECT_EQ(state(), WatchdogState::armed) << "a machine's is the kernel's";
@@ -402,7 +402,7 @@ void suffer(unsigned seed) {
   std::optional<WatchdogKeeper> keeper;
   const auto start = [&] {
     keeper.emplace(WatchdogConfig{.device = "/dev/watchdog7", .timeout = kTimeout, .pretimeout = {}}, kPace, device,
-                   FedUntilTable(table), running, WatchdogGround{}, clock);
+                   FedUntilTable(table), running, WatchdogPreconditions{}, clock);
   };
   start();
   for (int i = below(1000); i >= 0; --i) {

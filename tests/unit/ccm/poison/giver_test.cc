@@ -40,7 +40,7 @@ class APoisonGiver : public ::testing::Test {
 
   Instant now_ = Instant(seconds(100));
   PoisonGiver giver_{kOwn, kAgain};
-  PoisonSight partner_;
+  PoisonObservation partner_;
 };
 
 TEST_F(APoisonGiver, GivesNothingUnasked) {

@@ -216,8 +216,8 @@ TEST_F(ClientRegistryTest, WhatTheAgentSaidOfAPoisonCountsAlsoWhereItWasGoneBefo
   agent->leave();
   agent.reset();
   listen();
-  EXPECT_EQ(registry_.poison_words().stopped, 3U);
-  EXPECT_EQ(registry_.poison_words().asked, 0U) << "and nobody waits for an answer any more";
+  EXPECT_EQ(registry_.agent_poison_state().stopped, 3U);
+  EXPECT_EQ(registry_.agent_poison_state().asked, 0U) << "and nobody waits for an answer any more";
 }
 
 TEST_F(ClientRegistryTest, TheLastWordOfAClientCountsAlsoWhereItWasGoneBeforeTheNextBeat) {

@@ -12,7 +12,7 @@ class MailboxLeases : public LeaseRig<MailboxSource> {
     outcome.decided.value.epoch = Epoch(epoch);
     source_.on_ballot_done(now_, {0, outcome});
   }
-  void read(ClaimSight shows) {
+  void read(ClaimObservation shows) {
     advance(milliseconds(1));
     leases_.on_checks(now_, source_.on_disks_read(now_, {0, {now_, shows}}));
     leases_.update(now_, 0);
@@ -20,7 +20,7 @@ class MailboxLeases : public LeaseRig<MailboxSource> {
   void get_lease() {
     serve_here();
     commit(config_.own_side(), 3);
-    read(ClaimSight::none);
+    read(ClaimObservation::none);
     ASSERT_FALSE(leases_.offered(0)) << "not before the promise is on disk";
     write();
     leases_.update(now_, 0);
@@ -52,7 +52,7 @@ TEST_F(MailboxLeases, AReadThatWasQueuedDuringAShortPauseKeepsTheLease) {
   advance(milliseconds(2050));
   partner_.silence().on_step(now_, due);
   leases_.update(now_, 0);
-  read(ClaimSight::none);
+  read(ClaimObservation::none);
   EXPECT_TRUE(leases_.offered(0));
   EXPECT_THAT(kinds(), IsEmpty());
 }
@@ -72,7 +72,7 @@ TEST_F(MailboxLeases, LateWakeupsPutOffGivingUpOnlyOnce) {
 
 TEST_F(MailboxLeases, ACommittedClaimEndsTheLeaseAtOnce) {
   get_lease();
-  read(ClaimSight::decided);
+  read(ClaimObservation::decided);
   EXPECT_TRUE(leases_.take_loss(now_, 0).value().claimed);
 }
 

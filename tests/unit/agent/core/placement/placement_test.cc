@@ -50,7 +50,7 @@ TEST_F(Placing, TheClusterHearsOfASilenceOnceAfterTheTimeout) {
   verdict(Verdict::unreachable);
   for (const int after_s : {3, 4, 5}) {
     cluster_.notify_cluster(now_ + seconds(after_s));
-    EXPECT_EQ(sent<TellCluster>().has_value(), after_s == 4);
+    EXPECT_EQ(sent<ReportToCluster>().has_value(), after_s == 4);
   }
 }
 

@@ -1,4 +1,4 @@
-#include "agent/cli/setup/reservation_look.h"
+#include "agent/cli/setup/reservation_check.h"
 
 #include <sys/wait.h>
 #include <unistd.h>
@@ -12,8 +12,8 @@
 
 namespace hapair::cli {
 
-ReservationLook look_at_reservations(const agent::AgentConfig& config) {
-  ReservationLook look;
+ReservationCheck look_at_reservations(const agent::AgentConfig& config) {
+  ReservationCheck look;
   look.disks = agent::reserved_disks(config).size();
   Duration patience{};
   for (const agent::PoolConfig& pool : config.pools) {

@@ -13,7 +13,7 @@ struct Ending {
 
 // A value's placeholder also selects its completion: POOL a pool's name, PARTNER the other node, FILE and DEVICE a
 // path, and a|b one of those words. Others have no completion.
-struct OptionWords {
+struct OptionDescription {
   std::vector<std::string> names;  // "-f", "--follow"; a positional argument has one name, without dashes
   std::string value;               // the placeholder; empty for a flag
   std::string usual;               // the default; may be empty
@@ -22,24 +22,24 @@ struct OptionWords {
   bool many = false;
 };
 
-struct CommandWords {
+struct CommandDescription {
   std::string name;  // with its parents: "mailbox init"; empty for hapair itself
   std::string what;
   std::string notes;    // a paragraph; may be empty
   std::string example;  // one command line
   std::vector<Ending> endings;
-  std::vector<OptionWords> options;
-  std::vector<OptionWords> arguments;
-  std::vector<CommandWords> commands;  // subcommands
+  std::vector<OptionDescription> options;
+  std::vector<OptionDescription> arguments;
+  std::vector<CommandDescription> commands;  // subcommands
 };
 
 // One exit status per line, such as "0 done", after `indent`.
 std::string endings_text(const std::vector<Ending>& endings, const std::string& indent);
 
 // The contents of share/bash-completion/completions/hapair and share/zsh/site-functions/_hapair.
-std::string bash_completion(const CommandWords& hapair);
-std::string zsh_completion(const CommandWords& hapair);
+std::string bash_completion(const CommandDescription& hapair);
+std::string zsh_completion(const CommandDescription& hapair);
 // hapair(1), for man.
-std::string manual_page(const CommandWords& hapair, const std::string& version);
+std::string manual_page(const CommandDescription& hapair, const std::string& version);
 
 }  // namespace hapair::cli

@@ -19,14 +19,14 @@ struct QuorumFound {
   Duration slack{};
 };
 // Empty for another arbiter; an error if Corosync does not answer.
-using QuorumLook = std::optional<std::expected<QuorumFound, std::string>>;
+using QuorumCheck = std::optional<std::expected<QuorumFound, std::string>>;
 
 // Runs hapaird for the query, because loading Corosync's libraries would slow down every call of hapair. Waits some
 // seconds for a hung Corosync.
-QuorumLook look_at_quorum(const agent::AgentConfig& config);
+QuorumCheck check_quorum(const agent::AgentConfig& config);
 // Why there would be no leases now; empty: there would be.
-std::string quorum_warning(const QuorumLook& look);
-std::string quorum_text(const QuorumLook& look, const Style& style);
-Json quorum_json(const QuorumLook& look);
+std::string quorum_warning(const QuorumCheck& look);
+std::string quorum_text(const QuorumCheck& look, const Style& style);
+Json quorum_json(const QuorumCheck& look);
 
 }  // namespace hapair::cli

@@ -8,7 +8,7 @@
 
 namespace hapair::cli {
 
-struct ReservationLook {
+struct ReservationCheck {
   bool asked = false;     // false: nothing is reserved, or only root may ask
   std::size_t disks = 0;  // how many are listed
   std::size_t pools = 0;  // how many have a reservation that follows their storage
@@ -16,6 +16,6 @@ struct ReservationLook {
   std::vector<std::string> problems;  // each names its disk
 };
 // Changes nothing on any disk. The configured timeout bounds the wait for a hung one.
-ReservationLook look_at_reservations(const agent::AgentConfig& config);
+ReservationCheck look_at_reservations(const agent::AgentConfig& config);
 
 }  // namespace hapair::cli

@@ -1,4 +1,4 @@
-#include "agent/cli/setup/quorum_look.h"
+#include "agent/cli/setup/quorum_check.h"
 
 #include <fmt/core.h>
 
@@ -13,7 +13,7 @@ constexpr Duration kQuorumTimeout = std::chrono::seconds(5);  // hapaird's own i
 
 }  // namespace
 
-QuorumLook look_at_quorum(const agent::AgentConfig& config) {
+QuorumCheck check_quorum(const agent::AgentConfig& config) {
   if (config.arbiter != agent::ArbiterKind::corosync) return std::nullopt;
   const std::string& agent = config.places.agent_program;
   if (agent.empty()) return std::unexpected("cannot query Corosync: hapaird is not in hapair's folder or in /usr/sbin");
@@ -30,14 +30,14 @@ QuorumLook look_at_quorum(const agent::AgentConfig& config) {
                      .slack = std::chrono::milliseconds(said.value("slack_ms", std::int64_t{0}))};
 }
 
-std::string quorum_warning(const QuorumLook& look) {
+std::string quorum_warning(const QuorumCheck& look) {
   if (!look) return {};
   if (!*look) return look->error() + "; leases are unavailable, so the results below that rely on them do not apply";
   if ((*look)->problem.empty()) return {};
   return "Corosync grants no leases, so the results below that rely on them do not apply: " + (*look)->problem;
 }
 
-std::string quorum_text(const QuorumLook& look, const Style& style) {
+std::string quorum_text(const QuorumCheck& look, const Style& style) {
   if (!look) return {};
   const auto& found = *look;
   std::string out = "\n" + toned("Current Corosync state on this node:", Tone::dim, style) + "\n";
@@ -60,7 +60,7 @@ std::string quorum_text(const QuorumLook& look, const Style& style) {
   return out;
 }
 
-Json quorum_json(const QuorumLook& look) {
+Json quorum_json(const QuorumCheck& look) {
   if (!look) return Json::object();
   const auto& found = *look;
   if (!found) return {{"corosync", {{"error", found.error()}}}};

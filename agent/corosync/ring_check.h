@@ -25,12 +25,12 @@ struct RingId {
   bool operator==(const RingId&) const = default;
 };
 
-class RingLook {
+class RingCheck {
  public:
   static constexpr int kMessages = 3;
 
   // The check restarts if a message does not return within `patience`.
-  explicit RingLook(Duration patience) : patience_(patience) {}
+  explicit RingCheck(Duration patience) : patience_(patience) {}
 
   // Corosync has reported a ring, new or not. A check in progress restarts.
   void entered(RingId ring, std::vector<std::uint32_t> members);

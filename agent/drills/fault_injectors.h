@@ -14,28 +14,30 @@ namespace hapair::drills {
 
 using Done = std::expected<void, std::string>;
 
-class Deed {
+class FaultInjector {
  public:
-  virtual ~Deed() = default;
-  Deed(const Deed&) = delete;
-  Deed& operator=(const Deed&) = delete;
+  virtual ~FaultInjector() = default;
+  FaultInjector(const FaultInjector&) = delete;
+  FaultInjector& operator=(const FaultInjector&) = delete;
   virtual Done inject() = 0;
   // Also call it after a failed inject(), which may have been half done. A second call does nothing.
   virtual Done undo() = 0;
 
  protected:
-  Deed() = default;
+  FaultInjector() = default;
 };
 
-struct DeedPlace {
+struct InjectorContext {
   cli::Common common;
   agent::AgentConfig config;
   agent::DrillConfig drills;
 };
 
 // For the node that has the fault. The error says why it cannot cause it. Changes nothing.
-std::expected<std::unique_ptr<Deed>, std::string> deed_on_partner(const Fault& fault, const DeedPlace& place);
+std::expected<std::unique_ptr<FaultInjector>, std::string> injector_on_partner(const Fault& fault,
+                                                                               const InjectorContext& place);
 // For the observer: the faults that it causes itself, and switching the partner on after a fence.
-std::expected<std::unique_ptr<Deed>, std::string> deed_on_observer(const Fault& fault, const DeedPlace& place);
+std::expected<std::unique_ptr<FaultInjector>, std::string> injector_on_observer(const Fault& fault,
+                                                                                const InjectorContext& place);
 
 }  // namespace hapair::drills

@@ -24,7 +24,7 @@
 
 namespace hapair::agent {
 
-class MembershipLook {
+class MembershipCheck {
  public:
   // Called from the loop. `said` is the error; empty on success.
   using Done = std::function<void(const std::string& said, Duration took)>;
@@ -40,9 +40,9 @@ class MembershipLook {
     Duration after = std::chrono::seconds(3);
     Duration pause = std::chrono::seconds(5);
   };
-  MembershipLook(const Parts& parts, Done done, Trouble trouble);
-  MembershipLook(const MembershipLook&) = delete;
-  MembershipLook& operator=(const MembershipLook&) = delete;
+  MembershipCheck(const Parts& parts, Done done, Trouble trouble);
+  MembershipCheck(const MembershipCheck&) = delete;
+  MembershipCheck& operator=(const MembershipCheck&) = delete;
 
   // Call when hapaird starts. Restores a timeout that an earlier hapaird left lowered.
   void take_up();
@@ -50,7 +50,7 @@ class MembershipLook {
   void look();
 
  private:
-  using Answer = void (MembershipLook::*)(const ProcessResult&);
+  using Answer = void (MembershipCheck::*)(const ProcessResult&);
   void ask(std::vector<std::string> arguments, Answer answer);
   void found(const ProcessResult& result);
   void noted(const ProcessResult& result);

@@ -1,4 +1,4 @@
-#include "agent/cli/mailbox/mailbox_sight.h"
+#include "agent/cli/mailbox/mailbox_observation.h"
 
 #include <fcntl.h>
 #include <linux/fs.h>
@@ -28,28 +28,28 @@ int timed_read(const Fd& disk, std::size_t number, const DirectBlock& into, std:
 
 }  // namespace
 
-std::string_view text_of(BlockSight::State state) {
+std::string_view text_of(BlockObservation::State state) {
   switch (state) {
-    case BlockSight::State::blank:
+    case BlockObservation::State::blank:
       return "blank";
-    case BlockSight::State::beats:
+    case BlockObservation::State::beats:
       return "beats";
-    case BlockSight::State::stands:
+    case BlockObservation::State::stands:
       return "stands";
-    case BlockSight::State::garbage:
+    case BlockObservation::State::garbage:
       return "garbage";
-    case BlockSight::State::version:
+    case BlockObservation::State::version:
       return "version";
-    case BlockSight::State::forged:
+    case BlockObservation::State::forged:
       return "forged";
-    case BlockSight::State::misdirected:
+    case BlockObservation::State::misdirected:
       return "misdirected";
   }
   return "unknown";
 }
 
-void BlockSight::take(std::span<const std::byte> block, const ccm::DiskPair& of, std::uint8_t network,
-                      const ccm::LinkKeys& keys) {
+void BlockObservation::take(std::span<const std::byte> block, const ccm::DiskPair& of, std::uint8_t network,
+                            const ccm::LinkKeys& keys) {
   const bool moved_before = state == State::beats;
   const auto bytes = block.first(ccm::kBeatBytes);
   const bool empty = std::ranges::all_of(bytes, [](std::byte byte) { return byte == std::byte{}; });
@@ -71,9 +71,9 @@ void BlockSight::take(std::span<const std::byte> block, const ccm::DiskPair& of,
   last = *beat;
 }
 
-MailboxSight look_at_mailbox(const std::string& device, const ccm::DiskPair& of, std::uint8_t network,
-                             const ccm::LinkKeys& keys, Duration patience) {
-  MailboxSight sight;
+MailboxObservation observe_mailbox(const std::string& device, const ccm::DiskPair& of, std::uint8_t network,
+                                   const ccm::LinkKeys& keys, Duration patience) {
+  MailboxObservation sight;
   sight.blocks[0].node = of.node;
   sight.blocks[1].node = of.partner;
   // O_NONBLOCK, in case the path is a FIFO.
@@ -99,8 +99,8 @@ MailboxSight look_at_mailbox(const std::string& device, const ccm::DiskPair& of,
     }
     if (!begun) begun = clock.now();
     sight.span = clock.now() - *begun;
-    const bool all_beat =
-        std::ranges::all_of(sight.blocks, [](const BlockSight& one) { return one.state == BlockSight::State::beats; });
+    const bool all_beat = std::ranges::all_of(
+        sight.blocks, [](const BlockObservation& one) { return one.state == BlockObservation::State::beats; });
     if (!sight.whole() || all_beat || sight.span >= patience) break;
     std::this_thread::sleep_for(kStep);
   }

@@ -1,4 +1,4 @@
-#include "agent/core/arbiter/ownership_look.h"
+#include "agent/core/arbiter/ownership_reader.h"
 
 #include <algorithm>
 #include <span>
@@ -6,10 +6,10 @@
 namespace hapair::agent {
 namespace {
 
-using State = SlotSight::State;
+using State = SlotObservation::State;
 
 // True if the slot was written by the ballot that decided `mine`, or later.
-bool shows_what_is(const SlotSight& slot, const ccm::OwnershipDecision& mine) {
+bool shows_what_is(const SlotObservation& slot, const ccm::OwnershipDecision& mine) {
   if (slot.state != State::written) return false;
   const ccm::OwnershipSlot& in = slot.slot;
   return in.decided.instance >= mine.instance || in.instance > mine.instance ||
@@ -18,23 +18,23 @@ bool shows_what_is(const SlotSight& slot, const ccm::OwnershipDecision& mine) {
 
 }  // namespace
 
-std::string_view text_of(ClaimSight sight) {
+std::string_view text_of(ClaimObservation sight) {
   switch (sight) {
-    case ClaimSight::none:
+    case ClaimObservation::none:
       return "none";
-    case ClaimSight::ballot:
+    case ClaimObservation::ballot:
       return "ballot";
-    case ClaimSight::voted:
+    case ClaimObservation::voted:
       return "voted";
-    case ClaimSight::decided:
+    case ClaimObservation::decided:
       return "decided";
-    case ClaimSight::forgotten:
+    case ClaimObservation::forgotten:
       return "forgotten";
   }
   return "unknown";
 }
 
-void OwnershipLook::take(std::size_t disk, Instant began, const DiskSight& sight) {
+void OwnershipReader::take(std::size_t disk, Instant began, const DiskObservation& sight) {
   own_founded_ = own_founded_ || (sight.own.state == State::written && sight.own.slot.founded);
   partner_founded_ = partner_founded_ || (sight.partner.state == State::written && sight.partner.slot.founded);
   if (sight.own.state == State::unreadable || sight.partner.state == State::unreadable) return;
@@ -43,24 +43,24 @@ void OwnershipLook::take(std::size_t disk, Instant began, const DiskSight& sight
   seen = {true, began, sight};
 }
 
-ClaimSight OwnershipLook::claim_in(const ccm::OwnershipSlot& slot, const ccm::OwnershipDecision& mine) const {
+ClaimObservation OwnershipReader::claim_in(const ccm::OwnershipSlot& slot, const ccm::OwnershipDecision& mine) const {
   const ccm::PairSide partner = ccm::other(own_);
   const bool another = slot.decided.instance > mine.instance ||
                        (slot.decided.instance == mine.instance && slot.decided.value != mine.value);
-  if (another && slot.decided.value.owner == partner) return ClaimSight::decided;
-  if (slot.instance <= mine.instance || slot.instance == slot.decided.instance) return ClaimSight::none;
-  if (slot.voted_in > 0) return slot.vote.owner == partner ? ClaimSight::voted : ClaimSight::none;
-  return slot.ballot > 0 ? ClaimSight::ballot : ClaimSight::none;
+  if (another && slot.decided.value.owner == partner) return ClaimObservation::decided;
+  if (slot.instance <= mine.instance || slot.instance == slot.decided.instance) return ClaimObservation::none;
+  if (slot.voted_in > 0) return slot.vote.owner == partner ? ClaimObservation::voted : ClaimObservation::none;
+  return slot.ballot > 0 ? ClaimObservation::ballot : ClaimObservation::none;
 }
 
-std::optional<CompleteLook> OwnershipLook::newest(const ccm::OwnershipDecision& mine) const {
+std::optional<CompleteRead> OwnershipReader::newest(const ccm::OwnershipDecision& mine) const {
   std::array<const Seen*, ccm::kMaxOwnershipDisks> counted{};
   std::size_t n = 0;
   std::size_t needed = disks_ / 2 + 1;
-  ClaimSight worst = ClaimSight::none;
+  ClaimObservation worst = ClaimObservation::none;
   for (const Seen& seen : std::span(seen_).first(disks_)) {
     if (!seen.readable) continue;
-    for (const SlotSight* slot : {&seen.sight.own, &seen.sight.partner}) {
+    for (const SlotObservation* slot : {&seen.sight.own, &seen.sight.partner}) {
       if (slot->state == State::written) worst = std::max(worst, claim_in(slot->slot, mine));
     }
     // Rule R3 of ownership_ballot.h.
@@ -78,7 +78,8 @@ std::optional<CompleteLook> OwnershipLook::newest(const ccm::OwnershipDecision& 
   const bool shown = std::ranges::any_of(newest.first(needed), [&](const Seen* seen) {
     return shows_what_is(seen->sight.own, mine) || shows_what_is(seen->sight.partner, mine);
   });
-  return CompleteLook{newest[needed - 1]->began, shown || worst >= ClaimSight::voted ? worst : ClaimSight::forgotten};
+  return CompleteRead{newest[needed - 1]->began,
+                      shown || worst >= ClaimObservation::voted ? worst : ClaimObservation::forgotten};
 }
 
 }  // namespace hapair::agent

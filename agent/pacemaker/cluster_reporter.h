@@ -1,5 +1,5 @@
 // Reports the partner's failure to the cluster through documented interfaces: a Corosync membership check
-// (MembershipLook), `stonith_admin --reboot` to fence it, and `stonith_admin --confirm` to declare it down.
+// (MembershipCheck), `stonith_admin --reboot` to fence it, and `stonith_admin --confirm` to declare it down.
 #pragma once
 
 #include <functional>
@@ -9,39 +9,39 @@
 #include "agent/config/pool_config.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/os/process.h"
-#include "agent/pacemaker/membership_look.h"
+#include "agent/pacemaker/membership_check.h"
 #include "ccm/base/ids.h"
 
 namespace hapair::agent {
 
-class ClusterTeller {
+class ClusterReporter {
  public:
-  using Done = std::function<void(const ClusterTold&)>;
+  using Done = std::function<void(const ClusterReported&)>;
   // The pointers in `parts` must outlive this. `done` is called for the membership check, if configured, and then for
   // any further request unless a later one has replaced it.
-  ClusterTeller(const MembershipLook::Parts& parts, const NodeName& partner, Done done,
-                MembershipLook::Trouble trouble);
+  ClusterReporter(const MembershipCheck::Parts& parts, const NodeName& partner, Done done,
+                  MembershipCheck::Trouble trouble);
   // Call when hapaird starts.
   void take_up();
   // A later request replaces the current one. The membership check comes first, because Pacemaker's messages are
   // blocked while Corosync waits for its token.
-  void tell(ClusterWord word);
+  void tell(ClusterNotice word);
   // Cancels a pending "down" report, because the partner may be a member again.
   void take_back_down();
 
  private:
   void looked(const std::string& said, Duration took);
-  void say(ClusterWord word);
-  void answered(ClusterWord word, const ProcessResult& result);
+  void say(ClusterNotice word);
+  void answered(ClusterNotice word, const ProcessResult& result);
 
   ProcessRunner* runner_;
   const PacemakerConfig* config_;
   std::string node_;
   Done done_;
-  MembershipLook look_;
-  std::optional<ClusterWord> word_;  // to be sent after the membership check
+  MembershipCheck look_;
+  std::optional<ClusterNotice> word_;  // to be sent after the membership check
   std::unique_ptr<RunningProcess> running_;
-  ClusterWord said_ = ClusterWord::look;  // the request of the running program
+  ClusterNotice said_ = ClusterNotice::look;  // the request of the running program
 };
 
 }  // namespace hapair::agent

@@ -16,7 +16,7 @@
 namespace hapair::cli {
 
 // One node's block.
-struct BlockSight {
+struct BlockObservation {
   enum class State : std::uint8_t {
     blank,        // never written
     beats,        // its heartbeat advanced
@@ -33,22 +33,22 @@ struct BlockSight {
 
   void take(std::span<const std::byte> block, const ccm::DiskPair& of, std::uint8_t network, const ccm::LinkKeys& keys);
 };
-std::string_view text_of(BlockSight::State state);
+std::string_view text_of(BlockObservation::State state);
 
-struct MailboxSight {
+struct MailboxObservation {
   std::optional<ccm::DiskError> not_ours;
-  int error = 0;                     // errno
-  std::array<BlockSight, 2> blocks;  // this node's, the partner's
-  std::vector<Duration> reads;       // how long each took, the shortest first
-  Duration span{};                   // from the first read of both blocks to the last
+  int error = 0;                           // errno
+  std::array<BlockObservation, 2> blocks;  // this node's, the partner's
+  std::vector<Duration> reads;             // how long each took, the shortest first
+  Duration span{};                         // from the first read of both blocks to the last
 
   [[nodiscard]] bool whole() const { return error == 0 && !not_ours; }
 };
 
 // Watches until both heartbeats have advanced, or for `patience` after the first read. `network` is the disk's number
 // in the configuration. Blocks for as long as the disk does.
-MailboxSight look_at_mailbox(const std::string& device, const ccm::DiskPair& of, std::uint8_t network,
-                             const ccm::LinkKeys& keys, Duration patience);
+MailboxObservation observe_mailbox(const std::string& device, const ccm::DiskPair& of, std::uint8_t network,
+                                   const ccm::LinkKeys& keys, Duration patience);
 
 // Problems of the device itself.
 std::vector<std::string> problems_of_device(const std::string& device);

@@ -1,4 +1,4 @@
-#include "agent/pacemaker/membership_look.h"
+#include "agent/pacemaker/membership_check.h"
 
 #include <algorithm>
 #include <charconv>
@@ -40,7 +40,9 @@ std::optional<std::uint32_t> number_in(std::string_view list, std::string_view n
   return number_of(value_in(list, name, "u32"));
 }
 
-bool went_well(const ProcessResult& result) { return result.end == ProcessResult::End::exited && result.code == 0; }
+bool exited_cleanly(const ProcessResult& result) {
+  return result.end == ProcessResult::End::exited && result.code == 0;
+}
 
 std::string not_lowered(const ProcessResult& result) {
   return "cannot lower Corosync's totem.consensus for the membership check, so the usual timeout applies: " +
@@ -49,10 +51,10 @@ std::string not_lowered(const ProcessResult& result) {
 
 }  // namespace
 
-MembershipLook::MembershipLook(const Parts& parts, Done done, Trouble trouble)
+MembershipCheck::MembershipCheck(const Parts& parts, Done done, Trouble trouble)
     : parts_(parts), done_(std::move(done)), trouble_(std::move(trouble)) {}
 
-void MembershipLook::ask(std::vector<std::string> arguments, Answer answer) {
+void MembershipCheck::ask(std::vector<std::string> arguments, Answer answer) {
   arguments.insert(arguments.begin(), parts_.config->cmapctl);
   ProcessSpec spec{.argv = std::move(arguments),
                    .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
@@ -65,12 +67,12 @@ void MembershipLook::ask(std::vector<std::string> arguments, Answer answer) {
   });
 }
 
-void MembershipLook::take_up() {
+void MembershipCheck::take_up() {
   takes_up_ = true;
-  ask({}, &MembershipLook::found);
+  ask({}, &MembershipCheck::found);
 }
 
-void MembershipLook::look() {
+void MembershipCheck::look() {
   if (!looks_ && !wanted_) began_ = parts_.clock->now();
   if (!looks_ && looked_at_ && parts_.clock->now() < *looked_at_ + parts_.pause) {
     refused_ = call_soon(parts_.loop, on_refused, this);
@@ -81,17 +83,17 @@ void MembershipLook::look() {
   wanted_ = takes_up_ = false;                // a check also finds a leftover setting
   looks_ = true;
   timer_.reset();
-  ask({}, &MembershipLook::found);
+  ask({}, &MembershipCheck::found);
 }
 
-int MembershipLook::on_refused(sd_event_source*, void* context) {
-  auto* self = static_cast<MembershipLook*>(context);
+int MembershipCheck::on_refused(sd_event_source*, void* context) {
+  auto* self = static_cast<MembershipCheck*>(context);
   self->refused_.reset();
   self->done_("a check has just been made", self->parts_.clock->now() - self->began_);
   return 0;
 }
 
-void MembershipLook::found(const ProcessResult& result) {
+void MembershipCheck::found(const ProcessResult& result) {
   const std::string_view note = value_in(result.out, kNote, "str");
   const std::size_t space = note.find(' ');
   const auto before = number_of(note.substr(0, space));
@@ -105,7 +107,7 @@ void MembershipLook::found(const ProcessResult& result) {
     }
     return end("");
   }
-  if (!went_well(result)) return end(objection_of(result, "corosync-cmapctl"));
+  if (!exited_cleanly(result)) return end(objection_of(result, "corosync-cmapctl"));
   const auto set = number_in(result.out, kConsensus);
   const auto in_force = set ? set : number_in(result.out, kInForce);
   const auto wanted = static_cast<std::uint32_t>(parts_.config->consensus / std::chrono::milliseconds(1));
@@ -113,30 +115,30 @@ void MembershipLook::found(const ProcessResult& result) {
   if (!lowered_) lowered_ = Lowered{set.value_or(0), 0};
   lowered_->to_ms = wanted;
   ask({"-s", std::string(kNote), "str", std::to_string(lowered_->before_ms) + " " + std::to_string(wanted)},
-      &MembershipLook::noted);
+      &MembershipCheck::noted);
 }
 
-void MembershipLook::noted(const ProcessResult& result) {
-  if (!went_well(result)) {  // do not lower what cannot be restored
+void MembershipCheck::noted(const ProcessResult& result) {
+  if (!exited_cleanly(result)) {  // do not lower what cannot be restored
     lowered_.reset();
     trouble_(not_lowered(result));
     return gather();
   }
-  ask({"-s", std::string(kConsensus), "u32", std::to_string(lowered_->to_ms)}, &MembershipLook::lowered);
+  ask({"-s", std::string(kConsensus), "u32", std::to_string(lowered_->to_ms)}, &MembershipCheck::lowered);
 }
 
-void MembershipLook::lowered(const ProcessResult& result) {
-  if (!went_well(result)) trouble_(not_lowered(result));
+void MembershipCheck::lowered(const ProcessResult& result) {
+  if (!exited_cleanly(result)) trouble_(not_lowered(result));
   gather();
 }
 
-void MembershipLook::gather() { ask({"-s", "runtime.force_gather", "str", "yes"}, &MembershipLook::gathered); }
+void MembershipCheck::gather() { ask({"-s", "runtime.force_gather", "str", "yes"}, &MembershipCheck::gathered); }
 
-void MembershipLook::gathered(const ProcessResult& result) {
-  end(went_well(result) ? "" : objection_of(result, "corosync-cmapctl"));
+void MembershipCheck::gathered(const ProcessResult& result) {
+  end(exited_cleanly(result) ? "" : objection_of(result, "corosync-cmapctl"));
 }
 
-void MembershipLook::end(const std::string& said) {
+void MembershipCheck::end(const std::string& said) {
   const bool looked = std::exchange(looks_, false);
   if (lowered_) {
     tries_ = 0;
@@ -151,27 +153,27 @@ void MembershipLook::end(const std::string& said) {
   }
 }
 
-void MembershipLook::put_back_later() {
+void MembershipCheck::put_back_later() {
   timer_ = call_at(parts_.loop, parts_.clock->now() + parts_.after, on_put_back, this);
 }
 
-int MembershipLook::on_put_back(sd_event_source*, std::uint64_t, void* context) {
-  auto* self = static_cast<MembershipLook*>(context);
-  self->ask({}, self->takes_up_ ? &MembershipLook::found : &MembershipLook::put_back);
+int MembershipCheck::on_put_back(sd_event_source*, std::uint64_t, void* context) {
+  auto* self = static_cast<MembershipCheck*>(context);
+  self->ask({}, self->takes_up_ ? &MembershipCheck::found : &MembershipCheck::put_back);
   return 0;
 }
 
-void MembershipLook::put_back(const ProcessResult& result) {
-  if (!went_well(result)) return was_put_back(result);
+void MembershipCheck::put_back(const ProcessResult& result) {
+  if (!exited_cleanly(result)) return was_put_back(result);
   // The note is gone if Corosync has restarted. If someone has changed the value meanwhile, keep theirs.
   if (value_in(result.out, kNote, "str").empty()) return forgotten(result);
   if (number_in(result.out, kConsensus) != lowered_->to_ms) return forget();
-  if (lowered_->before_ms == 0) return ask({"-d", std::string(kConsensus)}, &MembershipLook::was_put_back);
-  ask({"-s", std::string(kConsensus), "u32", std::to_string(lowered_->before_ms)}, &MembershipLook::was_put_back);
+  if (lowered_->before_ms == 0) return ask({"-d", std::string(kConsensus)}, &MembershipCheck::was_put_back);
+  ask({"-s", std::string(kConsensus), "u32", std::to_string(lowered_->before_ms)}, &MembershipCheck::was_put_back);
 }
 
-void MembershipLook::was_put_back(const ProcessResult& result) {
-  if (went_well(result)) return forget();
+void MembershipCheck::was_put_back(const ProcessResult& result) {
+  if (exited_cleanly(result)) return forget();
   if (wanted_) return end("");
   if (++tries_ < kTries) return put_back_later();
   trouble_("cannot restore Corosync's totem.consensus after the membership check: " +
@@ -180,9 +182,9 @@ void MembershipLook::was_put_back(const ProcessResult& result) {
   lowered_.reset();
 }
 
-void MembershipLook::forget() { ask({"-d", std::string(kNote)}, &MembershipLook::forgotten); }
+void MembershipCheck::forget() { ask({"-d", std::string(kNote)}, &MembershipCheck::forgotten); }
 
-void MembershipLook::forgotten(const ProcessResult&) {
+void MembershipCheck::forgotten(const ProcessResult&) {
   lowered_.reset();
   end("");
 }

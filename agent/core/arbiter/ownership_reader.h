@@ -35,39 +35,41 @@
 namespace hapair::agent {
 
 // What a complete look shows, relative to this node's ownership.
-enum class ClaimSight : std::uint8_t {
+enum class ClaimObservation : std::uint8_t {
   none,
   ballot,     // the partner has started a later ballot, but nobody has voted
   voted,      // there is a vote for the partner: it may be decided
   decided,    // the partner owns the pool
   forgotten,  // this node's ownership is missing too: the disks were reinitialized
 };
-std::string_view text_of(ClaimSight sight);
-constexpr bool renews_lease(ClaimSight sight) { return sight == ClaimSight::none || sight == ClaimSight::ballot; }
+std::string_view text_of(ClaimObservation sight);
+constexpr bool renews_lease(ClaimObservation sight) {
+  return sight == ClaimObservation::none || sight == ClaimObservation::ballot;
+}
 
-struct CompleteLook {
+struct CompleteRead {
   Instant began;
-  ClaimSight shows = ClaimSight::none;
+  ClaimObservation shows = ClaimObservation::none;
 };
 
-class OwnershipLook {
+class OwnershipReader {
  public:
   // `disks`: 1 or 3.
-  OwnershipLook(std::size_t disks, ccm::PairSide own) : disks_(disks), own_(own) {}
+  OwnershipReader(std::size_t disks, ccm::PairSide own) : disks_(disks), own_(own) {}
 
   // Takes a successful read of `disk` that started at `began`.
-  void take(std::size_t disk, Instant began, const DiskSight& sight);
+  void take(std::size_t disk, Instant began, const DiskObservation& sight);
 
   // The newest complete look, if any, compared with `mine`, the decision that made this node the owner.
-  [[nodiscard]] std::optional<CompleteLook> newest(const ccm::OwnershipDecision& mine) const;
+  [[nodiscard]] std::optional<CompleteRead> newest(const ccm::OwnershipDecision& mine) const;
 
  private:
   struct Seen {
     bool readable = false;  // some read has succeeded; the other fields are from the newest
     Instant began;
-    DiskSight sight;
+    DiskObservation sight;
   };
-  [[nodiscard]] ClaimSight claim_in(const ccm::OwnershipSlot& slot, const ccm::OwnershipDecision& mine) const;
+  [[nodiscard]] ClaimObservation claim_in(const ccm::OwnershipSlot& slot, const ccm::OwnershipDecision& mine) const;
 
   std::size_t disks_;
   ccm::PairSide own_;

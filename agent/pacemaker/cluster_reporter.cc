@@ -1,50 +1,50 @@
-#include "agent/pacemaker/cluster_teller.h"
+#include "agent/pacemaker/cluster_reporter.h"
 
 #include <utility>
 
 namespace hapair::agent {
 
-ClusterTeller::ClusterTeller(const MembershipLook::Parts& parts, const NodeName& partner, Done done,
-                             MembershipLook::Trouble trouble)
+ClusterReporter::ClusterReporter(const MembershipCheck::Parts& parts, const NodeName& partner, Done done,
+                                 MembershipCheck::Trouble trouble)
     : runner_(parts.runner),
       config_(parts.config),
       node_(config_->partner_node.empty() ? partner.text() : config_->partner_node),
       done_(std::move(done)),
       look_(parts, [this](const std::string& said, Duration took) { looked(said, took); }, std::move(trouble)) {}
 
-void ClusterTeller::take_up() {
+void ClusterReporter::take_up() {
   look_.take_up();  // even if the check is now disabled, an earlier hapaird may have left a setting changed
 }
 
-void ClusterTeller::tell(ClusterWord word) {
+void ClusterReporter::tell(ClusterNotice word) {
   running_.reset();
   if (!config_->look_at_once) return say(word);
   word_ = word;
   look_.look();
 }
 
-void ClusterTeller::take_back_down() {
-  const bool awaited = word_ == ClusterWord::down;
-  const bool runs = running_ != nullptr && said_ == ClusterWord::down;
+void ClusterReporter::take_back_down() {
+  const bool awaited = word_ == ClusterNotice::down;
+  const bool runs = running_ != nullptr && said_ == ClusterNotice::down;
   if (!awaited && !runs) return;
   if (awaited) word_.reset();
   if (runs) running_.reset();
-  done_(ClusterTold{.word = ClusterWord::down,
-                    .done = false,
-                    .said = "it has continued booting and may be a cluster member again",
-                    .took = {}});
+  done_(ClusterReported{.word = ClusterNotice::down,
+                        .done = false,
+                        .said = "it has continued booting and may be a cluster member again",
+                        .took = {}});
 }
 
-void ClusterTeller::looked(const std::string& said, Duration took) {
-  const std::optional<ClusterWord> word = std::exchange(word_, std::nullopt);
-  done_(ClusterTold{.word = ClusterWord::look, .done = said.empty(), .said = said, .took = took});
+void ClusterReporter::looked(const std::string& said, Duration took) {
+  const std::optional<ClusterNotice> word = std::exchange(word_, std::nullopt);
+  done_(ClusterReported{.word = ClusterNotice::look, .done = said.empty(), .said = said, .took = took});
   if (word && !word_) say(*word);  // unless the callback made a newer request
 }
 
-void ClusterTeller::say(ClusterWord word) {
-  if (word == ClusterWord::look) return;
+void ClusterReporter::say(ClusterNotice word) {
+  if (word == ClusterNotice::look) return;
   said_ = word;
-  ProcessSpec spec{.argv = {config_->stonith_admin, word == ClusterWord::down ? "--confirm" : "--reboot", node_},
+  ProcessSpec spec{.argv = {config_->stonith_admin, word == ClusterNotice::down ? "--confirm" : "--reboot", node_},
                    .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
                    .input = "",
                    .timeout = config_->timeout,
@@ -52,10 +52,10 @@ void ClusterTeller::say(ClusterWord word) {
   running_ = runner_->run(std::move(spec), [this, word](const ProcessResult& result) { answered(word, result); });
 }
 
-void ClusterTeller::answered(ClusterWord word, const ProcessResult& result) {
+void ClusterReporter::answered(ClusterNotice word, const ProcessResult& result) {
   const auto ended = std::move(running_);  // keeps the process object alive until this callback returns
   const bool done = result.end == ProcessResult::End::exited && result.code == 0;
-  done_(ClusterTold{
+  done_(ClusterReported{
       .word = word, .done = done, .said = done ? "" : objection_of(result, "stonith_admin"), .took = result.took});
 }
 

@@ -1,4 +1,4 @@
-#include "agent/drills/deeds.h"
+#include "agent/drills/fault_injectors.h"
 
 #include <fcntl.h>
 #include <fmt/core.h>
@@ -69,9 +69,9 @@ std::expected<pid_t, std::string> listener_of(const std::string& path, int type,
 }
 
 // Sends a signal to hapaird or ccmd. A stop is undone with SIGCONT.
-class SignalDeed final : public Deed {
+class SignalInjector final : public FaultInjector {
  public:
-  SignalDeed(Fd process, int signal) : process_(std::move(process)), signal_(signal) {}
+  SignalInjector(Fd process, int signal) : process_(std::move(process)), signal_(signal) {}
   Done inject() override { return send(signal_); }
   Done undo() override { return signal_ == SIGSTOP ? send(SIGCONT) : Done{}; }
 
@@ -85,20 +85,21 @@ class SignalDeed final : public Deed {
   int signal_;
 };
 
-std::expected<std::unique_ptr<Deed>, std::string> signal_deed(const Fault& fault, const DeedPlace& place) {
+std::expected<std::unique_ptr<FaultInjector>, std::string> signal_injector(const Fault& fault,
+                                                                           const InjectorContext& place) {
   const bool agent = fault.name.starts_with("agent");
   const auto pid = agent ? listener_of(place.config.control_socket(), SOCK_STREAM, "hapaird")
                          : listener_of(place.config.pair.ccm_socket(), SOCK_SEQPACKET, "ccmd");
   if (!pid) return std::unexpected(pid.error());
   Fd process(static_cast<int>(::syscall(SYS_pidfd_open, *pid, 0)));
   if (!process.valid()) return std::unexpected(errno_text(fmt::format("process {}", *pid)));
-  return std::make_unique<SignalDeed>(std::move(process), fault.name.ends_with("kill") ? SIGKILL : SIGSTOP);
+  return std::make_unique<SignalInjector>(std::move(process), fault.name.ends_with("kill") ? SIGKILL : SIGSTOP);
 }
 
 // Runs the operator's program.
-class ProgramDeed final : public Deed {
+class ProgramInjector final : public FaultInjector {
  public:
-  explicit ProgramDeed(agent::DrillProgram program) : program_(std::move(program)) {}
+  explicit ProgramInjector(agent::DrillProgram program) : program_(std::move(program)) {}
   Done inject() override {
     due_ = true;
     return run_words(program_.inject);
@@ -111,9 +112,9 @@ class ProgramDeed final : public Deed {
 };
 
 // A command that needs no undoing.
-class CommandDeed final : public Deed {
+class CommandInjector final : public FaultInjector {
  public:
-  explicit CommandDeed(std::vector<std::string> words) : words_(std::move(words)) {}
+  explicit CommandInjector(std::vector<std::string> words) : words_(std::move(words)) {}
   Done inject() override { return run_words(words_); }
   Done undo() override { return {}; }
 
@@ -122,9 +123,9 @@ class CommandDeed final : public Deed {
 };
 
 // Calls a resource agent, with the resource's timeout.
-class CallDeed final : public Deed {
+class CallInjector final : public FaultInjector {
  public:
-  explicit CallDeed(ProcessSpec spec) : spec_(std::move(spec)) {}
+  explicit CallInjector(ProcessSpec spec) : spec_(std::move(spec)) {}
   Done inject() override {
     const ProcessResult result = run_to_end(spec_);
     if (result.end == ProcessResult::End::exited && result.code == 0) return {};
@@ -136,7 +137,7 @@ class CallDeed final : public Deed {
   ProcessSpec spec_;
 };
 
-std::expected<std::unique_ptr<Deed>, std::string> resource_deed(const agent::AgentConfig& config) {
+std::expected<std::unique_ptr<FaultInjector>, std::string> resource_injector(const agent::AgentConfig& config) {
   for (const agent::PoolConfig& pool : config.pools) {
     if (pool.home.view() != config.pair.node.view()) continue;
     const agent::ResourceConfig& resource = pool.resources.back();
@@ -150,21 +151,23 @@ std::expected<std::unique_ptr<Deed>, std::string> resource_deed(const agent::Age
     agent::ResourcePlaces places;
     places.ocf_root = config.places.ocf_root;
     places.daemon_program = config.places.daemon_program;
-    return std::make_unique<CallDeed>(agent::call_of(pool, resource, agent::ResourceAction::stop, Duration{}, places));
+    return std::make_unique<CallInjector>(
+        agent::call_of(pool, resource, agent::ResourceAction::stop, Duration{}, places));
   }
   return std::unexpected(std::string("this node is not the home of any pool"));
 }
 
-std::expected<std::unique_ptr<Deed>, std::string> reboot_deed() {
+std::expected<std::unique_ptr<FaultInjector>, std::string> reboot_injector() {
   if (std::filesystem::exists("/run/systemd/system")) {
-    return std::make_unique<CommandDeed>(std::vector<std::string>{"/usr/bin/systemctl", "--no-ask-password", "reboot"});
+    return std::make_unique<CommandInjector>(
+        std::vector<std::string>{"/usr/bin/systemctl", "--no-ask-password", "reboot"});
   }
   const std::string reboot = program_named("reboot");
   if (reboot.empty()) return std::unexpected(std::string("this node has neither systemd nor a reboot command"));
-  return std::make_unique<CommandDeed>(std::vector<std::string>{reboot});
+  return std::make_unique<CommandInjector>(std::vector<std::string>{reboot});
 }
 
-class PanicDeed final : public Deed {
+class PanicInjector final : public FaultInjector {
  public:
   Done inject() override {
     const Fd trigger(::open("/proc/sysrq-trigger", O_WRONLY | O_CLOEXEC));
@@ -175,9 +178,9 @@ class PanicDeed final : public Deed {
 };
 
 // Adds nftables rules, and cuts shared-memory rails through their port files.
-class FilterDeed final : public Deed {
+class FilterInjector final : public FaultInjector {
  public:
-  FilterDeed(std::string nft, std::string rules, std::vector<ccm::PortFile> ports)
+  FilterInjector(std::string nft, std::string rules, std::vector<ccm::PortFile> ports)
       : nft_(std::move(nft)), rules_(std::move(rules)), ports_(std::move(ports)) {}
   Done inject() override {
     due_ = true;
@@ -197,7 +200,8 @@ class FilterDeed final : public Deed {
   bool due_ = false;
 };
 
-std::expected<std::unique_ptr<Deed>, std::string> filter_deed(const Fault& fault, const ccm::PairConfig& pair) {
+std::expected<std::unique_ptr<FaultInjector>, std::string> filter_injector(const Fault& fault,
+                                                                           const ccm::PairConfig& pair) {
   const Cut cut = fault.name == "rail-cut"      ? Cut::first_rail
                   : fault.name == "rails-cut"   ? Cut::all_rails
                   : fault.name == "one-way-cut" ? Cut::first_network_in
@@ -219,14 +223,14 @@ std::expected<std::unique_ptr<Deed>, std::string> filter_deed(const Fault& fault
     }
     if (cut == Cut::first_rail) break;
   }
-  return std::make_unique<FilterDeed>(nft, *rules, std::move(ports));
+  return std::make_unique<FilterInjector>(nft, *rules, std::move(ports));
 }
 
 // Switches the partner's power, and makes sure that it is on at the end.
-class PowerDeed final : public Deed {
+class PowerInjector final : public FaultInjector {
  public:
   enum class Loss : std::uint8_t { none, off, off_and_on };
-  PowerDeed(const DeedPlace& place, PartnerPower power, Loss loss)
+  PowerInjector(const InjectorContext& place, PartnerPower power, Loss loss)
       : common_(place.common), power_(std::move(power)), loss_(loss), off_time_(place.config.fencing.off_time) {}
   Done inject() override {
     due_ = true;
@@ -265,9 +269,10 @@ class PowerDeed final : public Deed {
 };
 
 // An operator's takeover and giveback.
-class MoveDeed final : public Deed {
+class MoveInjector final : public FaultInjector {
  public:
-  explicit MoveDeed(const DeedPlace& place) : common_(place.common), partner_(place.config.pair.partner.text()) {
+  explicit MoveInjector(const InjectorContext& place)
+      : common_(place.common), partner_(place.config.pair.partner.text()) {
     for (const agent::PoolConfig& pool : place.config.pools) {
       if (pool.home.view() == place.config.pair.partner.view()) pools_.push_back(pool.name.text());
     }
@@ -296,7 +301,7 @@ class MoveDeed final : public Deed {
 };
 
 // The partner's side of a fault that the observer causes. It only reports that it is alive.
-class NoDeed final : public Deed {
+class NullInjector final : public FaultInjector {
  public:
   Done inject() override { return {}; }
   Done undo() override { return {}; }
@@ -304,37 +309,39 @@ class NoDeed final : public Deed {
 
 }  // namespace
 
-std::expected<std::unique_ptr<Deed>, std::string> deed_on_partner(const Fault& fault, const DeedPlace& place) {
+std::expected<std::unique_ptr<FaultInjector>, std::string> injector_on_partner(const Fault& fault,
+                                                                               const InjectorContext& place) {
   if (fault.place == Place::nowhere) return std::unexpected(std::string("the node that runs the drill would fail too"));
   const auto program = std::ranges::find(place.drills.programs, fault.name, &agent::DrillProgram::fault);
-  if (program != place.drills.programs.end()) return std::make_unique<ProgramDeed>(*program);
+  if (program != place.drills.programs.end()) return std::make_unique<ProgramInjector>(*program);
   if (!fault.built_in) {
     return std::unexpected(
         fmt::format("hapair cannot inject this fault itself; add a program to drills.programs: {{\"fault\": \"{}\", "
                     "\"inject\": [...], \"undo\": [...]}}",
                     fault.name));
   }
-  if (fault.place == Place::observer) return std::make_unique<NoDeed>();
-  if (fault.name.starts_with("agent-") || fault.name.starts_with("ccmd-")) return signal_deed(fault, place);
-  if (fault.name == "resource-fail") return resource_deed(place.config);
-  if (fault.name == "reboot") return reboot_deed();
+  if (fault.place == Place::observer) return std::make_unique<NullInjector>();
+  if (fault.name.starts_with("agent-") || fault.name.starts_with("ccmd-")) return signal_injector(fault, place);
+  if (fault.name == "resource-fail") return resource_injector(place.config);
+  if (fault.name == "reboot") return reboot_injector();
   const bool to_all = fault.name == "panic" || fault.name == "clock-jump" || fault.name == "memory-load";
   std::error_code ignored;
   if (to_all && std::filesystem::read_symlink("/proc/self/ns/pid", ignored) != kFirstPidNamespace) {
     return std::unexpected(std::string("this node is a container, so the fault would affect the whole host"));
   }
-  if (fault.name == "panic") return std::make_unique<PanicDeed>();
-  if (fault.name == "clock-jump") return clock_deed();
-  if (fault.name == "cpu-load") return processor_deed();
-  if (fault.name == "memory-load") return memory_deed();
-  if (fault.name == "disk-full") return disk_deed(place.config.state_dir);
-  if (fault.name == "storage-stall") return stall_deed(place.config.pair.ccm_socket());
-  return filter_deed(fault, place.config.pair);
+  if (fault.name == "panic") return std::make_unique<PanicInjector>();
+  if (fault.name == "clock-jump") return clock_injector();
+  if (fault.name == "cpu-load") return processor_injector();
+  if (fault.name == "memory-load") return memory_injector();
+  if (fault.name == "disk-full") return disk_injector(place.config.state_dir);
+  if (fault.name == "storage-stall") return stall_injector(place.config.pair.ccm_socket());
+  return filter_injector(fault, place.config.pair);
 }
 
-std::expected<std::unique_ptr<Deed>, std::string> deed_on_observer(const Fault& fault, const DeedPlace& place) {
-  if (fault.name == "planned") return std::make_unique<MoveDeed>(place);
-  if (fault.pools != Pools::taken) return std::make_unique<NoDeed>();
+std::expected<std::unique_ptr<FaultInjector>, std::string> injector_on_observer(const Fault& fault,
+                                                                                const InjectorContext& place) {
+  if (fault.name == "planned") return std::make_unique<MoveInjector>(place);
+  if (fault.pools != Pools::taken) return std::make_unique<NullInjector>();
   PartnerPower power(place.config.fencing);
   if (!power.reachable()) {
     return std::unexpected(std::string("fencing.devices has no device that can power the partner on again"));
@@ -343,9 +350,9 @@ std::expected<std::unique_ptr<Deed>, std::string> deed_on_observer(const Fault& 
   if (const auto answers = power.all("status"); !answers) {
     return std::unexpected("the fence device does not report the partner as on: " + answers.error());
   }
-  using Loss = PowerDeed::Loss;
+  using Loss = PowerInjector::Loss;
   const Loss loss = fault.name == "power-off" ? Loss::off : fault.name == "reset" ? Loss::off_and_on : Loss::none;
-  return std::make_unique<PowerDeed>(place, std::move(power), loss);
+  return std::make_unique<PowerInjector>(place, std::move(power), loss);
 }
 
 }  // namespace hapair::drills
