@@ -237,7 +237,7 @@ bool Engine::wants_sighting() const {
   return partner_.proven_down() || std::ranges::any_of(pools_, &PoolMachine::claims);
 }
 
-void Engine::take_policy(Instant now, const EngineConfig& next, bool anew) {
+void Engine::take_policy(Instant now, const EngineConfig& next, bool retry_failed) {
   HAPAIR_CHECK(under_way().empty(), "what is under way is ended by the policy that began it");
   HAPAIR_CHECK(next.pools.size() == pools_.size() && next.shared_config_hash == config_.shared_config_hash,
                "resources change through ChangePools only");
@@ -247,7 +247,7 @@ void Engine::take_policy(Instant now, const EngineConfig& next, bool anew) {
   config_.pools = next.pools;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     pools_[i].take_times(now);
-    if (!anew || pools_[i].disk_refused()) continue;
+    if (!retry_failed || pools_[i].disk_refused()) continue;
     pools_[i].allow_takeover();
     moves_.allow_giveback(i);
   }

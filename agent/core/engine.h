@@ -54,8 +54,8 @@ class Engine {
   // Called before each step, because the wall clock may be set at any time.
   void set_wall_clock(Instant now, WallTime wall) { lifecycle_.set_wall(now, wall); }
   // Applies the policy, vetoes and resource timeouts of an otherwise equal configuration, while under_way() is empty.
-  // With `anew`, what failed under the old policy is retried.
-  void take_policy(Instant now, const EngineConfig& next, bool anew);
+  // With `retry_failed`, what failed under the old policy is retried.
+  void take_policy(Instant now, const EngineConfig& next, bool retry_failed);
   // Takes only the resource timeouts, at any time.
   void take_timeouts(Instant now, const EngineConfig& next);
 

@@ -6,8 +6,8 @@
 //      quorum needs more than half of the configured votes. A manual expected_votes, last_man_standing and
 //      allow_downscale can lower it. auto_tie_breaker is safe only with wait_for_all.
 //   2. A node counts the quorum device's vote for a bounded time after the device has moved it. That holds for model
-//      net with algorithm ffsplit: a node that loses corosync-qnetd stops voting, and one that loses the vote is told
-//      first. With lms and wait_for_all it may vote for ever. corosync-qdevice sends a heartbeat every 0.8 x
+//      net with algorithm ffsplit: a node that loses corosync-qnetd stops voting, and one that loses the vote is
+//      notified first. With lms and wait_for_all it may vote forever. corosync-qdevice sends a heartbeat every 0.8 x
 //      quorum.device.timeout and gives up at the next one without an answer; votequorum then drops the vote after
 //      quorum.device.timeout. The bound is (2 x 0.8 + 1) x that timeout.
 //   3. Either node can have quorum without the other. Otherwise the survivor's own leases would expire when its partner

@@ -114,8 +114,7 @@ int OwnershipDisk::Shared::write(const DiskJob& job) {
   return write_block(disk, place.block(), block);
 }
 
-// Returns 0 or errno. A valid slot is authentic by itself, but a blank one counts only if the disk is still this
-// pair's.
+// Returns 0 or errno. A valid slot has its own MAC, but a blank one counts only if the disk is still this pair's.
 int OwnershipDisk::Shared::read(const DiskJob& job, DiskObservation& into) {
   if (const int failed = read_slot(job, own, into.own); failed != 0) return failed;
   if (const int failed = read_slot(job, ccm::other(own), into.partner); failed != 0) return failed;

@@ -5,7 +5,7 @@
 //   - At the timeout the group gets SIGTERM. SIGKILL follows after kKillAfter, or when the leader exits. The result
 //     comes when the whole group is gone, because a killed mount can still succeed until then. If the group hangs in
 //     the kernel, the result comes after kGiveUpAfter and reports it as left behind.
-//   - A child that exits by itself may leave daemons running. They are not killed, and nothing waits for them to close
+//   - A child that exits normally may leave daemons running. They are not killed, and nothing waits for them to close
 //     its pipes.
 #pragma once
 

@@ -10,7 +10,7 @@
 // Protocol. Each node publishes its whole state (block()), and does its half of what the two states require.
 //   1. If clients on both nodes want a port, each node exposes its memory over a rail that both have (`expose`).
 //   2. When the partner has exposed its memory, this node connects to it (`connect`).
-//   3. When both connections are up, the client is told that the port is ready (`tell`).
+//   3. When both connections are up, the client is notified that the port is ready (`tell`).
 //   4. If a rail fails, or a client or ccmd ends, only the exposures and connections that depend on it end.
 //
 // Proof
