@@ -13,7 +13,7 @@ namespace hapair::world {
 class ReservedDisks {
  public:
   void set_reached(NodeIndex node, bool reached) { reached_.at(node) = reached; }
-  void freeze_counters() { counters_move_ = false; }
+  void freeze_counters(bool frozen = true) { counters_move_ = !frozen; }
   // Its keys stay on the disks.
   void on_power_off(NodeIndex node) { recorded_.at(node) = {}; }
   void forget(NodeIndex node, agent::PoolIndex pool) { recorded_.at(node).at(pool) = false; }

@@ -15,7 +15,7 @@ using std::chrono::seconds;
 
 constexpr Duration kGivePause = milliseconds(400);
 constexpr Duration kReadPause = milliseconds(200);
-constexpr Duration kRetestPause = seconds(60);
+constexpr Duration kLongestRetestPause = seconds(60);
 // The failure that begins a silence may end an offer just before it. The node that yields allows for more than the
 // one that goes first.
 constexpr Duration kSkipAfterOffer = seconds(2);
@@ -123,9 +123,11 @@ void DiskSigns::run(Instant now) {
 
 void DiskSigns::on_given(Instant now, const SignGiven& answer) {
   const bool given = answer.result == SignGiven::Result::given;
-  // A pool that is starting or stopping has no reservation to show life on.
-  const bool moving = any_in(pools_, PoolState::starting, PoolState::stopping);
-  const Instant began_at = giving_.end(now + (watch_ || given || moving ? kGivePause : kRetestPause));
+  // A pool that is starting or stopping has no reservation to show life on. Until a test succeeds, a takeover of
+  // this node waits for the tie-break, so one failure must not delay the next test for long.
+  const bool expected = watch_ || given || any_in(pools_, PoolState::starting, PoolState::stopping);
+  give_pause_ = expected ? kGivePause : std::clamp(2 * give_pause_, kGivePause, kLongestRetestPause);
+  const Instant began_at = giving_.end(now + give_pause_);
   if (given) tested_ |= testing_;
   if (!watch_ || began_at < watch_->began_at) return;
   if (std::exchange(watch_->own, answer.result) != answer.result && preempted())

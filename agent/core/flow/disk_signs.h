@@ -92,6 +92,7 @@ class DiskSigns {
   MailboxSeen mailbox_;
   Poll giving_;
   Poll reading_;
+  Duration give_pause_{};
   std::uint32_t testing_ = 0;  // a bit for each pool that the sign under way tests
   std::uint32_t tested_ = 0;
   bool agreed_ = false;

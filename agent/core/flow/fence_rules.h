@@ -43,6 +43,8 @@ class FenceRules {
   [[nodiscard]] std::optional<Turns> turns(PoolIndex pool) const;
   [[nodiscard]] Instant automatic_fence_at() const;
   [[nodiscard]] TieBreak tie_break() const;
+  // Signs of life on the disks decide whether the silent partner is fenced.
+  [[nodiscard]] bool disks_decide() const { return split() && (signs_.agreed() || signs_.quiet_since()); }
   [[nodiscard]] bool has_devices() const { return config_.policy.fences; }
   // A claim can be proven without an operator, or the partner is already known to be down.
   [[nodiscard]] bool provable(PoolIndex pool) const;

@@ -115,6 +115,12 @@ std::string VerdictExplainer::implication() const {
         return fmt::format("it shut down cleanly; for a pool that is not served it is fenced only {}",
                            after(policy.reboot_silent));
       }
+      if (automatic.empty() && rules_.disks_decide()) {
+        return fmt::format(
+            "takeover starts as soon as it is proven down; without proof it is fenced {} and it shows no life on the "
+            "disks",
+            after(partner_.silence_timeout()));
+      }
       if (automatic.empty() && policy.silence > policy.takeover_hold) {
         return fmt::format("takeover starts as soon as it is proven down; without proof it is fenced {}",
                            after(std::max(rules_.automatic_fence_at() - partner_.assessment().since, Duration{})));
