@@ -12,8 +12,8 @@
 #include "agent/config/limits.h"
 #include "agent/core/arbiter/lease.h"
 #include "agent/core/fencing/tie_break.h"
-#include "agent/core/flow/disk_signs.h"
 #include "agent/core/node/lifecycle.h"
+#include "agent/core/view/disk_signs.h"
 #include "ccm/wire/watchdog_layout.h"
 
 namespace hapair::agent {

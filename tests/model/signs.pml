@@ -1,5 +1,5 @@
 /*
- * A split in which both nodes offer signs of life on the disks (agent/core/flow/disk_signs.h), in discrete time.
+ * A split in which both nodes offer signs of life on the disks (agent/core/view/disk_signs.h), in discrete time.
  * turns.pml covers the regular turns, including nodes that notice the split at different times.
  *
  * A node may hang, and may lose and regain the disks, at any time. A round may fail. Otherwise the power drops within

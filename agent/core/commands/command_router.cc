@@ -1,111 +1,98 @@
 #include "agent/core/commands/command_router.h"
 
 #include <algorithm>
-#include <cstdint>
-#include <expected>
 #include <utility>
 
-#include "agent/core/messages/command_messages.h"
-#include "agent/core/model/model.h"
+#include "agent/core/commands/cluster_commands.h"
+#include "agent/core/commands/confirm_down_command.h"
+#include "agent/core/commands/directive_commands.h"
+#include "agent/core/commands/giveback_command.h"
+#include "agent/core/commands/inhibition_commands.h"
+#include "agent/core/commands/resource_commands.h"
+#include "agent/core/commands/takeover_command.h"
+#include "agent/core/flow/startup.h"
+#include "agent/core/messages/cluster_messages.h"
+#include "agent/core/status/advisor.h"
 
 namespace hapair::agent {
 
-CommandRouter::CommandRouter(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const Pools& pools,
-                             const Placement& placement, RecordDriver& record, const Advisor& advisor,
-                             TakeoverCommand& takeover, GivebackCommand& giveback, ConfirmDownCommand& confirm_down,
-                             InhibitionCommands& inhibition_commands, ClusterCommands& cluster_commands,
-                             DirectiveCommands& directive_commands, ResourceCommands& resource_commands)
-    : config_(config),
-      out_(out),
-      lifecycle_(lifecycle),
-      pools_(pools),
-      placement_(placement),
-      record_(record),
-      advisor_(advisor),
-      takeover_(takeover),
-      giveback_(giveback),
-      confirm_down_(confirm_down),
-      inhibition_commands_(inhibition_commands),
-      cluster_commands_(cluster_commands),
-      directive_commands_(directive_commands),
-      resource_commands_(resource_commands) {}
+namespace {
 
-void CommandRouter::run(Instant now, const OperatorCommand& command) {
-  if (CommandResult result = dispatch(now, command)) {
-    out_.reply(std::move(*result));
-  } else {
-    refuse(now, command, result.error());
-  }
-  out_.tag_events("by", command.by);
+CommandResult reset_record(const CommandCall& call, EngineState& state) {
+  if (!state.lifecycle.offline()) return call.refuse(msg::Refusal{msg::Cause::record_valid});
+  if (state.lifecycle.pool_dropped()) return call.refuse(msg::ConfigurationInvalid{node_reason(state)});
+  const std::uint64_t decision = discard_record(state, call.driver, call.now, call.command.by);
+  return CommandReply{true, call.out.render(msg::ResetAccepted{}), decision};
 }
 
-CommandResult CommandRouter::dispatch(Instant now, const OperatorCommand& command) {
+CommandResult dispatch(const CommandCall& call, EngineState& state, StandbyProbe& standby, bool reloading) {
   using Kind = OperatorCommand::Kind;
-  const Kind kind = command.kind;
-  if (!placement_.supports(kind)) return std::unexpected(out_.render(msg::Unsupported{kind}));
-  if (lifecycle_.offline() && kind != Kind::reset_record && kind != Kind::allow) {
-    return std::unexpected(out_.render(msg::NodeOffline{advisor_.node_reason()}));
-  }
+  const Kind kind = call.command.kind;
+  if (!state.placement().supports(kind)) return call.refuse(msg::Unsupported{kind});
+  if (state.lifecycle.offline() && kind != Kind::reset_record && kind != Kind::allow)
+    return call.refuse(msg::NodeOffline{node_reason(state)});
   const bool takes_pools =
       kind == Kind::takeover || kind == Kind::confirm_down || kind == Kind::promote || kind == Kind::move_pool;
-  if (takes_pools && lifecycle_.shutting_down())
-    return std::unexpected(out_.render(msg::Refusal{msg::Cause::shutting_down}));
+  if (takes_pools && state.lifecycle.shutting_down()) return call.refuse(msg::Refusal{msg::Cause::shutting_down});
   switch (kind) {
     case Kind::takeover:
-      return takeover_.run(now, command);
+      return take_over(call, state.fence);
     case Kind::giveback:
-      return giveback_.run(now, command);
+      return give_back(call, state.moves);
     case Kind::confirm_down:
-      return confirm_down_.run(now, command);
+      return confirm_down(call, state.partner);
     case Kind::inhibit:
-      return inhibition_commands_.inhibit(now, command);
+      return inhibit(call, state.inhibitions);
     case Kind::allow:
-      return inhibition_commands_.allow(now, command);
+      return allow(call, state.inhibitions);
     case Kind::promote:
-      return cluster_commands_.promote(now, command);
+      return promote(call, state.placement(), state.ownership);
     case Kind::demote:
-      return cluster_commands_.demote(now, command);
+      return demote(call, state.placement());
     case Kind::stop_pool:
     case Kind::start_pool:
-      return directive_commands_.set(now, command, Directive::kStopped,
-                                     kind == Kind::stop_pool ? Directive::kStopped : 0);
+      return set_directive(call, state.directives, Directive::kStopped,
+                           kind == Kind::stop_pool ? Directive::kStopped : 0);
     case Kind::maintain_pool:
     case Kind::resume_pool:
-      return directive_commands_.set(now, command, Directive::kMaintenance,
-                                     kind == Kind::maintain_pool ? Directive::kMaintenance : 0);
+      return set_directive(call, state.directives, Directive::kMaintenance,
+                           kind == Kind::maintain_pool ? Directive::kMaintenance : 0);
     case Kind::move_pool:
-      return directive_commands_.move(now, command);
+      return move_pool(call, state.directives, state.fence, state.moves);
     case Kind::clear_pool:
-      return directive_commands_.set(now, command, Directive::kPins, 0);
+      return set_directive(call, state.directives, Directive::kPins, 0);
     case Kind::standby_on:
     case Kind::standby_off:
-      return directive_commands_.standby(now, command, kind == Kind::standby_on);
+      return set_standby(call, state.directives, kind == Kind::standby_on);
     case Kind::restart_resource:
+      return restart_resource(call, reloading);
     case Kind::cleanup_resource:
-      return resource_commands_.run(now, command);
+      return clean_up_resource(call, reloading, state.moves, state.resets, standby);
     case Kind::reset_record:
       break;
   }
-  return reset_record(now, command);
-}
-
-CommandResult CommandRouter::reset_record(Instant now, const OperatorCommand& command) {
-  if (!lifecycle_.offline()) return std::unexpected(out_.render(msg::Refusal{msg::Cause::record_valid}));
-  if (lifecycle_.pool_dropped()) return std::unexpected(out_.render(msg::ConfigurationInvalid{advisor_.node_reason()}));
-  const std::uint64_t decision = record_.discard(now, command.by);
-  return CommandReply{true, out_.render(msg::ResetAccepted{}), decision};
+  return reset_record(call, state);
 }
 
 // The event carries the pools' states, from which `hapair why` derives what would have had to differ.
-void CommandRouter::refuse(Instant now, const OperatorCommand& command, const std::string& why) {
+CommandReply log_refusal(const CommandCall& call, const std::string& why) {
+  const auto& [view, out, driver, now, command] = call;
   msg::CommandRefused refused{command, why};
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     if (command.pools.empty() || std::ranges::count(command.pools, i) != 0)
-      refused.pools.emplace_back(config_.pools[i].name, pools_[i].state());
+      refused.pools.emplace_back(view.config.pools[i].name, view.pools[i].state());
   }
-  const std::uint64_t decision = out_.new_decision();
-  out_.log(now, decision, refused);
-  out_.reply({false, why, decision});
+  const std::uint64_t decision = out.new_decision();
+  out.log(now, decision, refused);
+  return {false, why, decision};
+}
+
+}  // namespace
+
+void run_command(const CommandCall& call, EngineState& state, StandbyProbe& standby, bool reloading) {
+  CommandResult result = dispatch(call, state, standby, reloading);
+  call.out.reply(result ? std::move(*result) : log_refusal(call, result.error()));
+  call.out.tag_events("by", call.command.by);
 }
 
 }  // namespace hapair::agent

@@ -5,10 +5,7 @@
 #include <expected>
 #include <utility>
 
-#include "agent/core/messages/command_messages.h"
 #include "agent/core/messages/directive_messages.h"
-#include "agent/core/model/model.h"
-#include "agent/core/model/transitions.h"
 #include "heartbeat/verdict.h"
 
 namespace hapair::agent {
@@ -21,50 +18,41 @@ bool can_be_claimed(const PoolMachine& pool) {
   return pool.awaits_lease() || pool.in(PoolState::unsettled, PoolState::elsewhere, PoolState::released);
 }
 
-}  // namespace
-
-ConfirmDownCommand::ConfirmDownCommand(const EngineConfig& config, Outbox& out, const heartbeat::Strain& strain,
-                                       const InhibitionSet& inhibitions, PartnerTracker& partner, Pools& pools,
-                                       PoolDriver& driver)
-    : config_(config),
-      out_(out),
-      strain_(strain),
-      inhibitions_(inhibitions),
-      partner_(partner),
-      pools_(pools),
-      driver_(driver) {}
-
-CommandResult ConfirmDownCommand::run(Instant now, const OperatorCommand& command) {
-  if (auto why = refusal(now, command)) return std::unexpected(std::move(*why));
-  const std::uint64_t decision = out_.new_decision();
-  out_.log(now, decision, msg::ConfirmedDown{command.by});
-  partner_.confirm_down(command.by);
-  const PoolEvent event =
-      partner_.verdict() == Verdict::unreachable ? PoolEvent::operator_takeover : PoolEvent::operator_force;
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    pools_[i].clear_failure();
-    if (pools_[i].claims()) pools_[i].join_decision(decision);
-    if (can_be_claimed(pools_[i]) && !inhibitions_.bars(i)) driver_.fire(now, i, Trigger{event, decision});
-  }
-  return CommandReply{true, out_.render(msg::ConfirmationAccepted{}), decision};
-}
-
-std::optional<std::string> ConfirmDownCommand::refusal(Instant now, const OperatorCommand& command) const {
-  if (command.partner != config_.partner.view()) return out_.render(msg::NotThePartner{command.partner});
-  if (inhibitions_.in_standby()) return out_.render(msg::Obstructed{msg::Obstacle::standby_here});
-  if (partner_.verdict() == Verdict::unknown) return out_.render(msg::Refusal{msg::Cause::ccmd_down});
-  const bool unproven = answers_without_proof(partner_.verdict());
+std::optional<std::string> confirmation_refusal(const CommandCall& call) {
+  const auto& [view, out, driver, now, command] = call;
+  if (command.partner != view.config.partner.view()) return out.render(msg::NotThePartner{command.partner});
+  if (view.inhibitions.in_standby()) return out.render(msg::Obstructed{msg::Obstacle::standby_here});
+  if (view.partner.verdict() == Verdict::unknown) return out.render(msg::Refusal{msg::Cause::ccmd_down});
+  const bool unproven = answers_without_proof(view.partner.verdict());
   const bool overridden = unproven && command.force;
-  if (partner_.verdict() != Verdict::unreachable && !overridden)
-    return out_.render(msg::MayHavePower{partner_.verdict(), unproven});
-  if (strain_.factor > 1) return out_.render(msg::StrainHidesPartner{strain_.fact});
-  const Duration silent = now - partner_.assessment().since;
-  if (silent < config_.policy.beats_end || (partner_.runs(now) && !overridden))
-    return out_.render(msg::SilenceTooShort{silent, config_.policy.beats_end});
-  if (std::ranges::none_of(pools_, [](const PoolMachine& pool) { return pool.claims() || can_be_claimed(pool); })) {
-    return out_.render(msg::Refusal{msg::Cause::nothing_to_take_over});
+  if (view.partner.verdict() != Verdict::unreachable && !overridden)
+    return out.render(msg::MayHavePower{view.partner.verdict(), unproven});
+  if (view.strain.factor > 1) return out.render(msg::StrainHidesPartner{view.strain.fact});
+  const Duration silent = now - view.partner.assessment().since;
+  if (silent < view.config.policy.beats_end || (view.partner.runs(now) && !overridden))
+    return out.render(msg::SilenceTooShort{silent, view.config.policy.beats_end});
+  if (std::ranges::none_of(view.pools, [](const PoolMachine& pool) { return pool.claims() || can_be_claimed(pool); })) {
+    return out.render(msg::Refusal{msg::Cause::nothing_to_take_over});
   }
   return std::nullopt;
+}
+
+}  // namespace
+
+CommandResult confirm_down(const CommandCall& call, PartnerTracker& partner) {
+  const auto& [view, out, driver, now, command] = call;
+  if (auto why = confirmation_refusal(call)) return std::unexpected(std::move(*why));
+  const std::uint64_t decision = out.new_decision();
+  out.log(now, decision, msg::ConfirmedDown{command.by});
+  partner.confirm_down(command.by);
+  const PoolEvent event =
+      partner.verdict() == Verdict::unreachable ? PoolEvent::operator_takeover : PoolEvent::operator_force;
+  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+    driver.clear_failure(i);
+    if (view.pools[i].claims()) driver.join_decision(i, decision);
+    if (can_be_claimed(view.pools[i]) && !view.inhibitions.bars(i)) driver.fire(now, i, Trigger{event, decision});
+  }
+  return CommandReply{true, out.render(msg::ConfirmationAccepted{}), decision};
 }
 
 }  // namespace hapair::agent

@@ -4,55 +4,54 @@
 #include <expected>
 #include <utility>
 
-#include "agent/core/messages/command_messages.h"
 #include "agent/core/messages/inhibition_messages.h"
-#include "agent/core/model/inhibition.h"
-#include "agent/core/model/model.h"
-#include "agent/core/model/transitions.h"
 
 namespace hapair::agent {
 
-InhibitionCommands::InhibitionCommands(Outbox& out, const OwnershipStore& store, InhibitionSet& inhibitions,
-                                       const PartnerTracker& partner, const Pools& pools, PoolDriver& driver)
-    : out_(out), store_(store), inhibitions_(inhibitions), partner_(partner), pools_(pools), driver_(driver) {}
+namespace {
 
-CommandResult InhibitionCommands::inhibit(Instant now, const OperatorCommand& command) {
-  if (auto why = refusal(command)) return std::unexpected(std::move(*why));
-  const Inhibition& inhibition =
-      inhibitions_.set(now, command.what, command.by, command.reason, command.length.value_or(std::chrono::seconds(0)));
-  if (command.what == Inhibited::maintenance) driver_.apply_maintenance(now);
-  const msg::InhibitionEffect effect{command.what, inhibition,
-                                     partner_.responds() ? std::nullopt : std::optional(partner_.verdict()),
-                                     store_.failing()};
-  out_.log(now, 0, msg::InhibitionStarted{effect, command.by});
-  return CommandReply{true, out_.render(effect), 0};
-}
-
-std::optional<std::string> InhibitionCommands::refusal(const OperatorCommand& command) const {
-  if (command.reason.empty()) return out_.render(msg::Refusal{msg::Cause::reason_missing});
-  if (command.reason.size() > kReasonBytes) return out_.render(msg::ReasonTooLong{command.reason.size()});
-  for (PoolIndex i = 0; command.what == Inhibited::maintenance && i < pools_.size(); ++i) {
-    const PoolMachine& pool = pools_[i];
+std::optional<std::string> inhibition_refusal(const CommandCall& call) {
+  const auto& [view, out, driver, now, command] = call;
+  if (command.reason.empty()) return out.render(msg::Refusal{msg::Cause::reason_missing});
+  if (command.reason.size() > kReasonBytes) return out.render(msg::ReasonTooLong{command.reason.size()});
+  for (PoolIndex i = 0; command.what == Inhibited::maintenance && i < view.pools.size(); ++i) {
+    const PoolMachine& pool = view.pools[i];
     if (pool.in(PoolState::serving) && !pool.sequence().steady())
-      return out_.render(i, msg::Refusal{msg::Cause::resource_restarting});
+      return out.render(i, msg::Refusal{msg::Cause::resource_restarting});
     const bool waits = pool.in(PoolState::released) && (pool.failed_here() || !pool.has_timeout());
     if (!pool.at_rest() && !pool.in(PoolState::probing) && !waits)
-      return out_.render(i, msg::PoolMoving{pool.state(), pool.reason()});
+      return out.render(i, msg::PoolMoving{pool.state(), pool.reason()});
   }
   return std::nullopt;
 }
 
-CommandResult InhibitionCommands::allow(Instant now, const OperatorCommand& command) {
+}  // namespace
+
+CommandResult inhibit(const CommandCall& call, InhibitionSet& inhibitions) {
+  const auto& [view, out, driver, now, command] = call;
+  if (auto why = inhibition_refusal(call)) return std::unexpected(std::move(*why));
+  const Inhibition& inhibition =
+      inhibitions.set(now, command.what, command.by, command.reason, command.length.value_or(std::chrono::seconds(0)));
+  if (command.what == Inhibited::maintenance) driver.apply_maintenance(now);
+  const msg::InhibitionEffect effect{command.what, inhibition,
+                                     view.partner.responds() ? std::nullopt : std::optional(view.partner.verdict()),
+                                     view.store.failing()};
+  out.log(now, 0, msg::InhibitionStarted{effect, command.by});
+  return CommandReply{true, out.render(effect), 0};
+}
+
+CommandResult allow(const CommandCall& call, InhibitionSet& inhibitions) {
+  const auto& [view, out, driver, now, command] = call;
   const bool maintenance = command.what == Inhibited::maintenance;
-  if (!inhibitions_.get(command.what).on) {
-    const bool partners = maintenance && inhibitions_.get(Inhibited::partner_maintenance).on;
-    return std::unexpected(partners ? out_.render(msg::Refusal{msg::Cause::partner_in_maintenance})
-                                    : out_.render(msg::NotInhibited{command.what}));
+  if (!inhibitions.get(command.what).on) {
+    const bool partners = maintenance && inhibitions.get(Inhibited::partner_maintenance).on;
+    return std::unexpected(partners ? out.render(msg::Refusal{msg::Cause::partner_in_maintenance})
+                                    : out.render(msg::NotInhibited{command.what}));
   }
   const msg::InhibitionEnded end{command.what, msg::InhibitionEnd::requested, command.by};
-  inhibitions_.end(now, end);
-  if (maintenance) driver_.apply_maintenance(now);
-  return CommandReply{true, out_.render(end).text, 0};
+  inhibitions.end(now, end);
+  if (maintenance) driver.apply_maintenance(now);
+  return CommandReply{true, out.render(end).text, 0};
 }
 
 }  // namespace hapair::agent

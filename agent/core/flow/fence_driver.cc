@@ -30,43 +30,22 @@ std::vector<PoolIndex> claims_awaiting_proof(const Pools& pools, Condition condi
 
 }  // namespace
 
-FenceDriver::FenceDriver(const EngineConfig& config, Outbox& out, PartnerTracker& partner, const DiskContact& contact,
-                         const PartnerOwnership& ownership, Pools& pools, const PartnerLeases& partner_leases,
-                         FenceCoordinator& fence, PowerPoll& power, FenceLimit& limit, FenceHistory& history,
-                         const Placement& placement, PoolDriver& driver, const FenceRules& rules)
-    : config_(config),
-      out_(out),
-      partner_(partner),
-      contact_(contact),
-      ownership_(ownership),
-      pools_(pools),
-      partner_leases_(partner_leases),
-      fence_(fence),
-      power_(power),
-      limit_(limit),
-      history_(history),
-      placement_(placement),
-      driver_(driver),
-      rules_(rules) {}
-
 void FenceDriver::resume(Instant now) {
   if (!fence_.tick(now)) return;
-  for (PoolMachine& pool : pools_) {
-    pool.allow_takeover_unless_disk_failed();
-    pool.claim().fence_failed = false;
-  }
+  driver_.retry_takeovers();
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) driver_.set_fence_failed(i, false);
 }
 
 void FenceDriver::settle(Instant now) {
-  if (partner_.confirmed_down() && any_in(pools_, PoolState::fencing)) {
+  if (partner_.confirmed_down() && any_in(view_.pools, PoolState::fencing)) {
     conclude(now,
              {.result = FenceResult::confirmed, .device = partner_.confirmed_by(), .reason = "", .by_operator = true},
-             claims_awaiting_proof(pools_, [](const Claim&) { return true; }));
+             claims_awaiting_proof(view_.pools, [](const Claim&) { return true; }));
   }
   start_if_due(now);
-  FenceCoordinator::Claims claims{.any = any_in(pools_, PoolState::fencing),
+  FenceCoordinator::Claims claims{.any = any_in(view_.pools, PoolState::fencing),
                                   .partner_down = partner_.down_at().has_value() || partner_.wants_fence()};
-  for (PoolIndex i = 0; claims.any && i < pools_.size(); ++i) claims.need_fence |= rules_.needs_fence(now, i);
+  for (PoolIndex i = 0; claims.any && i < view_.pools.size(); ++i) claims.need_fence |= view_.rules.needs_fence(now, i);
   const FenceCoordinator::Actions actions = fence_.set_claims(claims);
   if (actions.cancel) out_.send(*actions.cancel);
   if (actions.refund) limit_.refund();
@@ -76,10 +55,11 @@ void FenceDriver::settle(Instant now) {
 void FenceDriver::start_if_due(Instant now) {
   if (!fence_.may_start()) return;
   if (power_.reads_off() && wants_power_state(now)) return;  // the next query is about to prove the claims
-  if (contact_.pending()) return;                            // the partner may soon be asked instead
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (!rules_.needs_fence(now, i) || now < rules_.fence_at(now, i)) continue;
-    const bool counts = pools_[i].claim().cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
+  if (view_.contact.pending()) return;                       // the partner may soon be asked instead
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    if (!view_.rules.needs_fence(now, i) || now < view_.rules.fence_at(now, i)) continue;
+    const bool counts =
+        view_.pools[i].claim().cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
     if (!counts || !limit_.reached(now)) return start_round(now, i);
     fence_.back_off_until(std::max(limit_.lifts_at(), now + std::chrono::seconds(1)));
     refuse_at_limit(now, i);
@@ -89,48 +69,48 @@ void FenceDriver::start_if_due(Instant now) {
 void FenceDriver::start_round(Instant now, PoolIndex due) {
   std::uint64_t decision = partner_.decision();
   bool automatic = false;
-  for (const PoolMachine& pool : pools_) {
+  for (const PoolMachine& pool : view_.pools) {
     if (!pool.in(PoolState::fencing)) continue;
     decision = pool.decision();
     automatic |= pool.claim().cause == ClaimCause::verdict;
   }
   if (fence_.start(automatic && !partner_.proven_down())) limit_.count(now);
-  out_.log(now, decision, msg::FenceStarted{fence_.attempt(), config_.policy.fence_attempts});
-  out_.send(StartFence{rules_.turns(due), rules_.only_daemon_lost(due)});
+  out_.log(now, decision, msg::FenceStarted{fence_.attempt(), view_.config.policy.fence_attempts});
+  out_.send(StartFence{view_.rules.turns(due), view_.rules.only_daemon_lost(due)});
 }
 
 void FenceDriver::refuse_at_limit(Instant now, PoolIndex pool) {
-  if (partner_leases_.expiry_possible(pool)) {
-    pools_[pool].claim().fence_failed = true;
+  if (view_.partner_leases.expiry_possible(pool)) {
+    driver_.set_fence_failed(pool, true);
     return;
   }
   driver_.fire(now, pool, PoolEvent::fence_given_up);
-  const msg::FencingSuspended cause{config_.policy.fence_limit, config_.policy.fence_window,
+  const msg::FencingSuspended cause{view_.config.policy.fence_limit, view_.config.policy.fence_window,
                                     !is_silent(partner_.verdict())};
-  pools_[pool].refuse_takeover();
-  pools_[pool].explain(out_.render(pool, cause));
+  driver_.refuse_takeover(pool);
+  driver_.explain(pool, out_.render(pool, cause));
   out_.log(now, pool, partner_.decision(), msg::FenceLimitReached{cause, partner_.verdict()});
 }
 
 bool FenceDriver::wants_power_state(Instant now) const {
-  if (!config_.policy.queries_power || partner_.verdict() != Verdict::unreachable) return false;
-  if (!placement_.decides_takeovers()) return placement_.wants_power_state();
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const std::optional<Instant> due = rules_.query_alone_at(i);
-    if (due && now >= *due && driver_.may_take_automatically(i)) return true;
+  if (!view_.config.policy.queries_power || partner_.verdict() != Verdict::unreachable) return false;
+  if (!view_.placement().decides_takeovers()) return view_.placement().wants_power_state();
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    const std::optional<Instant> due = view_.rules.query_alone_at(i);
+    if (due && now >= *due && view_.may_take_automatically(i)) return true;
   }
-  return fence_.phase() == FenceCoordinator::Phase::backing_off || any_in(pools_, PoolState::fencing) ||
-         (power_.reads_off() && any_in(pools_, PoolState::claiming));
+  return fence_.phase() == FenceCoordinator::Phase::backing_off || any_in(view_.pools, PoolState::fencing) ||
+         (power_.reads_off() && any_in(view_.pools, PoolState::claiming));
 }
 
 void FenceDriver::on_power_state(Instant now, const PowerQueried& answer) {
   const bool off = answer.off && !partner_.runs(now);
-  if (!power_.on_answer(now, off) || !off || !placement_.decides_takeovers()) return;
+  if (!power_.on_answer(now, off) || !off || !view_.placement().decides_takeovers()) return;
   fence_.hurry(now);  // pools that were given up are claimed again
   const auto proven =
-      claims_awaiting_proof(pools_, [this](const Claim& claim) { return claim.first_query <= power_.number(); });
+      claims_awaiting_proof(view_.pools, [this](const Claim& claim) { return claim.first_query <= power_.number(); });
   if (proven.empty()) return;
-  const bool alone = std::ranges::all_of(proven, [this](PoolIndex pool) { return pools_[pool].claim().alone; });
+  const bool alone = std::ranges::all_of(proven, [this](PoolIndex pool) { return view_.pools[pool].claim().alone; });
   conclude(
       now,
       {.result = FenceResult::confirmed, .device = answer.device, .reason = "", .took = answer.took, .by_query = true},
@@ -141,7 +121,7 @@ void FenceDriver::on_power_state(Instant now, const PowerQueried& answer) {
 
 // The outage that hid the device may have hidden the partner too, so its heartbeats get time to return.
 void FenceDriver::on_device_back(Instant now) {
-  if (now < rules_.automatic_fence_at() + config_.policy.fence_delay) return;
+  if (now < view_.rules.automatic_fence_at() + view_.config.policy.fence_delay) return;
   if (!partner_.silence().restart(now)) return;
   fence_.hurry(now);
   if (fence_.cancel()) out_.send(CancelFence{});
@@ -167,14 +147,14 @@ void FenceDriver::on_result(Instant now, const FenceReport& report) {
   if (!confirmed || report.by_partner || !contradicted(now, report)) return end_round(now, report);
   // A device that switched the wrong outlet confirms too, so the heartbeats must stop as well.
   const RunningEvidence& running = partner_.running();
-  fence_.verify(report, std::max(now, running.blind_since().value_or(now)) + config_.policy.beats_end);
+  fence_.verify(report, std::max(now, running.blind_since().value_or(now)) + view_.config.policy.beats_end);
   out_.log(now, partner_.decision(), msg::FenceDoubted{report.device, running.last_seen(), *fence_.deadline() - now});
 }
 
 void FenceDriver::on_verdict(Instant now) {
   if (fence_.phase() != FenceCoordinator::Phase::verifying) return;
   if (const auto blind = partner_.running().blind_since()) {
-    fence_.verify_until(std::max(*fence_.deadline(), *blind + config_.policy.beats_end));
+    fence_.verify_until(std::max(*fence_.deadline(), *blind + view_.config.policy.beats_end));
   }
   if (contradicted(now, fence_.unverified())) return;
   // A hapaird that was stalled gets verdicts late, and the next heartbeat may still be in the queue.
@@ -195,8 +175,8 @@ void FenceDriver::on_tick(Instant now) {
 void FenceDriver::end_round(Instant now, const FenceReport& report) {
   using Outcome = FenceCoordinator::Outcome;
   const auto claims =
-      claims_awaiting_proof(pools_, [this](const Claim& claim) { return claim.first_round <= fence_.round(); });
-  const Outcome outcome = fence_.on_result(now, report.result, config_.policy);
+      claims_awaiting_proof(view_.pools, [this](const Claim& claim) { return claim.first_round <= fence_.round(); });
+  const Outcome outcome = fence_.on_result(now, report.result, view_.config.policy);
   if (outcome == Outcome::cancelled && report.result == FenceResult::failed) {
     return out_.log(now, partner_.decision(), msg::FenceCancelled{});
   }
@@ -209,24 +189,25 @@ void FenceDriver::end_round(Instant now, const FenceReport& report) {
 
 // Until the backoff ends.
 void FenceDriver::give_up(Instant now, PoolIndex pool) {
-  if (partner_leases_.expiry_possible(pool)) {
-    pools_[pool].claim().fence_failed = true;
-    return out_.log(now, pool, pools_[pool].decision(), msg::LeaseAwaited{});
+  if (view_.partner_leases.expiry_possible(pool)) {
+    driver_.set_fence_failed(pool, true);
+    return out_.log(now, pool, view_.pools[pool].decision(), msg::LeaseAwaited{});
   }
-  pools_[pool].refuse_takeover();
+  driver_.refuse_takeover(pool);
   driver_.fire(now, pool, PoolEvent::fence_given_up);
 }
 
 void FenceDriver::conclude(Instant now, const FenceReport& report, const std::vector<PoolIndex>& claims) {
   history_.record(now, report);
-  out_.log(now, claims.empty() ? partner_.decision() : pools_[claims.front()].decision(), msg::FenceEnded{report});
+  out_.log(now, claims.empty() ? partner_.decision() : view_.pools[claims.front()].decision(), msg::FenceEnded{report});
   if (report.result != FenceResult::confirmed) return;
   if (!report.by_partner) partner_.prove_down();
   for (const PoolIndex pool : claims) {
     const bool taken = driver_.fire(
-        now, pool, Trigger{PoolEvent::fence_confirmed, pools_[pool].decision(), ownership_.fence_permit(pool, report)});
+        now, pool,
+        Trigger{PoolEvent::fence_confirmed, view_.pools[pool].decision(), view_.ownership.fence_permit(pool, report)});
     if (taken && !report.by_partner) history_.note_takeover(pool);
-    if (taken && pools_[pool].claim().alone) out_.log(now, pool, pools_[pool].decision(), msg::TakenAlone{});
+    if (taken && view_.pools[pool].claim().alone) out_.log(now, pool, view_.pools[pool].decision(), msg::TakenAlone{});
   }
 }
 
@@ -234,9 +215,9 @@ void FenceDriver::add_wakeups(Wakeup& wakeup, Instant last_step) const {
   wakeup.at(fence_.deadline());
   wakeup.at(power_.next_wakeup());
   wakeup.if_ahead(partner_.silence().recovered_at());
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    if (pools_[i].in(PoolState::fencing)) wakeup.if_ahead(rules_.fence_at(last_step, i));
-    wakeup.if_ahead(rules_.query_alone_at(i));
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    if (view_.pools[i].in(PoolState::fencing)) wakeup.if_ahead(view_.rules.fence_at(last_step, i));
+    wakeup.if_ahead(view_.rules.query_alone_at(i));
   }
 }
 

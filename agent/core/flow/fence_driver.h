@@ -4,32 +4,23 @@
 
 #include <vector>
 
-#include "agent/core/fencing/fence_coordinator.h"
-#include "agent/core/fencing/fence_history.h"
-#include "agent/core/fencing/fence_limit.h"
-#include "agent/core/fencing/power_poll.h"
-#include "agent/core/flow/fence_rules.h"
 #include "agent/core/flow/pool_driver.h"
-#include "agent/core/lease/partner_leases.h"
-#include "agent/core/messages/outbox.h"
-#include "agent/core/model/engine_events.h"
-#include "agent/core/model/model.h"
-#include "agent/core/model/wakeup.h"
-#include "agent/core/partner/disk_contact.h"
-#include "agent/core/partner/partner_ownership.h"
-#include "agent/core/partner/partner_tracker.h"
-#include "agent/core/placement/placement.h"
-#include "agent/core/pool/pool_machine.h"
-#include "ccm/base/time.h"
+#include "agent/core/view/engine_state.h"
 
 namespace hapair::agent {
 
 class FenceDriver {
  public:
-  FenceDriver(const EngineConfig& config, Outbox& out, PartnerTracker& partner, const DiskContact& contact,
-              const PartnerOwnership& ownership, Pools& pools, const PartnerLeases& partner_leases,
-              FenceCoordinator& fence, PowerPoll& power, FenceLimit& limit, FenceHistory& history,
-              const Placement& placement, PoolDriver& driver, const FenceRules& rules);
+  FenceDriver(const EngineState& view, Outbox& out, PartnerTracker& partner, FenceCoordinator& fence, PowerPoll& power,
+              FenceLimit& limit, FenceHistory& history, PoolDriver& driver)
+      : view_(view),
+        out_(out),
+        partner_(partner),
+        fence_(fence),
+        power_(power),
+        limit_(limit),
+        history_(history),
+        driver_(driver) {}
 
   void on_verdict(Instant now);
   void on_result(Instant now, const FenceReport& report);
@@ -51,20 +42,14 @@ class FenceDriver {
   void conclude(Instant now, const FenceReport& report, const std::vector<PoolIndex>& claims);
   [[nodiscard]] bool wants_power_state(Instant now) const;
 
-  const EngineConfig& config_;
+  const EngineState& view_;
   Outbox& out_;
   PartnerTracker& partner_;
-  const DiskContact& contact_;
-  const PartnerOwnership& ownership_;
-  Pools& pools_;
-  const PartnerLeases& partner_leases_;
   FenceCoordinator& fence_;
   PowerPoll& power_;
   FenceLimit& limit_;
   FenceHistory& history_;
-  const Placement& placement_;
   PoolDriver& driver_;
-  const FenceRules& rules_;
 };
 
 }  // namespace hapair::agent

@@ -4,30 +4,19 @@
 #include <vector>
 
 #include "agent/core/flow/pool_driver.h"
-#include "agent/core/lease/lease_manager.h"
-#include "agent/core/messages/outbox.h"
-#include "agent/core/model/model.h"
-#include "agent/core/model/wakeup.h"
-#include "agent/core/node/inhibition_set.h"
-#include "agent/core/node/poison_state.h"
-#include "agent/core/ownership/ownership_store.h"
-#include "agent/core/partner/partner_ownership.h"
-#include "agent/core/partner/partner_tracker.h"
-#include "agent/core/placement/placement.h"
-#include "agent/core/placement/planned_moves.h"
-#include "agent/core/pool/pool_machine.h"
-#include "ccm/base/time.h"
+#include "agent/core/view/engine_state.h"
 
 namespace hapair::agent {
 
 class PartnerFollower {
  public:
-  PartnerFollower(Outbox& out, OwnershipStore& store, const InhibitionSet& inhibitions, const PoisonState& poison,
-                  const PartnerTracker& partner, PartnerOwnership& ownership, const Pools& pools, LeaseManager& leases,
-                  const Placement& placement, PlannedMoves& moves, PoolDriver& driver);
+  PartnerFollower(const EngineState& view, Outbox& out, OwnershipStore& store, PartnerOwnership& ownership,
+                  LeaseManager& leases, PlannedMoves& moves, PoolDriver& driver)
+      : view_(view), out_(out), store_(store), ownership_(ownership), leases_(leases), moves_(moves), driver_(driver) {}
 
   // Returns true if the pool's state changed.
   bool follow(Instant now, PoolIndex pool);
+  void note_asking_boot(PoolIndex pool) { ownership_.note_asking_boot(pool, view_.pools[pool].state()); }
   void add_wakeups(Wakeup& wakeup, PoolIndex pool) const;
 
  private:
@@ -37,18 +26,14 @@ class PartnerFollower {
   void raise_epoch(Instant now, PoolIndex pool);
   bool negotiate(Instant now, PoolIndex pool);
 
+  const EngineState& view_;
   Outbox& out_;
   OwnershipStore& store_;
-  const InhibitionSet& inhibitions_;
-  const PoisonState& poison_;
-  const PartnerTracker& partner_;
   PartnerOwnership& ownership_;
-  const Pools& pools_;
   LeaseManager& leases_;
-  const Placement& placement_;
   PlannedMoves& moves_;
   PoolDriver& driver_;
-  std::vector<bool> failure_logged_ = std::vector<bool>(pools_.size());
+  std::vector<bool> failure_logged_ = std::vector<bool>(view_.pools.size());
 };
 
 }  // namespace hapair::agent

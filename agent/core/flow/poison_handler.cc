@@ -9,28 +9,16 @@
 
 namespace hapair::agent {
 
-PoisonHandler::PoisonHandler(Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store, PoisonState& poison,
-                             PartnerTracker& partner, Pools& pools, FenceCoordinator& fence, PoolDriver& driver)
-    : out_(out),
-      lifecycle_(lifecycle),
-      store_(store),
-      poison_(poison),
-      partner_(partner),
-      pools_(pools),
-      fence_(fence),
-      driver_(driver) {}
-
 void PoisonHandler::on_order(Instant now, const ccm::PoisonOrder& order) {
   if (!poison_.receive(order)) return;
   decision_ = out_.new_decision();
   failure_reported_ = false;
-  stop_retried_.assign(pools_.size(), false);
-  for (PoolMachine& pool : pools_) {
-    if (!pool.may_run()) pool.check_storage(StorageCheck::Purpose::consent);
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    if (!view_.pools[i].may_run()) driver_.check_storage(i, StorageCheck::Purpose::consent);
   }
   partner_.forget_status();
   out_.log(now, decision_, msg::PoisonReceived{order.serial});
-  if (lifecycle_.offline()) answer(now);
+  if (view_.lifecycle.offline()) answer(now);
 }
 
 // The stopped pools are then settled with the partner, as after a start.
@@ -40,32 +28,32 @@ void PoisonHandler::on_withdrawn(Instant now, const ccm::PoisonOrder& order) {
 
 void PoisonHandler::obey(Instant now) {
   if (!poison_.pending()) return;
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    PoolMachine& pool = pools_[i];
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    const PoolMachine& pool = view_.pools[i];
     if (store_.wanted(i).held) store_.edit(i).held = false;
     // A partner that takes the pool on this answer runs it without a lease.
     store_.disarm(i);
-    pool.stop_for_poison();
+    driver_.stop_for_poison(i);
     if (pool.held_back() || pool.awaits_lease() || pool.awaits_retry()) driver_.probe(now, i);
     if (pool.in(PoolState::failed)) {
-      if (stop_retried_[i]) continue;
-      stop_retried_[i] = true;
+      if (poison_.stop_retried(i)) continue;
+      poison_.mark_stop_retried(i);
     }
     driver_.fire(now, i, Trigger{PoolEvent::poisoned, decision_});
   }
-  if (!any_in(pools_, PoolState::fencing) && fence_.abandon()) out_.send(AbandonFence{});
+  if (!any_in(view_.pools, PoolState::fencing) && fence_.abandon()) out_.send(AbandonFence{});
   answer(now);
 }
 
 void PoisonHandler::answer(Instant now) {
-  if (const std::string why = obstacle(); !why.empty()) {
+  if (const std::string why = view_.poison_obstacle(); !why.empty()) {
     // The order stays pending, so nothing is started here.
     if (std::exchange(failure_reported_, true)) return;
     out_.log(now, decision_, msg::PoisonNotObeyed{why});
     return out_.send(AnswerPoison{poison_.order(), false});
   }
   if (!store_.flushed() || store_.doubtful()) return;
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (!given_up(i)) return;
   }
   out_.log(now, decision_, msg::PoisonObeyed{});
@@ -74,22 +62,10 @@ void PoisonHandler::answer(Instant now) {
 }
 
 bool PoisonHandler::given_up(PoolIndex pool) const {
-  if (!pools_[pool].in(PoolState::unsettled, PoolState::elsewhere)) return false;
-  if (pools_[pool].storage().pending(StorageCheck::Purpose::consent)) return false;
+  if (!view_.pools[pool].in(PoolState::unsettled, PoolState::elsewhere)) return false;
+  if (view_.pools[pool].storage().pending(StorageCheck::Purpose::consent)) return false;
   const PoolDurable& record = store_.durable(pool);
   return !record.held && !store_.wanted(pool).held && record.claim.value() == 0 && record.armed.value() == 0;
-}
-
-std::string PoisonHandler::obstacle() const {
-  if (lifecycle_.offline()) return lifecycle_.offline_reason();
-  if (!store_.unlisted_pool().empty()) return out_.render(msg::StartedPoolMissing{store_.unlisted_pool().view()});
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const PoolMachine& pool = pools_[i];
-    if (pool.in(PoolState::failed) && stop_retried_[i]) return out_.render(i, msg::StopFailed{pool.failure()});
-    if (pool.idle() && pool.storage().in_use() && !pool.storage().pending(StorageCheck::Purpose::consent))
-      return out_.render(i, msg::StopFailed{out_.render(msg::StorageNotFreed{pool.storage().holder()})});
-  }
-  return {};
 }
 
 }  // namespace hapair::agent

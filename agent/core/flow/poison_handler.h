@@ -4,27 +4,18 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
-#include <vector>
 
-#include "agent/core/fencing/fence_coordinator.h"
 #include "agent/core/flow/pool_driver.h"
-#include "agent/core/messages/outbox.h"
-#include "agent/core/model/model.h"
-#include "agent/core/node/lifecycle.h"
-#include "agent/core/node/poison_state.h"
-#include "agent/core/ownership/ownership_store.h"
-#include "agent/core/partner/partner_tracker.h"
-#include "agent/core/pool/pool_machine.h"
-#include "ccm/base/time.h"
+#include "agent/core/view/engine_state.h"
 #include "ccm/wire/poison.h"
 
 namespace hapair::agent {
 
 class PoisonHandler {
  public:
-  PoisonHandler(Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store, PoisonState& poison,
-                PartnerTracker& partner, Pools& pools, FenceCoordinator& fence, PoolDriver& driver);
+  PoisonHandler(const EngineState& view, Outbox& out, OwnershipStore& store, PoisonState& poison,
+                PartnerTracker& partner, FenceCoordinator& fence, PoolDriver& driver)
+      : view_(view), out_(out), store_(store), poison_(poison), partner_(partner), fence_(fence), driver_(driver) {}
 
   void on_order(Instant now, const ccm::PoisonOrder& order);
   void on_withdrawn(Instant now, const ccm::PoisonOrder& order);
@@ -33,24 +24,20 @@ class PoisonHandler {
 
   // The order can still be obeyed, and has not been answered.
   [[nodiscard]] bool busy() const { return poison_.pending() && !failure_reported_; }
-  // Why the order cannot be obeyed; otherwise empty.
-  [[nodiscard]] std::string obstacle() const;
 
  private:
   void answer(Instant now);
   [[nodiscard]] bool given_up(PoolIndex pool) const;
 
+  const EngineState& view_;
   Outbox& out_;
-  const Lifecycle& lifecycle_;
   OwnershipStore& store_;
   PoisonState& poison_;
   PartnerTracker& partner_;
-  Pools& pools_;
   FenceCoordinator& fence_;
   PoolDriver& driver_;
   std::uint64_t decision_ = 0;
   bool failure_reported_ = false;
-  std::vector<bool> stop_retried_ = std::vector<bool>(pools_.size());
 };
 
 }  // namespace hapair::agent

@@ -11,26 +11,12 @@ namespace hapair::agent {
 
 using msg::ChangeObstacle;
 
-PoolChanger::PoolChanger(EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store,
-                         InhibitionSet& inhibitions, PartnerTracker& partner, Pools& pools, StandbyProbe& standby,
-                         const Placement& placement, PoolDriver& driver)
-    : config_(config),
-      out_(out),
-      lifecycle_(lifecycle),
-      store_(store),
-      inhibitions_(inhibitions),
-      partner_(partner),
-      pools_(pools),
-      standby_(standby),
-      placement_(placement),
-      driver_(driver) {}
-
 void PoolChanger::begin(Instant now, const ChangePools& request) {
   HAPAIR_CHECK(!active(), "one change at a time");
   request_ = request;
   targets_.clear();
   removed_.clear();
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     const auto next = std::ranges::find(request.pools, config_.pools[i].name, &PoolPlan::name);
     if (next == request.pools.end()) {
       removed_.push_back(i);
@@ -46,15 +32,15 @@ void PoolChanger::begin(Instant now, const ChangePools& request) {
 }
 
 std::string PoolChanger::obstacle() const {
-  if (!lifecycle_.active() || lifecycle_.shutting_down()) return text(0, ChangeObstacle::shutdown);
+  if (!view_.lifecycle.active() || view_.lifecycle.shutting_down()) return text(0, ChangeObstacle::shutdown);
   for (const Target& target : targets_) {
-    const PoolMachine& pool = pools_[target.pool];
+    const PoolMachine& pool = view_.pools[target.pool];
     if (!pool.sequence().can_retire(target.change))
       return text(target.pool, ChangeObstacle::busy, text_of(pool.state()));
   }
   for (const PoolIndex pool : removed_) {
-    if (!placement_.decides_takeovers() &&
-        !pools_[pool].in(PoolState::unsettled, PoolState::elsewhere, PoolState::released))
+    if (!view_.placement().decides_takeovers() &&
+        !view_.pools[pool].in(PoolState::unsettled, PoolState::elsewhere, PoolState::released))
       return text(pool, ChangeObstacle::still_served);
   }
   return storage_obstacle();
@@ -64,19 +50,19 @@ std::string PoolChanger::obstacle() const {
 std::string PoolChanger::storage_obstacle() const {
   const auto in_use = [this](PoolIndex pool) {
     return text(pool, ChangeObstacle::action_failed,
-                out_.render(msg::StorageNotFreed{pools_[pool].storage().holder()}));
+                out_.render(msg::StorageNotFreed{view_.pools[pool].storage().holder()}));
   };
   for (const Target& target : targets_) {
-    const PoolMachine& pool = pools_[target.pool];
+    const PoolMachine& pool = view_.pools[target.pool];
     const bool serving = pool.in(PoolState::serving);
     if (pool.storage().awaited()) return text(target.pool, ChangeObstacle::busy, text_of(pool.state()));
     if (target.change.drops() && pool.storage().in_use() && !serving) return in_use(target.pool);
     if (!serving || (target.change.added.empty() && target.change.changed.empty())) continue;
-    if (const auto other = PoolOverlap{config_, partner_, pools_}.against_reload(target.pool, request_))
+    if (const auto other = PoolOverlap{config_, partner_, view_.pools}.against_reload(target.pool, request_))
       return out_.render(target.pool, msg::MayOverlap{*other});
   }
   for (const PoolIndex pool : removed_) {
-    if (pools_[pool].idle() && pools_[pool].storage().in_use()) return in_use(pool);
+    if (view_.pools[pool].idle() && view_.pools[pool].storage().in_use()) return in_use(pool);
   }
   return {};
 }
@@ -100,7 +86,7 @@ bool PoolChanger::advance(Instant now) {
 
 std::string PoolChanger::interruption() const {
   for (const Target& target : targets_) {
-    const PoolMachine& pool = pools_[target.pool];
+    const PoolMachine& pool = view_.pools[target.pool];
     if (pool.sequence().stop_refused())
       return text(target.pool, ChangeObstacle::action_failed, pool.sequence().request_failure());
     if (!pool.sequence().retiring()) return text(target.pool, ChangeObstacle::interrupted, pool.reason());
@@ -109,25 +95,26 @@ std::string PoolChanger::interruption() const {
                   out_.render(msg::StorageNotFreed{pool.storage().holder()}));
   }
   if (phase_ == Phase::undoing) return {};
-  if (lifecycle_.shutting_down()) return text(0, ChangeObstacle::shutdown);
+  if (view_.lifecycle.shutting_down()) return text(0, ChangeObstacle::shutdown);
   for (const PoolIndex pool : removed_) {
     if (store_.failing()) return text(pool, ChangeObstacle::record_unwritable);
-    if (pools_[pool].in(PoolState::failed)) return text(pool, ChangeObstacle::action_failed, pools_[pool].failure());
+    if (view_.pools[pool].in(PoolState::failed))
+      return text(pool, ChangeObstacle::action_failed, view_.pools[pool].failure());
   }
   return storage_obstacle();
 }
 
 bool PoolChanger::ready_to_swap() {
-  const bool retired =
-      std::ranges::all_of(targets_, [this](const Target& target) { return pools_[target.pool].sequence().retired(); });
+  const bool retired = std::ranges::all_of(
+      targets_, [this](const Target& target) { return view_.pools[target.pool].sequence().retired(); });
   // The partner's digests decide whether this change is safe, so they must be current.
   const bool partner_reloads = partner_.responds() && partner_.view() && partner_.view()->reloading;
   if (!retired || (phase_ == Phase::stopping && partner_reloads)) return false;
   bool freed = true;
   for (Target& target : targets_) {
-    PoolMachine& pool = pools_[target.pool];
+    const PoolMachine& pool = view_.pools[target.pool];
     if (!pool.in(PoolState::serving) || !target.change.drops()) continue;
-    if (!std::exchange(target.checked, true)) pool.check_storage(StorageCheck::Purpose::reload);
+    if (!std::exchange(target.checked, true)) driver_.check_storage(target.pool, StorageCheck::Purpose::reload);
     freed &= !pool.storage().pending();
   }
   return freed &&
@@ -136,19 +123,19 @@ bool PoolChanger::ready_to_swap() {
 
 // The next hapaird does not know the pool, so the record must not show it as running or leased.
 bool PoolChanger::has_left(PoolIndex pool) {
-  if (!pools_[pool].in(PoolState::unsettled, PoolState::elsewhere)) return false;
-  if (pools_[pool].storage().pending(StorageCheck::Purpose::consent)) return false;
+  if (!view_.pools[pool].in(PoolState::unsettled, PoolState::elsewhere)) return false;
+  if (view_.pools[pool].storage().pending(StorageCheck::Purpose::consent)) return false;
   if (store_.wanted(pool).leased) store_.edit(pool).leased = false;
   return !store_.in_any_version(pool, [](const PoolDurable& record) { return record.held || record.leased; });
 }
 
 bool PoolChanger::follow_starts(Instant now) {
   for (const Target& target : targets_) {
-    const PoolSequence& sequence = pools_[target.pool].sequence();
+    const PoolSequence& sequence = view_.pools[target.pool].sequence();
     if (sequence.request_failure().empty() || !sequence.on_trial()) continue;
     problem_ = text(target.pool, ChangeObstacle::action_failed, sequence.request_failure());
     const bool all_at_rest = std::ranges::all_of(targets_, [this](const Target& each) {
-      const PoolMachine& pool = pools_[each.pool];
+      const PoolMachine& pool = view_.pools[each.pool];
       return pool.in(PoolState::serving) || pool.sequence().can_retire(each.change);
     });
     if (all_at_rest) {
@@ -159,7 +146,8 @@ bool PoolChanger::follow_starts(Instant now) {
     }
     return true;
   }
-  if (std::ranges::any_of(targets_, [this](const Target& target) { return pools_[target.pool].sequence().on_trial(); }))
+  if (std::ranges::any_of(targets_,
+                          [this](const Target& target) { return view_.pools[target.pool].sequence().on_trial(); }))
     return false;
   finish(now, {});
   return true;
@@ -167,9 +155,7 @@ bool PoolChanger::follow_starts(Instant now) {
 
 void PoolChanger::retire(Instant now) {
   for (const Target& target : targets_) {
-    driver_.fire(now, target.pool, pools_[target.pool].with_sequence(now, [&](PoolSequence& sequence) {
-      return sequence.retire(now, target.change);
-    }));
+    driver_.run_sequence(now, target.pool, [&](PoolSequence& sequence) { return sequence.retire(now, target.change); });
   }
 }
 
@@ -182,12 +168,12 @@ void PoolChanger::swap(Instant now) {
     std::swap(plan.has_storage, target.other.has_storage);
     std::swap(plan.reserves_disks, target.other.reserves_disks);
     std::swap(plan.may_reset_node, target.other.may_reset_node);
-    PoolMachine& pool = pools_[target.pool];
-    if (!pool.in(PoolState::serving) && !pool.disk_refused()) pool.clear_failure();
+    const PoolMachine& pool = view_.pools[target.pool];
+    if (!pool.in(PoolState::serving) && !pool.disk_refused()) driver_.clear_failure(target.pool);
     standby_.hurry(target.pool);
-    driver_.fire(now, target.pool, pool.with_sequence(now, [&](PoolSequence& sequence) {
+    driver_.run_sequence(now, target.pool, [&](PoolSequence& sequence) {
       return sequence.replace(now, plan.resources, target.change, phase_ == Phase::stopping);
-    }));
+    });
     target.change = plan_change(plan.resources, target.other.resources);
     target.checked = false;
   }
@@ -196,9 +182,7 @@ void PoolChanger::swap(Instant now) {
 // The removed pools stay stopped if the new configuration is in force, because the daemon then restarts without them.
 void PoolChanger::finish(Instant now, std::string problem) {
   for (const Target& target : targets_) {
-    driver_.fire(now, target.pool, pools_[target.pool].with_sequence(now, [now](PoolSequence& sequence) {
-      return sequence.resume(now);
-    }));
+    driver_.run_sequence(now, target.pool, [now](PoolSequence& sequence) { return sequence.resume(now); });
   }
   for (const PoolIndex pool : removed_) inhibitions_.set_removing(pool, swapped_);
   if (swapped_) publish_digests(now);

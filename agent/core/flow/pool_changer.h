@@ -8,25 +8,24 @@
 #include <vector>
 
 #include "agent/core/flow/pool_driver.h"
+#include "agent/core/flow/standby_probe.h"
 #include "agent/core/messages/directive_messages.h"
-#include "agent/core/messages/outbox.h"
-#include "agent/core/model/engine_events.h"
-#include "agent/core/model/pool_change.h"
-#include "agent/core/node/inhibition_set.h"
-#include "agent/core/node/lifecycle.h"
-#include "agent/core/ownership/ownership_store.h"
-#include "agent/core/partner/partner_tracker.h"
-#include "agent/core/placement/placement.h"
-#include "agent/core/pool/pool_machine.h"
-#include "agent/core/pool/standby_probe.h"
+#include "agent/core/view/engine_state.h"
 
 namespace hapair::agent {
 
 class PoolChanger {
  public:
-  PoolChanger(EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store,
-              InhibitionSet& inhibitions, PartnerTracker& partner, Pools& pools, StandbyProbe& standby,
-              const Placement& placement, PoolDriver& driver);
+  PoolChanger(const EngineState& view, EngineConfig& config, Outbox& out, OwnershipStore& store,
+              InhibitionSet& inhibitions, PartnerTracker& partner, StandbyProbe& standby, PoolDriver& driver)
+      : view_(view),
+        config_(config),
+        out_(out),
+        store_(store),
+        inhibitions_(inhibitions),
+        partner_(partner),
+        standby_(standby),
+        driver_(driver) {}
 
   void begin(Instant now, const ChangePools& request);
   // Called after the pools are reconciled. Returns true if they must be reconciled again.
@@ -56,15 +55,13 @@ class PoolChanger {
   void publish_digests(Instant now);
   [[nodiscard]] std::string text(PoolIndex pool, msg::ChangeObstacle obstacle, std::string_view detail = {}) const;
 
+  const EngineState& view_;
   EngineConfig& config_;
   Outbox& out_;
-  const Lifecycle& lifecycle_;
   OwnershipStore& store_;
   InhibitionSet& inhibitions_;
   PartnerTracker& partner_;
-  Pools& pools_;
   StandbyProbe& standby_;
-  const Placement& placement_;
   PoolDriver& driver_;
   Phase phase_ = Phase::idle;
   std::vector<Target> targets_;

@@ -1,75 +1,86 @@
-// Fires events at the pools. It gathers the facts for a transition, and passes the transition on to the classes that
-// keep their own state for each pool.
+// The only class that changes a pool or its claim. It fires events at the pools, and passes each transition on to the
+// classes that keep their own state for each pool.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <utility>
 #include <vector>
 
-#include "agent/core/fencing/fence_coordinator.h"
-#include "agent/core/fencing/fence_history.h"
-#include "agent/core/fencing/power_poll.h"
-#include "agent/core/lease/lease_basis.h"
-#include "agent/core/lease/lease_manager.h"
-#include "agent/core/lease/lease_source.h"
-#include "agent/core/model/model.h"
-#include "agent/core/model/transitions.h"
-#include "agent/core/node/evacuation.h"
-#include "agent/core/node/inhibition_set.h"
-#include "agent/core/node/lifecycle.h"
-#include "agent/core/node/poison_state.h"
-#include "agent/core/partner/partner_ownership.h"
-#include "agent/core/partner/partner_tracker.h"
-#include "agent/core/partner/publisher.h"
-#include "agent/core/placement/placement.h"
-#include "agent/core/placement/planned_moves.h"
-#include "agent/core/pool/pool_machine.h"
-#include "ccm/base/time.h"
+#include "agent/core/view/engine_state.h"
 
 namespace hapair::agent {
 
 class PoolDriver {
  public:
-  PoolDriver(const Lifecycle& lifecycle, const InhibitionSet& inhibitions, const PoisonState& poison,
-             const Evacuation& evacuation, const PartnerTracker& partner, PartnerOwnership& ownership,
-             const Publisher& publisher, Pools& pools, const LeaseBasis& basis, LeaseSource& source,
-             const LeaseManager& leases, const FenceCoordinator& fence, PowerPoll& power, const FenceHistory& history,
-             Placement& placement, PlannedMoves& moves);
+  PoolDriver(const EngineState& view, Pools& pools, PartnerOwnership& ownership, LeaseSource& source, PowerPoll& power,
+             Placement& placement, PlannedMoves& moves)
+      : view_(view),
+        pools_(pools),
+        ownership_(ownership),
+        source_(source),
+        power_(power),
+        placement_(placement),
+        moves_(moves) {}
 
   // Returns true if a row of the table was taken.
   bool fire(Instant now, PoolIndex pool, std::optional<Trigger> trigger);
-  // Under the pool's current decision.
+  // The event is logged with the decision that the pool already has.
   bool fire(Instant now, PoolIndex pool, std::optional<PoolEvent> event);
+
+  // These run resource actions, or continue after one.
   void probe(Instant now, PoolIndex pool) { fire(now, pool, pools_[pool].probe(now)); }
+  void inspect(Instant now, ResourceId id) { pools_[id.pool].inspect(now, id.resource); }
+  void check_storage(PoolIndex pool, StorageCheck::Purpose purpose) { pools_[pool].check_storage(purpose); }
+  // `call` runs one of PoolSequence's actions.
+  template <class Call>
+  void run_sequence(Instant now, PoolIndex pool, Call call) {
+    fire(now, pool, pools_[pool].with_sequence(now, call));
+  }
+  void on_action_done(Instant now, const ActionDone& done);
+  void on_storage_checked(Instant now, const StorageChecked& result);
+  void on_vetoes(Instant now, const VetoDone& done);
+  void on_written(Instant now, std::uint64_t generation, bool disk_recovered);
+  void on_write_failed(Instant now, std::uint64_t generation);
+  void tick(Instant now);
   // After maintenance has begun or ended.
   void apply_maintenance(Instant now);
   void hurry_monitor(Instant now, const ResourceSuspect& suspect);
   // The partner may have taken the disks while this node was paused or cut off.
   void check_reservations(Instant now);
 
-  [[nodiscard]] bool holds(PoolIndex pool, Guard guard) const;
-  [[nodiscard]] bool may_take_automatically(PoolIndex pool) const { return holds(pool, Guard::automatic_may_take); }
+  // Claims.
+  void take_for_operator(Instant now, PoolIndex pool, const OperatorCommand& command, std::uint64_t decision);
+  // No automatic takeover until something changes.
+  void refuse_takeover(PoolIndex pool) { pools_[pool].refuse_takeover(); }
+  void allow_takeover(PoolIndex pool);
+  // A refusal that the state disk caused stays.
+  void retry_takeovers();
+  void set_fence_failed(PoolIndex pool, bool failed) { pools_[pool].claim().fence_failed = failed; }
+
+  // These take no transition.
+  void begin(Instant now, PoolIndex pool) { pools_[pool].begin(now); }
+  void explain(PoolIndex pool, std::string reason) { pools_[pool].explain(std::move(reason)); }
+  void open_decision(Instant now, PoolIndex pool, std::uint64_t decision) { pools_[pool].open_decision(now, decision); }
+  void join_decision(PoolIndex pool, std::uint64_t decision) { pools_[pool].join_decision(decision); }
+  void clear_failure(PoolIndex pool) { pools_[pool].clear_failure(); }
+  void expire_failures(Instant now, PoolIndex pool) { pools_[pool].expire_failures(now); }
+  bool take_timeout(Instant now, PoolIndex pool) { return pools_[pool].take_timeout(now); }
+  void take_times(Instant now, PoolIndex pool) { pools_[pool].take_times(now); }
+  void stop_for_poison(PoolIndex pool) { pools_[pool].stop_for_poison(); }
+
   // How often each row of transitions() was taken.
   [[nodiscard]] const std::vector<std::uint64_t>& rows_taken() const { return rows_taken_; }
 
  private:
   std::optional<PoolEvent> enter(Instant now, PoolIndex pool);
-  [[nodiscard]] PoolFacts facts(Instant now, PoolIndex pool) const;
 
-  const Lifecycle& lifecycle_;
-  const InhibitionSet& inhibitions_;
-  const PoisonState& poison_;
-  const Evacuation& evacuation_;
-  const PartnerTracker& partner_;
-  PartnerOwnership& ownership_;
-  const Publisher& publisher_;
+  const EngineState& view_;
   Pools& pools_;
-  const LeaseBasis& basis_;
+  PartnerOwnership& ownership_;
   LeaseSource& source_;
-  const LeaseManager& leases_;
-  const FenceCoordinator& fence_;
   PowerPoll& power_;
-  const FenceHistory& history_;
   Placement& placement_;
   PlannedMoves& moves_;
   std::vector<std::uint64_t> rows_taken_ = std::vector<std::uint64_t>(transitions().size());

@@ -10,35 +10,16 @@
 
 namespace hapair::agent {
 
-Reconciler::Reconciler(Outbox& out, const Lifecycle& lifecycle, const InhibitionSet& inhibitions,
-                       const PartnerTracker& partner, PartnerOwnership& ownership, Pools& pools, LeaseManager& leases,
-                       const FenceCoordinator& fence, Placement& placement, PlannedMoves& moves, PoolDriver& driver,
-                       ClaimDriver& claims, PartnerFollower& follower, StopRecovery& stops)
-    : out_(out),
-      lifecycle_(lifecycle),
-      inhibitions_(inhibitions),
-      partner_(partner),
-      ownership_(ownership),
-      pools_(pools),
-      leases_(leases),
-      fence_(fence),
-      placement_(placement),
-      moves_(moves),
-      driver_(driver),
-      claims_(claims),
-      follower_(follower),
-      stops_(stops) {}
-
 void Reconciler::reconcile(Instant now) {
   stops_.escalate(now);
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    pools_[i].expire_failures(now);
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    driver_.expire_failures(now, i);
     // The partner took the disks, so nothing is wrong with this node.
-    const bool reserved = pools_[i].config().pools[i].reserves_disks;
-    if (reserved && pools_[i].failed_here() && ownership_.partner_claimed(i)) pools_[i].clear_failure();
+    const bool reserved = view_.config.pools[i].reserves_disks;
+    if (reserved && view_.pools[i].failed_here() && view_.ownership.partner_claimed(i)) driver_.clear_failure(i);
     int rounds = 0;
     while (advance(now, i)) HAPAIR_CHECK(++rounds < 16, "the transition table runs in a circle");
-    ownership_.note_asking_boot(i, pools_[i].state());
+    follower_.note_asking_boot(i);
   }
   stops_.escalate(now);
 }
@@ -64,7 +45,7 @@ bool Reconciler::advance(Instant now, PoolIndex pool) {
 
 bool Reconciler::follow_lease(Instant now, PoolIndex pool) {
   leases_.update(now, pool);
-  if (pools_[pool].awaits_lease() && !leases_.expired(now, pool)) {
+  if (view_.pools[pool].awaits_lease() && !leases_.expired(now, pool)) {
     driver_.probe(now, pool);
     return true;
   }
@@ -77,8 +58,8 @@ bool Reconciler::follow_lease(Instant now, PoolIndex pool) {
 }
 
 bool Reconciler::follow_stop(Instant now, PoolIndex pool) {
-  if (!inhibitions_.stopped(pool)) return false;
-  if (pools_[pool].start_postponed()) {
+  if (!view_.inhibitions.stopped(pool)) return false;
+  if (view_.pools[pool].start_postponed()) {
     driver_.probe(now, pool);
     return true;
   }
@@ -89,21 +70,21 @@ bool Reconciler::follow_stop(Instant now, PoolIndex pool) {
 }
 
 bool Reconciler::follow_shutdown(Instant now, PoolIndex pool) {
-  if (!lifecycle_.shutting_down()) return false;
+  if (!view_.lifecycle.shutting_down()) return false;
   // No pool goes to a partner that a power-off may still reach.
-  const bool keeps =
-      pools_[pool].in(PoolState::serving, PoolState::starting) && fence_.in_flight() && partner_.responds();
-  if (pools_[pool].awaits_retry() && !inhibitions_.hands_over(pool)) return false;
+  const bool keeps = view_.pools[pool].in(PoolState::serving, PoolState::starting) && view_.fence.in_flight() &&
+                     view_.partner.responds();
+  if (view_.pools[pool].awaits_retry() && !view_.inhibitions.hands_over(pool)) return false;
   return !keeps && driver_.fire(now, pool, PoolEvent::shutdown);
 }
 
 bool Reconciler::follow_timeout(Instant now, PoolIndex pool) {
-  PoolMachine& machine = pools_[pool];
+  const PoolMachine& machine = view_.pools[pool];
   const bool released = machine.in(PoolState::released);
-  if (!machine.take_timeout(now)) {
+  if (!driver_.take_timeout(now, pool)) {
     // An offer that has timed out is taken back as soon as this node may try again.
     const bool lapsed = released && !machine.has_timeout() && placement_.offer_timeout();
-    return lapsed && !inhibitions_.in_maintenance(pool) && driver_.fire(now, pool, PoolEvent::bound_passed);
+    return lapsed && !view_.inhibitions.in_maintenance(pool) && driver_.fire(now, pool, PoolEvent::bound_passed);
   }
   if (released) moves_.refuse_giveback(pool);
   if (driver_.fire(now, pool, PoolEvent::bound_passed)) return true;
@@ -112,26 +93,27 @@ bool Reconciler::follow_timeout(Instant now, PoolIndex pool) {
 }
 
 bool Reconciler::follow_retry(Instant now, PoolIndex pool) {
-  if (!pools_[pool].awaits_retry() || inhibitions_.in_maintenance(pool) || lifecycle_.shutting_down()) return false;
-  if (partner_.can_take(pool)) return driver_.fire(now, pool, PoolEvent::partner_able);
-  if (pools_[pool].backs_off(now)) return false;
+  if (!view_.pools[pool].awaits_retry() || view_.inhibitions.in_maintenance(pool) || view_.lifecycle.shutting_down())
+    return false;
+  if (view_.partner.can_take(pool)) return driver_.fire(now, pool, PoolEvent::partner_able);
+  if (view_.pools[pool].backs_off(now)) return false;
   driver_.probe(now, pool);
   return true;
 }
 
 bool Reconciler::claim_holds(PoolIndex pool) const {
-  return pools_[pool].in(PoolState::fencing) && placement_.claim_holds(lifecycle_.last_step(), pool) &&
-         !claims_.waits_for_proof(pool);
+  return view_.pools[pool].in(PoolState::fencing) && placement_.claim_holds(view_.lifecycle.last_step(), pool) &&
+         !view_.rules.waits_for_proof(pool);
 }
 
 void Reconciler::poll_leases(Instant now) {
-  for (PoolIndex i = 0; i < pools_.size(); ++i) leases_.poll_pool(now, i, claim_holds(i));
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) leases_.poll_pool(now, i, claim_holds(i));
   leases_.poll_node(now);
 }
 
 void Reconciler::add_wakeups(Wakeup& wakeup) const {
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    pools_[i].add_wakeups(wakeup);
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    view_.pools[i].add_wakeups(wakeup);
     leases_.add_wakeups(wakeup, i, claim_holds(i));
     follower_.add_wakeups(wakeup, i);
     claims_.add_wakeups(wakeup, i);

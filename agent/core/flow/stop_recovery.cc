@@ -18,53 +18,37 @@ constexpr Duration kFirstStopRetry = std::chrono::seconds(2);
 
 }  // namespace
 
-StopRecovery::StopRecovery(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
-                           const InhibitionSet& inhibitions, const PoisonState& poison, Evacuation& evacuation,
-                           const PartnerTracker& partner, const Pools& pools, LeaseBasis& basis,
-                           const Placement& placement, PoolDriver& driver, ResetLimit& resets)
-    : config_(config),
-      out_(out),
-      lifecycle_(lifecycle),
-      inhibitions_(inhibitions),
-      poison_(poison),
-      evacuation_(evacuation),
-      partner_(partner),
-      pools_(pools),
-      basis_(basis),
-      placement_(placement),
-      driver_(driver),
-      resets_(resets) {}
-
 // Pacemaker escalates a failed demotion itself.
 bool StopRecovery::enabled(PoolIndex pool) const {
-  return placement_.decides_takeovers() && !inhibitions_.in_maintenance(pool);
+  return view_.placement().decides_takeovers() && !view_.inhibitions.in_maintenance(pool);
 }
 
 // The pool was healthy, so it is better served here again than escalated.
 bool StopRecovery::planned(PoolIndex pool) const {
-  return is_planned(pools_[pool].stop_cause()) || pools_[pool].stop_cause() == StopCause::operator_stop;
+  return is_planned(view_.pools[pool].stop_cause()) || view_.pools[pool].stop_cause() == StopCause::operator_stop;
 }
 
 // After a failure, clients are already waiting, and another timeout would outlast their patience.
 bool StopRecovery::exhausted(PoolIndex pool) const {
-  const PoolMachine& machine = pools_[pool];
+  const PoolMachine& machine = view_.pools[pool];
   const bool hung = machine.stop_cause() == StopCause::failure && machine.sequence().stop_hung();
   return machine.failed_stops() >= (hung ? 1 : kStopAttempts);
 }
 
 std::optional<StopRecovery::Step> StopRecovery::next_step(PoolIndex pool) const {
-  const PoolMachine& machine = pools_[pool];
+  const PoolMachine& machine = view_.pools[pool];
   if (!machine.in(PoolState::failed) || !enabled(pool)) return std::nullopt;
   if (!exhausted(pool)) return Step{PoolEvent::retry_stop, machine.since() + kFirstStopRetry};
-  if (lifecycle_.shutting_down()) return std::nullopt;
-  const bool may_serve = !evacuation_.active() && !inhibitions_.stopped(pool) && driver_.holds(pool, Guard::held_here);
+  if (view_.lifecycle.shutting_down()) return std::nullopt;
+  const bool may_serve =
+      !evacuation_.active() && !view_.inhibitions.stopped(pool) && view_.holds(pool, Guard::held_here);
   if (may_serve && planned(pool)) return Step{PoolEvent::roll_back, machine.since()};
-  if (config_.pools[pool].on_stop_failure == OnStopFailure::block) return std::nullopt;
-  const Duration pause =
-      std::min(config_.policy.first_retry * std::max(machine.failed_stops() - 1, 1), config_.policy.longest_retry);
+  if (view_.config.pools[pool].on_stop_failure == OnStopFailure::block) return std::nullopt;
+  const Duration pause = std::min(view_.config.policy.first_retry * std::max(machine.failed_stops() - 1, 1),
+                                  view_.config.policy.longest_retry);
   // Nobody else can serve it, and what failed may work by now.
   const bool own_failure = machine.stop_cause() == StopCause::failure || machine.stop_cause() == StopCause::evacuation;
-  if (may_serve && own_failure && !config_.pools[pool].reserves_disks)
+  if (may_serve && own_failure && !view_.config.pools[pool].reserves_disks)
     return Step{PoolEvent::roll_back, std::max(machine.since() + pause, machine.failures().retry_at())};
   return Step{PoolEvent::retry_stop, machine.since() + pause};
 }
@@ -76,36 +60,36 @@ bool StopRecovery::follow(Instant now, PoolIndex pool) {
 }
 
 bool StopRecovery::partner_fences(PoolIndex pool) const {
-  return partner_.view()->fences_on_request && !may_run(*partner_.pool(pool));
+  return view_.partner.view()->fences_on_request && !may_run(*view_.partner.pool(pool));
 }
 
 bool StopRecovery::reset_would_help(PoolIndex pool) const {
-  const PoolMachine& machine = pools_[pool];
-  if (config_.pools[pool].on_stop_failure == OnStopFailure::block) return false;
-  if (inhibitions_.stopped(pool)) return false;  // a reset would bring nothing back
+  const PoolMachine& machine = view_.pools[pool];
+  if (view_.config.pools[pool].on_stop_failure == OnStopFailure::block) return false;
+  if (view_.inhibitions.stopped(pool)) return false;  // a reset would bring nothing back
   if (machine.blocked_by_stranger()) return false;
   // A reset would not remove what hapair did not start, and the pool is served.
-  return machine.has_permit() || !partner_.view() || !may_run(*partner_.pool(pool));
+  return machine.has_permit() || !view_.partner.view() || !may_run(*view_.partner.pool(pool));
 }
 
 bool StopRecovery::needs_reset(PoolIndex pool) const {
   if (!exhausted(pool) || !reset_would_help(pool) || !resets_.allows(pool)) return false;
-  if (planned(pool) && !evacuation_.active() && driver_.holds(pool, Guard::held_here)) return false;
+  if (planned(pool) && !evacuation_.active() && view_.holds(pool, Guard::held_here)) return false;
   return partner_fences(pool) || basis_.has_watchdog() || resets_itself(pool);
 }
 
 // A partner that serves the pool has no reason to fence, and ZFS stays suspended once its writes were refused.
 bool StopRecovery::resets_itself(PoolIndex pool) const {
-  return config_.pools[pool].may_reset_node && may_run(*partner_.pool(pool));
+  return view_.config.pools[pool].may_reset_node && may_run(*view_.partner.pool(pool));
 }
 
 // Not while a fence would take down another pool. The first failed stop counts, because the partner may miss the
 // status that hapaird publishes as it exits after the last one.
 std::vector<PoolIndex> StopRecovery::abandoned() const {
   std::vector<PoolIndex> left;
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const bool stuck = pools_[i].may_run() && pools_[i].failed_stops() > 0;
-    if (!inhibitions_.hands_over(i) || (pools_[i].may_run() && !stuck)) return {};
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    const bool stuck = view_.pools[i].may_run() && view_.pools[i].failed_stops() > 0;
+    if (!view_.inhibitions.hands_over(i) || (view_.pools[i].may_run() && !stuck)) return {};
     if (stuck && reset_would_help(i)) left.push_back(i);
   }
   return left;
@@ -113,18 +97,18 @@ std::vector<PoolIndex> StopRecovery::abandoned() const {
 
 // Otherwise a reset would take pools down instead of bringing one back.
 bool StopRecovery::partner_takes_everything() const {
-  if (!partner_.healthy() || !partner_.view() || partner_.view()->no_takeover) return false;
+  if (!view_.partner.healthy() || !view_.partner.view() || view_.partner.view()->no_takeover) return false;
   // If both nodes are stuck, the one whose name sorts first goes on.
   const bool goes_first =
-      partner_.view()->evacuating && evacuation_.active() && config_.own_side() == ccm::PairSide::lower;
-  return (partner_.ready() || goes_first) &&
-         std::ranges::none_of(partner_.view()->pools, [](const PartnerPool& theirs) {
+      view_.partner.view()->evacuating && evacuation_.active() && view_.config.own_side() == ccm::PairSide::lower;
+  return (view_.partner.ready() || goes_first) &&
+         std::ranges::none_of(view_.partner.view()->pools, [](const PartnerPool& theirs) {
            return theirs.failed_there && theirs.state != PoolState::failed && theirs.state != PoolState::stopping;
          });
 }
 
 bool StopRecovery::handed_over(PoolIndex pool) const {
-  const PoolMachine& machine = pools_[pool];
+  const PoolMachine& machine = view_.pools[pool];
   if (exhausted(pool) || machine.awaits_lease()) return true;
   if (machine.in(PoolState::released)) return !machine.has_timeout();
   return machine.in(PoolState::elsewhere, PoolState::unsettled, PoolState::requesting);
@@ -134,52 +118,52 @@ void StopRecovery::escalate(Instant now) {
   // A poison order is part of the fence that this node asked for. The request must outlast it, or the partner would
   // cancel its round before the next device.
   const bool being_fenced =
-      evacuation_.complete && !lifecycle_.shutting_down() && (poison_.pending() || !partner_.view());
+      evacuation_.complete && !view_.lifecycle.shutting_down() && (view_.poison.pending() || !view_.partner.view());
   if (being_fenced && std::ranges::any_of(evacuation_.stuck, [this](PoolIndex pool) { return exhausted(pool); }))
     return;
   std::vector<PoolIndex> stuck;
-  const bool all_enabled = std::ranges::all_of(std::views::iota(PoolIndex{0}, pools_.size()),
+  const bool all_enabled = std::ranges::all_of(std::views::iota(PoolIndex{0}, view_.pools.size()),
                                                [this](PoolIndex pool) { return enabled(pool); });
-  if (all_enabled && !poison_.pending() && !lifecycle_.shutting_down() && partner_takes_everything()) {
-    for (PoolIndex i = 0; i < pools_.size(); ++i) {
+  if (all_enabled && !view_.poison.pending() && !view_.lifecycle.shutting_down() && partner_takes_everything()) {
+    for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
       if (needs_reset(i)) stuck.push_back(i);
     }
   }
   const bool stored = resets_.request(stuck);
   if (stuck.empty()) {
     if (std::exchange(evacuation_, {}).active()) out_.log(now, decision_, msg::EvacuationCancelled{});
-    if (lifecycle_.shutting_down()) evacuation_.abandoned = abandoned();
+    if (view_.lifecycle.shutting_down()) evacuation_.abandoned = abandoned();
     return basis_.reset_at(std::nullopt);
   }
   if (!evacuation_.active()) {
-    decision_ = pools_[stuck.front()].decision();
-    out_.log(now, decision_, msg::EvacuationStarted{msg::list_of(config_, stuck)});
+    decision_ = view_.pools[stuck.front()].decision();
+    out_.log(now, decision_, msg::EvacuationStarted{msg::list_of(view_.config, stuck)});
   }
   evacuation_.stuck = std::move(stuck);
   if (!evacuation_.complete && stored) complete(now);
 }
 
 void StopRecovery::complete(Instant now) {
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (!handed_over(i)) return;
   }
   evacuation_.complete = true;
   const bool fenced = std::ranges::any_of(evacuation_.stuck, [this](PoolIndex pool) { return partner_fences(pool); });
-  const Duration wait = fenced ? config_.policy.fence_wait : Duration{};
+  const Duration wait = fenced ? view_.config.policy.fence_wait : Duration{};
   if (basis_.has_watchdog()) basis_.reset_at(now + wait);
   out_.log(now, decision_, msg::EvacuationComplete{fenced, basis_.has_watchdog(), wait});
   if (!fenced && !basis_.has_watchdog()) out_.send(ResetNode{});
 }
 
 bool StopRecovery::delays_exit() const {
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (next_step(i)) return true;
   }
   return false;
 }
 
 void StopRecovery::add_wakeups(Wakeup& wakeup) const {
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (const std::optional<Step> step = next_step(i)) wakeup.if_ahead(step->at);
   }
 }

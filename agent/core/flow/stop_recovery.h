@@ -5,29 +5,16 @@
 
 #include <optional>
 
-#include "agent/core/fencing/reset_limit.h"
 #include "agent/core/flow/pool_driver.h"
-#include "agent/core/lease/lease_basis.h"
-#include "agent/core/messages/outbox.h"
-#include "agent/core/model/engine_events.h"
-#include "agent/core/model/model.h"
-#include "agent/core/model/wakeup.h"
-#include "agent/core/node/evacuation.h"
-#include "agent/core/node/inhibition_set.h"
-#include "agent/core/node/lifecycle.h"
-#include "agent/core/node/poison_state.h"
-#include "agent/core/partner/partner_tracker.h"
-#include "agent/core/placement/placement.h"
-#include "agent/core/pool/pool_machine.h"
-#include "ccm/base/time.h"
+#include "agent/core/view/engine_state.h"
 
 namespace hapair::agent {
 
 class StopRecovery {
  public:
-  StopRecovery(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const InhibitionSet& inhibitions,
-               const PoisonState& poison, Evacuation& evacuation, const PartnerTracker& partner, const Pools& pools,
-               LeaseBasis& basis, const Placement& placement, PoolDriver& driver, ResetLimit& resets);
+  StopRecovery(const EngineState& view, Outbox& out, Evacuation& evacuation, LeaseBasis& basis, ResetLimit& resets,
+               PoolDriver& driver)
+      : view_(view), out_(out), evacuation_(evacuation), basis_(basis), resets_(resets), driver_(driver) {}
 
   // Begins, completes or cancels the evacuation. Called before and after the pools are reconciled.
   void escalate(Instant now);
@@ -56,18 +43,12 @@ class StopRecovery {
   [[nodiscard]] bool handed_over(PoolIndex pool) const;
   void complete(Instant now);
 
-  const EngineConfig& config_;
+  const EngineState& view_;
   Outbox& out_;
-  const Lifecycle& lifecycle_;
-  const InhibitionSet& inhibitions_;
-  const PoisonState& poison_;
   Evacuation& evacuation_;
-  const PartnerTracker& partner_;
-  const Pools& pools_;
   LeaseBasis& basis_;
-  const Placement& placement_;
-  PoolDriver& driver_;
   ResetLimit& resets_;
+  PoolDriver& driver_;
   std::uint64_t decision_ = 0;
 };
 

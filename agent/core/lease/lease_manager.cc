@@ -16,24 +16,6 @@ constexpr Duration kCancelTimeout = std::chrono::seconds(5);
 
 }  // namespace
 
-LeaseManager::LeaseManager(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store,
-                           const InhibitionSet& inhibitions, const PartnerTracker& partner, const DiskContact& contact,
-                           const PartnerOwnership& ownership, const Publisher& publisher, const Pools& pools,
-                           LeaseBasis& basis, PartnerLeases& partner_leases, LeaseSource& source)
-    : config_(config),
-      out_(out),
-      lifecycle_(lifecycle),
-      store_(store),
-      inhibitions_(inhibitions),
-      partner_(partner),
-      contact_(contact),
-      ownership_(ownership),
-      publisher_(publisher),
-      pools_(pools),
-      basis_(basis),
-      partner_leases_(partner_leases),
-      source_(source) {}
-
 void LeaseManager::assume_unknown_past() {
   for (Lease& lease : leases_) lease.past_unknown = true;
 }
@@ -59,17 +41,17 @@ bool LeaseManager::lapsed(Instant now, PoolIndex pool) const {
   if (!store_.leased(pool)) return false;
   if (leases_[pool].until != Instant()) return now >= leases_[pool].until;
   // The inherited deadline covers what was running then. It says nothing about a pool that had already been stopped.
-  const bool probed = !pools_[pool].in(PoolState::probing) || pools_[pool].awaits_lease();
-  if (!probed || !pools_[pool].anything_runs()) return true;
+  const bool probed = !view_.pools[pool].in(PoolState::probing) || view_.pools[pool].awaits_lease();
+  if (!probed || !view_.pools[pool].anything_runs()) return true;
   const std::optional<Instant> inherited = basis_.inherited_deadline();
-  return !inherited || now >= *inherited - config_.policy.lease_stop;
+  return !inherited || now >= *inherited - view_.config.policy.lease_stop;
 }
 
 void LeaseManager::update(Instant now, PoolIndex pool) {
   partner_leases_.disarm_if_stale(pool);
   if (partner_leases_.may_arm(pool) && source_.confirms_owner(pool)) partner_leases_.arm(pool);
   source_.update(now, pool);
-  if (!pools_[pool].may_run()) forget(pool);
+  if (!view_.pools[pool].may_run()) forget(pool);
   finish_cancellation(pool);
   if (leases_[pool].offered) {
     review_offer(now, pool);
@@ -84,20 +66,20 @@ void LeaseManager::forget(PoolIndex pool) {
   if (std::exchange(lease.offered, false)) ask_to_cancel(pool);
   lease.past_unknown = lease.lost_to_claim = false;
   lease.prepared_until.reset();
-  if (store_.wanted(pool).leased && store_.wanted(pool).owner != config_.self) store_.edit(pool).leased = false;
+  if (store_.wanted(pool).leased && store_.wanted(pool).owner != view_.config.self) store_.edit(pool).leased = false;
 }
 
 void LeaseManager::ask_to_cancel(PoolIndex pool) {
-  if (!std::exchange(leases_[pool].cancelling, true)) leases_[pool].cancel_serial = publisher_.next_serial();
+  if (!std::exchange(leases_[pool].cancelling, true)) leases_[pool].cancel_serial = view_.publisher.next_serial();
 }
 
 // The promised terms stay in the record: they count until this change is on disk.
 void LeaseManager::finish_cancellation(PoolIndex pool) {
   if (!store_.wanted(pool).leased || !leases_[pool].cancelling) return;
-  const PartnerPool* theirs = partner_.pool(pool);
-  const bool agreed =
-      theirs != nullptr && !theirs->armed && holds_nothing(*theirs) && partner_.has_seen(leases_[pool].cancel_serial);
-  if (agreed || partner_.proven_down()) store_.edit(pool).leased = false;
+  const PartnerPool* theirs = view_.partner.pool(pool);
+  const bool agreed = theirs != nullptr && !theirs->armed && holds_nothing(*theirs) &&
+                      view_.partner.has_seen(leases_[pool].cancel_serial);
+  if (agreed || view_.partner.proven_down()) store_.edit(pool).leased = false;
 }
 
 void LeaseManager::give_up(Instant now, PoolIndex pool, const msg::LeaseProblem& problem) {
@@ -116,19 +98,19 @@ void LeaseManager::review_offer(Instant now, PoolIndex pool) {
     ask_to_cancel(pool);
     return out_.log(now, pool, 0, msg::LeaseGivenUp{{msg::LeaseCause::partner_leaving}});
   }
-  if (partner_.view() && other_mailbox(basis_.digest(), partner_.view()->mailbox)) {
+  if (view_.partner.view() && other_mailbox(basis_.digest(), view_.partner.view()->mailbox)) {
     return give_up(now, pool, {msg::LeaseCause::arbiter_changed});
   }
   // After a pause of this node the lease is old, but its renewal has had no chance yet.
   const bool renewing =
-      basis_.guarded_since() && now < std::min(partner_.silence().caught_up_at(), leases_[pool].until);
+      basis_.guarded_since() && now < std::min(view_.partner.silence().caught_up_at(), leases_[pool].until);
   if (!fresh(now, pool) && !renewing) give_up(now, pool, problem(now, pool));
 }
 
 void LeaseManager::make_offer(Instant now, PoolIndex pool) {
   Lease& lease = leases_[pool];
   if (!basis_.has_watchdog() || !source_.tracks(pool) || left_running(pool) || !can_offer(now, pool)) {
-    if (!pools_[pool].awaits_lease()) lease.prepared_until.reset();
+    if (!view_.pools[pool].awaits_lease()) lease.prepared_until.reset();
     ask_to_cancel(pool);
     return;
   }
@@ -152,10 +134,10 @@ void LeaseManager::make_offer(Instant now, PoolIndex pool) {
 }
 
 // A node that has left takes nothing over, so a lease could only harm the one that remains.
-bool LeaseManager::partner_leaves() const { return partner_.view() && partner_.view()->leaving; }
+bool LeaseManager::partner_leaves() const { return view_.partner.view() && view_.partner.view()->leaving; }
 
 bool LeaseManager::can_offer(Instant now, PoolIndex pool) const {
-  return !partner_leaves() && pools_[pool].in(PoolState::serving) && partner_leases_.can_agree() &&
+  return !partner_leaves() && view_.pools[pool].in(PoolState::serving) && partner_leases_.can_agree() &&
          now >= leases_[pool].offer_from && now - source_.checked_at(pool) < basis_.duration();
 }
 
@@ -165,17 +147,19 @@ bool LeaseManager::fresh(Instant now, PoolIndex pool) const {
 }
 
 bool LeaseManager::left_running(PoolIndex pool) const {
-  return lifecycle_.shutting_down() && (!inhibitions_.hands_over(pool) || pools_[pool].in(PoolState::failed));
+  return view_.lifecycle.shutting_down() &&
+         (!view_.inhibitions.hands_over(pool) || view_.pools[pool].in(PoolState::failed));
 }
 
 // When a pool that is served beside a healthy partner is overdue for a lease.
 std::optional<Instant> LeaseManager::absence_at(PoolIndex pool) const {
   const Lease& lease = leases_[pool];
-  if (!basis_.enabled() || lease.offered || lease.absence_logged || !pools_[pool].in(PoolState::serving) ||
-      source_.loss_logged(pool) || !partner_.healthy() || partner_leaves()) {
+  if (!basis_.enabled() || lease.offered || lease.absence_logged || !view_.pools[pool].in(PoolState::serving) ||
+      source_.loss_logged(pool) || !view_.partner.healthy() || partner_leaves()) {
     return std::nullopt;
   }
-  return std::max({pools_[pool].since(), partner_.assessment().since, contact_.changed_at(), lease.offer_from}) +
+  return std::max({view_.pools[pool].since(), view_.partner.assessment().since, view_.contact.changed_at(),
+                   lease.offer_from}) +
          2 * basis_.duration();
 }
 
@@ -186,7 +170,7 @@ void LeaseManager::log_absence(Instant now, PoolIndex pool) {
   lease.absence_logged = true;
   const msg::LeaseProblem cause = !source_.tracks(pool)    ? msg::LeaseProblem{msg::LeaseCause::not_committed}
                                   : !basis_.has_watchdog() ? msg::LeaseProblem{msg::LeaseCause::no_watchdog}
-                                  : !partner_.view()       ? msg::LeaseProblem{msg::LeaseCause::no_partner_status}
+                                  : !view_.partner.view()  ? msg::LeaseProblem{msg::LeaseCause::no_partner_status}
                                                            : source_.agreement_problem().value_or(problem(now, pool));
   out_.log(now, pool, 0, msg::NoLease{cause});
 }
@@ -200,30 +184,30 @@ msg::LeaseProblem LeaseManager::problem(Instant now, PoolIndex pool) const {
 
 // Disks that have failed for good show no claim. Then the partner's status is all there is.
 bool LeaseManager::claimed(PoolIndex pool) const {
-  return store_.leased(pool) && (source_.partner_claimed(pool) || ownership_.partner_took(pool));
+  return store_.leased(pool) && (source_.partner_claimed(pool) || view_.ownership.partner_took(pool));
 }
 
 std::optional<Instant> LeaseManager::end_of(PoolIndex pool) const {
-  const PoolMachine& machine = pools_[pool];
+  const PoolMachine& machine = view_.pools[pool];
   const bool runs = machine.in(PoolState::serving, PoolState::starting) || machine.awaits_retry() ||
                     (machine.awaits_lease() && machine.anything_runs());
   if (!runs || !store_.leased(pool)) return std::nullopt;
   if (leases_[pool].until != Instant()) return leases_[pool].until;
-  const Instant since_start = lifecycle_.started_at() + basis_.duration();
+  const Instant since_start = view_.lifecycle.started_at() + basis_.duration();
   const std::optional<Instant> inherited = basis_.inherited_deadline();
-  return inherited ? std::min(since_start, *inherited - config_.policy.lease_stop) : since_start;
+  return inherited ? std::min(since_start, *inherited - view_.config.policy.lease_stop) : since_start;
 }
 
 std::optional<msg::LeaseLost> LeaseManager::take_loss(Instant now, PoolIndex pool) {
-  const PoolMachine& machine = pools_[pool];
+  const PoolMachine& machine = view_.pools[pool];
   const std::optional<Instant> end = end_of(pool);
   const bool taken = claimed(pool);
   // A shutdown does not wait for a lease.
-  const bool leaves = machine.awaits_lease() && lifecycle_.shutting_down() && inhibitions_.hands_over(pool);
+  const bool leaves = machine.awaits_lease() && view_.lifecycle.shutting_down() && view_.inhibitions.hands_over(pool);
   if (!taken && !leaves && (!end || now < *end)) return std::nullopt;
   if (machine.in(PoolState::probing) && !machine.awaits_lease() && !machine.awaits_retry()) return std::nullopt;
   leases_[pool].lost_to_claim = taken;
-  return msg::LeaseLost{problem(now, pool), taken, ownership_.partner_took(pool), config_.policy.lease_stop};
+  return msg::LeaseLost{problem(now, pool), taken, view_.ownership.partner_took(pool), view_.config.policy.lease_stop};
 }
 
 void LeaseManager::poll_pool(Instant now, PoolIndex pool, bool claim_holds) {
@@ -234,7 +218,7 @@ void LeaseManager::poll_node(Instant now) {
   const bool checks = source_.poll_node(now);
   std::optional<Instant> earliest;
   for (PoolIndex i = 0; i < leases_.size(); ++i) {
-    if (!pools_[i].may_run()) continue;
+    if (!view_.pools[i].may_run()) continue;
     if (checks) prepare(now, i);
     if (const auto until = watchdog_deadline(i)) earliest = std::min(earliest.value_or(*until), *until);
   }
@@ -243,48 +227,49 @@ void LeaseManager::poll_node(Instant now) {
 
 // The check that begins now may start a lease, so the watchdog must be limited to its end first.
 void LeaseManager::prepare(Instant now, PoolIndex pool) {
-  const bool may_begin = can_offer(now, pool) || (pools_[pool].awaits_lease() && source_.stores_claims());
+  const bool may_begin = can_offer(now, pool) || (view_.pools[pool].awaits_lease() && source_.stores_claims());
   if (basis_.has_watchdog() && may_begin)
-    leases_[pool].prepared_until = now + basis_.duration() + config_.policy.lease_stop;
+    leases_[pool].prepared_until = now + basis_.duration() + view_.config.policy.lease_stop;
 }
 
 // The inherited deadline stands until this hapaird has a lease for the pool, or knows that nobody waits for one.
 std::optional<Instant> LeaseManager::watchdog_deadline(PoolIndex pool) const {
   const Lease& lease = leases_[pool];
-  const bool only_waits = pools_[pool].awaits_lease() && !pools_[pool].anything_runs();
+  const bool only_waits = view_.pools[pool].awaits_lease() && !view_.pools[pool].anything_runs();
   if (only_waits || (!store_.leased(pool) && !lease.past_unknown)) return lease.prepared_until;
-  if (store_.leased(pool) && lease.until != Instant()) return lease.until + config_.policy.lease_stop;
+  if (store_.leased(pool) && lease.until != Instant()) return lease.until + view_.config.policy.lease_stop;
   return basis_.inherited_deadline();
 }
 
 bool LeaseManager::delays_exit(Instant now) const {
-  if (!lifecycle_.shutting_down() || now >= lifecycle_.shutdown_at() + kCancelTimeout || !partner_.responds())
+  if (!view_.lifecycle.shutting_down() || now >= view_.lifecycle.shutdown_at() + kCancelTimeout ||
+      !view_.partner.responds())
     return false;
   // Earlier releases keep their leases.
   const auto partner_cancels = [](const PartnerPool* theirs) {
     return theirs != nullptr && theirs->usage_digest != 0 && (theirs->leased || theirs->unleased);
   };
   for (PoolIndex i = 0; i < leases_.size(); ++i) {
-    if (partner_cancels(partner_.pool(i))) return true;
-    if (store_.leased(i) && pools_[i].may_run() && left_running(i)) return true;
+    if (partner_cancels(view_.partner.pool(i))) return true;
+    if (store_.leased(i) && view_.pools[i].may_run() && left_running(i)) return true;
   }
   return false;
 }
 
 void LeaseManager::log_left_under_lease(Instant now) {
-  if (!lifecycle_.shutting_down() || exit_logged_ || delays_exit(now) || !basis_.deadline()) return;
+  if (!view_.lifecycle.shutting_down() || exit_logged_ || delays_exit(now) || !basis_.deadline()) return;
   for (PoolIndex i = 0; i < leases_.size() && !exit_logged_; ++i) {
-    exit_logged_ = store_.leased(i) && pools_[i].may_run() && left_running(i);
+    exit_logged_ = store_.leased(i) && view_.pools[i].may_run() && left_running(i);
     if (exit_logged_) out_.log(now, i, 0, msg::LeftUnderLease{*basis_.deadline() - now});
   }
 }
 
 void LeaseManager::add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds) const {
   const Lease& lease = leases_[pool];
-  const auto judged_at = [this](Instant overdue) { return std::max(overdue, partner_.silence().caught_up_at()); };
+  const auto judged_at = [this](Instant overdue) { return std::max(overdue, view_.partner.silence().caught_up_at()); };
   source_.add_wakeups(wakeup, pool, claim_holds);
   if (source_.tracks(pool)) {
-    if (pools_[pool].may_run() && !source_.loss_logged(pool)) {
+    if (view_.pools[pool].may_run() && !source_.loss_logged(pool)) {
       wakeup.if_ahead(judged_at(source_.checked_at(pool) + basis_.duration() / 2));
     }
     if (!lease.offered) wakeup.if_ahead(lease.offer_from);
@@ -292,7 +277,7 @@ void LeaseManager::add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds)
   if (lease.offered) wakeup.if_ahead(judged_at(lease.until - basis_.duration() / 2));
   wakeup.if_ahead(absence_at(pool));
   wakeup.if_ahead(end_of(pool));
-  if (delays_exit(lifecycle_.last_step())) wakeup.at(lifecycle_.shutdown_at() + kCancelTimeout);
+  if (delays_exit(view_.lifecycle.last_step())) wakeup.at(view_.lifecycle.shutdown_at() + kCancelTimeout);
 }
 
 }  // namespace hapair::agent

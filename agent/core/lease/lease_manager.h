@@ -10,28 +10,19 @@
 #include "agent/core/lease/lease_source.h"
 #include "agent/core/lease/partner_leases.h"
 #include "agent/core/messages/lease_messages.h"
-#include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/wakeup.h"
-#include "agent/core/node/inhibition_set.h"
-#include "agent/core/node/lifecycle.h"
-#include "agent/core/ownership/ownership_store.h"
-#include "agent/core/partner/disk_contact.h"
-#include "agent/core/partner/partner_ownership.h"
-#include "agent/core/partner/partner_tracker.h"
-#include "agent/core/partner/publisher.h"
-#include "agent/core/pool/pool_machine.h"
+#include "agent/core/pair/pair_state.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
 
 class LeaseManager {
  public:
-  LeaseManager(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store,
-               const InhibitionSet& inhibitions, const PartnerTracker& partner, const DiskContact& contact,
-               const PartnerOwnership& ownership, const Publisher& publisher, const Pools& pools, LeaseBasis& basis,
-               PartnerLeases& partner_leases, LeaseSource& source);
+  LeaseManager(const PairState& view, Outbox& out, OwnershipStore& store, LeaseBasis& basis,
+               PartnerLeases& partner_leases, LeaseSource& source)
+      : view_(view), out_(out), store_(store), basis_(basis), partner_leases_(partner_leases), source_(source) {}
 
   // Without an ownership record, whatever runs may be under a lease of an earlier hapaird.
   void assume_unknown_past();
@@ -93,20 +84,13 @@ class LeaseManager {
   [[nodiscard]] std::optional<Instant> absence_at(PoolIndex pool) const;
   [[nodiscard]] msg::LeaseProblem problem(Instant now, PoolIndex pool) const;
 
-  const EngineConfig& config_;
+  const PairState& view_;
   Outbox& out_;
-  const Lifecycle& lifecycle_;
   OwnershipStore& store_;
-  const InhibitionSet& inhibitions_;
-  const PartnerTracker& partner_;
-  const DiskContact& contact_;
-  const PartnerOwnership& ownership_;
-  const Publisher& publisher_;
-  const Pools& pools_;
   LeaseBasis& basis_;
   PartnerLeases& partner_leases_;
   LeaseSource& source_;
-  std::vector<Lease> leases_ = std::vector<Lease>(pools_.size());
+  std::vector<Lease> leases_ = std::vector<Lease>(view_.pools.size());
   bool exit_logged_ = false;
 };
 

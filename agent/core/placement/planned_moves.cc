@@ -21,21 +21,8 @@ bool is_automatic(PoolEvent move) { return move == PoolEvent::giveback_due || mo
 
 }  // namespace
 
-PlannedMoves::PlannedMoves(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
-                           const InhibitionSet& inhibitions, const PartnerTracker& partner, Pools& pools,
-                           const FenceCoordinator& fence, const FenceLimit& limit, const ClientNetwork& network)
-    : config_(config),
-      out_(out),
-      lifecycle_(lifecycle),
-      inhibitions_(inhibitions),
-      partner_(partner),
-      pools_(pools),
-      fence_(fence),
-      limit_(limit),
-      network_(network) {}
-
 bool PlannedMoves::vet(PoolIndex pool, const Move& move) {
-  if (config_.pools[pool].vetoes.empty()) return true;
+  if (view_.config.pools[pool].vetoes.empty()) return true;
   std::optional<Move>& pending = entries_[pool].pending;
   if (!pending) out_.send(AskVetoes{pool});
   // An operator's move replaces an automatic one.
@@ -43,26 +30,26 @@ bool PlannedMoves::vet(PoolIndex pool, const Move& move) {
   return false;
 }
 
-std::optional<Trigger> PlannedMoves::on_vetoes(Instant now, const VetoDone& done) {
-  if (done.pool >= entries_.size()) return std::nullopt;
+std::expected<Trigger, std::string> PlannedMoves::on_vetoes(Instant now, const VetoDone& done) {
+  if (done.pool >= entries_.size()) return std::unexpected("");
   Entry& entry = entries_[done.pool];
-  const PoolMachine& machine = pools_[done.pool];
+  const PoolMachine& machine = view_.pools[done.pool];
   const std::optional<Move> move = std::exchange(entry.pending, std::nullopt);
-  if (!move) return std::nullopt;
+  if (!move) return std::unexpected("");
   if (!machine.in(PoolState::serving)) {
     if (move->event == PoolEvent::operator_giveback) {
       out_.log(now, done.pool, move->decision, msg::GivebackOvertaken{machine.state(), machine.reason()});
     }
-    return std::nullopt;
+    return std::unexpected("");
   }
   if (!done.said.empty() && !move->ignore_vetoes) {
     take_veto(now, done, *move);
-    return std::nullopt;
+    return std::unexpected(out_.render(msg::MoveVetoed{done.said}));
   }
   if (!done.said.empty()) out_.log(now, done.pool, move->decision, msg::VetoOverridden{done.said});
   entry.vetoes.clear();
   entry.retry_at.reset();
-  if (!still_wanted(now, done.pool, *move)) return std::nullopt;
+  if (!still_wanted(now, done.pool, *move)) return std::unexpected("");
   if (move->event == PoolEvent::giveback_due) entry.givebacks.push_back(now);
   return Trigger{move->event, move->decision};
 }
@@ -71,10 +58,9 @@ void PlannedMoves::take_veto(Instant now, const VetoDone& done, const Move& move
   Entry& entry = entries_[done.pool];
   const bool automatic = is_automatic(move.event);
   const bool repeated = std::exchange(entry.vetoes, done.said) == done.said && automatic;
-  const Duration retry = std::max(config_.policy.giveback_stable, kVetoRetry);
+  const Duration retry = std::max(view_.config.policy.giveback_stable, kVetoRetry);
   if (automatic) entry.retry_at = now + retry;
   if (move.event == PoolEvent::partner_wants) entry.request_vetoed = true;
-  pools_[done.pool].explain(out_.render(msg::MoveVetoed{done.said}));
   if (!repeated) out_.log(now, done.pool, move.decision, msg::Vetoed{{done.said}, move.event, retry});
 }
 
@@ -89,19 +75,19 @@ bool PlannedMoves::still_wanted(Instant now, PoolIndex pool, const Move& move) {
     const auto due = giveback_at(pool);
     return due && now >= *due;
   }
-  const PartnerPool* theirs = partner_.pool(pool);
-  return theirs != nullptr && wants_pool(*theirs) && partner_.responds() && !fence_.in_flight();
+  const PartnerPool* theirs = view_.partner.pool(pool);
+  return theirs != nullptr && wants_pool(*theirs) && view_.partner.responds() && !fence_.in_flight();
 }
 
 std::optional<Trigger> PlannedMoves::due_giveback(Instant now, PoolIndex pool) {
   if (const auto due = giveback_at(pool); !due || now < *due || pending(pool)) return std::nullopt;
-  if (inhibitions_.in_standby()) {
+  if (view_.inhibitions.in_standby()) {
     const std::uint64_t decision = out_.new_decision();
     return vet(pool, {PoolEvent::standby, decision}) ? std::optional(Trigger{PoolEvent::standby, decision})
                                                      : std::nullopt;
   }
   Entry& entry = entries_[pool];
-  const EnginePolicy& policy = config_.policy;
+  const EnginePolicy& policy = view_.config.policy;
   std::erase_if(entry.givebacks, [&](Instant when) { return now - when >= policy.giveback_window; });
   // A pool that returns after every giveback is better off where it is.
   if (const auto given = static_cast<int>(entry.givebacks.size());
@@ -118,18 +104,19 @@ std::optional<Trigger> PlannedMoves::due_giveback(Instant now, PoolIndex pool) {
 
 // The partner leaves a pool alone while this node's record names this node as the owner.
 std::optional<Trigger> PlannedMoves::due_offer(PoolIndex pool) {
-  const bool offers = inhibitions_.in_standby() && pools_[pool].in(PoolState::elsewhere) && pools_[pool].can_offer() &&
-                      !inhibitions_.stopped(pool) && !inhibitions_.in_maintenance(pool) &&
-                      !lifecycle_.shutting_down() && partner_.can_take() && holds_nothing(*partner_.pool(pool));
+  const bool offers = view_.inhibitions.in_standby() && view_.pools[pool].in(PoolState::elsewhere) &&
+                      view_.pools[pool].can_offer() && !view_.inhibitions.stopped(pool) &&
+                      !view_.inhibitions.in_maintenance(pool) && !view_.lifecycle.shutting_down() &&
+                      view_.partner.can_take() && holds_nothing(*view_.partner.pool(pool));
   return offers ? std::optional(Trigger{PoolEvent::standby, out_.new_decision()}) : std::nullopt;
 }
 
 bool PlannedMoves::grant_request(PoolIndex pool, bool wanted, std::uint64_t decision) {
   Entry& entry = entries_[pool];
-  const bool ignore_vetoes = partner_.pool(pool)->request == PoolRequest::hand_over_now;
+  const bool ignore_vetoes = view_.partner.pool(pool)->request == PoolRequest::hand_over_now;
   if (!wanted || ignore_vetoes) entry.request_vetoed = false;
-  entry.rolled_back &= wants_pool(*partner_.pool(pool));
-  if (!wanted || !pools_[pool].in(PoolState::serving)) return wanted;
+  entry.rolled_back &= wants_pool(*view_.partner.pool(pool));
+  if (!wanted || !view_.pools[pool].in(PoolState::serving)) return wanted;
   const bool being_vetted = entry.pending && (entry.pending->ignore_vetoes || !ignore_vetoes);
   if (being_vetted || request_vetoed(pool) || fence_.in_flight()) return false;
   if (vet(pool, {PoolEvent::partner_wants, decision, ignore_vetoes})) return true;
@@ -144,23 +131,24 @@ std::optional<Trigger> PlannedMoves::due_network_move(Instant now, PoolIndex poo
 
 std::optional<Instant> PlannedMoves::network_move_at(PoolIndex pool) const {
   const auto since = network_.partner_better_since(pool);
-  if (!since || !pools_[pool].in(PoolState::serving) || !config_.policy.automatic_takeover ||
-      inhibitions_.in_maintenance(pool) || lifecycle_.shutting_down() || fence_.in_flight() || !partner_.can_take() ||
-      partner_.view()->no_takeover) {
+  if (!since || !view_.pools[pool].in(PoolState::serving) || !view_.config.policy.automatic_takeover ||
+      view_.inhibitions.in_maintenance(pool) || view_.lifecycle.shutting_down() || fence_.in_flight() ||
+      !view_.partner.can_take() || view_.partner.view()->no_takeover) {
     return std::nullopt;
   }
-  if (const PartnerPool& theirs = *partner_.pool(pool); theirs.failed_there || theirs.state != PoolState::elsewhere)
+  if (const PartnerPool& theirs = *view_.partner.pool(pool);
+      theirs.failed_there || theirs.state != PoolState::elsewhere)
     return std::nullopt;
-  return std::max(*since + config_.policy.network_debounce, entries_[pool].network_move_from);
+  return std::max(*since + view_.config.policy.network_debounce, entries_[pool].network_move_from);
 }
 
 void PlannedMoves::on_transition(Instant now, PoolIndex pool, const Transition& row) {
   Entry& entry = entries_[pool];
   if (row.event == PoolEvent::roll_back || row.event == PoolEvent::bound_passed)
-    entry.network_move_from = now + config_.policy.longest_retry;
+    entry.network_move_from = now + view_.config.policy.longest_retry;
   if (row.event == PoolEvent::roll_back) {
     entry.rolled_back = true;
-    entry.giveback_from = now + config_.pools[pool].limits.failure_timeout;
+    entry.giveback_from = now + view_.config.pools[pool].limits.failure_timeout;
   }
   if (row.to == PoolState::acquiring) count_failed_giveback(now, pool, row);
   entry.vetoes.clear();
@@ -171,10 +159,10 @@ void PlannedMoves::on_transition(Instant now, PoolIndex pool, const Transition& 
 void PlannedMoves::count_failed_giveback(Instant now, PoolIndex pool, const Transition& row) {
   constexpr int kMostDoublings = 12;
   Entry& entry = entries_[pool];
-  const PartnerPool* theirs = partner_.pool(pool);
+  const PartnerPool* theirs = view_.partner.pool(pool);
   const bool failure =
       row.from == PoolState::claiming || row.from == PoolState::fencing || (theirs != nullptr && theirs->failed_there);
-  const EnginePolicy& policy = config_.policy;
+  const EnginePolicy& policy = view_.config.policy;
   if (entry.givebacks.empty() || now - entry.givebacks.back() >= policy.giveback_window || policy.giveback_limit == 0) {
     entry.failed_givebacks = 0;
   } else if (failure) {
@@ -191,38 +179,40 @@ void PlannedMoves::forget_failed_moves(PoolIndex pool) {
 }
 
 std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
-  const PoolMachine& machine = pools_[pool];
+  const PoolMachine& machine = view_.pools[pool];
   const Entry& entry = entries_[pool];
   if (!machine.in(PoolState::serving)) return std::nullopt;
-  const bool standby = inhibitions_.in_standby();
-  const bool goes_home =
-      !inhibitions_.prefers_here(pool) && config_.policy.automatic_giveback && !inhibitions_.blocks_giveback();
-  if (!(standby || goes_home) || inhibitions_.in_maintenance(pool) || lifecycle_.shutting_down() ||
-      fence_.in_flight() || entry.giveback_refused || partner_.verdict() != heartbeat::Verdict::alive ||
-      !partner_.ready() || partner_.configuration_differs(pool)) {
+  const bool standby = view_.inhibitions.in_standby();
+  const bool goes_home = !view_.inhibitions.prefers_here(pool) && view_.config.policy.automatic_giveback &&
+                         !view_.inhibitions.blocks_giveback();
+  if (!(standby || goes_home) || view_.inhibitions.in_maintenance(pool) || view_.lifecycle.shutting_down() ||
+      fence_.in_flight() || entry.giveback_refused || view_.partner.verdict() != heartbeat::Verdict::alive ||
+      !view_.partner.ready() || view_.partner.configuration_differs(pool)) {
     return std::nullopt;
   }
-  if (const PartnerPool& theirs = *partner_.pool(pool); theirs.failed_there || theirs.state != PoolState::elsewhere)
+  if (const PartnerPool& theirs = *view_.partner.pool(pool);
+      theirs.failed_there || theirs.state != PoolState::elsewhere)
     return std::nullopt;
   const auto reachable_since = network_.partner_no_worse_since(pool);
   if (!reachable_since) return std::nullopt;
-  const Instant stable_since = std::max({partner_.assessment().since, machine.since(), *reachable_since});
-  const std::optional<Instant> due =
-      standby ? std::max(stable_since, partner_.assessment().since + kFreshStatus) : home_safe_at(pool, stable_since);
+  const Instant stable_since = std::max({view_.partner.assessment().since, machine.since(), *reachable_since});
+  const std::optional<Instant> due = standby ? std::max(stable_since, view_.partner.assessment().since + kFreshStatus)
+                                             : home_safe_at(pool, stable_since);
   if (!due) return std::nullopt;
   return std::max({*due, entry.retry_at.value_or(*due), entry.giveback_from});
 }
 
 // If the home node failed again, this node must be able to take the pool back.
 std::optional<Instant> PlannedMoves::home_safe_at(PoolIndex pool, Instant stable_since) const {
-  const bool needs_fence = config_.policy.lease_arbiter == LeaseArbiter::none && config_.policy.automatic_takeover;
-  if (partner_.pool(pool)->vetoes || (needs_fence && fence_.devices_broken())) return std::nullopt;
-  const Instant due = stable_since + config_.policy.giveback_stable * (1 << entries_[pool].failed_givebacks);
-  return needs_fence && limit_.reached(lifecycle_.last_step()) ? std::max(due, limit_.lifts_at()) : due;
+  const bool needs_fence =
+      view_.config.policy.lease_arbiter == LeaseArbiter::none && view_.config.policy.automatic_takeover;
+  if (view_.partner.pool(pool)->vetoes || (needs_fence && fence_.devices_broken())) return std::nullopt;
+  const Instant due = stable_since + view_.config.policy.giveback_stable * (1 << entries_[pool].failed_givebacks);
+  return needs_fence && limit_.reached(view_.lifecycle.last_step()) ? std::max(due, limit_.lifts_at()) : due;
 }
 
 std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool, bool ignore_vetoes) const {
-  const PoolMachine& machine = pools_[pool];
+  const PoolMachine& machine = view_.pools[pool];
   const std::optional<Move>& pending = entries_[pool].pending;
   if (pending && pending->event == PoolEvent::operator_giveback && !machine.in(PoolState::elsewhere)) {
     return out_.render(pool, msg::VetoesRunning{});
@@ -230,16 +220,17 @@ std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool, bool i
   if (!machine.in(PoolState::serving, PoolState::starting, PoolState::failed)) {
     return out_.render(pool, msg::NotServedHere{machine.state(), machine.reason()});
   }
-  if (inhibitions_.stopped(pool)) return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_stopped});
-  if (inhibitions_.directed(pool, Directive::kMaintenance))
+  if (view_.inhibitions.stopped(pool)) return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_stopped});
+  if (view_.inhibitions.directed(pool, Directive::kMaintenance))
     return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_in_maintenance});
   if (fence_.in_flight()) return out_.render(pool, msg::FenceInFlight{});
-  if (!partner_.can_take())
-    return out_.render(pool, msg::PartnerCannotTake{partner_.verdict(), partner_.one_way(), partner_.view()});
-  if (partner_.lacks(pool)) return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_not_on_partner});
-  if (!ignore_vetoes && partner_.configuration_differs(pool))
+  if (!view_.partner.can_take())
+    return out_.render(pool,
+                       msg::PartnerCannotTake{view_.partner.verdict(), view_.partner.one_way(), view_.partner.view()});
+  if (view_.partner.lacks(pool)) return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_not_on_partner});
+  if (!ignore_vetoes && view_.partner.configuration_differs(pool))
     return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_differs});
-  if (partner_.pool(pool)->failed_there) return out_.render(pool, msg::FailedOnPartner{});
+  if (view_.partner.pool(pool)->failed_there) return out_.render(pool, msg::FailedOnPartner{});
   if (!network_.partner_no_worse_since(pool)) return out_.render(pool, msg::PartnerNetworkDown{});
   return std::nullopt;
 }

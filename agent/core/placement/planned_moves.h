@@ -3,21 +3,18 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "agent/core/fencing/fence_coordinator.h"
 #include "agent/core/fencing/fence_limit.h"
-#include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/transitions.h"
-#include "agent/core/node/inhibition_set.h"
-#include "agent/core/node/lifecycle.h"
-#include "agent/core/partner/partner_tracker.h"
+#include "agent/core/pair/pair_state.h"
 #include "agent/core/placement/client_network.h"
-#include "agent/core/pool/pool_machine.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
@@ -30,13 +27,14 @@ class PlannedMoves {
     bool ignore_vetoes = false;
   };
 
-  PlannedMoves(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const InhibitionSet& inhibitions,
-               const PartnerTracker& partner, Pools& pools, const FenceCoordinator& fence, const FenceLimit& limit,
-               const ClientNetwork& network);
+  PlannedMoves(const PairState& view, Outbox& out, const FenceCoordinator& fence, const FenceLimit& limit,
+               const ClientNetwork& network)
+      : view_(view), out_(out), fence_(fence), limit_(limit), network_(network) {}
 
   // Returns true if the pool has no vetoes. Otherwise on_vetoes() decides.
   bool vet(PoolIndex pool, const Move& move);
-  std::optional<Trigger> on_vetoes(Instant now, const VetoDone& done);
+  // The error explains a veto, and is empty if the move was dropped for another reason.
+  std::expected<Trigger, std::string> on_vetoes(Instant now, const VetoDone& done);
   std::optional<Trigger> due_giveback(Instant now, PoolIndex pool);
   std::optional<Trigger> due_offer(PoolIndex pool);
   // Returns true if the partner's request, if it is `wanted`, takes effect now.
@@ -77,16 +75,12 @@ class PlannedMoves {
   [[nodiscard]] std::optional<Instant> home_safe_at(PoolIndex pool, Instant stable_since) const;
   bool still_wanted(Instant now, PoolIndex pool, const Move& move);
 
-  const EngineConfig& config_;
+  const PairState& view_;
   Outbox& out_;
-  const Lifecycle& lifecycle_;
-  const InhibitionSet& inhibitions_;
-  const PartnerTracker& partner_;
-  Pools& pools_;
   const FenceCoordinator& fence_;
   const FenceLimit& limit_;
   const ClientNetwork& network_;
-  std::vector<Entry> entries_ = std::vector<Entry>(pools_.size());
+  std::vector<Entry> entries_ = std::vector<Entry>(view_.pools.size());
 };
 
 }  // namespace hapair::agent

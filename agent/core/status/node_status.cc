@@ -14,52 +14,79 @@ namespace hapair::agent {
 
 using heartbeat::Verdict;
 
-NodeStatus::NodeStatus(const EngineConfig& config, const Lifecycle& lifecycle, const OwnershipStore& store,
-                       const InhibitionSet& inhibitions, const PartnerTracker& partner,
-                       const PartnerOwnership& ownership, const Pools& pools, const LeaseBasis& basis,
-                       const PartnerLeases& partner_leases, const LeaseSource& source, const LeaseManager& leases,
-                       const FenceCoordinator& fence, const Placement& placement, const PlannedMoves& moves,
-                       const Evacuation& evacuation, const ClientNetwork& network)
-    : config_(config),
-      lifecycle_(lifecycle),
-      store_(store),
-      inhibitions_(inhibitions),
-      partner_(partner),
-      ownership_(ownership),
-      pools_(pools),
-      basis_(basis),
-      partner_leases_(partner_leases),
-      source_(source),
-      leases_(leases),
-      fence_(fence),
-      placement_(placement),
-      moves_(moves),
-      evacuation_(evacuation),
-      network_(network) {}
+namespace {
 
-NodeState NodeStatus::state() const {
-  if (lifecycle_.offline()) return NodeState::offline;
-  if (inhibitions_.in_maintenance()) return NodeState::maintenance;
+// No release takes `probing` as consent. A partner that runs the pool needs none, and must still be able to cancel its
+// lease and to move the pool here.
+void withhold_consent(const EngineState& view, PoolIndex pool, PublishedPool& entry) {
+  entry.released = false;
+  const PartnerPool* theirs = view.partner.pool(pool);
+  if (theirs != nullptr && may_run(*theirs) && !view.inhibitions.stopped(pool)) return;
+  if (holds_nothing({.epoch = entry.epoch, .claim = entry.claim, .owner = entry.owner, .state = entry.state}))
+    entry.state = PoolState::probing;
+}
+
+// Without the partner's status, only an owner that has never given the pool up knows. Even it does not if the partner
+// can take a pool from a running node: by lease, by the cluster's order or by its reserved disks.
+bool may_run_on_partner(const EngineState& view, PoolIndex pool) {
+  if (view.partner.proven_down()) return false;
+  if (view.partner.responds() && view.partner.view()) return may_run(*view.partner.pool(pool));
+  const PoolDurable& record = view.store.wanted(pool);
+  const bool can_be_taken = view.config.policy.lease_arbiter != LeaseArbiter::none ||
+                            view.config.policy.cluster_decides || view.config.pools[pool].reserves_disks;
+  return can_be_taken || record.owner != view.config.self || record.released || record.earlier_boot ||
+         !view.pools[pool].stopped_as_owner();
+}
+
+// The last transition says what was true then. The partner may have lost the pool since.
+std::string reason_of(const EngineState& view, PoolIndex index) {
+  const PoolMachine& pool = view.pools[index];
+  const PartnerPool* reported = view.partner.pool(index);
+  if (view.inhibitions.stopped(index) && pool.in(PoolState::unsettled, PoolState::elsewhere) &&
+      (reported == nullptr || !may_run(*reported)))
+    return "stopped by an operator";
+  if (pool.in(PoolState::asking) && reported != nullptr && reported->in_use)
+    return fmt::format("{} has it in use without hapair", view.config.partner.view());
+  if (!pool.in(PoolState::elsewhere) || pool.takeover_refused()) return pool.reason();
+  const std::string_view partner = view.config.partner.view();
+  const PartnerPool* theirs = view.partner.responds() ? view.partner.pool(index) : nullptr;
+  if (theirs == nullptr) {
+    return fmt::format("not known to be served: no current report from {} ({})", partner,
+                       heartbeat::text_of(view.partner.verdict()));
+  }
+  if (!may_run(*theirs)) {
+    return fmt::format("neither node serves it{}",
+                       theirs->failed_there ? fmt::format("; it failed on {}", partner) : "");
+  }
+  if (theirs->state != PoolState::serving) return fmt::format("its state on {} is {}", partner, text_of(theirs->state));
+  return pool.reason();
+}
+
+}  // namespace
+
+NodeState node_state(const EngineState& view) {
+  if (view.lifecycle.offline()) return NodeState::offline;
+  if (view.inhibitions.in_maintenance()) return NodeState::maintenance;
   bool failed = false, unsettled = false, taking = false, giving = false, joining = false;
   bool serves_own = false, serves_other = false, waits = false;
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const PoolMachine& pool = pools_[i];
-    const ClusterOrder order = placement_.order(i);
+  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+    const PoolMachine& pool = view.pools[i];
+    const ClusterOrder order = view.placement().order(i);
     const bool starts = pool.in(PoolState::acquiring, PoolState::starting);
     failed |= pool.in(PoolState::failed) || pool.failed_here();
-    if (inhibitions_.stopped(i) && pool.in(PoolState::unsettled, PoolState::elsewhere)) continue;
+    if (view.inhibitions.stopped(i) && pool.in(PoolState::unsettled, PoolState::elsewhere)) continue;
     unsettled |= pool.in(PoolState::unsettled) && order != ClusterOrder::demoted;
     taking |= pool.in(PoolState::requesting) || pool.claims() || (starts && !pool.at_home());
     giving |= pool.in(PoolState::stopping, PoolState::releasing) ||
               (pool.in(PoolState::released) && order == ClusterOrder::none);
     joining |= pool.in(PoolState::probing, PoolState::asking) || starts;
-    (inhibitions_.prefers_here(i) ? serves_own : serves_other) |= pool.in(PoolState::serving);
-    waits |= pool.in(PoolState::elsewhere) && inhibitions_.prefers_here(i) && order == ClusterOrder::none &&
-             !inhibitions_.in_standby();
+    (view.inhibitions.prefers_here(i) ? serves_own : serves_other) |= pool.in(PoolState::serving);
+    waits |= pool.in(PoolState::elsewhere) && view.inhibitions.prefers_here(i) && order == ClusterOrder::none &&
+             !view.inhibitions.in_standby();
   }
   if (failed) return NodeState::failed;
   if (unsettled) {
-    const Verdict verdict = partner_.verdict();
+    const Verdict verdict = view.partner.verdict();
     const bool cut_off =
         verdict == Verdict::unreachable || verdict == Verdict::unproven || verdict == Verdict::interconnect_lost;
     return cut_off ? NodeState::isolated : NodeState::joining;
@@ -72,45 +99,46 @@ NodeState NodeStatus::state() const {
   return serves_own ? NodeState::serving : NodeState::standby;
 }
 
-ccm::BootPhase NodeStatus::phase() const {
-  if (lifecycle_.shutting_down() && inhibitions_.hands_over()) return ccm::BootPhase::storage_stopping;
-  if (any_in(pools_, PoolState::serving)) return ccm::BootPhase::storage_active;
-  if (any_in(pools_, PoolState::acquiring, PoolState::starting, PoolState::asking))
+ccm::BootPhase boot_phase(const EngineState& view) {
+  if (view.lifecycle.shutting_down() && view.inhibitions.hands_over()) return ccm::BootPhase::storage_stopping;
+  if (any_in(view.pools, PoolState::serving)) return ccm::BootPhase::storage_active;
+  if (any_in(view.pools, PoolState::acquiring, PoolState::starting, PoolState::asking))
     return ccm::BootPhase::storage_starting;
-  if (any_in(pools_, PoolState::elsewhere) &&
-      !any_in(pools_, PoolState::probing, PoolState::unsettled, PoolState::stopping)) {
+  if (any_in(view.pools, PoolState::elsewhere) &&
+      !any_in(view.pools, PoolState::probing, PoolState::unsettled, PoolState::stopping)) {
     return ccm::BootPhase::awaiting_giveback;
   }
   return ccm::BootPhase::unknown;
 }
 
-PublishedView NodeStatus::published(Instant now) const {
-  PublishedView view;
-  view.node_state = state();
-  view.leaving = lifecycle_.shutting_down();
-  view.keeps_pools = view.leaving && !inhibitions_.hands_over();
-  view.evacuating = evacuation_.active();
-  view.no_takeover = !config_.policy.automatic_takeover || inhibitions_.get(Inhibited::takeover).on;
-  view.fences_on_request = config_.policy.fences;
-  view.maintenance_left_s = view.node_state == NodeState::maintenance ? inhibitions_.maintenance_left_s(now) : 0;
-  view.lease_over = basis_.lease_over();
-  view.fence_timing = fence_timing(config_.policy);
-  view.fence_targets = config_.policy.fence_targets;
-  view.mailbox = basis_.digest();
+PublishedView published_view(const EngineState& view, Instant now) {
+  PublishedView published;
+  published.node_state = node_state(view);
+  published.leaving = view.lifecycle.shutting_down();
+  published.keeps_pools = published.leaving && !view.inhibitions.hands_over();
+  published.evacuating = view.evacuation.active();
+  published.no_takeover = !view.config.policy.automatic_takeover || view.inhibitions.get(Inhibited::takeover).on;
+  published.fences_on_request = view.config.policy.fences;
+  published.maintenance_left_s =
+      published.node_state == NodeState::maintenance ? view.inhibitions.maintenance_left_s(now) : 0;
+  published.lease_over = view.basis.lease_over();
+  published.fence_timing = fence_timing(view.config.policy);
+  published.fence_targets = view.config.policy.fence_targets;
+  published.mailbox = view.basis.digest();
   // The partner takes a published directive as stored. If the disk fails, it must learn the directive anyway.
-  const DurableState& directives = store_.failing() ? store_.wanted() : store_.durable();
-  view.standby = directives.standby;
-  view.pools.reserve(pools_.size());
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const PoolMachine& pool = pools_[i];
-    const PoolDurable& record = store_.durable(i);
-    PublishedPool& entry = view.pools.emplace_back();
-    entry.name = config_.pools[i].name;
+  const DurableState& directives = view.store.failing() ? view.store.wanted() : view.store.durable();
+  published.standby = directives.standby;
+  published.pools.reserve(view.pools.size());
+  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+    const PoolMachine& pool = view.pools[i];
+    const PoolDurable& record = view.store.durable(i);
+    PublishedPool& entry = published.pools.emplace_back();
+    entry.name = view.config.pools[i].name;
     entry.epoch = record.epoch;
     entry.claim = record.claim;
-    entry.owner = record.owner == config_.self      ? PoolOwner::publisher
-                  : record.owner == config_.partner ? PoolOwner::reader
-                                                    : PoolOwner::nobody;
+    entry.owner = record.owner == view.config.self      ? PoolOwner::publisher
+                  : record.owner == view.config.partner ? PoolOwner::reader
+                                                        : PoolOwner::nobody;
     entry.state = pool.state();
     // An offer is withdrawn the moment this node asks for the pool itself.
     entry.released = record.released && pool.in(PoolState::released);
@@ -118,128 +146,82 @@ PublishedView NodeStatus::published(Instant now) const {
     if (pool.in(PoolState::requesting))
       entry.request = pool.overrides_vetoes() ? PoolRequest::hand_over_now : PoolRequest::hand_over;
     // A node that cannot write its record cannot take a pool either.
-    entry.failed_here = pool.failed_here() || store_.failing();
-    entry.wants_fence = evacuation_.complete && std::ranges::count(evacuation_.stuck, i) > 0;
-    entry.wants_fence |= std::ranges::count(evacuation_.abandoned, i) > 0;
-    entry.vetoes = moves_.request_vetoed(i) || entry.wants_fence ||
-                   (pool.in(PoolState::elsewhere) && store_.wanted(i).resets.count == ResetRecord::kLimit);
-    entry.network = network_.faults(i);
+    entry.failed_here = pool.failed_here() || view.store.failing();
+    entry.wants_fence = view.evacuation.complete && std::ranges::count(view.evacuation.stuck, i) > 0;
+    entry.wants_fence |= std::ranges::count(view.evacuation.abandoned, i) > 0;
+    entry.vetoes = view.moves.request_vetoed(i) || entry.wants_fence ||
+                   (pool.in(PoolState::elsewhere) && view.store.wanted(i).resets.count == ResetRecord::kLimit);
+    entry.network = view.network.faults(i);
     entry.directive = directives.pools[i].directive;
     entry.unsynced = directives.pools[i].unsynced;
-    entry.digest = config_.pools[i].digest;
-    entry.usage_digest = config_.pools[i].usage_digest;
-    entry.leased = leases_.offered(i) && record.leased && store_.wanted(i).leased;
-    entry.unleased = leases_.cancelling(i);
+    entry.digest = view.config.pools[i].digest;
+    entry.usage_digest = view.config.pools[i].usage_digest;
+    entry.leased = view.leases.offered(i) && record.leased && view.store.wanted(i).leased;
+    entry.unleased = view.leases.cancelling(i);
     entry.in_use = pool.used_by_others();
-    if (entry.in_use || pool.storage().pending(StorageCheck::Purpose::consent)) withhold_consent(i, entry);
-    entry.armed = store_.in_any_version(i, [](const PoolDurable& version) { return version.armed.value() != 0; });
+    if (entry.in_use || pool.storage().pending(StorageCheck::Purpose::consent)) withhold_consent(view, i, entry);
+    entry.armed = view.store.in_any_version(i, [](const PoolDurable& version) { return version.armed.value() != 0; });
   }
-  return view;
+  return published;
 }
 
-// No release takes `probing` as consent. A partner that runs the pool needs none, and must still be able to cancel its
-// lease and to move the pool here.
-void NodeStatus::withhold_consent(PoolIndex pool, PublishedPool& entry) const {
-  entry.released = false;
-  const PartnerPool* theirs = partner_.pool(pool);
-  if (theirs != nullptr && may_run(*theirs) && !inhibitions_.stopped(pool)) return;
-  if (holds_nothing({.epoch = entry.epoch, .claim = entry.claim, .owner = entry.owner, .state = entry.state}))
-    entry.state = PoolState::probing;
-}
-
-// Without the partner's status, only an owner that has never given the pool up knows. Even it does not if the partner
-// can take a pool from a running node: by lease, by the cluster's order or by its reserved disks.
-bool NodeStatus::may_run_on_partner(PoolIndex pool) const {
-  if (partner_.proven_down()) return false;
-  if (partner_.responds() && partner_.view()) return may_run(*partner_.pool(pool));
-  const PoolDurable& record = store_.wanted(pool);
-  const bool can_be_taken = config_.policy.lease_arbiter != LeaseArbiter::none || config_.policy.cluster_decides ||
-                            config_.pools[pool].reserves_disks;
-  return can_be_taken || record.owner != config_.self || record.released || record.earlier_boot ||
-         !pools_[pool].stopped_as_owner();
-}
-
-PoolReport NodeStatus::pool_report(PoolIndex index) const {
-  const PoolMachine& pool = pools_[index];
-  const PoolDurable& record = store_.durable(index);
-  const PartnerPool* theirs = partner_.responds() ? partner_.pool(index) : nullptr;
+PoolReport pool_report(const EngineState& view, PoolIndex index) {
+  const PoolMachine& pool = view.pools[index];
+  const PoolDurable& record = view.store.durable(index);
+  const PartnerPool* theirs = view.partner.responds() ? view.partner.pool(index) : nullptr;
   return {.state = pool.state(),
           .since = pool.since(),
           .owner = record.owner,
           .epoch = record.epoch,
           .claim = record.claim,
-          .reason = reason_of(index),
+          .reason = reason_of(view, index),
           .partner_state = theirs == nullptr
                                ? std::nullopt
-                               : std::optional(partner_.lacks(index) ? PoolState::unsettled : theirs->state),
+                               : std::optional(view.partner.lacks(index) ? PoolState::unsettled : theirs->state),
           .failed_here = pool.failed_here(),
-          .retry_due = pool.failed_here() && !pool.disk_refused() && placement_.decides_takeovers()
+          .retry_due = pool.failed_here() && !pool.disk_refused() && view.placement().decides_takeovers()
                            ? std::optional(pool.failures().retry_at())
                            : std::nullopt,
-          .network_problem = network_.problem(index),
-          .giveback_due = moves_.vetoed(index) ? std::nullopt : moves_.giveback_at(index),
-          .leased = store_.leased(index),
-          .lease_over = leases_.end_of(index),
-          .armed = partner_leases_.expiry_possible(index),
-          .expiry = source_.expiry_at(index),
-          .ordered = placement_.order(index) == ClusterOrder::promoted,
-          .may_be_held = store_.doubtful() || store_.in_any_version(index, std::mem_fn(&PoolDurable::held)),
-          .highest = ownership_.known_epoch(index),
-          .stopped = inhibitions_.stopped(index),
-          .maintenance = inhibitions_.directed(index, Directive::kMaintenance),
-          .pinned_to = inhibitions_.pinned_to(index),
-          .directive_stored = record.directive == store_.wanted(index).directive &&
+          .network_problem = view.network.problem(index),
+          .giveback_due = view.moves.vetoed(index) ? std::nullopt : view.moves.giveback_at(index),
+          .leased = view.store.leased(index),
+          .lease_over = view.leases.end_of(index),
+          .armed = view.partner_leases.expiry_possible(index),
+          .expiry = view.source().expiry_at(index),
+          .ordered = view.placement().order(index) == ClusterOrder::promoted,
+          .may_be_held = view.store.doubtful() || view.store.in_any_version(index, std::mem_fn(&PoolDurable::held)),
+          .highest = view.ownership.known_epoch(index),
+          .stopped = view.inhibitions.stopped(index),
+          .maintenance = view.inhibitions.directed(index, Directive::kMaintenance),
+          .pinned_to = view.inhibitions.pinned_to(index),
+          .directive_stored = record.directive == view.store.wanted(index).directive &&
                               (theirs == nullptr || !theirs->digest || theirs->directive == record.directive),
-          .differs = theirs != nullptr && partner_.configuration_differs(index),
+          .differs = theirs != nullptr && view.partner.configuration_differs(index),
           .holder = pool.in(PoolState::serving) ? "" : pool.storage().holder(),
           .checking_storage = pool.storage().pending() && !pool.storage().pending(StorageCheck::Purpose::routine),
           .in_use_on_partner = theirs != nullptr && theirs->in_use,
-          .may_run_on_partner = may_run_on_partner(index),
-          .resets_used_up = !store_.wanted(index).resets.allows_another()};
+          .may_run_on_partner = may_run_on_partner(view, index),
+          .resets_used_up = !view.store.wanted(index).resets.allows_another()};
 }
 
-// The last transition says what was true then. The partner may have lost the pool since.
-std::string NodeStatus::reason_of(PoolIndex index) const {
-  const PoolMachine& pool = pools_[index];
-  const PartnerPool* reported = partner_.pool(index);
-  if (inhibitions_.stopped(index) && pool.in(PoolState::unsettled, PoolState::elsewhere) &&
-      (reported == nullptr || !may_run(*reported)))
-    return "stopped by an operator";
-  if (pool.in(PoolState::asking) && reported != nullptr && reported->in_use)
-    return fmt::format("{} has it in use without hapair", config_.partner.view());
-  if (!pool.in(PoolState::elsewhere) || pool.takeover_refused()) return pool.reason();
-  const std::string_view partner = config_.partner.view();
-  const PartnerPool* theirs = partner_.responds() ? partner_.pool(index) : nullptr;
-  if (theirs == nullptr) {
-    return fmt::format("not known to be served: no current report from {} ({})", partner,
-                       heartbeat::text_of(partner_.verdict()));
-  }
-  if (!may_run(*theirs)) {
-    return fmt::format("neither node serves it{}",
-                       theirs->failed_there ? fmt::format("; it failed on {}", partner) : "");
-  }
-  if (theirs->state != PoolState::serving) return fmt::format("its state on {} is {}", partner, text_of(theirs->state));
-  return pool.reason();
-}
-
-bool NodeStatus::standby_stored() const {
-  const StandbyDirectives& stored = store_.durable().standby;
-  const std::optional<PartnerView>& theirs = partner_.view();
-  const bool unheard = !partner_.responds() || !theirs || !theirs->extended;
-  return stored == store_.wanted().standby &&
+bool standby_stored(const EngineState& view) {
+  const StandbyDirectives& stored = view.store.durable().standby;
+  const std::optional<PartnerView>& theirs = view.partner.view();
+  const bool unheard = !view.partner.responds() || !theirs || !theirs->extended;
+  return stored == view.store.wanted().standby &&
          (unheard || theirs->standby == StandbyDirectives{stored.partner, stored.own});
 }
 
-std::string NodeStatus::under_way() const {
-  if (fence_.in_flight()) return fmt::format("{} is being fenced", config_.partner.view());
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    const PoolMachine& pool = pools_[i];
-    const std::string_view name = config_.pools[i].name.view();
+std::string under_way(const EngineState& view) {
+  if (view.fence.in_flight()) return fmt::format("{} is being fenced", view.config.partner.view());
+  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+    const PoolMachine& pool = view.pools[i];
+    const std::string_view name = view.config.pools[i].name.view();
     if (pool.in(PoolState::fencing) && pool.claim().fence_failed) continue;  // the devices may need a correction
     if (!pool.at_rest() && !pool.in(PoolState::probing, PoolState::asking, PoolState::released)) {
       return fmt::format("{} is {}", name, text_of(pool.state()));
     }
-    if (moves_.pending(i)) return fmt::format("{} is about to be moved", name);
+    if (view.moves.pending(i)) return fmt::format("{} is about to be moved", name);
   }
   return "";
 }

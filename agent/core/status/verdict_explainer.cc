@@ -14,54 +14,46 @@ namespace hapair::agent {
 
 using heartbeat::Verdict;
 
-VerdictExplainer::VerdictExplainer(const EngineConfig& config, const InhibitionSet& inhibitions,
-                                   const PartnerTracker& partner, const PartnerOwnership& ownership, const Pools& pools,
-                                   const LeaseSource& source, const Placement& placement, const FenceRules& rules)
-    : config_(config),
-      inhibitions_(inhibitions),
-      partner_(partner),
-      ownership_(ownership),
-      pools_(pools),
-      source_(source),
-      placement_(placement),
-      rules_(rules) {}
+namespace {
 
-std::string VerdictExplainer::inhibition_text() const {
+std::string inhibition_text(const EngineState& view) {
   for (const Inhibited what : {Inhibited::maintenance, Inhibited::takeover}) {
-    const Inhibition& inhibition = inhibitions_.get(what);
+    const Inhibition& inhibition = view.inhibitions.get(what);
     if (!inhibition.on) continue;
     return fmt::format(
         "{} ({}: {})",
         what == Inhibited::maintenance ? "this node is in maintenance" : "automatic takeover is disabled",
         inhibition.by, inhibition.reason);
   }
-  return config_.partner.text() + " is in maintenance";
+  return view.config.partner.text() + " is in maintenance";
 }
 
-std::string VerdictExplainer::implication() const {
-  const EnginePolicy& policy = config_.policy;
-  if (!placement_.decides_takeovers()) return "Pacemaker decides on any action";
+}  // namespace
+
+std::string verdict_implication(const EngineState& view) {
+  const EnginePolicy& policy = view.config.policy;
+  if (!view.placement().decides_takeovers()) return "Pacemaker decides on any action";
   // A pending claim also means that the pool is served there. This verdict may withdraw it.
-  const bool settled = std::ranges::any_of(pools_, [](const PoolMachine& p) {
+  const bool settled = std::ranges::any_of(view.pools, [](const PoolMachine& p) {
     return p.state() == PoolState::elsewhere || p.state() == PoolState::claiming || p.state() == PoolState::fencing;
   });
-  const bool eligible = std::ranges::any_of(pools_, [this](const PoolMachine& p) {
-    return p.in(PoolState::elsewhere, PoolState::released) && !p.backs_off(partner_.assessment().since);
+  const bool eligible = std::ranges::any_of(view.pools, [&](const PoolMachine& p) {
+    return p.in(PoolState::elsewhere, PoolState::released) && !p.backs_off(view.partner.assessment().since);
   });
-  const bool barred = !eligible && std::ranges::any_of(pools_, [](const PoolMachine& p) {
+  const bool barred = !eligible && std::ranges::any_of(view.pools, [](const PoolMachine& p) {
     return p.in(PoolState::elsewhere, PoolState::released);
   });
   const auto after = [](Duration bound) {
     return bound.count() == 0 ? std::string("immediately") : fmt::format("if this lasts {:.0f} ms", ms_of(bound));
   };
   const std::string automatic =
-      inhibitions_.blocks_takeover() ? inhibition_text() + "; its pools can only be taken over manually"
-      : inhibitions_.in_standby()    ? "this node is in standby, so it takes nothing over"
-      : !policy.automatic_takeover   ? "takeover must be started manually (takeover.automatic is false)"
-      : barred                       ? "its pools have just failed on this node, so they are taken over after a pause"
-      : !settled                     ? "the partner serves no known pool, so there is nothing to take over"
-                                     : std::string();
-  switch (partner_.verdict()) {
+      view.inhibitions.blocks_takeover() ? inhibition_text(view) + "; its pools can only be taken over manually"
+      : view.inhibitions.in_standby()    ? "this node is in standby, so it takes nothing over"
+      : !policy.automatic_takeover       ? "takeover must be started manually (takeover.automatic is false)"
+      : barred   ? "its pools have just failed on this node, so they are taken over after a pause"
+      : !settled ? "the partner serves no known pool, so there is nothing to take over"
+                 : std::string();
+  switch (view.partner.verdict()) {
     case Verdict::unknown:
       return "no takeover, because the local ccmd cannot observe the partner";
     case Verdict::unproven:
@@ -73,7 +65,7 @@ std::string VerdictExplainer::implication() const {
         return "only its storage is stalled; to fence it and take over, run hapair takeover --force or set "
                "takeover.storage_stalled_ms";
       }
-      if (automatic.empty() && source_.partner_keeps_lease()) {
+      if (automatic.empty() && view.source().partner_keeps_lease()) {
         return "only its storage is stalled, so it still renews its Corosync lease; without a fence device, takeover "
                "needs an operator";
       }
@@ -81,7 +73,7 @@ std::string VerdictExplainer::implication() const {
                                              after(*policy.storage_stalled))
                                : automatic;
     case Verdict::agent_hung:
-      if (partner_.assessment().agent_left)
+      if (view.partner.assessment().agent_left)
         return "its hapaird was stopped deliberately and its pools keep running; no takeover";
       return fmt::format("its pools keep running while its hapaird restarts; they are taken over {}",
                          automatic.empty() ? after(policy.agent_silent) : "only manually");
@@ -90,11 +82,11 @@ std::string VerdictExplainer::implication() const {
                          automatic.empty() ? after(policy.ccm_silent) : "only manually");
     case Verdict::panicked:
     case Verdict::rebooted:
-      if (std::ranges::any_of(pools_, [](const PoolMachine& p) { return p.state() == PoolState::elsewhere; }) &&
-          automatic.empty() && ownership_.any_rebooted()) {
+      if (std::ranges::any_of(view.pools, [](const PoolMachine& p) { return p.state() == PoolState::elsewhere; }) &&
+          automatic.empty() && view.ownership.any_rebooted()) {
         return "it rebooted or panicked; takeover starts after its next status update, without fencing";
       }
-      if (partner_.verdict() == Verdict::rebooted)
+      if (view.partner.verdict() == Verdict::rebooted)
         return "it is booting, so it is not fenced; it will ask this node before it starts a pool";
       return automatic.empty() ? fmt::format("its pools are claimed {} and start once fencing is confirmed",
                                              after(policy.takeover_hold))
@@ -105,25 +97,26 @@ std::string VerdictExplainer::implication() const {
         return fmt::format("its pools are claimed {}; those under a lease start when the lease expires",
                            after(policy.takeover_hold));
       }
-      if (partner_.went_down_with_pools() && automatic.empty()) {
+      if (view.partner.went_down_with_pools() && automatic.empty()) {
         return fmt::format(
             "it shut down cleanly and kept its pools; they are taken over when it boots, or by fencing {}",
             after(policy.reboot_silent));
       }
-      if (automatic.empty() && std::ranges::all_of(std::views::iota(PoolIndex{0}, pools_.size()),
-                                                   [this](PoolIndex i) { return partner_.went_down_without(i); })) {
+      if (automatic.empty() && std::ranges::all_of(std::views::iota(PoolIndex{0}, view.pools.size()),
+                                                   [&](PoolIndex i) { return view.partner.went_down_without(i); })) {
         return fmt::format("it shut down cleanly; for a pool that is not served it is fenced only {}",
                            after(policy.reboot_silent));
       }
-      if (automatic.empty() && rules_.disks_decide()) {
+      if (automatic.empty() && view.rules.disks_decide()) {
         return fmt::format(
             "takeover starts as soon as it is proven down; without proof it is fenced {} and it shows no life on the "
             "disks",
-            after(partner_.silence_timeout()));
+            after(view.partner.silence_timeout()));
       }
       if (automatic.empty() && policy.silence > policy.takeover_hold) {
-        return fmt::format("takeover starts as soon as it is proven down; without proof it is fenced {}",
-                           after(std::max(rules_.automatic_fence_at() - partner_.assessment().since, Duration{})));
+        return fmt::format(
+            "takeover starts as soon as it is proven down; without proof it is fenced {}",
+            after(std::max(view.rules.automatic_fence_at() - view.partner.assessment().since, Duration{})));
       }
       return automatic.empty() ? fmt::format("its pools are claimed {} and start once fencing is confirmed",
                                              after(policy.takeover_hold))
@@ -134,9 +127,9 @@ std::string VerdictExplainer::implication() const {
     case Verdict::leaving:
       return "it is shutting down and may serve its pools until it releases them";
     case Verdict::interconnect_lost:
-      if (partner_.deaf())
+      if (view.partner.deaf())
         return automatic.empty() ? "it sends heartbeats but hears none, so it is treated as silent" : automatic;
-      return partner_.hearing() == Hearing::both
+      return view.partner.hearing() == Hearing::both
                  ? "it is alive on another link, so there is no automatic takeover; manual moves use the mailbox disk"
                  : "it is alive on another link, so there is no takeover";
   }

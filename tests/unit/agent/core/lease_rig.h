@@ -62,17 +62,16 @@ class LeaseRig : public PartnerRig {
     }
   }
 
-  InhibitionSet inhibitions_{config_, out_, lifecycle_, store_};
-  PoisonState poison_;
-  DiskContact contact_{out_, partner_};
-  PartnerOwnership ownership_{config_, store_, partner_};
-  Publisher publisher_{config_, out_, lifecycle_, store_, partner_, contact_};
-  Pools pools_ = make_pools(config_, out_, store_);
+  InhibitionSet& inhibitions_ = state_.inhibitions;
+  PoisonState& poison_ = state_.poison;
+  DiskContact& contact_ = state_.contact;
+  PartnerOwnership& ownership_ = state_.ownership;
+  Publisher& publisher_ = state_.publisher;
+  Pools& pools_ = state_.pools;
   LeaseBasis basis_{config_, out_, store_, true};
-  PartnerLeases partner_leases_{config_, store_, poison_, partner_, pools_, basis_};
+  PartnerLeases partner_leases_{state_, out_, store_, basis_, partner_leases_, source_};
   Source source_ = make_source();
-  LeaseManager leases_{config_,    out_,       lifecycle_, store_, inhibitions_,    partner_, contact_,
-                       ownership_, publisher_, pools_,     basis_, partner_leases_, source_};
+  LeaseManager leases_{state_, out_, store_, basis_, partner_leases_, source_};
 };
 
 }  // namespace hapair::agent

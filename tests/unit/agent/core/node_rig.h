@@ -4,9 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "agent/core/messages/outbox.h"
-#include "agent/core/node/lifecycle.h"
-#include "agent/core/ownership/ownership_store.h"
+#include "agent/core/pair/pair_state.h"
 
 namespace hapair::agent {
 
@@ -62,10 +60,11 @@ class NodeRig : public testing::Test {
   }
 
   Instant now_ = Instant(seconds(100));
-  EngineConfig config_ = make_config();
-  Outbox out_{config_, {}};
-  Lifecycle lifecycle_;
-  OwnershipStore store_{config_};
+  PairState state_{make_config(), {}};
+  EngineConfig& config_ = state_.config;
+  Outbox& out_ = state_.out;
+  Lifecycle& lifecycle_ = state_.lifecycle;
+  OwnershipStore& store_ = state_.store;
 };
 
 }  // namespace hapair::agent

@@ -34,7 +34,7 @@ class PartnerRig : public NodeRig {
 
   PublishedView theirs_;
   std::uint64_t serial_ = 10;
-  PartnerTracker partner_{config_, out_};
+  PartnerTracker& partner_ = state_.partner;
 };
 
 }  // namespace hapair::agent

@@ -10,7 +10,7 @@ class Moving : public LeaseRig<MailboxSource> {
   FenceCoordinator fence_;
   FenceLimit limit_{config_, lifecycle_, store_};
   ClientNetwork network_{config_, out_, partner_};
-  PlannedMoves moves_{config_, out_, lifecycle_, inhibitions_, partner_, pools_, fence_, limit_, network_};
+  PlannedMoves moves_{state_, out_, fence_, limit_, network_};
 };
 
 TEST_F(Moving, AutomaticGivebacksStopAtTheLimit) {

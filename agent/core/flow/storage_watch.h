@@ -1,24 +1,19 @@
 // Checks the storage of the pools that this node does not serve: before the partner gets consent to start one, when an
-// operator stops or starts one, and at intervals. NodeStatus withholds the consent until the kernel has answered.
+// operator stops or starts one, and at intervals. The published status withholds the consent until then.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <vector>
 
-#include "agent/core/model/engine_events.h"
-#include "agent/core/model/wakeup.h"
-#include "agent/core/node/inhibition_set.h"
-#include "agent/core/partner/partner_tracker.h"
-#include "agent/core/pool/pool_machine.h"
-#include "ccm/base/time.h"
+#include "agent/core/flow/pool_driver.h"
+#include "agent/core/view/engine_state.h"
 
 namespace hapair::agent {
 
 class StorageWatch {
  public:
-  StorageWatch(const EngineConfig& config, const InhibitionSet& inhibitions, const PartnerTracker& partner,
-               Pools& pools);
+  StorageWatch(const EngineState& view, PoolDriver& driver) : view_(view), driver_(driver) {}
 
   // Called before a pool may start, and again before the status is published.
   void run(Instant now);
@@ -33,11 +28,9 @@ class StorageWatch {
   bool take_news(Instant now, PoolIndex pool);
   [[nodiscard]] std::optional<Instant> routine_at(PoolIndex pool) const;
 
-  const EngineConfig& config_;
-  const InhibitionSet& inhibitions_;
-  const PartnerTracker& partner_;
-  Pools& pools_;
-  std::vector<Seen> seen_ = std::vector<Seen>(pools_.size());
+  const EngineState& view_;
+  PoolDriver& driver_;
+  std::vector<Seen> seen_ = std::vector<Seen>(view_.pools.size());
 };
 
 }  // namespace hapair::agent

@@ -1,4 +1,4 @@
-#include "agent/core/pool/storage_watch.h"
+#include "agent/core/flow/storage_watch.h"
 
 #include <chrono>
 #include <utility>
@@ -11,28 +11,25 @@ constexpr Duration kAnswerStaysValid = std::chrono::seconds(1);
 
 }  // namespace
 
-StorageWatch::StorageWatch(const EngineConfig& config, const InhibitionSet& inhibitions, const PartnerTracker& partner,
-                           Pools& pools)
-    : config_(config), inhibitions_(inhibitions), partner_(partner), pools_(pools) {}
-
 void StorageWatch::run(Instant now) {
-  for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    PoolMachine& machine = pools_[i];
-    if (!machine.idle() || !config_.pools[i].has_storage) {
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    const PoolMachine& machine = view_.pools[i];
+    if (!machine.idle() || !view_.config.pools[i].has_storage) {
       seen_[i] = {};
     } else if (take_news(now, i)) {
-      machine.check_storage(StorageCheck::Purpose::consent);
+      driver_.check_storage(i, StorageCheck::Purpose::consent);
     } else if (const auto due = routine_at(i); due && now >= *due) {
-      machine.check_storage(StorageCheck::Purpose::routine);
+      driver_.check_storage(i, StorageCheck::Purpose::routine);
     }
   }
 }
 
 bool StorageWatch::take_news(Instant now, PoolIndex pool) {
-  const StorageCheck& storage = pools_[pool].storage();
-  const PartnerPool* theirs = partner_.pool(pool);
+  const StorageCheck& storage = view_.pools[pool].storage();
+  const PartnerPool* theirs = view_.partner.pool(pool);
   const bool asks = theirs != nullptr && theirs->request == PoolRequest::answer;
-  const Seen current{asks ? std::optional(partner_.view()->serial) : std::nullopt, inhibitions_.stopped(pool)};
+  const Seen current{asks ? std::optional(view_.partner.view()->serial) : std::nullopt,
+                     view_.inhibitions.stopped(pool)};
   const Seen before = std::exchange(seen_[pool], current);
   if ((asks && !before.question) || current.stopped != before.stopped) return true;
   return asks && current.question != before.question && !storage.pending(StorageCheck::Purpose::consent) &&
@@ -40,14 +37,14 @@ bool StorageWatch::take_news(Instant now, PoolIndex pool) {
 }
 
 std::optional<Instant> StorageWatch::routine_at(PoolIndex pool) const {
-  const PoolMachine& machine = pools_[pool];
-  if (!machine.idle() || !config_.pools[pool].has_storage || machine.storage().pending()) return std::nullopt;
-  const EnginePolicy& policy = config_.policy;
+  const PoolMachine& machine = view_.pools[pool];
+  if (!machine.idle() || !view_.config.pools[pool].has_storage || machine.storage().pending()) return std::nullopt;
+  const EnginePolicy& policy = view_.config.policy;
   return machine.storage().checked_at() + (machine.storage().in_use() ? policy.stray_probe : policy.standby_probe);
 }
 
 void StorageWatch::add_wakeups(Wakeup& wakeup) const {
-  for (PoolIndex i = 0; i < pools_.size(); ++i) wakeup.at(routine_at(i));
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) wakeup.at(routine_at(i));
 }
 
 }  // namespace hapair::agent

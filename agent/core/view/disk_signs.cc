@@ -1,4 +1,4 @@
-#include "agent/core/flow/disk_signs.h"
+#include "agent/core/view/disk_signs.h"
 
 #include <algorithm>
 #include <chrono>

@@ -6,18 +6,14 @@
 #include <optional>
 #include <vector>
 
-#include "agent/core/model/engine_events.h"
-#include "agent/core/model/model.h"
-#include "agent/core/model/wakeup.h"
-#include "agent/core/node/inhibition_set.h"
-#include "agent/core/pool/pool_machine.h"
-#include "ccm/base/time.h"
+#include "agent/core/flow/pool_driver.h"
+#include "agent/core/view/engine_state.h"
 
 namespace hapair::agent {
 
 class StandbyProbe {
  public:
-  StandbyProbe(const EngineConfig& config, const InhibitionSet& inhibitions, Pools& pools);
+  StandbyProbe(const EngineState& view, PoolDriver& driver) : view_(view), driver_(driver) {}
 
   // Called after each event.
   void run(Instant now);
@@ -35,10 +31,9 @@ class StandbyProbe {
   [[nodiscard]] bool applies(PoolIndex pool) const;
   [[nodiscard]] std::optional<Instant> due_at(PoolIndex pool) const;
 
-  const EngineConfig& config_;
-  const InhibitionSet& inhibitions_;
-  Pools& pools_;
-  std::vector<Round> rounds_ = std::vector<Round>(pools_.size());
+  const EngineState& view_;
+  PoolDriver& driver_;
+  std::vector<Round> rounds_ = std::vector<Round>(view_.pools.size());
 };
 
 }  // namespace hapair::agent

@@ -5,27 +5,17 @@
 #include <optional>
 
 #include "agent/core/fencing/tie_break.h"
-#include "agent/core/flow/disk_signs.h"
-#include "agent/core/lease/lease_source.h"
-#include "agent/core/lease/partner_leases.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
-#include "agent/core/node/lifecycle.h"
-#include "agent/core/partner/partner_ownership.h"
-#include "agent/core/partner/partner_tracker.h"
-#include "agent/core/placement/client_network.h"
-#include "agent/core/placement/placement.h"
-#include "agent/core/pool/pool_machine.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
 
+class EngineState;
+
 class FenceRules {
  public:
-  FenceRules(const EngineConfig& config, const Lifecycle& lifecycle, const PartnerTracker& partner,
-             const PartnerOwnership& ownership, const Pools& pools, const PartnerLeases& partner_leases,
-             const LeaseSource& source, const Placement& placement, const ClientNetwork& network,
-             const DiskSigns& signs);
+  explicit FenceRules(const EngineState& view) : view_(view) {}
 
   [[nodiscard]] bool needs_fence(Instant now, PoolIndex pool) const;
   // Why a claim starts no fence.
@@ -44,12 +34,12 @@ class FenceRules {
   [[nodiscard]] Instant automatic_fence_at() const;
   [[nodiscard]] TieBreak tie_break() const;
   // Signs of life on the disks decide whether the silent partner is fenced.
-  [[nodiscard]] bool disks_decide() const { return split() && (signs_.agreed() || signs_.quiet_since()); }
-  [[nodiscard]] bool has_devices() const { return config_.policy.fences; }
+  [[nodiscard]] bool disks_decide() const;
+
   // A claim can be proven without an operator, or the partner is already known to be down.
   [[nodiscard]] bool provable(PoolIndex pool) const;
   // The owner cannot be asked, and only `hapair confirm-down` could prove that it has stopped.
-  [[nodiscard]] bool needs_confirmation(PoolIndex pool) const { return !partner_.responds() && !provable(pool); }
+  [[nodiscard]] bool needs_confirmation(PoolIndex pool) const;
 
  private:
   [[nodiscard]] bool automatic(PoolIndex pool) const;
@@ -57,16 +47,7 @@ class FenceRules {
   // The start of the extra turn that this node has because the partner shows no life on the disks.
   [[nodiscard]] std::optional<Instant> extra_turn_at() const;
 
-  const EngineConfig& config_;
-  const Lifecycle& lifecycle_;
-  const PartnerTracker& partner_;
-  const PartnerOwnership& ownership_;
-  const Pools& pools_;
-  const PartnerLeases& partner_leases_;
-  const LeaseSource& source_;
-  const Placement& placement_;
-  const ClientNetwork& network_;
-  const DiskSigns& signs_;
+  const EngineState& view_;
 };
 
 }  // namespace hapair::agent

@@ -1,0 +1,32 @@
+// What every command gets. One that changes more than pools has further parameters.
+#pragma once
+
+#include <expected>
+#include <string>
+
+#include "agent/core/flow/pool_driver.h"
+#include "agent/core/messages/command_messages.h"
+#include "agent/core/view/engine_state.h"
+
+namespace hapair::agent {
+
+// The error says why the command is refused.
+using CommandResult = std::expected<CommandReply, std::string>;
+
+struct CommandCall {
+  const EngineState& view;
+  Outbox& out;
+  PoolDriver& driver;
+  Instant now;
+  const OperatorCommand& command;
+
+  // Takes a message, or a pool and a message.
+  [[nodiscard]] std::unexpected<std::string> refuse(const auto&... message) const {
+    return std::unexpected(out.render(message...));
+  }
+  [[nodiscard]] bool names_one_pool() const {
+    return command.pools.size() == 1 && command.pools.front() < view.pools.size();
+  }
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,44 @@
+// What this node knows about itself, its partner and the pools. Each part refers only to those above it.
+#pragma once
+
+#include <utility>
+
+#include "agent/core/messages/outbox.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/node/directive_set.h"
+#include "agent/core/node/evacuation.h"
+#include "agent/core/node/inhibition_set.h"
+#include "agent/core/node/lifecycle.h"
+#include "agent/core/node/poison_state.h"
+#include "agent/core/ownership/ownership_store.h"
+#include "agent/core/partner/disk_contact.h"
+#include "agent/core/partner/partner_ownership.h"
+#include "agent/core/partner/partner_tracker.h"
+#include "agent/core/partner/publisher.h"
+#include "agent/core/pool/pool_machine.h"
+#include "heartbeat/local_health.h"
+
+namespace hapair::agent {
+
+struct PairState {
+  PairState(EngineConfig initial, msg::Wording wording) : config(std::move(initial)), out(config, wording) {}
+  PairState(const PairState&) = delete;
+  PairState& operator=(const PairState&) = delete;
+
+  EngineConfig config;
+  Outbox out;
+  Lifecycle lifecycle;
+  heartbeat::Strain strain;
+  OwnershipStore store{config};
+  InhibitionSet inhibitions{config, out, lifecycle, store};
+  DirectiveSet directives{config, out, lifecycle, store};
+  PoisonState poison;
+  Evacuation evacuation;
+  PartnerTracker partner{config, out};
+  DiskContact contact{out, partner};
+  PartnerOwnership ownership{config, store, partner};
+  Publisher publisher{config, out, lifecycle, store, partner, contact};
+  Pools pools = make_pools(config, out, store);  // only PoolDriver changes them
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,92 @@
+#include "agent/core/view/engine_state.h"
+
+#include "agent/core/lease/mailbox_source.h"
+#include "agent/core/lease/quorum_source.h"
+#include "agent/core/messages/node_messages.h"
+#include "agent/core/messages/pool_messages.h"
+#include "agent/core/partner/silence.h"
+#include "agent/core/placement/pacemaker_placement.h"
+#include "agent/core/placement/pair_placement.h"
+
+namespace hapair::agent {
+
+namespace {
+
+// These three choose by the arbiter, whose change needs a restart.
+msg::Wording wording_for(const EnginePolicy& policy) {
+  return {.pacemaker = policy.cluster_decides, .corosync = policy.lease_arbiter == LeaseArbiter::quorum};
+}
+
+std::unique_ptr<LeaseSource> make_lease_source(PairState& s, const LeaseBasis& basis, const PartnerLeases& theirs) {
+  switch (s.config.policy.lease_arbiter) {
+    case LeaseArbiter::mailbox:
+      return std::make_unique<MailboxSource>(s.config, s.out, s.store, s.partner, s.pools, basis, theirs);
+    case LeaseArbiter::quorum:
+      return std::make_unique<QuorumSource>(s.config, s.out, s.lifecycle, s.store, s.partner, s.pools, basis, theirs);
+    case LeaseArbiter::none:
+      break;
+  }
+  return std::make_unique<LeaseSource>();
+}
+
+std::unique_ptr<Placement> make_placement(PairState& s, const LeaseSource& source, const PowerPoll& power) {
+  if (!s.config.policy.cluster_decides)
+    return std::make_unique<PairPlacement>(s.config, s.inhibitions, s.partner, s.ownership, s.pools, source);
+  return std::make_unique<PacemakerPlacement>(
+      s.out, s.lifecycle, s.store, s.poison, s.partner, s.ownership, s.pools,
+      ClusterNotifier(s.config, s.out, s.lifecycle, s.strain, s.store, s.partner, s.ownership, power));
+}
+
+}  // namespace
+
+EngineState::EngineState(const EngineConfig& initial)
+    : PairState(initial, wording_for(initial.policy)),
+      basis(config, out, store, config.policy.lease_arbiter != LeaseArbiter::none),
+      source_(make_lease_source(*this, basis, partner_leases)),
+      placement_(make_placement(*this, *source_, power)) {}
+
+PoolFacts EngineState::facts(Instant now, PoolIndex pool) const {
+  const PartnerPool* theirs = partner.pool(pool);
+  return {.now = now,
+          .order = placement().order(pool),
+          .shutting_down = lifecycle.shutting_down(),
+          .hands_over = inhibitions.hands_over(pool),
+          .in_maintenance = inhibitions.in_maintenance(pool),
+          .takeover_inhibited = inhibitions.blocks_takeover(pool),
+          .stop_wanted = inhibitions.stopped(pool),
+          .barred = inhibitions.bars(pool),
+          .pinned_here = inhibitions.directed(pool, Directive::kPins) ? std::optional(inhibitions.prefers_here(pool))
+                                                                      : std::nullopt,
+          .partner_in_standby = partner.view() && partner.view()->in_standby(),
+          .poisoned = poison.pending(),
+          .partner_responds = partner.responds(),
+          .evacuating = evacuation.active(),
+          .partner_can_take = partner.can_take(pool),
+          .partner_heard = partner.status().heard(),
+          .partner_failed = theirs != nullptr && theirs->failed_there && holds_nothing(*theirs),
+          .partner_silent = is_silent(partner.verdict()),
+          .partner_reads_off = power.reads_off() && now >= lifecycle.partner_wait_ends(),
+          .partner_runs_above = ownership.partner_runs_above(pool),
+          .partner_obeyed_poison = history.last() && history.last()->by_partner,
+          .lease_expired = leases.expired(now, pool),
+          .lease_claimed = leases.claimed(pool),
+          .lost_to_claim = leases.lost_to_claim(pool),
+          .epoch_to_claim = ownership.epoch_to_claim(pool, basis.enabled()),
+          .next_serial = publisher.next_serial(),
+          .offer_timeout = placement().offer_timeout(),
+          .channel = partner.status().channel()};
+}
+
+std::string EngineState::poison_obstacle() const {
+  if (lifecycle.offline()) return lifecycle.offline_reason();
+  if (!store.unlisted_pool().empty()) return out.render(msg::StartedPoolMissing{store.unlisted_pool().view()});
+  for (PoolIndex i = 0; i < pools.size(); ++i) {
+    const PoolMachine& pool = pools[i];
+    if (pool.in(PoolState::failed) && poison.stop_retried(i)) return out.render(i, msg::StopFailed{pool.failure()});
+    if (pool.idle() && pool.storage().in_use() && !pool.storage().pending(StorageCheck::Purpose::consent))
+      return out.render(i, msg::StopFailed{out.render(msg::StorageNotFreed{pool.storage().holder()})});
+  }
+  return {};
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,60 @@
+// Adds leases, fencing and placement to the state of the pair. `const EngineState&` is the read-only view that reports,
+// commands and the classes in flow/ share. Whoever changes a part gets a separate reference to it.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "agent/core/fencing/fence_coordinator.h"
+#include "agent/core/fencing/fence_history.h"
+#include "agent/core/fencing/fence_limit.h"
+#include "agent/core/fencing/power_poll.h"
+#include "agent/core/fencing/reset_limit.h"
+#include "agent/core/lease/lease_manager.h"
+#include "agent/core/pair/pair_state.h"
+#include "agent/core/placement/client_network.h"
+#include "agent/core/placement/placement.h"
+#include "agent/core/placement/planned_moves.h"
+#include "agent/core/view/disk_signs.h"
+#include "agent/core/view/fence_rules.h"
+
+namespace hapair::agent {
+
+class EngineState : public PairState {
+ public:
+  explicit EngineState(const EngineConfig& initial);
+
+  LeaseSource& source() { return *source_; }
+  Placement& placement() { return *placement_; }
+  [[nodiscard]] const LeaseSource& source() const { return *source_; }
+  [[nodiscard]] const Placement& placement() const { return *placement_; }
+
+  [[nodiscard]] PoolFacts facts(Instant now, PoolIndex pool) const;
+  [[nodiscard]] bool holds(PoolIndex pool, Guard guard) const {
+    return pools[pool].holds(guard, facts(lifecycle.last_step(), pool));
+  }
+  [[nodiscard]] bool may_take_automatically(PoolIndex pool) const { return holds(pool, Guard::automatic_may_take); }
+  // Why a poison order cannot be obeyed; otherwise empty.
+  [[nodiscard]] std::string poison_obstacle() const;
+
+  LeaseBasis basis;
+  PartnerLeases partner_leases{config, store, poison, partner, pools, basis};
+  FenceCoordinator fence;
+  PowerPoll power;
+  FenceLimit limit{config, lifecycle, store};
+  ResetLimit resets{config, store, partner, pools};
+  FenceHistory history{config, out, inhibitions, partner};
+
+ private:
+  std::unique_ptr<LeaseSource> source_;
+  std::unique_ptr<Placement> placement_;
+
+ public:
+  LeaseManager leases{*this, out, store, basis, partner_leases, *source_};
+  ClientNetwork network{config, out, partner};
+  DiskSigns signs{config, out, partner, pools, network};
+  PlannedMoves moves{*this, out, fence, limit, network};
+  FenceRules rules{*this};
+};
+
+}  // namespace hapair::agent
