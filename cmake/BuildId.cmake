@@ -1,6 +1,6 @@
 # cmake -DSOURCE=TREE [-DID=ID] [-DVERSION=VERSION -DOUTPUT=HEADER] -P BuildId.cmake
 # Prints the build ID, or writes it to a header if it has changed. Two builds of different programs never share an ID.
-set(folders agent ccm heartbeat proto)
+set(folders agent ccm heartbeat proto deploy/config)
 if(NOT ID AND EXISTS ${SOURCE}/.git)
   execute_process(COMMAND git --no-optional-locks status --porcelain -- ${folders} WORKING_DIRECTORY ${SOURCE}
     OUTPUT_VARIABLE changed RESULT_VARIABLE failed ERROR_QUIET)

@@ -1,6 +1,6 @@
 // Calls the configured alert agents, which have Pacemaker's interface. Each agent runs one process at a time, so it
-// gets its alerts in order, and at most kMaxAlertAgents run. They start when the loop is idle, one per iteration, and a
-// hung file system does not block the loop. Alerts beyond kAlertsWaiting are dropped. An agent's failure is logged
+// gets its alerts in order, and at most one call of each runs. They start when the loop is idle, one per iteration, and
+// a hung file system does not block the loop. Alerts beyond kAlertsWaiting are dropped. An agent's failure is logged
 // once, until it succeeds again. Running agents end with hapaird.
 #pragma once
 

@@ -19,7 +19,7 @@ std::expected<std::string, Failure> run_dir_of(const Common& common) {
                                          " (use --config to name another file, or --socket to name hapaird's socket)"});
   }
   ccm::ConfigObject root(document->root.get(), "", document->problems);
-  std::string run_dir = root.text("run_dir", "/run/hapair");
+  std::string run_dir = root.text("run_dir");
   if (!document->problems.empty())
     return std::unexpected(Failure{Exit::configuration, document->problems.lines().front()});
   return run_dir;

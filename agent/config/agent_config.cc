@@ -21,7 +21,6 @@ namespace {
 
 using ccm::ConfigObject;
 
-constexpr double kHourMs = 3'600'000;
 constexpr std::size_t kMaxSocketPath = 107;  // sockaddr_un.sun_path with its final zero is 108 bytes
 
 std::string ms_text(Duration d) {
@@ -33,19 +32,11 @@ std::string ms_text(Duration d) {
 // Zero means that the phase has no timeout.
 void read_phase_bounds(ConfigObject& heartbeat, HeartbeatConfig& out) {
   using ccm::BootPhase;
-  struct Bound {
-    BootPhase phase;
-    double fallback_ms;
-  };
-  static constexpr std::array<Bound, 5> kBounds{{{BootPhase::early, 60'000},
-                                                 {BootPhase::root, 300'000},
-                                                 {BootPhase::storage_starting, 300'000},
-                                                 {BootPhase::storage_stopping, 300'000},
-                                                 {BootPhase::shutting_down, 300'000}}};
+
   ConfigObject object = heartbeat.object("phase_bounds_ms", false);
-  for (const Bound& bound : kBounds) {
-    out.phase_bounds.at(static_cast<std::size_t>(bound.phase)) =
-        object.milliseconds(ccm::text_of(bound.phase), bound.fallback_ms, 0, 24 * kHourMs);
+  for (const BootPhase phase : {BootPhase::early, BootPhase::root, BootPhase::storage_starting,
+                                BootPhase::storage_stopping, BootPhase::shutting_down}) {
+    out.phase_bounds.at(static_cast<std::size_t>(phase)) = object.milliseconds(ccm::text_of(phase));
   }
   object.finish();
 }
@@ -53,9 +44,9 @@ void read_phase_bounds(ConfigObject& heartbeat, HeartbeatConfig& out) {
 HeartbeatConfig read_heartbeat(ConfigObject& root) {
   ConfigObject object = root.object("heartbeat", false);
   HeartbeatConfig heartbeat;
-  heartbeat.floor = object.milliseconds("floor_ms", 30, 1, 60'000);
-  heartbeat.ceiling = object.milliseconds("ceiling_ms", 500, 1, 60'000);
-  heartbeat.agent_floor = object.milliseconds("agent_floor_ms", 300, 1, 60'000);
+  heartbeat.floor = object.milliseconds("floor_ms");
+  heartbeat.ceiling = object.milliseconds("ceiling_ms");
+  heartbeat.agent_floor = object.milliseconds("agent_floor_ms");
   read_phase_bounds(object, heartbeat);
   object.finish();
   return heartbeat;
@@ -64,16 +55,16 @@ HeartbeatConfig read_heartbeat(ConfigObject& root) {
 TakeoverConfig read_takeover(ConfigObject& root) {
   ConfigObject object = root.object("takeover", false);
   TakeoverConfig takeover;
-  takeover.automatic = object.boolean("automatic", true);
-  takeover.hold = object.milliseconds("hold_ms", 25, 0, kHourMs);
-  takeover.silence = object.milliseconds("silence_ms", 4000, 0, kHourMs);
-  takeover.agent_silent = object.milliseconds("agent_silent_ms", 30'000, 0, kHourMs);
-  takeover.ccm_silent = object.milliseconds("ccm_silent_ms", 30'000, 0, kHourMs);
+  takeover.automatic = object.boolean("automatic");
+  takeover.hold = object.milliseconds("hold_ms");
+  takeover.silence = object.milliseconds("silence_ms");
+  takeover.agent_silent = object.milliseconds("agent_silent_ms");
+  takeover.ccm_silent = object.milliseconds("ccm_silent_ms");
   object.leave("storage_stalled_ms");  // mark it as known, even if it is absent
   if (object.has("storage_stalled_ms")) {
-    takeover.storage_stalled = object.milliseconds("storage_stalled_ms", 30'000, 0, kHourMs);
+    takeover.storage_stalled = object.milliseconds("storage_stalled_ms");
   }
-  takeover.reboot_silent = object.milliseconds("reboot_silent_ms", 180'000, 0, kHourMs);
+  takeover.reboot_silent = object.milliseconds("reboot_silent_ms");
   object.finish();
   return takeover;
 }
@@ -81,24 +72,23 @@ TakeoverConfig read_takeover(ConfigObject& root) {
 GivebackConfig read_giveback(ConfigObject& root) {
   ConfigObject object = root.object("giveback", false);
   GivebackConfig giveback;
-  giveback.automatic = object.boolean("automatic", true);
-  giveback.stable = object.milliseconds("stable_ms", 10'000, 0, kHourMs);
-  giveback.bound = object.milliseconds("bound_ms", 10'000, 1000, kHourMs);
-  giveback.limit = static_cast<int>(object.integer("limit", 3, 0, 1000));
-  giveback.limit_within = object.milliseconds("limit_within_ms", kHourMs, 60'000, 24 * kHourMs);
+  giveback.automatic = object.boolean("automatic");
+  giveback.stable = object.milliseconds("stable_ms");
+  giveback.bound = object.milliseconds("bound_ms");
+  giveback.limit = object.integer<int>("limit");
+  giveback.limit_within = object.milliseconds("limit_within_ms");
   object.finish();
   return giveback;
 }
 
 LeaseConfig read_lease(ConfigObject& root, ArbiterKind arbiter, Duration silence) {
-  constexpr double kLongestMs = 600'000;
   // A Corosync lease must outlast the forming of a new ring and the quorum device's timeout.
   const double shortest = arbiter == ArbiterKind::corosync ? 20'000 : 5'000;
-  const double usual = std::clamp(ms_of(silence) + 1'000, shortest, kLongestMs);
+  const double usual = std::clamp(ms_of(silence) + 1'000, shortest, ccm::definition_of("lease.duration_ms").max);
   ConfigObject object = root.object("lease", false);
   LeaseConfig lease;
-  lease.duration = object.milliseconds("duration_ms", usual, 1'000, kLongestMs);
-  lease.stop = object.milliseconds("stop_ms", 10'000, 0, kLongestMs);
+  lease.duration = object.milliseconds("duration_ms", {.fallback = usual});
+  lease.stop = object.milliseconds("stop_ms");
   object.finish();
   return lease;
 }
@@ -234,8 +224,8 @@ void check_mailbox(ConfigObject& root, const AgentConfig& config) {
 CorosyncConfig read_corosync(ConfigObject& root) {
   CorosyncConfig config;
   ConfigObject corosync = root.object("corosync", false);
-  config.fleet = corosync.boolean("fleet", false);
-  config.group = corosync.text("group", "hapair");
+  config.fleet = corosync.boolean("fleet");
+  config.group = corosync.text("group");
   if (!PairName::parse(config.group)) {
     root.problems().add(corosync.path("group"), "\"" + config.group + "\"",
                         "a name of at most 31 letters, digits, '-', '_' and '.', beginning with a letter or digit");
@@ -330,11 +320,11 @@ std::expected<AgentConfig, ccm::ConfigProblems> read_agent_config(ccm::Document 
   AgentConfig config;
   config.places = places;
   config.pair = ccm::read_pair_config(root);
-  config.state_dir = root.text("state_dir", "/var/lib/hapair");
+  config.state_dir = root.text("state_dir");
   config.heartbeat = read_heartbeat(root);
   static constexpr std::array<std::string_view, 4> kArbiters{"none", "mailbox", "pacemaker", "corosync"};
   const std::size_t problems_before = problems.lines().size();
-  config.arbiter = static_cast<ArbiterKind>(root.choice("arbiter", 0, kArbiters));
+  config.arbiter = root.choice<ArbiterKind>("arbiter", kArbiters);
   const bool arbiter_known = problems.lines().size() == problems_before;
   config.pacemaker = read_pacemaker(root);
   config.corosync = read_corosync(root);
@@ -344,11 +334,10 @@ std::expected<AgentConfig, ccm::ConfigProblems> read_agent_config(ccm::Document 
   config.lease = read_lease(root, config.arbiter, config.takeover.silence);
   config.giveback = read_giveback(root);
   ConfigObject shutdown = root.object("shutdown", false);
-  config.hand_over_at_shutdown = shutdown.boolean("hand_over", true);
+  config.hand_over_at_shutdown = shutdown.boolean("hand_over");
   shutdown.finish();
   ConfigObject records = root.object("records", false);
-  config.record_file_bytes =
-      static_cast<std::uint64_t>(records.integer("file_bytes", 4'194'304, 65'536, 256LL * 1024 * 1024));
+  config.record_file_bytes = records.integer<std::uint64_t>("file_bytes");
   records.finish();
   config.pools = read_pools(root, config.pair, places);
   complete_scsi_fencing(root, config);

@@ -28,7 +28,7 @@ AlertAgentConfig read_alert(ConfigObject& object) {
         object.path("path"), "\"" + alert.path + "\", which is not an absolute path",
         "the absolute path of an alert agent, such as an executable copy of a sample from /usr/share/pacemaker/alerts");
   }
-  alert.recipient = object.text("recipient", "");
+  alert.recipient = object.text("recipient");
   if (alert.recipient.size() > kMaxRecipientBytes || !is_one_line(alert.recipient)) {
     object.problems().add(object.path("recipient"), std::to_string(alert.recipient.size()) + " bytes",
                           "one line of at most " + std::to_string(kMaxRecipientBytes) + " bytes");
@@ -45,7 +45,7 @@ AlertAgentConfig read_alert(ConfigObject& object) {
                             "one line of at most " + std::to_string(kMaxRecipientBytes) + " bytes");
     }
   }
-  alert.timeout = object.milliseconds("timeout_ms", 30'000, 1000, 600'000);
+  alert.timeout = object.milliseconds("timeout_ms");
   object.finish();
   return alert;
 }
@@ -55,9 +55,9 @@ AlertAgentConfig read_alert(ConfigObject& object) {
 std::vector<AlertAgentConfig> read_alerts(ConfigObject& root) {
   std::vector<AlertAgentConfig> alerts;
   for (ConfigObject& object : root.objects("alerts", false)) alerts.push_back(read_alert(object));
-  if (alerts.size() > kMaxAlertAgents) {
+  if (const std::size_t most = root.definition("alerts").max_items(); alerts.size() > most) {
     root.problems().add(root.path("alerts"), std::to_string(alerts.size()) + " alert agents",
-                        "at most " + std::to_string(kMaxAlertAgents));
+                        "at most " + std::to_string(most));
   }
   return alerts;
 }

@@ -9,8 +9,6 @@
 
 namespace hapair::agent {
 
-inline constexpr std::size_t kMaxAlertAgents = 8;
-
 // Problems are added to `root`.
 std::vector<AlertAgentConfig> read_alerts(ccm::ConfigObject& root);
 

@@ -58,8 +58,8 @@ void read_fleet(ConfigObject& dashboard, FleetPagesConfig& fleet) {
     if (is_page(page)) continue;
     object.problems().add(object.path("pages"), "\"" + page + "\"", "https://HOST:PORT or http://HOST:PORT");
   }
-  fleet.ca_file = object.text("ca_file", "");
-  fleet.login_file = object.text("login_file", "");
+  fleet.ca_file = object.text("ca_file");
+  fleet.login_file = object.text("login_file");
   const bool plain =
       std::ranges::any_of(fleet.pages, [](const std::string& page) { return page.starts_with("http:"); });
   if (!fleet.login_file.empty() && plain) {
@@ -99,15 +99,15 @@ std::expected<DashboardConfig, ccm::ConfigProblems> load_dashboard_config(const 
   ccm::ConfigProblems& problems = document->problems;
   ConfigObject root(document->root.get(), "", problems);
   DashboardConfig config;
-  config.run_dir = root.text("run_dir", "/run/hapair");
-  config.state_dir = root.text("state_dir", "/var/lib/hapair");
+  config.run_dir = root.text("run_dir");
+  config.state_dir = root.text("state_dir");
   ConfigObject dashboard = root.object("dashboard", false);
-  config.address = dashboard.text("address", config.address);
+  config.address = dashboard.text("address");
   if (!is_address(config.address)) {
     problems.add(dashboard.path("address"), "\"" + config.address + "\"", "a numeric IP address of this node");
   }
-  config.port = static_cast<std::uint16_t>(dashboard.integer("port", kDashboardPort, 0, 65'535));
-  config.actions = dashboard.boolean("actions", false);
+  config.port = dashboard.integer<std::uint16_t>("port");
+  config.actions = dashboard.boolean("actions");
   config.hosts = dashboard.texts("hosts");
   for (std::string& host : config.hosts) {
     if (!is_host_name(host)) {
@@ -115,8 +115,8 @@ std::expected<DashboardConfig, ccm::ConfigProblems> load_dashboard_config(const 
     }
     std::ranges::transform(host, host.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   }
-  config.certificate = dashboard.text("certificate", "");
-  config.certificate_key = dashboard.text("certificate_key", "");
+  config.certificate = dashboard.text("certificate");
+  config.certificate_key = dashboard.text("certificate_key");
   read_users(dashboard, config);
   read_fleet(dashboard, config.fleet);
   if (is_address(config.address)) check_reach(dashboard, config);

@@ -29,8 +29,8 @@ DrillConfig read_drills(ConfigObject& root) {
   if (!drills.partner_command.empty()) check_program(object, "partner_command", drills.partner_command);
   drills.allow = object.texts("allow");
   for (const std::string& fault : drills.allow) check_fault(object, "allow", fault);
-  drills.longest = object.milliseconds("longest_ms", 120'000, 1'000, 3'600'000);
-  drills.probe = object.text("probe", "");
+  drills.longest = object.milliseconds("longest_ms");
+  drills.probe = object.text("probe");
   for (ConfigObject& entry : object.objects("programs", false)) {
     DrillProgram program{
         .fault = entry.text("fault", std::nullopt), .inject = entry.texts("inject"), .undo = entry.texts("undo")};

@@ -13,8 +13,6 @@ namespace {
 
 using ccm::ConfigObject;
 
-constexpr double kHourMs = 3'600'000;
-
 // Either all devices have a level or none does.
 void check_levels(ConfigObject& fencing, const std::vector<FenceDeviceConfig>& devices, std::size_t with_level) {
   if (with_level != 0 && with_level != devices.size()) {
@@ -48,11 +46,12 @@ FencingConfig read_fencing(ConfigObject& root, const ccm::PairConfig& pair, cons
     config.name = name_of<Name<struct FenceDeviceNameTag>>(device, "name").text();
     config.position = fencing.devices.size();
     read_fence_type(device, config).read(device, {pair, places}, config);
-    config.timeout = device.milliseconds("timeout_ms", ms_of(config.timeout), 100, kHourMs);
-    config.delay = device.milliseconds("delay_ms", 0, 0, kHourMs);
+    config.timeout = device.milliseconds(
+        "timeout_ms", {.fallback = config.timeout == Duration{} ? std::nullopt : std::optional(ms_of(config.timeout))});
+    config.delay = device.milliseconds("delay_ms");
     if (device.has("level")) ++with_level;
-    const auto own_level = static_cast<std::int64_t>(fencing.devices.size()) + 1;
-    config.level = static_cast<int>(device.integer("level", own_level, 1, 9));
+    const auto own_level = static_cast<double>(fencing.devices.size() + 1);
+    config.level = device.integer<int>("level", {.fallback = own_level});
     device.finish();
     const auto same = [&](const FenceDeviceConfig& other) { return other.name == config.name; };
     if (!config.name.empty() && std::ranges::any_of(fencing.devices, same)) {
@@ -61,11 +60,11 @@ FencingConfig read_fencing(ConfigObject& root, const ccm::PairConfig& pair, cons
     fencing.devices.push_back(std::move(config));
   }
   check_levels(object, fencing.devices, with_level);
-  fencing.off_time = object.milliseconds("off_ms", 5000, 1000, kHourMs);
-  fencing.attempts = static_cast<int>(object.integer("attempts", 3, 1, 1000));
-  fencing.limit = static_cast<int>(object.integer("limit", 3, 0, std::int64_t{kFencesKept}));
-  fencing.limit_within = object.milliseconds("limit_within_ms", kHourMs, 60'000, 24 * kHourMs);
-  fencing.retry = object.milliseconds("retry_ms", 2000, 0, kHourMs);
+  fencing.off_time = object.milliseconds("off_ms");
+  fencing.attempts = object.integer<int>("attempts");
+  fencing.limit = object.integer<int>("limit");
+  fencing.limit_within = object.milliseconds("limit_within_ms");
+  fencing.retry = object.milliseconds("retry_ms");
   object.finish();
   return fencing;
 }

@@ -89,7 +89,7 @@ void read_switch_options(ConfigObject& object, const ccm::PairConfig& pair, Fenc
   for (const char* name : {"ipaddr", "ip"}) {
     if (const auto host = fence_option(device, name)) device.address = comparable_address(std::string(*host));
   }
-  device.action = static_cast<FenceAction>(object.choice("action", 0, kActions));
+  device.action = object.choice<FenceAction>("action", kActions);
 }
 
 std::string address_and_outlet(const FenceDeviceConfig& device) {

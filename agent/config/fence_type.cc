@@ -8,23 +8,12 @@
 namespace hapair::agent {
 
 const FenceType& read_fence_type(ccm::ConfigObject& object, FenceDeviceConfig& device) {
-  static constexpr std::array<std::string_view, 4> kKinds{"agent", "scsi", "poison", "ipmi"};
-  device.kind = static_cast<FenceKind>(object.choice("type", 0, kKinds));
+  device.kind = object.choice<FenceKind>("type", kFenceKindNames);
   return type_of(device);
 }
 
 const FenceType& type_of(const FenceDeviceConfig& device) {
-  switch (device.kind) {
-    case FenceKind::scsi:
-      return scsi_fence_type();
-    case FenceKind::poison:
-      return poison_fence_type();
-    case FenceKind::ipmi:
-      return ipmi_fence_type();
-    case FenceKind::agent:
-      break;
-  }
-  return agent_fence_type();
+  return kFenceTypes.at(static_cast<std::size_t>(device.kind))();
 }
 
 StatusMeaning proof_of(const FenceDeviceConfig& device) { return type_of(device).traits(device).proves; }

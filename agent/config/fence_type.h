@@ -31,7 +31,7 @@ class FenceType {
   };
 
   [[nodiscard]] virtual FenceTraits traits(const FenceDeviceConfig& device) const = 0;
-  // Reads the keys of this type, and sets the default timeout.
+  // Reads the keys of this type, and may set its own default timeout.
   virtual void read(ccm::ConfigObject& object, const Surroundings& around, FenceDeviceConfig& device) const = 0;
   // The address and outlet that it switches. Empty if the options do not name exactly one.
   [[nodiscard]] virtual std::string target(const FenceDeviceConfig& device) const = 0;
@@ -47,11 +47,6 @@ class FenceType {
  protected:
   ~FenceType() = default;
 };
-
-const FenceType& agent_fence_type();
-const FenceType& ipmi_fence_type();
-const FenceType& poison_fence_type();
-const FenceType& scsi_fence_type();
 
 // Reads the key "type" into `device`.
 const FenceType& read_fence_type(ccm::ConfigObject& object, FenceDeviceConfig& device);

@@ -48,7 +48,6 @@ class AgentType final : public FenceType {
   void read(ConfigObject& object, const Surroundings& around, FenceDeviceConfig& device) const override {
     device.program = fence_program(object, around.places);
     read_switch_options(object, around.pair, device);
-    device.timeout = std::chrono::seconds(20);
   }
   [[nodiscard]] std::string target(const FenceDeviceConfig& device) const override {
     // An agent that is given no outlet may choose it by the partner's name, unless it talks to a BMC.

@@ -14,9 +14,7 @@ class PoisonType final : public FenceType {
   [[nodiscard]] FenceTraits traits(const FenceDeviceConfig& /*device*/) const override {
     return {StatusMeaning::none, /*answers_before_off=*/false, /*describes_itself=*/false};
   }
-  void read(ConfigObject& /*object*/, const Surroundings& /*around*/, FenceDeviceConfig& device) const override {
-    device.timeout = std::chrono::seconds(20);
-  }
+  void read(ConfigObject& /*object*/, const Surroundings& /*around*/, FenceDeviceConfig& /*device*/) const override {}
   [[nodiscard]] std::string target(const FenceDeviceConfig& /*device*/) const override { return {}; }
   void prepare(const FenceDeviceConfig& /*device*/) const override {}
   [[nodiscard]] ProcessSpec call(const FenceDeviceConfig& /*device*/, std::string_view /*action*/) const override {

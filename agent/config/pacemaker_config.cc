@@ -77,15 +77,15 @@ void check_resources(ConfigObject& root, const AgentConfig& config) {
 PacemakerConfig read_pacemaker(ConfigObject& root) {
   PacemakerConfig config;
   ConfigObject pacemaker = root.object("pacemaker", false);
-  config.look_at_once = pacemaker.boolean("look_at_once", true);
-  config.consensus = std::chrono::milliseconds(pacemaker.integer("consensus_ms", 300, 100, 10'000));
-  config.request_fence = pacemaker.boolean("request_fence", false);
-  config.node = pacemaker.text("node", "");
-  config.partner_node = pacemaker.text("partner_node", "");
+  config.look_at_once = pacemaker.boolean("look_at_once");
+  config.consensus = std::chrono::milliseconds(pacemaker.integer<int>("consensus_ms"));
+  config.request_fence = pacemaker.boolean("request_fence");
+  config.node = pacemaker.text("node");
+  config.partner_node = pacemaker.text("partner_node");
   config.resources = pacemaker.text_map("resources");
-  config.stonith_admin = pacemaker.text("stonith_admin", "/usr/sbin/stonith_admin");
-  config.cmapctl = pacemaker.text("corosync_cmapctl", "/usr/sbin/corosync-cmapctl");
-  config.timeout = std::chrono::milliseconds(pacemaker.integer("timeout_ms", 60'000, 1000, 600'000));
+  config.stonith_admin = pacemaker.text("stonith_admin");
+  config.cmapctl = pacemaker.text("corosync_cmapctl");
+  config.timeout = std::chrono::milliseconds(pacemaker.integer<int>("timeout_ms"));
   pacemaker.finish();
   return config;
 }

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "agent/config/fence_kinds.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/pool/pool_sequence.h"
 #include "ccm/base/ids.h"
@@ -76,14 +77,6 @@ enum class FenceAction : std::uint8_t {
   cycle,   // the same, but a partner that was found off stays off
 };
 std::string_view text_of(FenceAction action);
-
-// Selects the driver in agent/config/fence_types. Other code asks the driver.
-enum class FenceKind : std::uint8_t {
-  agent,   // a program with the interface of the fence-agents package
-  scsi,    // hapair-reserve: takes all pools' disks, which only stops writes
-  poison,  // orders the partner's ccmd over a rail to stop its pools or to reset
-  ipmi,    // the partner's BMC, through ipmitool
-};
 
 struct FenceDeviceConfig {
   std::string name;

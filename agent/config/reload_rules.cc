@@ -11,18 +11,6 @@ namespace {
 
 using nlohmann::json;
 
-// Each includes the keys below it.
-constexpr std::array<std::string_view, 7> kAtOnce{"$schema",  "alerts",   "fencing", "takeover",
-                                                  "giveback", "shutdown", "pools"};
-
-// Keys that ccmd reads too.
-constexpr std::array<std::string_view, 7> kOfBoth{"pair",    "node",         "partner", "key_file",
-                                                  "run_dir", "boot_id_file", "ccm"};
-
-bool is_in(std::string_view key, std::string_view place) {
-  return key.starts_with(place) && (key.size() == place.size() || key[place.size()] == '.' || key[place.size()] == '[');
-}
-
 // A pool's index in the list determines its slots on the mailbox disks.
 bool moves_slots(const AgentConfig& in_force, const AgentConfig& next) {
   for (std::size_t i = 0; i < std::min(in_force.pools.size(), next.pools.size()); ++i) {
@@ -64,13 +52,10 @@ ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next
   differences(*in_force.document, *next.document, "", keys);
   ConfigChange change;
   for (const std::string& key : keys) {
-    if (is_in(key, "dashboard") || is_in(key, "drills")) continue;  // hapaird does not use them
-    const auto covers = [&key](std::string_view place) { return is_in(key, place); };
-    if (std::ranges::any_of(kAtOnce, covers)) {
-      change.at_once.push_back(key);
-      continue;
-    }
-    const bool both = std::ranges::any_of(kOfBoth, covers);
+    const ccm::Applies applies = ccm::definition_of(key.substr(0, key.find_first_of(".["))).applies;
+    if (applies == ccm::Applies::reload) change.at_once.push_back(key);
+    if (applies == ccm::Applies::reload || applies == ccm::Applies::other_program) continue;
+    const bool both = applies == ccm::Applies::restart_with_ccmd;
     change.by_restart.push_back(
         next.source.remark(key, both ? "requires a restart of ccmd and hapaird" : "requires a restart of hapaird"));
   }

@@ -13,12 +13,13 @@ namespace {
 
 using ccm::ConfigObject;
 
-constexpr std::size_t kMaxDisks = 64;  // per resource
 // An action's timeout allows for this many commands that each take their full timeout.
 constexpr int kCommandsOfMonitor = 2;
 constexpr int kCommandsOfAction = 4;
 
 std::string whole_ms(Duration d) { return std::to_string(d / std::chrono::milliseconds(1)); }
+
+std::size_t max_disks() { return ccm::definition_of("pools[].resources[].devices").max_items(); }
 
 bool is_reservation(const ResourceConfig& resource) { return resource.kind == ResourceKind::reservation; }
 
@@ -74,7 +75,7 @@ std::vector<std::string> follow_arguments(const PoolConfig& pool, const Resource
 std::vector<std::string> arguments_for_all_disks(const AgentConfig& config) {
   std::vector<std::string> arguments = reserve_identity(config.pair);
   Duration longest{};
-  int missing = static_cast<int>(kMaxDisks);
+  int missing = static_cast<int>(max_disks());
   for (const PoolConfig& pool : config.pools) {
     for (const ResourceConfig& resource : pool.resources) {
       if (!is_reservation(resource)) continue;
@@ -93,15 +94,15 @@ void read_reservation(ConfigObject& object, const AgentPlaces& places, ResourceC
   const bool listed = object.has("devices");
   object.leave("devices");
   if (listed) into.devices = object.texts("devices");
-  into.command_timeout = object.milliseconds("command_timeout_ms", 3000, 100, 60'000);
-  if (listed && (into.devices.empty() || into.devices.size() > kMaxDisks)) {
+  into.command_timeout = object.milliseconds("command_timeout_ms");
+  if (listed && (into.devices.empty() || into.devices.size() > max_disks())) {
     object.problems().add(object.path("devices"), std::to_string(into.devices.size()) + " disks",
-                          "1 to " + std::to_string(kMaxDisks) +
+                          "1 to " + std::to_string(max_disks()) +
                               " disks that both nodes can reach under the same names; without this key, the pool's "
                               "disks are found automatically");
   }
-  const auto disks = static_cast<std::int64_t>(std::max<std::size_t>(into.devices.size(), 1));
-  into.max_missing_disks = static_cast<int>(object.integer("max_missing_disks", 0, 0, disks - 1));
+  const auto disks = static_cast<double>(std::max<std::size_t>(into.devices.size(), 1));
+  into.max_missing_disks = object.integer<int>("max_missing_disks", {.max = disks - 1});
   for (auto it = into.devices.begin(); it != into.devices.end(); ++it) {
     if (!it->starts_with("/dev/") || it->contains('\n') || it->contains('\0')) {
       object.problems().add(object.path("devices"), "\"" + *it + "\"",

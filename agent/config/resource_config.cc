@@ -21,10 +21,6 @@ namespace {
 
 using ccm::ConfigObject;
 
-constexpr double kHourMs = 3'600'000;
-constexpr std::size_t kMaxResources = 1000;  // per pool
-constexpr std::size_t kMaxPingTargets = 8;
-
 std::string whole_ms(Duration d) { return std::to_string(d / std::chrono::milliseconds(1)); }
 
 bool is_systemd_unit(std::string_view unit) {
@@ -92,10 +88,10 @@ void check_parameters(ConfigObject& object, const ResourceConfig& resource) {
 }
 
 void read_times(ConfigObject& object, ResourceConfig& into) {
-  into.start_timeout = object.milliseconds("start_timeout_ms", 60'000, 100, kHourMs);
-  into.stop_timeout = object.milliseconds("stop_timeout_ms", 60'000, 100, kHourMs);
-  into.monitor_interval = object.milliseconds("monitor_interval_ms", 10'000, 0, kHourMs);
-  into.monitor_timeout = object.milliseconds("monitor_timeout_ms", 20'000, 100, kHourMs);
+  into.start_timeout = object.milliseconds("start_timeout_ms");
+  into.stop_timeout = object.milliseconds("stop_timeout_ms");
+  into.monitor_interval = object.milliseconds("monitor_interval_ms");
+  into.monitor_timeout = object.milliseconds("monitor_timeout_ms");
   into.timeout_given = {object.has("start_timeout_ms"), object.has("stop_timeout_ms"),
                         object.has("monitor_timeout_ms")};
   if (into.monitor_interval != Duration::zero() && into.monitor_interval < std::chrono::milliseconds(100)) {
@@ -113,12 +109,13 @@ ResourceConfig read_resource(ConfigObject& object, const AgentPlaces& places) {
     resource.parameters = object.text_map("parameters");
     check_parameters(object, resource);
     if (resource.kind == ResourceKind::address) check_address(object, resource);
-    resource.builtin_check = object.boolean("builtin_check", true);
+    resource.builtin_check = object.boolean("builtin_check");
   }
   read_times(object, resource);
   static constexpr std::array<std::string_view, 3> kOnFailure{"restart", "give-away", "ignore"};
-  resource.on_failure = static_cast<OnFailure>(object.choice("on_failure", reserves ? 1 : 0, kOnFailure));
-  resource.restarts = static_cast<int>(object.integer("restarts", 3, 0, 1000));
+  resource.on_failure =
+      object.choice("on_failure", kOnFailure, reserves ? std::optional(OnFailure::give_away) : std::nullopt);
+  resource.restarts = object.integer<int>("restarts");
   if (resource.on_failure == OnFailure::restart && resource.restarts == 0) {
     object.problems().add_sentence(
         object.path("restarts"),
@@ -161,10 +158,11 @@ void read_after(std::vector<ConfigObject>& objects, std::vector<ResourceConfig>&
 
 std::vector<ResourceConfig> read_resources(ConfigObject& pool, const AgentPlaces& places) {
   std::vector<ConfigObject> objects = pool.objects("resources", true);
+  const std::size_t most = pool.definition("resources").max_items();
   std::vector<ResourceConfig> resources;
-  if (pool.has("resources") && (objects.empty() || objects.size() > kMaxResources)) {
+  if (pool.has("resources") && (objects.empty() || objects.size() > most)) {
     pool.problems().add(pool.path("resources"), std::to_string(objects.size()) + " resources",
-                        "1 to " + std::to_string(kMaxResources) + " resources");
+                        "1 to " + std::to_string(most) + " resources");
     return resources;
   }
   std::set<std::string> names;
@@ -231,14 +229,14 @@ void refuse_shared(ConfigObject& root, const std::vector<PoolConfig>& pools) {
 
 void read_recovery(ConfigObject& object, PoolConfig& into) {
   static constexpr std::array<std::string_view, 2> kOnStopFailure{"fence", "block"};
-  into.on_stop_failure = static_cast<OnStopFailure>(object.choice("on_stop_failure", 0, kOnStopFailure));
-  into.limits.failure_timeout = object.milliseconds("failure_timeout_ms", 600'000, 1000, 720 * kHourMs);
-  into.limits.parallel_actions = static_cast<int>(object.integer("parallel_actions", 8, 1, 256));
+  into.on_stop_failure = object.choice<OnStopFailure>("on_stop_failure", kOnStopFailure);
+  into.limits.failure_timeout = object.milliseconds("failure_timeout_ms");
+  into.limits.parallel_actions = object.integer<int>("parallel_actions");
   object.leave("ping_targets");
   if (object.has("ping_targets")) into.ping_targets = object.texts("ping_targets");
-  if (into.ping_targets.size() > kMaxPingTargets) {
+  if (const std::size_t most = object.definition("ping_targets").max_items(); into.ping_targets.size() > most) {
     object.problems().add(object.path("ping_targets"), std::to_string(into.ping_targets.size()) + " addresses",
-                          "at most " + std::to_string(kMaxPingTargets));
+                          "at most " + std::to_string(most));
     return;
   }
   for (const std::string& target : into.ping_targets) {
@@ -253,7 +251,7 @@ std::vector<VetoConfig> read_vetoes(ConfigObject& pool) {
     VetoConfig veto;
     veto.name = name_of<Name<struct VetoNameTag>>(object, "name").text();
     veto.program = object.texts("program");
-    veto.timeout = object.milliseconds("timeout_ms", 5000, 100, kHourMs);
+    veto.timeout = object.milliseconds("timeout_ms");
     const std::string first = veto.program.empty() ? "" : veto.program.front();
     // programs_missing() checks that it exists.
     if (!first.starts_with('/')) {

@@ -25,7 +25,7 @@ std::string run_dir_named_in(const std::string& config_file) {
     if (quote == std::string::npos || text[quote] != '"') continue;
     return text.substr(quote + 1, text.find('"', quote + 1) - quote - 1);
   }
-  return "/run/hapair";
+  return std::string(definition_of("run_dir").text);
 }
 
 // The name keeps a copy from being used for another file, or after a reboot if run_dir is on a disk.

@@ -118,6 +118,26 @@ void ConfigObject::required_missing(std::string_view key, const std::string& all
   problems_->add(path(key), "nothing", allowed + " (this key is required)");
 }
 
+std::int64_t ConfigObject::defined_integer(std::string_view key, const Derived& derived) {
+  const KeyDefinition& defined = definition(key);
+  const auto whole = [](double value) { return static_cast<std::int64_t>(value); };
+  const std::optional<double> fallback = derived.fallback ? derived.fallback : defined.number;
+  return integer(key, fallback.transform(whole), whole(derived.min.value_or(defined.min)),
+                 whole(derived.max.value_or(defined.max)));
+}
+
+Duration ConfigObject::milliseconds(std::string_view key, const Derived& derived) {
+  const KeyDefinition& defined = definition(key);
+  return milliseconds(key, derived.fallback ? derived.fallback : defined.number, derived.min.value_or(defined.min),
+                      derived.max.value_or(defined.max));
+}
+
+std::optional<std::size_t> ConfigObject::default_among(std::string_view key,
+                                                       std::span<const std::string_view> words) const {
+  const auto found = std::ranges::find(words, definition(key).text);
+  return found == words.end() ? std::nullopt : std::optional(static_cast<std::size_t>(found - words.begin()));
+}
+
 std::string ConfigObject::text(std::string_view key, std::optional<std::string> fallback) {
   const nlohmann::json* value = find(key);
   if (value == nullptr) {

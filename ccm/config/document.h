@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "ccm/base/time.h"
+#include "ccm/config/keys.h"
 #include "ccm/config/positions.h"
 
 namespace hapair::ccm {
@@ -64,6 +65,13 @@ class ConfigProblems {
   std::vector<std::string> lines_;
 };
 
+// For a default or limit that depends on other keys.
+struct Derived {
+  std::optional<double> fallback{};
+  std::optional<double> min{};
+  std::optional<double> max{};
+};
+
 // One object of the document. Each getter marks its key as known, and finish() reports the others.
 class ConfigObject {
  public:
@@ -72,6 +80,23 @@ class ConfigObject {
   [[nodiscard]] bool has(std::string_view key) const;
   // The path of a key for a message: "pools[0].resources[1].type".
   [[nodiscard]] std::string path(std::string_view key) const;
+
+  [[nodiscard]] const KeyDefinition& definition(std::string_view key) const { return definition_of(path(key)); }
+
+  // These take the default and the limits from the key's definition. A number without a default is required.
+  std::string text(std::string_view key) { return text(key, std::string(definition(key).text)); }
+  bool boolean(std::string_view key) { return boolean(key, definition(key).number == 1); }
+  template <class Integer>
+  Integer integer(std::string_view key, const Derived& derived = {}) {
+    return static_cast<Integer>(defined_integer(key, derived));
+  }
+  Duration milliseconds(std::string_view key, const Derived& derived = {});
+  // `words` are in the order of the enum. Without any default, the key is required.
+  template <class Enum>
+  Enum choice(std::string_view key, std::span<const std::string_view> words, std::optional<Enum> fallback = {}) {
+    return static_cast<Enum>(
+        choice(key, fallback ? static_cast<std::size_t>(*fallback) : default_among(key, words), words));
+  }
 
   std::string text(std::string_view key, std::optional<std::string> fallback);  // no fallback: the key is required
   bool boolean(std::string_view key, bool fallback);
@@ -96,6 +121,9 @@ class ConfigObject {
   ConfigProblems& problems() { return *problems_; }
 
  private:
+  std::int64_t defined_integer(std::string_view key, const Derived& derived);
+  [[nodiscard]] std::optional<std::size_t> default_among(std::string_view key,
+                                                         std::span<const std::string_view> words) const;
   const nlohmann::json* find(std::string_view key);
   void required_missing(std::string_view key, const std::string& allowed);
 

@@ -27,7 +27,7 @@ void refuse_value(ConfigObject& early, std::string_view key, const std::string& 
 }
 
 std::string read_interface_name(ConfigObject& early, std::string_view key) {
-  std::string name = early.text(key, "");
+  std::string name = early.text(key);
   if (early.has(key) && (name.size() >= IF_NAMESIZE || !is_word(name, "._-"))) {
     refuse_value(early, key, name, "an interface name of at most 15 letters, digits, '.', '_' or '-'");
   }
@@ -35,7 +35,7 @@ std::string read_interface_name(ConfigObject& early, std::string_view key) {
 }
 
 std::uint16_t read_pkey(ConfigObject& early) {
-  const std::string text = early.text("pkey", "");
+  const std::string text = early.text("pkey");
   if (!early.has("pkey")) return 0;
   std::uint16_t pkey = 0;
   const char* const end = text.data() + text.size();
@@ -48,7 +48,7 @@ std::uint16_t read_pkey(ConfigObject& early) {
 }
 
 void read_child(ConfigObject& early, EarlyBootConfig& read) {
-  read.vlan = static_cast<std::uint16_t>(early.integer("vlan", 0, 0, 4094));
+  read.vlan = early.integer<std::uint16_t>("vlan");
   read.pkey = read_pkey(early);
   read.child_name = read_interface_name(early, "child_name");
   if (read.vlan != 0 && read.pkey != 0) {
@@ -77,15 +77,16 @@ EarlyBootConfig read_early_boot_config(ConfigObject& early, bool ipv6, bool verb
     refuse_value(early, "interface", read.interface,
                  "name:NAME, mac:52:54:00:12:34:56 or path:PATH, as udev names it (ID_PATH)");
   }
-  read.prefix_length = static_cast<std::uint8_t>(early.integer("prefix_length", ipv6 ? 64 : 24, 1, ipv6 ? 128 : 32));
-  const std::size_t soft = verbs ? early.choice("soft_rdma", 0, kSoft) : 0;
+  read.prefix_length =
+      early.integer<std::uint8_t>("prefix_length", ipv6 ? Derived{.fallback = 64} : Derived{.fallback = 24, .max = 32});
+  const std::size_t soft = verbs ? early.choice<std::size_t>("soft_rdma", kSoft) : 0;
   if (soft != 0) read.soft_rdma = kSoft.at(soft);
   read.modules = early.texts("modules");
   for (const std::string& module : read.modules) {
     if (!is_word(module, "_-")) refuse_value(early, "modules", module, "the name of a kernel module, such as mlx5_ib");
   }
   read.name = read_interface_name(early, "name");
-  read.mtu = static_cast<std::uint32_t>(early.integer("mtu", 0, 0, 65520));
+  read.mtu = early.integer<std::uint32_t>("mtu");
   read_child(early, read);
   early.finish();
   return read;

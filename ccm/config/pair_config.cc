@@ -71,8 +71,8 @@ void read_addresses(ConfigObject& object, std::string& address, std::string& par
 
 void read_path(ConfigObject& rail, RailConfig& config, const Duration& operation_deadline) {
   read_addresses(rail, config.address, config.partner_address);
-  config.service_port = static_cast<std::uint16_t>(rail.integer("service_port", 7480, 1, 65534));
-  config.retry_timeout = rail.milliseconds("retry_timeout_ms", 50, 1, 10'000);
+  config.service_port = rail.integer<std::uint16_t>("service_port");
+  config.retry_timeout = rail.milliseconds("retry_timeout_ms");
   if (config.retry_timeout > operation_deadline) {
     rail.problems().add_sentence(rail.path("retry_timeout_ms"),
                                  "retry_timeout_ms is longer than operation_deadline_ms, so it would never be reached");
@@ -96,23 +96,23 @@ void read_rail(ConfigObject& rail, RailConfig& config, const Duration& operation
   static constexpr std::array<std::string_view, 3> kFabrics{"shm", "iwarp", "verbs"};
   config.name = read_name<RailName>(rail, "name");
   const std::size_t problems = rail.problems().lines().size();
-  config.fabric = static_cast<FabricKind>(rail.choice("fabric", std::nullopt, kFabrics));
+  config.fabric = rail.choice<FabricKind>("fabric", kFabrics);
   if (rail.problems().lines().size() != problems) return;  // the other keys depend on the fabric
   switch (config.fabric) {
     case FabricKind::shm:
-      config.dir = rail.text("dir", "/dev/shm/hapair");
+      config.dir = rail.text("dir");
       require_absolute(rail, "dir", config.dir);
       break;
     case FabricKind::iwarp:
       read_path(rail, config, operation_deadline);
-      config.crc = rail.boolean("crc", true);
+      config.crc = rail.boolean("crc");
       read_early_boot(rail, config);
       break;
     case FabricKind::verbs:
       read_path(rail, config, operation_deadline);
-      config.ack_timeout = static_cast<std::uint8_t>(rail.integer("ack_timeout_exponent", 10, 1, 31));
-      config.retry_count = static_cast<std::uint8_t>(rail.integer("retry_count", 3, 0, 6));
-      config.traffic_class = static_cast<std::uint8_t>(rail.integer("traffic_class", 0, 0, 255));
+      config.ack_timeout = rail.integer<std::uint8_t>("ack_timeout_exponent");
+      config.retry_count = rail.integer<std::uint8_t>("retry_count");
+      config.traffic_class = rail.integer<std::uint8_t>("traffic_class");
       read_early_boot(rail, config);
       break;
   }
@@ -157,8 +157,8 @@ void check_pace(ConfigObject& object, const NetworkConfig& network, Duration pac
 void read_network(ConfigObject& object, NetworkConfig& network, Duration pace) {
   network.name = read_name<NetworkName>(object, "name");
   read_addresses(object, network.address, network.partner_address);
-  network.port = static_cast<std::uint16_t>(object.integer("port", 7490, 1, 65535));
-  network.pace = object.milliseconds("pace_ms", 2 * ms_of(pace), ms_of(pace), 10'000);
+  network.port = object.integer<std::uint16_t>("port");
+  network.pace = object.milliseconds("pace_ms", {.fallback = 2 * ms_of(pace), .min = ms_of(pace)});
   check_pace(object, network, pace);
   object.finish();
 }
@@ -171,8 +171,9 @@ void read_mailbox_disk(ConfigObject& object, NetworkConfig& disk, Duration pace)
   disk.name = read_name<NetworkName>(object, "name");
   disk.device = object.text("device", std::nullopt);
   if (!disk.device.empty()) require_absolute(object, "device", disk.device);
-  disk.pace =
-      object.milliseconds("pace_ms", std::max(usual_ms, ms_of(pace)), ms_of(pace), std::max(kSlowestMs, ms_of(pace)));
+  disk.pace = object.milliseconds(
+      "pace_ms",
+      {.fallback = std::max(usual_ms, ms_of(pace)), .min = ms_of(pace), .max = std::max(kSlowestMs, ms_of(pace))});
   check_pace(object, disk, pace);
   object.finish();
 }
@@ -235,14 +236,14 @@ void read_watchdog(ConfigObject& ccm, PairConfig& config) {
     object.problems().add(object.path("device"), "a path of " + std::to_string(read.device.size()) + " bytes",
                           "at most " + std::to_string(kMaxWatchdogPath));
   }
-  read.container_covers_pools = object.boolean("container_covers_pools", false);
+  read.container_covers_pools = object.boolean("container_covers_pools");
   if (read.container_covers_pools && !read.names_container()) {
     object.problems().add_sentence(object.path("container_covers_pools"),
                                    read.device +
                                        " resets the whole machine; this setting applies only to a container's watchdog "
                                        "(/run/hapair-watchdog), so remove it");
   }
-  read.timeout = object.milliseconds("timeout_ms", std::nullopt, 2000, 600'000);
+  read.timeout = object.milliseconds("timeout_ms");
   check_whole_seconds(object, "timeout_ms", read.timeout);
   std::array<char, 224> text{};
   if (const Duration least = kPacesPerWatchdogTimeout * config.pace; read.timeout < least) {
@@ -254,7 +255,7 @@ void read_watchdog(ConfigObject& ccm, PairConfig& config) {
   }
   object.leave("pretimeout_ms");
   if (object.has("pretimeout_ms")) {
-    read.pretimeout = object.milliseconds("pretimeout_ms", std::nullopt, 1000, 300'000);
+    read.pretimeout = object.milliseconds("pretimeout_ms");
     check_whole_seconds(object, "pretimeout_ms", read.pretimeout);
     if (2 * read.pretimeout > read.timeout) {
       std::snprintf(
@@ -271,8 +272,8 @@ void read_poison(ConfigObject& ccm, PairConfig& config) {
   static constexpr std::array<std::string_view, 3> kResets{"none", "watchdog", "sysrq"};
   ConfigObject object = ccm.object("poison", false);
   const PoisonReset usual = config.watchdog ? PoisonReset::watchdog : PoisonReset::none;
-  config.poison.bound = object.milliseconds("bound_ms", 15'000, 1000, 3'600'000);
-  config.poison.reset = static_cast<PoisonReset>(object.choice("reset", static_cast<std::size_t>(usual), kResets));
+  config.poison.bound = object.milliseconds("bound_ms");
+  config.poison.reset = object.choice<PoisonReset>("reset", kResets, usual);
   if (config.poison.reset == PoisonReset::watchdog && !config.watchdog) {
     object.problems().add_sentence(
         object.path("reset"),
@@ -313,16 +314,16 @@ PairConfig read_pair_config(ConfigObject& root) {
     root.problems().add(root.path("partner"), "\"" + config.partner.text() + "\", which is this node's own name",
                         "the partner's name");
   }
-  config.key_file = root.text("key_file", kUsualKeyFile);
-  config.run_dir = root.text("run_dir", "/run/hapair");
-  config.boot_id_file = root.text("boot_id_file", kKernelsBootId);
+  config.key_file = root.text("key_file");
+  config.run_dir = root.text("run_dir");
+  config.boot_id_file = root.text("boot_id_file");
   require_absolute(root, "key_file", config.key_file);
   require_absolute(root, "run_dir", config.run_dir);
   require_absolute(root, "boot_id_file", config.boot_id_file);
 
   ConfigObject ccm = root.object("ccm", true);
-  config.pace = ccm.milliseconds("pace_ms", 10, 0.5, 1000);
-  config.operation_deadline = ccm.milliseconds("operation_deadline_ms", 100, 1, 10'000);
+  config.pace = ccm.milliseconds("pace_ms");
+  config.operation_deadline = ccm.milliseconds("operation_deadline_ms");
   if (config.operation_deadline < 2 * config.pace) {
     std::array<char, 160> text{};
     std::snprintf(
@@ -331,7 +332,7 @@ PairConfig read_pair_config(ConfigObject& root) {
         ms_of(config.operation_deadline), ms_of(config.pace), 2 * ms_of(config.pace));
     ccm.problems().add_sentence(ccm.path("operation_deadline_ms"), text.data());
   }
-  config.port_memory_bytes = static_cast<std::uint64_t>(ccm.integer("port_memory_mib", 256, 1, 65536)) << 20U;
+  config.port_memory_bytes = ccm.integer<std::uint64_t>("port_memory_mib") << 20U;
   read_rails(ccm, config);
   read_networks(ccm, config);
   read_watchdog(ccm, config);

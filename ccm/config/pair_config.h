@@ -72,7 +72,6 @@ struct PoisonConfig {
   Duration bound{};  // the node resets unless everything has stopped within this time
   PoisonReset reset = PoisonReset::none;
 };
-inline constexpr const char* kUsualKeyFile = "/etc/hapair/pair.key";
 inline constexpr const char* kKernelsBootId = "/proc/sys/kernel/random/boot_id";
 
 struct PairConfig {

@@ -76,7 +76,7 @@ std::vector<std::string> key_problems_of_refused(const std::string& file) {
   const bool given = named != document->root->end();
   // An invalid path has already been reported.
   if (given && (!named->is_string() || !named->get_ref<const std::string&>().starts_with('/'))) return {};
-  const auto key = ccm::load_keys(given ? named->get<std::string>() : ccm::kUsualKeyFile);
+  const auto key = ccm::load_keys(given ? named->get<std::string>() : std::string(ccm::definition_of("key_file").text));
   if (key) return {};
   return {document->problems.source().place("key_file") + ": " + key.error()};
 }
