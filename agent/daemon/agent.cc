@@ -11,10 +11,11 @@
 
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
-#include "agent/config/pacemaker_config.h"
 #include "agent/config/programs_missing.h"
 #include "agent/daemon/engine_config.h"
 #include "agent/daemon/partner_problem.h"
+#include "agent/daemon/status_report.h"
+#include "agent/health/health.h"
 #include "agent/os/local_state.h"
 #include "agent/reservation/held_record.h"
 #include "ccm/base/overloaded.h"
@@ -43,18 +44,6 @@ std::vector<PoolName> held_pools(const Started& started) {
     if (pool.held) held.push_back(pool.pool);
   }
   return held;
-}
-
-AlertScope alert_scope(const AgentConfig& config) {
-  AlertScope scope{.self = {config.pair.node, name_in_cluster(config, config.pair.node)},
-                   .partner = {config.pair.partner, name_in_cluster(config, config.pair.partner)},
-                   .pools = {}};
-  for (const PoolConfig& pool : config.pools) {
-    const auto& resources = config.pacemaker.resources;
-    const auto named = std::ranges::find(resources, pool.name.text(), &std::pair<std::string, std::string>::first);
-    scope.pools.push_back({pool.name, named == resources.end() ? pool.name.text() : named->second});
-  }
-  return scope;
 }
 
 }  // namespace
@@ -86,9 +75,11 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
           {.loop = loop, .clock = &clock, .runner = &runner_, .config = &config_.pacemaker}, config_.pair.partner,
           [this](const ClusterReported& told) { step(told); },
           [this](const std::string& sentence) { tell(Severity::warning, "cluster-trouble", sentence); }),
-      partner_fence_(config_.pair.partner),
-      alert_book_(alert_scope(config_)),
-      pair_alerts_(config_.pair.node, config_.pair.partner, config_.fencing.devices),
+      cluster_fence_(loop, clock, config_, engine_, link_, std::bind_front(&Agent::tell, this)),
+      arbiter_(loop, clock, config_, engine_, {parts.life, parts.pair_key, std::move(parts.lock)},
+               std::bind_front(&Agent::step_for_lease, this), std::bind_front(&Agent::tell, this)),
+      fleet_(clock, config_, engine_),
+      alerts_(loop, clock, runner_, config_, std::bind_front(&Agent::tell, this)),
       health_(config_.heartbeat.floor),
       reloader_(loop, clock, config_, pools_, ccm::fingerprint_of(parts.pair_key),
                 {.step = [this](const Event& event) { step(event); },
@@ -110,33 +101,10 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
                   },
               .connections = [this](std::string_view encoded) { pools_.connections().take_from_partner(encoded); }}),
       files_(ccm::fingerprint_of(parts.pair_key)) {
-  open_alert_agents();
   fencing_.emplace(loop, clock, runner_, config_, link_,
                    FenceService::Outputs{.step = [this](const Event& event) { step(event); },
                                          .log = [this](Record record) { log(std::move(record)); },
                                          .sync_events = [this] { return log_->sync(); }});
-  start_arbiter(parts.life, parts.pair_key, std::move(parts.lock));
-}
-
-void Agent::start_arbiter(std::uint64_t life, const ccm::Key& pair_key, std::shared_ptr<const Fd> lock) {
-  switch (config_.arbiter) {
-    case ArbiterKind::none:
-    case ArbiterKind::pacemaker:
-      return;
-    case ArbiterKind::mailbox:
-      mailbox_.emplace(
-          loop_, config_, MailboxArbiter::Parts{life, pair_key, std::move(lock)},
-          [this](const Event& event) { step_for_lease(event); },
-          [this](PoolIndex pool) -> const std::optional<ccm::OwnershipDecision>& {
-            return engine_.lease_decision(pool);
-          });
-      return;
-    case ArbiterKind::corosync:
-      quorum_.emplace(loop_, *clock_, config_, life,
-                      QuorumArbiter::Events{.step = [this](const Event& event) { step_for_lease(event); },
-                                            .trouble = [this](const std::string& sentence) { tell_quorum(sentence); }});
-      return;
-  }
 }
 
 // Read the latest observations first, because a claim or renewal may concern a partner that was just seen. That read
@@ -144,14 +112,6 @@ void Agent::start_arbiter(std::uint64_t life, const ccm::Key& pair_key, std::sha
 void Agent::step_for_lease(const Event& event) {
   if (!std::holds_alternative<LeasePreconditions>(event)) link_.look();
   step(event);
-}
-
-void Agent::tell_quorum(const std::string& sentence) {
-  if (sentence.empty()) {
-    tell(Severity::notice, "corosync-well", "Corosync is healthy and all votes are present");
-  } else {
-    tell(Severity::warning, "corosync-trouble", sentence);
-  }
 }
 
 std::expected<void, std::string> Agent::start(const CurrentState& current, const StartNotes& notes) {
@@ -182,7 +142,7 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   started_at_ = clock_->now();
   take_leftovers();
   for (const std::string& sentence : programs_missing(config_)) tell(Severity::warning, "program-missing", sentence);
-  start_fleet();
+  fleet_.start(std::bind_front(&Agent::tell, this));
   sample_self();
   if (config_.arbiter == ArbiterKind::pacemaker) cluster_.take_up();
   link_.start();
@@ -248,7 +208,7 @@ void Agent::apply(EngineOutput output) {
     ccm::AgentBlockLayout block = engine_.block();
     set_node_word(block, NodeWord::relay_wanted, relay_.wanted() ? 1 : 0);
     link_.publish(block);
-    tell_fleet();
+    fleet_.publish();
   }
   if (output.reply) reply_ = std::move(output.reply);
   for (const Command& command : output.commands) run(command);
@@ -279,15 +239,9 @@ void Agent::run(const Command& command) {
                  [this](const AskVetoes& c) { vetoes_.ask(c.pool); },
                  [this](const SetPhase& c) { set_phase(c.phase); },
                  [this](const DiscardRecord&) { discard_record(); },
-                 [this](const RunBallot& c) {
-                   if (mailbox_) mailbox_->run(c);
-                 },
-                 [this](const ReadOwnership& c) {
-                   if (mailbox_) mailbox_->look(c.pool);
-                 },
-                 [this](const CheckQuorum&) {
-                   if (quorum_) quorum_->look();
-                 },
+                 [this](const RunBallot& c) { arbiter_.run(c); },
+                 [this](const ReadOwnership& c) { arbiter_.read_ownership(c.pool); },
+                 [this](const CheckQuorum&) { arbiter_.check_quorum(); },
                  [this](const FeedUntil& c) { link_.feed(c.until); },
                  [this](const AnswerPoison& c) { link_.answer_poison(c.order, c.obeyed); },
                  [this](const ReportToCluster& c) { cluster_.tell(c.word); },
@@ -405,9 +359,8 @@ void Agent::take_settings(AgentConfig next, const ConfigChange& change) {
     config_.hand_over_at_shutdown = next.hand_over_at_shutdown;
     config_.pools = std::move(next.pools);
     pools_.reconfigure(concerns("pools"));
-    pair_alerts_.know(config_.fencing.devices);
+    alerts_.reconfigure(concerns("alerts"));
     engine_.take_policy(clock_->now(), engine_config(config_), concerns("fencing") || concerns("takeover"));
-    if (concerns("alerts")) open_alert_agents();
     if (fences) fencing_->reconfigure();
     compare_fence_targets();
     for (const std::string& sentence : programs_missing(config_)) tell(Severity::warning, "program-missing", sentence);
@@ -493,14 +446,6 @@ void Agent::poison_over(const ccm::PoisonOrder& order) { step(PoisonOver{order})
 
 void Agent::came_late() { sample_self(); }
 
-void Agent::watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) {
-  if (mailbox_) return mailbox_->watchdog_changed(standing, fed_until);
-  if (quorum_) return quorum_->watchdog_changed(standing, fed_until);
-  // The engine ends a deadline that an earlier hapaird set, and can use the watchdog to reset this node.
-  step(LeasePreconditions{
-      .watchdog = standing.armed, .bound = standing.bound, .fed_until = fed_until, .mailbox = 0, .problem = {}});
-}
-
 // Call before any assessment, so that it uses timeouts that suit the local load.
 void Agent::sample_self() {
   constexpr Duration kEvery = std::chrono::seconds(1);
@@ -514,9 +459,8 @@ void Agent::sample_self() {
   for (const heartbeat::ClockJump kind : clocks_.take(sample)) {
     tell(Severity::notice, "clock-jump", heartbeat::sentence_of(kind, clocks_.jumps(kind)));
   }
-  if (mailbox_) mailbox_->look_for_areas();
-  if (quorum_) quorum_->look_at_watch();
-  tell_fleet();
+  arbiter_.poll();
+  fleet_.publish();
   look_at_partner();
   if (next_self_sample_) {
     pools_.storage().poll();
@@ -579,7 +523,40 @@ void Agent::log(Record record) {
   count_record(entry, tally_);
   step_times_.follow(entry, tally_);
   if (server_) server_->publish(kept);
-  alert_agents_of(kept);
+  alerts_.send(kept);
+}
+
+control::v1::StatusReply Agent::status() {
+  control::v1::StatusReply reply;
+  const Instant now = clock_->now();
+  describe_node(engine_, config_, now, reply);
+  describe_ccm(link_, config_, ccm_problem_, now, reply);
+  describe_local_health(health_.strain(), clocks_, reply);
+  describe_partner(engine_, link_, config_, reply);
+  describe_pools(engine_, config_.pools, pools_.connections(), reply);
+  fencing_->describe(reply);
+  cluster_fence_.describe(reply);
+  arbiter_.describe(reply);
+  reloader_.describe(*reply.mutable_configuration());
+  if (config_.arbiter == ArbiterKind::pacemaker) alerts_.describe(*reply.mutable_cluster_alerts());
+  reply.set_started_ns(ns_of(started_at_));
+  reply.set_state_disk(engine_.record_unwritable() ? "unwritable" : state_disk_full_ ? "full" : "ok");
+  if (reply.has_last_fence() && fenced_at_) reply.mutable_last_fence()->set_when_ns(ns_of(*fenced_at_));
+  if (server_) *reply.mutable_control() = server_->counters();
+  *reply.mutable_tally() = tally_;
+  HealthFacts facts{faults_, files_.problem(), config_.takeover.automatic, engine_.partner()};
+  for (const Conflict& conflict : pools_.storage().conflicts()) facts.conflicts.push_back(conflict.text);
+  for (const VolatileCache& cache : pools_.storage().volatile_caches()) facts.volatile_caches.push_back(cache.text);
+  facts.partner_stays_off = fencing_->partner_stays_off();
+  *reply.mutable_health() = assess_health(reply, facts);
+  describe_uncovered(config_, reply);
+  return reply;
+}
+
+control::v1::RailsReply Agent::rails() {
+  control::v1::RailsReply reply;
+  if (const auto self = link_.own_ccm()) reply.set_ccm(&*self, sizeof *self);
+  return reply;
 }
 
 CommandReply Agent::command(const OperatorCommand& command) {

@@ -10,24 +10,21 @@
 #include <string>
 #include <vector>
 
-#include "agent/alerts/alert_agents.h"
-#include "agent/alerts/alert_book.h"
-#include "agent/alerts/pair_alerts.h"
 #include "agent/config/agent_config.h"
 #include "agent/control/control_server.h"
 #include "agent/core/engine.h"
-#include "agent/corosync/fleet.h"
-#include "agent/corosync/quorum_arbiter.h"
+#include "agent/daemon/alert_service.h"
+#include "agent/daemon/arbiter_service.h"
+#include "agent/daemon/cluster_fence.h"
 #include "agent/daemon/fence_service.h"
+#include "agent/daemon/fleet_service.h"
 #include "agent/daemon/partner_link.h"
 #include "agent/daemon/pool_services.h"
 #include "agent/daemon/reloader.h"
 #include "agent/daemon/sign_service.h"
 #include "agent/events/record_log.h"
 #include "agent/events/record_tally.h"
-#include "agent/fencing/partner_fence.h"
 #include "agent/health/file_watch.h"
-#include "agent/mailbox/mailbox_arbiter.h"
 #include "agent/os/action_ledger.h"
 #include "agent/os/event_source.h"
 #include "agent/os/process.h"
@@ -82,18 +79,24 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void partner_seen(const heartbeat::Sighting& sighting) override;
   [[nodiscard]] bool partner_sighting_wanted() const override;
   void came_late() override;
-  void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) override;
+  void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) override {
+    arbiter_.watchdog_changed(standing, fed_until);
+  }
   void own_ccm_changed(bool there, const std::string& why) override;
   void poisoned(const ccm::PoisonOrder& order) override;
   void poison_over(const ccm::PoisonOrder& order) override;
 
   // ControlHandler
   control::v1::StatusReply status() override;
-  control::v1::FleetReply fleet() override;
+  control::v1::FleetReply fleet() override { return fleet_.describe(); }
   control::v1::RailsReply rails() override;
   CommandReply command(const OperatorCommand& command) override;
-  CommandReply fence_partner(const std::string& by, std::chrono::seconds limit) override;
-  CommandReply cluster_alert(const ClusterAlert& alert) override;
+  CommandReply fence_partner(const std::string& by, std::chrono::seconds limit) override {
+    return cluster_fence_.begin(by, limit);
+  }
+  CommandReply cluster_alert(const ClusterAlert& alert) override {
+    return alerts_.take(alert, std::bind_front(&Agent::log, this));
+  }
   // Reloads the configuration (agent/config/reload_rules.h). `by` names who asked.
   CommandReply reload(const std::string& by) override { return reloader_.reload(by); }
   CommandReply plan_reload() override { return reloader_.plan(); }
@@ -115,8 +118,6 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void compare_fence_targets();
   void tell(Severity severity, const std::string& kind, const std::string& text);
   void log(Record record);
-  void alert_agents_of(const LoggedRecord& record);
-  void open_alert_agents();
   [[nodiscard]] std::string why_not_now() const;
   void take_settings(AgentConfig next, const ConfigChange& change);
   void update_faults();
@@ -125,19 +126,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void sample_self();
   void look_at_partner();
   void exit_if_due();
-  void describe_partner(control::v1::StatusReply& reply) const;
-  void describe_ccm(control::v1::StatusReply& reply) const;
-  void describe_network(const ccm::NetworkSelfLayout& network, const ccm::NetworkConfig& config,
-                        control::v1::NetworkStatus& out) const;
-  void start_arbiter(std::uint64_t life, const ccm::Key& pair_key, std::shared_ptr<const Fd> lock);
   void step_for_lease(const Event& event);
-  void tell_quorum(const std::string& sentence);
-  void start_fleet();
-  void tell_fleet();
-  void describe_pools(control::v1::StatusReply& reply) const;
-  bool partner_runs_ccm_alone();
-  void hear_of_fence(const PoisonNews& news);
-  void tell_fence();
 
   sd_event* loop_;
   const Clock* clock_;
@@ -155,18 +144,13 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   SignService signs_;
   std::optional<FenceService> fencing_;  // made last, because it may log
   ClusterReporter cluster_;
-  PartnerFence partner_fence_;  // a fence that the cluster requested
-  EventSource fence_limit_;
-  AlertBook alert_book_;                   // Pacemaker's alerts; they never reach the engine
-  std::optional<MailboxArbiter> mailbox_;  // for arbiter mailbox
-  std::optional<QuorumArbiter> quorum_;    // for arbiter corosync
-  std::unique_ptr<Fleet> fleet_;           // if configured
+  ClusterFence cluster_fence_;
+  ArbiterService arbiter_;
+  FleetService fleet_;
   std::unique_ptr<StateWriter> writer_;
   bool state_disk_full_ = false;
   std::unique_ptr<ControlServer> server_;
-  PairAlerts pair_alerts_;  // selects the events for alert agents
-  // The last one is active. Earlier ones finish the alerts that they had before a reload.
-  std::vector<std::unique_ptr<AlertAgents>> alert_agents_;
+  AlertService alerts_;
   EventSource wakeup_;
   EventSource reset_;
   heartbeat::LocalHealth health_;

@@ -14,6 +14,7 @@
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
 #include "agent/daemon/connection_mirror.h"
+#include "agent/daemon/log_event.h"
 #include "agent/daemon/pool_storage.h"
 #include "agent/os/process.h"
 #include "agent/reachability/network_watch.h"
@@ -29,7 +30,7 @@ class PoolServices {
   struct Outputs {
     std::function<void(const Event&)> step;
     std::function<void()> timeouts_changed;  // in the configuration
-    std::function<void(Severity, const std::string& kind, const std::string& text)> tell;
+    LogEvent tell;
     ConnectionMirror::Send send_connections;
     ConflictGuard::MayRunOnPartner may_run_on_partner;
   };

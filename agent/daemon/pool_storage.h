@@ -11,6 +11,7 @@
 
 #include "agent/config/agent_config.h"
 #include "agent/core/model/engine_events.h"
+#include "agent/daemon/log_event.h"
 #include "agent/os/process.h"
 #include "agent/storage/conflict_guard.h"
 #include "agent/storage/storage_checker.h"
@@ -25,7 +26,7 @@ class PoolStorage {
  public:
   struct Outputs {
     std::function<void(const Event&)> step;
-    std::function<void(Severity, const std::string& kind, const std::string& text)> tell;
+    LogEvent tell;
     ConflictGuard::MayRunOnPartner may_run_on_partner;
   };
 

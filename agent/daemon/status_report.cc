@@ -1,4 +1,5 @@
-// Builds the answer to `hapair status`.
+#include "agent/daemon/status_report.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -8,15 +9,14 @@
 
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/uncovered.h"
-#include "agent/daemon/agent.h"
 #include "agent/daemon/partner_problem.h"
-#include "agent/health/health.h"
 #include "agent/os/printable.h"
 #include "ccm/config/early_boot_note.h"
 #include "ccm/version/version.h"
 #include "ccm/wire/mailbox_disk.h"
 
 namespace hapair::agent {
+
 namespace {
 
 // The state of the partner's hapaird, as its ccmd reports it.
@@ -83,21 +83,11 @@ void describe_jumps(heartbeat::ClockJump kind, const heartbeat::ClockJumps& jump
   out.set_by_ns(jumps.by.count());
 }
 
-void count_alerts(const AlertBook::Counts& counts, control::v1::ClusterAlertCounters& out) {
-  out.set_recorded(counts.recorded);
-  out.set_repeated(counts.repeated);
-  out.set_routine(counts.routine);
-  out.set_foreign(counts.foreign);
-  out.set_left_out(counts.left_out);
-}
-
-}  // namespace
-
-void Agent::describe_network(const ccm::NetworkSelfLayout& network, const ccm::NetworkConfig& config,
-                             control::v1::NetworkStatus& out) const {
+void describe_network(const ccm::NetworkSelfLayout& network, const ccm::NetworkConfig& config, Instant now,
+                      control::v1::NetworkStatus& out) {
   out.set_name(std::string(ccm::name_in(network.name)));
   out.set_address(std::string(ccm::name_in(network.address)));
-  out.set_state(std::string(ccm::text_of(ccm::state_of(network, clock_->now()))));
+  out.set_state(std::string(ccm::text_of(ccm::state_of(network, now))));
   out.set_is_disk(network.is_disk != 0);
   if (network.disk_error != 0) {
     out.set_send_error(std::string(ccm::text_of(static_cast<ccm::DiskError>(network.disk_error - 1))) +
@@ -127,99 +117,19 @@ void Agent::describe_network(const ccm::NetworkSelfLayout& network, const ccm::N
   }
 }
 
-control::v1::StatusReply Agent::status() {
-  control::v1::StatusReply reply;
-  reply.set_now_ns(ns_of(clock_->now()));
-  reply.set_started_ns(ns_of(started_at_));
-  reply.set_node(config_.pair.node.text());
-  reply.set_partner(config_.pair.partner.text());
-  reply.set_pair(config_.pair.pair.text());
-  reply.set_version(version());
-  reply.set_build(build_id());
-  const NodeReason reason = engine_.node_reason();
-  reply.set_state(std::string(text_of(engine_.node_state())));
-  reply.set_reason(reason.why);
-  reply.set_to_do(reason.to_do);
-  reply.set_state_disk(engine_.record_unwritable() ? "unwritable" : state_disk_full_ ? "full" : "ok");
-  describe_ccm(reply);
-  describe_partner(reply);
-  describe_pools(reply);
-  for (const FenceDeviceConfig& device : config_.fencing.devices) reply.add_fence_devices(device.name);
-  fencing_->describe(reply);
-  reply.set_silence_timeout_ns(std::max(config_.takeover.silence, config_.takeover.hold).count());
-  reply.set_longest_silence_ns(engine_.longest_silence().count());
-  if (engine_.config().policy.fences) reply.set_tie_break_delay_ns(engine_.tie_break_delay().count());
-  if (const auto left = engine_.fences_left(clock_->now())) reply.set_fences_left(*left);
-  if (const auto& last = engine_.last_fence()) {
-    control::v1::FenceStatus& fence = *reply.mutable_last_fence();
-    fence.set_result(std::string(text_of(last->result)));
-    fence.set_device(last->device);
-    fence.set_reason(last->reason);
-    fence.set_took_us(static_cast<std::uint64_t>(last->took.count() / 1000));
-    fence.set_when_ns(fenced_at_ ? ns_of(*fenced_at_) : 0);
-  }
-  if (config_.arbiter == ArbiterKind::pacemaker) {
-    count_alerts(alert_book_.counts(), *reply.mutable_cluster_alerts());
-    reply.set_node_in_cluster(name_in_cluster(config_, config_.pair.node));
-    reply.set_partner_in_cluster(name_in_cluster(config_, config_.pair.partner));
-  }
-  if (partner_fence_.state() != PartnerFence::State::none) {
-    reply.mutable_cluster_fence()->set_state(std::string(text_of(partner_fence_.state())));
-    reply.mutable_cluster_fence()->set_reason(partner_fence_.reason());
-    reply.mutable_cluster_fence()->set_number(partner_fence_.number());
-  }
-  for (const InhibitionReport& report : engine_.inhibitions(clock_->now())) {
-    control::v1::InhibitionStatus& out = *reply.add_inhibitions();
-    out.set_what(std::string(text_of(report.what)));
-    out.set_by(report.inhibition.by);
-    out.set_reason(report.inhibition.reason);
-    out.set_since_wall_us(report.inhibition.since.count() * 1000);
-    if (report.left) out.set_left_ns(report.left->count());
-  }
-  reply.set_arbiter(std::string(text_of(config_.arbiter)));
-  reloader_.describe(*reply.mutable_configuration());
-  if (engine_.standby().own.has(Directive::kStandby)) reply.add_standby(reply.node());
-  if (engine_.standby().partner.has(Directive::kStandby)) reply.add_standby(reply.partner());
-  reply.set_standby_stored(engine_.standby_stored());
-  if (mailbox_) {
-    for (std::string& trouble : mailbox_->troubles()) reply.add_mailbox_troubles(printable_line(trouble));
-  }
-  if (quorum_) {
-    reply.set_quorum(printable_line(quorum_->text()));
-    for (std::string& trouble : quorum_->troubles()) reply.add_quorum_troubles(printable_line(trouble));
-  }
-  if (server_) *reply.mutable_control() = server_->counters();
-  *reply.mutable_tally() = tally_;
-  HealthFacts facts{faults_, files_.problem(), config_.takeover.automatic, engine_.partner()};
-  for (const Conflict& conflict : pools_.storage().conflicts()) facts.conflicts.push_back(conflict.text);
-  for (const VolatileCache& cache : pools_.storage().volatile_caches()) facts.volatile_caches.push_back(cache.text);
-  facts.partner_stays_off = fencing_->partner_stays_off();
-  *reply.mutable_health() = assess_health(reply, facts);
-  for (const Uncovered& each : uncovered_failures(config_)) {
-    control::v1::UncoveredFailure& failure = *reply.mutable_health()->add_uncovered();
-    failure.set_kind(std::string(text_of(each.kind)));
-    failure.set_failure(each.failure);
-    failure.set_remedy(each.remedy);
-  }
-  return reply;
-}
+}  // namespace
 
-control::v1::RailsReply Agent::rails() {
-  control::v1::RailsReply reply;
-  if (const auto self = link_.own_ccm()) reply.set_ccm(&*self, sizeof *self);
-  return reply;
-}
-
-void Agent::describe_ccm(control::v1::StatusReply& reply) const {
+void describe_ccm(const PartnerLink& link, const AgentConfig& config, const std::string& ccm_problem, Instant now,
+                  control::v1::StatusReply& reply) {
   control::v1::CcmStatus& ccm = *reply.mutable_ccm();
-  const auto self = link_.own_ccm();
-  ccm.set_running(ccm_problem_.empty() && self.has_value());
-  ccm.set_problem(ccm_problem_);
-  if (const auto note = ccm::read_early_boot_note(config_.pair.run_dir)) {
+  const auto self = link.own_ccm();
+  ccm.set_running(ccm_problem.empty() && self.has_value());
+  ccm.set_problem(ccm_problem);
+  if (const auto note = ccm::read_early_boot_note(config.pair.run_dir)) {
     for (const std::string& problem : note->problems) ccm.add_early_boot_problems(printable_line(problem));
   }
   if (!self) return;
-  ccm.set_version(printable_line(link_.ccm_version()));
+  ccm.set_version(printable_line(link.ccm_version()));
   ccm.set_refused_config((self->trouble & ccm::kTroubleCcmConfig) != 0);
   ccm.set_incarnation(self->incarnation);
   ccm.set_boot_id(BootId{self->boot_id}.text());
@@ -239,17 +149,17 @@ void Agent::describe_ccm(control::v1::StatusReply& reply) const {
     out.set_errors(rail.errors);
     out.set_last_error(std::string(ccm::text_of(static_cast<ccm::FabricError>(rail.last_error))));
     describe_round_trips(rail, out);
-    describe_times(link_.beat_times().rail(i), out);
+    describe_times(link.beat_times().rail(i), out);
     out.set_unanswered(rail.unanswered);
     out.set_turned_away(rail.turned_away + rail.ports_turned_away);
     out.set_late(static_cast<ccm::HandshakeState>(rail.handshake) == ccm::HandshakeState::connected &&
-                 link_.watch().rail_late(RailId(i)));
-    out.set_one_way(ccm::is_one_way(rail, clock_->now()));
+                 link.watch().rail_late(RailId(i)));
+    out.set_one_way(ccm::is_one_way(rail, now));
   }
-  for (std::size_t i = 0; i < std::min<std::size_t>(self->network_count, config_.pair.networks.size()); ++i) {
+  for (std::size_t i = 0; i < std::min<std::size_t>(self->network_count, config.pair.networks.size()); ++i) {
     control::v1::NetworkStatus& network = *ccm.add_networks();
-    describe_network(self->networks.at(i), config_.pair.networks[i], network);
-    describe_times(link_.beat_times().network(i), network);
+    describe_network(self->networks.at(i), config.pair.networks[i], now, network);
+    describe_times(link.beat_times().network(i), network);
   }
   describe_watchdog(self->watchdog, ccm);
   ccm.set_beat_cost_ns(self->beat_cost_ns);
@@ -260,17 +170,21 @@ void Agent::describe_ccm(control::v1::StatusReply& reply) const {
   ccm.set_refused_malformed(self->refused_malformed);
 }
 
-void Agent::describe_partner(control::v1::StatusReply& reply) const {
-  const heartbeat::Strain& strain = health_.strain();
+void describe_local_health(const heartbeat::Strain& strain, const heartbeat::ClockWatch& clocks,
+                           control::v1::StatusReply& reply) {
   reply.mutable_local_health()->set_cause(std::string(heartbeat::text_of(strain.cause)));
   reply.mutable_local_health()->set_factor(static_cast<std::uint32_t>(strain.factor));
   reply.mutable_local_health()->set_fact(strain.fact);
   for (const heartbeat::ClockJump kind : {heartbeat::ClockJump::wall_clock_set, heartbeat::ClockJump::suspended}) {
-    describe_jumps(kind, clocks_.jumps(kind), *reply.mutable_local_health());
+    describe_jumps(kind, clocks.jumps(kind), *reply.mutable_local_health());
   }
+}
+
+void describe_partner(const Engine& engine, const PartnerLink& link, const AgentConfig& config,
+                      control::v1::StatusReply& reply) {
   control::v1::PartnerStatus& partner = *reply.mutable_partner_status();
-  const heartbeat::Assessment& assessment = engine_.assessment();
-  const heartbeat::PartnerWatch& watch = link_.watch();
+  const heartbeat::Assessment& assessment = engine.assessment();
+  const heartbeat::PartnerWatch& watch = link.watch();
   partner.set_verdict(std::string(heartbeat::text_of(assessment.verdict)));
   partner.set_since_ns(ns_of(assessment.since));
   for (const heartbeat::Evidence& evidence : assessment.because) {
@@ -279,7 +193,7 @@ void Agent::describe_partner(control::v1::StatusReply& reply) const {
     out.set_channel(evidence.channel);
     out.set_fact(evidence.fact);
   }
-  if (const auto self = link_.own_ccm()) {
+  if (const auto self = link.own_ccm()) {
     partner.set_version(printable_line(std::string(ccm::name_in(self->partner_software))));
   }
   partner.set_problem(partner_problem(watch));
@@ -287,9 +201,9 @@ void Agent::describe_partner(control::v1::StatusReply& reply) const {
   describe_limit("rails", watch.rail_detector(), *partner.add_limits());
   describe_limit("CCM", watch.ccm_detector(), *partner.add_limits());
   describe_limit("agent", watch.agent_detector(), *partner.add_limits());
-  for (std::size_t i = 0; i < config_.pair.networks.size(); ++i) {
+  for (std::size_t i = 0; i < config.pair.networks.size(); ++i) {
     if (const heartbeat::Detector* detector = watch.network_detector(NetworkId(i))) {
-      describe_limit(config_.pair.networks[i].title(), *detector, *partner.add_limits());
+      describe_limit(config.pair.networks[i].title(), *detector, *partner.add_limits());
     }
   }
   for (const heartbeat::WatchedClient& client : watch.clients().clients()) {
@@ -310,16 +224,17 @@ void Agent::describe_partner(control::v1::StatusReply& reply) const {
     partner.set_incarnation(page->incarnation.value());
     partner.set_agent(agent_word(*page, watch.agent_detector().silent()));
   }
-  if (const auto& view = engine_.partner()) {
+  if (const auto& view = engine.partner()) {
     partner.set_node_state(std::string(text_of(view->node_state)));
-    reply.set_configuration_differs(view->config_hash != engine_.config().shared_config_hash);
+    reply.set_configuration_differs(view->config_hash != engine.config().shared_config_hash);
   }
 }
 
-void Agent::describe_pools(control::v1::StatusReply& reply) const {
-  for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
-    const PoolConfig& config = config_.pools[i];
-    const PoolReport report = engine_.pool_report(i);
+void describe_pools(const Engine& engine, const std::vector<PoolConfig>& pools, const ConnectionMirror& connections,
+                    control::v1::StatusReply& reply) {
+  for (PoolIndex i = 0; i < pools.size(); ++i) {
+    const PoolConfig& config = pools[i];
+    const PoolReport report = engine.pool_report(i);
     control::v1::PoolStatus& pool = *reply.add_pools();
     pool.set_name(config.name.text());
     pool.set_home(config.home.text());
@@ -346,13 +261,13 @@ void Agent::describe_pools(control::v1::StatusReply& reply) const {
     pool.set_pinned_to(report.pinned_to.text());
     pool.set_settings_stored(report.directive_stored);
     pool.set_configuration_differs(report.differs);
-    pool.set_failed_on_partner(report.partner_state && engine_.partner()->pools[i].failed_there);
+    pool.set_failed_on_partner(report.partner_state && engine.partner()->pools[i].failed_there);
     pool.set_storage_holder(report.holder);
     pool.set_checking_storage(report.checking_storage);
     pool.set_in_use_on_partner(report.in_use_on_partner);
     pool.set_may_run_on_partner(report.may_run_on_partner);
     for (std::size_t r = 0; r < config.resources.size(); ++r) {
-      const ResourceStatus& status = engine_.sequence(i).status(r);
+      const ResourceStatus& status = engine.sequence(i).status(r);
       control::v1::ResourceStatus& resource = *pool.add_resources();
       resource.set_name(config.resources[r].name);
       resource.set_type(config.resources[r].type);
@@ -366,10 +281,60 @@ void Agent::describe_pools(control::v1::StatusReply& reply) const {
       resource.set_restarts(static_cast<std::uint32_t>(status.restarts_used));
       resource.set_unusable(status.unusable);
       resource.set_stray(status.stray);
-      resource.set_unmonitored(config.resources[r].monitor_interval == Duration{} || !engine_.sequence(i).watched());
-      resource.set_connections(static_cast<std::uint32_t>(pools_.connections().count(config.resources[r])));
+      resource.set_unmonitored(config.resources[r].monitor_interval == Duration{} || !engine.sequence(i).watched());
+      resource.set_connections(static_cast<std::uint32_t>(connections.count(config.resources[r])));
       resource.set_last_output(status.last.output);
     }
+  }
+}
+
+void describe_node(const Engine& engine, const AgentConfig& config, Instant now, control::v1::StatusReply& reply) {
+  reply.set_now_ns(ns_of(now));
+  reply.set_node(config.pair.node.text());
+  reply.set_partner(config.pair.partner.text());
+  reply.set_pair(config.pair.pair.text());
+  reply.set_version(version());
+  reply.set_build(build_id());
+  const NodeReason reason = engine.node_reason();
+  reply.set_state(std::string(text_of(engine.node_state())));
+  reply.set_reason(reason.why);
+  reply.set_to_do(reason.to_do);
+  for (const FenceDeviceConfig& device : config.fencing.devices) reply.add_fence_devices(device.name);
+  reply.set_silence_timeout_ns(std::max(config.takeover.silence, config.takeover.hold).count());
+  reply.set_longest_silence_ns(engine.longest_silence().count());
+  if (engine.config().policy.fences) reply.set_tie_break_delay_ns(engine.tie_break_delay().count());
+  if (const auto left = engine.fences_left(now)) reply.set_fences_left(*left);
+  if (const auto& last = engine.last_fence()) {
+    control::v1::FenceStatus& fence = *reply.mutable_last_fence();
+    fence.set_result(std::string(text_of(last->result)));
+    fence.set_device(last->device);
+    fence.set_reason(last->reason);
+    fence.set_took_us(static_cast<std::uint64_t>(last->took.count() / 1000));
+  }
+  for (const InhibitionReport& report : engine.inhibitions(now)) {
+    control::v1::InhibitionStatus& out = *reply.add_inhibitions();
+    out.set_what(std::string(text_of(report.what)));
+    out.set_by(report.inhibition.by);
+    out.set_reason(report.inhibition.reason);
+    out.set_since_wall_us(report.inhibition.since.count() * 1000);
+    if (report.left) out.set_left_ns(report.left->count());
+  }
+  reply.set_arbiter(std::string(text_of(config.arbiter)));
+  if (engine.standby().own.has(Directive::kStandby)) reply.add_standby(reply.node());
+  if (engine.standby().partner.has(Directive::kStandby)) reply.add_standby(reply.partner());
+  reply.set_standby_stored(engine.standby_stored());
+  if (config.arbiter == ArbiterKind::pacemaker) {
+    reply.set_node_in_cluster(name_in_cluster(config, config.pair.node));
+    reply.set_partner_in_cluster(name_in_cluster(config, config.pair.partner));
+  }
+}
+
+void describe_uncovered(const AgentConfig& config, control::v1::StatusReply& reply) {
+  for (const Uncovered& each : uncovered_failures(config)) {
+    control::v1::UncoveredFailure& failure = *reply.mutable_health()->add_uncovered();
+    failure.set_kind(std::string(text_of(each.kind)));
+    failure.set_failure(each.failure);
+    failure.set_remedy(each.remedy);
   }
 }
 

@@ -1,12 +1,12 @@
-// Reports this node to the fleet, and builds the answer to `hapair fleet`.
+#include "agent/daemon/fleet_service.h"
+
 #include <utility>
 
-#include "agent/daemon/agent.h"
-
 namespace hapair::agent {
+
 namespace {
 
-void describe_node(const FleetRow& row, control::v1::FleetNode& out) {
+void describe_row(const FleetRow& row, control::v1::FleetNode& out) {
   const FleetReport& report = row.report;
   out.set_pair(report.pair.text());
   out.set_node(report.node.text());
@@ -29,18 +29,18 @@ void describe_node(const FleetRow& row, control::v1::FleetNode& out) {
 
 }  // namespace
 
-void Agent::start_fleet() {
+void FleetService::start(const LogEvent& log_event) {
   if (!config_.corosync.fleet) return;
   if (!Fleet::is_built()) {
-    tell(Severity::warning, "fleet-left-out",
-         "corosync.fleet is true, but this hapaird was built without Corosync's libraries; install libcpg-dev and "
-         "libcmap-dev and rebuild it");
+    log_event(Severity::warning, "fleet-left-out",
+              "corosync.fleet is true, but this hapaird was built without Corosync's libraries; install libcpg-dev and "
+              "libcmap-dev and rebuild it");
     return;
   }
   fleet_ = std::make_unique<Fleet>(config_.corosync.group);
 }
 
-void Agent::tell_fleet() {
+void FleetService::publish() {
   if (!fleet_) return;
   FleetReport report{.pair = config_.pair.pair,
                      .node = config_.pair.node,
@@ -52,12 +52,12 @@ void Agent::tell_fleet() {
     const PoolReport pool = engine_.pool_report(i);
     report.pools.push_back({config_.pools[i].name, pool.owner, std::string(text_of(pool.state)), pool.epoch});
   }
-  fleet_->publish(std::move(report), clock_->now());
+  fleet_->publish(std::move(report), clock_.now());
 }
 
-control::v1::FleetReply Agent::fleet() {
+control::v1::FleetReply FleetService::describe() {
   control::v1::FleetReply reply;
-  const Instant now = clock_->now();
+  const Instant now = clock_.now();
   reply.set_pair(config_.pair.pair.text());
   reply.set_node(config_.pair.node.text());
   reply.set_now_ns(ns_of(now));
@@ -76,7 +76,7 @@ control::v1::FleetReply Agent::fleet() {
   reply.set_problem(view.problem);
   reply.set_keys_problem(view.keys_problem);
   reply.set_members(static_cast<std::uint32_t>(view.members));
-  for (const FleetRow& row : view.rows) describe_node(row, *reply.add_nodes());
+  for (const FleetRow& row : view.rows) describe_row(row, *reply.add_nodes());
   // While this node is disconnected, only the reason needs attention.
   if (view.connected) {
     for (std::string& sentence : fleet_attention(view.rows, now)) reply.add_attention(std::move(sentence));

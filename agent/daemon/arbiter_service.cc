@@ -1,0 +1,62 @@
+#include "agent/daemon/arbiter_service.h"
+
+#include <utility>
+
+#include "agent/os/printable.h"
+
+namespace hapair::agent {
+
+ArbiterService::ArbiterService(sd_event* loop, const Clock& clock, const AgentConfig& config, const Engine& engine,
+                               MailboxArbiter::Parts parts, std::function<void(const Event&)> step, LogEvent log_event)
+    : step_(std::move(step)) {
+  if (config.arbiter == ArbiterKind::mailbox) {
+    mailbox_.emplace(loop, config, std::move(parts), step_,
+                     [&engine](PoolIndex pool) -> const std::optional<ccm::OwnershipDecision>& {
+                       return engine.lease_decision(pool);
+                     });
+  } else if (config.arbiter == ArbiterKind::corosync) {
+    auto trouble = [log = std::move(log_event)](const std::string& sentence) {
+      if (!sentence.empty()) return log(Severity::warning, "corosync-trouble", sentence);
+      log(Severity::notice, "corosync-well", "Corosync is healthy and all votes are present");
+    };
+    quorum_.emplace(loop, clock, config, parts.life,
+                    QuorumArbiter::Events{.step = step_, .trouble = std::move(trouble)});
+  }
+}
+
+void ArbiterService::run(const RunBallot& ballot) {
+  if (mailbox_) mailbox_->run(ballot);
+}
+
+void ArbiterService::read_ownership(PoolIndex pool) {
+  if (mailbox_) mailbox_->look(pool);
+}
+
+void ArbiterService::check_quorum() {
+  if (quorum_) quorum_->look();
+}
+
+void ArbiterService::watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) {
+  if (mailbox_) return mailbox_->watchdog_changed(standing, fed_until);
+  if (quorum_) return quorum_->watchdog_changed(standing, fed_until);
+  // The engine ends a deadline that an earlier hapaird set, and can use the watchdog to reset this node.
+  step_(LeasePreconditions{
+      .watchdog = standing.armed, .bound = standing.bound, .fed_until = fed_until, .mailbox = 0, .problem = {}});
+}
+
+void ArbiterService::poll() {
+  if (mailbox_) mailbox_->look_for_areas();
+  if (quorum_) quorum_->look_at_watch();
+}
+
+void ArbiterService::describe(control::v1::StatusReply& reply) {
+  if (mailbox_) {
+    for (std::string& trouble : mailbox_->troubles()) reply.add_mailbox_troubles(printable_line(trouble));
+  }
+  if (quorum_) {
+    reply.set_quorum(printable_line(quorum_->text()));
+    for (std::string& trouble : quorum_->troubles()) reply.add_quorum_troubles(printable_line(trouble));
+  }
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,36 @@
+// The I/O of the configured lease arbiter: the mailbox disks, Corosync, or none.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "agent/config/agent_config.h"
+#include "agent/core/engine.h"
+#include "agent/corosync/quorum_arbiter.h"
+#include "agent/daemon/log_event.h"
+#include "agent/mailbox/mailbox_arbiter.h"
+#include "proto/control.pb.h"
+
+namespace hapair::agent {
+
+class ArbiterService {
+ public:
+  // The references outlive this.
+  ArbiterService(sd_event* loop, const Clock& clock, const AgentConfig& config, const Engine& engine,
+                 MailboxArbiter::Parts parts, std::function<void(const Event&)> step, LogEvent log_event);
+
+  void run(const RunBallot& ballot);
+  void read_ownership(PoolIndex pool);
+  void check_quorum();
+  void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until);
+  // Called every second.
+  void poll();
+  void describe(control::v1::StatusReply& reply);
+
+ private:
+  std::function<void(const Event&)> step_;
+  std::optional<MailboxArbiter> mailbox_;
+  std::optional<QuorumArbiter> quorum_;
+};
+
+}  // namespace hapair::agent
