@@ -9,7 +9,10 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/core/model/event_kinds.h"
 #include "agent/core/model/transitions.h"
+#include "ccm/base/enum_text.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::agent {
 namespace {
@@ -70,12 +73,13 @@ void PairAlerts::know(const std::vector<FenceDeviceConfig>& devices) {
 }
 
 std::optional<ClusterAlert> PairAlerts::take(const Record& record) {
-  if (record.kind == "verdict") return take_verdict(record);
-  if (record.kind == "fence-confirmed" || record.kind == "fence-failed") return take_fence(record);
-  if (record.kind == "pool-serving" || record.kind == "pool-state") return take_pool(record);
-  if (record.kind == "resource-failed" || record.kind == "resource-restarting") return take_resource(record);
-  if (record.kind == "resource-unusable") return take_resource(record);
-  if (record.kind == "resource-stray") {
+  if (record.kind == event_kind::kVerdict) return take_verdict(record);
+  if (record.kind == event_kind::kFenceConfirmed || record.kind == event_kind::kFenceFailed) return take_fence(record);
+  if (record.kind == event_kind::kPoolServing || record.kind == event_kind::kPoolState) return take_pool(record);
+  if (record.kind == event_kind::kResourceFailed || record.kind == event_kind::kResourceRestarting)
+    return take_resource(record);
+  if (record.kind == event_kind::kResourceUnusable) return take_resource(record);
+  if (record.kind == event_kind::kResourceStray) {
     // As Pacemaker reports a probe that finds a resource running where it should be stopped.
     ClusterAlert alert = resource_alert(record.pool.text() + "/" + field_of(record, "resource"), "monitor", kOk);
     alert.target_rc = kNotRunning;
@@ -88,15 +92,16 @@ std::optional<ClusterAlert> PairAlerts::take(const Record& record) {
 // Other verdicts show that it is alive, or say nothing about that.
 std::optional<ClusterAlert> PairAlerts::take_verdict(const Record& record) {
   const std::string verdict = field_of(record, "verdict");
-  const bool lost = verdict == "unreachable" || verdict == "hung" || verdict == "panicked" || verdict == "rebooted";
-  if ((!lost && verdict != "alive") || lost == lost_) return std::nullopt;
+  const bool lost = verdict == heartbeat::Verdict::unreachable || verdict == heartbeat::Verdict::hung ||
+                    verdict == heartbeat::Verdict::panicked || verdict == heartbeat::Verdict::rebooted;
+  if ((!lost && verdict != heartbeat::Verdict::alive) || lost == lost_) return std::nullopt;
   lost_ = lost;
   return ClusterAlert{
       .kind = Kind::node, .node = partner_.text(), .task = "", .desc = lost ? "lost" : "member", .resource = ""};
 }
 
 ClusterAlert PairAlerts::take_fence(const Record& record) const {
-  const bool confirmed = record.kind == "fence-confirmed";
+  const bool confirmed = record.kind == event_kind::kFenceConfirmed;
   const std::string device = field_of(record, "device");
   const auto action = actions_.find(device);
   ClusterAlert alert{.kind = Kind::fencing,
@@ -116,7 +121,7 @@ std::optional<ClusterAlert> PairAlerts::take_pool(const Record& record) {
   const std::string pool = record.pool.text();
   const auto known = runs_.find(record.pool);
   const bool runs = known != runs_.end() && known->second;
-  if (record.kind == "pool-serving") {
+  if (record.kind == event_kind::kPoolServing) {
     const bool found = known == runs_.end() && field_of(record, "permit") == "held";
     runs_[record.pool] = true;
     if (runs || found) return std::nullopt;
@@ -136,7 +141,7 @@ std::optional<ClusterAlert> PairAlerts::take_pool(const Record& record) {
 }
 
 ClusterAlert PairAlerts::take_resource(const Record& record) const {
-  const bool restarts = record.kind == "resource-restarting";
+  const bool restarts = record.kind == event_kind::kResourceRestarting;
   const std::string action = field_of(record, "action");
   const bool not_running = restarts && field_of(record, "outcome") == text_of(ActionOutcome::not_running);
   ClusterAlert alert =

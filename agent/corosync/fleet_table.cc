@@ -6,6 +6,9 @@
 #include <map>
 #include <tuple>
 
+#include "agent/core/model/transitions.h"
+#include "ccm/base/enum_text.h"
+
 namespace hapair::agent {
 namespace {
 
@@ -42,7 +45,7 @@ void tell_pools(Rows pair, std::vector<std::string>& out) {
     if (row.lost_since) continue;
     for (const FleetPool& pool : row.report.pools) {
       auto& of_pool = servers[pool.name];
-      if (pool.state == "serving") of_pool.push_back(row.report.node.text());
+      if (pool.state == PoolState::serving) of_pool.push_back(row.report.node.text());
     }
   }
   for (const auto& [pool, nodes] : servers) {

@@ -12,6 +12,7 @@
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
 #include "agent/config/programs_missing.h"
+#include "agent/core/model/event_kinds.h"
 #include "agent/daemon/engine_config.h"
 #include "agent/daemon/partner_problem.h"
 #include "agent/daemon/status_report.h"
@@ -517,7 +518,7 @@ CommandReply Agent::drill(const DrillNote& note) {
 }
 
 void Agent::log(Record record) {
-  if (record.kind == "fence-confirmed" || record.kind == "fence-failed") fenced_at_ = record.when;
+  if (record.kind == event_kind::kFenceConfirmed || record.kind == event_kind::kFenceFailed) fenced_at_ = record.when;
   const LoggedRecord& kept = log_->append(std::move(record));
   const control::v1::RecordEntry entry = entry_of(kept);
   count_record(entry, tally_);

@@ -5,7 +5,9 @@
 #include <string>
 #include <string_view>
 
+#include "agent/core/model/model.h"
 #include "agent/render/record_text.h"
+#include "ccm/base/enum_text.h"
 
 namespace hapair::dashboard {
 namespace {
@@ -13,8 +15,8 @@ namespace {
 using control::v1::RecordEntry;
 
 int weight_of(std::string_view severity) {
-  if (severity == "error") return 2;
-  return severity == "warning" ? 1 : 0;
+  if (severity == agent::Severity::error) return 2;
+  return severity == agent::Severity::warning ? 1 : 0;
 }
 
 }  // namespace

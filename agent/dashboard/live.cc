@@ -10,6 +10,9 @@
 #include "agent/dashboard/decisions.h"
 #include "agent/render/otherwise.h"
 #include "ccm/base/check.h"
+#include "ccm/base/enum_text.h"
+#include "ccm/wire/names.h"
+#include "ccm/wire/observation.h"
 
 namespace hapair::dashboard {
 namespace {
@@ -205,10 +208,10 @@ void Live::sample(const control::v1::StatusReply& status) {
     trips[name] = well && round_trip_ns > 0 ? cli::Json(round_trip_ns) : cli::Json(nullptr);
   };
   for (const auto& rail : status.ccm().rails()) {
-    note("rail " + rail.name(), rail.handshake() == "connected", rail.round_trip_ns());
+    note("rail " + rail.name(), rail.handshake() == ccm::HandshakeState::connected, rail.round_trip_ns());
   }
   for (const auto& network : status.ccm().networks()) {
-    note("network " + network.name(), network.state() == "beats", network.round_trip_ns());
+    note("network " + network.name(), network.state() == ccm::NetworkState::beats, network.round_trip_ns());
   }
   samples_.push_back({{"now_ns", status.now_ns()},
                       {"suspicion", status.partner_status().suspicion()},

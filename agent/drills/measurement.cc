@@ -12,6 +12,10 @@
 #include <string_view>
 #include <tuple>
 
+#include "agent/core/model/event_kinds.h"
+#include "ccm/base/enum_text.h"
+#include "heartbeat/verdict.h"
+
 namespace hapair::drills {
 namespace {
 
@@ -114,9 +118,9 @@ class Measurement {
   [[nodiscard]] std::optional<std::int64_t> evidence_of(const Entry& verdict) const {
     std::optional<std::int64_t> found;
     for (const Entry& entry : entries_) {
-      const bool counts = entry.node == node_ && entry.kind() == "evidence" && entry.at_ns >= seen_->fault_ns &&
-                          entry.at_ns <= verdict.at_ns;
-      if (counts && (!found || verdict.field("verdict") == "unreachable")) found = entry.at_ns;
+      const bool counts = entry.node == node_ && entry.kind() == event_kind::kEvidence &&
+                          entry.at_ns >= seen_->fault_ns && entry.at_ns <= verdict.at_ns;
+      if (counts && (!found || verdict.field("verdict") == heartbeat::Verdict::unreachable)) found = entry.at_ns;
     }
     return found;
   }
@@ -126,14 +130,15 @@ class Measurement {
     constexpr std::int64_t kBriefNs = 1'000'000'000;
     const std::string word = verdict.field("verdict");
     if (word != "hung" && word != "unreachable" && word != "interconnect-lost") return false;
-    const Entry* back =
-        first(node_, "verdict", [](const Entry& entry) { return entry.field("verdict") == "alive"; }, verdict.at_ns);
+    const Entry* back = first(
+        node_, "verdict", [](const Entry& entry) { return entry.field("verdict") == heartbeat::Verdict::alive; },
+        verdict.at_ns);
     return back != nullptr && back->at_ns - verdict.at_ns < kBriefNs;
   }
 
   void tell_detection(Json& figures) {
     const auto unwell = [this](const Entry& entry) {
-      return entry.field("verdict") != "alive" && !brief_silence(entry);
+      return entry.field("verdict") != heartbeat::Verdict::alive && !brief_silence(entry);
     };
     const auto meant = [this](const Entry& entry) { return expects(*fault_, entry.field("verdict")); };
     const Entry* verdict = first(node_, "verdict", meant, seen_->fault_ns);
@@ -171,8 +176,8 @@ class Measurement {
       moved.push_back(std::move(row));
     }
     for (const Entry& entry : entries_) {
-      const bool started = entry.kind() == "resource-started";
-      if (entry.at_ns < seen_->fault_ns || (!started && entry.kind() != "resource-stopped")) continue;
+      const bool started = entry.kind() == event_kind::kResourceStarted;
+      if (entry.at_ns < seen_->fault_ns || (!started && entry.kind() != event_kind::kResourceStopped)) continue;
       const double took_ms = std::strtod(entry.field("took_ms").c_str(), nullptr);
       phase(fmt::format("{} {}/{}", started ? "start" : "stop", entry.pool(), entry.field("resource")), entry.node,
             entry.at_ns - static_cast<std::int64_t>(took_ms * 1e6), entry.at_ns);

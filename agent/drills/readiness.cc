@@ -8,6 +8,8 @@
 #include "agent/config/limits.h"
 #include "agent/drills/json_fields.h"
 #include "agent/resources/resource_call.h"
+#include "ccm/base/enum_text.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::drills {
 namespace {
@@ -40,7 +42,7 @@ void look_at_node(const Json& status, std::vector<Point>& points) {
   const std::string partner = text(status, "partner");
   const Json seen = status.value("partner_status", Json::object());
   const std::string verdict = seen.is_object() ? text(seen, "verdict") : "";
-  add(points, fmt::format("{} sees {} as alive", node, partner), verdict == "alive",
+  add(points, fmt::format("{} sees {} as alive", node, partner), verdict == heartbeat::Verdict::alive,
       fmt::format("{} sees {} as {}; wait until it is alive, or run hapair status", node, partner,
                   verdict.empty() ? "unknown" : verdict));
   const Json ccm = status.value("ccm", Json::object());

@@ -9,8 +9,11 @@
 #include <utility>
 #include <vector>
 
+#include "agent/core/model/transitions.h"
 #include "agent/drills/json_fields.h"
 #include "agent/drills/setting.h"
+#include "ccm/base/enum_text.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::drills {
 namespace {
@@ -68,7 +71,7 @@ bool Recovery::look() {
   silent_since_.reset();
   if (!status.value("inhibitions", Json::array()).empty()) return true;
   const Json partner = status.value("partner_status", Json::object());
-  if (!partner.is_object() || text(partner, "verdict") != "alive") {
+  if (!partner.is_object() || text(partner, "verdict") != heartbeat::Verdict::alive) {
     alive_since_.reset();
     if (!may_be_fencing(status)) give_power(status);
     return false;
@@ -119,7 +122,7 @@ std::expected<void, std::string> send_pools_home(const cli::Common& common, cons
     for (const Json& pool : comes ? Json::array() : status.value("pools", Json::array())) {
       const std::string state = text(pool, "state");
       if (text(pool, "home") != partner) continue;
-      if (state == "serving") served.push_back(text(pool, "name"));
+      if (state == agent::PoolState::serving) served.push_back(text(pool, "name"));
       comes |= is_one_of(state, {"requesting", "claiming", "fencing", "acquiring", "starting"});
     }
     if (!comes && served.empty()) return {};

@@ -7,8 +7,10 @@
 #include <optional>
 #include <string_view>
 
+#include "agent/core/model/model.h"
 #include "agent/drills/json_fields.h"
 #include "agent/drills/report.h"
+#include "ccm/base/enum_text.h"
 
 namespace hapair::drills {
 namespace {
@@ -262,7 +264,7 @@ std::string records_of(const Json& marks) {
     out += fmt::format(
         "<tr><td class=\"n\">{:+.1f}</td><td class=\"k\">{}</td><td class=\"k\">{}</td><td{}>{}</td></tr>\n",
         number(mark, "ms").value_or(0), escaped(text(mark, "node")), escaped(text(mark, "kind")),
-        severity == "error" ? " class=\"not\"" : "", escaped(text(mark, "text")));
+        severity == agent::Severity::error ? " class=\"not\"" : "", escaped(text(mark, "text")));
   }
   return out + "</table>\n";
 }

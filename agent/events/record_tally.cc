@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/core/model/event_kinds.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/ownership/permit.h"
 #include "agent/events/histogram.h"
@@ -69,7 +70,9 @@ void count_decision(const RecordEntry& record, Tally& tally) {
   if (record.decision() <= tally.last_decision()) return;
   tally.set_last_decision(record.decision());
   const std::string_view event = field_of(record, "event");
-  count(*tally.mutable_decisions(), record.kind() == "evidence" ? "verdict" : !event.empty() ? event : record.kind());
+  count(*tally.mutable_decisions(), record.kind() == event_kind::kEvidence ? "verdict"
+                                    : !event.empty()                       ? event
+                                                                           : record.kind());
 }
 
 void count_step(bool failover, const std::string& name, Duration took, Tally& tally) {
@@ -90,20 +93,20 @@ void count_record(const RecordEntry& record, Tally& tally) {
   count_decision(record, tally);
   const std::string& kind = record.kind();
   if (std::ranges::find(kRefusalKinds, kind) != kRefusalKinds.end()) count(*tally.mutable_refusals(), kind);
-  if (kind == "verdict") count(*tally.mutable_verdicts(), field_of(record, "verdict"));
-  if (kind == "evidence") {
+  if (kind == event_kind::kVerdict) count(*tally.mutable_verdicts(), field_of(record, "verdict"));
+  if (kind == event_kind::kEvidence) {
     const std::string_view channel = field_of(record, "channel");
     count(*tally.mutable_evidence(), channel.substr(0, channel.find(' ')));
   }
-  if (kind == "permit") count(*pool_in(tally, record.pool()).mutable_permits(), field_of(record, "permit"));
-  if (kind == "fence-confirmed" || kind == "fence-failed") {
+  if (kind == event_kind::kPermit) count(*pool_in(tally, record.pool()).mutable_permits(), field_of(record, "permit"));
+  if (kind == event_kind::kFenceConfirmed || kind == event_kind::kFenceFailed) {
     count(*fence_in(tally, field_of(record, "device")).mutable_results(), field_of(record, "result"));
   }
   note_failover(record, tally);
 }
 
 void note_failover(const RecordEntry& record, Tally& tally) {
-  if (record.kind() != "pool-serving" || !is_failover(field_of(record, "permit"))) return;
+  if (record.kind() != event_kind::kPoolServing || !is_failover(field_of(record, "permit"))) return;
   pool_in(tally, record.pool()).set_failover_wall_us(record.wall_us());
 }
 
@@ -114,9 +117,9 @@ StepTimes::Way& StepTimes::way_of(const std::string& pool) {
 }
 
 void StepTimes::follow(const RecordEntry& record, Tally& tally) {
-  if (record.kind() == "evidence" || record.kind() == "verdict") return note_verdict(record);
-  if (record.kind() == "pool-state") return follow_pool(record);
-  if (record.kind() != "pool-serving") return;
+  if (record.kind() == event_kind::kEvidence || record.kind() == event_kind::kVerdict) return note_verdict(record);
+  if (record.kind() == event_kind::kPoolState) return follow_pool(record);
+  if (record.kind() != event_kind::kPoolServing) return;
   const std::vector<Step> steps = std::exchange(way_of(record.pool()).steps, {});
   const std::string_view permit = field_of(record, "permit");
   if (steps.empty() || permit == text_of(PermitKind::held)) return;  // not a takeover

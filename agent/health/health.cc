@@ -8,6 +8,14 @@
 #include <set>
 #include <vector>
 
+#include "agent/config/pool_config.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/core/model/transitions.h"
+#include "ccm/base/enum_text.h"
+#include "ccm/wire/names.h"
+#include "ccm/wire/observation.h"
+#include "heartbeat/verdict.h"
+
 namespace hapair::agent {
 namespace {
 
@@ -49,8 +57,8 @@ Taker own_taker(const StatusReply& status, const HealthFacts& facts) {
               .has_devices = !status.fence_devices().empty(),
               .file_detail = facts.file_problem};
   const bool manual =
-      status.arbiter() != "pacemaker" && (!facts.automatic_takeover || has_inhibition(status, "takeover"));
-  taker.policy_obstacle = status.state() == "offline"                            ? "it is offline: " + status.reason()
+      status.arbiter() != ArbiterKind::pacemaker && (!facts.automatic_takeover || has_inhibition(status, "takeover"));
+  taker.policy_obstacle = status.state() == NodeState::offline                   ? "it is offline: " + status.reason()
                           : std::ranges::count(status.standby(), taker.name) > 0 ? "it is in standby"
                           : manual                                               ? "automatic takeover is disabled"
                                                                                  : "";
@@ -60,7 +68,8 @@ Taker own_taker(const StatusReply& status, const HealthFacts& facts) {
   }
   for (const PoolStatus& pool : status.pools()) {
     const bool disk_missing = (facts.faults.missing_disks >> taker.pools.size() & 1U) != 0;
-    taker.pools.push_back({pool.partner_state() == "serving", pool.armed(), own_pool_obstacle(pool, disk_missing)});
+    taker.pools.push_back(
+        {pool.partner_state() == PoolState::serving, pool.armed(), own_pool_obstacle(pool, disk_missing)});
   }
   return taker;
 }
@@ -68,11 +77,12 @@ Taker own_taker(const StatusReply& status, const HealthFacts& facts) {
 Taker partner_taker(const StatusReply& status, const PartnerView& view) {
   // The first release does not say whether it has devices.
   Taker taker{.name = status.partner(), .faults = view.faults, .has_devices = view.fences_on_request || !view.extended};
-  taker.policy_obstacle = view.node_state == NodeState::offline                 ? "it is offline"
-                          : view.evacuating                                     ? "it is about to be reset"
-                          : view.in_standby()                                   ? "it is in standby"
-                          : view.no_takeover && status.arbiter() != "pacemaker" ? "automatic takeover is disabled"
-                                                                                : "";
+  taker.policy_obstacle = view.node_state == NodeState::offline ? "it is offline"
+                          : view.evacuating                     ? "it is about to be reset"
+                          : view.in_standby()                   ? "it is in standby"
+                          : view.no_takeover && status.arbiter() != ArbiterKind::pacemaker
+                              ? "automatic takeover is disabled"
+                              : "";
   for (const PoolStatus& pool : status.pools()) {
     const PartnerPool& theirs = view.pools.at(taker.pools.size());
     const char* obstacle =
@@ -82,7 +92,7 @@ Taker partner_taker(const StatusReply& status, const PartnerView& view) {
             ? "it failed or cannot run there, or the state disk is unwritable; run hapair health there"
         : theirs.network.value_or(NetworkFaults{}) != NetworkFaults{} ? "the client network is down"
                                                                       : "";
-    taker.pools.push_back({pool.state() == "serving", theirs.armed, obstacle});
+    taker.pools.push_back({pool.state() == PoolState::serving, theirs.armed, obstacle});
   }
   return taker;
 }
@@ -144,17 +154,17 @@ void check_partner(const StatusReply& status, const HealthFacts& facts, Findings
   const auto& partner = status.partner_status();
   if (!status.ccm().running())
     return findings.block("links", "", fmt::format("ccmd is not running on {}; start it", status.node()));
-  if (partner.verdict() == "unproven") {
+  if (partner.verdict() == heartbeat::Verdict::unproven) {
     findings.block("key", "",
                    fmt::format("{} is not authenticated; compare hapair key status and the versions on both nodes",
                                status.partner()));
-  } else if (partner.verdict() != "alive" || !facts.partner) {
-    findings.block(
-        "partner", "",
-        fmt::format("{} is {}{}", status.partner(), partner.verdict() == "alive" ? "still starting" : partner.verdict(),
-                    partner.verdict() == "unreachable" && facts.partner_stays_off
-                        ? ", and its power is off; switch it on"
-                        : ""));
+  } else if (partner.verdict() != heartbeat::Verdict::alive || !facts.partner) {
+    findings.block("partner", "",
+                   fmt::format("{} is {}{}", status.partner(),
+                               partner.verdict() == heartbeat::Verdict::alive ? "still starting" : partner.verdict(),
+                               partner.verdict() == heartbeat::Verdict::unreachable && facts.partner_stays_off
+                                   ? ", and its power is off; switch it on"
+                                   : ""));
   } else if (!facts.partner->extended) {
     findings.warn(
         "partner", status.partner(),
@@ -162,7 +172,8 @@ void check_partner(const StatusReply& status, const HealthFacts& facts, Findings
   }
   if (!partner.problem().empty())
     findings.warn("partner", status.partner(), status.partner() + ": " + partner.problem());
-  if (partner.verdict() == "alive" && facts.partner && (facts.partner->faults & NodeFaults::kStrayResource) != 0 &&
+  if (partner.verdict() == heartbeat::Verdict::alive && facts.partner &&
+      (facts.partner->faults & NodeFaults::kStrayResource) != 0 &&
       std::ranges::none_of(status.pools(), &PoolStatus::in_use_on_partner))
     findings.alarm("stray", status.partner(),
                    status.partner() + " runs a resource without hapair; run hapair health there");
@@ -178,7 +189,8 @@ void check_storage(const StatusReply& status, const HealthFacts& facts, Findings
   for (const std::string& cache : facts.volatile_caches | std::views::take(kShown))
     findings.warn("write-cache", status.node(), cache);
   // Only the node that has a volume active may be able to tell.
-  const unsigned theirs = status.partner_status().verdict() == "alive" && facts.partner ? facts.partner->faults : 0;
+  const unsigned theirs =
+      status.partner_status().verdict() == heartbeat::Verdict::alive && facts.partner ? facts.partner->faults : 0;
   if ((theirs & NodeFaults::kConflict) != 0 && facts.conflicts.empty())
     findings.block("conflict", "",
                    fmt::format("{} reports a disk, mount point or address with two users; run hapair health there",
@@ -191,14 +203,14 @@ void check_storage(const StatusReply& status, const HealthFacts& facts, Findings
 void check_links(const StatusReply& status, Findings& findings) {
   for (const std::string& trouble : status.mailbox_troubles()) findings.warn("leases", status.node(), trouble);
   for (const std::string& trouble : status.quorum_troubles()) findings.warn("leases", status.node(), trouble);
-  if (status.partner_status().verdict() != "alive") return;
+  if (status.partner_status().verdict() != heartbeat::Verdict::alive) return;
   for (const auto& rail : status.ccm().rails()) {
-    if (rail.handshake() != "connected" || rail.one_way())
+    if (rail.handshake() != ccm::HandshakeState::connected || rail.one_way())
       findings.warn("links", "",
                     fmt::format("rail {} is {}", rail.name(), rail.one_way() ? "one-way" : "not connected"));
   }
   for (const auto& network : status.ccm().networks()) {
-    if (network.state() != "beats")
+    if (network.state() != ccm::NetworkState::beats)
       findings.warn(
           "links", "",
           fmt::format("{} {} is {}", network.is_disk() ? "mailbox disk" : "network", network.name(), network.state()));
@@ -217,7 +229,7 @@ void check_service(const StatusReply& status, const PoolStatus& pool, Findings& 
   }
   // An operator stops a pool in order to work on its storage.
   const auto in_use = pool.stopped() ? &Findings::warn : &Findings::alarm;
-  if (!pool.storage_holder().empty() && pool.state() != "failed" && pool.state() != "stopping")
+  if (!pool.storage_holder().empty() && pool.state() != PoolState::failed && pool.state() != PoolState::stopping)
     (findings.*in_use)(
         "stray", status.node(),
         fmt::format("{} is in use on {} without hapair: {}", name, status.node(), pool.storage_holder()));
@@ -230,7 +242,7 @@ void check_service(const StatusReply& status, const PoolStatus& pool, Findings& 
                   fmt::format("{} is configured differently on the two nodes, so planned moves are blocked", name));
   if (in_state("failed"))
     return findings.alarm(
-        "pool", pool.state() == "failed" ? status.node() : status.partner(),
+        "pool", pool.state() == PoolState::failed ? status.node() : status.partner(),
         name + " failed to stop" + (pool.storage_holder().empty() ? "" : ": " + pool.storage_holder()));
   if (pool.stopped()) return findings.warn("pool", "", name + " was stopped by an operator");
   if (pool.maintenance()) return findings.block("policy", "", name + " is in maintenance");
@@ -266,7 +278,7 @@ void check_faults(const Taker& taker, Findings& findings) {
 }
 
 void check_proof(const StatusReply& status, const Taker& taker, Findings& findings) {
-  const bool leases = status.arbiter() == "mailbox" || status.arbiter() == "corosync";
+  const bool leases = status.arbiter() == ArbiterKind::mailbox || status.arbiter() == ArbiterKind::corosync;
   const char* no_fence = !taker.has_devices                              ? "it has no fence device"
                          : (taker.faults & NodeFaults::kFenceLimit) != 0 ? "it has reached fencing.limit"
                          : (taker.faults & NodeFaults::kCannotFence) != 0
@@ -293,7 +305,7 @@ void check_proof(const StatusReply& status, const Taker& taker, Findings& findin
 void check_taker(const StatusReply& status, const Taker& taker, Findings& findings) {
   if (!taker.policy_obstacle.empty())
     findings.block("policy", taker.name, fmt::format("{} does not take over: {}", taker.name, taker.policy_obstacle));
-  if (status.arbiter() != "pacemaker") check_proof(status, taker, findings);
+  if (status.arbiter() != ArbiterKind::pacemaker) check_proof(status, taker, findings);
   for (std::size_t i = 0; i < taker.pools.size(); ++i) {
     const PoolStatus& pool = status.pools(static_cast<int>(i));
     if (!taker.pools[i].obstacle.empty() && !pool.stopped())
@@ -314,7 +326,7 @@ control::v1::Health assess_health(const StatusReply& status, const HealthFacts& 
     findings.block("state-disk", status.node(),
                    fmt::format("{} cannot take over: its state disk is unwritable", status.node()));
   check_taker(status, own_taker(status, facts), findings);
-  if (status.partner_status().verdict() == "alive" && facts.partner)
+  if (status.partner_status().verdict() == heartbeat::Verdict::alive && facts.partner)
     check_taker(status, partner_taker(status, *facts.partner), findings);
   check_links(status, findings);
   if (status.configuration_differs() && std::ranges::none_of(status.pools(), &PoolStatus::configuration_differs))

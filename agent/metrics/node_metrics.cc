@@ -1,11 +1,14 @@
 // Metrics of this node, its view of the partner, and its decisions.
 #include <algorithm>
 
+#include "agent/config/pool_config.h"
+#include "agent/core/model/health_level.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/events/record_tally.h"
 #include "agent/fencing/fence_device.h"
 #include "agent/metrics/metrics.h"
+#include "ccm/base/enum_text.h"
 #include "heartbeat/clock_watch.h"
 #include "heartbeat/local_health.h"
 #include "heartbeat/verdict.h"
@@ -85,7 +88,7 @@ void show_fencing(const control::v1::StatusReply& status, Exposition& page) {
 void show_health(const control::v1::StatusReply& status, Exposition& page) {
   if (!status.has_health()) return;
   const std::string& level = status.health().level();
-  page.add(kHealth, {}, level == "ok" ? 0 : level == "warning" ? 1 : 2);
+  page.add(kHealth, {}, level == agent::HealthLevel::ok ? 0 : level == agent::HealthLevel::warning ? 1 : 2);
   for (const auto& direction : status.health().directions())
     page.add(kPossible, {{"taker", direction.to()}}, direction.possible() ? 1 : 0);
   page.add(kStandby, {}, std::ranges::count(status.standby(), status.node()) > 0 ? 1 : 0);
@@ -129,8 +132,8 @@ void show_node(const control::v1::StatusReply& status, Exposition& page) {
   page.add_states(kState, {}, "state", words_to(agent::NodeState::maintenance), status.state());
   page.add(kOperator, {}, status.to_do().empty() ? 0 : 1);
   page.add(kDiffers, {}, status.configuration_differs() ? 1 : 0);
-  if (status.arbiter() == "mailbox") page.add(kArbiterTroubles, {}, status.mailbox_troubles_size());
-  if (status.arbiter() == "corosync") page.add(kArbiterTroubles, {}, status.quorum_troubles_size());
+  if (status.arbiter() == agent::ArbiterKind::mailbox) page.add(kArbiterTroubles, {}, status.mailbox_troubles_size());
+  if (status.arbiter() == agent::ArbiterKind::corosync) page.add(kArbiterTroubles, {}, status.quorum_troubles_size());
   const control::v1::LocalHealth& health = status.local_health();
   page.add_states(kStrain, {}, "cause", words_to(heartbeat::StrainCause::io), health.cause());
   page.add(kStrainFactor, {}, health.factor());

@@ -1,9 +1,11 @@
 #include <algorithm>
 
+#include "agent/config/pool_config.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/ownership/permit.h"
 #include "agent/core/pool/pool_sequence.h"
 #include "agent/metrics/metrics.h"
+#include "ccm/base/enum_text.h"
 
 namespace hapair::metrics {
 namespace {
@@ -35,7 +37,7 @@ constexpr Metric kClientNetwork{"hapair_pool_client_network_down",
                                 "Whether a link or ping target of the pool is down on this node."};
 
 void show_leases(const StatusReply& status, const PoolStatus& pool, const Labels& of_pool, Exposition& page) {
-  if (status.arbiter() != "mailbox" && status.arbiter() != "corosync") return;
+  if (status.arbiter() != agent::ArbiterKind::mailbox && status.arbiter() != agent::ArbiterKind::corosync) return;
   page.add(kLeased, of_pool, pool.leased() ? 1 : 0);
   page.add(kArmed, of_pool, pool.armed() ? 1 : 0);
   if (!pool.has_lease_over_ns()) return;

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "ccm/base/enum_text.h"
+#include "ccm/wire/names.h"
 #include "ccm/wire/port_channel.h"
 
 namespace hapair::cli {
@@ -23,7 +25,7 @@ std::string beats_text(const ClientRow& client, const Style& style) {
   if (client.pace_us == 0) return "none";
   std::string pace = "every " + time_text(client.pace_us);
   if (client.silent_after_us > 0) pace += ", timeout " + time_text(client.silent_after_us);
-  if (client.state != "registered") return pace + " until it exited";
+  if (client.state != ccm::ClientState::registered) return pace + " until it exited";
   return client.beats == false ? toned("stopped; expected " + pace, Tone::bad, style) : pace;
 }
 
@@ -132,7 +134,7 @@ std::string clients_text(const std::vector<NodeClients>& nodes, const Style& sty
     if (!node.problem.empty()) out += "  " + toned(wrapped(node.problem, 2, style.width), Tone::bad, style) + "\n";
     if (node.problem.empty() && node.clients.empty()) out += "  no consumer is registered with its CCM\n";
     for (const ClientRow& client : node.clients) {
-      const Tone tone = client.state == "registered" ? Tone::good : Tone::wary;
+      const Tone tone = client.state == ccm::ClientState::registered ? Tone::good : Tone::wary;
       out += fmt::format("  {}: {}\n", client.name, toned(client.state, tone, style));
       out += "    " + wrapped("heartbeat: " + beats_text(client, style), kIndent, style.width) + "\n";
       out += "    " + wrapped("I/O: " + work_text(client, style), kIndent, style.width) + "\n";

@@ -6,7 +6,10 @@
 #include <array>
 #include <string_view>
 
+#include "agent/core/model/event_kinds.h"
+#include "agent/core/model/transitions.h"
 #include "agent/render/record_text.h"
+#include "ccm/base/enum_text.h"
 
 namespace hapair::cli {
 namespace {
@@ -52,7 +55,7 @@ std::string operation_text(const PoolHistory& history) {
 
 std::string history_text(const PoolHistory& history) {
   if (history.operation == nullptr) {
-    if (history.state == "elsewhere") return history.pool + " is assigned to the partner";
+    if (history.state == agent::PoolState::elsewhere) return history.pool + " is assigned to the partner";
     return fmt::format("{} is {}", history.pool, history.state);
   }
   if (history.state == history.operation->goal) return operation_text(history) + " completed";
@@ -65,8 +68,8 @@ std::string decision_summary(const std::vector<const control::v1::RecordEntry*>&
   std::string verdict;
   std::vector<PoolHistory> histories;
   for (const control::v1::RecordEntry* record : records) {
-    if (record->kind() == "verdict") verdict = record->text();
-    if (record->kind() != "pool-state") continue;
+    if (record->kind() == event_kind::kVerdict) verdict = record->text();
+    if (record->kind() != event_kind::kPoolState) continue;
     auto history = std::ranges::find(histories, record->pool(), &PoolHistory::pool);
     if (history == histories.end()) {
       history = histories.insert(history, {.pool = record->pool(), .operation = nullptr, .state = {}});

@@ -8,6 +8,9 @@
 #include <set>
 #include <vector>
 
+#include "agent/core/model/partner_view.h"
+#include "ccm/base/enum_text.h"
+
 namespace hapair::cli {
 namespace {
 
@@ -23,8 +26,11 @@ std::string state_of(const FleetNode& node) {
 }
 
 Tone tone_of(const FleetNode& node) {
-  if (node.lost() || node.conflict() || node.state() == "failed" || node.state() == "offline") return Tone::bad;
-  return node.state() == "serving" || node.state() == "standby" ? Tone::good : Tone::wary;
+  if (node.lost() || node.conflict() || node.state() == agent::NodeState::failed ||
+      node.state() == agent::NodeState::offline)
+    return Tone::bad;
+  return node.state() == agent::NodeState::serving || node.state() == agent::NodeState::standby ? Tone::good
+                                                                                                : Tone::wary;
 }
 
 std::string pools_of(const FleetNode& node) {

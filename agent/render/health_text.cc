@@ -4,10 +4,16 @@
 
 #include <array>
 
+#include "agent/core/model/health_level.h"
+#include "ccm/base/enum_text.h"
+
 namespace hapair::cli {
 
 int health_code(const control::v1::Health& health) {
-  return health.level() == "ok" ? 0 : health.level() == "warning" ? 1 : health.level() == "critical" ? 2 : 3;
+  return health.level() == agent::HealthLevel::ok         ? 0
+         : health.level() == agent::HealthLevel::warning  ? 1
+         : health.level() == agent::HealthLevel::critical ? 2
+                                                          : 3;
 }
 
 std::string health_text(const control::v1::Health& health, const Style& style) {
@@ -17,9 +23,9 @@ std::string health_text(const control::v1::Health& health, const Style& style) {
   const auto& [word, tone] = kLevels.at(static_cast<std::size_t>(health_code(health)));
   std::string out = fmt::format("HEALTH {}: {}\n", toned(word, tone, style), health.summary());
   for (const auto& finding : health.findings()) {
-    out +=
-        toned(padded("  " + finding.level(), kIndent), finding.level() == "critical" ? Tone::bad : Tone::wary, style) +
-        wrapped(finding.text(), kIndent, style.width) + "\n";
+    out += toned(padded("  " + finding.level(), kIndent),
+                 finding.level() == agent::HealthLevel::critical ? Tone::bad : Tone::wary, style) +
+           wrapped(finding.text(), kIndent, style.width) + "\n";
   }
   return out;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "agent/core/model/event_kinds.h"
 #include "agent/render/record_text.h"
 
 namespace hapair::cli {
@@ -41,8 +42,9 @@ RecordsReply related_events(const std::vector<const RecordEntry*>& decision, con
   for (const RecordEntry& record : partner.records()) {
     const bool meanwhile = record.wall_us() >= decision.front()->wall_us() - kMarginUs &&
                            record.wall_us() <= decision.back()->wall_us() + kMarginUs;
-    const bool concerns = record.pool().empty() ? record.kind() == "verdict" || record.kind() == "shutdown"
-                                                : pools.contains(record.pool());
+    const bool concerns = record.pool().empty()
+                              ? record.kind() == event_kind::kVerdict || record.kind() == event_kind::kShutdown
+                              : pools.contains(record.pool());
     if (meanwhile && concerns && record.decision() != 0) related.insert(record.decision());
   }
   RecordsReply reply;

@@ -6,7 +6,11 @@
 #include <map>
 #include <optional>
 
+#include "agent/config/pool_config.h"
+#include "agent/core/model/event_kinds.h"
 #include "agent/render/record_text.h"
+#include "ccm/base/enum_text.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::cli {
 namespace {
@@ -62,9 +66,10 @@ By decided_by(PoolEvent event) {
 // Whether this transition exists with that arbiter.
 bool is_known(const Transition& row, const std::string& arbiter) {
   if (arbiter.empty()) return true;
-  const bool cluster = arbiter == "pacemaker";
+  const bool cluster = arbiter == agent::ArbiterKind::pacemaker;
   if (decided_by(row.event) == By::cluster) return cluster;
-  if (row.event == PoolEvent::lease_expired) return arbiter == "mailbox" || arbiter == "corosync";
+  if (row.event == PoolEvent::lease_expired)
+    return arbiter == agent::ArbiterKind::mailbox || arbiter == agent::ArbiterKind::corosync;
   return !cluster || decided_by(row.event) != By::operator_;
 }
 
@@ -103,9 +108,9 @@ std::vector<Otherwise> otherwise(const std::vector<const RecordEntry*>& records,
   std::map<std::string, std::optional<PoolState>> turned;
   std::string verdict;
   for (const RecordEntry* record : records) {
-    if (record->kind() == "verdict") verdict = field_of(*record, "verdict");
-    if (record->kind() == "command-refused") add_refused(*record, arbiter, all);
-    if (record->kind() != "pool-state") continue;
+    if (record->kind() == event_kind::kVerdict) verdict = field_of(*record, "verdict");
+    if (record->kind() == event_kind::kCommandRefused) add_refused(*record, arbiter, all);
+    if (record->kind() != event_kind::kPoolState) continue;
     const auto from = state_named(field_of(*record, "from"));
     const auto to = state_named(field_of(*record, "to"));
     if (!from || !to) continue;
@@ -118,8 +123,8 @@ std::vector<Otherwise> otherwise(const std::vector<const RecordEntry*>& records,
   for (const auto& [pool, from] : turned) {
     if (from) all.push_back({pool, std::string(text_of(*from)), ways_on(*from, arbiter, std::nullopt)});
   }
-  if (turned.empty() && !verdict.empty() && verdict != "alive") {
-    const By by = arbiter == "pacemaker" ? By::cluster : By::itself;
+  if (turned.empty() && !verdict.empty() && verdict != heartbeat::Verdict::alive) {
+    const By by = arbiter == agent::ArbiterKind::pacemaker ? By::cluster : By::itself;
     all.push_back({"", std::string(text_of(PoolState::elsewhere)), ways_on(PoolState::elsewhere, arbiter, by)});
   }
   std::erase_if(all, [](const Otherwise& each) { return each.ways.empty(); });

@@ -7,7 +7,11 @@
 #include <iterator>
 #include <string_view>
 
+#include "agent/core/model/event_kinds.h"
+#include "agent/core/model/model.h"
 #include "agent/render/decision_summary.h"
+#include "ccm/base/enum_text.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::cli {
 namespace {
@@ -16,8 +20,8 @@ using control::v1::RecordEntry;
 using control::v1::RecordsReply;
 
 Tone tone_of(const RecordEntry& record) {
-  if (record.severity() == "error") return Tone::bad;
-  if (record.severity() == "warning") return Tone::wary;
+  if (record.severity() == agent::Severity::error) return Tone::bad;
+  if (record.severity() == agent::Severity::warning) return Tone::wary;
   return Tone::plain;
 }
 
@@ -25,7 +29,7 @@ bool worth_asking_about(const RecordEntry& record) {
   static constexpr std::array<std::string_view, 10> kActs{
       "pool-state",   "pool-serving",   "command",         "command-refused", "fence-started",
       "fence-failed", "needs-operator", "fence-confirmed", "resource-failed", "shutdown"};
-  if (record.kind() == "verdict") return field_of(record, "verdict") != "alive";
+  if (record.kind() == event_kind::kVerdict) return field_of(record, "verdict") != heartbeat::Verdict::alive;
   return std::ranges::find(kActs, record.kind()) != kActs.end();
 }
 
@@ -45,8 +49,8 @@ std::int64_t when_of(const RecordEntry* record) { return record->when_ns(); }
 
 // True for an event from a Pacemaker alert (agent/alerts/alert_book.h).
 bool is_clusters(const RecordEntry& record) {
-  return record.kind() == "pacemaker-node" || record.kind() == "pacemaker-fencing" ||
-         record.kind() == "pacemaker-resource";
+  return record.kind() == event_kind::kPacemakerNode || record.kind() == event_kind::kPacemakerFencing ||
+         record.kind() == event_kind::kPacemakerResource;
 }
 
 constexpr std::int64_t kSecondNs = 1'000'000'000;
@@ -73,8 +77,8 @@ std::int64_t not_alive_since(const RecordsReply& records, const std::string& boo
   std::int64_t since_ns = at_ns;
   for (int i = records.records_size() - 1; i >= 0; --i) {
     const RecordEntry& verdict = records.records(i);
-    if (verdict.kind() != "verdict" || verdict.boot_id() != boot || verdict.when_ns() > at_ns) continue;
-    if (field_of(verdict, "verdict") == "alive") break;
+    if (verdict.kind() != event_kind::kVerdict || verdict.boot_id() != boot || verdict.when_ns() > at_ns) continue;
+    if (field_of(verdict, "verdict") == heartbeat::Verdict::alive) break;
     for (const RecordEntry& record : records.records()) {
       if (record.decision() == verdict.decision()) since_ns = std::min(since_ns, record.when_ns());
     }
@@ -85,7 +89,7 @@ std::int64_t not_alive_since(const RecordsReply& records, const std::string& boo
 // `own` are the decision's events in time order.
 ClusterShare cluster_share(const RecordsReply& records, const std::vector<const RecordEntry*>& own) {
   ClusterShare share{.boot = own.front()->boot_id(), .pools = {}};
-  const auto is_verdict = [](const RecordEntry* record) { return record->kind() == "verdict"; };
+  const auto is_verdict = [](const RecordEntry* record) { return record->kind() == event_kind::kVerdict; };
   for (const RecordEntry* record : own) {
     if (!record->pool().empty() && std::ranges::find(share.pools, record->pool()) == share.pools.end()) {
       share.pools.push_back(record->pool());
@@ -94,15 +98,15 @@ ClusterShare cluster_share(const RecordsReply& records, const std::vector<const 
   const auto verdict = std::ranges::find_if(own, is_verdict);
   const std::int64_t first_ns = own.front()->when_ns();
   const std::int64_t last_ns = own.back()->when_ns();
-  const bool returned = verdict != own.end() && field_of(**verdict, "verdict") == "alive";
+  const bool returned = verdict != own.end() && field_of(**verdict, "verdict") == heartbeat::Verdict::alive;
   share.from_ns = returned ? first_ns : not_alive_since(records, share.boot, first_ns);
   share.before_ns = last_ns + (verdict == own.end() ? kPoolTailNs : kVerdictTailNs);
   for (const RecordEntry& record : records.records()) {
     if (record.boot_id() != share.boot || record.when_ns() <= last_ns) continue;
     if (record.decision() == 0 || record.decision() == own.front()->decision()) continue;
     const bool of_pools = std::ranges::find(share.pools, record.pool()) != share.pools.end();
-    const bool moves = record.kind() == "command" || record.kind() == "pool-state";
-    if (record.kind() == "verdict" || (of_pools && moves))
+    const bool moves = record.kind() == event_kind::kCommand || record.kind() == event_kind::kPoolState;
+    if (record.kind() == event_kind::kVerdict || (of_pools && moves))
       share.before_ns = std::min(share.before_ns, record.when_ns());
   }
   return share;

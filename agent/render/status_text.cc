@@ -10,11 +10,21 @@
 #include <utility>
 #include <vector>
 
+#include "agent/config/pool_config.h"
+#include "agent/core/devices/device_plan.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/core/model/transitions.h"
+#include "agent/core/pool/pool_sequence.h"
 #include "agent/render/health_text.h"
 #include "agent/render/heartbeat_text.h"
 #include "agent/render/watchdog_text.h"
+#include "ccm/base/enum_text.h"
 #include "ccm/wire/beat_datagram.h"
+#include "ccm/wire/names.h"
 #include "ccm/wire/notice.h"
+#include "ccm/wire/observation.h"
+#include "heartbeat/clock_watch.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::cli {
 namespace {
@@ -25,23 +35,25 @@ using control::v1::StatusReply;
 constexpr std::size_t kLabelColumns = 15;
 
 Tone tone_of_node(std::string_view state) {
-  if (state == "serving" || state == "standby") return Tone::good;
-  if (state == "failed" || state == "offline" || state == "isolated") return Tone::bad;
+  if (state == agent::NodeState::serving || state == agent::NodeState::standby) return Tone::good;
+  if (state == agent::NodeState::failed || state == agent::NodeState::offline || state == agent::NodeState::isolated)
+    return Tone::bad;
   return Tone::wary;
 }
 
 bool runs_on_partner(const PoolStatus& pool) {
-  return pool.state() == "elsewhere" && pool.partner_state() == "serving";
+  return pool.state() == agent::PoolState::elsewhere && pool.partner_state() == agent::PoolState::serving;
 }
 
 std::string state_word(const PoolStatus& pool) {
-  const bool idle = pool.state() == "unsettled" || (pool.state() == "elsewhere" && !runs_on_partner(pool));
+  const bool idle = pool.state() == agent::PoolState::unsettled ||
+                    (pool.state() == agent::PoolState::elsewhere && !runs_on_partner(pool));
   return pool.stopped() && idle ? "stopped" : pool.state();
 }
 
 Tone tone_of_pool(const PoolStatus& pool) {
-  if (pool.state() == "failed" || pool.failed_here()) return Tone::bad;
-  return pool.state() == "serving" || runs_on_partner(pool) ? Tone::good : Tone::wary;
+  if (pool.state() == agent::PoolState::failed || pool.failed_here()) return Tone::bad;
+  return pool.state() == agent::PoolState::serving || runs_on_partner(pool) ? Tone::good : Tone::wary;
 }
 
 std::string line(std::string_view label, std::string_view text, const Style& style) {
@@ -111,7 +123,7 @@ std::string clocks(const StatusReply& status, const Style& style) {
     const std::string times = jumps.count() == 1 ? "once" : fmt::format("{} times", jumps.count());
     const std::string by = duration_text(std::abs(jumps.by_ns()));
     const std::string ago = duration_text(status.now_ns() - jumps.last_ns());
-    if (jumps.kind() == "wall-clock-set") {
+    if (jumps.kind() == heartbeat::ClockJump::wall_clock_set) {
       text += fmt::format("the wall clock was set {}, last by {} {}, {} ago; ", times, by,
                           jumps.by_ns() < 0 ? "back" : "forward", ago);
     } else {
@@ -155,9 +167,9 @@ std::string odd_input(const control::v1::NetworkStatus& network) {
 
 std::string network_text(const control::v1::NetworkStatus& network) {
   std::string text = network.state() + (network.is_disk() ? " (mailbox disk)" : " (UDP)");
-  if (network.state() == "unsent") text += ": " + network.send_error();
-  if (network.state() == "one-way") text += ": the partner is heard, but does not hear this node";
-  if (network.round_trip_ns() > 0 && network.state() == "beats") {
+  if (network.state() == ccm::NetworkState::unsent) text += ": " + network.send_error();
+  if (network.state() == ccm::NetworkState::one_way) text += ": the partner is heard, but does not hear this node";
+  if (network.round_trip_ns() > 0 && network.state() == ccm::NetworkState::beats) {
     text += ", " + round_trip_text(network.round_trip_ns(), network.round_trip_mean_ns());
   }
   return text + odd_input(network);
@@ -196,10 +208,10 @@ std::string early_channel(const StatusReply& status, const Style& style) {
   std::string out = line("links", joined({ccm.handshake(), with("local boot phase", ccm.phase())}), style);
   for (const auto& rail : ccm.rails()) {
     std::string text = fmt::format("{} ({})", rail.handshake(), rail.fabric());
-    if (rail.handshake() == "connected") {
+    if (rail.handshake() == ccm::HandshakeState::connected) {
       text = joined({text, rail.late() ? "late" : "", round_trip_text(rail.round_trip_ns(), rail.round_trip_mean_ns()),
                      fmt::format("handshake {:.1f} ms", static_cast<double>(rail.connected_in_us()) / 1000)});
-    } else if (rail.last_error() != "none") {
+    } else if (rail.last_error() != ccm::FabricError::none) {
       text += ", " + rail.last_error();
     }
     out += line("  " + rail.name(), text, style);
@@ -228,7 +240,7 @@ std::string client_text(const control::v1::PartnerClient& client, const Style& s
 
 std::string partner(const StatusReply& status, const Style& style) {
   const auto& partner = status.partner_status();
-  const Tone tone = partner.verdict() == "alive" ? Tone::good : Tone::wary;
+  const Tone tone = partner.verdict() == heartbeat::Verdict::alive ? Tone::good : Tone::wary;
   const std::string since =
       partner.since_ns() > 0 ? " for " + duration_text(status.now_ns() - partner.since_ns()) : std::string();
   const std::string suspicion = suspicion_text(partner);
@@ -296,9 +308,9 @@ std::string fencing(const StatusReply& status, const Style& style) {
   std::string devices;
   for (const std::string& device : status.fence_devices()) devices += (devices.empty() ? "" : ", ") + device;
   std::string text =
-      status.arbiter() == "pacemaker" ? std::string("by the cluster")
-      : !devices.empty()              ? "by " + devices
-      : status.arbiter() == "mailbox" || status.arbiter() == "corosync"
+      status.arbiter() == agent::ArbiterKind::pacemaker ? std::string("by the cluster")
+      : !devices.empty()                                ? "by " + devices
+      : status.arbiter() == agent::ArbiterKind::mailbox || status.arbiter() == agent::ArbiterKind::corosync
           ? std::string("no device: a takeover needs a release, a reboot, an expired lease or hapair confirm-down")
           : std::string("no device: a takeover needs a release, a reboot or hapair confirm-down");
   if (status.has_last_fence()) {
@@ -315,7 +327,7 @@ std::string fencing(const StatusReply& status, const Style& style) {
   std::string out = line("fencing", text, style);
   for (const auto& device : status.fence_health()) {
     std::string health = device.needs_repair() ? "WARNING: " + device.health() : device.health();
-    if (device.reading() == "on" || device.reading() == "off") {
+    if (device.reading() == agent::PowerState::on || device.reading() == agent::PowerState::off) {
       health +=
           fmt::format(", read \"{}\" {} ago", device.reading(), duration_text(status.now_ns() - device.queried_ns()));
     }
@@ -339,7 +351,8 @@ std::string silence(const StatusReply& status, const Style& style) {
 constexpr int kListedResources = 20;
 
 bool is_notable(const control::v1::ResourceStatus& resource) {
-  return resource.restarts() > 0 || resource.stray() || resource.unusable() || resource.state() == "failed";
+  return resource.restarts() > 0 || resource.stray() || resource.unusable() ||
+         resource.state() == agent::ResourceState::failed;
 }
 
 // "running: 998, starting: 2", for a pool that is too large to list.
@@ -370,7 +383,7 @@ std::string resources(const PoolStatus& pool, const std::string& partner, const 
   const bool large = pool.resources_size() > kListedResources;
   if (states.size() == 1 && quiet && !large) {
     std::string state = *states.begin();
-    if (state == "stopped" && pool.state() == "elsewhere") {
+    if (state == agent::ResourceState::stopped && pool.state() == agent::PoolState::elsewhere) {
       state = runs_on_partner(pool) ? "running on " + partner : "stopped on this node";
     }
     return std::string(kIndent, ' ') + wrapped(fmt::format("{}: {}", state, names), kIndent, style.width) + "\n";
@@ -379,7 +392,7 @@ std::string resources(const PoolStatus& pool, const std::string& partner, const 
   for (const auto& resource : pool.resources()) {
     if (large && !is_notable(resource)) continue;
     const std::string state = resource.stray() ? "stray" : resource.unusable() ? "unusable" : resource.state();
-    const Tone tone = state == "failed" || state != resource.state() ? Tone::bad : Tone::plain;
+    const Tone tone = state == agent::ResourceState::failed || state != resource.state() ? Tone::bad : Tone::plain;
     std::string text = toned(padded(state, 9), tone, style) + resource.type();
     if (!resource.busy().empty()) text += ", " + resource.busy() + " in progress";
     if (resource.unmonitored()) text += ", unmonitored";
@@ -403,14 +416,14 @@ std::string lease_text(const PoolStatus& pool, std::int64_t now_ns) {
 }
 
 std::string arbiter(const StatusReply& status, const Style& style) {
-  if (status.arbiter() == "corosync") {
+  if (status.arbiter() == agent::ArbiterKind::corosync) {
     std::string out = line(
         "arbiter", "corosync: " + (status.quorum().empty() ? std::string("not queried yet") : status.quorum()), style);
     for (const std::string& trouble : status.quorum_troubles())
       out += line("", toned(trouble, Tone::bad, style), style);
     return out;
   }
-  if (status.arbiter() != "mailbox") return "";
+  if (status.arbiter() != agent::ArbiterKind::mailbox) return "";
   std::string out;
   for (const std::string& trouble : status.mailbox_troubles()) {
     out += line(out.empty() ? "arbiter" : "", toned(trouble, Tone::bad, style), style);

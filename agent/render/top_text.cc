@@ -5,7 +5,13 @@
 #include <algorithm>
 #include <cmath>
 
+#include "agent/core/model/model.h"
+#include "agent/core/model/transitions.h"
 #include "agent/render/heartbeat_text.h"
+#include "ccm/base/enum_text.h"
+#include "ccm/wire/names.h"
+#include "ccm/wire/observation.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::cli {
 namespace {
@@ -46,8 +52,11 @@ std::string since(const StatusReply& status, std::int64_t ns) {
 void add_pools(const StatusReply& status, std::vector<std::string>& lines, const Style& style) {
   Rows rows{{"POOL", "HOME", "OWNER", "EPOCH", "STATE", "FOR", ""}};
   for (const auto& pool : status.pools()) {
-    const bool settled = (pool.state() == "serving" || pool.state() == "elsewhere") && !pool.failed_here();
-    const Tone tone = settled ? Tone::good : pool.state() == "failed" || pool.failed_here() ? Tone::bad : Tone::wary;
+    const bool settled = (pool.state() == agent::PoolState::serving || pool.state() == agent::PoolState::elsewhere) &&
+                         !pool.failed_here();
+    const Tone tone = settled                                                          ? Tone::good
+                      : pool.state() == agent::PoolState::failed || pool.failed_here() ? Tone::bad
+                                                                                       : Tone::wary;
     rows.push_back({pool.name(), pool.home(), pool.owner().empty() ? "?" : pool.owner(), std::to_string(pool.epoch()),
                     toned(pool.state(), tone, style), since(status, pool.since_ns()), settled ? "" : pool.reason()});
   }
@@ -64,12 +73,12 @@ void add_channels(const StatusReply& status, std::vector<std::string>& lines, co
                     well && !trip.empty() ? trip.substr(kTold.size()) : "-", more});
   };
   for (const auto& rail : status.ccm().rails()) {
-    const bool well = rail.handshake() == "connected";
+    const bool well = rail.handshake() == ccm::HandshakeState::connected;
     add(rail.name(), rail.handshake(), well, rail.round_trip_ns(), rail.round_trip_mean_ns(),
-        well || rail.last_error() == "none" ? "" : rail.last_error());
+        well || rail.last_error() == ccm::FabricError::none ? "" : rail.last_error());
   }
   for (const auto& network : status.ccm().networks()) {
-    add(network.name(), network.state(), network.state() == "beats", network.round_trip_ns(),
+    add(network.name(), network.state(), network.state() == ccm::NetworkState::beats, network.round_trip_ns(),
         network.round_trip_mean_ns(), network.is_disk() ? "mailbox disk" : "");
   }
   if (rows.size() > 1) add_table(rows, lines, style);
@@ -77,19 +86,19 @@ void add_channels(const StatusReply& status, std::vector<std::string>& lines, co
 
 void add_partner(const StatusReply& status, std::vector<std::string>& lines, const Style& style) {
   const auto& partner = status.partner_status();
-  const Tone tone = partner.verdict() == "alive" ? Tone::good : Tone::bad;
+  const Tone tone = partner.verdict() == heartbeat::Verdict::alive ? Tone::good : Tone::bad;
   lines.push_back(fmt::format("{}: {} for {}, suspicion {}", status.partner(), toned(partner.verdict(), tone, style),
                               since(status, partner.since_ns()), bar(partner.suspicion())));
-  if (partner.verdict() == "alive") return;
+  if (partner.verdict() == heartbeat::Verdict::alive) return;
   for (const auto& evidence : partner.because()) {
     lines.push_back(fmt::format("  {}: {}", evidence.channel(), evidence.fact()));
   }
 }
 
 std::string record_line(const RecordEntry& record, const Style& style) {
-  const Tone tone = record.severity() == "error"     ? Tone::bad
-                    : record.severity() == "warning" ? Tone::wary
-                                                     : Tone::plain;
+  const Tone tone = record.severity() == agent::Severity::error     ? Tone::bad
+                    : record.severity() == agent::Severity::warning ? Tone::wary
+                                                                    : Tone::plain;
   // Add a word too, for those who see no color.
   const std::string severity = tone == Tone::plain ? "" : record.severity() + ": ";
   std::string text = record.text();

@@ -2,6 +2,9 @@
 
 #include <fmt/core.h>
 
+#include "ccm/base/enum_text.h"
+#include "ccm/wire/watchdog_layout.h"
+
 namespace hapair::cli {
 namespace {
 
@@ -20,7 +23,7 @@ std::string feeding(const WatchdogSummary& watchdog, std::int64_t now_ns, const 
 }  // namespace
 
 std::string watchdog_text(const WatchdogSummary& watchdog, std::int64_t now_ns, const Style& style) {
-  if (watchdog.state.empty() || watchdog.state == "none") return "not configured (ccm.watchdog)";
+  if (watchdog.state.empty() || watchdog.state == ccm::WatchdogState::none) return "not configured (ccm.watchdog)";
   std::string problem = toned(watchdog.problem, Tone::bad, style);
   if (watchdog.timeout_ms == 0) return problem;
   const std::string resets = fmt::format("{} {} {} after its last feed; ", watchdog.device,

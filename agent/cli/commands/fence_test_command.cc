@@ -9,7 +9,9 @@
 #include "agent/cli/pacemaker/cluster_commands.h"
 #include "agent/cli/setup/fence_check.h"
 #include "agent/config/fence_config.h"
+#include "agent/core/devices/device_plan.h"
 #include "agent/render/answer.h"
+#include "ccm/base/enum_text.h"
 
 namespace hapair::cli {
 namespace {
@@ -57,7 +59,7 @@ Exit fence_test(const Common& common, const std::string& name) {
   for (const auto& device : *results) {
     devices.push_back(json_of(device));
     text += fmt::format("{}: {}", device.name(), device.health());
-    if (device.reading() == "on" || device.reading() == "off") {
+    if (device.reading() == agent::PowerState::on || device.reading() == agent::PowerState::off) {
       text += fmt::format(", reads {} ({})", device.reading(), duration_text(device.took_ns()));
     }
     text += device.problem().empty() ? "\n" : "\n  " + wrapped(device.problem(), 2, style_of_terminal().width) + "\n";

@@ -5,6 +5,10 @@
 #include <algorithm>
 #include <array>
 
+#include "agent/core/model/model.h"
+#include "agent/core/model/transitions.h"
+#include "ccm/base/enum_text.h"
+
 namespace hapair::cli {
 namespace {
 
@@ -17,10 +21,14 @@ bool is_moving(std::string_view state) {
   return std::ranges::count(kMoving, state) > 0;
 }
 
-bool is_idle(std::string_view state) { return state == "unsettled" || state == "elsewhere"; }
+bool is_idle(std::string_view state) {
+  return state == agent::PoolState::unsettled || state == agent::PoolState::elsewhere;
+}
 
 std::string server_of(const StatusReply& status, const PoolStatus& pool) {
-  return pool.state() == "serving" ? status.node() : pool.partner_state() == "serving" ? status.partner() : "";
+  return pool.state() == agent::PoolState::serving           ? status.node()
+         : pool.partner_state() == agent::PoolState::serving ? status.partner()
+                                                             : "";
 }
 
 std::string pool_standing(const StatusReply& status, const PoolStatus& pool) {
@@ -47,8 +55,9 @@ Judgement judge_pool(const StatusReply& status, const PoolStatus& pool, const st
   if (!server.empty() && (node.empty() || server == node)) return Outcome{true, pool_standing(status, pool)};
   std::string obstacle = obstacle_on(status, pool, node.empty() ? status.node() : node);
   if (node.empty() && obstacle_on(status, pool, status.partner()).empty()) obstacle.clear();
-  if (pool.state() == "asking" && pool.in_use_on_partner()) obstacle = "run hapair health on " + status.partner();
-  if (pool.partner_state() == "asking" && !pool.storage_holder().empty() && !pool.checking_storage())
+  if (pool.state() == agent::PoolState::asking && pool.in_use_on_partner())
+    obstacle = "run hapair health on " + status.partner();
+  if (pool.partner_state() == agent::PoolState::asking && !pool.storage_holder().empty() && !pool.checking_storage())
     obstacle = "its storage is in use here: " + pool.storage_holder();
   if (pool.stopped() || pool.maintenance()) obstacle = pool.stopped() ? "it is stopped" : "it is in maintenance";
   if (obstacle.empty()) return std::nullopt;
@@ -78,7 +87,7 @@ Judgement judge_served(const StatusReply& status, const std::vector<std::string>
 Judgement judge_stopped(const StatusReply& status, const std::string& pool) {
   const PoolStatus* found = pool_named(status, pool);
   if (found == nullptr || !found->stopped()) return Outcome{false, pool + " was started or removed meanwhile"};
-  if (found->state() == "failed" || found->partner_state() == "failed")
+  if (found->state() == agent::PoolState::failed || found->partner_state() == agent::PoolState::failed)
     return Outcome{false, pool + " failed to stop; hapair keeps trying. See hapair why"};
   if (!found->settings_stored() || !is_idle(found->state()) || found->checking_storage()) return std::nullopt;
   for (const auto& finding : status.health().findings()) {
@@ -127,7 +136,7 @@ bool anything_moves(const StatusReply& status) {
   return std::ranges::any_of(status.pools(), [](const PoolStatus& pool) {
     return is_moving(pool.state()) || is_moving(pool.partner_state()) ||
            std::ranges::any_of(pool.resources(), [](const auto& resource) {
-             return resource.busy() == "start" || resource.busy() == "stop";
+             return resource.busy() == agent::ResourceAction::start || resource.busy() == agent::ResourceAction::stop;
            });
   });
 }

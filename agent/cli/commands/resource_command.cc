@@ -5,7 +5,13 @@
 
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/commands/outcome.h"
+#include "agent/config/pool_config.h"
+#include "agent/core/model/event_kinds.h"
+#include "agent/core/model/model.h"
+#include "agent/core/model/transitions.h"
+#include "agent/core/pool/pool_sequence.h"
 #include "agent/render/answer.h"
+#include "ccm/base/enum_text.h"
 
 namespace hapair::cli {
 namespace {
@@ -33,15 +39,16 @@ Judgement judge_restart(const StatusReply& status, const control::v1::RecordsRep
                         const ResourceOptions& options) {
   bool started = false;
   for (const auto& event : events.records()) {
-    if (event.severity() == "error" || event.kind() == "resource-restarting" || event.kind() == "pool-state")
+    if (event.severity() == agent::Severity::error || event.kind() == event_kind::kResourceRestarting ||
+        event.kind() == event_kind::kPoolState)
       return Outcome{false, event.text()};
-    started |= event.kind() == "resource-started" || event.kind() == "resource-recovered";
+    started |= event.kind() == event_kind::kResourceStarted || event.kind() == event_kind::kResourceRecovered;
   }
   const control::v1::PoolStatus* pool = pool_named(status, options.pool());
-  if (pool == nullptr || pool->state() != "serving")
+  if (pool == nullptr || pool->state() != agent::PoolState::serving)
     return Outcome{false, options.pool() + " no longer runs on " + status.node()};
-  const bool all_run =
-      std::ranges::all_of(pool->resources(), [](const auto& each) { return each.state() == "running"; });
+  const bool all_run = std::ranges::all_of(
+      pool->resources(), [](const auto& each) { return each.state() == agent::ResourceState::running; });
   return started && all_run ? Judgement({true, options.title + " was restarted on " + status.node()}) : std::nullopt;
 }
 
@@ -65,7 +72,8 @@ std::expected<Outcome, Failure> wait_for_restart(const Common& common, std::uint
 Exit restart_resource(const Common& common, const ResourceOptions& options) {
   const OptionalStatus status = optional_status(common);
   const control::v1::PoolStatus* pool = status ? pool_named(*status, options.pool()) : nullptr;
-  const bool remote = pool != nullptr && pool->partner_state() == "serving" && status->arbiter() != "pacemaker";
+  const bool remote = pool != nullptr && pool->partner_state() == agent::PoolState::serving &&
+                      status->arbiter() != agent::ArbiterKind::pacemaker;
   const Ask asker = remote ? ask_partner_daemon : ask;
   auto reply = asker(common, resource_request("resource-restart", options));
   if (!reply) return complain(common, reply.error());

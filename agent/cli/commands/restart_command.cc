@@ -10,9 +10,12 @@
 #include "agent/cli/commands/reload_command.h"
 #include "agent/cli/setup/pair_check.h"
 #include "agent/config/agent_config.h"
+#include "agent/core/model/transitions.h"
 #include "agent/drills/run_to_end.h"
 #include "agent/os/printable.h"
 #include "agent/render/answer.h"
+#include "ccm/base/enum_text.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::cli {
 namespace {
@@ -52,11 +55,12 @@ std::expected<void, Failure> restart_daemons(const Common& common) {
   if (!systemctl({"is-active", "--quiet", "hapaird.service"})) return systemctl({"try-restart", "ccmd.service"});
   const auto before = wait_for_status(common, "no pool is moving", no_pool_moves);
   if (!before) return std::unexpected(before.error());
-  const bool paired = before->partner_status().verdict() == "alive";
+  const bool paired = before->partner_status().verdict() == heartbeat::Verdict::alive;
   const auto recovered = [&](const StatusReply& status) {
     return status.ccm().running() == before->ccm().running() &&
-           (!paired || status.partner_status().verdict() == "alive") &&
-           std::ranges::none_of(status.pools(), [](const auto& pool) { return pool.state() == "probing"; });
+           (!paired || status.partner_status().verdict() == heartbeat::Verdict::alive) &&
+           std::ranges::none_of(status.pools(),
+                                [](const auto& pool) { return pool.state() == agent::PoolState::probing; });
   };
   if (auto sent = systemctl({"kill", "--kill-who=main", "--signal=SIGUSR2", "hapaird.service"}); !sent) return sent;
   const auto restarted = wait_for_status(common, "hapaird is back", [&](const StatusReply& status) {
@@ -66,7 +70,7 @@ std::expected<void, Failure> restart_daemons(const Common& common) {
   if (auto done = systemctl({"restart", "ccmd.service"}); !done) return done;
   const auto after = wait_for_status(common, "ccmd is back", [&](const StatusReply& status) {
     return status.ccm().running() && status.ccm().incarnation() != before->ccm().incarnation() &&
-           (!paired || status.partner_status().verdict() == "alive");
+           (!paired || status.partner_status().verdict() == heartbeat::Verdict::alive);
   });
   if (!after) return std::unexpected(after.error());
   const auto pools = wait_for_reload(common);

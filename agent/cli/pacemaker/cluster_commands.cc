@@ -14,10 +14,17 @@
 #include <span>
 
 #include "agent/config/agent_config.h"
+#include "agent/config/pool_config.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/core/model/transitions.h"
 #include "agent/render/answer.h"
 #include "agent/state/state_format.h"
+#include "ccm/base/enum_text.h"
 #include "ccm/base/time.h"
 #include "ccm/config/pair_config.h"
+#include "ccm/wire/names.h"
+#include "ccm/wire/observation.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::cli {
 namespace {
@@ -76,25 +83,27 @@ std::expected<void, Failure> order(const Common& common, const ClusterOptions& o
 enum class Progress : std::uint8_t { done, under_way, impossible };
 
 Progress promotion(const PoolStatus& pool) {
-  if (pool.state() == "serving") return Progress::done;
+  if (pool.state() == agent::PoolState::serving) return Progress::done;
   return pool.ordered() ? Progress::under_way : Progress::impossible;
 }
 
 bool at_rest(const PoolStatus& pool) {
-  return pool.state() == "released" || pool.state() == "elsewhere" || pool.state() == "unsettled";
+  return pool.state() == agent::PoolState::released || pool.state() == agent::PoolState::elsewhere ||
+         pool.state() == agent::PoolState::unsettled;
 }
 
 // A demotion is complete only when the record shows it too, so that a restarted hapaird resumes nothing.
 Progress demotion(const PoolStatus& pool) {
-  if (pool.state() == "failed") return Progress::impossible;
+  if (pool.state() == agent::PoolState::failed) return Progress::impossible;
   return at_rest(pool) && !pool.may_be_held() ? Progress::done : Progress::under_way;
 }
 
 // Wait for a pool in transition, because its state is unknown.
 Progress settling(const PoolStatus& pool) {
-  const bool known = at_rest(pool) || pool.state() == "serving" || pool.state() == "failed" ||
-                     pool.state() == "asking" || pool.state() == "requesting" || pool.state() == "claiming" ||
-                     pool.state() == "fencing";
+  const bool known = at_rest(pool) || pool.state() == agent::PoolState::serving ||
+                     pool.state() == agent::PoolState::failed || pool.state() == agent::PoolState::asking ||
+                     pool.state() == agent::PoolState::requesting || pool.state() == agent::PoolState::claiming ||
+                     pool.state() == agent::PoolState::fencing;
   return known ? Progress::done : Progress::under_way;
 }
 
@@ -134,13 +143,15 @@ std::string degraded(const StatusReply& status) {
   if (!status.ccm().running()) return "ccmd is not running on this node";
   // A partner that is alive without a rail is heard over other links.
   const std::string& verdict = status.partner_status().verdict();
-  const bool partner_there = verdict == "alive" || verdict == "interconnect-lost" || verdict == "storage-stalled";
+  const bool partner_there = verdict == heartbeat::Verdict::alive || verdict == heartbeat::Verdict::interconnect_lost ||
+                             verdict == heartbeat::Verdict::storage_stalled;
   for (const auto& rail : status.ccm().rails()) {
-    if (partner_there && rail.handshake() != "connected")
+    if (partner_there && rail.handshake() != ccm::HandshakeState::connected)
       return fmt::format("rail {} is {}", rail.name(), rail.handshake());
   }
   for (const auto& network : status.ccm().networks()) {
-    const bool lost = network.is_disk() ? network.state() == "unsent" : partner_there && network.state() != "beats";
+    const bool lost = network.is_disk() ? network.state() == ccm::NetworkState::unsent
+                                        : partner_there && network.state() != ccm::NetworkState::beats;
     if (lost) {
       return fmt::format("{} {} is {}", network.is_disk() ? "mailbox disk" : "network", network.name(),
                          network.state());
@@ -276,14 +287,14 @@ Exit cluster_monitor(const Common& common, const ClusterOptions& options) {
   }
   const PoolStatus* runs = pool_in(*status, options.pool);
   const bool may_run = runs != nullptr && !at_rest(*runs);
-  if (status->arbiter() != "pacemaker" && may_run) {
+  if (status->arbiter() != agent::ArbiterKind::pacemaker && may_run) {
     complain(common,
              {Exit::failed,
               fmt::format("{} is {} here, but this node's arbiter is \"{}\", so the cluster does not control it",
                           options.pool, runs->state(), status->arbiter())});
     return exit_of(ocf::kGeneric);
   }
-  if (status->arbiter() != "pacemaker") {
+  if (status->arbiter() != agent::ArbiterKind::pacemaker) {
     complain(
         common,
         {Exit::failed,
@@ -301,7 +312,7 @@ Exit cluster_monitor(const Common& common, const ClusterOptions& options) {
     complain(common, {Exit::failed, wrong});
     return exit_of(ocf::kArgs);
   }
-  if (status->state() == "offline") {
+  if (status->state() == agent::NodeState::offline) {
     complain(common, {Exit::failed, fmt::format("the state of {} is unknown because this node is offline ({}; {})",
                                                 options.pool, status->reason(), status->to_do())});
     return exit_of(ocf::kGeneric);
@@ -312,11 +323,11 @@ Exit cluster_monitor(const Common& common, const ClusterOptions& options) {
     complain(common, {Exit::failed, settled.error().text});
     return exit_of(ocf::kGeneric);
   }
-  if (pool->state() == "failed") {
+  if (pool->state() == agent::PoolState::failed) {
     complain(common, {Exit::failed, where_it_stands(*status, *pool)});
     return exit_of(ocf::kFailedPromoted);
   }
-  const bool promoted = pool->state() == "serving";
+  const bool promoted = pool->state() == agent::PoolState::serving;
   if (!promoted && pool->failed_here()) std::fprintf(stderr, "%s\n", where_it_stands(*status, *pool).c_str());
   const std::string less = degraded(*status);
   if (common.json) print_json({{"pool", options.pool}, {"state", pool->state()}, {"degraded", less}});

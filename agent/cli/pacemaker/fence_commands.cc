@@ -5,8 +5,13 @@
 #include <algorithm>
 
 #include "agent/cli/pacemaker/cluster_commands.h"
+#include "agent/config/pool_config.h"
+#include "agent/fencing/partner_fence.h"
 #include "agent/render/answer.h"
+#include "ccm/base/enum_text.h"
 #include "ccm/base/time.h"
+#include "ccm/wire/names.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::cli {
 namespace {
@@ -26,12 +31,14 @@ std::optional<Failure> not_the_partner(const StatusReply& status, const std::str
 
 bool is_seen(const StatusReply& status) {
   const std::string& verdict = status.partner_status().verdict();
-  return !verdict.empty() && verdict != "unknown" && verdict != "unproven" && verdict != "unreachable";
+  return !verdict.empty() && verdict != heartbeat::Verdict::unknown && verdict != heartbeat::Verdict::unproven &&
+         verdict != heartbeat::Verdict::unreachable;
 }
 
 bool has_rail(const StatusReply& status) {
   const auto& rails = status.ccm().rails();
-  return std::ranges::any_of(rails, [](const auto& rail) { return rail.handshake() == "connected"; });
+  return std::ranges::any_of(rails,
+                             [](const auto& rail) { return rail.handshake() == ccm::HandshakeState::connected; });
 }
 
 }  // namespace
@@ -56,7 +63,7 @@ Exit fence_partner(const Common& common, const std::string& node, std::uint32_t 
     if (status->cluster_fence().number() != reply->command().decision()) {
       return complain(common, {Exit::failed, "the request was replaced by a later one, or hapaird restarted"});
     }
-    if (state == "done") {
+    if (state == agent::PartnerFence::State::done) {
       const std::string& reason = status->cluster_fence().reason();
       if (common.json) {
         print_json({{"node", status->partner()}, {"result", reason}});
@@ -65,7 +72,8 @@ Exit fence_partner(const Common& common, const std::string& node, std::uint32_t 
       }
       return Exit::ok;
     }
-    if (state == "failed") return complain(common, {Exit::failed, status->cluster_fence().reason()});
+    if (state == agent::PartnerFence::State::failed)
+      return complain(common, {Exit::failed, status->cluster_fence().reason()});
     if (clock.now() >= end) {
       return complain(
           common, {Exit::failed, fmt::format("{1} did not report a new boot ID within {0} s (the reset order is {2})",
@@ -103,7 +111,7 @@ Exit list_partner(const Common& common) {
 Exit fence_monitor(const Common& common) {
   const auto status = status_of(common);
   if (!status) return complain(common, status.error());
-  if (status->arbiter() != "pacemaker") {
+  if (status->arbiter() != agent::ArbiterKind::pacemaker) {
     return complain(
         common, {Exit::failed,
                  fmt::format("this node's arbiter is \"{}\"; fence_hapair needs \"pacemaker\"", status->arbiter())});

@@ -7,7 +7,9 @@
 
 #include "agent/client/contact.h"
 #include "agent/fencing/device_status.h"
+#include "agent/fencing/fence_device.h"
 #include "ccm/base/check.h"
+#include "ccm/base/enum_text.h"
 
 namespace hapair::cli {
 namespace {
@@ -41,7 +43,7 @@ void add_daemon_findings(const agent::AgentConfig& config, std::vector<std::stri
   const OptionalStatus status = optional_status({.config = config.source.file(), .socket = config.control_socket()});
   if (!status || status->configuration().file() != config.source.file()) return;
   for (const auto& device : status->fence_health()) {
-    if (device.health() != "failed" && device.health() != "untrusted") continue;
+    if (device.health() != agent::DeviceHealth::failed && device.health() != agent::DeviceHealth::untrusted) continue;
     warnings.push_back(
         fmt::format("hapaird reports fence device {} as {}: {}", device.name(), device.health(), device.problem()));
   }

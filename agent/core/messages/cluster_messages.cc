@@ -4,12 +4,13 @@
 
 #include <utility>
 
+#include "agent/core/model/event_kinds.h"
 #include "agent/core/model/model.h"
 
 namespace hapair::agent::msg {
 
 Message OrderReceived::render(const Names& names) const {
-  return {Severity::notice, "command",
+  return {Severity::notice, event_kind::kCommand,
           fmt::format("{}: {} requested by {}", names.pool, promote ? "promotion" : "demotion", by)};
 }
 

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "agent/core/model/event_kinds.h"
 #include "agent/core/model/model.h"
 
 namespace hapair::agent::msg {
@@ -166,7 +167,7 @@ std::string Refusal::render(const Names& names) const {
 
 Message CommandRefused::render(const Names& /*names*/) const {
   Message message{Severity::notice,
-                  "command-refused",
+                  event_kind::kCommandRefused,
                   fmt::format("{} by {} refused: {}", name_of(command), command.by, why),
                   {{"command", std::string(name_of(command))}}};
   for (const auto& [pool, state] : pools) message.fields.emplace_back("state." + pool.text(), text_of(state));
@@ -227,7 +228,7 @@ std::string ForcedFence::render(const Names& names) const {
 }
 
 Message TakeoverRequested::render(const Names& names) const {
-  return {Severity::notice, "command",
+  return {Severity::notice, event_kind::kCommand,
           fmt::format("takeover of {} requested by {}{}", pools, by, forced ? forced->render(names) : "")};
 }
 
@@ -236,7 +237,8 @@ std::string TakeoverAccepted::render(const Names& /*names*/) const {
 }
 
 Message GivebackRequested::render(const Names& names) const {
-  return {Severity::notice, "command", fmt::format("giveback of {} to {} requested by {}", pools, names.partner, by)};
+  return {Severity::notice, event_kind::kCommand,
+          fmt::format("giveback of {} to {} requested by {}", pools, names.partner, by)};
 }
 
 std::string GivebackAccepted::render(const Names& names) const {

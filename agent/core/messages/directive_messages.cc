@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "agent/core/model/event_kinds.h"
+
 namespace hapair::agent::msg {
 namespace {
 
@@ -73,7 +75,7 @@ std::string NoSuchResource::render(const Names& names) const {
 }
 
 Message ResourceCommandRun::render(const Names& names) const {
-  return {Severity::notice, "command",
+  return {Severity::notice, event_kind::kCommand,
           restart ? fmt::format("restart of {}/{} and its dependents on {} requested by {}", names.pool, resource,
                                 names.self, by)
                   : fmt::format("failures of {}/{} on {} cleared by {}", names.pool, resource, names.self, by)};

@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include "agent/core/model/event_kinds.h"
+
 namespace hapair::agent::msg {
 
 Message FenceStarted::render(const Names& names) const {
@@ -71,7 +73,7 @@ Message FenceEnded::render(const Names& names) const {
   const bool confirmed = report.result == FenceResult::confirmed;
   return {
       confirmed ? Severity::notice : Severity::warning,
-      confirmed ? "fence-confirmed" : "fence-failed",
+      confirmed ? event_kind::kFenceConfirmed : event_kind::kFenceFailed,
       report.by_operator ? fmt::format("{} was manually confirmed down by {}", names.partner, report.device)
       : report.by_query
           ? fmt::format("fence device {} reports that {} is already powered off", report.device, names.partner)

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include "agent/core/model/event_kinds.h"
 #include "agent/core/model/model.h"
 
 namespace hapair::agent::msg {
@@ -24,7 +25,7 @@ Message GivebackLimitReached::render(const Names& names) const {
 }
 
 Message VetoesAsked::render(const Names& names) const {
-  return {Severity::info, "vetoes-asked", fmt::format("{}: running veto checks", names.pool)};
+  return {Severity::info, event_kind::kVetoesAsked, fmt::format("{}: running veto checks", names.pool)};
 }
 
 std::string MoveVetoed::render(const Names& names) const {
@@ -37,7 +38,7 @@ Message Vetoed::render(const Names& names) const {
     to_do = fmt::format("retrying every {:.0f} s; {}", ms_of(retry) / 1000, to_do);
   if (move == PoolEvent::partner_wants)
     to_do = fmt::format("on {}, hapair takeover {} --ignore-vetoes", names.partner, names.pool);
-  return {Severity::warning, "vetoed",
+  return {Severity::warning, event_kind::kVetoed,
           fmt::format("{}: {}; {} overrides the veto", names.pool, cause.render(names), to_do)};
 }
 
@@ -47,13 +48,13 @@ Message VetoOverridden::render(const Names& names) const {
 }
 
 Message GivebackOvertaken::render(const Names& names) const {
-  return {Severity::warning, "vetoed",
+  return {Severity::warning, event_kind::kVetoed,
           fmt::format("{}: giveback cancelled because the pool is now in state {} ({})", names.pool, text_of(state),
                       reason)};
 }
 
 Message GivebackCancelled::render(const Names& /*names*/) const {
-  return {Severity::warning, "vetoed", std::string(refusal)};
+  return {Severity::warning, event_kind::kVetoed, std::string(refusal)};
 }
 
 std::string NotServedHere::render(const Names& names) const {

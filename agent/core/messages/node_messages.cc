@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include "agent/core/model/event_kinds.h"
 #include "agent/core/model/model.h"
 
 namespace hapair::agent::msg {
@@ -53,7 +54,7 @@ Message PoolDropped::render(const Names& names) const {
 
 Message RecordDiscarded::render(const Names& /*names*/) const {
   return {
-      Severity::warning, "command",
+      Severity::warning, event_kind::kCommand,
       fmt::format(
           "{} discarded the unreadable ownership record ({}); this node will learn the pool owners from its partner",
           by, problem)};
@@ -72,11 +73,11 @@ Message RecordWritable::render(const Names& /*names*/) const {
 
 Message ShuttingDown::render(const Names& names) const {
   if (hands_over) {
-    return {Severity::notice, "shutdown",
+    return {Severity::notice, event_kind::kShutdown,
             fmt::format("hapaird on {} is stopping and hands its pools over to {}", names.self, names.partner)};
   }
   return {
-      Severity::notice, "shutdown",
+      Severity::notice, event_kind::kShutdown,
       fmt::format("hapaird on {} is stopping and leaves its pools running, {}", names.self,
                   in_maintenance            ? "because the node is in maintenance"
                   : alone                   ? "because its partner cannot take them"

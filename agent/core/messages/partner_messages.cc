@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "agent/core/model/event_kinds.h"
 #include "agent/core/model/model.h"
 #include "ccm/wire/names.h"
 
@@ -25,14 +26,14 @@ std::string_view text_of(OneWay cause) {
 
 Message EvidenceSeen::render(const Names& /*names*/) const {
   return {Severity::info,
-          "evidence",
+          event_kind::kEvidence,
           fmt::format("{}: {}", evidence.channel, evidence.fact),
           {{"channel", evidence.channel}}};
 }
 
 Message VerdictReached::render(const Names& names) const {
   return {verdict == heartbeat::Verdict::alive ? Severity::notice : Severity::warning,
-          "verdict",
+          event_kind::kVerdict,
           fmt::format("{} is {}", names.partner, heartbeat::text_of(verdict)),
           {{"verdict", std::string(heartbeat::text_of(verdict))},
            {"decided_ms_later", fmt::format("{:.3f}", ms_of(delay))}}};

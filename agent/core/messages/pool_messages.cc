@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "agent/core/model/event_kinds.h"
 #include "agent/core/model/model.h"
 
 namespace hapair::agent::msg {
@@ -35,7 +36,7 @@ std::string PoolWaits::render(const Names& names) const {
 }
 
 Message HeldBack::render(const Names& names) const {
-  return {Severity::warning, "held-back",
+  return {Severity::warning, event_kind::kHeldBack,
           fmt::format("{}: {}. To start it, run: hapair maintenance off", names.pool,
                       PoolWaits{Waiting::maintenance}.render(names))};
 }
@@ -52,7 +53,7 @@ Message StateChanged::render(const Names& names) const {
                             : row.event == PoolEvent::partner_vetoes ? Severity::warning
                                                                      : Severity::notice;
   return {severity,
-          "pool-state",
+          event_kind::kPoolState,
           std::move(text),
           {{"from", std::string(text_of(row.from))},
            {"to", std::string(text_of(row.to))},
@@ -77,14 +78,14 @@ Message EpochWritten::render(const Names& names) const {
 
 Message PermitIssued::render(const Names& names) const {
   return {Severity::notice,
-          "permit",
+          event_kind::kPermit,
           fmt::format("{}: authorized to start at epoch {} (permit {}): {}", names.pool, epoch.value(), permit, proof),
           {{"permit", std::string(permit)}, {"epoch", std::to_string(epoch.value())}}};
 }
 
 Message PoolServing::render(const Names& names) const {
   return {Severity::notice,
-          "pool-serving",
+          event_kind::kPoolServing,
           fmt::format("{} is served here at epoch {} (permit {}){}", names.pool, epoch.value(), permit,
                       resumed ? "" : fmt::format(", {:.0f} ms after the decision", ms_of(took))),
           {{"permit", std::string(permit)}, {"took_ms", fmt::format("{:.3f}", ms_of(took))}}};
@@ -97,22 +98,24 @@ Message ResourceChanged::render(const Names& names) const {
   Message message;
   switch (note.kind) {
     case ResourceNote::Kind::started:
-      message = {Severity::info, "resource-started", fmt::format("{} started in {:.0f} ms", what, took_ms)};
+      message = {Severity::info, event_kind::kResourceStarted, fmt::format("{} started in {:.0f} ms", what, took_ms)};
       break;
     case ResourceNote::Kind::recovered:
-      message = {Severity::notice, "resource-recovered", fmt::format("{} restarted in {:.0f} ms", what, took_ms)};
+      message = {Severity::notice, event_kind::kResourceRecovered,
+                 fmt::format("{} restarted in {:.0f} ms", what, took_ms)};
       break;
     case ResourceNote::Kind::stopped:
-      message = {Severity::info, "resource-stopped", fmt::format("{} stopped in {:.0f} ms", what, took_ms)};
+      message = {Severity::info, event_kind::kResourceStopped, fmt::format("{} stopped in {:.0f} ms", what, took_ms)};
       break;
     case ResourceNote::Kind::probed:
       message = {Severity::info, "resource-probed", fmt::format("{} probed: {}", what, outcome)};
       break;
     case ResourceNote::Kind::failed:
-      message = {Severity::error, "resource-failed", fmt::format("{}: {} {}", what, text_of(note.action), outcome)};
+      message = {Severity::error, event_kind::kResourceFailed,
+                 fmt::format("{}: {} {}", what, text_of(note.action), outcome)};
       break;
     case ResourceNote::Kind::restarting:
-      message = {Severity::warning, "resource-restarting",
+      message = {Severity::warning, event_kind::kResourceRestarting,
                  fmt::format("{} is not running ({}); restarting it and its dependents, attempt {} of {}", what,
                              outcome, restarts_used, resource.restarts)};
       break;
@@ -127,7 +130,7 @@ Message ResourceChanged::render(const Names& names) const {
           fmt::format("{}: the monitor timed out after {:.0f} ms; checking again before any action", what, took_ms)};
       break;
     case ResourceNote::Kind::unusable:
-      message = {Severity::error, "resource-unusable",
+      message = {Severity::error, event_kind::kResourceUnusable,
                  fmt::format("{} cannot run on this node ({}), so {} is preferred for the pool", what,
                              note.result.reason, names.partner)};
       break;
@@ -135,7 +138,7 @@ Message ResourceChanged::render(const Names& names) const {
       message = {Severity::notice, "resource-usable", fmt::format("{} can run on this node again", what)};
       break;
     case ResourceNote::Kind::stray:
-      message = {Severity::error, "resource-stray",
+      message = {Severity::error, event_kind::kResourceStray,
                  fmt::format("{} is running here although {} owns the pool, and hapair did not start it. Stop it now: "
                              "using it on both nodes can corrupt data",
                              what, names.partner)};

@@ -5,6 +5,8 @@
 #include <initializer_list>
 #include <vector>
 
+#include "agent/core/model/event_kinds.h"
+
 namespace hapair::agent {
 namespace {
 
@@ -582,9 +584,9 @@ std::string_view text_of(PoolEvent event) {
     case E::not_durable:
       return "not-durable";
     case E::fence_confirmed:
-      return "fence-confirmed";
+      return event_kind::kFenceConfirmed;
     case E::fence_failed:
-      return "fence-failed";
+      return event_kind::kFenceFailed;
     case E::fence_given_up:
       return "fence-given-up";
     case E::all_started:
