@@ -4,6 +4,8 @@
 #include <array>
 #include <string_view>
 
+#include "ccm/base/join.h"
+
 namespace hapair::agent {
 namespace {
 
@@ -57,12 +59,6 @@ bool lives_in_the_kernel(const ResourceConfig& resource) {
   return true;
 }
 
-std::string listed(const std::vector<std::string>& names) {
-  std::string text;
-  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
-  return text;
-}
-
 }  // namespace
 
 std::vector<std::string> resources_in_the_kernel(const PoolConfig& pool) {
@@ -83,7 +79,7 @@ void check_container_promise(ccm::ConfigObject& root, const AgentConfig& config)
     root.problems().add_sentence(
         root.path("ccm.watchdog.container_covers_pools"),
         "this setting requires that every resource ends with the container's processes, but these resources of " +
-            pool.name.text() + " run in the host's kernel: " + listed(found) + "; remove the setting, or give " +
+            pool.name.text() + " run in the host's kernel: " + joined(found) + "; remove the setting, or give " +
             pool.name.text() + " a resource of type \"scsi:reservation\" to block their writes");
   }
 }

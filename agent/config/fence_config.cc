@@ -7,6 +7,7 @@
 
 #include "agent/config/config_words.h"
 #include "agent/config/resource_config.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 namespace {
@@ -77,7 +78,7 @@ std::optional<std::string> fence_option(const FenceDeviceConfig& device, std::st
 std::string no_such_device(const FencingConfig& fencing, const std::string& name) {
   if (fencing.devices.empty()) return "no fence device is configured";
   std::string known;
-  for (const FenceDeviceConfig& device : fencing.devices) known += (known.empty() ? "" : ", ") + device.name;
+  for (const FenceDeviceConfig& device : fencing.devices) append_item(known, device.name);
   return fmt::format("there is no fence device {}; the devices are: {}", in_quotes(name), known);
 }
 

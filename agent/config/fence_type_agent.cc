@@ -7,6 +7,7 @@
 #include "agent/config/fence_config.h"
 #include "agent/config/fence_programs.h"
 #include "agent/config/resource_config.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 namespace {
@@ -25,15 +26,13 @@ std::string fence_program(ConfigObject& device, const AgentPlaces& places) {
     if (!why.empty()) device.problems().add(device.path("agent"), in_quotes(given) + ", which " + why, "a fence agent");
     return given;
   }
-  std::string places_text;
   for (const std::string& folder : places.fence_path) {
     std::string program = folder + '/';
     program += given;
     if (why_not_runnable(program).empty()) return program;
-    if (!places_text.empty()) places_text += ':';
-    places_text += folder;
   }
-  device.problems().add(device.path("agent"), in_quotes(given) + ", which is not an executable file in " + places_text,
+  device.problems().add(device.path("agent"),
+                        in_quotes(given) + ", which is not an executable file in " + joined(places.fence_path, ":"),
                         "an installed fence agent (Debian: package fence-agents), or its absolute path");
   return given;
 }

@@ -14,6 +14,7 @@
 #include "agent/core/fencing/tie_break.h"
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/view/disk_signs.h"
+#include "ccm/base/join.h"
 #include "ccm/wire/watchdog_layout.h"
 
 namespace hapair::agent {
@@ -68,7 +69,7 @@ std::string channel_names(const AgentConfig& config, bool disks) {
   std::string names;
   for (const ccm::NetworkConfig& network : config.pair.networks) {
     if (network.device.empty() == disks) continue;
-    names += (names.empty() ? "" : " or ") + network.title();
+    append_item(names, network.title(), " or ");
   }
   return names;
 }

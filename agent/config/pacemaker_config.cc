@@ -8,6 +8,8 @@
 #include <string>
 #include <utility>
 
+#include "ccm/base/join.h"
+
 namespace hapair::agent {
 namespace {
 
@@ -60,7 +62,7 @@ void check_resources(ConfigObject& root, const AgentConfig& config) {
     const auto same = [&](const PoolConfig& other) { return other.name.view() == pool; };
     if (std::ranges::none_of(config.pools, same)) {
       std::string known;
-      for (const PoolConfig& each : config.pools) known += (known.empty() ? "" : ", ") + each.name.text();
+      for (const PoolConfig& each : config.pools) append_item(known, each.name.text());
       root.problems().add(where, "a pool \"" + pool + "\" that is not in pools", known);
     }
     if (resource.empty() || resource.size() > kMaxResourceId ||

@@ -8,6 +8,7 @@
 
 #include "agent/config/fence_config.h"
 #include "agent/config/pacemaker_config.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 namespace {
@@ -176,7 +177,7 @@ class Comparison {
     std::vector<std::size_t> places = resource.after;
     std::ranges::sort(places);
     std::string names;
-    for (const std::size_t place : places) names += (names.empty() ? "" : ", ") + pool.resources[place].name;
+    for (const std::size_t place : places) append_item(names, pool.resources[place].name);
     return names;
   }
 

@@ -14,6 +14,7 @@
 #include "agent/config/config_words.h"
 #include "agent/config/ocf_program.h"
 #include "agent/config/reservation_config.h"
+#include "ccm/base/join.h"
 #include "ccm/wire/status_page.h"
 
 namespace hapair::agent {
@@ -128,8 +129,7 @@ ResourceConfig read_resource(ConfigObject& object, const AgentPlaces& places) {
 std::string names_of(const std::vector<ResourceConfig>& resources) {
   std::string out;
   constexpr std::size_t kNamed = 20;
-  for (std::size_t i = 0; i < std::min(resources.size(), kNamed); ++i)
-    out += (i == 0 ? "" : ", ") + in_quotes(resources[i].name);
+  for (std::size_t i = 0; i < std::min(resources.size(), kNamed); ++i) append_item(out, in_quotes(resources[i].name));
   return resources.size() > kNamed ? out + " and " + std::to_string(resources.size() - kNamed) + " more" : out;
 }
 

@@ -7,6 +7,7 @@
 
 #include "agent/config/fence_type.h"
 #include "agent/config/limits.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 namespace {
@@ -32,7 +33,7 @@ std::string arithmetic_of(const PoolConfig& pool) {
     text = fmt::format("the stop_timeout_ms of its {} resources", pool.resources.size());
   } else {
     for (const ResourceConfig& resource : pool.resources) {
-      text += fmt::format("{}{} {}", text.empty() ? "" : " + ", resource.name, whole_ms(resource.stop_timeout));
+      append_item(text, fmt::format("{} {}", resource.name, whole_ms(resource.stop_timeout)), " + ");
     }
   }
   return fmt::format("{} = {} ms", text, whole_ms(stop_of(pool)));

@@ -14,6 +14,7 @@
 
 #include "agent/control/control_rights.h"
 #include "agent/os/printable.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 namespace {
@@ -442,7 +443,7 @@ void ControlServer::run(OperatorCommand command, const google::protobuf::Repeate
     const auto it = std::ranges::find_if(options_.pools, [&](const PoolName& pool) { return pool.view() == name; });
     if (it == options_.pools.end()) {
       std::string known;
-      for (const PoolName& pool : options_.pools) known += (known.empty() ? "" : ", ") + pool.text();
+      for (const PoolName& pool : options_.pools) append_item(known, pool.text());
       reply.mutable_command()->set_reason("unknown pool " + printable_line(name, 64) +
                                           "; this pair's pools are: " + known);
       return;

@@ -8,6 +8,7 @@
 
 #include "agent/daemon/engine_config.h"
 #include "agent/daemon/reload_plan.h"
+#include "ccm/base/join.h"
 #include "ccm/config/accepted_config.h"
 #include "ccm/config/early_boot_note.h"
 
@@ -18,7 +19,7 @@ namespace {
 std::string some_of(const std::vector<std::string>& lines, std::string_view others = "") {
   constexpr std::size_t kShown = 4;
   std::string text;
-  for (std::size_t i = 0; i < std::min(lines.size(), kShown); ++i) text += (i == 0 ? "" : "; ") + lines[i];
+  for (std::size_t i = 0; i < std::min(lines.size(), kShown); ++i) append_item(text, lines[i], "; ");
   if (lines.size() > kShown) text += fmt::format("; and {} more{}", lines.size() - kShown, others);
   return text;
 }

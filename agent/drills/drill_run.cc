@@ -61,7 +61,7 @@ std::vector<std::string> on_this_node(const Common& common, std::vector<std::str
   return all;
 }
 
-std::string joined(const std::vector<std::string>& sentences) {
+std::string bullet_list(const std::vector<std::string>& sentences) {
   std::string out;
   for (const std::string& sentence : sentences) out += "\n  - " + sentence;
   return out;
@@ -152,7 +152,7 @@ class Drill {
     lock_ = std::move(*lock);
     const auto missing = missing_of(readiness(*fault_, config_, look_at_pair(common_, drills_)));
     if (!missing.empty()) {
-      return refused(fmt::format("pre-checks for {} failed{}", fault_->name, joined(missing)));
+      return refused(fmt::format("pre-checks for {} failed{}", fault_->name, bullet_list(missing)));
     }
     if (const auto sure = confirm(); !sure) return sure;
     if (const auto begun = start_guardians(); !begun) return begun;
@@ -165,7 +165,7 @@ class Drill {
     const auto missing = missing_of(readiness(*fault_, config_, look_at_pair(common_, drills_)));
     if (missing.empty()) return {};
     return refused(
-        fmt::format("the pair's state changed, and pre-checks for {} now fail{}", fault_->name, joined(missing)));
+        fmt::format("the pair's state changed, and pre-checks for {} now fail{}", fault_->name, bullet_list(missing)));
   }
 
   Ready choose_length() {

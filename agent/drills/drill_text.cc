@@ -10,6 +10,7 @@
 #include "agent/drills/report.h"
 #include "agent/drills/scarcity.h"
 #include "agent/render/text.h"
+#include "ccm/base/join.h"
 
 namespace hapair::drills {
 namespace {
@@ -102,7 +103,7 @@ std::string plan_text(const Plan& plan) {
   const Fault& fault = *plan.fault;
   std::string verdicts;
   for (const Json& word : plan.expected.at("verdicts")) {
-    verdicts += (verdicts.empty() ? "" : " or ") + word.get<std::string>();
+    append_item(verdicts, word.get<std::string>(), " or ");
   }
   std::string out = fmt::format(
       "drill {} of pair {}, run from {}\n\n"

@@ -11,6 +11,7 @@
 #include "agent/drills/json_fields.h"
 #include "agent/os/printable.h"
 #include "agent/render/text.h"
+#include "ccm/base/join.h"
 
 namespace hapair::drills {
 namespace {
@@ -29,7 +30,7 @@ void judge_verdict(Json& drill, const Json& expected, const Json& figures) {
   const std::string found = text(figures, "verdict");
   const std::string partner = text(drill, "partner");
   std::string allowed;
-  for (const Json& word : words) allowed += (allowed.empty() ? "" : " or ") + word.get<std::string>();
+  for (const Json& word : words) append_item(allowed, word.get<std::string>(), " or ");
   const bool meant = std::find(words.begin(), words.end(), Json(found)) != words.end();
   check(drill, "verdict", meant, fmt::format("{} was detected as {}; expected: {}", partner, found, allowed));
   const auto at_most = number(expected, "verdict_at_most_ms");
@@ -54,8 +55,8 @@ void judge_pools(Json& drill, const Json& expected, const Json& figures) {
   for (const Json& pool : moved) {
     const auto at = number(pool, "served_ms");
     if (at) ++served;
-    told += fmt::format("{}{} {} (permit {})", told.empty() ? "" : ", ", text(pool, "pool"),
-                        at ? "after " + time_text(*at) : std::string("not served"), text(pool, "permit"));
+    append_item(told, fmt::format("{} {} (permit {})", text(pool, "pool"),
+                                  at ? "after " + time_text(*at) : std::string("not served"), text(pool, "permit")));
   }
   const std::size_t count = expected.value("pool_count", std::size_t{0});
   check(drill, "pools served", served == count,
@@ -171,7 +172,7 @@ void judge(Json& drill, const std::vector<Json>& earlier) {
   judge_client(drill, expected, figures);
   const Json missing = drill.value("not_protected", Json::array());
   std::string sentences;
-  for (const Json& sentence : missing) sentences += (sentences.empty() ? "" : "; ") + sentence.get<std::string>();
+  for (const Json& sentence : missing) append_item(sentences, sentence.get<std::string>(), "; ");
   check(drill, "protected again", missing.empty(),
         missing.empty() ? fmt::format("both nodes are healthy and every pool is on its home node, {} after the fault",
                                       time_text(number(figures, "protected_again_ms").value_or(0)))

@@ -11,6 +11,7 @@
 #include "agent/drills/setting.h"
 #include "agent/render/answer.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/join.h"
 
 namespace hapair::drills {
 namespace {
@@ -63,7 +64,7 @@ Units units_of(const ScheduleOptions& options, const std::string& program, const
   std::string names;
   for (const std::string& fault : options.faults) {
     commands += fmt::format("ExecStart={} --config {} drill run {} --yes {}\n", program, config, fault, pair);
-    names += (names.empty() ? "" : ", ") + fault;
+    append_item(names, fault);
   }
   return {.service = fmt::format("[Unit]\n"
                                  "Description=Failover drills of pair {}: {}\n"

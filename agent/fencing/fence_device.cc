@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/config/resource_config.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 
@@ -45,8 +46,7 @@ void FenceDevice::update_plan() {
   plan.status = contract_.status;
   plan.timeout = config_.timeout;
   plan.unusable_because.clear();
-  for (const FenceFinding& finding : contract_.findings)
-    plan.unusable_because += (plan.unusable_because.empty() ? "" : " | ") + finding.text;
+  for (const FenceFinding& finding : contract_.findings) append_item(plan.unusable_because, finding.text, " | ");
 }
 
 void FenceDevice::run(ProcessSpec spec, std::function<void(const ProcessResult&)> next) {
@@ -137,7 +137,7 @@ DeviceHealth FenceDevice::health() const {
 
 std::string FenceDevice::problem() const {
   std::string text;
-  const auto add = [&text](const std::string& sentence) { text += (text.empty() ? "" : " | ") + sentence; };
+  const auto add = [&text](const std::string& sentence) { append_item(text, sentence, " | "); };
   for (const FenceFinding& finding : findings()) add(finding.text);
   if (contract_.status != StatusMeaning::unusable && !state_.refusal().empty()) add(state_.refusal());
   if (state_.trust().off_beside_others()) add("it reads \"off\", and the partner runs on another power supply");

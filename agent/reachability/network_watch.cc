@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "agent/os/printable.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 
@@ -24,9 +25,7 @@ void NetworkWatch::report() {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     for (std::string& resource : pools_[i].links.vanished(*interfaces_)) tell_(ResourceSuspect{i, std::move(resource)});
     ClientNetworkSeen seen{.pool = i, .faults = {}};
-    const auto add = [&seen](const std::string& problem) {
-      seen.detail += (seen.detail.empty() ? "" : ", ") + problem;
-    };
+    const auto add = [&seen](const std::string& problem) { append_item(seen.detail, problem); };
     for (const std::string& interface : pools_[i].links.down(*interfaces_)) {
       if (seen.faults.links_down < UINT8_MAX) ++seen.faults.links_down;
       add(printable_line(interface) + " has no link");

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "ccm/base/enum_text.h"
+#include "ccm/base/join.h"
 #include "ccm/wire/names.h"
 #include "ccm/wire/port_channel.h"
 
@@ -130,7 +131,7 @@ std::string clients_text(const std::vector<NodeClients>& nodes, const Style& sty
   std::string out;
   for (const NodeClients& node : nodes) {
     const std::string whose = node.partner ? "partner" : "this node";
-    out += (out.empty() ? "" : "\n") + (node.node.empty() ? whose : node.node + " (" + whose + ")") + "\n";
+    append_item(out, (node.node.empty() ? whose : node.node + " (" + whose + ")") + "\n", "\n");
     if (!node.problem.empty()) out += "  " + toned(wrapped(node.problem, 2, style.width), Tone::bad, style) + "\n";
     if (node.problem.empty() && node.clients.empty()) out += "  no consumer is registered with its CCM\n";
     for (const ClientRow& client : node.clients) {

@@ -10,6 +10,7 @@
 #include "agent/core/model/transitions.h"
 #include "agent/render/record_text.h"
 #include "ccm/base/enum_text.h"
+#include "ccm/base/join.h"
 
 namespace hapair::cli {
 namespace {
@@ -80,7 +81,7 @@ std::string decision_summary(const std::vector<const control::v1::RecordEntry*>&
   }
   if (histories.empty()) return verdict.empty() ? "" : verdict + "; no pool moved";
   std::string pools;
-  for (const PoolHistory& history : histories) pools += (pools.empty() ? "" : ", ") + history_text(history);
+  for (const PoolHistory& history : histories) append_item(pools, history_text(history));
   return verdict.empty() ? pools : verdict + "; " + pools;
 }
 

@@ -10,6 +10,7 @@
 
 #include "agent/core/model/partner_view.h"
 #include "ccm/base/enum_text.h"
+#include "ccm/base/join.h"
 
 namespace hapair::cli {
 namespace {
@@ -37,8 +38,7 @@ std::string pools_of(const FleetNode& node) {
   std::string out;
   for (const auto& pool : node.pools()) {
     const std::string owner = pool.owner().empty() ? "owner unknown" : pool.owner();
-    out +=
-        fmt::format("{}{} {} ({}, epoch {})", out.empty() ? "" : "; ", pool.name(), pool.state(), owner, pool.epoch());
+    append_item(out, fmt::format("{} {} ({}, epoch {})", pool.name(), pool.state(), owner, pool.epoch()), "; ");
   }
   return out;
 }
@@ -107,7 +107,7 @@ std::string fleet_text(const FleetReply& fleet, const Style& style) {
   std::string refused;
   for (const auto& [kind, count] :
        std::map<std::string, std::uint64_t>(fleet.refused().begin(), fleet.refused().end())) {
-    refused += fmt::format("{}{} {}", refused.empty() ? "" : ", ", count, kind);
+    append_item(refused, fmt::format("{} {}", count, kind));
   }
   if (!refused.empty()) out += fmt::format("\nignored messages: {}\n", refused);
   if (!fleet.keys_problem().empty()) {

@@ -19,6 +19,7 @@
 #include "agent/render/heartbeat_text.h"
 #include "agent/render/watchdog_text.h"
 #include "ccm/base/enum_text.h"
+#include "ccm/base/join.h"
 #include "ccm/wire/beat_datagram.h"
 #include "ccm/wire/names.h"
 #include "ccm/wire/notice.h"
@@ -61,10 +62,10 @@ std::string line(std::string_view label, std::string_view text, const Style& sty
 }
 
 // Joined by ", " without the empty ones.
-std::string joined(const std::vector<std::string>& parts) {
+std::string comma_list(const std::vector<std::string>& parts) {
   std::string out;
   for (const std::string& part : parts) {
-    if (!part.empty()) out += (out.empty() ? "" : ", ") + part;
+    if (!part.empty()) append_item(out, part);
   }
   return out;
 }
@@ -114,7 +115,7 @@ std::string refusals(const control::v1::CcmStatus& ccm) {
   for (const auto& [word, count] : counters) {
     if (count > 0) parts.push_back(fmt::format("{} {}", count, word));
   }
-  return joined(parts);
+  return comma_list(parts);
 }
 
 std::string clocks(const StatusReply& status, const Style& style) {
@@ -161,8 +162,8 @@ std::string odd_input(const control::v1::NetworkStatus& network) {
     const bool known = harmless<ccm::NoticeRefusal, ccm::kNoticeRefusals>(kind);
     (known ? usual : refused).push_back(fmt::format("{} {} notice", count, kind));
   }
-  return (refused.empty() ? "" : "; rejected: " + joined(refused)) +
-         (usual.empty() ? "" : "; harmless: " + joined(usual));
+  return (refused.empty() ? "" : "; rejected: " + comma_list(refused)) +
+         (usual.empty() ? "" : "; harmless: " + comma_list(usual));
 }
 
 std::string network_text(const control::v1::NetworkStatus& network) {
@@ -205,12 +206,13 @@ std::string early_channel(const StatusReply& status, const Style& style) {
     const std::string what = ccm.problem().empty() ? "ccmd is not running on this node" : ccm.problem();
     return line("links", toned(what, Tone::bad, style), style) + clocks(status, style) + early_boot(ccm, style);
   }
-  std::string out = line("links", joined({ccm.handshake(), with("local boot phase", ccm.phase())}), style);
+  std::string out = line("links", comma_list({ccm.handshake(), with("local boot phase", ccm.phase())}), style);
   for (const auto& rail : ccm.rails()) {
     std::string text = fmt::format("{} ({})", rail.handshake(), rail.fabric());
     if (rail.handshake() == ccm::HandshakeState::connected) {
-      text = joined({text, rail.late() ? "late" : "", round_trip_text(rail.round_trip_ns(), rail.round_trip_mean_ns()),
-                     fmt::format("handshake {:.1f} ms", static_cast<double>(rail.connected_in_us()) / 1000)});
+      text =
+          comma_list({text, rail.late() ? "late" : "", round_trip_text(rail.round_trip_ns(), rail.round_trip_mean_ns()),
+                      fmt::format("handshake {:.1f} ms", static_cast<double>(rail.connected_in_us()) / 1000)});
     } else if (rail.last_error() != ccm::FabricError::none) {
       text += ", " + rail.last_error();
     }
@@ -244,12 +246,12 @@ std::string partner(const StatusReply& status, const Style& style) {
   const std::string since =
       partner.since_ns() > 0 ? " for " + duration_text(status.now_ns() - partner.since_ns()) : std::string();
   const std::string suspicion = suspicion_text(partner);
-  const std::string said =
-      joined({with("phase", partner.phase()), with("hapaird", partner.agent()), with("state", partner.node_state())});
+  const std::string said = comma_list(
+      {with("phase", partner.phase()), with("hapaird", partner.agent()), with("state", partner.node_state())});
   const std::string verdict = toned(partner.verdict(), tone, style) + since;
   // The last known values, if nothing authenticated arrives any more.
   const bool stale = std::ranges::count(kVerdictsWithoutPages, partner.verdict()) > 0 && !said.empty();
-  std::string out = line(status.partner(), joined({verdict, stale ? std::string() : said, suspicion}), style);
+  std::string out = line(status.partner(), comma_list({verdict, stale ? std::string() : said, suspicion}), style);
   if (stale) out += line("", "last known: " + said, style);
   for (const auto& evidence : partner.because()) {
     out += line("", fmt::format("{}: {}", evidence.channel(), evidence.fact()), style);
@@ -305,8 +307,7 @@ std::string state_disk(const StatusReply& status, const Style& style) {
 }
 
 std::string fencing(const StatusReply& status, const Style& style) {
-  std::string devices;
-  for (const std::string& device : status.fence_devices()) devices += (devices.empty() ? "" : ", ") + device;
+  const std::string devices = joined(status.fence_devices());
   std::string text =
       status.arbiter() == agent::ArbiterKind::pacemaker ? std::string("by the cluster")
       : !devices.empty()                                ? "by " + devices
@@ -363,7 +364,7 @@ std::string resource_counts(const PoolStatus& pool) {
   std::vector<std::string> parts;
   parts.reserve(counts.size());
   for (const auto& [state, count] : counts) parts.push_back(fmt::format("{} {}", count, state));
-  return "    resources on this node: " + joined(parts) + "\n";
+  return "    resources on this node: " + comma_list(parts) + "\n";
 }
 
 // One line if all resources have the same state, otherwise one each.
@@ -375,7 +376,7 @@ std::string resources(const PoolStatus& pool, const std::string& partner, const 
   bool quiet = true;
   for (const auto& resource : pool.resources()) {
     states.insert(resource.state());
-    names += (names.empty() ? "" : ", ") + resource.name() + (resource.unmonitored() ? " (unmonitored)" : "");
+    append_item(names, resource.name() + (resource.unmonitored() ? " (unmonitored)" : ""));
     name_columns = std::max(name_columns, resource.name().size());
     quiet = quiet && resource.busy().empty() && !is_notable(resource);
   }

@@ -6,13 +6,14 @@
 
 #include "agent/reservation/returning_paths.h"
 #include "agent/reservation/taking.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 namespace {
 
 void append(std::string& text, const std::string& sentence) {
   if (sentence.empty()) return;
-  text += (text.empty() ? "" : "; ") + sentence;
+  append_item(text, sentence, "; ");
 }
 
 struct Survey {

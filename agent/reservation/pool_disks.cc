@@ -7,6 +7,7 @@
 
 #include "agent/reservation/disk_layers.h"
 #include "agent/reservation/member_search.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 namespace {
@@ -72,7 +73,7 @@ class DiskCollector {
   }
 
   void note(const std::string& gap) {
-    if (!gap.empty() && !gap_.contains(gap)) gap_ += (gap_.empty() ? "" : "; ") + gap;
+    if (!gap.empty() && !gap_.contains(gap)) append_item(gap_, gap, "; ");
   }
 
   const std::vector<std::string>& storage_;

@@ -21,7 +21,7 @@ bool contains(const PoolReservations::Names& names, const std::string& name) {
   return std::ranges::count(names, name) > 0;
 }
 
-std::string joined(const std::string& one, const std::string& other) {
+std::string both_sentences(const std::string& one, const std::string& other) {
   return one.empty() || other.empty() ? one + other : one + "; " + other;
 }
 
@@ -63,7 +63,7 @@ ReserveAnswer PoolReservations::start(const std::string& title) {
   if (const auto written = held_.write(title, found.disks); !written) return {kReserveFailed, written.error()};
   Disks disks = open(found.disks);
   const ReserveAnswer answer = start_reservation(disks, keys_, rules_for(found.disks));
-  return {answer.code, joined(answer.words, found.gap)};
+  return {answer.code, both_sentences(answer.words, found.gap)};
 }
 
 ReserveAnswer PoolReservations::stop(const std::string& title) {
@@ -71,7 +71,7 @@ ReserveAnswer PoolReservations::stop(const std::string& title) {
   Disks disks = open(names);
   if (!rules_.preempt && !subject_.followed.empty()) {
     std::string words;
-    for (const auto& disk : disks) words = joined(words, end_pause(*disk, keys_));
+    for (const auto& disk : disks) words = both_sentences(words, end_pause(*disk, keys_));
     held_.remove(title);
     return {kReserveDone, words};
   }
@@ -94,7 +94,7 @@ ReserveAnswer PoolReservations::monitor(const std::string& title) {
   const std::string trouble = follow_changes(title, own_disks(title));
   answer = look();
   if (answer.code == kReserveDone && !trouble.empty()) answer.code = kReserveDegraded;
-  return {answer.code, joined(answer.words, trouble)};
+  return {answer.code, both_sentences(answer.words, trouble)};
 }
 
 // New disks come last in the record, because signs of life go to the first ones, which the partner already knows.
@@ -109,7 +109,7 @@ std::string PoolReservations::follow_changes(const std::string& title, Names hel
     if (look(disk, keys_).state == Standing::State::held) return {};
     return take(disk, keys_, /*preempt=*/false);
   });
-  for (const auto& result : results) trouble = joined(trouble, result ? "" : result.error());
+  for (const auto& result : results) trouble = both_sentences(trouble, result ? "" : result.error());
   if (!trouble.empty()) return trouble;
   // The same disk may have had another name.
   const auto is_gone = [&found](const std::string& name) {
@@ -132,9 +132,9 @@ ReserveAnswer PoolReservations::check() {
     const PoolDisks found = hardware_.find(storage);
     Disks disks = open(found.disks);
     const ReserveAnswer own = check_reservation(disks, keys_, rules_for(found.disks));
-    const std::string words = joined(own.words, found.gap);
+    const std::string words = both_sentences(own.words, found.gap);
     if (found.disks.empty() || own.code != kReserveDone) answer.code = kReserveFailed;
-    if (!words.empty()) answer.words = joined(answer.words, std::string(title).append(": ").append(words));
+    if (!words.empty()) answer.words = both_sentences(answer.words, std::string(title).append(": ").append(words));
   }
   return answer;
 }
@@ -155,7 +155,7 @@ std::expected<PoolReservations::Sides, std::string> PoolReservations::sides(Dura
       (void)seen_.write(title, found.gap.empty() ? found.disks : Names());  // without it, the next call searches again
     }
     std::ranges::copy(found.disks, std::back_inserter(sides.others));
-    if (!found.gap.empty()) sides.gap = joined(sides.gap, std::string(title).append(": ").append(found.gap));
+    if (!found.gap.empty()) sides.gap = both_sentences(sides.gap, std::string(title).append(": ").append(found.gap));
   }
   return sides;
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "ccm/base/join.h"
+
 namespace hapair::agent {
 namespace {
 
@@ -11,7 +13,7 @@ constexpr int kRounds = 8;
 
 void append(std::string& text, const std::string& sentence) {
   if (sentence.empty()) return;
-  text += (text.empty() ? "" : "; ") + sentence;
+  append_item(text, sentence, "; ");
 }
 
 bool held_by(const DiskReservations& said, ReservationKey key) {

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "ccm/base/escape.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 namespace {
@@ -34,8 +35,7 @@ void UsageRecords::save(const PoolName& pool) {
   ::mkdir(folder_.c_str(), S_IRWXU);
   std::ofstream file(fresh);
   for (const auto& [key, devices] : entries_of(pool)) {
-    std::string ids;
-    for (const std::string& id : devices) ids += (ids.empty() ? "" : ",") + id;
+    const std::string ids = joined(devices, ",");
     file << (ids.empty() ? "-" : ids) << ' ' << key << '\n';
   }
   if (file.flush()) std::rename(fresh.c_str(), file_of(pool).c_str());

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "ccm/base/fd.h"
+#include "ccm/base/join.h"
 #include "ccm/base/say.h"
 #include "ccm/base/time.h"
 #include "ccm/boot/rail_setup.h"
@@ -106,7 +107,7 @@ std::vector<std::string> Interconnect::problems() const {
 
 std::string Interconnect::waiting_names() const {
   std::string names;
-  for (const RailConfig* rail : waiting_) names += (names.empty() ? "" : ", ") + rail->name.text();
+  for (const RailConfig* rail : waiting_) append_item(names, rail->name.text());
   return names;
 }
 

@@ -8,6 +8,7 @@
 
 #include "ccm/base/escape.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/join.h"
 #include "ccm/config/plain_json.h"
 #include "ccm/config/shared_file.h"
 
@@ -295,14 +296,9 @@ void ConfigObject::finish() {
   for (const auto& [name, item] : object_->items()) {
     if (known_.contains(name)) continue;
     const std::string nearest = nearest_word(name, {known_.begin(), known_.end()});
-    std::string allowed;
-    for (const std::string& candidate : known_) {
-      if (!allowed.empty()) allowed += ", ";
-      allowed += candidate;
-    }
     std::string sentence = "unknown key";
     if (!nearest.empty()) sentence.append(" (did you mean \"").append(nearest).append("\"?)");
-    sentence.append("; allowed here: ").append(allowed);
+    sentence.append("; allowed here: ").append(joined(known_));
     problems_->add_sentence(path(name), sentence);
   }
 }

@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "ccm/base/join.h"
 #include "ccm/wire/observation.h"
 
 namespace hapair::ccm {
@@ -39,7 +40,7 @@ std::optional<BootPhase> parse_boot_phase(std::string_view text) {
 std::string text_of_trouble(std::uint8_t trouble) {
   std::string text;
   const auto add = [&](std::uint8_t bit, std::string_view what) {
-    if ((trouble & bit) != 0) text.append(text.empty() ? "" : ", and ").append(what);
+    if ((trouble & bit) != 0) append_item(text, what, ", and ");
   };
   add(kTroubleNoKey, "it has no usable key");
   add(kTroubleRail, "a rail has no usable interface or device");

@@ -7,6 +7,7 @@
 #include "agent/core/model/transitions.h"
 #include "agent/render/record_text.h"
 #include "ccm/base/enum_text.h"
+#include "ccm/base/join.h"
 
 namespace hapair::cli {
 namespace {
@@ -47,8 +48,7 @@ std::optional<DecisionWatch::Outcome> DecisionWatch::outcome() const {
     const bool given_up = goal_ == Goal::served_here && (state == agent::PoolState::released || state == "stopped");
     if (!at_rest(state) && !given_up) return std::nullopt;
     out.succeeded = out.succeeded && state == wanted;
-    out.text += (out.text.empty() ? "" : ", ") + pool + " is " +
-                (state == agent::PoolState::elsewhere ? "assigned to the partner" : state);
+    append_item(out.text, pool + " is " + (state == agent::PoolState::elsewhere ? "assigned to the partner" : state));
   }
   if (!out.succeeded && !trouble_.empty()) out.text += "; " + trouble_;
   return out;

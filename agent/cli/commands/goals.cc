@@ -8,6 +8,7 @@
 #include "agent/core/model/model.h"
 #include "agent/core/model/transitions.h"
 #include "ccm/base/enum_text.h"
+#include "ccm/base/join.h"
 
 namespace hapair::cli {
 namespace {
@@ -79,7 +80,7 @@ Judgement judge_served(const StatusReply& status, const std::vector<std::string>
     Judgement one = pool == nullptr ? Outcome{false, name + " was removed"} : judge_pool(status, *pool, node);
     if (one && !one->succeeded) return one;
     open |= !one || !pool->settings_stored();
-    if (one) all.text += (all.text.empty() ? "" : ", ") + one->text;
+    if (one) append_item(all.text, one->text);
   }
   return open ? std::nullopt : Judgement(all);
 }
@@ -143,7 +144,7 @@ bool anything_moves(const StatusReply& status) {
 
 std::string standing_of(const StatusReply& status) {
   std::string text;
-  for (const PoolStatus& pool : status.pools()) text += (text.empty() ? "" : ", ") + pool_standing(status, pool);
+  for (const PoolStatus& pool : status.pools()) append_item(text, pool_standing(status, pool));
   return text;
 }
 

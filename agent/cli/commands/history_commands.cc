@@ -10,6 +10,7 @@
 #include "agent/render/merged_history.h"
 #include "agent/render/otherwise.h"
 #include "agent/render/record_text.h"
+#include "ccm/base/join.h"
 
 namespace hapair::cli {
 namespace {
@@ -60,8 +61,7 @@ void print_other_decisions(const std::vector<std::uint64_t>& decisions, std::uin
   std::string others;
   std::size_t shown = 0;
   for (const std::uint64_t other : decisions) {
-    if (other != shown_decision && shown++ < kOthersShown)
-      others += (others.empty() ? "" : ", ") + std::to_string(other);
+    if (other != shown_decision && shown++ < kOthersShown) append_item(others, std::to_string(other));
   }
   if (!others.empty()) print(fmt::format("Other decisions, newest first: {} (hapair why N)\n", others));
 }

@@ -29,6 +29,7 @@
 #include "agent/render/forecast_text.h"
 #include "agent/storage/conflicts.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/join.h"
 #include "ccm/wire/mac.h"
 
 namespace hapair::cli {
@@ -160,8 +161,7 @@ void plan_fences(const InitOptions& options, const NodeSurvey& survey, Dialog& d
     return std::move(*fence);
   };
   if (options.fence.empty()) {
-    std::string agents;
-    for (const std::string& agent : survey.fence_agents) agents += (agents.empty() ? "" : ", ") + agent;
+    const std::string agents = joined(survey.fence_agents);
     dialog.say(
         fmt::format("\n"
                     "How can each node be powered off? Enter \"ipmi\" or a fence agent, with options:\n"
@@ -423,7 +423,7 @@ Exit initialise(const Common& common, const InitOptions& options) {
   const auto refuse_existing = [&](const std::vector<std::string>& paths) -> std::string {
     std::string there;
     for (const std::string& path : paths) {
-      if (!options.force && ::access(path.c_str(), F_OK) == 0) there += (there.empty() ? "" : ", ") + path;
+      if (!options.force && ::access(path.c_str(), F_OK) == 0) append_item(there, path);
     }
     if (there.empty()) return "";
     return there + " already exists; nothing was written. Use --force to replace it and keep a backup as FILE~";

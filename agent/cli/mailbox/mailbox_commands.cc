@@ -14,6 +14,7 @@
 #include "agent/config/agent_config.h"
 #include "agent/render/answer.h"
 #include "agent/render/text.h"
+#include "ccm/base/join.h"
 #include "ccm/config/pair_config.h"
 
 namespace hapair::cli {
@@ -64,7 +65,7 @@ std::expected<Chosen, Exit> choose(const Common& common, const std::vector<std::
   std::string known;
   for (const ccm::NetworkConfig& network : chosen.pair.networks) {
     if (network.device.empty()) continue;
-    known += (known.empty() ? "" : ", ") + network.device;
+    append_item(known, network.device);
     const bool named = devices.empty() || std::ranges::find(devices, network.device) != devices.end();
     if (named) chosen.disks.push_back(network);
   }

@@ -20,6 +20,7 @@
 #include "agent/render/answer.h"
 #include "agent/state/state_format.h"
 #include "ccm/base/enum_text.h"
+#include "ccm/base/join.h"
 #include "ccm/base/time.h"
 #include "ccm/config/pair_config.h"
 #include "ccm/wire/names.h"
@@ -61,7 +62,7 @@ const PoolStatus* pool_in(const StatusReply& status, const std::string& name) {
 
 std::string no_such_pool(const StatusReply& status, const std::string& name) {
   std::string known;
-  for (const PoolStatus& pool : status.pools()) known += (known.empty() ? "" : ", ") + pool.name();
+  for (const PoolStatus& pool : status.pools()) append_item(known, pool.name());
   return fmt::format("pair {} has no pool {}; its pools are: {}", status.pair(), name, known);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ccm/base/join.h"
 #include "ccm/config/document.h"
 #include "ccm/version/version.h"
 
@@ -14,12 +15,6 @@ constexpr const char* kDescription = "Monitor and control a storage failover pai
 std::string footer_of(const Help& help) {
   return (help.notes.empty() ? "" : help.notes + "\n\n") + "Example:\n  " + help.example + "\n\nExit status:\n" +
          endings_text(help.endings, "  ");
-}
-
-std::string joined(const std::vector<std::string>& words, const std::string& separator) {
-  std::string text;
-  for (const std::string& word : words) text += (&word == words.data() ? "" : separator) + word;
-  return text;
 }
 
 // Suggests the option that is closest to an unexpected argument.

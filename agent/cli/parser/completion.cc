@@ -4,6 +4,8 @@
 
 #include "agent/cli/parser/command_description.h"
 
+#include "ccm/base/join.h"
+
 namespace hapair::cli {
 namespace {
 
@@ -23,7 +25,7 @@ std::string bash_options(const std::vector<OptionDescription>& options) {
   std::string out;
   for (const OptionDescription& option : options) {
     for (const std::string& name : option.names) {
-      out += (out.empty() ? "" : " ") + name + (option.value.empty() ? "" : ":" + option.value);
+      append_item(out, name + (option.value.empty() ? "" : ":" + option.value), " ");
     }
   }
   return out;
@@ -31,10 +33,10 @@ std::string bash_options(const std::vector<OptionDescription>& options) {
 
 void add_bash_cases(const CommandDescription& command, std::string& out) {
   std::string below;
-  for (const CommandDescription& each : command.commands) below += (below.empty() ? "" : " ") + last_word(each.name);
+  for (const CommandDescription& each : command.commands) append_item(below, last_word(each.name), " ");
   std::string arguments;
   for (const OptionDescription& argument : command.arguments) {
-    arguments += (arguments.empty() ? "" : " ") + argument.value + (argument.many ? "..." : "");
+    append_item(arguments, argument.value + (argument.many ? "..." : ""), " ");
   }
   out += fmt::format("    {})\n      commands={} options={} arguments={}\n      ;;\n", in_quotes(command.name),
                      in_quotes(below), in_quotes(bash_options(command.options)), in_quotes(arguments));

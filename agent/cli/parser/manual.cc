@@ -4,6 +4,8 @@
 
 #include "agent/cli/parser/command_description.h"
 
+#include "ccm/base/join.h"
+
 namespace hapair::cli {
 namespace {
 
@@ -63,7 +65,7 @@ std::string paragraphs(const std::vector<OptionDescription>& options) {
     std::string names;
     const bool argument = !option.names.front().starts_with('-');
     for (const std::string& name : option.names) {
-      names += (names.empty() ? "" : ", ") + (argument ? italic(name) : bold(name));
+      append_item(names, (argument ? italic(name) : bold(name)));
     }
     if (!argument && !option.value.empty()) names += " " + italic(option.value);
     out += ".TP\n" + names + "\n" + plain(option.what);
@@ -76,7 +78,7 @@ std::string paragraphs(const std::vector<OptionDescription>& options) {
 std::string endings(const CommandDescription& command) {
   std::string out;
   for (const Ending& ending : command.endings) {
-    out += fmt::format("{}{} {}", out.empty() ? "" : ", ", ending.status, plain(ending.when));
+    append_item(out, fmt::format("{} {}", ending.status, plain(ending.when)));
   }
   return out;
 }
@@ -99,7 +101,7 @@ void add_command(CommandDescription command, const std::string& usual_endings, s
 std::string endings_text(const std::vector<Ending>& endings, const std::string& indent) {
   std::string out;
   for (const Ending& ending : endings) {
-    out += fmt::format("{}{}{:<3} {}", out.empty() ? "" : "\n", indent, ending.status, ending.when);
+    append_item(out, fmt::format("{}{:<3} {}", indent, ending.status, ending.when), "\n");
   }
   return out;
 }

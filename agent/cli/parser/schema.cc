@@ -7,6 +7,8 @@
 #include <sstream>
 #include <vector>
 
+#include "ccm/base/join.h"
+
 namespace hapair::cli {
 namespace {
 
@@ -20,7 +22,7 @@ std::string comment_of(const Described& described) {
   if (!described.GetSourceLocation(&location)) return {};
   std::istringstream words(location.leading_comments + " " + location.trailing_comments);
   std::string out;
-  for (std::string word; words >> word;) out += (out.empty() ? "" : " ") + word;
+  for (std::string word; words >> word;) append_item(out, word, " ");
   return out;
 }
 

@@ -14,6 +14,7 @@
 #include "agent/drills/run_to_end.h"
 #include "agent/os/printable.h"
 #include "agent/render/answer.h"
+#include "ccm/base/join.h"
 #include "ccm/client/client.h"
 
 namespace hapair::cli {
@@ -121,7 +122,7 @@ Exit test_rails(const Common& common) {
   std::string text;
   for (RailFindings& rail : rails) {
     reports.push_back(rail_report(std::move(rail)));
-    text += (text.empty() ? "" : "\n") + rail_report_text(reports.back(), style_of_terminal().width);
+    append_item(text, rail_report_text(reports.back(), style_of_terminal().width), "\n");
   }
   const bool ok = std::ranges::all_of(reports, [](const Json& report) { return report["ok"].get<bool>(); });
   if (common.json) {

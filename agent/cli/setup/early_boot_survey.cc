@@ -11,6 +11,7 @@
 
 #include "agent/cli/setup/plan_text.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/join.h"
 
 namespace hapair::cli {
 namespace {
@@ -119,7 +120,7 @@ std::string early_boot_json(const ccm::EarlyBootConfig& config, bool verbs) {
   if (!config.child_name.empty()) text += R"(, "child_name": )" + in_json(config.child_name);
   if (verbs && !config.soft_rdma.empty()) text += R"(, "soft_rdma": )" + in_json(config.soft_rdma);
   std::string modules;
-  for (const std::string& module : config.modules) modules += (modules.empty() ? "" : ", ") + in_json(module);
+  for (const std::string& module : config.modules) append_item(modules, in_json(module));
   return text + R"(, "modules": [)" + modules + "]}";
 }
 

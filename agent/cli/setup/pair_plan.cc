@@ -12,6 +12,7 @@
 #include "agent/cli/setup/pool_recipe.h"
 #include "agent/config/resource_config.h"
 #include "ccm/base/ids.h"
+#include "ccm/base/join.h"
 #include "ccm/wire/beat_datagram.h"
 
 namespace hapair::cli {
@@ -99,8 +100,7 @@ std::string fence_text(const PlannedFence& fence, bool powers_on) {
   std::vector<std::string> options;
   options.reserve(fence.options.size());
   for (const auto& [name, value] : fence.options) options.push_back(in_json(name) + ": " + in_json(value));
-  std::string all;
-  for (const std::string& option : options) all += (all.empty() ? "" : ", ") + option;
+  const std::string all = joined(options);
   return fmt::format(R"(      {{"name": "power", "{}": {}, {}"options": {{{}}}}})",
                      fence.agent == "ipmi" ? "type" : "agent", in_json(fence.agent),
                      powers_on ? R"("action": "cycle", )" : "", all);

@@ -10,6 +10,7 @@
 #include <algorithm>
 
 #include "agent/render/json.h"
+#include "ccm/base/join.h"
 
 namespace hapair::cli {
 
@@ -31,11 +32,7 @@ std::vector<std::string> parts_of(std::string_view text, char at) {
   return parts;
 }
 
-std::string comma_lines(const std::vector<std::string>& lines) {
-  std::string text;
-  for (const std::string& line : lines) text += (text.empty() ? "" : ",\n") + line;
-  return text;
-}
+std::string comma_lines(const std::vector<std::string>& lines) { return joined(lines, ",\n"); }
 
 std::string subnet_of(const std::string& address, int prefix_length) {
   const int family = address.contains(':') ? AF_INET6 : AF_INET;

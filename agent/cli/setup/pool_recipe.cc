@@ -8,6 +8,7 @@
 #include <cctype>
 
 #include "agent/cli/setup/plan_text.h"
+#include "ccm/base/join.h"
 
 namespace hapair::cli {
 namespace {
@@ -19,7 +20,7 @@ using RecipeParameters = std::vector<std::pair<std::string_view, std::string>>;
 std::string resource_text(std::string_view name, std::string_view type, const RecipeParameters& parameters) {
   std::string all;
   for (const auto& [key, value] : parameters) {
-    if (!value.empty() && value != "\"\"") all += fmt::format("{}\"{}\": {}", all.empty() ? "" : ", ", key, value);
+    if (!value.empty() && value != "\"\"") append_item(all, fmt::format("\"{}\": {}", key, value));
   }
   return fmt::format("        {{\"name\": \"{}\", \"type\": \"{}\",\n         \"parameters\": {{{}}}}}", name, type,
                      all);

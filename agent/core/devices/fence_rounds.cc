@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "ccm/base/check.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 
@@ -127,12 +128,12 @@ std::optional<std::size_t> FenceRounds::take_answer(Instant now, Round& round, c
       report.reason.clear();
       return std::nullopt;
     }
-    round.confirmed += (round.confirmed.empty() ? "" : ", ") + plan.name;
+    append_item(round.confirmed, plan.name);
     if (attempt.sent() && needs_trust(plan.status)) restore_.note_incomplete(plan.name);
     return next;
   }
   if (answer.result == FenceResult::unknown) report.result = FenceResult::unknown;
-  report.reason += (report.reason.empty() ? "" : "; ") + plan.name + ": " + answer.reason;
+  append_item(report.reason, plan.name + ": " + answer.reason, "; ");
   // A partner with two power supplies runs on with one.
   if (!round.confirmed.empty()) report.reason += " (confirmed, but not enough alone: " + round.confirmed + ")";
   round.confirmed.clear();

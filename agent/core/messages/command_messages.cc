@@ -8,6 +8,7 @@
 
 #include "agent/core/model/event_kinds.h"
 #include "agent/core/model/model.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent::msg {
 namespace {
@@ -83,7 +84,7 @@ std::string_view cluster_command_for(OperatorCommand::Kind kind) {
 // fence.
 std::string overridden(Verdict verdict, const std::vector<InhibitionReport>& inhibitions, bool fence_limit_reached) {
   std::string text;
-  const auto add = [&text](const std::string& what) { text += (text.empty() ? "" : ", ") + what; };
+  const auto add = [&text](const std::string& what) { append_item(text, what); };
   const bool silent = verdict == Verdict::unreachable || verdict == Verdict::hung || verdict == Verdict::panicked;
   if (verdict == Verdict::unknown) {
     add("its state is unknown because the local ccmd is not running");

@@ -2,11 +2,13 @@
 
 #include <fmt/core.h>
 
+#include "ccm/base/join.h"
+
 namespace hapair::agent::msg {
 
 std::string list_of(const EngineConfig& config, const std::vector<PoolIndex>& pools) {
   std::string list;
-  for (const PoolIndex pool : pools) list += (list.empty() ? "" : ", ") + config.pools[pool].name.text();
+  for (const PoolIndex pool : pools) append_item(list, config.pools[pool].name.text());
   return list;
 }
 

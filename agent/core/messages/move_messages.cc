@@ -4,17 +4,9 @@
 
 #include "agent/core/model/event_kinds.h"
 #include "agent/core/model/model.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent::msg {
-namespace {
-
-std::string joined(const std::vector<std::string>& vetoes) {
-  std::string text;
-  for (const std::string& one : vetoes) text += (text.empty() ? "" : "; ") + one;
-  return text;
-}
-
-}  // namespace
 
 Message GivebackLimitReached::render(const Names& names) const {
   return {Severity::warning, "giveback-limit",
@@ -29,7 +21,7 @@ Message VetoesAsked::render(const Names& names) const {
 }
 
 std::string MoveVetoed::render(const Names& names) const {
-  return fmt::format("move to {} vetoed: {}", names.partner, joined(vetoes));
+  return fmt::format("move to {} vetoed: {}", names.partner, joined(vetoes, "; "));
 }
 
 Message Vetoed::render(const Names& names) const {
@@ -44,7 +36,7 @@ Message Vetoed::render(const Names& names) const {
 
 Message VetoOverridden::render(const Names& names) const {
   return {Severity::warning, "veto-overridden",
-          fmt::format("{}: veto overridden on request: {}", names.pool, joined(vetoes))};
+          fmt::format("{}: veto overridden on request: {}", names.pool, joined(vetoes, "; "))};
 }
 
 Message GivebackOvertaken::render(const Names& names) const {
