@@ -3,10 +3,11 @@
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/time.h>
-#include <sys/un.h>
 
 #include <array>
 #include <cerrno>
+
+#include "ccm/base/unix_socket.h"
 
 namespace hapair::cli {
 namespace {
@@ -40,18 +41,15 @@ Failure hangs(const std::string& path, Duration patience) {
 }  // namespace
 
 std::expected<ControlClient, Failure> ControlClient::connect(const std::string& path, Duration patience) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof address.sun_path) {
+  if (path.size() > kMaxSocketPath) {
     return std::unexpected(Failure{Exit::usage, "the socket path " + path + " is too long"});
   }
-  path.copy(address.sun_path, path.size());
-  Fd fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  Fd fd = unix_socket(SOCK_STREAM);
   if (!fd.valid()) return std::unexpected(Failure{Exit::failed, errno_text("cannot create a socket")});
   // This also limits connect(), which would block forever on the full queue of a hung hapaird.
   const timeval limit{.tv_sec = patience / std::chrono::seconds(1), .tv_usec = 0};
   ::setsockopt(fd.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
-  if (::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+  if (!connect_unix(fd, path)) {
     if (errno == EAGAIN) return std::unexpected(hangs(path, patience));
     if (errno == ENOENT || errno == ECONNREFUSED) return std::unexpected(not_running(path));
     if (errno == EACCES) {

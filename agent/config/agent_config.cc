@@ -15,13 +15,12 @@
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/reservation_config.h"
 #include "agent/config/resource_config.h"
+#include "ccm/base/unix_socket.h"
 
 namespace hapair::agent {
 namespace {
 
 using ccm::ConfigObject;
-
-constexpr std::size_t kMaxSocketPath = 107;  // sockaddr_un.sun_path with its final zero is 108 bytes
 
 std::string ms_text(Duration d) {
   std::array<char, 32> text{};

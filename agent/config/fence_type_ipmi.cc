@@ -67,7 +67,7 @@ class IpmiType final : public FenceType {
     const std::string folder = device.home + "/.local/usr/share/misc";
     std::error_code error;
     std::filesystem::create_directories(folder, error);
-    std::ignore = replace_private_file(folder + "/enterprise-numbers.txt", "0\n  Reserved\n", Durability::until_reboot);
+    std::ignore = replace_file(folder + "/enterprise-numbers.txt", "0\n  Reserved\n", Durability::until_reboot);
   }
   [[nodiscard]] ProcessSpec call(const FenceDeviceConfig& device, std::string_view action) const override {
     static constexpr std::array<std::pair<const char*, const char*>, 6> kFlags{{{"ip", "-H"},

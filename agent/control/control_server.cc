@@ -4,7 +4,6 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,6 +14,7 @@
 #include "agent/control/control_rights.h"
 #include "agent/os/printable.h"
 #include "ccm/base/join.h"
+#include "ccm/base/unix_socket.h"
 
 namespace hapair::agent {
 namespace {
@@ -163,23 +163,20 @@ std::expected<Fd, std::string> ControlServer::listen(const std::string& path, st
   const auto failed = [&path](const char* what) {
     return std::unexpected(errno_text("the control socket " + path + " cannot be " + what));
   };
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof address.sun_path) {
+  if (path.size() > kMaxSocketPath) {
     errno = ENAMETOOLONG;
     return failed("made");
   }
-  path.copy(address.sun_path, path.size());
   // ccmd usually creates the folder. If this fails, bind reports it.
   ::mkdir(path.substr(0, path.rfind('/')).c_str(), 0755);
-  Fd fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  Fd fd = unix_socket(SOCK_STREAM | SOCK_NONBLOCK);
   if (!fd.valid()) return failed("made");
   if (::unlink(path.c_str()) != 0 && errno != ENOENT) return failed("replaced");
   // Set the mode through the umask, so that nobody can connect between bind and chmod.
   const mode_t before = ::umask(0117);
-  const int bound = ::bind(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address);
+  const bool bound = bind_unix(fd, path);
   ::umask(before);
-  if (bound != 0) return failed("bound");
+  if (!bound) return failed("bound");
   if (group && ::chown(path.c_str(), static_cast<uid_t>(-1), *group) != 0) return failed("assigned to its group");
   if (::listen(fd.get(), 16) != 0) return failed("listened on");
   return fd;

@@ -7,7 +7,6 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
-#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -29,6 +28,7 @@
 #include "agent/drills/setting.h"
 #include "agent/resources/resource_call.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/unix_socket.h"
 #include "ccm/fabric/shm/port_file.h"
 
 namespace hapair::drills {
@@ -54,14 +54,10 @@ Done run_words(std::vector<std::string> words, std::string input = "") {
 
 // The process that listens on a control socket, according to the kernel.
 std::expected<pid_t, std::string> listener_of(const std::string& path, int type, std::string_view program) {
-  const Fd fd(::socket(AF_UNIX, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  path.copy(address.sun_path, sizeof address.sun_path - 1);
+  const Fd fd = unix_socket(type | SOCK_NONBLOCK);
   ucred peer{};
   socklen_t size = sizeof peer;
-  const bool connected =
-      fd.valid() && ::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
+  const bool connected = fd.valid() && connect_unix(fd, path);
   if (!connected || ::getsockopt(fd.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0 || peer.pid <= 0) {
     return std::unexpected(fmt::format("{} is not running on this node: nothing listens on {}", program, path));
   }

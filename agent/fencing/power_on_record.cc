@@ -19,7 +19,7 @@ void PowerOnRecord::set(const std::vector<std::string>& names) {
   names_ = names;
   std::string text;
   for (const std::string& name : names) text += name + "\n";
-  if (names.empty() || !replace_private_file(path_, text, Durability::until_reboot)) ::unlink(path_.c_str());
+  if (names.empty() || !replace_file(path_, text, Durability::until_reboot)) ::unlink(path_.c_str());
 }
 
 }  // namespace hapair::agent

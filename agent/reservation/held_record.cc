@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "ccm/base/fd.h"
+#include "ccm/base/replace_file.h"
 
 namespace hapair::agent {
 namespace {
@@ -40,13 +41,7 @@ std::expected<void, std::string> HeldRecord::write(const std::string& title,
   if (::mkdir(folder_.c_str(), 0700) != 0 && errno != EEXIST) return std::unexpected(errno_text(folder_));
   std::string text;
   for (const std::string& device : devices) text += device + "\n";
-  const std::string path = path_of(title);
-  const Fd file(::open((path + kUnfinished).c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (!file.valid() || ::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
-      ::rename((path + kUnfinished).c_str(), path.c_str()) != 0) {
-    return std::unexpected(errno_text(path + " cannot be written"));
-  }
-  return {};
+  return replace_file(path_of(title), text, Durability::until_reboot);
 }
 
 void HeldRecord::remove(const std::string& title) const { ::unlink(path_of(title).c_str()); }

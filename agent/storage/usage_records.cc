@@ -9,6 +9,7 @@
 
 #include "ccm/base/escape.h"
 #include "ccm/base/join.h"
+#include "ccm/base/replace_file.h"
 
 namespace hapair::agent {
 namespace {
@@ -31,14 +32,13 @@ UsageRecords::Entries& UsageRecords::entries_of(const PoolName& pool) {
 
 // If this fails, only a restart of hapaird loses the record, and the next monitors make it again.
 void UsageRecords::save(const PoolName& pool) {
-  const std::string fresh = folder_ + "/.new";
   ::mkdir(folder_.c_str(), S_IRWXU);
-  std::ofstream file(fresh);
+  std::ostringstream file;
   for (const auto& [key, devices] : entries_of(pool)) {
     const std::string ids = joined(devices, ",");
     file << (ids.empty() ? "-" : ids) << ' ' << key << '\n';
   }
-  if (file.flush()) std::rename(fresh.c_str(), file_of(pool).c_str());
+  (void)replace_file(file_of(pool), file.str(), Durability::until_reboot);
 }
 
 void UsageRecords::add(const PoolName& pool, const ResourceConfig& resource, Resolver& resolver) {

@@ -1,6 +1,7 @@
 #include "ccm/base/replace_file.h"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cstdio>
@@ -11,17 +12,18 @@
 
 namespace hapair {
 
-std::expected<void, std::string> replace_private_file(const std::string& path, std::string_view content,
-                                                      Durability durability) {
+std::expected<void, std::string> replace_file(const std::string& path, std::string_view content, Durability durability,
+                                              unsigned mode) {
   std::error_code error;
   const std::filesystem::path target = std::filesystem::weakly_canonical(path, error);
   if (error) return std::unexpected(path + ": " + error.message());
-  std::string temporary = target.string() + ".XXXXXX";
-  const Fd file(::mkostemp(temporary.data(), O_CLOEXEC));
+  std::string temporary = target.string() + ".XXXXXX~";
+  const Fd file(::mkostemps(temporary.data(), 1, O_CLOEXEC));
   if (!file.valid()) return std::unexpected(errno_text("cannot write " + path));
   const bool durable = durability == Durability::on_disk;
   errno = ENOSPC;  // a short write sets none
-  if (::write(file.get(), content.data(), content.size()) != static_cast<ssize_t>(content.size()) ||
+  if (::fchmod(file.get(), mode) != 0 ||
+      ::write(file.get(), content.data(), content.size()) != static_cast<ssize_t>(content.size()) ||
       (durable && ::fsync(file.get()) != 0) || ::rename(temporary.c_str(), target.c_str()) != 0) {
     const std::string why = errno_text("cannot write " + path);
     ::unlink(temporary.c_str());

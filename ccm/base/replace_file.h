@@ -10,8 +10,8 @@ namespace hapair {
 
 enum class Durability : std::uint8_t { until_reboot, on_disk };
 
-// Only the owner can read the new file. If `path` is a symbolic link, its target is replaced.
-[[nodiscard]] std::expected<void, std::string> replace_private_file(const std::string& path, std::string_view content,
-                                                                    Durability durability);
+// If `path` is a symbolic link, its target is replaced. The name of an unfinished file ends in '~'.
+[[nodiscard]] std::expected<void, std::string> replace_file(const std::string& path, std::string_view content,
+                                                            Durability durability, unsigned mode = 0600);
 
 }  // namespace hapair

@@ -5,7 +5,6 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,6 +15,7 @@
 #include <limits>
 #include <utility>
 
+#include "ccm/base/unix_socket.h"
 #include "ccm/client/port_state.h"
 #include "ccm/wire/observation_ring.h"
 #include "ccm/wire/session_block.h"
@@ -26,13 +26,10 @@ namespace {
 ClientError broken(const std::string& text) { return {ClientError::Kind::broken, ClientRefusal::none, text}; }
 
 std::expected<Fd, ClientError> connect_socket(const std::string& path) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof address.sun_path) return std::unexpected(broken(path + ": the socket path is too long"));
-  std::memcpy(address.sun_path, path.data(), path.size());
-  Fd socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0));
+  if (path.size() > kMaxSocketPath) return std::unexpected(broken(path + ": the socket path is too long"));
+  Fd socket = unix_socket(SOCK_SEQPACKET);
   if (!socket.valid()) return std::unexpected(broken(errno_text("socket")));
-  if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+  if (!connect_unix(socket, path)) {
     const bool absent = errno == ENOENT || errno == ECONNREFUSED;
     return std::unexpected(ClientError{
         absent ? ClientError::Kind::not_running : ClientError::Kind::broken, ClientRefusal::none,

@@ -42,7 +42,7 @@ bool AcceptedConfig::exists() const { return ::access(path_.c_str(), R_OK) == 0;
 std::expected<void, std::string> AcceptedConfig::save(const nlohmann::json& document) const {
   std::error_code ignored;
   std::filesystem::create_directories(std::filesystem::path(path_).parent_path(), ignored);
-  return replace_private_file(path_, document.dump(), Durability::until_reboot);
+  return replace_file(path_, document.dump(), Durability::until_reboot);
 }
 
 void AcceptedConfig::remove() const { ::unlink(path_.c_str()); }

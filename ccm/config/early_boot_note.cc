@@ -9,6 +9,7 @@
 #include <span>
 
 #include "ccm/base/fd.h"
+#include "ccm/base/replace_file.h"
 #include "ccm/config/document.h"
 
 namespace hapair::ccm {
@@ -54,15 +55,7 @@ std::expected<void, std::string> write_early_boot_note(const std::string& run_di
                             {"config", note.config},
                             {"key", note.key},
                             {"problems", note.problems}};
-  const std::string path = note_path(run_dir);
-  const std::string temporary = path + ".new";
-  const Fd fd(::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  const std::string text = json.dump(2) + "\n";
-  if (!fd.valid() || ::write(fd.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size())) {
-    return std::unexpected(errno_text(temporary));
-  }
-  if (::rename(temporary.c_str(), path.c_str()) != 0) return std::unexpected(errno_text(path));
-  return {};
+  return replace_file(note_path(run_dir), json.dump(2) + "\n", Durability::until_reboot);
 }
 
 std::string fingerprint_of_file(const std::string& file) {

@@ -17,6 +17,7 @@
 #include <cstring>
 
 #include "ccm/base/log_line.h"
+#include "ccm/base/replace_file.h"
 
 namespace hapair::ccm {
 namespace {
@@ -88,13 +89,7 @@ std::optional<std::string> why_no_container() {
 std::expected<void, std::string> draw_boot_id(const std::string& file) {
   const auto drawn = read_file("/proc/sys/kernel/random/uuid", 64);
   if (!drawn) return std::unexpected(drawn.error());
-  const std::string temporary = file + ".new";
-  const Fd fd(::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0644));
-  if (!fd.valid() || ::write(fd.get(), drawn->data(), drawn->size()) != static_cast<ssize_t>(drawn->size()) ||
-      ::rename(temporary.c_str(), file.c_str()) != 0) {
-    return std::unexpected(errno_text(file));
-  }
-  return {};
+  return replace_file(file, *drawn, Durability::until_reboot, 0644);
 }
 
 NodeInit::NodeInit(WatchdogService service)

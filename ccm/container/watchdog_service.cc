@@ -2,7 +2,6 @@
 
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -12,6 +11,7 @@
 #include <utility>
 
 #include "ccm/base/log_line.h"
+#include "ccm/base/unix_socket.h"
 
 namespace hapair::ccm {
 namespace {
@@ -25,8 +25,6 @@ bool answer(const Fd& socket, const ContainerWatchdogPacket& packet) {
   return ::send(socket.get(), &packet, sizeof packet, MSG_DONTWAIT | MSG_NOSIGNAL) == sizeof packet;
 }
 
-const sockaddr* generic(const sockaddr_un& address) { return reinterpret_cast<const sockaddr*>(&address); }
-
 // A process outside this PID namespace has PID 0 here.
 bool is_inside(const Fd& peer) {
   ucred who{};
@@ -34,15 +32,13 @@ bool is_inside(const Fd& peer) {
   return ::getsockopt(peer.get(), SOL_SOCKET, SO_PEERCRED, &who, &size) == 0 && who.pid > 0;
 }
 
-Fd new_socket() { return Fd(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)); }
-
 // Empty if the path is free or is a stale socket.
-std::string path_obstacle(const std::string& path, const sockaddr_un& address) {
+std::string path_obstacle(const std::string& path) {
   struct stat st{};
   if (::lstat(path.c_str(), &st) != 0) return "";
   if (!S_ISSOCK(st.st_mode)) return path + ": exists and is not a socket; it was left unchanged";
-  const Fd socket = new_socket();
-  if (::connect(socket.get(), generic(address), sizeof address) != 0 && errno == ECONNREFUSED) return "";
+  const Fd socket = unix_socket(SOCK_SEQPACKET | SOCK_NONBLOCK);
+  if (!connect_unix(socket, path) && errno == ECONNREFUSED) return "";
   return path + ": is already in use, possibly by another container; choose another path with --watchdog";
 }
 
@@ -50,23 +46,14 @@ std::string path_obstacle(const std::string& path, const sockaddr_un& address) {
 
 std::expected<WatchdogService, std::string> WatchdogService::open(const std::string& path, bool nowayout,
                                                                   const Clock& clock) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof address.sun_path) {
-    return std::unexpected(path + ": too long for a Unix socket, whose limit is " +
-                           std::to_string(sizeof address.sun_path - 1) + " bytes");
+  if (path.size() > kMaxSocketPath) {
+    return std::unexpected(path + ": too long for a Unix socket, whose limit is " + std::to_string(kMaxSocketPath) +
+                           " bytes");
   }
-  std::memcpy(address.sun_path, path.c_str(), path.size() + 1);
-  if (std::string why = path_obstacle(path, address); !why.empty()) return std::unexpected(std::move(why));
-  Fd socket = new_socket();
-  if (!socket.valid()) return std::unexpected(errno_text("socket"));
-  if (::unlink(path.c_str()) != 0 && errno != ENOENT) return std::unexpected(errno_text(path));
-  // Set the mode before bind(), so that the file never has wider permissions.
-  if (::fchmod(socket.get(), 0600) != 0 || ::bind(socket.get(), generic(address), sizeof address) != 0 ||
-      ::listen(socket.get(), kBacklog) != 0) {
-    return std::unexpected(errno_text(path));
-  }
-  return WatchdogService(std::move(socket), nowayout, clock);
+  if (std::string why = path_obstacle(path); !why.empty()) return std::unexpected(std::move(why));
+  auto socket = listen_privately(path, kBacklog);
+  if (!socket) return std::unexpected(socket.error());
+  return WatchdogService(std::move(*socket), nowayout, clock);
 }
 
 WatchdogService::WatchdogService(Fd listener, bool nowayout, const Clock& clock)

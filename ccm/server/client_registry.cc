@@ -6,7 +6,6 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,6 +15,7 @@
 
 #include "ccm/base/say.h"
 #include "ccm/base/shared_memory.h"
+#include "ccm/base/unix_socket.h"
 #include "ccm/version/version.h"
 
 namespace hapair::ccm {
@@ -89,15 +89,11 @@ std::expected<void, std::string> ClientRegistry::open(const std::string& path, i
   ring_memory_ = std::move(*mapping);
   writer_.emplace(*reinterpret_cast<ObservationRing*>(ring_memory_.bytes().data()));
 
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof address.sun_path) return std::unexpected(path + ": the socket path is too long");
-  std::memcpy(address.sun_path, path.data(), path.size());
-  listener_ = Fd(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  if (path.size() > kMaxSocketPath) return std::unexpected(path + ": the socket path is too long");
+  listener_ = unix_socket(SOCK_SEQPACKET | SOCK_NONBLOCK);
   if (!listener_.valid()) return std::unexpected(errno_text("socket"));
   ::unlink(path.c_str());
-  if (::bind(listener_.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
-      ::chmod(path.c_str(), 0660) != 0 || ::listen(listener_.get(), 8) != 0) {
+  if (!bind_unix(listener_, path) || ::chmod(path.c_str(), 0660) != 0 || ::listen(listener_.get(), 8) != 0) {
     return std::unexpected(errno_text(path));
   }
   return watch(epoll_, listener_.get());

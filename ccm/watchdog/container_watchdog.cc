@@ -2,7 +2,6 @@
 
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 
 #include <array>
 #include <cerrno>
@@ -10,6 +9,7 @@
 #include <span>
 #include <utility>
 
+#include "ccm/base/unix_socket.h"
 #include "ccm/wire/container_watchdog.h"
 
 namespace hapair::ccm {
@@ -32,15 +32,12 @@ int send(const Fd& socket, const ContainerWatchdogPacket& packet) {
 }
 
 std::expected<Fd, WatchdogFault> connect_to(const std::string& path) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
   struct stat st{};
   if (::stat(path.c_str(), &st) != 0) return cannot_open(errno);
-  if (!S_ISSOCK(st.st_mode) || path.size() >= sizeof address.sun_path) return no_watchdog();
-  std::memcpy(address.sun_path, path.c_str(), path.size() + 1);
-  Fd socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (!S_ISSOCK(st.st_mode) || path.size() > kMaxSocketPath) return no_watchdog();
+  Fd socket = unix_socket(SOCK_SEQPACKET | SOCK_NONBLOCK);
   if (!socket.valid()) return cannot_open(errno);
-  if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+  if (!connect_unix(socket, path)) {
     if (errno == EPROTOTYPE) return no_watchdog();  // another program's socket
     return cannot_open(errno);
   }

@@ -12,21 +12,15 @@
 #include "agent/drills/run_to_end.h"
 #include "agent/os/printable.h"
 #include "agent/render/answer.h"
-#include "ccm/base/fd.h"
+#include "ccm/base/replace_file.h"
 
 namespace hapair::cli {
 namespace {
 
 std::expected<void, std::string> replace_settings(const std::string& file, const std::string& content) {
-  const std::string fresh = file + ".new";
   std::error_code error;
   std::filesystem::create_directories(std::filesystem::path(file).parent_path(), error);
-  if (!(std::ofstream(fresh) << content << std::flush))
-    return std::unexpected(errno_text(fresh + " cannot be written"));
-  const Fd written(::open(fresh.c_str(), O_RDONLY | O_CLOEXEC));
-  if (::fsync(written.get()) != 0 || ::rename(fresh.c_str(), file.c_str()) != 0)
-    return std::unexpected(errno_text(file + " cannot be written"));
-  return {};
+  return replace_file(file, content, Durability::on_disk, 0644);
 }
 
 std::expected<void, std::string> carry_out(const PreparationStep& step) {

@@ -54,7 +54,7 @@ std::expected<void, Failure> LocalKeys::take(RotationStep step, const ccm::Key& 
   auto keys = ccm::load_keys(pair_.key_file);
   if (keys) keys = after_step(*keys, step, next);
   if (!keys) return std::unexpected(Failure{Exit::failed, keys.error()});
-  const auto written = replace_private_file(pair_.key_file, ccm::encode_key_file(*keys), Durability::on_disk);
+  const auto written = replace_file(pair_.key_file, ccm::encode_key_file(*keys), Durability::on_disk);
   if (!written) return std::unexpected(Failure{Exit::failed, written.error()});
   keys_ = *keys;
   return reload_ccmd();

@@ -2,54 +2,33 @@
 
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
 #include <optional>
 
+#include "ccm/base/unix_socket.h"
+
 namespace hapair::ccm {
 namespace {
 
 constexpr int kBacklog = 16;
 
-std::optional<sockaddr_un> address_of(const std::string& path) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof address.sun_path) return std::nullopt;
-  std::memcpy(address.sun_path, path.c_str(), path.size() + 1);
-  return address;
-}
-
-Fd new_socket() { return Fd(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)); }
-
-const sockaddr* generic(const sockaddr_un& address) { return reinterpret_cast<const sockaddr*>(&address); }
-
 }  // namespace
 
 std::expected<Fd, std::string> listen_at(const std::string& path) {
-  const auto address = address_of(path);
-  if (!address) {
+  if (path.size() > kMaxSocketPath) {
     return std::unexpected(path +
                            ": too long for a Unix socket, whose limit is 107 bytes; choose a shorter ccm.rails[].dir");
   }
-  Fd socket = new_socket();
-  if (!socket.valid()) return std::unexpected(errno_text("socket"));
-  if (::unlink(path.c_str()) != 0 && errno != ENOENT) return std::unexpected(errno_text(path));
-  // Before bind(), so that the file never has other permissions.
-  if (::fchmod(socket.get(), 0600) != 0 || ::bind(socket.get(), generic(*address), sizeof *address) != 0 ||
-      ::listen(socket.get(), kBacklog) != 0) {
-    return std::unexpected(errno_text(path));
-  }
-  return socket;
+  return listen_privately(path, kBacklog);
 }
 
 std::expected<Fd, FabricError> dial(const std::string& path) {
-  const auto address = address_of(path);
-  Fd socket = new_socket();
-  if (!address || !socket.valid()) return std::unexpected(FabricError::refused);
-  if (::connect(socket.get(), generic(*address), sizeof *address) == 0) return socket;
+  Fd socket = unix_socket(SOCK_SEQPACKET | SOCK_NONBLOCK);
+  if (!socket.valid()) return std::unexpected(FabricError::refused);
+  if (connect_unix(socket, path)) return socket;
   if (errno == EAGAIN) return std::unexpected(FabricError::none);
   return std::unexpected(errno == ENOENT || errno == ECONNREFUSED ? FabricError::not_listening : FabricError::refused);
 }

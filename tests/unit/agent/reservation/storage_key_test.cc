@@ -14,7 +14,7 @@ class StorageKey : public testing::Test {
  protected:
   void SetUp() override { ASSERT_TRUE(ccm::start_crypto()); }
   void write(const std::string& content) const {
-    ASSERT_TRUE(replace_private_file(folder_ / "key", content, Durability::until_reboot));
+    ASSERT_TRUE(replace_file(folder_ / "key", content, Durability::until_reboot));
   }
   ccm::Key key(bool reserving = false) const { return storage_key(folder_ / "key", folder_.path(), reserving).value(); }
 
