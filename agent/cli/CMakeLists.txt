@@ -28,8 +28,8 @@ set(words ${CMAKE_CURRENT_BINARY_DIR}/words)
 file(GLOB schemas CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/deploy/schema/*.schema.json)
 set_target_properties(hapair PROPERTIES LINK_DEPENDS "${schemas}")
 add_custom_command(TARGET hapair POST_BUILD
-  COMMAND protobuf::protoc --include_source_info --descriptor_set_out=${CMAKE_CURRENT_BINARY_DIR}/control.described
-          -I ${PROJECT_SOURCE_DIR}/proto control.proto
+  COMMAND protobuf::protoc --include_source_info --include_imports --descriptor_set_out=${CMAKE_CURRENT_BINARY_DIR}/control.described
+          -I ${PROJECT_SOURCE_DIR}/proto rails.proto
   COMMAND hapair generate ${words} ${CMAKE_CURRENT_BINARY_DIR}/control.described
   COMMAND ${CMAKE_COMMAND} -E copy ${schemas} ${words}/schema
   VERBATIM)

@@ -46,13 +46,23 @@ Json value_of(const Message& message, const FieldDescriptor* field, int index) {
 
 }  // namespace
 
+bool lists_named_counts(const FieldDescriptor& field) {
+  return field.message_type() != nullptr && field.message_type()->name() == "NamedCount";
+}
+
 Json json_of(const Message& message) {
   Json out = Json::object();
   const auto* descriptor = message.GetDescriptor();
   for (int i = 0; i < descriptor->field_count(); ++i) {
     const FieldDescriptor* field = descriptor->field(i);
     Json& into = out[field->name()];
-    if (field->is_repeated()) {
+    if (lists_named_counts(*field)) {
+      into = Json::object();
+      for (int k = 0; k < message.GetReflection()->FieldSize(message, field); ++k) {
+        const Json entry = value_of(message, field, k);
+        into[entry.at("name").get<std::string>()] = entry.at("count");
+      }
+    } else if (field->is_repeated()) {
       into = Json::array();
       const int size = message.GetReflection()->FieldSize(message, field);
       for (int k = 0; k < size; ++k) into.push_back(value_of(message, field, k));

@@ -12,6 +12,8 @@ namespace hapair::cli {
 
 using Json = nlohmann::ordered_json;
 
+// Such a field becomes an object.
+bool lists_named_counts(const google::protobuf::FieldDescriptor& field);
 // A message without a value is null.
 Json json_of(const google::protobuf::Message& message);
 // As in state_dir/records.jsonl: fields are an object.

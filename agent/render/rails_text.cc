@@ -10,6 +10,7 @@
 #include "agent/render/watchdog_text.h"
 #include "ccm/wire/port_channel.h"
 #include "ccm/wire/session_block.h"
+#include "proto/rails.pb.h"
 
 namespace hapair::cli {
 namespace {
@@ -150,6 +151,92 @@ WatchdogSummary watchdog_of(const ccm::CcmSelfLayout& self) {
           .container = is_container(self.watchdog)};
 }
 
+void describe(const RailSelfLayout& rail, Instant now, rails_report::Rail& out) {
+  out.set_name(std::string(ccm::name_in(rail.name)));
+  out.set_fabric(std::string(ccm::name_in(rail.fabric)));
+  out.set_device(std::string(ccm::name_in(rail.device)));
+  out.set_handshake(std::string(ccm::text_of(static_cast<ccm::HandshakeState>(rail.handshake))));
+  out.set_one_way(ccm::is_one_way(rail, now));
+  out.set_since_ns(rail.since_ns);
+  out.set_connected_in_us(rail.connected_in_us);
+  out.set_sessions(rail.sessions);
+  out.set_reads(rail.reads);
+  out.set_writes(rail.writes);
+  out.set_turned_away(rail.turned_away);
+  out.set_ports_turned_away(rail.ports_turned_away);
+  out.set_errors(rail.errors);
+  out.set_last_error(std::string(ccm::text_of(static_cast<ccm::FabricError>(rail.last_error))));
+  out.set_round_trip_ns(rail.round_trip_ns);
+  out.set_round_trip_min_ns(rail.round_trip_min_ns);
+  out.set_round_trip_mean_ns(rail.round_trip_mean_ns);
+  out.set_round_trip_max_ns(rail.round_trip_max_ns);
+  out.set_unanswered(rail.unanswered);
+  out.set_mean_arrival_ns(rail.mean_arrival_ns);
+  out.set_written_here(rail.written_here);
+  out.set_written_here_at_ns(rail.written_here_at_ns);
+}
+
+template <class Kind, class Counts>
+void describe_counts(const Counts& counts, google::protobuf::RepeatedPtrField<rails_report::NamedCount>& out) {
+  for (std::size_t kind = 0; kind < counts.size(); ++kind) {
+    rails_report::NamedCount& entry = *out.Add();
+    entry.set_name(std::string(ccm::text_of(static_cast<Kind>(kind))));
+    entry.set_count(counts.at(kind));
+  }
+}
+
+void describe(const ccm::NetworkSelfLayout& network, Instant now, rails_report::Network& out) {
+  out.set_name(std::string(ccm::name_in(network.name)));
+  out.set_kind(network.is_disk != 0 ? "disk" : "udp");
+  out.set_address(std::string(ccm::name_in(network.address)));
+  out.set_state(std::string(ccm::text_of(ccm::state_of(network, now))));
+  out.set_pace_us(network.pace_us);
+  out.set_send_errno(network.send_errno);
+  out.set_sent(network.sent);
+  out.set_send_failed(network.send_failed);
+  out.set_heard(network.heard);
+  out.set_lost(network.lost);
+  out.set_notices(network.notices);
+  out.set_round_trip_ns(network.round_trip_ns);
+  out.set_round_trip_min_ns(network.round_trip_min_ns);
+  out.set_round_trip_mean_ns(network.round_trip_mean_ns);
+  out.set_round_trip_max_ns(network.round_trip_max_ns);
+  out.set_mean_arrival_ns(network.mean_arrival_ns);
+  out.set_heard_at_ns(network.heard_at_ns);
+  out.set_reached_at_ns(network.reached_at_ns);
+  describe_counts<ccm::BeatRefusal>(network.refused, *out.mutable_refused());
+  describe_counts<ccm::NoticeRefusal>(network.notices_refused, *out.mutable_notices_refused());
+}
+
+void describe(const ccm::CcmSelfLayout& self, const ccm::PortSelfLayout& port, rails_report::Port& out) {
+  out.set_client(std::string(ccm::name_in(port.client)));
+  out.set_index(port.index);
+  out.set_state(std::string(state_of(port)));
+  out.set_rail(rail_of(self, port));
+  out.set_memory_bytes(port.memory_bytes);
+  out.set_operations(port.operations);
+  out.set_failed(port.failed);
+  out.set_refused(port.refused);
+  out.set_bytes(port.bytes);
+  out.set_messages(port.messages);
+}
+
+void describe(const ccm::WatchdogSelfLayout& watchdog, rails_report::Watchdog& out) {
+  out.set_device(std::string(ccm::name_in(watchdog.device)));
+  out.set_state(std::string(ccm::text_of(static_cast<ccm::WatchdogState>(watchdog.state))));
+  out.set_problem(ccm::problem_of(watchdog));
+  out.set_timeout_ms(watchdog.timeout_ms);
+  out.set_pretimeout_ms(watchdog.pretimeout_ms);
+  out.set_bound_ms(ms_of(ccm::reset_bound_of(std::chrono::milliseconds(watchdog.timeout_ms))));
+  out.set_cannot_stop(watchdog.cannot_stop != 0);
+  out.set_container(is_container(watchdog));
+  out.set_feeds(watchdog.feeds);
+  out.set_slowest_feed_us(watchdog.slowest_feed_us);
+  out.set_fed_at_ns(watchdog.fed_at_ns);
+  out.set_fed_until_ns(watchdog.fed_until_ns);
+  out.set_fed_for(std::string(ccm::name_in(watchdog.fed_for)));
+}
+
 }  // namespace
 
 std::string rails_text(const ccm::CcmSelfLayout& self, Instant now, const Style& style) {
@@ -167,103 +254,22 @@ std::string rails_text(const ccm::CcmSelfLayout& self, Instant now, const Style&
 }
 
 Json rails_json(const ccm::CcmSelfLayout& self, Instant now) {
-  Json rails = Json::array();
-  for (const RailSelfLayout& rail : rails_of(self)) {
-    rails.push_back({{"name", ccm::name_in(rail.name)},
-                     {"fabric", ccm::name_in(rail.fabric)},
-                     {"device", ccm::name_in(rail.device)},
-                     {"handshake", ccm::text_of(static_cast<ccm::HandshakeState>(rail.handshake))},
-                     {"one_way", ccm::is_one_way(rail, now)},
-                     {"since_ns", rail.since_ns},
-                     {"connected_in_us", rail.connected_in_us},
-                     {"sessions", rail.sessions},
-                     {"reads", rail.reads},
-                     {"writes", rail.writes},
-                     {"turned_away", rail.turned_away},
-                     {"ports_turned_away", rail.ports_turned_away},
-                     {"errors", rail.errors},
-                     {"last_error", ccm::text_of(static_cast<ccm::FabricError>(rail.last_error))},
-                     {"round_trip_ns", rail.round_trip_ns},
-                     {"round_trip_min_ns", rail.round_trip_min_ns},
-                     {"round_trip_mean_ns", rail.round_trip_mean_ns},
-                     {"round_trip_max_ns", rail.round_trip_max_ns},
-                     {"unanswered", rail.unanswered},
-                     {"mean_arrival_ns", rail.mean_arrival_ns},
-                     {"written_here", rail.written_here},
-                     {"written_here_at_ns", rail.written_here_at_ns}});
-  }
-  Json networks = Json::array();
-  for (const ccm::NetworkSelfLayout& network : networks_of(self)) {
-    Json refused = Json::object();
-    for (std::size_t kind = 0; kind < network.refused.size(); ++kind) {
-      refused[std::string(ccm::text_of(static_cast<ccm::BeatRefusal>(kind)))] = network.refused.at(kind);
-    }
-    Json notices_refused = Json::object();
-    for (std::size_t kind = 0; kind < network.notices_refused.size(); ++kind) {
-      notices_refused[std::string(ccm::text_of(static_cast<ccm::NoticeRefusal>(kind)))] =
-          network.notices_refused.at(kind);
-    }
-    networks.push_back({{"name", ccm::name_in(network.name)},
-                        {"kind", network.is_disk != 0 ? "disk" : "udp"},
-                        {"address", ccm::name_in(network.address)},
-                        {"state", ccm::text_of(ccm::state_of(network, now))},
-                        {"pace_us", network.pace_us},
-                        {"send_errno", network.send_errno},
-                        {"sent", network.sent},
-                        {"send_failed", network.send_failed},
-                        {"heard", network.heard},
-                        {"lost", network.lost},
-                        {"refused", refused},
-                        {"notices", network.notices},
-                        {"notices_refused", notices_refused},
-                        {"round_trip_ns", network.round_trip_ns},
-                        {"round_trip_min_ns", network.round_trip_min_ns},
-                        {"round_trip_mean_ns", network.round_trip_mean_ns},
-                        {"round_trip_max_ns", network.round_trip_max_ns},
-                        {"mean_arrival_ns", network.mean_arrival_ns},
-                        {"heard_at_ns", network.heard_at_ns},
-                        {"reached_at_ns", network.reached_at_ns}});
-  }
-  Json ports = Json::array();
-  for (const ccm::PortSelfLayout& port : ports_of(self)) {
-    ports.push_back({{"client", ccm::name_in(port.client)},
-                     {"index", port.index},
-                     {"state", state_of(port)},
-                     {"rail", rail_of(self, port)},
-                     {"memory_bytes", port.memory_bytes},
-                     {"operations", port.operations},
-                     {"failed", port.failed},
-                     {"refused", port.refused},
-                     {"bytes", port.bytes},
-                     {"messages", port.messages}});
-  }
-  return {{"now_ns", ns_of(now)},
-          {"rails", rails},
-          {"networks", networks},
-          {"beats",
-           {{"count", self.beat},
-            {"pace_us", self.pace_us},
-            {"processor_ns", self.beat_cost_ns},
-            {"core_share", self.beat_cost_ppm / 1e6}}},
-          {"session",
-           {{"state", ccm::text_of(static_cast<ccm::SessionState>(self.session))},
-            {"protocol", self.protocol},
-            {"partner_software", ccm::name_in(self.partner_software)}}},
-          {"watchdog",
-           {{"device", ccm::name_in(self.watchdog.device)},
-            {"state", ccm::text_of(static_cast<ccm::WatchdogState>(self.watchdog.state))},
-            {"problem", ccm::problem_of(self.watchdog)},
-            {"timeout_ms", self.watchdog.timeout_ms},
-            {"pretimeout_ms", self.watchdog.pretimeout_ms},
-            {"bound_ms", ms_of(ccm::reset_bound_of(std::chrono::milliseconds(self.watchdog.timeout_ms)))},
-            {"cannot_stop", self.watchdog.cannot_stop != 0},
-            {"container", is_container(self.watchdog)},
-            {"feeds", self.watchdog.feeds},
-            {"slowest_feed_us", self.watchdog.slowest_feed_us},
-            {"fed_at_ns", self.watchdog.fed_at_ns},
-            {"fed_until_ns", self.watchdog.fed_until_ns},
-            {"fed_for", ccm::name_in(self.watchdog.fed_for)}}},
-          {"ports", ports}};
+  rails_report::Rails report;
+  report.set_now_ns(ns_of(now));
+  for (const RailSelfLayout& rail : rails_of(self)) describe(rail, now, *report.add_rails());
+  for (const ccm::NetworkSelfLayout& network : networks_of(self)) describe(network, now, *report.add_networks());
+  for (const ccm::PortSelfLayout& port : ports_of(self)) describe(self, port, *report.add_ports());
+  describe(self.watchdog, *report.mutable_watchdog());
+  rails_report::Beats& beats = *report.mutable_beats();
+  beats.set_count(self.beat);
+  beats.set_pace_us(self.pace_us);
+  beats.set_processor_ns(self.beat_cost_ns);
+  beats.set_core_share(self.beat_cost_ppm / 1e6);
+  rails_report::Session& session = *report.mutable_session();
+  session.set_state(std::string(ccm::text_of(static_cast<ccm::SessionState>(self.session))));
+  session.set_protocol(self.protocol);
+  session.set_partner_software(std::string(ccm::name_in(self.partner_software)));
+  return json_of(report);
 }
 
 std::string judgement_text(const OptionalStatus& agent, const Style& style) {
@@ -276,13 +282,12 @@ std::string judgement_text(const OptionalStatus& agent, const Style& style) {
 
 Json judgement_json(const OptionalStatus& agent) {
   if (!agent) return {{"judgement", nullptr}, {"no_judgement", agent.error()}};
-  const Json partner = json_of(agent->partner_status());
-  return {{"judgement",
-           {{"verdict", partner["verdict"]},
-            {"suspicion", partner["suspicion"]},
-            {"limits", partner["limits"]},
-            {"local_health", json_of(agent->local_health())}}},
-          {"no_judgement", ""}};
+  rails_report::Judgement judgement;
+  judgement.set_verdict(agent->partner_status().verdict());
+  judgement.set_suspicion(agent->partner_status().suspicion());
+  *judgement.mutable_limits() = agent->partner_status().limits();
+  *judgement.mutable_local_health() = agent->local_health();
+  return {{"judgement", json_of(judgement)}, {"no_judgement", ""}};
 }
 
 }  // namespace hapair::cli

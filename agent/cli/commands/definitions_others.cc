@@ -84,8 +84,8 @@ Exit generate(const CommandLine& line, const std::string& folder, const std::str
   std::map<std::string, std::string> files{{"hapair.bash", bash_completion(line.words())},
                                            {"_hapair", zsh_completion(line.words())},
                                            {"hapair.1", manual_page(line.words(), version())}};
-  for (const auto& [name, message] :
-       {std::pair("status", "StatusReply"), std::pair("fleet", "FleetReply"), std::pair("health", "Health")}) {
+  for (const auto& [name, message] : {std::pair("status", "StatusReply"), std::pair("fleet", "FleetReply"),
+                                      std::pair("health", "Health"), std::pair("rails", "Rails")}) {
     const auto schema = message_schema(proto, message, fmt::format("hapair {} --json", name));
     if (!schema) return complain(line.common(), {Exit::failed, schema.error()});
     files[fmt::format("schema/{}.schema.json", name)] = schema->dump(2) + "\n";

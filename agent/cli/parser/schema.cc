@@ -50,7 +50,9 @@ Json value_schema(const FieldDescriptor& field) {
 
 Json field_schema(const FieldDescriptor& field) {
   Json schema = value_schema(field);
-  if (field.is_repeated()) {
+  if (lists_named_counts(field)) {
+    schema = {{"type", "object"}, {"additionalProperties", {{"type", "integer"}, {"minimum", 0}}}};
+  } else if (field.is_repeated()) {
     schema = {{"type", "array"}, {"items", std::move(schema)}};
   } else if (field.has_presence()) {
     schema = {{"anyOf", Json::array({std::move(schema), Json{{"type", "null"}}})}};
@@ -72,7 +74,7 @@ void define(const Descriptor& message, Json& definitions) {
     const FieldDescriptor& field = *message.field(i);
     schema["required"].push_back(field.name());
     schema["properties"][field.name()] = field_schema(field);
-    if (field.message_type() != nullptr) inner.push_back(field.message_type());
+    if (field.message_type() != nullptr && !lists_named_counts(field)) inner.push_back(field.message_type());
   }
   for (const Descriptor* each : inner) define(*each, definitions);
 }
