@@ -42,6 +42,7 @@ hapair_host_test(host.iwarp.strangers iwarp_strangers_test.py)
 hapair_host_test(host.networks networks_test.py)
 hapair_host_test(host.container container_test.py)
 hapair_host_test(host.ports ports_test.py)
+hapair_host_test(host.c-library c_library_test.py)
 hapair_host_test(host.endurance endurance_test.py)
 
 # The command line: what it says of itself, which starts no node, and what it answers about two real ones.
