@@ -30,7 +30,7 @@ WatchedClient ClientWatch::begin(const ccm::ClientView& seen) const {
   return watched;
 }
 
-void ClientWatch::look_at_work(Instant now, WatchedClient& watched, const ccm::ClientView& seen) const {
+void ClientWatch::check_work(Instant now, WatchedClient& watched, const ccm::ClientView& seen) const {
   const Duration limit = std::max(seen.stall_limit, beat_floor_);
   // A changed limit starts a new detector.
   if (!watched.work || watched.work->limit() != limit) {
@@ -52,7 +52,7 @@ void ClientWatch::look(Instant now, std::span<const ccm::ClientView> clients) {
     WatchedClient watched = known == watched_.end() ? begin(seen) : std::move(*known);
     if (watched.beats) watched.beats->look(now, seen.beat != watched.beat);
     if (seen.stall_limit.count() > 0) {
-      look_at_work(now, watched, seen);
+      check_work(now, watched, seen);
     } else {
       watched.work.reset();
       watched.stalled = false;

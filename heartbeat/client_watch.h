@@ -55,7 +55,7 @@ class ClientWatch {
  private:
   friend struct WatchInspector;  // tests
   [[nodiscard]] WatchedClient begin(const ccm::ClientView& seen) const;
-  void look_at_work(Instant now, WatchedClient& watched, const ccm::ClientView& seen) const;
+  void check_work(Instant now, WatchedClient& watched, const ccm::ClientView& seen) const;
 
   Duration beat_floor_;
   Duration look_;

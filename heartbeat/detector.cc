@@ -34,7 +34,7 @@ std::string_view text_of(LimitReason reason) {
 Duration Detector::undamped_limit() const { return std::max(limit_, std::min(factor_ * limit_, limits_.ceiling)); }
 
 Duration Detector::limit() const {
-  const bool flaps = flaps_ > kFlapsAllowed && last_look_ - last_flap_ < kFlapsWithin;
+  const bool flaps = flaps_ > kFlapsAllowed && last_poll_ - last_flap_ < kFlapsWithin;
   const Duration damped = flaps ? longest_flap_ + longest_flap_ / 2 : Duration{};
   return std::max(undamped_limit(), std::min(damped, limits_.ceiling));
 }
@@ -50,15 +50,15 @@ LimitReason Detector::limit_reason() const {
 void Detector::look(Instant now, bool moved, std::uint64_t lost) {
   if (!watching_) {
     watching_ = true;
-    last_look_ = now;
+    last_poll_ = now;
     last_moved_ = now;
     silence_ = Duration{};
     return;
   }
-  const Duration since = std::max(now - last_look_, Duration{});
+  const Duration since = std::max(now - last_poll_, Duration{});
   const Duration attested = std::min(since, 2 * limits_.look);
   if (since > attested) ++forgiven_;
-  last_look_ = std::max(last_look_, now);
+  last_poll_ = std::max(last_poll_, now);
   silence_ += attested;
   if (!moved) return;
   // A silence above the ceiling was an outage, not jitter.

@@ -96,7 +96,7 @@ class Detector {
 
   DetectorLimits limits_;
   bool watching_ = false;
-  Instant last_look_;
+  Instant last_poll_;
   Instant last_moved_;
   Duration silence_{};
   Duration limit_ = limits_.floor;

@@ -215,11 +215,11 @@ void PartnerWatch::take_page(const Observation& seen) {
 
   const ccm::ClientView* agent = agent_of(page);
   if (agent != nullptr && agent->state == ccm::ClientState::registered) {
-    if (agent->life != agent_life_ || !same_ccm) {
+    if (agent->life != agent_run_id_ || !same_ccm) {
       const Duration floor =
           std::clamp(kAgentBeats * agent->pace, limits_.agent_floor, std::max(limits_.agent_floor, limits_.ceiling));
       agent_.begin({floor, limits_.ceiling, limits_.pace});
-      agent_life_ = agent->life;
+      agent_run_id_ = agent->life;
       agent_beat_ = agent->beat;
     }
     agent_.look(seen.when, agent->beat != agent_beat_);
@@ -347,7 +347,7 @@ bool PartnerWatch::may_yet_beat() const {
 
 // How long a handshake may take before the partner counts as unauthenticated. Packet loss restarts sessions and slows
 // them, so an incarnation that was authenticated before keeps its state for longer.
-Duration PartnerWatch::patience_with(const Observation& seen) const {
+Duration PartnerWatch::timeout_for(const Observation& seen) const {
   const bool known =
       proven_ && proven_->incarnation == seen.page->incarnation && proven_->boot_id == seen.page->boot_id;
   return known && seen.proof == ccm::PageProof::none ? std::max(limits_.floor, limits_.ceiling) : limits_.floor;
@@ -374,7 +374,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_page(const Observation&
                    false};
   }
   const bool sealed = seen.proof == ccm::PageProof::session;
-  if (!sealed && seen.when - rails_.at(seen.rail.value()).unsealed_since < patience_with(seen)) return std::nullopt;
+  if (!sealed && seen.when - rails_.at(seen.rail.value()).unsealed_since < timeout_for(seen)) return std::nullopt;
   // the handshake's proof does not cover the phase
   const ccm::BootPhase phase = sealed ? page.phase : ccm::BootPhase::unknown;
   if (seen.proof == ccm::PageProof::none) {

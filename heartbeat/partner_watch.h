@@ -147,7 +147,7 @@ class PartnerWatch {
   [[nodiscard]] Finding alive(const ccm::StatusView& page, std::uint64_t agent_beat, Instant when,
                               const std::string& channel) const;
   std::optional<Finding> judge_page(const Observation& seen);
-  [[nodiscard]] Duration patience_with(const Observation& seen) const;
+  [[nodiscard]] Duration timeout_for(const Observation& seen) const;
   std::optional<Finding> judge_agent(const Observation& seen, ccm::BootPhase phase, const std::string& channel);
   // True if the verdict and the consumers' state are unchanged.
   [[nodiscard]] bool goes_on(const Finding& finding) const;
@@ -169,7 +169,7 @@ class PartnerWatch {
   std::optional<PhaseStall> stalled_;
   BootId settled_boot_;      // the boot in which the partner's hapaird last had a heartbeat
   Incarnation settled_ccm_;  // the ccmd incarnation at that time
-  std::uint64_t agent_life_ = 0;
+  std::uint64_t agent_run_id_ = 0;
   std::uint64_t agent_beat_ = 0;
   std::array<Rail, ccm::kMaxRails> rails_;
   std::vector<Network> networks_;

@@ -45,7 +45,7 @@ ConnectionPoll::ConnectionPoll(sd_event* loop, ServiceAddresses addresses, Polle
   source_ = watch_fd(
       loop, news_.get(), EPOLLIN,
       [](sd_event_source*, int, std::uint32_t, void* self) {
-        static_cast<ConnectionPoll*>(self)->take_news();
+        static_cast<ConnectionPoll*>(self)->take_updates();
         return 0;
       },
       this);
@@ -76,7 +76,7 @@ void ConnectionPoll::work() {
   }
 }
 
-void ConnectionPoll::take_news() {
+void ConnectionPoll::take_updates() {
   std::unique_lock lock(mutex_);
   eventfd_t count = 0;
   ::eventfd_read(news_.get(), &count);

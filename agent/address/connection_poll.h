@@ -30,7 +30,7 @@ class ConnectionPoll {
 
  private:
   void work();
-  void take_news();
+  void take_updates();
 
   const ServiceAddresses addresses_;
   Polled polled_;

@@ -67,7 +67,7 @@ void AlertAgents::start_one() {
 
 void AlertAgents::run_next(std::size_t index) {
   Agent& agent = agents_[index];
-  if (agent.left_behind != 0 && group_lives(agent.left_behind)) {
+  if (agent.left_behind != 0 && group_exists(agent.left_behind)) {
     agent.waiting.clear();
     return fail(index, "its previous call is still blocked in the kernel, so it is not called again");
   }
@@ -89,7 +89,7 @@ void AlertAgents::ended(std::size_t index, const ProcessResult& result) {
   const auto over = std::move(agent.running);  // keeps the process object alive until this callback returns
   agent.left_behind = result.left_behind;
   if (result.end == ProcessResult::End::exited && result.code == 0) {
-    agent.told = false;
+    agent.reported = false;
   } else {
     fail(index, objection_of(without_secrets(result, secrets_of(configs_[index])), "it"));
   }
@@ -97,7 +97,7 @@ void AlertAgents::ended(std::size_t index, const ProcessResult& result) {
 }
 
 void AlertAgents::fail(std::size_t index, const std::string& why) {
-  if (std::exchange(agents_[index].told, true)) return;
+  if (std::exchange(agents_[index].reported, true)) return;
   const AlertAgentConfig& config = configs_[index];
   std::string which = config.recipient.empty() ? "" : " (recipient " + config.recipient + ")";
   if (recipient_is_secret(config)) which = " (alerts[" + std::to_string(index) + "])";

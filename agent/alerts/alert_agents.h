@@ -44,8 +44,8 @@ class AlertAgents {
   struct Agent {
     std::deque<Waiting> waiting;
     std::unique_ptr<RunningProcess> running;
-    int left_behind = 0;  // the process group of a call that survived SIGKILL; 0: none
-    bool told = false;    // its failure has been logged
+    int left_behind = 0;    // the process group of a call that survived SIGKILL; 0: none
+    bool reported = false;  // its failure has been logged
   };
   void start_soon();
   void start_one();

@@ -219,12 +219,12 @@ AlertBook::Answer AlertBook::take(Instant now, std::int64_t wall_us, const Clust
   }
   if (!may_record(now)) {
     ++counts_.left_out;
-    ++untold_;
+    ++unreported_;
     return {{}, "not logged: too many alerts; the next logged alert reports how many were dropped"};
   }
   ++counts_.recorded;
   Answer answer{{}, "recorded"};
-  if (const std::uint64_t untold = std::exchange(untold_, 0); untold > 0) {
+  if (const std::uint64_t unreported = std::exchange(unreported_, 0); unreported > 0) {
     answer.records.push_back({now,
                               Severity::warning,
                               "pacemaker-alerts-left-out",
@@ -232,7 +232,7 @@ AlertBook::Answer AlertBook::take(Instant now, std::int64_t wall_us, const Clust
                               0,
                               fmt::format("{} Pacemaker alerts were dropped by the rate limit ({} at once, then one "
                                           "every {} s); see Pacemaker's log",
-                                          untold, kAlertBurst, kAlertEvery / std::chrono::seconds(1)),
+                                          unreported, kAlertBurst, kAlertEvery / std::chrono::seconds(1)),
                               {}});
   }
   answer.records.push_back(record_of(when, alert, *node));

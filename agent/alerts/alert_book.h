@@ -45,7 +45,7 @@ class AlertBook {
  public:
   struct Answer {
     std::vector<Record> records;  // without a decision number; empty: it is not logged
-    std::string said;             // what was done with it, for the reply
+    std::string output_text;      // what was done with it, for the reply
   };
   struct Counts {
     std::uint64_t recorded = 0;
@@ -77,7 +77,7 @@ class AlertBook {
   std::map<std::string, NodeState> node_states_;
   unsigned left_ = kAlertBurst;  // the remaining burst
   std::optional<Instant> refilled_;
-  std::uint64_t untold_ = 0;  // dropped since the last logged alert
+  std::uint64_t unreported_ = 0;  // dropped since the last logged alert
 };
 
 }  // namespace hapair::agent

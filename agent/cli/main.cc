@@ -8,7 +8,7 @@ int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_DFL);  // `hapair events | head` ends quietly
   hapair::cli::CommandLine line;
   add_health(line);
-  add_looking(line);
+  add_status_commands(line);
   add_acting(line);
   add_pool(line);
   add_resource(line);

@@ -25,17 +25,17 @@ std::expected<std::string, Failure> run_dir_of(const Common& common) {
   return run_dir;
 }
 
-std::expected<ControlClient, Failure> connect(const Common& common, Duration patience) {
-  if (!common.socket.empty()) return ControlClient::connect(common.socket, patience);
+std::expected<ControlClient, Failure> connect(const Common& common, Duration wait_limit) {
+  if (!common.socket.empty()) return ControlClient::connect(common.socket, wait_limit);
   const auto run_dir = run_dir_of(common);
-  if (run_dir) return ControlClient::connect(*run_dir + "/hapair.sock", patience);
+  if (run_dir) return ControlClient::connect(*run_dir + "/hapair.sock", wait_limit);
   if (common.config != kUsualConfig) return std::unexpected(run_dir.error());
   auto client = ControlClient::connect(kUsualSocket);
   // If hapaird is not there either, report the problem with the file.
   if (!client && client.error().exit == Exit::not_running) return std::unexpected(run_dir.error());
-  static bool told = false;  // report it once per command
-  if (client && !told) {
-    told = true;
+  static bool reported = false;  // report it once per command
+  if (client && !reported) {
+    reported = true;
     std::fprintf(stderr, "hapair: %s; using the daemon at %s. Correct the file before hapaird restarts\n",
                  escaped(run_dir.error().text).c_str(), kUsualSocket);
   }
@@ -68,9 +68,9 @@ std::expected<ccm::Client, Failure> ccm_client(const Common& common, std::string
   const auto run_dir = run_dir_of(common);
   if (!run_dir) return std::unexpected(run_dir.error());
   const SystemClock clock;
-  const Instant end = clock.now() + kPatience;
+  const Instant end = clock.now() + kWaitLimit;
   while (true) {
-    auto client = ccm::Client::connect(*run_dir + "/ccm.sock", name, Duration::zero(), kPatience);
+    auto client = ccm::Client::connect(*run_dir + "/ccm.sock", name, Duration::zero(), kWaitLimit);
     if (client) return std::move(*client);
     const bool taken = client.error().refusal == ccm::ClientRefusal::name_taken;
     if (!taken || clock.now() >= end) {
@@ -82,7 +82,7 @@ std::expected<ccm::Client, Failure> ccm_client(const Common& common, std::string
 }
 
 OptionalStatus optional_status(const Common& common) {
-  auto client = connect(common, kPatience);
+  auto client = connect(common, kWaitLimit);
   if (!client) return std::unexpected(client.error().text);
   Request request;
   request.mutable_status();

@@ -20,7 +20,7 @@ struct Common {
   bool json = false;
 };
 
-inline constexpr Duration kPatience = std::chrono::seconds(2);  // for ccmd, and for hapaird if its answer is optional
+inline constexpr Duration kWaitLimit = std::chrono::seconds(2);  // for ccmd, and for hapaird if its answer is optional
 
 // Sends one request to this node's hapaird.
 std::expected<control::v1::Reply, Failure> ask(const Common& common, const control::v1::Request& request);
@@ -33,7 +33,7 @@ std::expected<std::string, Failure> run_dir_of(const Common& common);
 // If the default configuration is unreadable, this warns and tries the default socket. The running hapaird still has
 // its old configuration and can explain the error, and Pacemaker must not fail or fence a serving node over a typo.
 // There is no such fallback for another file, which may belong to a different daemon.
-std::expected<ControlClient, Failure> connect(const Common& common, Duration patience = kAgentPatience);
+std::expected<ControlClient, Failure> connect(const Common& common, Duration wait_limit = kAgentTimeout);
 
 // A read-only client of ccmd. Waits while another `hapair` is registered under the same name.
 std::expected<ccm::Client, Failure> ccm_client(const Common& common, std::string_view name);

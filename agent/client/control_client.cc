@@ -31,26 +31,26 @@ Failure failure_of(const Error& error) {
   return {Exit::failed, (rights ? "not permitted: " : "") + error.text(), error.code() == Error::PROTOCOL};
 }
 
-Failure hangs(const std::string& path, Duration patience) {
+Failure hangs(const std::string& path, Duration wait_limit) {
   return {Exit::failed, "hapaird at " + path + " accepted the connection but did not answer within " +
-                            std::to_string(patience / std::chrono::seconds(1)) +
+                            std::to_string(wait_limit / std::chrono::seconds(1)) +
                             " s. It appears hung, and systemd's watchdog should restart it. Try again, or run: "
                             "journalctl -u hapaird -n 50"};
 }
 
 }  // namespace
 
-std::expected<ControlClient, Failure> ControlClient::connect(const std::string& path, Duration patience) {
+std::expected<ControlClient, Failure> ControlClient::connect(const std::string& path, Duration wait_limit) {
   if (path.size() > kMaxSocketPath) {
     return std::unexpected(Failure{Exit::usage, "the socket path " + path + " is too long"});
   }
   Fd fd = unix_socket(SOCK_STREAM);
   if (!fd.valid()) return std::unexpected(Failure{Exit::failed, errno_text("cannot create a socket")});
   // This also limits connect(), which would block forever on the full queue of a hung hapaird.
-  const timeval limit{.tv_sec = patience / std::chrono::seconds(1), .tv_usec = 0};
+  const timeval limit{.tv_sec = wait_limit / std::chrono::seconds(1), .tv_usec = 0};
   ::setsockopt(fd.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
   if (!connect_unix(fd, path)) {
-    if (errno == EAGAIN) return std::unexpected(hangs(path, patience));
+    if (errno == EAGAIN) return std::unexpected(hangs(path, wait_limit));
     if (errno == ENOENT || errno == ECONNREFUSED) return std::unexpected(not_running(path));
     if (errno == EACCES) {
       const char* group = path.ends_with("/alerts.sock") ? "haclient" : "hapair (or hapair-view for read-only access)";
@@ -59,7 +59,7 @@ std::expected<ControlClient, Failure> ControlClient::connect(const std::string& 
     }
     return std::unexpected(Failure{Exit::failed, errno_text("cannot connect to hapaird at " + path)});
   }
-  return ControlClient(std::move(fd), path, patience);
+  return ControlClient(std::move(fd), path, wait_limit);
 }
 
 std::expected<Reply, Failure> ControlClient::ask(control::v1::Request request) {
@@ -112,9 +112,9 @@ std::expected<Reply, Failure> ControlClient::receive(bool without_end) {
     if (*reply) return std::move(**reply);
     pollfd waiting{fd_.get(), POLLIN, 0};
     const int ready =
-        ::poll(&waiting, 1, without_end ? -1 : static_cast<int>(patience_ / std::chrono::milliseconds(1)));
+        ::poll(&waiting, 1, without_end ? -1 : static_cast<int>(wait_limit_ / std::chrono::milliseconds(1)));
     if (ready < 0 && errno == EINTR) continue;
-    if (ready == 0) return std::unexpected(hangs(path_, patience_));
+    if (ready == 0) return std::unexpected(hangs(path_, wait_limit_));
     const ssize_t n = ::recv(fd_.get(), bytes.data(), bytes.size(), 0);
     if (n < 0 && errno == EINTR) continue;
     if (n <= 0) return std::unexpected(closed_by_agent(path_));

@@ -26,13 +26,13 @@ struct Failure {
 // hapaird's status, or why there is none.
 using OptionalStatus = std::expected<control::v1::StatusReply, std::string>;
 
-inline constexpr Duration kAgentPatience = std::chrono::seconds(10);  // a healthy hapaird answers within milliseconds
+inline constexpr Duration kAgentTimeout = std::chrono::seconds(10);  // a healthy hapaird answers within milliseconds
 
 class ControlClient {
  public:
-  // `patience` applies separately to connecting, sending and each answer.
+  // `wait_limit` applies separately to connecting, sending and each answer.
   static std::expected<ControlClient, Failure> connect(const std::string& socket_path,
-                                                       Duration patience = kAgentPatience);
+                                                       Duration wait_limit = kAgentTimeout);
 
   // One request and its reply; an Error in it is a Failure.
   std::expected<control::v1::Reply, Failure> ask(control::v1::Request request);
@@ -44,15 +44,15 @@ class ControlClient {
   std::expected<control::v1::RecordEntry, Failure> next_followed();
 
  private:
-  ControlClient(Fd fd, std::string path, Duration patience)
-      : fd_(std::move(fd)), path_(std::move(path)), patience_(patience) {}
+  ControlClient(Fd fd, std::string path, Duration wait_limit)
+      : fd_(std::move(fd)), path_(std::move(path)), wait_limit_(wait_limit) {}
   std::expected<control::v1::Reply, Failure> receive(bool without_end);
   // Uses only the bytes that are already buffered.
   std::expected<std::optional<control::v1::Reply>, Failure> next_whole();
 
   Fd fd_;
   std::string path_;
-  Duration patience_;
+  Duration wait_limit_;
   control::FrameReader reader_{control::kMaxReplyBytes};
 };
 

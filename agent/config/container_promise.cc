@@ -45,7 +45,7 @@ bool is_process(const ResourceConfig& target) {
   });
 }
 
-bool lives_in_the_kernel(const ResourceConfig& resource) {
+bool is_kernel_resource(const ResourceConfig& resource) {
   switch (resource.kind) {
     case ResourceKind::reservation:
     case ResourceKind::address:
@@ -64,7 +64,7 @@ bool lives_in_the_kernel(const ResourceConfig& resource) {
 std::vector<std::string> resources_in_the_kernel(const PoolConfig& pool) {
   std::vector<std::string> found;
   for (const ResourceConfig& resource : pool.resources) {
-    if (lives_in_the_kernel(resource)) found.push_back(resource.name + " (" + resource.type + ")");
+    if (is_kernel_resource(resource)) found.push_back(resource.name + " (" + resource.type + ")");
   }
   return found;
 }

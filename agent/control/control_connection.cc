@@ -10,7 +10,7 @@ namespace hapair::agent {
 namespace {
 
 // The timeout for a client that is idle, or does not finish a request or read a reply.
-constexpr Duration kPatience = std::chrono::seconds(30);
+constexpr Duration kWaitLimit = std::chrono::seconds(30);
 constexpr std::size_t kEnoughForOneTurn = 64U << 10;  // bytes of replies; further requests wait for the next iteration
 constexpr std::size_t kTooMuchToFollow = 1U << 20;
 
@@ -45,15 +45,15 @@ void ControlConnection::follow_with(const control::v1::Reply& reply) {
 
 int ControlConnection::on_io(sd_event_source*, int fd, std::uint32_t events, void* context) {
   auto* self = static_cast<ControlConnection*>(context);
-  Fate fate = Fate::open;
+  Disposition fate = Disposition::open;
   if ((events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0 && !self->closing_) fate = self->read_all();
-  if (fate == Fate::open) {
+  if (fate == Disposition::open) {
     self->handle_messages();
-    fate = self->overrun_ ? Fate::slow : self->write_all();
+    fate = self->overrun_ ? Disposition::slow : self->write_all();
   }
   const bool finished = self->closing_ || (self->peer_done_ && !self->more_waits_);
-  if (fate == Fate::open && self->output_.empty() && finished) fate = Fate::closed;
-  if (fate != Fate::open) {
+  if (fate == Disposition::open && self->output_.empty() && finished) fate = Disposition::closed;
+  if (fate != Disposition::open) {
     self->on_end_(fd, fate);
     return 0;
   }
@@ -63,11 +63,11 @@ int ControlConnection::on_io(sd_event_source*, int fd, std::uint32_t events, voi
 
 int ControlConnection::on_deadline(sd_event_source*, std::uint64_t, void* context) {
   auto* self = static_cast<ControlConnection*>(context);
-  self->on_end_(self->fd_.get(), Fate::slow);
+  self->on_end_(self->fd_.get(), Disposition::slow);
   return 0;
 }
 
-ControlConnection::Fate ControlConnection::read_all() {
+ControlConnection::Disposition ControlConnection::read_all() {
   std::array<char, 65536> bytes;
   // Bounded, so that a flooding client cannot monopolize the loop.
   for (int i = 0; i < 4; ++i) {
@@ -78,12 +78,12 @@ ControlConnection::Fate ControlConnection::read_all() {
     }
     if (n == 0) {
       peer_done_ = true;
-      return Fate::open;
+      return Disposition::open;
     }
     if (errno == EINTR) continue;
-    return errno == EAGAIN ? Fate::open : Fate::closed;
+    return errno == EAGAIN ? Disposition::open : Disposition::closed;
   }
-  return Fate::open;
+  return Disposition::open;
 }
 
 void ControlConnection::handle_messages() {
@@ -103,7 +103,7 @@ void ControlConnection::handle_messages() {
   more_waits_ = false;
 }
 
-ControlConnection::Fate ControlConnection::write_all() {
+ControlConnection::Disposition ControlConnection::write_all() {
   std::size_t written = 0;
   while (written < output_.size()) {
     const ssize_t n =
@@ -114,10 +114,10 @@ ControlConnection::Fate ControlConnection::write_all() {
     }
     if (n < 0 && errno == EINTR) continue;
     if (n < 0 && errno == EAGAIN) break;
-    return Fate::closed;
+    return Disposition::closed;
   }
   output_.erase(0, written);
-  return Fate::open;
+  return Disposition::open;
 }
 
 void ControlConnection::arm(bool progress) {
@@ -128,7 +128,7 @@ void ControlConnection::arm(bool progress) {
   if (followed && output_.empty()) {
     deadline_.reset();
   } else if (progress || deadline_ == nullptr) {
-    deadline_ = call_at(loop_, clock_->now() + kPatience, on_deadline, this);
+    deadline_ = call_at(loop_, clock_->now() + kWaitLimit, on_deadline, this);
   }
 }
 

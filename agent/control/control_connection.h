@@ -26,11 +26,11 @@ struct ControlPeer {
 
 class ControlConnection {
  public:
-  enum class Fate : std::uint8_t { open, closed, slow };
+  enum class Disposition : std::uint8_t { open, closed, slow };
   // Handles one message. If it returns false, the reply is sent and the connection closed.
   using OnMessage = std::function<bool(ControlConnection&, const std::string&)>;
   using OnOversized = std::function<void(ControlConnection&, std::uint32_t)>;
-  using OnEnd = std::function<void(int fd, Fate)>;  // may destroy the connection
+  using OnEnd = std::function<void(int fd, Disposition)>;  // may destroy the connection
 
   ControlConnection(sd_event* loop, const Clock& clock, Fd fd, ControlPeer peer, OnMessage on_message,
                     OnOversized on_oversized, OnEnd on_end);
@@ -48,8 +48,8 @@ class ControlConnection {
  private:
   static int on_io(sd_event_source* source, int fd, std::uint32_t events, void* context);
   static int on_deadline(sd_event_source* source, std::uint64_t when_us, void* context);
-  Fate read_all();
-  Fate write_all();
+  Disposition read_all();
+  Disposition write_all();
   void handle_messages();
   void arm(bool progress);
 

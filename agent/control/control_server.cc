@@ -219,7 +219,7 @@ void ControlServer::accept_one(int listening) {
                       " bytes was announced; allowed: " + std::to_string(control::kMaxRequestBytes));
         connection.reply(reply);
       },
-      [this](int ended_fd, ControlConnection::Fate fate) { ended(ended_fd, fate); });
+      [this](int ended_fd, ControlConnection::Disposition fate) { ended(ended_fd, fate); });
 }
 
 void ControlServer::turn_away(const Fd& fd, bool alerts_only) {
@@ -235,8 +235,8 @@ void ControlServer::turn_away(const Fd& fd, bool alerts_only) {
   [[maybe_unused]] const ssize_t n = ::send(fd.get(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-void ControlServer::ended(int fd, ControlConnection::Fate fate) {
-  if (fate == ControlConnection::Fate::slow) counters_.set_slow(counters_.slow() + 1);
+void ControlServer::ended(int fd, ControlConnection::Disposition fate) {
+  if (fate == ControlConnection::Disposition::slow) counters_.set_slow(counters_.slow() + 1);
   connections_.erase(fd);
 }
 
@@ -413,8 +413,8 @@ void ControlServer::operate(const control::v1::OperationRequest& request, const 
 }
 
 void ControlServer::pass_on(const ControlConnection& connection, control::v1::PartnerRequest request, Reply& reply) {
-  const bool only_looks = request.ticket() != 0 || request.request().has_status() || request.request().has_records();
-  if (!only_looks && !may_act(connection, reply)) return;
+  const bool is_read_only = request.ticket() != 0 || request.request().has_status() || request.request().has_records();
+  if (!is_read_only && !may_act(connection, reply)) return;
   request.mutable_request()->set_on_behalf(operator_of(connection) + " on " + options_.node.text());
   *reply.mutable_partner() = handler_->ask_partner(request);
 }

@@ -110,7 +110,7 @@ class ControlServer {
   void operate(const control::v1::OperationRequest& request, const std::string& by, control::v1::Reply& reply);
   void pass_on(const ControlConnection& connection, control::v1::PartnerRequest request, control::v1::Reply& reply);
   void follow(ControlConnection& connection, const control::v1::FollowRequest& request, control::v1::Reply& reply);
-  void ended(int fd, ControlConnection::Fate fate);
+  void ended(int fd, ControlConnection::Disposition fate);
 
   sd_event* loop_;
   const Clock* clock_;

@@ -18,7 +18,7 @@
 namespace hapair::agent {
 
 Engine::Engine(const EngineConfig& config) : state_(config) {
-  HAPAIR_CHECK(state_.config.life != 0, "the run ID must not be zero");
+  HAPAIR_CHECK(state_.config.run_id != 0, "the run ID must not be zero");
   state_.publisher.reset(published_view(state_, Instant()));
 }
 
@@ -112,9 +112,9 @@ void Engine::on_block(Instant now, const PartnerBlock& block) {
   state_.partner.compare_configuration(now, restarted);
 }
 
-void Engine::on_lease_preconditions(Instant now, const LeasePreconditions& ground) {
+void Engine::on_lease_preconditions(Instant now, const LeasePreconditions& preconditions) {
   const std::uint64_t digest = state_.basis.digest();
-  state_.leases.on_lease_preconditions(now, ground);
+  state_.leases.on_lease_preconditions(now, preconditions);
   // A takeover may have been refused only because the arbiter was not known yet.
   if (state_.basis.digest() == digest || state_.config.policy.fences) return;
   driver_.retry_takeovers();

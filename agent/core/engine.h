@@ -93,7 +93,7 @@ class Engine {
   void route(Instant now, const Event& event);
   void on_verdict(Instant now, const heartbeat::Assessment& assessment);
   void on_block(Instant now, const PartnerBlock& block);
-  void on_lease_preconditions(Instant now, const LeasePreconditions& ground);
+  void on_lease_preconditions(Instant now, const LeasePreconditions& preconditions);
   void on_tick(Instant now);
   void settle(Instant now);
   void log_isolation(Instant now);

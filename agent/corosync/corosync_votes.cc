@@ -14,7 +14,7 @@ void on_quorum(votequorum_handle_t handle, std::uint64_t /*context*/, std::uint3
                votequorum_node_t* /*nodes*/) {
   void* self = nullptr;
   if (votequorum_context_get(handle, &self) != CS_OK || self == nullptr) return;
-  static_cast<CorosyncVotes*>(self)->told(quorate != 0);
+  static_cast<CorosyncVotes*>(self)->reported(quorate != 0);
 }
 
 }  // namespace
@@ -39,7 +39,7 @@ CorosyncVotes::~CorosyncVotes() {
   if (open_) votequorum_finalize(handle_);
 }
 
-void CorosyncVotes::told(bool quorate) {
+void CorosyncVotes::reported(bool quorate) {
   if (!quorate) ++losses_;
 }
 

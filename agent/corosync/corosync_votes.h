@@ -25,7 +25,7 @@ class CorosyncVotes {
   [[nodiscard]] std::uint64_t losses() const { return losses_; }
   [[nodiscard]] int fd() const { return fd_; }
 
-  void told(bool quorate);  // Corosync's callback
+  void reported(bool quorate);  // Corosync's callback
 
  private:
   CorosyncVotes() = default;

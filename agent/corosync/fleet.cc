@@ -24,7 +24,7 @@ namespace {
 constexpr Duration kFirstBackoff = std::chrono::milliseconds(250);
 constexpr Duration kLastBackoff = std::chrono::seconds(5);
 constexpr Duration kSendAgain = std::chrono::milliseconds(100);
-constexpr Duration kEndPatience = std::chrono::milliseconds(500);
+constexpr Duration kExitTimeout = std::chrono::milliseconds(500);
 constexpr int kEventsARound = 500;
 
 }  // namespace
@@ -132,7 +132,7 @@ void Fleet::Shared::lose(const std::string& why) {
 std::expected<void, std::string> Fleet::Shared::take_events() { return group->dispatch(kEventsARound); }
 
 std::expected<void, std::string> Fleet::Shared::send() {
-  FleetNews news;
+  FleetUpdate news;
   const Instant now = clock.now();
   {
     const std::lock_guard lock(mutex);
@@ -236,7 +236,7 @@ Fleet::~Fleet() {
   shared_->end = true;
   const std::uint64_t count = 1;
   [[maybe_unused]] const ssize_t n = ::write(shared_->wake.get(), &count, sizeof count);
-  shared_->ended_changed.wait_for(lock, kEndPatience, [this] { return shared_->ended; });
+  shared_->ended_changed.wait_for(lock, kExitTimeout, [this] { return shared_->ended; });
 }
 
 void Fleet::publish(FleetReport report, Instant now) {
@@ -258,9 +258,9 @@ FleetView Fleet::view(Instant now) const {
     view.problem = problem;
     for (FleetRow& row : view.rows) row.lost_since = row.lost_since.value_or(since);
   };
-  if (shared_->calling_since && now - *shared_->calling_since > kCorosyncPatience) {
+  if (shared_->calling_since && now - *shared_->calling_since > kCorosyncTimeout) {
     silent_since(*shared_->calling_since, "Corosync does not answer");
-  } else if (view.connected && now - shared_->shown_heard_self > kCorosyncPatience) {
+  } else if (view.connected && now - shared_->shown_heard_self > kCorosyncTimeout) {
     silent_since(shared_->shown_heard_self, "Corosync delivers no messages: it is hung or forming a new ring");
   }
   return view;

@@ -21,7 +21,7 @@ namespace hapair::agent {
 inline constexpr Duration kFleetPublishEvery = std::chrono::seconds(2);
 // Corosync counts as unresponsive if a call or this node's own message takes this long. With Corosync's default
 // timings, forming a ring stops delivery for about seven seconds.
-inline constexpr Duration kCorosyncPatience = std::chrono::seconds(15);
+inline constexpr Duration kCorosyncTimeout = std::chrono::seconds(15);
 
 struct FleetView {
   bool connected = false;

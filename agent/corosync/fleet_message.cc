@@ -10,7 +10,7 @@
 namespace hapair::agent {
 namespace {
 
-using Word = std::array<char, kFleetWordBytes>;
+using Word = std::array<char, kFleetTextBytes>;
 
 // Rejects characters that could disturb a terminal or a table.
 std::optional<std::string> word_in(const Word& in) {
@@ -59,7 +59,7 @@ std::string_view text_of(FleetRefusal refusal) {
   return "unknown";
 }
 
-std::vector<std::byte> encode_fleet_message(const FleetNews& news) {
+std::vector<std::byte> encode_fleet_message(const FleetUpdate& news) {
   const FleetReport& report = news.report;
   HAPAIR_CHECK(report.pools.size() <= ccm::kMaxPools, "the configuration was checked");
   std::vector<std::byte> bytes(kFleetHeaderBytes + report.pools.size() * kFleetPoolBytes);
@@ -89,7 +89,7 @@ std::vector<std::byte> encode_fleet_message(const FleetNews& news) {
   return bytes;
 }
 
-std::expected<FleetNews, FleetRefusal> decode_fleet_message(std::span<const std::byte> bytes) {
+std::expected<FleetUpdate, FleetRefusal> decode_fleet_message(std::span<const std::byte> bytes) {
   std::uint64_t magic = 0;
   if (bytes.size() < sizeof magic) return std::unexpected(FleetRefusal::foreign);
   std::memcpy(&magic, bytes.data(), sizeof magic);
@@ -115,7 +115,7 @@ std::expected<FleetNews, FleetRefusal> decode_fleet_message(std::span<const std:
   if (!pair || !node || !partner || !state || !seen || *node == *partner) {
     return std::unexpected(FleetRefusal::garbage);
   }
-  FleetNews news{{*pair, *node, *partner, *state, *seen, {}}, std::chrono::milliseconds(in.age_ms)};
+  FleetUpdate news{{*pair, *node, *partner, *state, *seen, {}}, std::chrono::milliseconds(in.age_ms)};
   for (std::size_t i = 0; i < in.pools; ++i) {
     auto pool = pool_in(bytes.subspan(kFleetHeaderBytes + i * kFleetPoolBytes, kFleetPoolBytes));
     if (!pool) return std::unexpected(FleetRefusal::garbage);

@@ -22,13 +22,13 @@ namespace hapair::agent {
 
 inline constexpr std::uint64_t kFleetMagic = 0x3154454c46504148;  // "HAPFLET1"
 inline constexpr std::uint16_t kFleetVersion = 1;
-inline constexpr std::size_t kFleetWordBytes = 24;  // zero-padded
+inline constexpr std::size_t kFleetTextBytes = 24;  // zero-padded
 
 struct FleetPoolLayout {
   std::uint64_t epoch;
   std::array<char, ccm::kNameBytes> name;
   std::array<char, ccm::kNameBytes> owner;  // empty: not known
-  std::array<char, kFleetWordBytes> state;
+  std::array<char, kFleetTextBytes> state;
 };
 struct FleetHeaderLayout {
   std::uint64_t magic;
@@ -41,8 +41,8 @@ struct FleetHeaderLayout {
   std::array<char, ccm::kNameBytes> pair;
   std::array<char, ccm::kNameBytes> node;
   std::array<char, ccm::kNameBytes> partner;
-  std::array<char, kFleetWordBytes> state;
-  std::array<char, kFleetWordBytes> partner_seen;
+  std::array<char, kFleetTextBytes> state;
+  std::array<char, kFleetTextBytes> partner_seen;
 };
 inline constexpr std::size_t kFleetHeaderBytes = 168;
 inline constexpr std::size_t kFleetPoolBytes = 96;
@@ -74,7 +74,7 @@ struct FleetReport {
   std::vector<FleetPool> pools;  // at most kMaxPools
   bool operator==(const FleetReport&) const = default;
 };
-struct FleetNews {
+struct FleetUpdate {
   FleetReport report;
   Duration age{};  // how old the report was when it was sent
 };
@@ -89,8 +89,8 @@ inline constexpr std::size_t kFleetRefusals = 4;
 std::string_view text_of(FleetRefusal refusal);
 
 // Truncates strings that are too long.
-std::vector<std::byte> encode_fleet_message(const FleetNews& news);
+std::vector<std::byte> encode_fleet_message(const FleetUpdate& news);
 // The input is untrusted.
-std::expected<FleetNews, FleetRefusal> decode_fleet_message(std::span<const std::byte> bytes);
+std::expected<FleetUpdate, FleetRefusal> decode_fleet_message(std::span<const std::byte> bytes);
 
 }  // namespace hapair::agent

@@ -18,13 +18,13 @@ bool same_name(const FleetRow& one, const FleetRow& other) {
 
 using Rows = std::span<const FleetRow>;
 
-void tell_nodes(Rows pair, Instant now, std::vector<std::string>& out) {
+void report_nodes(Rows pair, Instant now, std::vector<std::string>& out) {
   for (std::size_t i = 0; i < pair.size(); ++i) {
     const FleetRow& row = pair[i];
     const std::string who = fmt::format("{} of {}", row.report.node.view(), row.report.pair.view());
     if (row.conflict) {
-      const bool told = i > 0 && pair[i - 1].conflict && same_name(pair[i - 1], row);
-      if (!told) out.push_back(fmt::format("{}: several nodes use this name", who));
+      const bool reported = i > 0 && pair[i - 1].conflict && same_name(pair[i - 1], row);
+      if (!reported) out.push_back(fmt::format("{}: several nodes use this name", who));
     } else if (row.lost_since) {
       out.push_back(fmt::format("{} is lost: it is no longer in the group", who));
     } else if (now - row.as_of > kFleetStale) {
@@ -39,7 +39,7 @@ void tell_nodes(Rows pair, Instant now, std::vector<std::string>& out) {
 }
 
 // Uses only current members, because a lost node's report is stale.
-void tell_pools(Rows pair, std::vector<std::string>& out) {
+void report_pools(Rows pair, std::vector<std::string>& out) {
   std::map<PoolName, std::vector<std::string>> servers;
   for (const FleetRow& row : pair) {
     if (row.lost_since) continue;
@@ -116,8 +116,8 @@ std::vector<std::string> fleet_attention(const std::vector<FleetRow>& rows, Inst
   while (begin != rows.end()) {
     const auto end =
         std::find_if(begin, rows.end(), [&](const FleetRow& row) { return row.report.pair != begin->report.pair; });
-    tell_nodes(Rows(begin, end), now, out);
-    tell_pools(Rows(begin, end), out);
+    report_nodes(Rows(begin, end), now, out);
+    report_pools(Rows(begin, end), out);
     begin = end;
   }
   return out;

@@ -6,7 +6,7 @@
 
 namespace hapair::agent {
 
-QuorumArbiter::QuorumArbiter(sd_event* loop, const Clock& clock, const AgentConfig& config, std::uint64_t life,
+QuorumArbiter::QuorumArbiter(sd_event* loop, const Clock& clock, const AgentConfig& config, std::uint64_t run_id,
                              Events events)
     : clock_(&clock),
       events_(std::move(events)),
@@ -14,7 +14,7 @@ QuorumArbiter::QuorumArbiter(sd_event* loop, const Clock& clock, const AgentConf
               .sides = {.self = config.pair.node.text(),
                         .partner = config.pair.partner.text(),
                         .lease = config.lease.duration},
-              .life = life}) {
+              .run_id = run_id}) {
   if (!QuorumWatch::is_built()) {
     preconditions_.problem =
         "this hapaird was built without Corosync's libraries; install libcpg-dev, libcmap-dev and libvotequorum-dev "
@@ -31,7 +31,7 @@ QuorumArbiter::QuorumArbiter(sd_event* loop, const Clock& clock, const AgentConf
 }
 
 void QuorumArbiter::take() {
-  QuorumNews news = watch_.take(clock_->now());
+  QuorumUpdate news = watch_.take(clock_->now());
   // Keep the last digest while Corosync is down. Only a restarted Corosync can change it.
   const bool known = news.look.has_value();
   if (known && (news.digest != preconditions_.mailbox || news.problem != preconditions_.problem)) {

@@ -20,18 +20,18 @@ namespace hapair::agent {
 class QuorumArbiter {
  public:
   struct Events {
-    // Called from the event loop, and from inside watchdog_changed() and look_at_watch().
+    // Called from the event loop, and from inside watchdog_changed() and poll_watch().
     std::function<void(const Event&)> step;
     // The problem with Corosync has changed. The text is empty if there is none.
     std::function<void(const std::string&)> trouble;
   };
-  // `life` identifies this run of hapaird.
-  QuorumArbiter(sd_event* loop, const Clock& clock, const AgentConfig& config, std::uint64_t life, Events events);
+  // `run_id` identifies this run of hapaird.
+  QuorumArbiter(sd_event* loop, const Clock& clock, const AgentConfig& config, std::uint64_t run_id, Events events);
 
   void look() { watch_.look(); }
   void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until);
   // Call about once a second, because a hung Corosync causes no event.
-  void look_at_watch() { take(); }
+  void poll_watch() { take(); }
   [[nodiscard]] std::vector<std::string> troubles() const;
   // For example "quorate, 3 of 3 votes, ...". Empty before the first check.
   [[nodiscard]] const std::string& text() const { return text_; }

@@ -28,7 +28,7 @@ constexpr Duration kFirstBackoff = std::chrono::milliseconds(250);
 constexpr Duration kLastBackoff = std::chrono::seconds(2);
 constexpr Duration kSendAgain = std::chrono::milliseconds(50);
 constexpr Duration kReadAgain = std::chrono::seconds(5);
-constexpr Duration kEndPatience = std::chrono::milliseconds(500);
+constexpr Duration kExitTimeout = std::chrono::milliseconds(500);
 // Corosync drops a message that it accepted just as it began to form a ring.
 constexpr Duration kLost = std::chrono::seconds(1);
 // A call that takes longer is reported. See corosync_group.h.
@@ -36,12 +36,12 @@ constexpr Duration kHangs = std::chrono::seconds(2);
 constexpr int kEventsARound = 500;
 
 constexpr std::array<char, 8> kMagic{'h', 'a', 'p', 'a', 'i', 'r', 'L', '1'};
-struct LookMessage {
+struct CheckMessage {
   std::array<char, 8> magic = kMagic;
-  std::uint64_t life = 0;
+  std::uint64_t run_id = 0;
   std::uint64_t number = 0;
 };
-static_assert(sizeof(LookMessage) == 24);
+static_assert(sizeof(CheckMessage) == 24);
 
 void count_up(const Fd& event) {
   const std::uint64_t count = 1;
@@ -64,7 +64,7 @@ struct QuorumWatch::Shared {
   std::mutex mutex;  // guards what follows
   std::condition_variable ended_changed;
   bool asked = false;
-  QuorumNews told;
+  QuorumUpdate reported;
   std::optional<Instant> calling_since;  // set while the thread is in a call to Corosync
   bool end = false;
   bool ended = false;
@@ -80,7 +80,7 @@ struct QuorumWatch::Shared {
   std::uint64_t losses = 0;    // the losses of `votes` that `standing` already reflects
   // The votes that the current check read before its last message.
   std::optional<QuorumVotes> found;
-  std::uint64_t found_standing = 0;
+  std::uint64_t found_status = 0;
   std::expected<void, std::string> failed;
   Instant next_send;
   Duration backoff = kFirstBackoff;
@@ -137,7 +137,7 @@ std::expected<void, std::string> QuorumWatch::Shared::connect() {
   // Start a check even if none was requested, because only a completed one clears the reported problem.
   ring.begin();
   const std::lock_guard lock(mutex);
-  told.connected = true;
+  reported.connected = true;
   return {};
 }
 
@@ -155,18 +155,18 @@ void QuorumWatch::Shared::lose(const std::string& why) {
   next_join = now + backoff;
   backoff = std::min(2 * backoff, kLastBackoff);
   const std::lock_guard lock(mutex);
-  told.connected = false;
-  told.trouble = why;
-  told.text.clear();
+  reported.connected = false;
+  reported.trouble = why;
+  reported.text.clear();
   count_up(news);
 }
 
 // Called from dispatch().
 void QuorumWatch::Shared::message(FleetMember from, std::span<const std::byte> bytes) {
-  LookMessage message;
+  CheckMessage message;
   if (from != group->self() || bytes.size() != sizeof message || !failed) return;
   std::memcpy(&message, bytes.data(), sizeof message);
-  if (message.magic != kMagic || message.life != settings.life) return;
+  if (message.magic != kMagic || message.run_id != settings.run_id) return;
   switch (ring.came(message.number)) {
     case RingCheck::Came::nothing:
       return;
@@ -195,13 +195,13 @@ std::expected<void, std::string> QuorumWatch::Shared::ask_votes() {
     if (const auto read = read_configuration(); !read) return read;
   }
   found = *asked_now;
-  found_standing = standing;
+  found_status = standing;
   return {};
 }
 
 std::expected<void, std::string> QuorumWatch::Shared::complete() {
   if (const auto done = count_losses(); !done) return done;
-  if (!found || found_standing != standing) {
+  if (!found || found_status != standing) {
     ring.restart();  // quorum or the ring has changed since votequorum was asked
     return {};
   }
@@ -211,18 +211,18 @@ std::expected<void, std::string> QuorumWatch::Shared::complete() {
   const std::string name = fmt::format("{:x}.{:x}", ring.ring().node, ring.ring().sequence);
   backoff = kFirstBackoff;
   const std::lock_guard lock(mutex);
-  told.look = QuorumCheck{.began = ring.began(),
-                          .quorate = counted.quorate && problem.empty(),
-                          .partner_member = partner && ring.has_member(*partner),
-                          .standing = standing,
-                          .slack = vote_slack(configuration, counted),
-                          .ring = name};
-  told.digest = problem.empty() ? quorum_digest(what_decides(configuration, settings.sides)) : 0;
-  told.problem = problem;
-  told.trouble = quorum_trouble(configuration, counted);
-  told.text = votes_text(configuration, counted) + ", in ring " + name;
+  reported.look = QuorumCheck{.began = ring.began(),
+                              .quorate = counted.quorate && problem.empty(),
+                              .partner_member = partner && ring.has_member(*partner),
+                              .standing = standing,
+                              .slack = vote_slack(configuration, counted),
+                              .ring = name};
+  reported.digest = problem.empty() ? quorum_digest(what_decides(configuration, settings.sides)) : 0;
+  reported.problem = problem;
+  reported.trouble = quorum_trouble(configuration, counted);
+  reported.text = votes_text(configuration, counted) + ", in ring " + name;
   // If the event loop misses this result, the next one must still show the interruption.
-  if (!told.look->quorate) ++standing;
+  if (!reported.look->quorate) ++standing;
   count_up(news);
   return {};
 }
@@ -232,7 +232,7 @@ std::expected<void, std::string> QuorumWatch::Shared::send() {
   ring.tick(now);
   const auto number = ring.to_send();
   if (!number || now < next_send) return {};
-  const LookMessage message{.life = settings.life, .number = *number};
+  const CheckMessage message{.run_id = settings.run_id, .number = *number};
   ring.sending(now);
   const auto went = group->send(std::as_bytes(std::span(&message, 1)));
   if (!went) return std::unexpected(went.error());
@@ -260,7 +260,7 @@ void QuorumWatch::Shared::wait() {
   const Instant now = clock.now();
   Instant until = group ? read_again : next_join;
   if (group && ring.to_send()) until = std::max(next_send, now);
-  if (const auto ends = ring.patience_ends(); group && ends) until = std::min(until, *ends);
+  if (const auto ends = ring.timeout_at(); group && ends) until = std::min(until, *ends);
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - now).count();
   const int timeout = static_cast<int>(std::clamp<std::int64_t>(left, 0, 60'000));
   std::array<pollfd, 3> fds{
@@ -311,7 +311,7 @@ QuorumWatch::~QuorumWatch() {
   std::unique_lock lock(shared_->mutex);
   shared_->end = true;
   count_up(shared_->wake);
-  shared_->ended_changed.wait_for(lock, kEndPatience, [this] { return shared_->ended; });
+  shared_->ended_changed.wait_for(lock, kExitTimeout, [this] { return shared_->ended; });
 }
 
 void QuorumWatch::look() {
@@ -322,16 +322,16 @@ void QuorumWatch::look() {
 
 int QuorumWatch::fd() const { return shared_->news.get(); }
 
-QuorumNews QuorumWatch::take(Instant now) {
+QuorumUpdate QuorumWatch::take(Instant now) {
   const std::lock_guard lock(shared_->mutex);
   count_down(shared_->news);
-  QuorumNews taken = shared_->told;
-  shared_->told.look.reset();
+  QuorumUpdate taken = shared_->reported;
+  shared_->reported.look.reset();
   if (shared_->calling_since && now - *shared_->calling_since > kHangs) taken.trouble = "Corosync does not answer";
   return taken;
 }
 
-std::expected<QuorumPreview, std::string> preview_quorum(const QuorumSides& sides, Duration patience) {
+std::expected<QuorumPreview, std::string> preview_quorum(const QuorumSides& sides, Duration wait_limit) {
   struct Answer {
     std::mutex mutex;
     std::condition_variable changed;
@@ -357,7 +357,7 @@ std::expected<QuorumPreview, std::string> preview_quorum(const QuorumSides& side
     answer->changed.notify_all();
   }).detach();
   std::unique_lock lock(answer->mutex);
-  if (!answer->changed.wait_for(lock, patience, [&] { return answer->found.has_value(); })) {
+  if (!answer->changed.wait_for(lock, wait_limit, [&] { return answer->found.has_value(); })) {
     return std::unexpected("Corosync does not answer");
   }
   return *answer->found;

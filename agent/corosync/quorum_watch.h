@@ -18,10 +18,10 @@ namespace hapair::agent {
 struct QuorumWatchSettings {
   std::string group;  // the process group; each node has its own, named after it
   QuorumSides sides;
-  std::uint64_t life = 0;  // identifies this run of hapaird in its messages
+  std::uint64_t run_id = 0;  // identifies this run of hapaird in its messages
 };
 
-struct QuorumNews {
+struct QuorumUpdate {
   std::optional<QuorumCheck> look;  // completed since the last call
   std::uint64_t digest = 0;         // quorum_digest(); 0 if unknown, or if leases are disabled
   std::string problem;              // no_leases_on()
@@ -44,7 +44,7 @@ class QuorumWatch {
 
   void look();
   [[nodiscard]] int fd() const;  // readable when there is a new result
-  [[nodiscard]] QuorumNews take(Instant now);
+  [[nodiscard]] QuorumUpdate take(Instant now);
 
  private:
   struct Shared;
@@ -58,6 +58,6 @@ struct QuorumPreview {
   std::string text;
   Duration slack{};
 };
-std::expected<QuorumPreview, std::string> preview_quorum(const QuorumSides& sides, Duration patience);
+std::expected<QuorumPreview, std::string> preview_quorum(const QuorumSides& sides, Duration wait_limit);
 
 }  // namespace hapair::agent

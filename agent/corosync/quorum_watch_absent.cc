@@ -10,7 +10,7 @@ QuorumWatch::QuorumWatch(const QuorumWatchSettings& /*settings*/) {}
 QuorumWatch::~QuorumWatch() = default;
 void QuorumWatch::look() {}
 int QuorumWatch::fd() const { return -1; }
-QuorumNews QuorumWatch::take(Instant /*now*/) { return {}; }
+QuorumUpdate QuorumWatch::take(Instant /*now*/) { return {}; }
 
 std::expected<QuorumPreview, std::string> preview_quorum(const QuorumSides& /*sides*/, Duration /*patience*/) {
   return std::unexpected("this hapair was built without Corosync's libraries");

@@ -56,12 +56,12 @@ RingCheck::Came RingCheck::came(std::uint64_t number) {
 }
 
 void RingCheck::tick(Instant now) {
-  if (const auto ends = patience_ends(); ends && now >= *ends) restart();
+  if (const auto ends = timeout_at(); ends && now >= *ends) restart();
 }
 
-std::optional<Instant> RingCheck::patience_ends() const {
+std::optional<Instant> RingCheck::timeout_at() const {
   if (!under_way() || !sent_) return std::nullopt;
-  return sent_at_ + patience_;
+  return sent_at_ + wait_limit_;
 }
 
 bool RingCheck::has_member(std::uint32_t node) const { return std::ranges::count(members_, node) > 0; }

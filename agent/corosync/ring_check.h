@@ -29,8 +29,8 @@ class RingCheck {
  public:
   static constexpr int kMessages = 3;
 
-  // The check restarts if a message does not return within `patience`.
-  explicit RingCheck(Duration patience) : patience_(patience) {}
+  // The check restarts if a message does not return within `wait_limit`.
+  explicit RingCheck(Duration wait_limit) : wait_limit_(wait_limit) {}
 
   // Corosync has reported a ring, new or not. A check in progress restarts.
   void entered(RingId ring, std::vector<std::uint32_t> members);
@@ -52,13 +52,13 @@ class RingCheck {
   // When the first message of the current or last check was sent.
   [[nodiscard]] Instant began() const { return began_; }
   // The deadline of the message in flight, if there is one.
-  [[nodiscard]] std::optional<Instant> patience_ends() const;
+  [[nodiscard]] std::optional<Instant> timeout_at() const;
   [[nodiscard]] RingId ring() const { return ring_; }
   [[nodiscard]] bool in_ring() const { return !members_.empty(); }
   [[nodiscard]] bool has_member(std::uint32_t node) const;
 
  private:
-  Duration patience_;
+  Duration wait_limit_;
   RingId ring_;
   std::vector<std::uint32_t> members_;  // empty until Corosync reports a ring
   int message_ = 0;                     // the current message, from 1; 0 if no check is in progress

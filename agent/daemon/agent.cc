@@ -58,29 +58,31 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
       boot_id_(parts.boot_id),
       log_(std::move(parts.log)),
       tally_(begin_tally(config_, *log_, clock)),
-      engine_(engine_config(config_, parts.life, log_->last_decision() + 1)),
+      engine_(engine_config(config_, parts.run_id, log_->last_decision() + 1)),
       leftovers_(std::move(parts.leftovers)),
       runner_(loop, clock, ledger_folder(config_)),
       pools_(loop, clock, runner_, config_,
              {.step = [this](const Event& event) { step(event); },
               .timeouts_changed = [this] { engine_.take_timeouts(clock_->now(), engine_config(config_)); },
-              .tell = std::bind_front(&Agent::tell, this),
+              .log_event = std::bind_front(&Agent::log_event, this),
               .send_connections =
                   [this](std::optional<std::string> encoded) { return relay_.send_connections(std::move(encoded)); },
               .may_run_on_partner = [this](PoolIndex pool) { return engine_.pool_report(pool).may_run_on_partner; }}),
       vetoes_(loop, runner_, config_.pools, config_.pair.node, config_.pair.partner,
-              [this](PoolIndex pool, std::vector<std::string> said) { step(VetoDone{pool, std::move(said)}); }),
+              [this](PoolIndex pool, std::vector<std::string> output_text) {
+                step(VetoDone{pool, std::move(output_text)});
+              }),
       link_(loop, clock, config_.pair.ccm_socket(), watch_limits(config_), *this),
       signs_(clock, runner_, config_, link_, [this](const Event& event) { step(event); }),
       cluster_(
           {.loop = loop, .clock = &clock, .runner = &runner_, .config = &config_.pacemaker}, config_.pair.partner,
-          [this](const ClusterReported& told) { step(told); },
-          [this](const std::string& sentence) { tell(Severity::warning, "cluster-trouble", sentence); }),
-      cluster_fence_(loop, clock, config_, engine_, link_, std::bind_front(&Agent::tell, this)),
-      arbiter_(loop, clock, config_, engine_, {parts.life, parts.pair_key, std::move(parts.lock)},
-               std::bind_front(&Agent::step_for_lease, this), std::bind_front(&Agent::tell, this)),
+          [this](const ClusterReported& reported) { step(reported); },
+          [this](const std::string& sentence) { log_event(Severity::warning, "cluster-trouble", sentence); }),
+      cluster_fence_(loop, clock, config_, engine_, link_, std::bind_front(&Agent::log_event, this)),
+      arbiter_(loop, clock, config_, engine_, {parts.run_id, parts.pair_key, std::move(parts.lock)},
+               std::bind_front(&Agent::step_for_lease, this), std::bind_front(&Agent::log_event, this)),
       fleet_(clock, config_, engine_),
-      alerts_(loop, clock, runner_, config_, std::bind_front(&Agent::tell, this)),
+      alerts_(loop, clock, runner_, config_, std::bind_front(&Agent::log_event, this)),
       health_(config_.heartbeat.floor),
       reloader_(loop, clock, config_, pools_, ccm::fingerprint_of(parts.pair_key),
                 {.step = [this](const Event& event) { step(event); },
@@ -93,7 +95,7 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
                        restarts_in_place_ = true;
                        restart();
                      }}),
-      relay_(loop, clock, config_.pair, parts.life,
+      relay_(loop, clock, config_.pair, parts.run_id,
              {.answer = [this](const control::v1::Request& request) { return server_->answer_partner(request); },
               .wanted_changed =
                   [this] {
@@ -139,11 +141,12 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   if (!server) return std::unexpected(server.error());
   server_ = std::move(*server);
   if (!server_->problem().empty())
-    tell(Severity::warning, "view-group-shut-out", "the group hapair-view has no access: " + server_->problem());
+    log_event(Severity::warning, "view-group-shut-out", "the group hapair-view has no access: " + server_->problem());
   started_at_ = clock_->now();
   take_leftovers();
-  for (const std::string& sentence : programs_missing(config_)) tell(Severity::warning, "program-missing", sentence);
-  fleet_.start(std::bind_front(&Agent::tell, this));
+  for (const std::string& sentence : programs_missing(config_))
+    log_event(Severity::warning, "program-missing", sentence);
+  fleet_.start(std::bind_front(&Agent::log_event, this));
   sample_self();
   if (config_.arbiter == ArbiterKind::pacemaker) cluster_.take_up();
   link_.start();
@@ -156,10 +159,11 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
     if (!state.error().kept_at.empty()) *started.record_problem += "; a copy is kept at " + state.error().kept_at;
   }
   if (current.repaired) {
-    tell(Severity::error, "record-went-back",
-         fmt::format("{}/state is not the ownership record that hapaird last wrote, so it was repaired from the copy "
-                     "in {}. Do not restore that file from a backup",
-                     config_.state_dir, config_.pair.run_dir));
+    log_event(
+        Severity::error, "record-went-back",
+        fmt::format("{}/state is not the ownership record that hapaird last wrote, so it was repaired from the copy "
+                    "in {}. Do not restore that file from a backup",
+                    config_.state_dir, config_.pair.run_dir));
   }
   pools_.storage().start(held_pools(started));
   step(started);
@@ -175,17 +179,19 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
 void Agent::take_leftovers() {
   for (const Leftover& leftover : leftovers_) {
     if (leftover.ended) {
-      tell(Severity::warning, "leftover-ended",
-           fmt::format("a previous hapaird was killed while waiting for \"{}\" (process group {}); that process was "
-                       "killed too, and the pools are probed again",
-                       leftover.what, leftover.group));
+      log_event(
+          Severity::warning, "leftover-ended",
+          fmt::format("a previous hapaird was killed while waiting for \"{}\" (process group {}); that process was "
+                      "killed too, and the pools are probed again",
+                      leftover.what, leftover.group));
       continue;
     }
-    tell(Severity::error, "leftover-hangs",
-         fmt::format("\"{}\" from a previous hapaird (process group {}) is blocked in the kernel and cannot be killed, "
-                     "usually because a disk does not respond. Its resource does not count as stopped until it exits; "
-                     "repair the disk or reset this node",
-                     leftover.what, leftover.group));
+    log_event(
+        Severity::error, "leftover-hangs",
+        fmt::format("\"{}\" from a previous hapaird (process group {}) is blocked in the kernel and cannot be killed, "
+                    "usually because a disk does not respond. Its resource does not count as stopped until it exits; "
+                    "repair the disk or reset this node",
+                    leftover.what, leftover.group));
     for (PoolIndex pool = 0; pool < config_.pools.size(); ++pool) {
       for (std::size_t i = 0; i < config_.pools[pool].resources.size(); ++i) {
         const std::string title = title_of(config_.pools[pool], config_.pools[pool].resources[i]);
@@ -207,7 +213,7 @@ void Agent::apply(EngineOutput output) {
   for (Record& record : output.records) log(std::move(record));
   if (output.publish) {
     ccm::AgentBlockLayout block = engine_.block();
-    set_node_word(block, NodeWord::relay_wanted, relay_.wanted() ? 1 : 0);
+    set_node_field(block, NodeField::relay_wanted, relay_.wanted() ? 1 : 0);
     link_.publish(block);
     fleet_.publish();
   }
@@ -256,15 +262,15 @@ void Agent::on_disk_health(DiskHealth health) {
   if (health == DiskHealth::unwritable && !engine_.record_unwritable()) step(StateDiskSuspect{});
   const bool full = health == DiskHealth::full;
   if (std::exchange(state_disk_full_, full) || !full) return;
-  tell(Severity::warning, "state-disk-full",
-       fmt::format(
-           "the disk that holds {} is full. Takeovers use reserved space, but events may be lost; free some space",
-           config_.state_dir));
+  log_event(Severity::warning, "state-disk-full",
+            fmt::format(
+                "the disk that holds {} is full. Takeovers use reserved space, but events may be lost; free some space",
+                config_.state_dir));
 }
 
 void Agent::discard_record() {
   if (const auto done = agent::reset_state(config_.state_dir); !done) {
-    tell(Severity::error, "record-not-removed", "cannot remove the unreadable ownership record: " + done.error());
+    log_event(Severity::error, "record-not-removed", "cannot remove the unreadable ownership record: " + done.error());
   }
 }
 
@@ -275,8 +281,8 @@ void Agent::reset_node() {
       loop_, clock_->now() + std::chrono::seconds(1),
       [](sd_event_source*, std::uint64_t, void* self) {
         errno = ccm::SysrqTrigger("/proc/sysrq-trigger", "/proc/self/ns/pid").reset();
-        static_cast<Agent*>(self)->tell(Severity::error, "reset-failed",
-                                        errno_text("this node cannot reset itself") + "; reset it manually");
+        static_cast<Agent*>(self)->log_event(Severity::error, "reset-failed",
+                                             errno_text("this node cannot reset itself") + "; reset it manually");
         return 0;
       },
       this);
@@ -292,8 +298,8 @@ void Agent::run_resource(const RunResource& command) {
 void Agent::set_phase(ccm::BootPhase phase) {
   const auto set = link_.set_phase(phase);
   if (!set) {
-    tell(Severity::warning, "phase-not-set",
-         fmt::format("ccmd did not publish boot phase {}: {}", text_of(phase), set.error().text));
+    log_event(Severity::warning, "phase-not-set",
+              fmt::format("ccmd did not publish boot phase {}: {}", text_of(phase), set.error().text));
   }
 }
 
@@ -324,7 +330,8 @@ void Agent::shut_down(bool stays_stopped) {
 
 void Agent::restart() {
   if (stopping_ || std::exchange(restarting_, true)) return;
-  tell(Severity::notice, "restarting", "hapaird exits for a restart once no pool is moving; the pools keep running");
+  log_event(Severity::notice, "restarting",
+            "hapaird exits for a restart once no pool is moving; the pools keep running");
   exit_if_due();
 }
 
@@ -364,7 +371,8 @@ void Agent::take_settings(AgentConfig next, const ConfigChange& change) {
     engine_.take_policy(clock_->now(), engine_config(config_), concerns("fencing") || concerns("takeover"));
     if (fences) fencing_->reconfigure();
     compare_fence_targets();
-    for (const std::string& sentence : programs_missing(config_)) tell(Severity::warning, "program-missing", sentence);
+    for (const std::string& sentence : programs_missing(config_))
+      log_event(Severity::warning, "program-missing", sentence);
   }
   fencing_->test({});
   update_faults();
@@ -400,10 +408,10 @@ control::v1::PartnerReply Agent::ask_partner(const control::v1::PartnerRequest& 
   return reply;
 }
 
-void Agent::look_at_partner() {
+void Agent::log_partner_problem() {
   const std::string problem = partner_problem(link_.watch());
   if (std::exchange(partner_problem_, problem) == problem || problem.empty()) return;
-  tell(Severity::warning, "partner-problem", config_.pair.partner.text() + ": " + problem);
+  log_event(Severity::warning, "partner-problem", config_.pair.partner.text() + ": " + problem);
 }
 
 void Agent::partner_assessed(const heartbeat::Assessment& assessment) {
@@ -413,8 +421,8 @@ void Agent::partner_assessed(const heartbeat::Assessment& assessment) {
 void Agent::partner_published(const ccm::AgentBlockLayout& block, const BootId& boot_id, const std::string& channel,
                               bool heard) {
   step(PartnerBlock{block, boot_id, channel, heard});
-  if (const auto& view = engine_.partner(); view && view->life == block.agent_life && view->serial == block.serial)
-    relay_.on_partner_status(view->life, node_word(block, NodeWord::relay_wanted) != 0);
+  if (const auto& view = engine_.partner(); view && view->run_id == block.agent_life && view->serial == block.serial)
+    relay_.on_partner_status(view->run_id, node_word(block, NodeField::relay_wanted) != 0);
   forget_reservations();
   compare_fence_targets();
 }
@@ -458,11 +466,11 @@ void Agent::sample_self() {
     step(LocalStrained{*strain});
   }
   for (const heartbeat::ClockJump kind : clocks_.take(sample)) {
-    tell(Severity::notice, "clock-jump", heartbeat::sentence_of(kind, clocks_.jumps(kind)));
+    log_event(Severity::notice, "clock-jump", heartbeat::sentence_of(kind, clocks_.jumps(kind)));
   }
   arbiter_.poll();
   fleet_.publish();
-  look_at_partner();
+  log_partner_problem();
   if (next_self_sample_) {
     pools_.storage().poll();
     signs_.poll_mailbox();
@@ -488,15 +496,15 @@ void Agent::sample_self() {
 void Agent::own_ccm_changed(bool there, const std::string& why) {
   ccm_problem_ = there ? "" : why;
   if (there) {
-    tell(Severity::info, "own-ccm", "connected to the local ccmd");
+    log_event(Severity::info, "own-ccm", "connected to the local ccmd");
     if (const auto self = link_.own_ccm()) step(OwnPhase{static_cast<ccm::BootPhase>(self->phase)});
   } else {
-    tell(Severity::warning, "own-ccm",
-         fmt::format("the local ccmd is unavailable ({}); the partner's state is unknown until it is back", why));
+    log_event(Severity::warning, "own-ccm",
+              fmt::format("the local ccmd is unavailable ({}); the partner's state is unknown until it is back", why));
   }
 }
 
-void Agent::tell(Severity severity, const std::string& kind, const std::string& text) {
+void Agent::log_event(Severity severity, const std::string& kind, const std::string& text) {
   log(Record{.when = clock_->now(),
              .severity = severity,
              .kind = kind,

@@ -44,7 +44,7 @@ namespace hapair::agent {
 struct AgentParts {
   AgentConfig config;
   BootId boot_id;
-  std::uint64_t life = 0;  // random for each run, never 0
+  std::uint64_t run_id = 0;  // random for each run, never 0
   std::unique_ptr<RecordLog> log;
   std::vector<Leftover> leftovers;  // actions of an earlier hapaird that were still running
   ccm::Key pair_key{};
@@ -116,7 +116,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void set_phase(ccm::BootPhase phase);
   void forget_reservations() const;
   void compare_fence_targets();
-  void tell(Severity severity, const std::string& kind, const std::string& text);
+  void log_event(Severity severity, const std::string& kind, const std::string& text);
   void log(Record record);
   [[nodiscard]] std::string why_not_now() const;
   void take_settings(AgentConfig next, const ConfigChange& change);
@@ -124,7 +124,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void arm_wakeup();
   void take_leftovers();
   void sample_self();
-  void look_at_partner();
+  void log_partner_problem();
   void exit_if_due();
   void step_for_lease(const Event& event);
 

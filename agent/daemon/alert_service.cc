@@ -48,7 +48,7 @@ CommandReply AlertService::take(const ClusterAlert& alert, const std::function<v
   }
   AlertBook::Answer answer = alert_book_.take(clock_.now(), clock_.wall_us(), alert);
   for (Record& record : answer.records) log(std::move(record));
-  return {.accepted = true, .text = std::move(answer.said)};
+  return {.accepted = true, .text = std::move(answer.output_text)};
 }
 
 // `logged` becomes invalid at the next event, which this call may cause.

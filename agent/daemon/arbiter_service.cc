@@ -19,7 +19,7 @@ ArbiterService::ArbiterService(sd_event* loop, const Clock& clock, const AgentCo
       if (!sentence.empty()) return log(Severity::warning, "corosync-trouble", sentence);
       log(Severity::notice, "corosync-well", "Corosync is healthy and all votes are present");
     };
-    quorum_.emplace(loop, clock, config, parts.life,
+    quorum_.emplace(loop, clock, config, parts.run_id,
                     QuorumArbiter::Events{.step = step_, .trouble = std::move(trouble)});
   }
 }
@@ -46,7 +46,7 @@ void ArbiterService::watchdog_changed(const ccm::WatchdogStanding& standing, con
 
 void ArbiterService::poll() {
   if (mailbox_) mailbox_->look_for_areas();
-  if (quorum_) quorum_->look_at_watch();
+  if (quorum_) quorum_->poll_watch();
 }
 
 void ArbiterService::describe(control::v1::StatusReply& reply) {

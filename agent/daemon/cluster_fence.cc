@@ -42,7 +42,7 @@ CommandReply ClusterFence::begin(const std::string& by, std::chrono::seconds lim
                     seen.verdict == heartbeat::Verdict::panicked ? "panicked and is writing its dump" : "is booting"));
   }
   // Replace any pending order, which may be for an earlier boot.
-  if (!link_.reset_partner([this](const PoisonNews& news) { on_progress(news); })) {
+  if (!link_.reset_partner([this](const PoisonUpdate& news) { on_progress(news); })) {
     return refuse("the local ccmd is not running, so " + partner + " did not receive the order; start ccmd");
   }
   partner_fence_.begin(clock_.now() + limit);
@@ -59,7 +59,7 @@ CommandReply ClusterFence::begin(const std::string& by, std::chrono::seconds lim
   return {.accepted = true, .text = partner + " was sent a reset order", .decision = partner_fence_.number()};
 }
 
-void ClusterFence::on_progress(const PoisonNews& news) {
+void ClusterFence::on_progress(const PoisonUpdate& news) {
   const bool over =
       news.progress == ccm::PoisonProgress::rebooted && partner_runs_ccm_alone() && partner_fence_.find_over();
   if (over || partner_fence_.hear(news)) report();

@@ -26,7 +26,7 @@ class ClusterFence {
 
  private:
   bool partner_runs_ccm_alone();
-  void on_progress(const PoisonNews& news);
+  void on_progress(const PoisonUpdate& news);
   void report();
 
   sd_event* loop_;

@@ -43,7 +43,7 @@ ResourceRole role_of(const ResourceConfig& resource) {
 
 }  // namespace
 
-EngineConfig engine_config(const AgentConfig& config, std::uint64_t life, std::uint64_t first_decision) {
+EngineConfig engine_config(const AgentConfig& config, std::uint64_t run_id, std::uint64_t first_decision) {
   EngineConfig out;
   out.self = config.pair.node;
   out.partner = config.pair.partner;
@@ -107,10 +107,10 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t life, std::u
     out.policy.automatic_takeover = out.policy.automatic_giveback = out.policy.hand_over_at_shutdown = false;
     out.policy.fences = false;
     out.policy.asks_for_fences = config.pacemaker.request_fence;
-    out.policy.has_cluster_look = config.pacemaker.look_at_once;
+    out.policy.checks_membership = config.pacemaker.look_at_once;
   }
   out.shared_config_hash = shared_config_hash(config);
-  out.life = life;
+  out.run_id = run_id;
   out.first_decision = first_decision;
   return out;
 }

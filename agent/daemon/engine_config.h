@@ -8,6 +8,6 @@
 
 namespace hapair::agent {
 
-EngineConfig engine_config(const AgentConfig& config, std::uint64_t life = 0, std::uint64_t first_decision = 0);
+EngineConfig engine_config(const AgentConfig& config, std::uint64_t run_id = 0, std::uint64_t first_decision = 0);
 
 }  // namespace hapair::agent

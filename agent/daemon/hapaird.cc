@@ -34,7 +34,7 @@ namespace hapair::agent {
 namespace {
 
 // A killed process ends within milliseconds, or it hangs in the kernel.
-constexpr Duration kLeftoverPatience = std::chrono::seconds(1);
+constexpr Duration kLeftoverTimeout = std::chrono::seconds(1);
 constexpr int kNice = -10;
 constexpr int kExitRunning = 3;
 constexpr int kRunAgain = -1;
@@ -111,14 +111,14 @@ int run(AgentConfig config, const StartNotes& notes) {
     return 1;
   }
   const Loop loop(raw_loop);
-  std::uint64_t life = 0;
+  std::uint64_t run_id = 0;
   ccm::SystemRandom random;
-  while (life == 0) random.fill(std::as_writable_bytes(std::span(&life, 1)));
+  while (run_id == 0) random.fill(std::as_writable_bytes(std::span(&run_id, 1)));
 
-  auto leftovers = end_leftovers(ledger_folder(config), kLeftoverPatience);
+  auto leftovers = end_leftovers(ledger_folder(config), kLeftoverTimeout);
   const ccm::AcceptedConfig accepted("hapaird", config.source.file(), config.pair.run_dir);
   Agent agent(loop.get(), clock,
-              {std::move(config), *boot_id, life, std::move(*log), std::move(leftovers), pair_key->storage,
+              {std::move(config), *boot_id, run_id, std::move(*log), std::move(leftovers), pair_key->storage,
                std::make_shared<const Fd>(std::move(*lock))});
   sd_event_add_signal(loop.get(), nullptr, SIGTERM, on_signal, &agent);
   sd_event_add_signal(loop.get(), nullptr, SIGINT, on_signal, &agent);

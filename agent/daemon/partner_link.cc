@@ -15,7 +15,7 @@ namespace hapair::agent {
 namespace {
 
 constexpr Duration kRetryConnect = std::chrono::milliseconds(50);
-constexpr Duration kPatience = std::chrono::milliseconds(500);
+constexpr Duration kWaitLimit = std::chrono::milliseconds(500);
 // After this many of hapaird's own heartbeats without an observation, ccmd counts as hung although its socket is open.
 // Counting heartbeats instead of time excludes any stall of hapaird itself.
 constexpr int kSilentTicks = 20;
@@ -79,8 +79,8 @@ void PartnerLink::arm_tick() {
 void PartnerLink::beat_with_ccm() {
   const Instant now = clock_->now();
   client_->beat();
-  look_at_watchdog();
-  look_at_poison();
+  poll_watchdog();
+  poll_poison();
   if (!client_ || next_tick_ - now > beat_pace_) return;
   next_tick_ = now + beat_pace_ + beat_pace_ / kLateShare;
   call_again_at(tick_, next_tick_);
@@ -97,15 +97,15 @@ void PartnerLink::on_tick() {
     note_late(clock_->now() - next_tick_);
     if (!client_) return;  // handling the delay may have ended the connection
     client_->beat();
-    look_at_watchdog();
-    look_at_poison();
+    poll_watchdog();
+    poll_poison();
     if (!client_) return;
-    if (++ticks_without_news_ > silent_ticks_) {
-      ticks_without_news_ = 0;
+    if (++ticks_without_data_ > silent_ticks_) {
+      ticks_without_data_ = 0;
       const std::string why = fmt::format("ccmd reported nothing for {} heartbeats", silent_ticks_);
       if (const auto assessment = watch_.own_ccm_lost(clock_->now(), why)) {
         listener_->own_ccm_changed(false, why);
-        told_lost_ = true;
+        reported_lost_ = true;
         listener_->partner_assessed(*assessment);
       }
     }
@@ -117,16 +117,16 @@ void PartnerLink::on_tick() {
 }
 
 void PartnerLink::try_connect() {
-  auto client = ccm::Client::connect(ccm_socket_, ccm::kAgentClientName, beat_pace_, kPatience);
+  auto client = ccm::Client::connect(ccm_socket_, ccm::kAgentClientName, beat_pace_, kWaitLimit);
   if (!client) {
-    if (!told_lost_) lose(client.error().text);
+    if (!reported_lost_) lose(client.error().text);
     return;
   }
   client_ = std::move(*client);
-  ticks_without_news_ = 0;
-  told_lost_ = false;
+  ticks_without_data_ = 0;
+  reported_lost_ = false;
   beat_times_.reset_intervals();
-  blocks_.forget_told();
+  blocks_.forget_delivered();
   end_poison();  // a restarted ccmd knows no order, and will answer none
   listener_->own_ccm_changed(true, "");
   if (published_) client_->publish(*published_);
@@ -135,7 +135,7 @@ void PartnerLink::try_connect() {
   client_->beat();
   if (phase_) {
     // ccmd keeps the phase across its restarts, so a refusal only means that it has a later one.
-    (void)client_->set_phase(*phase_, kPatience);
+    (void)client_->set_phase(*phase_, kWaitLimit);
   }
   events_ = watch_fd(
       loop_, client_->event_fd(), EPOLLIN,
@@ -158,19 +158,19 @@ void PartnerLink::lose(const std::string& why) {
   events_.reset();
   socket_.reset();
   client_.reset();
-  told_lost_ = true;
+  reported_lost_ = true;
   next_try_ = clock_->now() + kRetryConnect;
   listener_->own_ccm_changed(false, why);
   if (std::exchange(poison_asked_, 0) != 0) {
-    const OnNews on_news = on_poison_news_;
-    PoisonNews news;
+    const OnUpdate on_update = on_poison_update_;
+    PoisonUpdate news;
     news.own_ccm_lost = true;
-    on_news(news);
+    on_update(news);
   }
-  if (told_standing_.armed) {
-    told_standing_ = {};
-    told_fed_until_.reset();
-    listener_->watchdog_changed(told_standing_, told_fed_until_);
+  if (reported_watchdog_.armed) {
+    reported_watchdog_ = {};
+    reported_fed_until_.reset();
+    listener_->watchdog_changed(reported_watchdog_, reported_fed_until_);
   }
   if (const auto assessment = watch_.own_ccm_lost(clock_->now(), why)) listener_->partner_assessed(*assessment);
 }
@@ -181,15 +181,15 @@ void PartnerLink::look() {
 
 void PartnerLink::drain() {
   client_->acknowledge_events();
-  look_at_poison();  // before any later observation
+  poll_poison();  // before any later observation
   bool oldest = true;
   while (client_ && client_->next(scratch_)) {
     note_late(std::chrono::microseconds(scratch_.late_us));
     // Routine observations are queued until the heartbeat is due.
     if (std::exchange(oldest, false)) note_late(clock_->now() - instant_of_ns(scratch_.when_ns) - beat_pace_);
-    ticks_without_news_ = 0;
-    if (told_lost_) {
-      told_lost_ = false;
+    ticks_without_data_ = 0;
+    if (reported_lost_) {
+      reported_lost_ = false;
       listener_->own_ccm_changed(true, "");
     }
     if (client_) take(scratch_);
@@ -205,14 +205,14 @@ void PartnerLink::take(const ccm::ObservationLayout& raw) {
   // Only the session's MAC covers the page's phase and pools. The handshake's proof does not.
   const bool sealed = seen.page && seen.proof == ccm::PageProof::session;
   const auto& sighting = watch_.sighting();
-  const bool elsewhere = sighting && (!told_sighting_ || !told_sighting_->same_place(*sighting));
+  const bool elsewhere = sighting && (!reported_sighting_ || !reported_sighting_->same_place(*sighting));
   if (sealed && sighting && (elsewhere || listener_->partner_sighting_wanted())) {
-    told_sighting_ = sighting;
+    reported_sighting_ = sighting;
     listener_->partner_seen(*sighting);
   }
   if (assessment) listener_->partner_assessed(*assessment);
   if (sealed) take_page(raw, *seen.page);
-  if (client_) look_whether_heard(seen.when);
+  if (client_) update_heard(seen.when);
 }
 
 bool PartnerLink::rails_silent() const { return watch_.assessment().verdict == heartbeat::Verdict::interconnect_lost; }
@@ -233,19 +233,19 @@ void PartnerLink::take_notice(const ccm::ObservationLayout& raw) {
   const BlockReading reading{beat->incarnation, beat->news.ccm_beat, beat->boot_id, instant_of_ns(raw.posted_ns),
                              instant_of_ns(raw.when_ns)};
   const AgentBeat agent{beat->news.agent_state, beat->news.agent_beat, beat->news.agent_life};
-  const NoticeFate fate = blocks_.take_notice(reading, agent, notice.agent, rails_silent());
-  if (fate == NoticeFate::handed_on || fate == NoticeFate::nothing_new) {
+  const NoticeOutcome fate = blocks_.take_notice(reading, agent, notice.agent, rails_silent());
+  if (fate == NoticeOutcome::handed_on || fate == NoticeOutcome::nothing_new) {
     notice_channel_ = "mailbox " + limits_.network_names.at(raw.channel);
   }
-  if (fate != NoticeFate::handed_on) return look_whether_heard(reading.until);
+  if (fate != NoticeOutcome::handed_on) return update_heard(reading.until);
   // Send both in one event, so that neither is acted on alone.
-  told_heard_ = blocks_.agent_heard(reading.until, rails_silent());
-  listener_->partner_published(notice.agent, beat->boot_id, notice_channel_, told_heard_);
+  reported_heard_ = blocks_.agent_heard(reading.until, rails_silent());
+  listener_->partner_published(notice.agent, beat->boot_id, notice_channel_, reported_heard_);
 }
 
-void PartnerLink::look_whether_heard(Instant now) {
+void PartnerLink::update_heard(Instant now) {
   const bool heard = blocks_.agent_heard(now, rails_silent());
-  if (std::exchange(told_heard_, heard) != heard) listener_->partner_heard(heard, notice_channel_);
+  if (std::exchange(reported_heard_, heard) != heard) listener_->partner_heard(heard, notice_channel_);
 }
 
 void PartnerLink::publish(const ccm::AgentBlockLayout& block) {
@@ -278,54 +278,54 @@ void PartnerLink::give_feed() {
   }
 }
 
-void PartnerLink::look_at_watchdog() {
+void PartnerLink::poll_watchdog() {
   const auto standing = client_->watchdog();
   if (!standing) return;  // ccmd is writing it
   const std::optional<Instant> fed_until = client_->fed_until_taken();
-  if (standing->armed == told_standing_.armed && standing->bound == told_standing_.bound &&
-      fed_until == told_fed_until_) {
+  if (standing->armed == reported_watchdog_.armed && standing->bound == reported_watchdog_.bound &&
+      fed_until == reported_fed_until_) {
     return;
   }
-  told_standing_ = *standing;
-  told_fed_until_ = fed_until;
-  listener_->watchdog_changed(told_standing_, told_fed_until_);
+  reported_watchdog_ = *standing;
+  reported_fed_until_ = fed_until;
+  listener_->watchdog_changed(reported_watchdog_, reported_fed_until_);
 }
 
 // ---- poison -------------------------------------------------------------------------------------------------------
 
-void PartnerLink::look_at_poison() {
+void PartnerLink::poll_poison() {
   const auto self = client_ ? client_->self() : std::nullopt;
   if (!self) return;  // ccmd is writing it
-  const ccm::PoisonSelfLayout& told = self->poison;
-  const auto state = static_cast<ccm::PoisonState>(told.state);
+  const ccm::PoisonSelfLayout& reported = self->poison;
+  const auto state = static_cast<ccm::PoisonState>(reported.state);
   const bool stands =
       state == ccm::PoisonState::accepted || state == ccm::PoisonState::resetting || state == ccm::PoisonState::cannot;
   // This also applies to an order that an earlier hapaird answered.
-  if (told.number != 0) blocks_.poisoned_at(instant_of_ns(told.accepted_at_ns));
+  if (reported.number != 0) blocks_.poisoned_at(instant_of_ns(reported.accepted_at_ns));
   if (state == ccm::PoisonState::none) end_poison();  // that order, or a later one that this hapaird never saw
-  if (stands && told.number != poison_known_) {
-    poison_known_ = told.number;
-    poison_order_ = {Incarnation(told.from_incarnation), told.serial};
+  if (stands && reported.number != poison_known_) {
+    poison_known_ = reported.number;
+    poison_order_ = {Incarnation(reported.from_incarnation), reported.serial};
     // the engine forgets the partner's block with the order, so send the next one even if it is unchanged
-    blocks_.forget_told();
+    blocks_.forget_delivered();
     listener_->poisoned(poison_order_);
   }
-  if (client_) look_at_own_poison(told);
+  if (client_) poll_own_poison(reported);
 }
 
 void PartnerLink::end_poison() {
   if (std::exchange(poison_known_, 0) != 0) listener_->poison_over(poison_order_);
 }
 
-void PartnerLink::look_at_own_poison(const ccm::PoisonSelfLayout& told) {
-  const auto progress = static_cast<ccm::PoisonProgress>(told.progress);
-  if (poison_asked_ == 0 || told.asked != poison_asked_ || progress == poison_told_) return;
-  poison_told_ = progress;
-  const OnNews on_news = on_poison_news_;  // copied, because the callback may give another order
-  on_news({.progress = progress,
-           .reason = static_cast<ccm::PoisonReason>(told.partner_reason),
-           .error = told.partner_error,
-           .own_ccm_lost = false});
+void PartnerLink::poll_own_poison(const ccm::PoisonSelfLayout& reported) {
+  const auto progress = static_cast<ccm::PoisonProgress>(reported.progress);
+  if (poison_asked_ == 0 || reported.asked != poison_asked_ || progress == reported_poison_) return;
+  reported_poison_ = progress;
+  const OnUpdate on_update = on_poison_update_;  // copied, because the callback may give another order
+  on_update({.progress = progress,
+             .reason = static_cast<ccm::PoisonReason>(reported.partner_reason),
+             .error = reported.partner_error,
+             .own_ccm_lost = false});
 }
 
 void PartnerLink::answer_poison(const ccm::PoisonOrder& order, bool obeyed) {
@@ -337,12 +337,12 @@ void PartnerLink::answer_poison(const ccm::PoisonOrder& order, bool obeyed) {
   }
 }
 
-bool PartnerLink::poison(OnNews on_news) { return order_poison(std::move(on_news), false); }
+bool PartnerLink::poison(OnUpdate on_update) { return order_poison(std::move(on_update), false); }
 
-bool PartnerLink::order_poison(OnNews on_news, bool resets) {
+bool PartnerLink::order_poison(OnUpdate on_update, bool resets) {
   if (!client_) return false;
-  on_poison_news_ = std::move(on_news);
-  poison_told_ = ccm::PoisonProgress::none;
+  on_poison_update_ = std::move(on_update);
+  reported_poison_ = ccm::PoisonProgress::none;
   poison_asked_ = client_->ask_for_poison(resets);
   return true;
 }
@@ -355,7 +355,7 @@ void PartnerLink::withdraw_poison() {
 std::expected<void, ccm::ClientError> PartnerLink::set_phase(ccm::BootPhase phase) {
   phase_ = phase;
   if (!client_) return {};
-  return client_->set_phase(phase, kPatience);
+  return client_->set_phase(phase, kWaitLimit);
 }
 
 void PartnerLink::leave() {

@@ -71,10 +71,10 @@ class PartnerLink final : public Poisoner {
   // Answers the order that the listener received last, and ignores any other.
   void answer_poison(const ccm::PoisonOrder& order, bool obeyed);
   // Poisoner
-  bool poison(OnNews on_news) override;
+  bool poison(OnUpdate on_update) override;
   void withdraw_poison() override;
   // Orders the partner to reset. It replaces an order from poison().
-  bool reset_partner(OnNews on_news) { return order_poison(std::move(on_news), true); }
+  bool reset_partner(OnUpdate on_update) { return order_poison(std::move(on_update), true); }
   // Tells the partner that hapaird left on purpose.
   void leave();
 
@@ -94,17 +94,17 @@ class PartnerLink final : public Poisoner {
   void take(const ccm::ObservationLayout& raw);
   void take_page(const ccm::ObservationLayout& raw, const ccm::StatusView& page);
   void take_notice(const ccm::ObservationLayout& raw);
-  void look_whether_heard(Instant now);
+  void update_heard(Instant now);
   [[nodiscard]] bool rails_silent() const;
   void on_tick();
   void arm_tick();
   void beat_with_ccm();
-  void look_at_watchdog();
+  void poll_watchdog();
   void give_feed();
-  bool order_poison(OnNews on_news, bool resets);
-  void look_at_poison();
+  bool order_poison(OnUpdate on_update, bool resets);
+  void poll_poison();
   void end_poison();
-  void look_at_own_poison(const ccm::PoisonSelfLayout& told);
+  void poll_own_poison(const ccm::PoisonSelfLayout& reported);
 
   sd_event* loop_;
   const Clock* clock_;
@@ -119,22 +119,22 @@ class PartnerLink final : public Poisoner {
   std::optional<ccm::AgentBlockLayout> published_;
   bool refused_config_ = false;
   std::optional<ccm::BootPhase> phase_;
-  bool feed_given_ = false;                // feed() was called
-  std::optional<Instant> feed_;            // its argument
-  ccm::WatchdogStanding told_standing_{};  // as last sent to the listener
-  std::optional<Instant> told_fed_until_;
-  std::optional<heartbeat::Sighting> told_sighting_;
+  bool feed_given_ = false;                    // feed() was called
+  std::optional<Instant> feed_;                // its argument
+  ccm::WatchdogStanding reported_watchdog_{};  // as last sent to the listener
+  std::optional<Instant> reported_fed_until_;
+  std::optional<heartbeat::Sighting> reported_sighting_;
   std::uint64_t poison_known_ = 0;  // ccmd's number for the last order sent to the listener
   ccm::PoisonOrder poison_order_;   // that order
   std::uint64_t poison_asked_ = 0;  // this hapaird's own order; 0: none
-  OnNews on_poison_news_;
-  ccm::PoisonProgress poison_told_ = ccm::PoisonProgress::none;
+  OnUpdate on_poison_update_;
+  ccm::PoisonProgress reported_poison_ = ccm::PoisonProgress::none;
   PartnerBlocks blocks_;
   std::string notice_channel_;  // of the last accepted notice
-  bool told_heard_ = false;
-  int ticks_without_news_ = 0;
+  bool reported_heard_ = false;
+  int ticks_without_data_ = 0;
   Duration latest_{};
-  bool told_lost_ = false;
+  bool reported_lost_ = false;
   Instant next_tick_;
   Instant next_try_;
   ccm::ObservationLayout scratch_{};

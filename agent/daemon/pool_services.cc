@@ -33,7 +33,7 @@ PoolServices::PoolServices(sd_event* loop, const Clock& clock, ProcessRunner& ru
       outputs_(std::move(outputs)),
       connections_(loop, outputs_.send_connections),
       places_(resource_places(config, connections_)),
-      storage_(loop, clock, runner, config, {outputs_.step, outputs_.tell, outputs_.may_run_on_partner}),
+      storage_(loop, clock, runner, config, {outputs_.step, outputs_.log_event, outputs_.may_run_on_partner}),
       resources_(loop, runner, config.pools, places_,
                  [this](ResourceId id, ResourceAction action, ActionResult result) {
                    storage_.after_action(id, action, result);
@@ -83,7 +83,7 @@ void PoolServices::warn_of_parameters() {
       for (const ParameterProblem& problem : advice_->problems_of(resource)) {
         const std::string text = title_of(pool, resource) + ": " + problem.key + ": " + problem.text;
         if (warned_.size() < kMaxWarnings && warned_.insert(text).second)
-          outputs_.tell(Severity::warning, "resource-parameter", text);
+          outputs_.log_event(Severity::warning, "resource-parameter", text);
       }
     }
   }
@@ -96,8 +96,8 @@ void PoolServices::watch_network() {
 
 void PoolServices::order_units() {
   const auto warn = [this](const std::string& why) {
-    outputs_.tell(Severity::warning, "units-not-ordered",
-                  "systemd may stop the pools' units before hapaird at a shutdown: " + why);
+    outputs_.log_event(Severity::warning, "units-not-ordered",
+                       "systemd may stop the pools' units before hapaird at a shutdown: " + why);
   };
   const auto changed = write_unit_order(config_.pools);
   if (!changed) return warn(changed.error());

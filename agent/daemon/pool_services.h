@@ -30,7 +30,7 @@ class PoolServices {
   struct Outputs {
     std::function<void(const Event&)> step;
     std::function<void()> timeouts_changed;  // in the configuration
-    LogEvent tell;
+    LogEvent log_event;
     ConnectionMirror::Send send_connections;
     ConflictGuard::MayRunOnPartner may_run_on_partner;
   };

@@ -62,12 +62,12 @@ void PoolStorage::poll() {
 void PoolStorage::review() {
   guard_.refresh(clock_.now());
   caches_ = find_volatile_caches(config_.pools, survey_.reports());
-  for (const Conflict& conflict : conflicts()) tell_once(Severity::error, "storage-conflict", conflict.text);
-  for (const VolatileCache& cache : caches_) tell_once(Severity::warning, "volatile-cache", cache.text);
+  for (const Conflict& conflict : conflicts()) log_once(Severity::error, "storage-conflict", conflict.text);
+  for (const VolatileCache& cache : caches_) log_once(Severity::warning, "volatile-cache", cache.text);
 }
 
-void PoolStorage::tell_once(Severity severity, const std::string& kind, const std::string& text) {
-  if (told_.size() < kMaxStorageEvents && told_.insert(text).second) outputs_.tell(severity, kind, text);
+void PoolStorage::log_once(Severity severity, const std::string& kind, const std::string& text) {
+  if (reported_.size() < kMaxStorageEvents && reported_.insert(text).second) outputs_.log_event(severity, kind, text);
 }
 
 // A reserved disk may carry maps or an array that the pool does not stop, so it stands in only for unknown storage.

@@ -26,7 +26,7 @@ class PoolStorage {
  public:
   struct Outputs {
     std::function<void(const Event&)> step;
-    LogEvent tell;
+    LogEvent log_event;
     ConflictGuard::MayRunOnPartner may_run_on_partner;
   };
 
@@ -56,7 +56,7 @@ class PoolStorage {
  private:
   [[nodiscard]] std::vector<Usage> usages_to_check(PoolIndex pool);
   void review();
-  void tell_once(Severity severity, const std::string& kind, const std::string& text);
+  void log_once(Severity severity, const std::string& kind, const std::string& text);
 
   const Clock& clock_;
   const AgentConfig& config_;
@@ -67,7 +67,7 @@ class PoolStorage {
   ConflictGuard guard_;
   std::vector<VolatileCache> caches_;
   Instant surveyed_at_;
-  std::set<std::string> told_;
+  std::set<std::string> reported_;
 };
 
 }  // namespace hapair::agent

@@ -20,7 +20,7 @@ namespace hapair::agent {
 namespace {
 
 // The state of the partner's hapaird, as its ccmd reports it.
-std::string agent_word(const ccm::StatusView& page, bool silent) {
+std::string agent_state_text(const ccm::StatusView& page, bool silent) {
   for (const ccm::ClientView& client : page.clients) {
     if (client.name != ccm::kAgentClientName) continue;
     if (client.state == ccm::ClientState::registered) return silent ? "silent" : "alive";
@@ -222,7 +222,7 @@ void describe_partner(const Engine& engine, const PartnerLink& link, const Agent
     partner.set_phase(std::string(ccm::text_of(page->phase)));
     partner.set_boot_id(page->boot_id.text());
     partner.set_incarnation(page->incarnation.value());
-    partner.set_agent(agent_word(*page, watch.agent_detector().silent()));
+    partner.set_agent(agent_state_text(*page, watch.agent_detector().silent()));
   }
   if (const auto& view = engine.partner()) {
     partner.set_node_state(std::string(text_of(view->node_state)));

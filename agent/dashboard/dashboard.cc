@@ -22,7 +22,7 @@ namespace {
 using control::v1::Request;
 
 constexpr const char* kJson = "application/json";
-constexpr Duration kPatience = std::chrono::seconds(2);
+constexpr Duration kWaitLimit = std::chrono::seconds(2);
 
 std::string random_token() {
   std::array<unsigned char, 24> bytes{};
@@ -136,7 +136,7 @@ void Dashboard::add_routes() {
   server_.Get("/api/fleet", [this](const auto&, auto& response) {
     Request request;
     request.mutable_fleet();
-    auto client = cli::ControlClient::connect(socket_, kPatience);
+    auto client = cli::ControlClient::connect(socket_, kWaitLimit);
     const auto reply = client ? client->ask(std::move(request)) : std::unexpected(client.error());
     if (!reply) return refuse(response, 503, reply.error().text);
     response.set_content(cli::line_of(cli::json_of(reply->fleet())), kJson);
@@ -266,7 +266,7 @@ std::string Dashboard::actor(const httplib::Request& request) {
 void Dashboard::act(const httplib::Request& request, httplib::Response& response, bool takeover) {
   const PoolsAsked asked = pools_asked(request.body);
   if (!asked.problem.empty()) return refuse(response, 400, asked.problem);
-  auto client = cli::ControlClient::connect(socket_, kPatience);
+  auto client = cli::ControlClient::connect(socket_, kWaitLimit);
   if (!client) return refuse(response, 503, client.error().text);
   Request order;
   order.set_on_behalf(actor(request));
@@ -286,7 +286,7 @@ std::string Dashboard::metrics() {
   metrics::Exporter exporter;
   Request request;
   request.mutable_status();
-  auto client = cli::ControlClient::connect(socket_, kPatience);
+  auto client = cli::ControlClient::connect(socket_, kWaitLimit);
   const auto reply = client ? client->ask(std::move(request)) : std::unexpected(client.error());
   if (reply) exporter.take(reply->status());
   return exporter.text();
@@ -295,7 +295,7 @@ std::string Dashboard::metrics() {
 // What `hapair rails --json` prints, with ccmd's data relayed by hapaird.
 std::string Dashboard::rails() {
   const auto failed = [](const std::string& why) { return cli::line_of({{"error", why}}); };
-  auto client = cli::ControlClient::connect(socket_, kPatience);
+  auto client = cli::ControlClient::connect(socket_, kWaitLimit);
   if (!client) return failed(client.error().text);
   Request request;
   request.mutable_rails();

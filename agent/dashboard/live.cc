@@ -27,7 +27,7 @@ constexpr Duration kIdlePace = std::chrono::seconds(1);
 constexpr Duration kFleetPace = std::chrono::seconds(2);  // the interval at which the nodes report
 constexpr std::size_t kSamples = 120;
 constexpr std::int64_t kBetweenSamplesNs = 950'000'000;
-constexpr Duration kFreshPatience = std::chrono::seconds(2);
+constexpr Duration kRefreshTimeout = std::chrono::seconds(2);
 constexpr int kRecordsKept = 4096;  // as many as hapaird keeps
 constexpr std::string_view kHeaders =
     "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nCache-Control: no-store\r\nX-Accel-Buffering: no\r\n"
@@ -56,7 +56,7 @@ Live::Seen Live::fresh() {
   std::unique_lock lock(mutex_);
   const std::uint64_t mine = ++wanted_;
   ::eventfd_write(wake_.get(), 1);
-  answered_.wait_for(lock, kFreshPatience, [&] { return served_ >= mine; });
+  answered_.wait_for(lock, kRefreshTimeout, [&] { return served_ >= mine; });
   if (served_ >= mine) return seen_;
   return {.there = false, .line = cli::line_of({{"error", "hapaird did not answer within 2 s"}})};
 }
@@ -122,7 +122,7 @@ void Live::lose(Instant now, const cli::Failure& failure) {
     asked_for_ = wanted_;
   }
   publish(false, {{"error", failure.text}});
-  tell_pages();
+  update_pages();
 }
 
 void Live::ask(Instant now) {
@@ -183,7 +183,7 @@ void Live::take_status(const control::v1::StatusReply& status) {
     const std::scoped_lock lock(mutex_);
     note(kDecisions, event_of("decisions", cli::line_of(decisions_json(records_))));
   }
-  tell_pages();
+  update_pages();
 }
 
 // Without a fleet, ask again only after hapaird restarts, because only then can that setting change.
@@ -193,10 +193,10 @@ void Live::take_fleet(const control::v1::FleetReply& fleet, Instant now) {
 }
 
 void Live::note(Seldom what, std::string event) {
-  Told& told = seldom_.at(what);
-  if (told.event == event) return;
-  told.event = std::move(event);
-  ++told.number;
+  Told& reported = seldom_.at(what);
+  if (reported.event == event) return;
+  reported.event = std::move(event);
+  ++reported.number;
 }
 
 void Live::sample(const control::v1::StatusReply& status) {
@@ -228,7 +228,7 @@ void Live::publish(bool there, const cli::Json& json) {
   answered_.notify_all();
 }
 
-void Live::tell_pages() {
+void Live::update_pages() {
   std::erase_if(pages_, [this](Page& page) {
     if (tell(page)) return false;
     --pages_open_;
@@ -251,8 +251,8 @@ bool Live::tell(Page& page) {
   page.missed = 0;
   std::string seldom;
   for (std::size_t i = 0; i < kSeldom; ++i) {
-    if (page.told.at(i) == seldom_.at(i).number) continue;
-    page.told.at(i) = seldom_.at(i).number;
+    if (page.reported.at(i) == seldom_.at(i).number) continue;
+    page.reported.at(i) = seldom_.at(i).number;
     seldom += seldom_.at(i).event;
   }
   const std::string both = seldom.empty() ? std::string() : seldom + status_event_;

@@ -65,8 +65,8 @@ class Live {
   };
   struct Page {
     Wire wire;
-    std::string rest{};                         // the unsent part of an event
-    std::array<std::uint64_t, kSeldom> told{};  // the version of each Seldom item that it has
+    std::string rest{};                             // the unsent part of an event
+    std::array<std::uint64_t, kSeldom> reported{};  // the version of each Seldom item that it has
     unsigned missed = 0;
   };
 
@@ -81,7 +81,7 @@ class Live {
   void sample(const control::v1::StatusReply& status);
   void publish(bool there, const cli::Json& json);
   void note(Seldom what, std::string event);
-  void tell_pages();
+  void update_pages();
   bool tell(Page& page);
   void take_new_pages();
   [[nodiscard]] Instant next_due() const;

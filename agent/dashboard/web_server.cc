@@ -15,7 +15,7 @@
 namespace hapair::dashboard {
 namespace {
 
-constexpr Duration kLastWords = std::chrono::seconds(1);
+constexpr Duration kShutdownGrace = std::chrono::seconds(1);
 constexpr int kBacklog = 128;  // httplib uses 5, but all pages reconnect at once after a restart
 
 thread_local bool turned_away = false;
@@ -202,7 +202,7 @@ bool WebServer::process_and_close_socket(socket_t socket) {
   if (stream.given_away()) {
     take_wire_(std::move(wire));
   } else {
-    wire.finish(SystemClock().now() + kLastWords);
+    wire.finish(SystemClock().now() + kShutdownGrace);
   }
   return answered;
 }

@@ -43,13 +43,13 @@ using cli::Json;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr Duration kRecordsPatience = seconds(30);  // to fetch all events of a drill
-constexpr Duration kUndoPatience = seconds(60);     // a fence device may be slow
+constexpr Duration kRecordsTimeout = seconds(30);  // to fetch all events of a drill
+constexpr Duration kUndoTimeout = seconds(60);     // a fence device may be slow
 // without a message from the partner's guardian, which sends one every 5 ms
 constexpr Duration kGoneAfter = seconds(2);
 constexpr Duration kSettling = milliseconds(500);  // the probe runs this long before and after
 constexpr Duration kAfterUndo = seconds(5);        // the dead-man timer's margin over a normal undo
-constexpr int kClockLooks = 8;
+constexpr int kClockSamples = 8;
 
 // A command line for this program with the same node options.
 std::vector<std::string> on_this_node(const Common& common, std::vector<std::string> words) {
@@ -78,10 +78,10 @@ std::tm utc(std::int64_t wall_us) {
 std::optional<OtherClock> compare_clocks(LineSession& session) {
   const SystemClock clock;
   std::optional<OtherClock> best;
-  for (int i = 0; i < kClockLooks; ++i) {
+  for (int i = 0; i < kClockSamples; ++i) {
     const Instant asked = clock.now();
     session.send("time");
-    const auto answer = session.await("now_ns", kPartnerPatience);
+    const auto answer = session.await("now_ns", kPartnerTimeout);
     const Instant heard = clock.now();
     if (!answer || !answer->contains("now_ns")) return std::nullopt;
     const Duration half = (heard - asked) / 2;
@@ -137,10 +137,10 @@ class Drill {
   // Prepares everything except the fault. The destructor ends whatever this starts.
   Ready prepare() {
     if (const auto lasts = choose_length(); !lasts) return lasts;
-    if (const auto patience = cli::parse_length_us(options_.patience)) {
-      patience_ = std::chrono::microseconds(*patience);
+    if (const auto wait_limit = cli::parse_length_us(options_.wait_limit)) {
+      wait_limit_ = std::chrono::microseconds(*wait_limit);
     } else {
-      return refused("--patience: found \"" + options_.patience + "\"; allowed: 30s, 10m, 2h", Exit::usage);
+      return refused("--patience: found \"" + options_.wait_limit + "\"; allowed: 30s, 10m, 2h", Exit::usage);
     }
     std::string target = options_.probe.empty() ? drills_.probe : options_.probe;
     if (target == "none") target.clear();
@@ -150,19 +150,19 @@ class Drill {
     auto lock = take_lock(config_.pair.run_dir, number_);
     if (!lock) return refused(lock.error());
     lock_ = std::move(*lock);
-    const auto missing = missing_of(readiness(*fault_, config_, look_at_pair(common_, drills_)));
+    const auto missing = missing_of(readiness(*fault_, config_, observe_pair(common_, drills_)));
     if (!missing.empty()) {
       return refused(fmt::format("pre-checks for {} failed{}", fault_->name, bullet_list(missing)));
     }
     if (const auto sure = confirm(); !sure) return sure;
     if (const auto begun = start_guardians(); !begun) return begun;
     if (const auto asked = target.empty() ? Ready{} : start_probe(target); !asked) return asked;
-    return look_again();
+    return poll_again();
   }
 
   // Checks again, because the operator may have taken long to confirm.
-  [[nodiscard]] Ready look_again() const {
-    const auto missing = missing_of(readiness(*fault_, config_, look_at_pair(common_, drills_)));
+  [[nodiscard]] Ready poll_again() const {
+    const auto missing = missing_of(readiness(*fault_, config_, observe_pair(common_, drills_)));
     if (missing.empty()) return {};
     return refused(
         fmt::format("the pair's state changed, and pre-checks for {} now fail{}", fault_->name, bullet_list(missing)));
@@ -264,7 +264,7 @@ class Drill {
                        const std::string& where) {
     auto started = LineSession::start(words, inherited);
     if (!started) return refused(started.error());
-    const auto ready = started->await("ready", kPartnerPatience);
+    const auto ready = started->await("ready", kPartnerTimeout);
     if (!ready) return refused(fmt::format("cannot start the drill helper on {}: {}", where, started->complaint()));
     if (ready->contains("refused")) return refused(ready->value("refused", std::string()));
     if (!session && where == partner_) boot_id_ = ready->value("boot_id", std::string());
@@ -309,9 +309,9 @@ class Drill {
   }
   // Reads the partner's signs of life during a fault that may end it.
   void read_partner() {
-    for (const Json& line : there_->take()) note_life(line);
+    for (const Json& line : there_->take()) note_boot(line);
   }
-  void note_life(const Json& line) {
+  void note_boot(const Json& line) {
     if (line.contains("alive_ns")) last_alive_ns_ = line.value("alive_ns", std::int64_t{0}) - partner_clock_.ahead_ns;
   }
   void pump_for(Duration time) {
@@ -331,7 +331,7 @@ class Drill {
     const std::int64_t behind_ns = observer_does ? 0 : partner_clock_.ahead_ns;
     if (!started(first)) return;
     second.send("go");
-    const auto from = second.await("injecting_ns", kPartnerPatience);
+    const auto from = second.await("injecting_ns", kPartnerTimeout);
     if (!from || !from->contains("injecting_ns")) {
       problem_ = "the drill helper did not start: " + second.complaint();
       return;
@@ -342,14 +342,14 @@ class Drill {
   }
   bool started(LineSession& session) {
     session.send("go");
-    const auto done = session.await("done_ns", kPartnerPatience);
+    const auto done = session.await("done_ns", kPartnerTimeout);
     if (done && done->contains("done_ns")) return true;
     problem_ = "a drill helper did not start: " + session.complaint();
     fault_ns_ = ns_of(clock_.now());
     return false;
   }
   void await_done(LineSession& session, std::int64_t behind_ns) {
-    const Instant until = clock_.now() + kUndoPatience;
+    const Instant until = clock_.now() + kUndoTimeout;
     while (clock_.now() < until) {
       read_probe();
       for (const Json& line : session.take()) {
@@ -394,10 +394,10 @@ class Drill {
   // power may stay open for minutes.
   void undo_by(LineSession& guardian, bool ticks) {
     guardian.send("undo");
-    const Instant until = clock_.now() + kUndoPatience;
+    const Instant until = clock_.now() + kUndoTimeout;
     while (clock_.now() < until && !guardian.over()) {
       for (const Json& line : guardian.take()) {
-        note_life(line);
+        note_boot(line);
         if (!line.contains("undone_ns")) continue;
         const std::string problem = line.value("problem", std::string());
         if (!problem.empty() && problem_.empty()) problem_ = "undoing the fault failed: " + problem;
@@ -410,11 +410,11 @@ class Drill {
   }
 
   void wait_until_protected() {
-    const Instant until = clock_.now() + patience_;
+    const Instant until = clock_.now() + wait_limit_;
     Recovery recovery(common_, config_, instant_of_ns(fault_ns_), fault_->pools == Pools::taken && !problem_.empty(),
                       [this](const std::string& what) { tell(fmt::format("drill {}: {}", number_, what)); });
     while (true) {
-      not_protected_ = missing_of(protection(config_, look_at_pair(common_, drills_)));
+      not_protected_ = missing_of(protection(config_, observe_pair(common_, drills_)));
       if (not_protected_.empty()) protected_ns_ = ns_of(clock_.now());
       if (not_protected_.empty() || clock_.now() >= until) return;
       recovery.look();
@@ -435,9 +435,9 @@ class Drill {
     const std::int64_t since_s = (clock_.wall_us() - began_us_) / 1'000'000 + 2;
     const auto ran =
         cli::run_program(on_partner(drills_, {"hapair", "events", "--json", "--since", std::to_string(since_s) + "s"}),
-                         cli::Output::words, kRecordsPatience);
+                         cli::Output::words, kRecordsTimeout);
     Json all = Json::array();
-    std::istringstream lines(ran ? ran->said : std::string());
+    std::istringstream lines(ran ? ran->output_text : std::string());
     for (std::string line; std::getline(lines, line);) {
       Json record = Json::parse(line, nullptr, false);
       if (record.is_object() && record.contains("when_ns")) all.push_back(std::move(record));
@@ -522,7 +522,7 @@ class Drill {
   std::int64_t began_us_;
   std::string number_;
   Duration lasts_{};
-  Duration patience_{};
+  Duration wait_limit_{};
   Fd lock_;
   std::string boot_id_;  // the partner's before the fault
   OtherClock partner_clock_;

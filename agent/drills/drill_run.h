@@ -10,11 +10,11 @@ namespace hapair::drills {
 
 struct RunOptions {
   std::string fault;
-  std::string yes;               // the pair's name, as confirmation
-  std::string length;            // how long the fault lasts, such as "10s"; empty for the catalogue's default
-  std::string probe;             // empty for the configured one, or "none"
-  std::string probe_at;          // a command prefix for `hapair drill probe`, such as "/usr/bin/ssh client"
-  std::string patience = "10m";  // for the pair to be protected again
+  std::string yes;                 // the pair's name, as confirmation
+  std::string length;              // how long the fault lasts, such as "10s"; empty for the catalogue's default
+  std::string probe;               // empty for the configured one, or "none"
+  std::string probe_at;            // a command prefix for `hapair drill probe`, such as "/usr/bin/ssh client"
+  std::string wait_limit = "10m";  // for the pair to be protected again
 };
 
 cli::Exit run(const cli::Common& common, const RunOptions& options);

@@ -40,10 +40,10 @@ Point would_make(const Fault& fault, const Setting& setting) {
     point.missing = guardian.error();
     return point;
   }
-  const auto answer = guardian->await("ready", kPartnerPatience);
+  const auto answer = guardian->await("ready", kPartnerTimeout);
   if (!answer) point.missing = fmt::format("cannot start the drill helper on {}: {}", node, guardian->complaint());
   if (answer && answer->contains("refused")) point.missing = answer->value("refused", std::string());
-  guardian->finish(kPartnerPatience);
+  guardian->finish(kPartnerTimeout);
   return point;
 }
 
@@ -54,7 +54,7 @@ Exit plan(const Common& common, const std::string& name) {
   if (!fault) return cli::complain(common, fault.error());
   const auto setting = load(common);
   if (!setting) return cli::complain(common, setting.error());
-  const PairView view = look_at_pair(common, setting->drills);
+  const PairView view = observe_pair(common, setting->drills);
   auto points = readiness(**fault, setting->config, view);
   points.push_back(no_other(setting->config.pair.run_dir));
   if (!view.there.is_null()) points.push_back(would_make(**fault, *setting));

@@ -38,16 +38,16 @@ using agent::ProcessResult;
 using agent::ProcessSpec;
 
 constexpr std::string_view kFirstPidNamespace = "pid:[4026531836]";  // PROC_PID_INIT_INO (include/linux/proc_ns.h)
-constexpr Duration kOnPatience = std::chrono::seconds(45);
-constexpr Duration kHomePatience = std::chrono::seconds(45);  // a pool may still be moving to this node
-constexpr Duration kProgramPatience = std::chrono::seconds(30);
+constexpr Duration kSwitchOnTimeout = std::chrono::seconds(45);
+constexpr Duration kHomeTimeout = std::chrono::seconds(45);  // a pool may still be moving to this node
+constexpr Duration kProgramTimeout = std::chrono::seconds(30);
 
-Done run_words(std::vector<std::string> words, std::string input = "") {
+Done run_argv(std::vector<std::string> words, std::string input = "") {
   const std::string program = words.front();
   const ProcessResult result = run_to_end({.argv = std::move(words),
                                            .environment = usual_environment(),
                                            .input = std::move(input),
-                                           .timeout = kProgramPatience});
+                                           .timeout = kProgramTimeout});
   if (result.end == ProcessResult::End::exited && result.code == 0) return {};
   return std::unexpected(fmt::format("{}: {}", program, agent::objection_of(result, program)));
 }
@@ -98,9 +98,9 @@ class ProgramInjector final : public FaultInjector {
   explicit ProgramInjector(agent::DrillProgram program) : program_(std::move(program)) {}
   Done inject() override {
     due_ = true;
-    return run_words(program_.inject);
+    return run_argv(program_.inject);
   }
-  Done undo() override { return std::exchange(due_, false) ? run_words(program_.undo) : Done{}; }
+  Done undo() override { return std::exchange(due_, false) ? run_argv(program_.undo) : Done{}; }
 
  private:
   agent::DrillProgram program_;
@@ -111,7 +111,7 @@ class ProgramInjector final : public FaultInjector {
 class CommandInjector final : public FaultInjector {
  public:
   explicit CommandInjector(std::vector<std::string> words) : words_(std::move(words)) {}
-  Done inject() override { return run_words(words_); }
+  Done inject() override { return run_argv(words_); }
   Done undo() override { return {}; }
 
  private:
@@ -181,12 +181,12 @@ class FilterInjector final : public FaultInjector {
   Done inject() override {
     due_ = true;
     for (ccm::PortFile& port : ports_) port.set_link(false);
-    return rules_.empty() ? Done{} : run_words({nft_, "-f", "-"}, rules_);
+    return rules_.empty() ? Done{} : run_argv({nft_, "-f", "-"}, rules_);
   }
   Done undo() override {
     if (!std::exchange(due_, false)) return {};
     for (ccm::PortFile& port : ports_) port.set_link(true);
-    return rules_.empty() ? Done{} : run_words({nft_, "-f", "-"}, fmt::format("delete table {}\n", kFilterTable));
+    return rules_.empty() ? Done{} : run_argv({nft_, "-f", "-"}, fmt::format("delete table {}\n", kFilterTable));
   }
 
  private:
@@ -243,13 +243,13 @@ class PowerInjector final : public FaultInjector {
  private:
   Done switch_on() {
     const SystemClock clock;
-    const Instant until = clock.now() + kOnPatience;
+    const Instant until = clock.now() + kSwitchOnTimeout;
     std::string silence;
     while (true) {
       const cli::Json status = status_here(common_, silence);
       if (status.is_object() && !may_be_fencing(status)) break;
       // Switch the partner on even if hapaird does not answer.
-      if (!status.is_object() && clock.now() >= until - kOnPatience + kSilencePatience) break;
+      if (!status.is_object() && clock.now() >= until - kSwitchOnTimeout + kSilenceTimeout) break;
       if (clock.now() >= until) return std::unexpected(std::string("fencing of the partner is still in progress"));
       std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }
@@ -280,7 +280,7 @@ class MoveInjector final : public FaultInjector {
     return ask(request);
   }
   Done undo() override {
-    return std::exchange(due_, false) ? send_pools_home(common_, partner_, kHomePatience) : Done{};
+    return std::exchange(due_, false) ? send_pools_home(common_, partner_, kHomeTimeout) : Done{};
   }
 
  private:

@@ -26,10 +26,10 @@ using cli::Exit;
 using cli::Json;
 using std::chrono::milliseconds;
 
-constexpr Duration kOrderPatience = std::chrono::seconds(120);  // from ready to go
+constexpr Duration kOrderTimeout = std::chrono::seconds(120);  // from ready to go
 constexpr Duration kAliveEvery = milliseconds(5);
-constexpr Duration kAnnouncePatience = std::chrono::seconds(15);
-constexpr Duration kRecoveryPatience = std::chrono::minutes(10);  // a server boots for minutes
+constexpr Duration kAnnounceTimeout = std::chrono::seconds(15);
+constexpr Duration kRecoveryTimeout = std::chrono::minutes(10);  // a server boots for minutes
 
 // Never blocks: an observer that does not read must not keep a fault in place.
 void say(const Json& json) {
@@ -44,23 +44,23 @@ Exit refuse(const std::string& sentence) {
 
 class Guardian {
  public:
-  Guardian(const cli::Common& common, InjectOptions options, const Fault& fault, std::unique_ptr<FaultInjector> deed,
-           Duration longest, const agent::AgentConfig& config)
+  Guardian(const cli::Common& common, InjectOptions options, const Fault& fault,
+           std::unique_ptr<FaultInjector> injector, Duration longest, const agent::AgentConfig& config)
       : common_(common),
         options_(std::move(options)),
         fault_(&fault),
-        injector_(std::move(deed)),
+        injector_(std::move(injector)),
         longest_(longest),
         config_(&config) {}
 
   Exit run() {
-    until_ = clock_.now() + kOrderPatience;
+    until_ = clock_.now() + kOrderTimeout;
     while (!ended_) {
       const bool ticks = going_ && fault_->pools != Pools::stay && !options_.observer;
       const Duration left = std::max(until_ - clock_.now(), Duration{});
       pollfd wait{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
-      const auto patience = std::chrono::ceil<milliseconds>(ticks ? std::min(left, kAliveEvery) : left);
-      const int ready = ::poll(&wait, 1, static_cast<int>(patience.count()));
+      const auto wait_limit = std::chrono::ceil<milliseconds>(ticks ? std::min(left, kAliveEvery) : left);
+      const int ready = ::poll(&wait, 1, static_cast<int>(wait_limit.count()));
       if (ready > 0) read_orders();
       if (ended_) break;
       if (clock_.now() >= until_) end("time");
@@ -87,8 +87,8 @@ class Guardian {
     }
     if (well) return;
     Recovery(common_, *config_, began_, !undone_, [this](const std::string& what) {
-      tell(fmt::format("drill {}: {}", options_.drill, what), kAnnouncePatience);
-    }).until_well(kRecoveryPatience);
+      tell(fmt::format("drill {}: {}", options_.drill, what), kAnnounceTimeout);
+    }).until_well(kRecoveryTimeout);
   }
 
   void read_orders() {
@@ -148,11 +148,11 @@ class Guardian {
     if (options_.observer && why != "gone") return;  // the drill command logs it on this node
     tell(fmt::format("drill {}: {} undone{}{}{}", options_.drill, fault_->name, because,
                      problem_.empty() ? "" : "; error: ", problem_),
-         kAnnouncePatience);
+         kAnnounceTimeout);
   }
 
-  void tell(const std::string& text, Duration patience) const {
-    announce(common_, options_.drill, std::string(fault_->name), text, patience);
+  void tell(const std::string& text, Duration wait_limit) const {
+    announce(common_, options_.drill, std::string(fault_->name), text, wait_limit);
   }
 
   cli::Common common_;
@@ -203,9 +203,9 @@ std::expected<Fd, std::string> take_lock(const std::string& run_dir, const std::
 }
 
 void announce(const cli::Common& common, const std::string& drill, const std::string& fault, const std::string& text,
-              Duration patience) {
+              Duration wait_limit) {
   const SystemClock clock;
-  const Instant until = clock.now() + patience;
+  const Instant until = clock.now() + wait_limit;
   control::v1::Request request;
   request.mutable_drill()->set_drill(drill);
   request.mutable_drill()->set_fault(fault);
@@ -229,8 +229,8 @@ Exit inject(const cli::Common& common, const InjectOptions& options) {
     return refuse(fmt::format("{} does not allow {}; add it to drills.allow on that node", node, options.fault));
   }
   const InjectorContext place{.common = common, .config = *config, .drills = *drills};
-  auto deed = options.observer ? injector_on_observer(*fault, place) : injector_on_partner(*fault, place);
-  if (!deed) return refuse(fmt::format("{} cannot be injected on {}: {}", options.fault, node, deed.error()));
+  auto injector = options.observer ? injector_on_observer(*fault, place) : injector_on_partner(*fault, place);
+  if (!injector) return refuse(fmt::format("{} cannot be injected on {}: {}", options.fault, node, injector.error()));
   Fd lock(options.lock_fd);
   if (options.lock_fd < 0) {
     auto taken = take_lock(config->pair.run_dir, options.drill);
@@ -244,7 +244,7 @@ Exit inject(const cli::Common& common, const InjectOptions& options) {
   if (child == 0) {
     stand_alone();
     say({{"ready", true}, {"node", node}, {"boot_id", boot_id ? boot_id->text() : std::string()}});
-    Guardian guardian(common, options, *fault, std::move(*deed), longest, *config);
+    Guardian guardian(common, options, *fault, std::move(*injector), longest, *config);
     const Exit exit = guardian.run();
     ::_exit(static_cast<int>(exit));
   }

@@ -42,6 +42,6 @@ std::expected<Fd, std::string> open_lock(const std::string& run_dir);
 
 // Adds an entry to the event log. Retries for a while, because hapaird may be the target of the fault.
 void announce(const cli::Common& common, const std::string& drill, const std::string& fault, const std::string& text,
-              Duration patience);
+              Duration wait_limit);
 
 }  // namespace hapair::drills

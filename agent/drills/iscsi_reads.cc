@@ -11,9 +11,9 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr int kLookEveryMs = 10;  // how often the deadlines are checked
+constexpr int kPollMs = 10;  // how often the deadlines are checked
 // Timeouts for a real network, longer than the demo's.
-constexpr iscsi::Patience kPatience{
+constexpr iscsi::Timeouts kWaitLimit{
     .connect = milliseconds(50), .dial = milliseconds(250), .operation = milliseconds(250)};
 
 }  // namespace
@@ -24,7 +24,7 @@ std::string IscsiReads::once() {
   bool asked = false;
   answered_ = false;
   const auto done = [this](Instant, std::uint64_t, bool ok) { answered_ = ok; };
-  if (!session_) session_ = std::make_unique<iscsi::Session>(target_, kPatience, clock.now(), done);
+  if (!session_) session_ = std::make_unique<iscsi::Session>(target_, kWaitLimit, clock.now(), done);
   while (!answered_ && session_->state() != State::failed) {
     if (session_->state() == State::ready && !asked) {
       asked = true;
@@ -32,7 +32,7 @@ std::string IscsiReads::once() {
       session_->read(clock.now(), 0, 0, block_);
     }
     pollfd wait{.fd = session_->fd(), .events = session_->events(), .revents = 0};
-    ::poll(&wait, 1, kLookEveryMs);
+    ::poll(&wait, 1, kPollMs);
     session_->service(clock.now(), wait.revents);
   }
   if (answered_) return {};

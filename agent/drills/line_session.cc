@@ -45,8 +45,8 @@ void LineSession::send(const std::string& line) {
   static_cast<void>(!::write(in_.get(), bytes.data(), bytes.size()));
 }
 
-void LineSession::read(Duration patience) {
-  const auto ms = std::chrono::ceil<std::chrono::milliseconds>(std::max(patience, Duration{}));
+void LineSession::read(Duration wait_limit) {
+  const auto ms = std::chrono::ceil<std::chrono::milliseconds>(std::max(wait_limit, Duration{}));
   pollfd wait{.fd = out_.get(), .events = POLLIN, .revents = 0};
   if (over_ || ::poll(&wait, 1, static_cast<int>(ms.count())) <= 0) return;
   std::array<char, 65536> bytes{};
@@ -62,9 +62,9 @@ void LineSession::read(Duration patience) {
   heard_.erase(0, from);
 }
 
-std::optional<Json> LineSession::await(const std::string& key, Duration patience) {
+std::optional<Json> LineSession::await(const std::string& key, Duration wait_limit) {
   const SystemClock clock;
-  const Instant until = clock.now() + patience;
+  const Instant until = clock.now() + wait_limit;
   while (true) {
     while (!lines_.empty()) {
       Json json = std::move(lines_.front());
@@ -90,10 +90,10 @@ std::string LineSession::complaint() const {
       agent::last_line(std::string_view(bytes.data(), static_cast<std::size_t>(std::max<ssize_t>(n, 0)))));
 }
 
-void LineSession::finish(Duration patience) {
+void LineSession::finish(Duration wait_limit) {
   in_.reset();
   const SystemClock clock;
-  const Instant until = clock.now() + patience;
+  const Instant until = clock.now() + wait_limit;
   while (::waitpid(pid_, nullptr, WNOHANG) == 0) {
     if (clock.now() >= until) return;
     std::this_thread::sleep_for(std::chrono::milliseconds(5));

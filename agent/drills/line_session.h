@@ -26,18 +26,18 @@ class LineSession {
 
   void send(const std::string& line);
   // Waits for the next object that has `key`, and skips others. Empty after a timeout or if the process has ended.
-  std::optional<cli::Json> await(const std::string& key, Duration patience);
+  std::optional<cli::Json> await(const std::string& key, Duration wait_limit);
   // Returns what has arrived, without waiting.
   std::vector<cli::Json> take();
   [[nodiscard]] bool over() const { return over_; }
   // Its standard error, as one line.
   [[nodiscard]] std::string complaint() const;
   // Closes its input and waits for its end.
-  void finish(Duration patience);
+  void finish(Duration wait_limit);
 
  private:
   LineSession() = default;
-  void read(Duration patience);
+  void read(Duration wait_limit);
 
   pid_t pid_ = 0;
   Fd in_;

@@ -56,9 +56,9 @@ class Measurement {
 
   Json result() {
     Json figures = Json::object();
-    tell_detection(figures);
-    tell_pools(figures);
-    const Json outages = tell_client(figures);
+    report_detection(figures);
+    report_pools(figures);
+    const Json outages = report_client(figures);
     if (seen_->protected_ns != 0) figures["protected_again_ms"] = ms(seen_->protected_ns);
     return {{"figures", std::move(figures)}, {"phases", phases_}, {"marks", marks()}, {"outages", outages}};
   }
@@ -136,7 +136,7 @@ class Measurement {
     return back != nullptr && back->at_ns - verdict.at_ns < kBriefNs;
   }
 
-  void tell_detection(Json& figures) {
+  void report_detection(Json& figures) {
     const auto unwell = [this](const Entry& entry) {
       return entry.field("verdict") != heartbeat::Verdict::alive && !brief_silence(entry);
     };
@@ -161,7 +161,7 @@ class Measurement {
     }
   }
 
-  void tell_pools(Json& figures) {
+  void report_pools(Json& figures) {
     Json moved = Json::array();
     const auto real = [](const Entry& entry) { return entry.field("permit") != "held"; };
     for (const std::string& pool : pools_) {
@@ -185,7 +185,7 @@ class Measurement {
     figures["pools"] = std::move(moved);
   }
 
-  Json tell_client(Json& figures) {
+  Json report_client(Json& figures) {
     Json outages = Json::array();
     if (seen_->tries.empty()) return outages;
     std::uint64_t lost = 0;

@@ -58,9 +58,9 @@ bool PartnerPower::first_level_is_on() const {
   });
 }
 
-std::expected<bool, std::string> PartnerPower::on_again(Duration patience) const {
+std::expected<bool, std::string> PartnerPower::on_again(Duration wait_limit) const {
   const SystemClock clock;
-  const Instant until = clock.now() + patience;
+  const Instant until = clock.now() + wait_limit;
   bool switched = false;
   while (true) {
     std::expected<void, std::string> done;

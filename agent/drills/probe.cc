@@ -27,9 +27,9 @@ using std::chrono::milliseconds;
 
 constexpr Duration kPace = milliseconds(10);  // from the start of one try to the next
 // TCP repeats a lost packet after a second. A new attempt notices sooner that the service is back.
-constexpr Duration kConnectPatience = milliseconds(50);
-constexpr Duration kAnswerPatience = milliseconds(250);
-constexpr Duration kCommandPatience = std::chrono::seconds(5);
+constexpr Duration kConnectTimeout = milliseconds(50);
+constexpr Duration kAnswerTimeout = milliseconds(250);
+constexpr Duration kCommandTimeout = std::chrono::seconds(5);
 
 std::expected<ProbeTarget, std::string> wrong(const std::string& text) {
   return std::unexpected(
@@ -92,7 +92,7 @@ std::string served(const ProbeTarget& target, const Fd& fd, Instant until) {
 std::string ended_well(const std::vector<std::string>& words) {
   using End = agent::ProcessResult::End;
   const auto result =
-      run_to_end({.argv = words, .environment = usual_environment(), .input = "", .timeout = kCommandPatience});
+      run_to_end({.argv = words, .environment = usual_environment(), .input = "", .timeout = kCommandTimeout});
   if (result.end != End::exited) return "the command did not finish";
   return result.code == 0 ? std::string() : fmt::format("the command exited with status {}", result.code);
 }
@@ -120,9 +120,9 @@ std::expected<Asking, std::string> asking(const ProbeTarget& target) {
   const std::shared_ptr<addrinfo> address(found, &::freeaddrinfo);
   return [target, address]() -> std::string {
     const Instant began = SystemClock().now();
-    const Fd fd = connected(*address, began + kConnectPatience);
+    const Fd fd = connected(*address, began + kConnectTimeout);
     if (!fd.valid()) return "no connection";
-    return target.kind == Kind::tcp ? std::string() : served(target, fd, began + kAnswerPatience);
+    return target.kind == Kind::tcp ? std::string() : served(target, fd, began + kAnswerTimeout);
   };
 }
 
@@ -134,9 +134,9 @@ std::string first_line() {
 }
 
 // Returns false if the input has ended.
-bool answer_orders(Duration patience) {
+bool answer_orders(Duration wait_limit) {
   pollfd wait{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
-  const auto ms = std::chrono::ceil<milliseconds>(std::max(patience, Duration{}));
+  const auto ms = std::chrono::ceil<milliseconds>(std::max(wait_limit, Duration{}));
   if (::poll(&wait, 1, static_cast<int>(ms.count())) <= 0) return true;
   std::array<char, 64> bytes{};
   const ssize_t n = ::read(STDIN_FILENO, bytes.data(), bytes.size());

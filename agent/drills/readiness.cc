@@ -37,7 +37,7 @@ std::string broken_link(const Json& ccm) {
   return {};
 }
 
-void look_at_node(const Json& status, std::vector<Point>& points) {
+void check_node(const Json& status, std::vector<Point>& points) {
   const std::string node = text(status, "node");
   const std::string partner = text(status, "partner");
   const Json seen = status.value("partner_status", Json::object());
@@ -79,7 +79,7 @@ const Json* pool_in(const Json& status, std::string_view name) {
   return it == pools->end() ? nullptr : &*it;
 }
 
-void look_at_pools(const agent::AgentConfig& config, const PairView& view, std::vector<Point>& points) {
+void observe_pools(const agent::AgentConfig& config, const PairView& view, std::vector<Point>& points) {
   for (const agent::PoolConfig& pool : config.pools) {
     const std::string name = pool.name.text();
     const bool own = pool.home.view() == config.pair.node.view();
@@ -96,7 +96,7 @@ void look_at_pools(const agent::AgentConfig& config, const PairView& view, std::
 }
 
 // If a drill used the last fence that the limit allows, a real failure would not be taken over.
-void look_at_fences(const Json& status, std::uint32_t least, std::vector<Point>& points) {
+void check_fences(const Json& status, std::uint32_t least, std::vector<Point>& points) {
   const auto left = status.find("fences_left");
   if (left == status.end() || !left->is_number_unsigned()) return;
   const std::string node = text(status, "node");
@@ -112,7 +112,7 @@ bool has_other_way(const agent::AgentConfig& config, bool disk) {
 }
 
 // hapaird counts restarts from the pool's start, and fails the pool over after the last.
-void look_at_restarts(const agent::AgentConfig& config, const Json& there, std::vector<Point>& points) {
+void check_restarts(const agent::AgentConfig& config, const Json& there, std::vector<Point>& points) {
   const auto partner = config.pair.partner.view();
   const auto pool =
       std::ranges::find_if(config.pools, [partner](const auto& each) { return each.home.view() == partner; });
@@ -130,8 +130,8 @@ void look_at_restarts(const agent::AgentConfig& config, const Json& there, std::
                   config.pair.node.view()));
 }
 
-void look_at_takeover(const Fault& fault, const agent::AgentConfig& config, const PairView& view,
-                      std::vector<Point>& points) {
+void check_takeover(const Fault& fault, const agent::AgentConfig& config, const PairView& view,
+                    std::vector<Point>& points) {
   const std::string partner = config.pair.partner.text();
   add(points, fmt::format("{} has a pool to take over", partner),
       std::ranges::any_of(config.pools, [&](const auto& pool) { return pool.home.view() == partner; }),
@@ -144,7 +144,7 @@ void look_at_takeover(const Fault& fault, const agent::AgentConfig& config, cons
     }
   }
   if (fault.pools != Pools::taken) return;
-  look_at_fences(view.here, 2, points);
+  check_fences(view.here, 2, points);
   add(points, "automatic takeover is on", config.takeover.automatic,
       "takeover.automatic is false, so the pools would wait for an operator");
   add(points, fmt::format("a fence device can power {} off and on", partner),
@@ -153,7 +153,7 @@ void look_at_takeover(const Fault& fault, const agent::AgentConfig& config, cons
 }
 
 // A drill that cuts links must leave one that still carries heartbeats.
-void look_at_ways(const Fault& fault, const agent::AgentConfig& config, std::vector<Point>& points) {
+void check_links(const Fault& fault, const agent::AgentConfig& config, std::vector<Point>& points) {
   if (fault.name == "rail-cut") {
     add(points, "another rail remains", config.pair.rails.size() > 1, "there is only one rail; use rails-cut");
   } else if (fault.name == "rails-cut" || fault.name == "packet-loss") {
@@ -180,11 +180,11 @@ std::vector<Point> protection(const agent::AgentConfig& config, const PairView& 
   add(points, fmt::format("drills.partner_command reaches {}", partner), reached == meant,
       fmt::format("drills.partner_command reaches {} instead of {}; correct it", reached, meant));
   if (reached != meant) return points;
-  look_at_node(view.here, points);
-  look_at_node(view.there, points);
-  look_at_fences(view.here, 1, points);
-  look_at_fences(view.there, 1, points);
-  look_at_pools(config, view, points);
+  check_node(view.here, points);
+  check_node(view.there, points);
+  check_fences(view.here, 1, points);
+  check_fences(view.there, 1, points);
+  observe_pools(config, view, points);
   const bool differ =
       view.here.value("configuration_differs", false) || view.there.value("configuration_differs", false);
   add(points, "the configurations match", !differ, "the nodes' configurations differ; run hapair status");
@@ -199,14 +199,14 @@ std::vector<Point> readiness(const Fault& fault, const agent::AgentConfig& confi
   }
   add(points, "hapair controls failover", config.arbiter != agent::ArbiterKind::pacemaker,
       "the arbiter is pacemaker; test failover with the cluster's own commands");
-  if (fault.pools != Pools::stay) look_at_takeover(fault, config, view, points);
-  if (fault.name == "resource-fail") look_at_restarts(config, view.there, points);
+  if (fault.pools != Pools::stay) check_takeover(fault, config, view, points);
+  if (fault.name == "resource-fail") check_restarts(config, view.there, points);
   if (fault.name == "ccmd-hang") {
     const agent::Tolerance tolerance = agent::tolerance(config);
     add(points, "the pair survives this pause", tolerance.pause > fault.lasts,
         fmt::format("this pause would cost a takeover, because {} is too short", tolerance.limited_by));
   }
-  look_at_ways(fault, config, points);
+  check_links(fault, config, points);
   return points;
 }
 

@@ -48,12 +48,12 @@ bool may_be_fencing(const Json& status) {
 }
 
 Recovery::Recovery(const cli::Common& common, const agent::AgentConfig& config, Instant since, bool owes_power,
-                   Tell tell)
+                   Notify tell)
     : common_(common),
       partner_(config.pair.partner.text()),
       goes_by_itself_(config.giveback.automatic ? config.giveback.stable + kLate : Duration{}),
       power_(config.fencing),
-      tell_(std::move(tell)),
+      notify_(std::move(tell)),
       fence_seen_ns_(ns_of(since)),
       owes_power_(owes_power) {}
 
@@ -65,7 +65,7 @@ bool Recovery::look() {
   const Json status = status_here(common_, silence);
   if (!status.is_object()) {
     if (!silent_since_) silent_since_ = now;
-    if (owes_power_ && now - *silent_since_ >= kSilencePatience) give_power(Json::object());
+    if (owes_power_ && now - *silent_since_ >= kSilenceTimeout) give_power(Json::object());
     return false;
   }
   silent_since_.reset();
@@ -93,7 +93,7 @@ void Recovery::give_power(const Json& status) {
   if (!done) return;  // retried at the next call
   owes_power_ = false;
   fence_seen_ns_ = std::max(fence_seen_ns_, fenced_ns);
-  if (*done) tell_(fmt::format("{} was powered on again", partner_));
+  if (*done) notify_(fmt::format("{} was powered on again", partner_));
 }
 
 void Recovery::send_home(const Json& pools) {
@@ -101,19 +101,19 @@ void Recovery::send_home(const Json& pools) {
     const std::string name = text(pool, "name");
     if (text(pool, "home") != partner_ || text(pool, "state") != "serving" || !asked_.insert(name).second) continue;
     const auto asked = ask_for_giveback(common_, {name});
-    tell_(fmt::format("{} was not given back automatically: {}", name, asked ? "giveback requested" : asked.error()));
+    notify_(fmt::format("{} was not given back automatically: {}", name, asked ? "giveback requested" : asked.error()));
   }
 }
 
-void Recovery::until_well(Duration patience) {
-  const Instant until = clock_.now() + patience;
+void Recovery::until_well(Duration wait_limit) {
+  const Instant until = clock_.now() + wait_limit;
   while (!look() && clock_.now() < until) std::this_thread::sleep_for(kRecoveryPoll);
 }
 
 std::expected<void, std::string> send_pools_home(const cli::Common& common, const std::string& partner,
-                                                 Duration patience) {
+                                                 Duration wait_limit) {
   const SystemClock clock;
-  const Instant until = clock.now() + patience;
+  const Instant until = clock.now() + wait_limit;
   while (true) {
     std::string silence;
     const Json status = status_here(common, silence);

@@ -23,20 +23,20 @@ namespace hapair::drills {
 // True if hapaird's status shows a claim, so that a fence may be in progress.
 bool may_be_fencing(const cli::Json& status);
 // How long a hapaird that does not answer may still have a fence under way.
-inline constexpr Duration kSilencePatience = std::chrono::seconds(15);
+inline constexpr Duration kSilenceTimeout = std::chrono::seconds(15);
 
 class Recovery {
  public:
-  using Tell = std::function<void(const std::string&)>;
+  using Notify = std::function<void(const std::string&)>;
 
   // Handles what has happened after `since`. `owes_power`: the drill switched the partner off, and may not have
   // switched it on.
-  Recovery(const cli::Common& common, const agent::AgentConfig& config, Instant since, bool owes_power, Tell tell);
+  Recovery(const cli::Common& common, const agent::AgentConfig& config, Instant since, bool owes_power, Notify tell);
   // Checks the pair and takes the next step. Returns true if the partner is alive and has its pools, or an operator has
   // intervened. Safe to repeat.
   bool look();
-  // Repeats look() until it returns true or `patience` ends.
-  void until_well(Duration patience);
+  // Repeats look() until it returns true or `wait_limit` ends.
+  void until_well(Duration wait_limit);
 
  private:
   void give_power(const cli::Json& status);
@@ -46,7 +46,7 @@ class Recovery {
   std::string partner_;
   Duration goes_by_itself_;  // the automatic giveback delay
   PartnerPower power_;
-  Tell tell_;
+  Notify notify_;
   SystemClock clock_;
   std::int64_t fence_seen_ns_;  // the end of the last fence after which power was restored
   bool owes_power_;
@@ -58,6 +58,6 @@ class Recovery {
 
 // Gives back the partner's pools that are served here, and waits for those that are still starting.
 std::expected<void, std::string> send_pools_home(const cli::Common& common, const std::string& partner,
-                                                 Duration patience);
+                                                 Duration wait_limit);
 
 }  // namespace hapair::drills

@@ -51,17 +51,18 @@ void judge_pools(Json& drill, const Json& expected, const Json& figures) {
     return;
   }
   std::size_t served = 0;
-  std::string told;
+  std::string reported;
   for (const Json& pool : moved) {
     const auto at = number(pool, "served_ms");
     if (at) ++served;
-    append_item(told, fmt::format("{} {} (permit {})", text(pool, "pool"),
-                                  at ? "after " + time_text(*at) : std::string("not served"), text(pool, "permit")));
+    append_item(reported,
+                fmt::format("{} {} (permit {})", text(pool, "pool"),
+                            at ? "after " + time_text(*at) : std::string("not served"), text(pool, "permit")));
   }
   const std::size_t count = expected.value("pool_count", std::size_t{0});
   check(drill, "pools served", served == count,
         fmt::format("{} serves {} of {} pools of {}{}{}", node, served, count, text(drill, "partner"),
-                    told.empty() ? "" : ": ", told));
+                    reported.empty() ? "" : ": ", reported));
 }
 
 void judge_client(Json& drill, const Json& expected, const Json& figures) {
@@ -212,10 +213,11 @@ std::string report_junit(const Json& drill) {
     const std::string head =
         fmt::format("    <testcase classname=\"hapair.drill.{}.{}\" name=\"{}\" time=\"0\"",
                     escaped(text(drill, "pair")), escaped(text(drill, "fault")), escaped(text(each, "name")));
-    const std::string said = escaped(text(each, "text"));
+    const std::string output_text = escaped(text(each, "text"));
     out += each.at("ok").get<bool>()
-               ? fmt::format("{}>\n      <system-out>{}</system-out>\n    </testcase>\n", head, said)
-               : fmt::format("{}>\n      <failure message=\"{}\">{}</failure>\n    </testcase>\n", head, said, said);
+               ? fmt::format("{}>\n      <system-out>{}</system-out>\n    </testcase>\n", head, output_text)
+               : fmt::format("{}>\n      <failure message=\"{}\">{}</failure>\n    </testcase>\n", head, output_text,
+                             output_text);
   }
   return out + "  </testsuite>\n</testsuites>\n";
 }

@@ -51,7 +51,7 @@ class Helper final : public FaultInjector {
     }
   };
   using Work = std::function<void(const Guardian&)>;
-  Helper(Work work, Duration patience) : work_(std::move(work)), patience_(patience) {}
+  Helper(Work work, Duration wait_limit) : work_(std::move(work)), wait_limit_(wait_limit) {}
   ~Helper() override { end(); }
 
   Done inject() override {
@@ -72,13 +72,13 @@ class Helper final : public FaultInjector {
     guardian_ = std::move(own);
     other = Fd();
     pollfd wait{.fd = guardian_.get(), .events = POLLIN, .revents = 0};
-    std::array<char, 512> said{};
-    if (::poll(&wait, 1, static_cast<int>(patience_ / milliseconds(1))) != 1) {
+    std::array<char, 512> output_text{};
+    if (::poll(&wait, 1, static_cast<int>(wait_limit_ / milliseconds(1))) != 1) {
       return std::unexpected(std::string("injecting the fault timed out"));
     }
-    const ssize_t n = ::read(guardian_.get(), said.data(), said.size());
+    const ssize_t n = ::read(guardian_.get(), output_text.data(), output_text.size());
     if (n == 1) return {};
-    return std::unexpected(n > 1 ? std::string(said.data(), static_cast<std::size_t>(n - 1))
+    return std::unexpected(n > 1 ? std::string(output_text.data(), static_cast<std::size_t>(n - 1))
                                  : std::string("the process that injects the fault was killed"));
   }
   Done undo() override {
@@ -104,7 +104,7 @@ class Helper final : public FaultInjector {
   }
 
   Work work_;
-  Duration patience_;
+  Duration wait_limit_;
   Fd guardian_;
   pid_t child_ = -1;
 };

@@ -43,7 +43,7 @@ Json status_here(const Common& common, std::string& silence) {
   return nullptr;
 }
 
-PairView look_at_pair(const Common& common, const agent::DrillConfig& drills) {
+PairView observe_pair(const Common& common, const agent::DrillConfig& drills) {
   PairView view;
   view.here = status_here(common, view.silence);
   if (drills.partner_command.empty()) {
@@ -52,14 +52,14 @@ PairView look_at_pair(const Common& common, const agent::DrillConfig& drills) {
     return view;
   }
   const auto ran =
-      cli::run_program(on_partner(drills, {"hapair", "status", "--json"}), cli::Output::words, kPartnerPatience);
-  Json there = ran ? Json::parse(ran->said, nullptr, false) : Json();
+      cli::run_program(on_partner(drills, {"hapair", "status", "--json"}), cli::Output::words, kPartnerTimeout);
+  Json there = ran ? Json::parse(ran->output_text, nullptr, false) : Json();
   if (there.is_object() && !there.contains("error")) {
     view.there = std::move(there);
   } else if (view.here.is_object()) {
     view.silence = !ran                ? ran.error()
                    : there.is_object() ? there.value("error", std::string())
-                   : !ran->ended       ? fmt::format("no answer within {:.0f} s", ms_of(kPartnerPatience) / 1000)
+                   : !ran->ended       ? fmt::format("no answer within {:.0f} s", ms_of(kPartnerTimeout) / 1000)
                                        : "running hapair status through drills.partner_command failed";
   }
   return view;

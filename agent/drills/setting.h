@@ -14,7 +14,7 @@
 
 namespace hapair::drills {
 
-inline constexpr Duration kPartnerPatience = std::chrono::seconds(10);  // for one answer over drills.partner_command
+inline constexpr Duration kPartnerTimeout = std::chrono::seconds(10);  // for one answer over drills.partner_command
 
 struct Setting {
   agent::AgentConfig config;
@@ -28,6 +28,6 @@ std::expected<const Fault*, cli::Failure> find_fault(const std::string& name);
 std::vector<std::string> on_partner(const agent::DrillConfig& drills, std::vector<std::string> words);
 // hapaird's status; null where it does not answer, and `silence` says why.
 cli::Json status_here(const cli::Common& common, std::string& silence);
-PairView look_at_pair(const cli::Common& common, const agent::DrillConfig& drills);
+PairView observe_pair(const cli::Common& common, const agent::DrillConfig& drills);
 
 }  // namespace hapair::drills

@@ -68,7 +68,7 @@ std::expected<std::string, std::string> end_of_file(const std::string& path) {
   return content;
 }
 
-bool tells_an_alert(const LoggedRecord& logged) { return logged.record.kind.starts_with("pacemaker-"); }
+bool is_alert(const LoggedRecord& logged) { return logged.record.kind.starts_with("pacemaker-"); }
 
 }  // namespace
 
@@ -136,14 +136,14 @@ RecordLog::~RecordLog() {
 
 void RecordLog::remember(LoggedRecord record) {
   last_decision_ = std::max(last_decision_, record.record.decision);
-  const bool alert = tells_an_alert(record);
+  const bool alert = is_alert(record);
   memory_.push_back(std::move(record));
   if (alert && ++alerts_ > kAlertsInMemory) {
-    memory_.erase(std::ranges::find_if(memory_, tells_an_alert));
+    memory_.erase(std::ranges::find_if(memory_, is_alert));
     --alerts_;
   }
   if (memory_.size() <= kRecordsInMemory) return;
-  if (tells_an_alert(memory_.front())) --alerts_;
+  if (is_alert(memory_.front())) --alerts_;
   memory_.pop_front();
 }
 
@@ -218,18 +218,18 @@ void RecordLog::write_lines() {
     const std::string why = write_to_file(unwritten_.front());
     if (why.empty()) continue;
     if (!std::exchange(in_trouble_, true)) {
-      tell_journal("records-not-written", why +
-                                              "; events stay in memory and in the journal, and are written when the "
-                                              "disk recovers. If hapaird restarts first, `hapair why` loses them");
+      log_to_journal("records-not-written", why +
+                                                "; events stay in memory and in the journal, and are written when the "
+                                                "disk recovers. If hapaird restarts first, `hapair why` loses them");
     }
     return;
   }
   if (!std::exchange(in_trouble_, false)) return;
   const std::uint64_t lost = std::exchange(left_out_, 0);
-  tell_journal("records-written",
-               path_ + " is writable again, " +
-                   (lost == 0 ? std::string("and all queued events were written")
-                              : "but the " + std::to_string(lost) + " oldest queued events were dropped"));
+  log_to_journal("records-written",
+                 path_ + " is writable again, " +
+                     (lost == 0 ? std::string("and all queued events were written")
+                                : "but the " + std::to_string(lost) + " oldest queued events were dropped"));
 }
 
 // Returns the error, or an empty string on success.
@@ -264,7 +264,7 @@ std::string RecordLog::write_to_file(const std::string& line) {
   return why;
 }
 
-void RecordLog::tell_journal(const std::string& kind, const std::string& text) {
+void RecordLog::log_to_journal(const std::string& kind, const std::string& text) {
   LoggedRecord logged;
   logged.record = {clock_->now(), Severity::warning, kind, PoolName{}, 0, text, {}};
   logged.wall_us = clock_->wall_us();

@@ -76,7 +76,7 @@ class RecordLog {
   void work();
   void write_lines();
   std::string write_to_file(const std::string& line);
-  void tell_journal(const std::string& kind, const std::string& text);
+  void log_to_journal(const std::string& kind, const std::string& text);
 
   std::string path_;
   std::uint64_t file_bytes_;

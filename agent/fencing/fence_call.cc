@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t kKeptOutputBytes = 1000;
 
-std::string last_words(const ProcessResult& result) {
+std::string last_output(const ProcessResult& result) {
   constexpr std::size_t kKeptBytes = 400;
   const std::string_view errors = result.err;
   std::string line = printable_line(errors.substr(errors.size() - std::min(errors.size(), kKeptBytes)));
@@ -31,14 +31,14 @@ std::string objection_to(DeviceAction action, const ProcessResult& result) {
     case ProcessResult::End::could_not_start:
       return result.reason;
     case ProcessResult::End::timed_out:
-      return fmt::format("\"{}\" gave no answer ({}){}", text_of(action), result.reason, last_words(result));
+      return fmt::format("\"{}\" gave no answer ({}){}", text_of(action), result.reason, last_output(result));
     case ProcessResult::End::signalled:
-      return fmt::format("\"{}\" was killed by {}{}", text_of(action), signal_name(result.code), last_words(result));
+      return fmt::format("\"{}\" was killed by {}{}", text_of(action), signal_name(result.code), last_output(result));
     case ProcessResult::End::exited:
       break;
   }
   if (result.code == 0) return {};
-  return fmt::format("\"{}\" exited with code {}{}", text_of(action), result.code, last_words(result));
+  return fmt::format("\"{}\" exited with code {}{}", text_of(action), result.code, last_output(result));
 }
 
 // Agents print the options that they do not know, so a misspelled "password" must be hidden as well.

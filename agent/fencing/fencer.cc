@@ -105,7 +105,7 @@ void Fencer::run(const RunCall& call) {
 }
 
 void Fencer::give_poison() {
-  const bool given = poisoner_->poison([this](const PoisonNews& news) {
+  const bool given = poisoner_->poison([this](const PoisonUpdate& news) {
     rounds_.on_poison(clock_->now(), news);
     carry_out();
   });

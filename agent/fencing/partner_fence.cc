@@ -42,7 +42,7 @@ bool PartnerFence::find_over() {
          become(State::done, "no reset is needed: " + partner_.text() + " has rebooted and runs only its early ccmd");
 }
 
-bool PartnerFence::hear(const PoisonNews& news) {
+bool PartnerFence::hear(const PoisonUpdate& news) {
   using ccm::PoisonProgress;
   if (!under_way()) return false;
   const std::string partner = partner_.text();

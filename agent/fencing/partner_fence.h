@@ -36,7 +36,7 @@ class PartnerFence {
   // Call when the partner is seen in its initramfs or crash kernel. Returns true if that completes the fence.
   bool find_over();
   // These return true if the state changed. A finished fence does not change.
-  bool hear(const PoisonNews& news);
+  bool hear(const PoisonUpdate& news);
   bool expire(Instant now);
 
   [[nodiscard]] State state() const { return state_; }

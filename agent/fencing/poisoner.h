@@ -9,11 +9,11 @@ namespace hapair::agent {
 
 class Poisoner {
  public:
-  using OnNews = std::function<void(const PoisonNews&)>;
+  using OnUpdate = std::function<void(const PoisonUpdate&)>;
 
-  // Sends the order; one at a time. `on_news` is called on each change, from the loop and never from within this call.
-  // Returns false, and does nothing, if ccmd is unavailable.
-  virtual bool poison(OnNews on_news) = 0;
+  // Sends the order; one at a time. `on_update` is called on each change, from the loop and never from within this
+  // call. Returns false, and does nothing, if ccmd is unavailable.
+  virtual bool poison(OnUpdate on_update) = 0;
   // Ends the callbacks, and withdraws any order that has not been obeyed.
   virtual void withdraw_poison() = 0;
 

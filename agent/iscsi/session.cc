@@ -42,7 +42,7 @@ struct Session::Impl {
   };
 
   Target target;
-  Patience patience;
+  Timeouts wait_limit;
   Done done;
   iscsi_context* iscsi = nullptr;
   State state = State::dialling;
@@ -139,10 +139,10 @@ struct Session::Impl {
   }
 };
 
-Session::Session(const Target& target, const Patience& patience, Instant now, Done done)
+Session::Session(const Target& target, const Timeouts& wait_limit, Instant now, Done done)
     : impl_(std::make_unique<Impl>()) {
   impl_->target = target;
-  impl_->patience = patience;
+  impl_->wait_limit = wait_limit;
   impl_->done = std::move(done);
   impl_->now = now;
   impl_->dialled = now;
@@ -184,24 +184,24 @@ void Session::service(Instant now, short revents) {
     impl.fail("the connection ended");
     return;
   }
-  if (impl.state == State::dialling && now - impl.dialled >= impl.patience.dial) {
-    impl.fail_by_deadline("no login" + within(impl.patience.dial));
-  } else if (impl.state == State::dialling && now - impl.dialled >= impl.patience.connect &&
+  if (impl.state == State::dialling && now - impl.dialled >= impl.wait_limit.dial) {
+    impl.fail_by_deadline("no login" + within(impl.wait_limit.dial));
+  } else if (impl.state == State::dialling && now - impl.dialled >= impl.wait_limit.connect &&
              is_connecting(iscsi_get_fd(impl.iscsi))) {
-    impl.fail_by_deadline("no connection" + within(impl.patience.connect));
+    impl.fail_by_deadline("no connection" + within(impl.wait_limit.connect));
   } else if (!impl.operations.empty() && now >= impl.operations.front().deadline) {
     impl.fail_by_deadline("an operation took longer than " +
-                          std::to_string(static_cast<int>(ms_of(impl.patience.operation))) + " ms");
+                          std::to_string(static_cast<int>(ms_of(impl.wait_limit.operation))) + " ms");
   }
 }
 
 void Session::write(Instant now, std::uint64_t tag, std::uint64_t at_byte, std::span<std::byte> data, bool durable) {
-  impl_->operations.push_back({impl_.get(), tag, now + impl_->patience.operation, {}, at_byte, data, durable});
+  impl_->operations.push_back({impl_.get(), tag, now + impl_->wait_limit.operation, {}, at_byte, data, durable});
   impl_->post(impl_->operations.back());
 }
 
 void Session::read(Instant now, std::uint64_t tag, std::uint64_t at_byte, std::span<std::byte> into) {
-  impl_->operations.push_back({impl_.get(), tag, now + impl_->patience.operation, into, at_byte});
+  impl_->operations.push_back({impl_.get(), tag, now + impl_->wait_limit.operation, into, at_byte});
   impl_->post(impl_->operations.back());
 }
 

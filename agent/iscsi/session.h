@@ -15,7 +15,7 @@
 namespace hapair::iscsi {
 
 // The session's timeouts.
-struct Patience {
+struct Timeouts {
   // TCP repeats a SYN only after a second. Reconnecting sooner finds a moved address faster.
   Duration connect = std::chrono::milliseconds(20);
   Duration dial = std::chrono::milliseconds(150);  // including the login
@@ -37,7 +37,7 @@ class Session {
   // resend it.
   using Done = std::function<void(Instant now, std::uint64_t tag, bool ok)>;
 
-  Session(const Target& target, const Patience& patience, Instant now, Done done);
+  Session(const Target& target, const Timeouts& wait_limit, Instant now, Done done);
   ~Session();
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;

@@ -30,9 +30,9 @@ MailboxArbiter::MailboxArbiter(sd_event* loop, const AgentConfig& config, Parts 
                                   .of = {config.pair.pair, config.pair.node, config.pair.partner},
                                   .pools = {},
                                   .pair_key = parts.pair_key,
-                                  .life = parts.life,
+                                  .run_id = parts.run_id,
                                   .disk_deadline = deadline,
-                                  .patience = kDeadlinesABallot * deadline,
+                                  .wait_limit = kDeadlinesABallot * deadline,
                                   .backoff = kBackoff,
                                   .lock = std::move(parts.lock)};
   for (const PoolConfig& pool : config.pools) settings.pools.push_back(pool.name);
@@ -45,7 +45,7 @@ MailboxArbiter::MailboxArbiter(sd_event* loop, const AgentConfig& config, Parts 
 
 void MailboxArbiter::run(const RunBallot& command) {
   std::optional<Proposal> proposal = command.proposal;
-  if (proposal) random_.fill(std::as_writable_bytes(std::span(&proposal->luck, 1)));
+  if (proposal) random_.fill(std::as_writable_bytes(std::span(&proposal->jitter, 1)));
   disks_->begin(command.pool, proposal);
 }
 

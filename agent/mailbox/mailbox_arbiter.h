@@ -22,7 +22,7 @@ namespace hapair::agent {
 class MailboxArbiter {
  public:
   struct Parts {
-    std::uint64_t life = 0;  // identifies this run of hapaird
+    std::uint64_t run_id = 0;  // identifies this run of hapaird
     ccm::Key pair_key{};
     std::shared_ptr<const Fd> lock;  // the lock on state_dir; see OwnershipDiskSettings
   };

@@ -22,7 +22,7 @@ namespace {
 static_assert(ccm::kDiskBlockBytes == kDirectBlockBytes);
 constexpr Duration kOpenAgain = std::chrono::seconds(1);
 
-SlotObservation sight_of(const std::expected<ccm::OwnershipSlot, ccm::SlotError>& slot) {
+SlotObservation observation_of(const std::expected<ccm::OwnershipSlot, ccm::SlotError>& slot) {
   if (slot) return {SlotObservation::State::written, *slot};
   return {slot.error() == ccm::SlotError::blank ? SlotObservation::State::blank : SlotObservation::State::unreadable,
           {}};
@@ -60,7 +60,7 @@ struct OwnershipDisk::Shared {
 
   void work();
   void tell(const Done& one);
-  void tell_silent(const DiskJob& job);
+  void report_silent(const DiskJob& job);
   Done carry_out(const DiskJob& job);
   int open();
   int check_header(const Fd& on);
@@ -126,15 +126,15 @@ int OwnershipDisk::Shared::read(const DiskJob& job, DiskObservation& into) {
 int OwnershipDisk::Shared::read_slot(const DiskJob& job, ccm::PairSide of, SlotObservation& into) {
   const ccm::SlotPlace place = place_of(job, of);
   if (const int failed = read_block(disk, place.block(), block); failed != 0) return failed;
-  into = sight_of(ccm::decode_slot(block.bytes(), place, settings.key, settings.pools));
+  into = observation_of(ccm::decode_slot(block.bytes(), place, settings.key, settings.pools));
   return 0;
 }
 
 OwnershipDisk::Shared::Done OwnershipDisk::Shared::carry_out(const DiskJob& job) {
-  DiskAnswer answer{.job = job, .error = 0, .began = SystemClock().now(), .sight = {}};
+  DiskAnswer answer{.job = job, .error = 0, .began = SystemClock().now(), .observed = {}};
   if (!disk.valid()) answer.error = open();
   if (answer.error == 0) {
-    answer.error = job.kind == DiskJob::Kind::write ? write(job) : read(job, answer.sight);
+    answer.error = job.kind == DiskJob::Kind::write ? write(job) : read(job, answer.observed);
     if (answer.error != 0) {
       disk.reset();
       open_error = answer.error;
@@ -153,8 +153,8 @@ void OwnershipDisk::Shared::tell(const Done& one) {
 }
 
 // With the mutex held.
-void OwnershipDisk::Shared::tell_silent(const DiskJob& job) {
-  tell({{.job = job, .error = ETIMEDOUT, .began = {}, .sight = {}}, std::nullopt, std::nullopt, true});
+void OwnershipDisk::Shared::report_silent(const DiskJob& job) {
+  tell({{.job = job, .error = ETIMEDOUT, .began = {}, .observed = {}}, std::nullopt, std::nullopt, true});
 }
 
 void OwnershipDisk::Shared::work() {
@@ -202,7 +202,7 @@ void OwnershipDisk::ask(const DiskJob& job) {
   {
     const std::lock_guard lock(shared_->mutex);
     if (silent_) {
-      shared_->tell_silent(job);
+      shared_->report_silent(job);
       return;
     }
     shared_->waiting.push_back(job);
@@ -261,21 +261,22 @@ int OwnershipDisk::on_deadline(sd_event_source*, std::uint64_t, void* context) {
     }
     if (!self->shared_->done.empty()) return 0;  // handling that answer sets the next deadline
     self->shared_->waiting.clear();
-    for (const DiskJob& job : self->out_) self->shared_->tell_silent(job);
+    for (const DiskJob& job : self->out_) self->shared_->report_silent(job);
   }
   self->silent_ = true;
   return 0;
 }
 
 void OwnershipDisk::note_slots(const DiskAnswer& answer) {
-  if (answer.error == 0 && answer.job.kind != DiskJob::Kind::write) sights_.at(answer.job.pool) = answer.sight;
+  if (answer.error == 0 && answer.job.kind != DiskJob::Kind::write) sights_.at(answer.job.pool) = answer.observed;
 }
 
 // The first pool of which a slot is in that state.
 std::optional<PoolName> OwnershipDisk::pool_with(SlotObservation::State state) const {
   for (PoolIndex i = 0; i < sights_.size(); ++i) {
-    const std::optional<DiskObservation>& sight = sights_[i];
-    if (sight && (sight->own.state == state || sight->partner.state == state)) return shared_->settings.pools[i];
+    const std::optional<DiskObservation>& observed = sights_[i];
+    if (observed && (observed->own.state == state || observed->partner.state == state))
+      return shared_->settings.pools[i];
   }
   return std::nullopt;
 }

@@ -47,7 +47,7 @@ struct DiskAnswer {
   DiskJob job;
   int error = 0;  // errno; ETIMEDOUT: silent; ENOTUNIQ: not this pair's, nothing was written
   Instant began;  // for a read: taken before the first request to the disk
-  DiskObservation sight;
+  DiskObservation observed;
 };
 
 class OwnershipDisk {

@@ -15,8 +15,8 @@ OwnershipDisks::OwnershipDisks(sd_event* loop, const OwnershipDisksSettings& set
   for (std::size_t i = 0; i < settings.pools.size(); ++i) {
     pools_.push_back({.ballot = OwnershipBallot({.own = own,
                                                  .disks = n,
-                                                 .life = settings.life,
-                                                 .patience = settings.patience,
+                                                 .run_id = settings.run_id,
+                                                 .wait_limit = settings.wait_limit,
                                                  .backoff = settings.backoff}),
                       .look = OwnershipReader(n, own),
                       .outcome = std::nullopt});
@@ -79,7 +79,7 @@ void OwnershipDisks::answered(std::size_t disk, const DiskAnswer& answer) {
   const PoolIndex pool = answer.job.pool;
   Pool& of = pools_.at(pool);
   const bool was_read = answer.error == 0 && answer.job.kind != DiskJob::Kind::write;
-  if (was_read) of.look.take(disk, answer.began, answer.sight);
+  if (was_read) of.look.take(disk, answer.began, answer.observed);
   if (answer.job.kind == DiskJob::Kind::look) {
     of.looking.at(disk) = false;
   } else if (answer.error != 0) {
@@ -87,7 +87,7 @@ void OwnershipDisks::answered(std::size_t disk, const DiskAnswer& answer) {
   } else if (answer.job.kind == DiskJob::Kind::write) {
     carry_out(pool, of.ballot.wrote(disk, answer.job.round));
   } else {
-    carry_out(pool, of.ballot.read(disk, answer.job.round, answer.sight));
+    carry_out(pool, of.ballot.read(disk, answer.job.round, answer.observed));
   }
   if (was_read && events_.seen) events_.seen(pool);
 }
@@ -122,11 +122,11 @@ int OwnershipDisks::on_deadline(sd_event_source*, std::uint64_t, void* context) 
 }
 
 int OwnershipDisks::on_outcomes(sd_event_source*, void* context) {
-  static_cast<OwnershipDisks*>(context)->tell_outcomes();
+  static_cast<OwnershipDisks*>(context)->report_outcomes();
   return 0;
 }
 
-void OwnershipDisks::tell_outcomes() {
+void OwnershipDisks::report_outcomes() {
   for (PoolIndex pool = 0; pool < pools_.size(); ++pool) {
     if (const auto outcome = std::exchange(pools_[pool].outcome, std::nullopt)) events_.outcome(pool, *outcome);
   }

@@ -28,10 +28,10 @@ struct OwnershipDisksSettings {
   ccm::DiskPair of;
   std::vector<PoolName> pools;  // in the order of the configuration; at most kMaxPools
   ccm::Key pair_key;
-  std::uint64_t life = 0;  // identifies this run: random, never 0
+  std::uint64_t run_id = 0;  // identifies this run: random, never 0
   Duration disk_deadline{};
   // a proposal's timeout: several disk deadlines, because a ballot accesses each disk several times
-  Duration patience{};
+  Duration wait_limit{};
   Duration backoff{};              // several times what a ballot takes
   std::shared_ptr<const Fd> lock;  // see OwnershipDiskSettings
 };
@@ -71,7 +71,7 @@ class OwnershipDisks {
   void answered(std::size_t disk, const DiskAnswer& answer);
   void carry_out(PoolIndex pool, const BallotOutput& out);
   void watch_deadlines();
-  void tell_outcomes();
+  void report_outcomes();
   static int on_deadline(sd_event_source* source, std::uint64_t at, void* context);
   static int on_outcomes(sd_event_source* source, void* context);
 

@@ -59,7 +59,7 @@ void show_times(const std::string& channel, const auto& status, Exposition& page
 
 void show_rail(const RailStatus& rail, Exposition& page) {
   const Labels labels{{"rail", rail.name()}};
-  Words states = words_to(ccm::HandshakeState::refused);
+  Words states = label_values(ccm::HandshakeState::refused);
   states.emplace_back("one-way");
   page.add_states(kRail, labels, "state", states, rail.one_way() ? "one-way" : std::string_view(rail.handshake()));
   page.add(kFabric, {{"rail", rail.name()}, {"fabric", rail.fabric()}}, 1);
@@ -76,23 +76,23 @@ void show_network(const NetworkStatus& network, Exposition& page) {
   const bool disk = network.is_disk();
   const std::string kind = disk ? "disk" : "network";
   const Labels labels{{kind, network.name()}};
-  page.add_states(disk ? kDisk : kNetwork, labels, "state", words_to(ccm::NetworkState::unsent), network.state());
+  page.add_states(disk ? kDisk : kNetwork, labels, "state", label_values(ccm::NetworkState::unsent), network.state());
   const auto beats = [&](const char* fate, std::uint64_t count) {
     page.add(disk ? kDiskBeats : kNetworkBeats, {{kind, network.name()}, {"fate", fate}}, static_cast<double>(count));
   };
   beats("sent", network.sent());
   beats("heard", network.heard());
   beats("lost", network.lost());
-  page.add_counts(disk ? kDiskRefused : kNetworkRefused, labels, "reason", words_to(ccm::BeatRefusal::truncated),
+  page.add_counts(disk ? kDiskRefused : kNetworkRefused, labels, "reason", label_values(ccm::BeatRefusal::truncated),
                   network.refused());
   if (disk) {
-    page.add_counts(kNotices, labels, "reason", words_to(ccm::NoticeRefusal::forged), network.notices_refused());
+    page.add_counts(kNotices, labels, "reason", label_values(ccm::NoticeRefusal::forged), network.notices_refused());
   }
   show_times(kind, network, page);
 }
 
 void show_watchdog(const control::v1::WatchdogStatus& watchdog, Exposition& page) {
-  Words states = words_to(ccm::WatchdogState::unfit);
+  Words states = label_values(ccm::WatchdogState::unfit);
   std::erase(states, text_of(ccm::WatchdogState::none));
   page.add_states(kWatchdog, {}, "state", states, watchdog.state());
   page.add(kTimeout, {}, static_cast<double>(watchdog.timeout_ms()) / 1e3);
@@ -104,7 +104,7 @@ void show_watchdog(const control::v1::WatchdogStatus& watchdog, Exposition& page
 void show_ccm(const CcmStatus& ccm, Exposition& page) {
   page.add(kCcmUp, {}, ccm.running() ? 1 : 0);
   if (!ccm.running()) return;
-  page.add_states(kPhase, {}, "phase", words_to(ccm::BootPhase::panicked), ccm.phase());
+  page.add_states(kPhase, {}, "phase", label_values(ccm::BootPhase::panicked), ccm.phase());
   page.add(kCost, {}, seconds_of_ns(static_cast<double>(ccm.beat_cost_ns())));
   page.add(kRefused, {{"reason", "key"}}, static_cast<double>(ccm.refused_key()));
   page.add(kRefused, {{"reason", "identity"}}, static_cast<double>(ccm.refused_identity()));

@@ -49,7 +49,7 @@ class Exposition {
 
 // The names of an enum's values from 0 through `last`.
 template <class Enum>
-Words words_to(Enum last) {
+Words label_values(Enum last) {
   Words words;
   for (int i = 0; i <= static_cast<int>(last); ++i) words.push_back(text_of(static_cast<Enum>(i)));
   return words;

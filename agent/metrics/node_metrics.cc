@@ -79,7 +79,7 @@ void show_fencing(const control::v1::StatusReply& status, Exposition& page) {
   for (const auto& device : status.fence_health()) {
     const Labels labels{{"device", device.name()}};
     page.add(kFenceHealthy, labels, device.needs_repair() ? 0 : 1);
-    page.add_states(kFenceHealth, labels, "state", words_to(agent::DeviceHealth::unusable), device.health());
+    page.add_states(kFenceHealth, labels, "state", label_values(agent::DeviceHealth::unusable), device.health());
   }
   page.add(kSilenceTimeout, {}, seconds_of_ns(static_cast<double>(status.silence_timeout_ns())));
   page.add(kLongestSilence, {}, seconds_of_ns(static_cast<double>(status.longest_silence_ns())));
@@ -95,7 +95,7 @@ void show_health(const control::v1::StatusReply& status, Exposition& page) {
 }
 
 void show_inhibitions(const control::v1::StatusReply& status, Exposition& page) {
-  for (const std::string_view what : words_to(agent::Inhibited::partner_maintenance)) {
+  for (const std::string_view what : label_values(agent::Inhibited::partner_maintenance)) {
     const Labels labels{{"what", std::string(what)}};
     const auto& all = status.inhibitions();
     const auto it = std::find_if(all.begin(), all.end(), [what](const auto& each) { return each.what() == what; });
@@ -129,17 +129,17 @@ void show_node(const control::v1::StatusReply& status, Exposition& page) {
   page.add(kBuild, {{"version", status.version()}}, 1);
   page.add(kPair, {{"partner", status.partner()}, {"arbiter", status.arbiter()}}, 1);
   page.add(kStarted, {}, static_cast<double>(status.tally().started_wall_us()) / 1e6);
-  page.add_states(kState, {}, "state", words_to(agent::NodeState::maintenance), status.state());
+  page.add_states(kState, {}, "state", label_values(agent::NodeState::maintenance), status.state());
   page.add(kOperator, {}, status.to_do().empty() ? 0 : 1);
   page.add(kDiffers, {}, status.configuration_differs() ? 1 : 0);
   if (status.arbiter() == agent::ArbiterKind::mailbox) page.add(kArbiterTroubles, {}, status.mailbox_troubles_size());
   if (status.arbiter() == agent::ArbiterKind::corosync) page.add(kArbiterTroubles, {}, status.quorum_troubles_size());
   const control::v1::LocalHealth& health = status.local_health();
-  page.add_states(kStrain, {}, "cause", words_to(heartbeat::StrainCause::io), health.cause());
+  page.add_states(kStrain, {}, "cause", label_values(heartbeat::StrainCause::io), health.cause());
   page.add(kStrainFactor, {}, health.factor());
   Counts jumps;
   for (const auto& each : health.clock_jumps()) jumps[each.kind()] = each.count();
-  page.add_counts(kJumps, {}, "kind", words_to(heartbeat::ClockJump::suspended), jumps);
+  page.add_counts(kJumps, {}, "kind", label_values(heartbeat::ClockJump::suspended), jumps);
   show_health(status, page);
   show_inhibitions(status, page);
   show_fencing(status, page);
@@ -148,10 +148,10 @@ void show_node(const control::v1::StatusReply& status, Exposition& page) {
 
 void show_partner(const control::v1::StatusReply& status, Exposition& page) {
   const control::v1::PartnerStatus& partner = status.partner_status();
-  const Words verdicts = words_to(heartbeat::Verdict::unreachable);
+  const Words verdicts = label_values(heartbeat::Verdict::unreachable);
   page.add_states(kVerdict, {}, "verdict", verdicts, partner.verdict());
   if (!partner.phase().empty()) {
-    page.add_states(kPartnerPhase, {}, "phase", words_to(ccm::BootPhase::panicked), partner.phase());
+    page.add_states(kPartnerPhase, {}, "phase", label_values(ccm::BootPhase::panicked), partner.phase());
   }
   page.add(kSuspicion, {}, partner.suspicion());
   for (const control::v1::Limit& limit : partner.limits()) {
@@ -173,7 +173,7 @@ void show_decisions(const control::v1::StatusReply& status, Exposition& page) {
   page.add_counts(kRefusals, {}, "reason", {agent::kRefusalKinds.begin(), agent::kRefusalKinds.end()},
                   tally.refusals());
   for (const control::v1::FenceTally& fence : tally.fences()) {
-    page.add_counts(kFences, {{"device", fence.device()}}, "result", words_to(agent::FenceResult::unknown),
+    page.add_counts(kFences, {{"device", fence.device()}}, "result", label_values(agent::FenceResult::unknown),
                     fence.results());
   }
   for (const control::v1::StepTally& step : tally.steps()) {

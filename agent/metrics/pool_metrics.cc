@@ -49,7 +49,7 @@ void show_tally(const StatusReply& status, const Labels& of_pool, const std::str
   for (const control::v1::PoolTally& each : status.tally().pools()) {
     if (each.pool() == name) tally = each;
   }
-  page.add_counts(kPermits, of_pool, "permit", words_to(agent::PermitKind::expired), tally.permits());
+  page.add_counts(kPermits, of_pool, "permit", label_values(agent::PermitKind::expired), tally.permits());
   if (tally.failover_wall_us() == 0) return;
   page.add(kFailover, of_pool, static_cast<double>(tally.failover_wall_us()) / 1e6);
 }
@@ -57,7 +57,7 @@ void show_tally(const StatusReply& status, const Labels& of_pool, const std::str
 void show_resources(const PoolStatus& pool, Exposition& page) {
   for (const control::v1::ResourceStatus& resource : pool.resources()) {
     const Labels labels{{"pool", pool.name()}, {"resource", resource.name()}};
-    page.add_states(kResource, labels, "state", words_to(agent::ResourceState::failed), resource.state());
+    page.add_states(kResource, labels, "state", label_values(agent::ResourceState::failed), resource.state());
     page.add(kRestarts, labels, resource.restarts());
   }
 }
@@ -68,7 +68,7 @@ void show_pools(const StatusReply& status, Exposition& page) {
   for (const PoolStatus& pool : status.pools()) {
     const Labels of_pool{{"pool", pool.name()}};
     const bool serving = pool.state() == text_of(agent::PoolState::serving);
-    page.add_states(kPoolState, of_pool, "state", words_to(agent::PoolState::failed), pool.state());
+    page.add_states(kPoolState, of_pool, "state", label_values(agent::PoolState::failed), pool.state());
     page.add_states(kOwner, of_pool, "owner", {status.node(), status.partner()}, pool.owner());
     page.add(kAway, of_pool, serving && pool.home() != status.node() && pool.pinned_to() != status.node() ? 1 : 0);
     page.add(kEpoch, of_pool, static_cast<double>(pool.epoch()));

@@ -18,7 +18,7 @@ namespace hapair::agent {
 namespace {
 
 constexpr std::size_t kMaxEntryBytes = 4096;
-constexpr unsigned kLookAgainUs = 5'000;
+constexpr unsigned kRepollUs = 5'000;
 
 void append(const Fd& fd, const std::string& line) {
   // After a short write the entry has no group, and all processes with the token are searched.
@@ -43,7 +43,7 @@ std::vector<std::string> names_in(const std::string& path) {
 // The program's live processes. If its group is known, only those in it, so that a daemon which it started survives.
 std::vector<ProcessEntry> processes_of(const std::string& token, int group) {
   std::vector<ProcessEntry> out;
-  if (group != 0 && !group_lives(group)) return out;
+  if (group != 0 && !group_exists(group)) return out;
   for (const ProcessEntry& process : living_processes()) {
     const bool candidate = group == 0 || process.group == group;
     if (candidate && carries(process.pid, ActionLedger::setting_of(token))) out.push_back(process);
@@ -98,9 +98,9 @@ void ActionLedger::ended(const std::string& token) const {
   if (!token.empty()) ::unlink(path_of(token).c_str());
 }
 
-std::vector<Leftover> end_leftovers(const std::string& folder, Duration patience) {
+std::vector<Leftover> end_leftovers(const std::string& folder, Duration wait_limit) {
   const SystemClock clock;
-  const Instant until = clock.now() + patience;
+  const Instant until = clock.now() + wait_limit;
   std::vector<Leftover> out;
   for (const std::string& token : names_in(folder)) {
     Entry entry = read_entry(folder, token);
@@ -111,7 +111,7 @@ std::vector<Leftover> end_leftovers(const std::string& folder, Duration patience
     while (!living.empty()) {
       for (const ProcessEntry& process : living) ::kill(process.pid, SIGKILL);
       if (clock.now() >= until) break;
-      ::usleep(kLookAgainUs);
+      ::usleep(kRepollUs);
       living = processes_of(token, entry.leftover.group);
     }
     entry.leftover.ended = living.empty();

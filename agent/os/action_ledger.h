@@ -45,7 +45,7 @@ struct Leftover {
   int group = 0;
   bool ended = false;  // false: it hangs in the kernel despite SIGKILL
 };
-// Kills them all, and waits at most `patience`. Call before starting any program.
-std::vector<Leftover> end_leftovers(const std::string& folder, Duration patience);
+// Kills them all, and waits at most `wait_limit`. Call before starting any program.
+std::vector<Leftover> end_leftovers(const std::string& folder, Duration wait_limit);
 
 }  // namespace hapair::agent

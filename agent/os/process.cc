@@ -92,7 +92,7 @@ std::expected<Spawned, int> spawn_with_pipes(const ProcessSpec& spec) {
 void signal_group(int pid, int signal) { ::kill(-pid, signal); }
 
 // The polling interval for a killed process group, which has no descriptor to wait on.
-constexpr Duration kLookAgain = std::chrono::milliseconds(5);
+constexpr Duration kRepollDelay = std::chrono::milliseconds(5);
 
 }  // namespace
 
@@ -212,10 +212,10 @@ class SystemProcess final : public RunningProcess {
   // Its members were killed, but one that is inside a system call ends only after that.
   void wait_for_group() {
     const Instant now = runner_->clock_->now();
-    if (!group_lives(group_)) {
+    if (!group_exists(group_)) {
       finish();
     } else if (now < give_up_at_) {
-      timer_ = call_at(runner_->loop_, now + kLookAgain, on_timer, this);
+      timer_ = call_at(runner_->loop_, now + kRepollDelay, on_timer, this);
     } else {
       leave_behind(group_);
     }

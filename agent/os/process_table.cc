@@ -53,7 +53,7 @@ std::vector<ProcessEntry> living_processes() {
   return out;
 }
 
-bool group_lives(int group) {
+bool group_exists(int group) {
   if (::kill(-group, 0) != 0 && errno == ESRCH) return false;
   return std::ranges::any_of(living_processes(), [group](const ProcessEntry& entry) { return entry.group == group; });
 }

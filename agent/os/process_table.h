@@ -17,7 +17,7 @@ struct ProcessEntry {
 std::vector<ProcessEntry> living_processes();
 
 // Whether the group has a live or hung process. For a group that is gone, this takes one system call.
-bool group_lives(int group);
+bool group_exists(int group);
 
 // Whether the process was started with `setting` ("NAME=value") in its environment.
 bool carries(int pid, std::string_view setting);

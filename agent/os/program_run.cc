@@ -15,7 +15,7 @@
 namespace hapair::cli {
 
 // One that hangs in the kernel is left behind: waiting for its end would hang this program too.
-std::expected<Ran, std::string> run_program(const std::vector<std::string>& words, Output output, Duration patience) {
+std::expected<Ran, std::string> run_program(const std::vector<std::string>& words, Output output, Duration wait_limit) {
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return std::unexpected(errno_text("pipe"));
   const Fd out(ends[0]);
@@ -29,14 +29,14 @@ std::expected<Ran, std::string> run_program(const std::vector<std::string>& word
   in.reset();
   Ran ran;
   const SystemClock clock;
-  const Instant end = clock.now() + patience;
+  const Instant end = clock.now() + wait_limit;
   while (!ran.ended) {
     pollfd wait{.fd = out.get(), .events = POLLIN, .revents = 0};
     const auto left = std::max<std::int64_t>((end - clock.now()) / std::chrono::milliseconds(1), 0);
     if (::poll(&wait, 1, static_cast<int>(left)) <= 0) break;
     std::array<char, 4096> bytes{};
     const ssize_t n = ::read(out.get(), bytes.data(), bytes.size());
-    if (n > 0) ran.said.append(bytes.data(), static_cast<std::size_t>(n));
+    if (n > 0) ran.output_text.append(bytes.data(), static_cast<std::size_t>(n));
     ran.ended = n <= 0;
   }
   if (!ran.ended) ::kill(*pid, SIGKILL);

@@ -10,7 +10,9 @@ ClusterReporter::ClusterReporter(const MembershipCheck::Parts& parts, const Node
       config_(parts.config),
       node_(config_->partner_node.empty() ? partner.text() : config_->partner_node),
       done_(std::move(done)),
-      look_(parts, [this](const std::string& said, Duration took) { looked(said, took); }, std::move(trouble)) {}
+      look_(
+          parts, [this](const std::string& output_text, Duration took) { looked(output_text, took); },
+          std::move(trouble)) {}
 
 void ClusterReporter::take_up() {
   look_.take_up();  // even if the check is now disabled, an earlier hapaird may have left a setting changed
@@ -31,13 +33,14 @@ void ClusterReporter::take_back_down() {
   if (runs) running_.reset();
   done_(ClusterReported{.word = ClusterNotice::down,
                         .done = false,
-                        .said = "it has continued booting and may be a cluster member again",
+                        .output_text = "it has continued booting and may be a cluster member again",
                         .took = {}});
 }
 
-void ClusterReporter::looked(const std::string& said, Duration took) {
+void ClusterReporter::looked(const std::string& output_text, Duration took) {
   const std::optional<ClusterNotice> word = std::exchange(word_, std::nullopt);
-  done_(ClusterReported{.word = ClusterNotice::look, .done = said.empty(), .said = said, .took = took});
+  done_(ClusterReported{
+      .word = ClusterNotice::look, .done = output_text.empty(), .output_text = output_text, .took = took});
   if (word && !word_) say(*word);  // unless the callback made a newer request
 }
 
@@ -55,8 +58,10 @@ void ClusterReporter::say(ClusterNotice word) {
 void ClusterReporter::answered(ClusterNotice word, const ProcessResult& result) {
   const auto ended = std::move(running_);  // keeps the process object alive until this callback returns
   const bool done = result.end == ProcessResult::End::exited && result.code == 0;
-  done_(ClusterReported{
-      .word = word, .done = done, .said = done ? "" : objection_of(result, "stonith_admin"), .took = result.took});
+  done_(ClusterReported{.word = word,
+                        .done = done,
+                        .output_text = done ? "" : objection_of(result, "stonith_admin"),
+                        .took = result.took});
 }
 
 }  // namespace hapair::agent

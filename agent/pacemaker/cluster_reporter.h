@@ -30,7 +30,7 @@ class ClusterReporter {
   void take_back_down();
 
  private:
-  void looked(const std::string& said, Duration took);
+  void looked(const std::string& output_text, Duration took);
   void say(ClusterNotice word);
   void answered(ClusterNotice word, const ProcessResult& result);
 

@@ -74,7 +74,7 @@ void MembershipCheck::take_up() {
 
 void MembershipCheck::look() {
   if (!looks_ && !wanted_) began_ = parts_.clock->now();
-  if (!looks_ && looked_at_ && parts_.clock->now() < *looked_at_ + parts_.pause) {
+  if (!looks_ && checked_at_ && parts_.clock->now() < *checked_at_ + parts_.pause) {
     refused_ = call_soon(parts_.loop, on_refused, this);
     return;
   }
@@ -138,7 +138,7 @@ void MembershipCheck::gathered(const ProcessResult& result) {
   end(exited_cleanly(result) ? "" : objection_of(result, "corosync-cmapctl"));
 }
 
-void MembershipCheck::end(const std::string& said) {
+void MembershipCheck::end(const std::string& output_text) {
   const bool looked = std::exchange(looks_, false);
   if (lowered_) {
     tries_ = 0;
@@ -146,8 +146,8 @@ void MembershipCheck::end(const std::string& said) {
   }
   if (looked) {
     wanted_ = false;
-    looked_at_ = parts_.clock->now();
-    done_(said, *looked_at_ - began_);
+    checked_at_ = parts_.clock->now();
+    done_(output_text, *checked_at_ - began_);
   } else if (wanted_) {
     look();
   }

@@ -26,8 +26,8 @@ namespace hapair::agent {
 
 class MembershipCheck {
  public:
-  // Called from the loop. `said` is the error; empty on success.
-  using Done = std::function<void(const std::string& said, Duration took)>;
+  // Called from the loop. `output_text` is the error; empty on success.
+  using Done = std::function<void(const std::string& output_text, Duration took)>;
   // Reports that the timeout could not be restored.
   using Trouble = std::function<void(const std::string& sentence)>;
   // All must outlive this. `after` is the delay before the timeout is restored, and between retries of that. `pause` is
@@ -57,7 +57,7 @@ class MembershipCheck {
   void lowered(const ProcessResult& result);
   void gather();
   void gathered(const ProcessResult& result);
-  void end(const std::string& said);
+  void end(const std::string& output_text);
   void put_back_later();
   static int on_put_back(sd_event_source* source, std::uint64_t when, void* context);
   static int on_refused(sd_event_source* source, void* context);
@@ -75,7 +75,7 @@ class MembershipCheck {
   bool wanted_ = false;    // a check starts when the running program ends
   bool takes_up_ = false;  // only searching for a leftover setting
   Instant began_;
-  std::optional<Instant> looked_at_;
+  std::optional<Instant> checked_at_;
   EventSource refused_;
   struct Lowered {
     std::uint32_t before_ms = 0;

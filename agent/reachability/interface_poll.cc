@@ -64,7 +64,7 @@ std::optional<std::vector<Interface>> read_interfaces() {
 InterfacePoll::InterfacePoll(sd_event* loop, Changed changed)
     : changed_(std::move(changed)), news_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)), stop_(::eventfd(0, EFD_CLOEXEC)) {
   HAPAIR_CHECK(news_.valid() && stop_.valid(), "an eventfd at the start of the agent");
-  source_ = watch_fd(loop, news_.get(), EPOLLIN, on_news, this);
+  source_ = watch_fd(loop, news_.get(), EPOLLIN, on_update, this);
   thread_ = start_worker([this] { work(); });
 }
 
@@ -93,7 +93,7 @@ void InterfacePoll::work() {
   }
 }
 
-int InterfacePoll::on_news(sd_event_source* /*source*/, int fd, std::uint32_t /*events*/, void* context) {
+int InterfacePoll::on_update(sd_event_source* /*source*/, int fd, std::uint32_t /*events*/, void* context) {
   auto* self = static_cast<InterfacePoll*>(context);
   eventfd_t count = 0;
   ::eventfd_read(fd, &count);

@@ -31,7 +31,7 @@ class InterfacePoll {
 
  private:
   void work();
-  static int on_news(sd_event_source* source, int fd, std::uint32_t events, void* context);
+  static int on_update(sd_event_source* source, int fd, std::uint32_t events, void* context);
 
   Changed changed_;
   Fd news_;  // eventfd, from the thread to the loop

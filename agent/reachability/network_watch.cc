@@ -8,8 +8,8 @@
 namespace hapair::agent {
 
 NetworkWatch::NetworkWatch(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config,
-                           Tell tell)
-    : tell_(std::move(tell)), poll_(loop, [this](std::vector<Interface> interfaces) {
+                           Notify tell)
+    : notify_(std::move(tell)), poll_(loop, [this](std::vector<Interface> interfaces) {
         interfaces_ = std::move(interfaces);
         report();
       }) {
@@ -23,7 +23,8 @@ NetworkWatch::NetworkWatch(sd_event* loop, const Clock& clock, ProcessRunner& ru
 void NetworkWatch::report() {
   if (!interfaces_) return;
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
-    for (std::string& resource : pools_[i].links.vanished(*interfaces_)) tell_(ResourceSuspect{i, std::move(resource)});
+    for (std::string& resource : pools_[i].links.vanished(*interfaces_))
+      notify_(ResourceSuspect{i, std::move(resource)});
     ClientNetworkSeen seen{.pool = i, .faults = {}};
     const auto add = [&seen](const std::string& problem) { append_item(seen.detail, problem); };
     for (const std::string& interface : pools_[i].links.down(*interfaces_)) {
@@ -37,7 +38,7 @@ void NetworkWatch::report() {
     }
     const std::size_t targets = pools_[i].targets.size();
     seen.cut_off = pools_[i].links.all_down() || (targets > 0 && seen.faults.targets_lost == targets);
-    if (std::exchange(pools_[i].told, seen.detail) != seen.detail) tell_(seen);
+    if (std::exchange(pools_[i].reported, seen.detail) != seen.detail) notify_(seen);
   }
 }
 

@@ -21,21 +21,21 @@ namespace hapair::agent {
 
 class NetworkWatch {
  public:
-  using Tell = std::function<void(const Event&)>;
+  using Notify = std::function<void(const Event&)>;
 
   // `tell` is called from the loop: once for each pool, after each change, and for an address that has vanished.
-  NetworkWatch(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config, Tell tell);
+  NetworkWatch(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config, Notify tell);
 
  private:
   struct Pool {
     ServiceLinks links;
     std::vector<std::string> targets;
-    std::optional<std::string> told{};
+    std::optional<std::string> reported{};
   };
 
   void report();
 
-  Tell tell_;
+  Notify notify_;
   std::vector<Pool> pools_;
   std::map<std::string, Pinger> pingers_;  // by target
   std::optional<std::vector<Interface>> interfaces_;

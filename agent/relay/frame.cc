@@ -19,13 +19,14 @@ struct HeaderLayout {
 };
 static_assert(sizeof(HeaderLayout) + ccm::kMacBytes == kRelayOverheadBytes);
 
-ccm::Mac frame_mac(std::string_view bytes, const RelayRunIds& lives, const ccm::Key& key) {
-  return ccm::mac_of(key.derive("relay 1", {}), {std::as_bytes(std::span(&lives, 1)), std::as_bytes(std::span(bytes))});
+ccm::Mac frame_mac(std::string_view bytes, const RelayRunIds& run_ids, const ccm::Key& key) {
+  return ccm::mac_of(key.derive("relay 1", {}),
+                     {std::as_bytes(std::span(&run_ids, 1)), std::as_bytes(std::span(bytes))});
 }
 
 }  // namespace
 
-std::string seal_frame(const RelayFrame& frame, RelayRunIds lives, const ccm::Key& key) {
+std::string seal_frame(const RelayFrame& frame, RelayRunIds run_ids, const ccm::Key& key) {
   const HeaderLayout header{kRelayMagic,
                             kRelayVersion,
                             static_cast<std::uint16_t>(frame.kind),
@@ -34,16 +35,16 @@ std::string seal_frame(const RelayFrame& frame, RelayRunIds lives, const ccm::Ke
                             frame.ticket};
   std::string bytes(reinterpret_cast<const char*>(&header), sizeof header);
   bytes += frame.payload;
-  const ccm::Mac mac = frame_mac(bytes, lives, key);
+  const ccm::Mac mac = frame_mac(bytes, run_ids, key);
   return bytes.append(mac.begin(), mac.end());
 }
 
-std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds lives, const ccm::LinkKeys& keys) {
+std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds run_ids, const ccm::LinkKeys& keys) {
   if (bytes.size() < kRelayOverheadBytes) return std::nullopt;
   const std::string_view signed_bytes = bytes.substr(0, bytes.size() - ccm::kMacBytes);
   ccm::Mac mac{};
   std::memcpy(mac.data(), bytes.data() + signed_bytes.size(), mac.size());
-  if (keys.find([&](const ccm::Key& key) { return ccm::same(mac, frame_mac(signed_bytes, lives, key)); }) == nullptr)
+  if (keys.find([&](const ccm::Key& key) { return ccm::same(mac, frame_mac(signed_bytes, run_ids, key)); }) == nullptr)
     return std::nullopt;
   HeaderLayout header{};
   std::memcpy(&header, bytes.data(), sizeof header);

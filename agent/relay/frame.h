@@ -35,8 +35,8 @@ struct RelayRunIds {
   std::uint64_t receiver = 0;
 };
 
-std::string seal_frame(const RelayFrame& frame, RelayRunIds lives, const ccm::Key& key);
+std::string seal_frame(const RelayFrame& frame, RelayRunIds run_ids, const ccm::Key& key);
 // The input is untrusted.
-std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds lives, const ccm::LinkKeys& keys);
+std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds run_ids, const ccm::LinkKeys& keys);
 
 }  // namespace hapair::agent

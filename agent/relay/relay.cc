@@ -21,8 +21,8 @@ PartnerReply failure(const std::string& problem) {
 
 }  // namespace
 
-Relay::Relay(sd_event* loop, const Clock& clock, const ccm::PairConfig& pair, std::uint64_t life, Hooks hooks)
-    : loop_(loop), clock_(clock), pair_(pair), life_(life), hooks_(std::move(hooks)) {
+Relay::Relay(sd_event* loop, const Clock& clock, const ccm::PairConfig& pair, std::uint64_t run_id, Hooks hooks)
+    : loop_(loop), clock_(clock), pair_(pair), run_id_(run_id), hooks_(std::move(hooks)) {
   timer_ = call_at(
       loop, Instant::max(),
       [](sd_event_source*, std::uint64_t, void* self) {
@@ -74,8 +74,8 @@ bool Relay::send_connections(std::optional<std::string> encoded) {
          send(RelayFrame::Kind::connections, 0, std::move(*encoded));
 }
 
-void Relay::on_partner_status(std::uint64_t life, bool wants_relay) {
-  if (std::exchange(partner_life_, life) != life) partner_sequence_ = 0;
+void Relay::on_partner_status(std::uint64_t run_id, bool wants_relay) {
+  if (std::exchange(partner_run_id_, run_id) != run_id) partner_sequence_ = 0;
   if (std::exchange(partner_wants_, wants_relay) != wants_relay) call_again_at(timer_, clock_.now());
 }
 
@@ -93,13 +93,13 @@ std::expected<void, std::string> Relay::send(RelayFrame::Kind kind, std::uint64_
   const auto keys = ccm::load_keys(pair_.key_file);
   if (!keys) return std::unexpected(keys.error());
   if (payload.size() > kMaxRelayPayloadBytes) return std::unexpected("the message is too large");
-  port_->send(seal_frame({kind, ++sequence_, ticket, std::move(payload)}, {life_, partner_life_}, keys->current));
+  port_->send(seal_frame({kind, ++sequence_, ticket, std::move(payload)}, {run_id_, partner_run_id_}, keys->current));
   return {};
 }
 
 void Relay::on_frame(const std::string& bytes) {
   const auto keys = ccm::load_keys(pair_.key_file);
-  const auto frame = keys ? open_frame(bytes, {partner_life_, life_}, keys->link()) : std::nullopt;
+  const auto frame = keys ? open_frame(bytes, {partner_run_id_, run_id_}, keys->link()) : std::nullopt;
   if (!frame || frame->sequence <= partner_sequence_) return;
   partner_sequence_ = frame->sequence;
   if (frame->kind == RelayFrame::Kind::connections) {

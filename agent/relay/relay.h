@@ -1,7 +1,7 @@
 // Passes control requests between the two hapairds over a CCM port. No decision depends on it.
 //
 // The port exists only while it is needed, so a pair without `address` resources normally uses none of ccmd's ports. A
-// node that has a request says so in its status (NodeWord::relay_wanted), and the partner then opens its end.
+// node that has a request says so in its status (NodeField::relay_wanted), and the partner then opens its end.
 #pragma once
 
 #include <cstdint>
@@ -28,15 +28,15 @@ class Relay {
     std::function<void(std::string_view)> connections;  // the partner has sent them
   };
 
-  // The references must outlive this. `life` identifies this run of hapaird.
-  Relay(sd_event* loop, const Clock& clock, const ccm::PairConfig& pair, std::uint64_t life, Hooks hooks);
+  // The references must outlive this. `run_id` identifies this run of hapaird.
+  Relay(sd_event* loop, const Clock& clock, const ccm::PairConfig& pair, std::uint64_t run_id, Hooks hooks);
 
   // Starts a request or reports its outcome, once.
   control::v1::PartnerReply ask(const control::v1::PartnerRequest& request);
   // Returns false if they were not sent, because the port is busy or down. Each call keeps the port open for a while.
   bool send_connections(std::optional<std::string> encoded);
   // From the partner's authenticated status.
-  void on_partner_status(std::uint64_t life, bool wants_relay);
+  void on_partner_status(std::uint64_t run_id, bool wants_relay);
   [[nodiscard]] bool wanted() const { return wanted_until_.has_value(); }
 
  private:
@@ -55,14 +55,14 @@ class Relay {
   sd_event* loop_;
   const Clock& clock_;
   const ccm::PairConfig& pair_;
-  std::uint64_t life_;
+  std::uint64_t run_id_;
   Hooks hooks_;
   std::unique_ptr<RelayPort> port_;
   EventSource timer_;
   std::map<std::uint64_t, Ticket> tickets_;
   std::uint64_t sequence_ = 0;
   std::optional<Instant> wanted_until_;
-  std::uint64_t partner_life_ = 0;
+  std::uint64_t partner_run_id_ = 0;
   std::uint64_t partner_sequence_ = 0;
   bool partner_wants_ = false;
 };

@@ -135,7 +135,7 @@ std::string clients_text(const std::vector<NodeClients>& nodes, const Style& sty
     if (!node.problem.empty()) out += "  " + toned(wrapped(node.problem, 2, style.width), Tone::bad, style) + "\n";
     if (node.problem.empty() && node.clients.empty()) out += "  no consumer is registered with its CCM\n";
     for (const ClientRow& client : node.clients) {
-      const Tone tone = client.state == ccm::ClientState::registered ? Tone::good : Tone::wary;
+      const Tone tone = client.state == ccm::ClientState::registered ? Tone::good : Tone::caution;
       out += fmt::format("  {}: {}\n", client.name, toned(client.state, tone, style));
       out += "    " + wrapped("heartbeat: " + beats_text(client, style), kIndent, style.width) + "\n";
       out += "    " + wrapped("I/O: " + work_text(client, style), kIndent, style.width) + "\n";

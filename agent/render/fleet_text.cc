@@ -31,7 +31,7 @@ Tone tone_of(const FleetNode& node) {
       node.state() == agent::NodeState::offline)
     return Tone::bad;
   return node.state() == agent::NodeState::serving || node.state() == agent::NodeState::standby ? Tone::good
-                                                                                                : Tone::wary;
+                                                                                                : Tone::caution;
 }
 
 std::string pools_of(const FleetNode& node) {
@@ -111,7 +111,7 @@ std::string fleet_text(const FleetReply& fleet, const Style& style) {
   }
   if (!refused.empty()) out += fmt::format("\nignored messages: {}\n", refused);
   if (!fleet.keys_problem().empty()) {
-    out += "\ncannot write the monitoring keys: " + toned(fleet.keys_problem(), Tone::wary, style) + "\n";
+    out += "\ncannot write the monitoring keys: " + toned(fleet.keys_problem(), Tone::caution, style) + "\n";
   }
   return out;
 }

@@ -18,13 +18,13 @@ int health_code(const control::v1::Health& health) {
 
 std::string health_text(const control::v1::Health& health, const Style& style) {
   constexpr std::array<std::pair<const char*, Tone>, 4> kLevels{
-      {{"OK", Tone::good}, {"WARNING", Tone::wary}, {"CRITICAL", Tone::bad}, {"UNKNOWN", Tone::bad}}};
+      {{"OK", Tone::good}, {"WARNING", Tone::caution}, {"CRITICAL", Tone::bad}, {"UNKNOWN", Tone::bad}}};
   constexpr std::size_t kIndent = 12;
   const auto& [word, tone] = kLevels.at(static_cast<std::size_t>(health_code(health)));
   std::string out = fmt::format("HEALTH {}: {}\n", toned(word, tone, style), health.summary());
   for (const auto& finding : health.findings()) {
     out += toned(padded("  " + finding.level(), kIndent),
-                 finding.level() == agent::HealthLevel::critical ? Tone::bad : Tone::wary, style) +
+                 finding.level() == agent::HealthLevel::critical ? Tone::bad : Tone::caution, style) +
            wrapped(finding.text(), kIndent, style.width) + "\n";
   }
   return out;

@@ -90,7 +90,7 @@ bool is_an_end(std::string_view event) {
 }
 
 // Among refused commands, only a takeover has alternatives for the operator.
-void add_refused(const RecordEntry& record, const std::string& arbiter, std::vector<Otherwise>& all) {
+void add_refused(const RecordEntry& record, const std::string& arbiter, std::vector<Precondition>& all) {
   constexpr std::string_view kState = "state.";
   if (field_of(record, "command") != "takeover") return;
   for (const auto& field : record.fields()) {
@@ -102,8 +102,8 @@ void add_refused(const RecordEntry& record, const std::string& arbiter, std::vec
 
 }  // namespace
 
-std::vector<Otherwise> otherwise(const std::vector<const RecordEntry*>& records, const std::string& arbiter) {
-  std::vector<Otherwise> all;
+std::vector<Precondition> otherwise(const std::vector<const RecordEntry*>& records, const std::string& arbiter) {
+  std::vector<Precondition> all;
   // The state from which each pool turned back, unless it was served in the end.
   std::map<std::string, std::optional<PoolState>> turned;
   std::string verdict;
@@ -127,14 +127,14 @@ std::vector<Otherwise> otherwise(const std::vector<const RecordEntry*>& records,
     const By by = arbiter == agent::ArbiterKind::pacemaker ? By::cluster : By::itself;
     all.push_back({"", std::string(text_of(PoolState::elsewhere)), ways_on(PoolState::elsewhere, arbiter, by)});
   }
-  std::erase_if(all, [](const Otherwise& each) { return each.ways.empty(); });
+  std::erase_if(all, [](const Precondition& each) { return each.ways.empty(); });
   return all;
 }
 
-std::string otherwise_text(const std::vector<Otherwise>& all, const Style& style) {
+std::string preconditions_text(const std::vector<Precondition>& all, const Style& style) {
   constexpr std::size_t kIndent = 4;
   std::string out;
-  for (const Otherwise& each : all) {
+  for (const Precondition& each : all) {
     out += "\n" +
            wrapped(each.pool.empty()
                        ? std::string("No pool was taken over. A takeover needs one of these events:")
@@ -149,9 +149,9 @@ std::string otherwise_text(const std::vector<Otherwise>& all, const Style& style
   return out;
 }
 
-Json otherwise_json(const std::vector<Otherwise>& all) {
+Json preconditions_json(const std::vector<Precondition>& all) {
   Json out = Json::array();
-  for (const Otherwise& each : all) {
+  for (const Precondition& each : all) {
     Json ways = Json::array();
     for (const Transition& way : each.ways) {
       ways.push_back({{"event", text_of(way.event)}, {"guard", text_of(way.guard)}, {"sentence", way.sentence}});
@@ -168,7 +168,7 @@ Json why_json(const control::v1::RecordsReply& records, std::uint64_t decision, 
   return {{"node", records.node()},
           {"decision", decision},
           {"records", std::move(shown)},
-          {"otherwise", otherwise_json(otherwise(chosen, arbiter))},
+          {"otherwise", preconditions_json(otherwise(chosen, arbiter))},
           {"decisions", decisions_in(records)}};
 }
 

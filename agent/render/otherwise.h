@@ -11,7 +11,7 @@
 
 namespace hapair::cli {
 
-struct Otherwise {
+struct Precondition {
   std::string pool;   // empty: any of the partner's pools
   std::string state;  // in which it stayed, or from which it turned back
   std::vector<agent::Transition> ways;
@@ -19,11 +19,11 @@ struct Otherwise {
 
 // `records` are one decision's events in time order. Transitions of arbiters other than `arbiter` are omitted. Empty if
 // the decision succeeded.
-std::vector<Otherwise> otherwise(const std::vector<const control::v1::RecordEntry*>& records,
-                                 const std::string& arbiter);
+std::vector<Precondition> otherwise(const std::vector<const control::v1::RecordEntry*>& records,
+                                    const std::string& arbiter);
 
-std::string otherwise_text(const std::vector<Otherwise>& all, const Style& style);
-Json otherwise_json(const std::vector<Otherwise>& all);
+std::string preconditions_text(const std::vector<Precondition>& all, const Style& style);
+Json preconditions_json(const std::vector<Precondition>& all);
 // What `hapair why --json` prints for a decision.
 Json why_json(const control::v1::RecordsReply& records, std::uint64_t decision, const std::string& arbiter);
 

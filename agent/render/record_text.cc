@@ -21,7 +21,7 @@ using control::v1::RecordsReply;
 
 Tone tone_of(const RecordEntry& record) {
   if (record.severity() == agent::Severity::error) return Tone::bad;
-  if (record.severity() == agent::Severity::warning) return Tone::wary;
+  if (record.severity() == agent::Severity::warning) return Tone::caution;
   return Tone::plain;
 }
 

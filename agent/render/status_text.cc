@@ -39,14 +39,14 @@ Tone tone_of_node(std::string_view state) {
   if (state == agent::NodeState::serving || state == agent::NodeState::standby) return Tone::good;
   if (state == agent::NodeState::failed || state == agent::NodeState::offline || state == agent::NodeState::isolated)
     return Tone::bad;
-  return Tone::wary;
+  return Tone::caution;
 }
 
 bool runs_on_partner(const PoolStatus& pool) {
   return pool.state() == agent::PoolState::elsewhere && pool.partner_state() == agent::PoolState::serving;
 }
 
-std::string state_word(const PoolStatus& pool) {
+std::string state_text(const PoolStatus& pool) {
   const bool idle = pool.state() == agent::PoolState::unsettled ||
                     (pool.state() == agent::PoolState::elsewhere && !runs_on_partner(pool));
   return pool.stopped() && idle ? "stopped" : pool.state();
@@ -54,7 +54,7 @@ std::string state_word(const PoolStatus& pool) {
 
 Tone tone_of_pool(const PoolStatus& pool) {
   if (pool.state() == agent::PoolState::failed || pool.failed_here()) return Tone::bad;
-  return pool.state() == agent::PoolState::serving || runs_on_partner(pool) ? Tone::good : Tone::wary;
+  return pool.state() == agent::PoolState::serving || runs_on_partner(pool) ? Tone::good : Tone::caution;
 }
 
 std::string line(std::string_view label, std::string_view text, const Style& style) {
@@ -93,7 +93,7 @@ std::string versions(const StatusReply& status, const Style& style) {
       "versions",
       fmt::format("{} {}, {} {}", status.node(), own, status.partner(), theirs.empty() ? "unknown" : theirs), style);
   if (!ccmd.empty() && ccmd != own) {
-    out += line("", toned("the local ccmd is " + ccmd + "; run: hapair restart", Tone::wary, style), style);
+    out += line("", toned("the local ccmd is " + ccmd + "; run: hapair restart", Tone::caution, style), style);
   }
   if (status.ccm().refused_config()) {
     out += line(
@@ -179,7 +179,7 @@ std::string network_text(const control::v1::NetworkStatus& network) {
 std::string early_boot(const control::v1::CcmStatus& ccm, const Style& style) {
   std::string out;
   for (const std::string& problem : ccm.early_boot_problems()) {
-    out += line(out.empty() ? "early boot" : "", toned(problem, Tone::wary, style), style);
+    out += line(out.empty() ? "early boot" : "", toned(problem, Tone::caution, style), style);
   }
   return out;
 }
@@ -242,17 +242,18 @@ std::string client_text(const control::v1::PartnerClient& client, const Style& s
 
 std::string partner(const StatusReply& status, const Style& style) {
   const auto& partner = status.partner_status();
-  const Tone tone = partner.verdict() == heartbeat::Verdict::alive ? Tone::good : Tone::wary;
+  const Tone tone = partner.verdict() == heartbeat::Verdict::alive ? Tone::good : Tone::caution;
   const std::string since =
       partner.since_ns() > 0 ? " for " + duration_text(status.now_ns() - partner.since_ns()) : std::string();
   const std::string suspicion = suspicion_text(partner);
-  const std::string said = comma_list(
+  const std::string output_text = comma_list(
       {with("phase", partner.phase()), with("hapaird", partner.agent()), with("state", partner.node_state())});
   const std::string verdict = toned(partner.verdict(), tone, style) + since;
   // The last known values, if nothing authenticated arrives any more.
-  const bool stale = std::ranges::count(kVerdictsWithoutPages, partner.verdict()) > 0 && !said.empty();
-  std::string out = line(status.partner(), comma_list({verdict, stale ? std::string() : said, suspicion}), style);
-  if (stale) out += line("", "last known: " + said, style);
+  const bool stale = std::ranges::count(kVerdictsWithoutPages, partner.verdict()) > 0 && !output_text.empty();
+  std::string out =
+      line(status.partner(), comma_list({verdict, stale ? std::string() : output_text, suspicion}), style);
+  if (stale) out += line("", "last known: " + output_text, style);
   for (const auto& evidence : partner.because()) {
     out += line("", fmt::format("{}: {}", evidence.channel(), evidence.fact()), style);
   }
@@ -284,7 +285,7 @@ std::string inhibitions(const StatusReply& status, const Style& style) {
     out += line(out.empty() ? "disabled" : "", toned(text, Tone::bad, style), style);
   }
   for (const std::string& node : status.standby())
-    out += line("standby", toned(node + " takes no pools", Tone::wary, style), style);
+    out += line("standby", toned(node + " takes no pools", Tone::caution, style), style);
   return out;
 }
 
@@ -439,7 +440,7 @@ std::string pools(const StatusReply& status, const Style& style) {
   for (const PoolStatus& pool : status.pools()) {
     name = std::max(name, pool.name().size());
     node = std::max({node, pool.home().size(), pool.owner().size()});
-    state = std::max(state, state_word(pool).size());
+    state = std::max(state, state_text(pool).size());
   }
   const auto row = [&](std::string_view n, std::string_view home, std::string_view owner, std::string_view epoch,
                        const std::string& s, std::string_view since) {
@@ -460,7 +461,7 @@ std::string pools(const StatusReply& status, const Style& style) {
     if (!pool.pinned_to().empty()) since += ", pinned to " + pool.pinned_to();
     if (pool.maintenance()) since += ", in maintenance";
     out += row(pool.name(), pool.home(), pool.owner().empty() ? "?" : pool.owner(), std::to_string(pool.epoch()),
-               toned(padded(state_word(pool), state), tone_of_pool(pool), style), since);
+               toned(padded(state_text(pool), state), tone_of_pool(pool), style), since);
     const bool settled = tone_of_pool(pool) == Tone::good;
     if (!settled && !pool.reason().empty()) out += "    " + wrapped(pool.reason(), 4, style.width) + "\n";
     out += resources(pool, status.partner(), style);

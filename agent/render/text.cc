@@ -20,7 +20,7 @@ std::string toned(std::string_view text, Tone tone, const Style& style) {
     case Tone::good:
       code = "32";
       break;
-    case Tone::wary:
+    case Tone::caution:
       code = "33";
       break;
     case Tone::bad:

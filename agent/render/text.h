@@ -16,7 +16,7 @@ struct Style {
 // Takes $TERM and $NO_COLOR; null if unset. An empty NO_COLOR counts as unset (no-color.org).
 bool shows_colour(const char* term, const char* no_color);
 
-enum class Tone : std::uint8_t { plain, good, wary, bad, dim };
+enum class Tone : std::uint8_t { plain, good, caution, bad, dim };
 std::string toned(std::string_view text, Tone tone, const Style& style);
 
 inline constexpr std::int64_t kNsPerMs = 1'000'000;

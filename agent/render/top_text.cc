@@ -56,7 +56,7 @@ void add_pools(const StatusReply& status, std::vector<std::string>& lines, const
                          !pool.failed_here();
     const Tone tone = settled                                                          ? Tone::good
                       : pool.state() == agent::PoolState::failed || pool.failed_here() ? Tone::bad
-                                                                                       : Tone::wary;
+                                                                                       : Tone::caution;
     rows.push_back({pool.name(), pool.home(), pool.owner().empty() ? "?" : pool.owner(), std::to_string(pool.epoch()),
                     toned(pool.state(), tone, style), since(status, pool.since_ns()), settled ? "" : pool.reason()});
   }
@@ -97,7 +97,7 @@ void add_partner(const StatusReply& status, std::vector<std::string>& lines, con
 
 std::string record_line(const RecordEntry& record, const Style& style) {
   const Tone tone = record.severity() == agent::Severity::error     ? Tone::bad
-                    : record.severity() == agent::Severity::warning ? Tone::wary
+                    : record.severity() == agent::Severity::warning ? Tone::caution
                                                                     : Tone::plain;
   // Add a word too, for those who see no color.
   const std::string severity = tone == Tone::plain ? "" : record.severity() + ": ";

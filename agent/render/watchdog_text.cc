@@ -59,14 +59,14 @@ std::string container_watchdog_text(const std::string& socket, const std::string
   for (const std::string_view limit : container_watchdog_limits()) {
     out += "  - " + wrapped(std::string(limit), kIndent, style.width) + "\n";
   }
-  const std::string ground =
+  const std::string preconditions =
       promised_in.empty()
           ? "leases do not use this watchdog. If every resource of every pool ends with this container's processes, "
             "set ccm.watchdog.container_covers_pools to enable them"
           : "leases rely on this watchdog, because " + promised_in +
                 " sets ccm.watchdog.container_covers_pools. hapair cannot verify that every resource ends with this "
                 "container's processes; if one does not, both nodes may write to one disk";
-  return out + "  " + wrapped(ground, 2, style.width) + "\n";
+  return out + "  " + wrapped(preconditions, 2, style.width) + "\n";
 }
 
 }  // namespace hapair::cli

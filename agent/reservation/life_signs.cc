@@ -13,8 +13,8 @@ namespace {
 // A persistent registration is a write to the disk's own storage, so few disks get one. Two allow for a failed disk.
 constexpr int kDisksPerPool = 2;
 
-bool partner_holds(const DiskReservations& said, const Keyring& keys) {
-  return said.reservation && keys.owner_of(said.reservation->holder) == KeyOwner::partner;
+bool partner_holds(const DiskReservations& disk_state, const Keyring& keys) {
+  return disk_state.reservation && keys.owner_of(disk_state.reservation->holder) == KeyOwner::partner;
 }
 
 bool raise_counter(ReservableDisk& disk, const DiskReservations& before, const Keyring& keys) {
@@ -29,9 +29,11 @@ bool raise_counter(ReservableDisk& disk, const DiskReservations& before, const K
 int give_sign_for(Disks& pool, const Keyring& keys) {
   int given = 0;
   for (const auto& disk : pool) {
-    const auto said = disk->read();
-    if (said && partner_holds(*said, keys)) return kReservePreempted;
-    if (said && said->count(keys.own()) > 0 && raise_counter(*disk, *said, keys) && ++given == kDisksPerPool) break;
+    const auto disk_state = disk->read();
+    if (disk_state && partner_holds(*disk_state, keys)) return kReservePreempted;
+    if (disk_state && disk_state->count(keys.own()) > 0 && raise_counter(*disk, *disk_state, keys) &&
+        ++given == kDisksPerPool)
+      break;
   }
   return given > 0 ? kReserveDone : kReserveFailed;
 }
@@ -48,9 +50,9 @@ ReserveAnswer give_sign(std::vector<Disks>& pools, const Keyring& keys) {
 ReserveAnswer read_signs(Disks& disks, const Keyring& keys) {
   std::optional<std::uint64_t> sum;
   std::size_t answers = 0;
-  for (const auto& said : on_each(disks, [](ReservableDisk& disk) { return disk.read(); })) {
-    if (said) ++answers;
-    if (said && partner_holds(*said, keys)) sum = sum.value_or(0) + said->generation;
+  for (const auto& disk_state : on_each(disks, [](ReservableDisk& disk) { return disk.read(); })) {
+    if (disk_state) ++answers;
+    if (disk_state && partner_holds(*disk_state, keys)) sum = sum.value_or(0) + disk_state->generation;
   }
   return {answers == disks.size() ? kReserveDone
           : answers > 0           ? kReserveDegraded

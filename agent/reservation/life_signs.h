@@ -12,7 +12,7 @@ namespace hapair::agent {
 // counter of every pool has moved, kReserveNotHeld without pools, kReservePreempted, and kReserveFailed.
 ReserveAnswer give_sign(std::vector<Disks>& pools, const Keyring& keys);
 
-// For the disks that this node does not hold. `words` is the sum of the counters of those that the partner has
+// For the disks that this node does not hold. `message` is the sum of the counters of those that the partner has
 // reserved, or empty if it has none. The codes are kReserveDone if every disk answered, kReserveDegraded if some did,
 // and kReserveFailed.
 ReserveAnswer read_signs(Disks& disks, const Keyring& keys);

@@ -22,8 +22,8 @@
 namespace hapair::agent {
 namespace {
 
-constexpr Duration kSearchPatience = std::chrono::seconds(30);
-constexpr Duration kMonitorSearchPatience = std::chrono::seconds(5);
+constexpr Duration kSearchTimeout = std::chrono::seconds(30);
+constexpr Duration kMonitorSearchTimeout = std::chrono::seconds(5);
 
 struct Arguments {
   std::string pair;
@@ -82,13 +82,14 @@ ReserveAnswer fence(PoolReservations& reservations, const std::string& /*title*/
 
 // It needs no key, because it runs before the pair has one.
 ReserveAnswer probe(const Arguments& given) {
-  const PoolDisks found = find_pool_disks(given.follow, kSearchPatience);
+  const PoolDisks found = find_pool_disks(given.follow, kSearchTimeout);
   if (!found.gap.empty()) return {kReserveFailed, found.gap};
   for (const std::string& name : found.disks) {
     ScsiDisk disk(name, std::chrono::milliseconds(given.command_timeout_ms));
-    const auto said = disk.read();
-    if (!said) return {kReserveFailed, said.error().text};
-    if (!said->keys.empty()) return {kReserveFailed, name + " already has a registration (sg_persist --read-keys)"};
+    const auto disk_state = disk.read();
+    if (!disk_state) return {kReserveFailed, disk_state.error().text};
+    if (!disk_state->keys.empty())
+      return {kReserveFailed, name + " already has a registration (sg_persist --read-keys)"};
     // tgt is such a target. It also forgets a registration at each login, and cannot abort commands.
     const auto persists = disk.persists();
     if (!persists) return {kReserveFailed, persists.error().text};
@@ -103,14 +104,14 @@ ReserveAnswer run(const Arguments& given, const Order& order) {
   const auto keys = keyring_of(given);
   if (!keys) return {kReserveFailed, keys.error()};
   // A monitor must end in time even if the search does not.
-  const Duration patience = given.register_paths ? kMonitorSearchPatience : kSearchPatience;
+  const Duration wait_limit = given.register_paths ? kMonitorSearchTimeout : kSearchTimeout;
   PoolReservations reservations(
       {.open =
            [&given](const std::string& name) {
              return std::make_unique<ScsiDisk>(name, std::chrono::milliseconds(given.command_timeout_ms),
                                                given.run_dir);
            },
-       .find = [patience](const std::vector<std::string>& storage) { return find_pool_disks(storage, patience); }},
+       .find = [wait_limit](const std::vector<std::string>& storage) { return find_pool_disks(storage, wait_limit); }},
       subject_of(given), given.run_dir, *keys,
       {static_cast<std::size_t>(given.max_missing), !given.no_preempt, given.register_paths});
   return order(reservations, given.title);
@@ -178,6 +179,6 @@ int main(int argc, char** argv) {
       .required();
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : kReserveUsage;
   const ReserveAnswer answer = chosen ? run(given, chosen) : probe(given);
-  if (!answer.words.empty()) std::fprintf(stderr, "%s\n", answer.words.c_str());
+  if (!answer.message.empty()) std::fprintf(stderr, "%s\n", answer.message.c_str());
   return answer.code;
 }

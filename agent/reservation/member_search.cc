@@ -24,28 +24,28 @@ constexpr int kBlkidFoundNothing = 2;
 
 using Answer = std::expected<std::string, std::string>;
 
-Answer ask(std::vector<std::string> words, Duration patience) {
-  const std::string program = words.front();
-  words.insert(words.begin(),
-               {"/usr/bin/env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"});
-  auto ran = cli::run_program(words, cli::Output::words, patience);
+Answer ask(std::vector<std::string> message, Duration wait_limit) {
+  const std::string program = message.front();
+  message.insert(message.begin(),
+                 {"/usr/bin/env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"});
+  auto ran = cli::run_program(message, cli::Output::words, wait_limit);
   if (!ran) return std::unexpected(ran.error());
   if (!ran->ended) return std::unexpected(program + " waits for a disk that does not answer");
   const int code = WIFEXITED(ran->status) ? WEXITSTATUS(ran->status) : -1;
-  if (code == 0 || (program == "blkid" && code == kBlkidFoundNothing)) return std::move(ran->said);
+  if (code == 0 || (program == "blkid" && code == kBlkidFoundNothing)) return std::move(ran->output_text);
   return std::unexpected(program + " failed or is not installed");
 }
 
 // Only what could be reserved is read, so that a client's data on an exported volume is not taken for a member.
-std::expected<std::vector<Signature>, std::string> scan(Duration patience) {
-  std::vector<std::string> words{"blkid", "--cache-file", "/dev/null", "--output", "export"};
-  const std::size_t options = words.size();
+std::expected<std::vector<Signature>, std::string> scan(Duration wait_limit) {
+  std::vector<std::string> message{"blkid", "--cache-file", "/dev/null", "--output", "export"};
+  const std::size_t options = message.size();
   for (const BlockDevice& device : BlockDevice::all()) {
     const BlockDevice disk = partitioned_disk(device).value_or(device);
-    if (is_scsi_disk(disk) && !multipath_map_of(disk)) words.push_back(device.display_name());
+    if (is_scsi_disk(disk) && !multipath_map_of(disk)) message.push_back(device.display_name());
   }
-  if (words.size() == options) return {};
-  const Answer output = ask(words, patience);
+  if (message.size() == options) return {};
+  const Answer output = ask(message, wait_limit);
   if (!output) return std::unexpected(output.error());
   return signatures_in(*output);
 }
@@ -74,7 +74,7 @@ struct LabelledPool {
 };
 
 // One label describes all disks of its top-level vdev.
-LabelledPool read_labels(const std::string& pool, const std::vector<Signature>& disks, Duration patience) {
+LabelledPool read_labels(const std::string& pool, const std::vector<Signature>& disks, Duration wait_limit) {
   LabelledPool found;
   std::set<std::string> present;
   std::set<std::string> wanted;
@@ -83,7 +83,7 @@ LabelledPool read_labels(const std::string& pool, const std::vector<Signature>& 
   for (const Signature& disk : disks) {
     const bool described = wanted.contains(disk.member_uuid);
     std::optional<ZfsLabel> label;
-    if (!described) label = zfs_label_in(ask({"zdb", "-l", disk.device}, patience).value_or(""));
+    if (!described) label = zfs_label_in(ask({"zdb", "-l", disk.device}, wait_limit).value_or(""));
     if (label && label->detached) continue;
     add_device(disk.device, found.members);
     present.insert(disk.member_uuid);
@@ -103,14 +103,14 @@ LabelledPool read_labels(const std::string& pool, const std::vector<Signature>& 
   return found;
 }
 
-LabelledPool find_by_labels(const std::string& pool, const std::vector<Signature>& signatures, Duration patience) {
+LabelledPool find_by_labels(const std::string& pool, const std::vector<Signature>& signatures, Duration wait_limit) {
   std::map<std::string, std::vector<Signature>> by_guid;
   for (const Signature& signature : signatures) {
     if (signature.type == "zfs_member" && signature.label == pool) by_guid[signature.uuid].push_back(signature);
   }
   std::vector<LabelledPool> pools;
   for (const auto& [guid, disks] : by_guid) {
-    LabelledPool each = read_labels(pool, disks, patience);
+    LabelledPool each = read_labels(pool, disks, wait_limit);
     if (!each.destroyed && !each.members.devices.empty()) pools.push_back(std::move(each));
   }
   if (pools.size() == 1) return pools.front();
@@ -119,9 +119,10 @@ LabelledPool find_by_labels(const std::string& pool, const std::vector<Signature
 
 }  // namespace
 
-Members members_of_volume_group(const std::string& group, Duration patience) {
-  const Answer output = ask(
-      {"lvm", "pvs", "--readonly", "--foreign", "--noheadings", "--separator", "|", "-o", "vg_name,pv_name"}, patience);
+Members members_of_volume_group(const std::string& group, Duration wait_limit) {
+  const Answer output =
+      ask({"lvm", "pvs", "--readonly", "--foreign", "--noheadings", "--separator", "|", "-o", "vg_name,pv_name"},
+          wait_limit);
   if (!output) return {.gap = output.error()};
   Members members;
   const std::vector<std::string> volumes = physical_volumes_in(*output, group);
@@ -131,30 +132,30 @@ Members members_of_volume_group(const std::string& group, Duration patience) {
   return members;
 }
 
-Members members_of_zfs_pool(const std::string& pool, Duration patience) {
+Members members_of_zfs_pool(const std::string& pool, Duration wait_limit) {
   if (::access(("/proc/spl/kstat/zfs/" + pool).c_str(), F_OK) == 0) {
-    const Answer output = ask({"zpool", "list", "-H", "-P", "-v", "-o", "name", "--", pool}, patience);
+    const Answer output = ask({"zpool", "list", "-H", "-P", "-v", "-o", "name", "--", pool}, wait_limit);
     if (!output) return {.gap = output.error()};
     Members members;
     for (const std::string& path : vdev_paths_in(*output)) add_device(path, members);
     return members;
   }
-  auto signatures = scan(patience);
+  auto signatures = scan(wait_limit);
   if (!signatures) return {.gap = signatures.error()};
-  LabelledPool found = find_by_labels(pool, *signatures, patience);
+  LabelledPool found = find_by_labels(pool, *signatures, wait_limit);
   if ((found.members.gap.empty() && !found.lacks_vdev) || !read_new_partitions(*signatures)) return found.members;
-  signatures = scan(patience);
-  return signatures ? find_by_labels(pool, *signatures, patience).members : Members{.gap = signatures.error()};
+  signatures = scan(wait_limit);
+  return signatures ? find_by_labels(pool, *signatures, wait_limit).members : Members{.gap = signatures.error()};
 }
 
-Members members_of_array(const std::string& array, const std::string& configuration, Duration patience) {
+Members members_of_array(const std::string& array, const std::string& configuration, Duration wait_limit) {
   if (const auto device = BlockDevice::at(array)) {
     const std::string state = device->attribute("md/array_state");
     if (state != "inactive" && state != "clear") return {.devices = device->members()};
   }
   const std::string uuid = array_uuid_in(read_file(configuration, kLargestMdadmConfBytes).value_or(""), array);
   if (uuid.empty()) return {.gap = configuration + " has no ARRAY line with a UUID for " + array};
-  const auto signatures = scan(patience);
+  const auto signatures = scan(wait_limit);
   if (!signatures) return {.gap = signatures.error()};
   Members members;
   std::vector<std::string> examine{"mdadm", "--examine"};
@@ -163,7 +164,7 @@ Members members_of_array(const std::string& array, const std::string& configurat
     add_device(signature.device, members);
     examine.push_back(signature.device);
   }
-  if (members.devices.empty() || !lists_all_members(ask(examine, patience).value_or("")))
+  if (members.devices.empty() || !lists_all_members(ask(examine, wait_limit).value_or("")))
     members.gap = "a disk of " + array + " is missing on this node, or is not a SCSI disk";
   return members;
 }

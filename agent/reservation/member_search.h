@@ -15,10 +15,10 @@ struct Members {
   std::string gap{};  // why the partner may write to a member that is not listed; empty if it cannot
 };
 
-// `patience` applies to each program.
-Members members_of_volume_group(const std::string& group, Duration patience);
-Members members_of_zfs_pool(const std::string& pool, Duration patience);
+// `wait_limit` applies to each program.
+Members members_of_volume_group(const std::string& group, Duration wait_limit);
+Members members_of_zfs_pool(const std::string& pool, Duration wait_limit);
 // `configuration` is the mdadm.conf that has the array's UUID.
-Members members_of_array(const std::string& array, const std::string& configuration, Duration patience);
+Members members_of_array(const std::string& array, const std::string& configuration, Duration wait_limit);
 
 }  // namespace hapair::agent

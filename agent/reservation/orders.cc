@@ -26,13 +26,14 @@ Survey survey(Disks& disks, const Keyring& keys, const ReserveRules& rules) {
   Survey found;
   const auto answers = on_each(disks, [](ReservableDisk& disk) { return disk.read(); });
   for (std::size_t i = 0; i < disks.size(); ++i) {
-    const auto& said = answers[i];
-    std::string why = said ? refusal(disks[i]->name(), *said, keys) : said.error().text;
-    if (said && why.empty() && !rules.preempt) {
-      why = used_by_partner(disks[i]->name(), *said, keys);
+    const auto& disk_state = answers[i];
+    std::string why = disk_state ? refusal(disks[i]->name(), *disk_state, keys) : disk_state.error().text;
+    if (disk_state && why.empty() && !rules.preempt) {
+      why = used_by_partner(disks[i]->name(), *disk_state, keys);
       found.refused |= rules.follows && !why.empty();
     } else {
-      found.refused |= said ? !why.empty() : said.error().kind == DiskProblem::Kind::wrong && !rules.follows;
+      found.refused |=
+          disk_state ? !why.empty() : disk_state.error().kind == DiskProblem::Kind::wrong && !rules.follows;
     }
     if (!why.empty()) found.missing.insert(disks[i].get());
     append(found.why, why);
@@ -61,10 +62,11 @@ ReserveAnswer take_all(Disks& disks, const Keyring& keys, const ReserveRules& ru
 std::string lost_of(Disks& held, const Keyring& keys, const ReserveRules& rules) {
   std::string lost;
   std::size_t missing = 0;
-  for (const Standing& standing : on_each(held, [&keys](ReservableDisk& disk) { return look(disk, keys); })) {
-    if (standing.state == Standing::State::held) continue;
-    append(lost, standing.words);
-    missing += rules.follows && standing.preempted ? held.size() : 1;
+  for (const DiskStatus& disk_status :
+       on_each(held, [&keys](ReservableDisk& disk) { return inspect_disk(disk, keys); })) {
+    if (disk_status.state == DiskStatus::State::held) continue;
+    append(lost, disk_status.message);
+    missing += rules.follows && disk_status.preempted ? held.size() : 1;
   }
   return missing > rules.max_missing ? lost : "";
 }
@@ -75,7 +77,7 @@ ReserveAnswer start_reservation(Disks& disks, const Keyring& keys, const Reserve
   const Survey found = survey(disks, keys, rules);
   if (found.refused) return {kReserveFailed, found.why};
   ReserveAnswer answer = take_all(disks, keys, rules, found);
-  for (const auto& disk : disks) append(answer.words, end_pause(*disk, keys));
+  for (const auto& disk : disks) append(answer.message, end_pause(*disk, keys));
   return answer;
 }
 
@@ -84,9 +86,9 @@ StopAnswer stop_reservation(Disks& disks, const Keyring& keys, const ReserveRule
   std::size_t missing = 0;
   for (const GivenUp& given : on_each(disks, [&keys](ReservableDisk& disk) { return give_up(disk, keys); })) {
     if (!given.was_held) ++missing;
-    append(stopped.answer.words, given.words);
+    append(stopped.answer.message, given.message);
   }
-  for (const auto& disk : disks) append(stopped.answer.words, end_pause(*disk, keys));
+  for (const auto& disk : disks) append(stopped.answer.message, end_pause(*disk, keys));
   stopped.all_were_held = missing <= rules.max_missing;
   return stopped;
 }
@@ -95,25 +97,25 @@ ReserveAnswer monitor_reservation(Disks& disks, const Keyring& keys, const Reser
   const auto monitor_one = [&](ReservableDisk& disk) {
     std::string trouble = end_pause(disk, keys);
     if (rules.register_paths) append(trouble, register_returned_paths(disk, keys));
-    Standing standing = look(disk, keys);
-    append(standing.words, trouble);
-    return standing;
+    DiskStatus disk_status = inspect_disk(disk, keys);
+    append(disk_status.message, trouble);
+    return disk_status;
   };
-  std::string words;
+  std::string message;
   std::string lost;
-  std::map<Standing::State, std::size_t> counts;
+  std::map<DiskStatus::State, std::size_t> counts;
   bool preempted = false;
-  for (const Standing& standing : on_each(disks, monitor_one)) {
-    append(standing.state == Standing::State::held ? words : lost, standing.words);
-    ++counts[standing.state];
-    preempted |= rules.follows && standing.preempted;
+  for (const DiskStatus& disk_status : on_each(disks, monitor_one)) {
+    append(disk_status.state == DiskStatus::State::held ? message : lost, disk_status.message);
+    ++counts[disk_status.state];
+    preempted |= rules.follows && disk_status.preempted;
   }
-  if (!preempted && counts[Standing::State::held] + rules.max_missing >= disks.size()) {
-    append(words, lost);
-    return {words.empty() ? kReserveDone : kReserveDegraded, words};
+  if (!preempted && counts[DiskStatus::State::held] + rules.max_missing >= disks.size()) {
+    append(message, lost);
+    return {message.empty() ? kReserveDone : kReserveDegraded, message};
   }
-  const std::size_t unclear = std::min(counts[Standing::State::unclear], rules.max_missing);
-  return {counts[Standing::State::not_held] + unclear == disks.size() ? kReserveNotHeld : kReserveFailed, lost};
+  const std::size_t unclear = std::min(counts[DiskStatus::State::unclear], rules.max_missing);
+  return {counts[DiskStatus::State::not_held] + unclear == disks.size() ? kReserveNotHeld : kReserveFailed, lost};
 }
 
 ReserveAnswer check_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules) {
@@ -138,7 +140,7 @@ ReserveAnswer fence_by_reservation(Disks& held, Disks& others, const Keyring& ke
   const Survey found = survey(others, keys, {});
   if (found.refused) return {kReserveFailed, found.why};
   ReserveAnswer taken = take_all(others, keys, {}, found);
-  if (taken.code != kReserveDone) return {kReserveUnclear, taken.words};
+  if (taken.code != kReserveDone) return {kReserveUnclear, taken.message};
   if (const std::string lost = lost_of(held, keys, rules); !lost.empty()) {
     return {kReserveUnclear, partner + " preempted this node at the same moment: " + lost +
                                  ". Widen the gap between the two nodes' delay_ms, or remove both"};
@@ -148,16 +150,16 @@ ReserveAnswer fence_by_reservation(Disks& held, Disks& others, const Keyring& ke
 
 ReserveAnswer status_of_fence(Disks& held, Disks& others, const Keyring& keys, const ReserveRules& rules) {
   if (const std::string lost = lost_of(held, keys, rules); !lost.empty() || others.empty()) return {kReserveDone, lost};
-  std::string words;
+  std::string message;
   const auto looks = on_each(others, [&keys](ReservableDisk& disk) -> std::string {
-    const auto said = disk.read();
-    if (!said) return said.error().text;
-    const TakingStep step = next_step(disk.name(), *said, keys);
+    const auto disk_state = disk.read();
+    if (!disk_state) return disk_state.error().text;
+    const TakingStep step = next_step(disk.name(), *disk_state, keys);
     if (step.kind == TakingStep::Kind::done) return "";
     return step.why.empty() ? disk.name() + ": is not held by this node alone" : step.why;
   });
-  for (const std::string& one : looks) append(words, one);
-  return {words.empty() ? kFenceStatusOff : kReserveDone, words};
+  for (const std::string& one : looks) append(message, one);
+  return {message.empty() ? kFenceStatusOff : kReserveDone, message};
 }
 
 }  // namespace hapair::agent

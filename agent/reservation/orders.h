@@ -22,7 +22,7 @@ inline constexpr int kReserveUsage = 64;
 
 struct ReserveAnswer {
   int code = kReserveFailed;
-  std::string words;  // one line; may be empty on success
+  std::string message;  // one line; may be empty on success
 };
 
 struct ReserveRules {

@@ -85,16 +85,16 @@ class DiskCollector {
 }  // namespace
 
 // A device that does not exist is a volume or array that the pool has yet to start, or else the pool cannot start here.
-PoolDisks find_pool_disks(const std::vector<std::string>& storage, Duration patience) {
+PoolDisks find_pool_disks(const std::vector<std::string>& storage, Duration wait_limit) {
   DiskCollector collector(storage);
   for (const std::string& item : storage) {
     const std::string name = item.substr(item.find(':') + 1);
     if (item.starts_with("lvm:")) {
-      collector.add(members_of_volume_group(name, patience));
+      collector.add(members_of_volume_group(name, wait_limit));
     } else if (item.starts_with("zfs:")) {
-      collector.add(members_of_zfs_pool(name, patience));
+      collector.add(members_of_zfs_pool(name, wait_limit));
     } else if (item.starts_with("md:")) {
-      collector.add(members_of_array(name.substr(0, name.find(' ')), name.substr(name.find(' ') + 1), patience));
+      collector.add(members_of_array(name.substr(0, name.find(' ')), name.substr(name.find(' ') + 1), wait_limit));
     } else if (const auto device = BlockDevice::at(name)) {
       collector.add(*device);
     }

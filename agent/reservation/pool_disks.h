@@ -14,7 +14,7 @@ struct PoolDisks {
 };
 
 // `storage` is ResourceConfig::storage. A disk is listed only if all of it belongs to the pool.
-PoolDisks find_pool_disks(const std::vector<std::string>& storage, Duration patience);
+PoolDisks find_pool_disks(const std::vector<std::string>& storage, Duration wait_limit);
 bool same_device(const std::string& one, const std::string& other);
 
 }  // namespace hapair::agent

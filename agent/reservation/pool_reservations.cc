@@ -63,17 +63,17 @@ ReserveAnswer PoolReservations::start(const std::string& title) {
   if (const auto written = held_.write(title, found.disks); !written) return {kReserveFailed, written.error()};
   Disks disks = open(found.disks);
   const ReserveAnswer answer = start_reservation(disks, keys_, rules_for(found.disks));
-  return {answer.code, both_sentences(answer.words, found.gap)};
+  return {answer.code, both_sentences(answer.message, found.gap)};
 }
 
 ReserveAnswer PoolReservations::stop(const std::string& title) {
   const Names names = own_disks(title);
   Disks disks = open(names);
   if (!rules_.preempt && !subject_.followed.empty()) {
-    std::string words;
-    for (const auto& disk : disks) words = both_sentences(words, end_pause(*disk, keys_));
+    std::string message;
+    for (const auto& disk : disks) message = both_sentences(message, end_pause(*disk, keys_));
     held_.remove(title);
-    return {kReserveDone, words};
+    return {kReserveDone, message};
   }
   const StopAnswer stopped = stop_reservation(disks, keys_, rules_for(names));
   if (stopped.all_were_held) held_.remove(title);
@@ -81,20 +81,20 @@ ReserveAnswer PoolReservations::stop(const std::string& title) {
 }
 
 ReserveAnswer PoolReservations::monitor(const std::string& title) {
-  const auto look = [&]() -> ReserveAnswer {
+  const auto inspect_disk = [&]() -> ReserveAnswer {
     const Names names = own_disks(title);
     if (names.empty()) return {kReserveNotHeld, ""};
     Disks disks = open(names);
     return monitor_reservation(disks, keys_, rules_for(names));
   };
-  ReserveAnswer answer = look();
+  ReserveAnswer answer = inspect_disk();
   const bool holds = answer.code == kReserveDone || answer.code == kReserveDegraded;
   if (!holds || subject_.followed.empty() || !rules_.register_paths || held_.age_of(title) < kSearchInterval)
     return answer;
   const std::string trouble = follow_changes(title, own_disks(title));
-  answer = look();
+  answer = inspect_disk();
   if (answer.code == kReserveDone && !trouble.empty()) answer.code = kReserveDegraded;
-  return {answer.code, both_sentences(answer.words, trouble)};
+  return {answer.code, both_sentences(answer.message, trouble)};
 }
 
 // New disks come last in the record, because signs of life go to the first ones, which the partner already knows.
@@ -106,7 +106,7 @@ std::string PoolReservations::follow_changes(const std::string& title, Names hel
   Disks disks = open(found.disks);
   std::string trouble = found.gap;
   const auto results = on_each(disks, [this](ReservableDisk& disk) -> std::expected<std::string, std::string> {
-    if (look(disk, keys_).state == Standing::State::held) return {};
+    if (inspect_disk(disk, keys_).state == DiskStatus::State::held) return {};
     return take(disk, keys_, /*preempt=*/false);
   });
   for (const auto& result : results) trouble = both_sentences(trouble, result ? "" : result.error());
@@ -132,9 +132,10 @@ ReserveAnswer PoolReservations::check() {
     const PoolDisks found = hardware_.find(storage);
     Disks disks = open(found.disks);
     const ReserveAnswer own = check_reservation(disks, keys_, rules_for(found.disks));
-    const std::string words = both_sentences(own.words, found.gap);
+    const std::string message = both_sentences(own.message, found.gap);
     if (found.disks.empty() || own.code != kReserveDone) answer.code = kReserveFailed;
-    if (!words.empty()) answer.words = both_sentences(answer.words, std::string(title).append(": ").append(words));
+    if (!message.empty())
+      answer.message = both_sentences(answer.message, std::string(title).append(": ").append(message));
   }
   return answer;
 }
@@ -193,7 +194,7 @@ ReserveAnswer PoolReservations::listen() {
   if (!found || (found->others.empty() && !found->gap.empty())) return {kReserveFailed, ""};
   Disks others = open(found->others);
   const ReserveAnswer answer = read_signs(others, keys_);
-  return {answer.code == kReserveDone && !found->gap.empty() ? kReserveDegraded : answer.code, answer.words};
+  return {answer.code == kReserveDone && !found->gap.empty() ? kReserveDegraded : answer.code, answer.message};
 }
 
 }  // namespace hapair::agent

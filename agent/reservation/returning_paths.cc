@@ -9,8 +9,9 @@ namespace hapair::agent {
 
 std::string register_returned_paths(ReservableDisk& disk, const Keyring& keys) {
   if (disk.paths() < 2 || disk.paused()) return {};
-  const auto said = disk.read();
-  if (!said || !said->reservation || said->reservation->holder != keys.own() || said->count(keys.own()) == disk.paths())
+  const auto disk_state = disk.read();
+  if (!disk_state || !disk_state->reservation || disk_state->reservation->holder != keys.own() ||
+      disk_state->count(keys.own()) == disk.paths())
     return {};
   std::vector<std::size_t> returned;
   for (std::size_t path = 0; path < disk.paths(); ++path) {
@@ -28,11 +29,12 @@ std::string register_returned_paths(ReservableDisk& disk, const Keyring& keys) {
 std::string end_pause(ReservableDisk& disk, const Keyring& keys) {
   if (!disk.paused()) return {};
   const auto is_safe = [&] {
-    const auto said = disk.read();
-    return said && (said->count(keys.own()) == 0 || (said->reservation && said->reservation->holder == keys.own()));
+    const auto disk_state = disk.read();
+    return disk_state && (disk_state->count(keys.own()) == 0 ||
+                          (disk_state->reservation && disk_state->reservation->holder == keys.own()));
   };
   if (!is_safe()) {
-    if (look(disk, keys).state == Standing::State::shared) give_up(disk, keys);
+    if (inspect_disk(disk, keys).state == DiskStatus::State::shared) give_up(disk, keys);
     if (!is_safe()) return disk.name() + ": its I/O stays paused until this node knows that it was not preempted";
   }
   const auto resumed = disk.set_paused(false);

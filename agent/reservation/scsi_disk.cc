@@ -46,7 +46,7 @@ bool means_dead(const Sense& sense) {
   return sense.key == kSenseNotReady || sense.key == 3 || sense.key == 4 || (sense.key == 5 && sense.code == 0x25);
 }
 
-std::string host_words(const sg_io_hdr& header) {
+std::string host_status_text(const sg_io_hdr& header) {
   std::array<char, 64> text{};
   std::snprintf(text.data(), text.size(), "%s (host status 0x%02x)",
                 header.host_status == kHostTimedOut ? "timed out" : "cannot be reached", header.host_status);
@@ -153,7 +153,7 @@ std::expected<std::size_t, DiskProblem> ScsiDisk::transfer(const Path& path, con
     }
     if (header.status != kStatusGood)
       return problem(Kind::wrong, "returned SCSI status " + std::to_string(header.status));
-    if (header.host_status != 0) return problem(Kind::silent, host_words(header));
+    if (header.host_status != 0) return problem(Kind::silent, host_status_text(header));
     return what.data.size() - std::min<std::size_t>(what.data.size(), static_cast<unsigned>(std::max(header.resid, 0)));
   }
   return problem(Kind::silent, last + ", " + std::to_string(kTries) + " times");
@@ -169,27 +169,27 @@ std::expected<DiskReservations, DiskProblem> ScsiDisk::read_over(const Path& pat
   const auto wrong = [&](const std::string& text) {
     return std::unexpected(DiskProblem{Kind::wrong, path.title + ": " + text});
   };
-  DiskReservations said;
+  DiskReservations disk_state;
   const auto key_bytes = ask(ReserveInAction::read_keys);
   if (!key_bytes) return std::unexpected(key_bytes.error());
   auto keys = parse_keys(*key_bytes);
   if (!keys) return wrong(keys.error());
-  said.keys = std::move(*keys);
-  said.generation = parse_generation(*key_bytes);
+  disk_state.keys = std::move(*keys);
+  disk_state.generation = parse_generation(*key_bytes);
   const auto reservation_bytes = ask(ReserveInAction::read_reservation);
   if (!reservation_bytes) return std::unexpected(reservation_bytes.error());
   const auto reservation = parse_reservation(*reservation_bytes);
   if (!reservation) return wrong(reservation.error());
-  said.reservation = *reservation;
-  return said;
+  disk_state.reservation = *reservation;
+  return disk_state;
 }
 
 std::expected<DiskReservations, DiskProblem> ScsiDisk::read() {
   std::optional<DiskProblem> first;
   for (const Path& path : paths_) {
-    auto said = read_over(path);
-    if (said) return said;
-    if (!first) first = said.error();
+    auto disk_state = read_over(path);
+    if (disk_state) return disk_state;
+    if (!first) first = disk_state.error();
   }
   return std::unexpected(*first);
 }

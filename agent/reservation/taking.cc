@@ -16,9 +16,9 @@ void append(std::string& text, const std::string& sentence) {
   append_item(text, sentence, "; ");
 }
 
-bool held_by(const DiskReservations& said, ReservationKey key) {
-  return said.reservation && said.reservation->holder == key &&
-         said.reservation->type == kWriteExclusiveRegistrantsOnly;
+bool held_by(const DiskReservations& disk_state, ReservationKey key) {
+  return disk_state.reservation && disk_state.reservation->holder == key &&
+         disk_state.reservation->type == kWriteExclusiveRegistrantsOnly;
 }
 
 struct Registered {
@@ -39,21 +39,21 @@ Registered register_paths(ReservableDisk& disk, const Keyring& keys) {
   return registered;
 }
 
-std::string holder_words(const DiskReservations& said, const Keyring& keys) {
-  return said.reservation ? "reserved under " + keys.title_of(said.reservation->holder) : "not reserved";
+std::string holder_text(const DiskReservations& disk_state, const Keyring& keys) {
+  return disk_state.reservation ? "reserved under " + keys.title_of(disk_state.reservation->holder) : "not reserved";
 }
 
 }  // namespace
 
-std::string refusal(const std::string& disk, const DiskReservations& said, const Keyring& keys) {
+std::string refusal(const std::string& disk, const DiskReservations& disk_state, const Keyring& keys) {
   const auto foreign = [&keys](ReservationKey key) { return keys.owner_of(key) == KeyOwner::foreign; };
   std::string found;
-  if (const auto key = std::ranges::find_if(said.keys, foreign); key != said.keys.end()) {
+  if (const auto key = std::ranges::find_if(disk_state.keys, foreign); key != disk_state.keys.end()) {
     found = "is registered under " + keys.title_of(*key);
-  } else if (said.reservation && said.reservation->type != kWriteExclusiveRegistrantsOnly) {
-    found = "has a reservation of type " + std::to_string(said.reservation->type) + ", which hapair does not use";
-  } else if (said.reservation && foreign(said.reservation->holder)) {
-    found = "is reserved under " + keys.title_of(said.reservation->holder);
+  } else if (disk_state.reservation && disk_state.reservation->type != kWriteExclusiveRegistrantsOnly) {
+    found = "has a reservation of type " + std::to_string(disk_state.reservation->type) + ", which hapair does not use";
+  } else if (disk_state.reservation && foreign(disk_state.reservation->holder)) {
+    found = "is reserved under " + keys.title_of(disk_state.reservation->holder);
   }
   if (found.empty()) return "";
   return disk + ": " + found +
@@ -61,25 +61,25 @@ std::string refusal(const std::string& disk, const DiskReservations& said, const
          "--register-ignore --param-sark=1 " + disk + "; sg_persist --out --clear --param-rk=1 " + disk;
 }
 
-TakingStep next_step(const std::string& disk, const DiskReservations& said, const Keyring& keys) {
+TakingStep next_step(const std::string& disk, const DiskReservations& disk_state, const Keyring& keys) {
   using Kind = TakingStep::Kind;
-  if (std::string why = refusal(disk, said, keys); !why.empty()) return {Kind::refused, {}, std::move(why)};
-  if (said.count(keys.own()) == 0) {
+  if (std::string why = refusal(disk, disk_state, keys); !why.empty()) return {Kind::refused, {}, std::move(why)};
+  if (disk_state.count(keys.own()) == 0) {
     return {Kind::refused,
             {},
-            disk + ": this node was preempted while reserving the disk; it is " + holder_words(said, keys)};
+            disk + ": this node was preempted while reserving the disk; it is " + holder_text(disk_state, keys)};
   }
-  if (!said.reservation) return {Kind::reserve, {}, {}};
-  if (said.reservation->holder != keys.own()) return {Kind::preempt, said.reservation->holder, {}};
-  const auto other = std::ranges::find_if(said.keys, [&keys](ReservationKey key) { return key != keys.own(); });
-  if (other != said.keys.end()) return {Kind::preempt, *other, {}};
+  if (!disk_state.reservation) return {Kind::reserve, {}, {}};
+  if (disk_state.reservation->holder != keys.own()) return {Kind::preempt, disk_state.reservation->holder, {}};
+  const auto other = std::ranges::find_if(disk_state.keys, [&keys](ReservationKey key) { return key != keys.own(); });
+  if (other != disk_state.keys.end()) return {Kind::preempt, *other, {}};
   return {Kind::done, {}, {}};
 }
 
-std::string used_by_partner(const std::string& disk, const DiskReservations& said, const Keyring& keys) {
+std::string used_by_partner(const std::string& disk, const DiskReservations& disk_state, const Keyring& keys) {
   const auto key = std::ranges::find_if(
-      said.keys, [&keys](ReservationKey each) { return keys.owner_of(each) == KeyOwner::partner; });
-  if (key == said.keys.end()) return "";
+      disk_state.keys, [&keys](ReservationKey each) { return keys.owner_of(each) == KeyOwner::partner; });
+  if (key == disk_state.keys.end()) return "";
   return disk + ": is registered under " + keys.title_of(*key) + ", so this node may have been preempted";
 }
 
@@ -94,13 +94,13 @@ std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring
     return std::unexpected(disk.name() + ": registration failed on every path: " + registered.missing);
   std::string last;
   for (int round = 0; round < kRounds; ++round) {
-    const auto said = disk.read();
-    if (!said) return std::unexpected(said.error().text);
-    if (std::string why = used_by_partner(disk.name(), *said, keys); !preempt && !why.empty()) {
+    const auto disk_state = disk.read();
+    if (!disk_state) return std::unexpected(disk_state.error().text);
+    if (std::string why = used_by_partner(disk.name(), *disk_state, keys); !preempt && !why.empty()) {
       give_up(disk, keys);
       return std::unexpected(std::move(why));
     }
-    const TakingStep step = next_step(disk.name(), *said, keys);
+    const TakingStep step = next_step(disk.name(), *disk_state, keys);
     ReserveOut command{ReserveOutAction::reserve, keys.own(), {}};
     switch (step.kind) {
       case TakingStep::Kind::done:
@@ -124,33 +124,34 @@ std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring
                          (last.empty() ? "" : ". Last: " + last));
 }
 
-Standing look(ReservableDisk& disk, const Keyring& keys) {
-  using State = Standing::State;
-  const auto said = disk.read();
-  if (!said) {
-    const bool absent = said.error().kind == DiskProblem::Kind::absent;
-    return {absent ? State::not_held : State::unclear, said.error().text};
+DiskStatus inspect_disk(ReservableDisk& disk, const Keyring& keys) {
+  using State = DiskStatus::State;
+  const auto disk_state = disk.read();
+  if (!disk_state) {
+    const bool absent = disk_state.error().kind == DiskProblem::Kind::absent;
+    return {absent ? State::not_held : State::unclear, disk_state.error().text};
   }
-  const std::size_t registered = said->count(keys.own());
-  const bool preempted = said->reservation && keys.owner_of(said->reservation->holder) == KeyOwner::partner;
+  const std::size_t registered = disk_state->count(keys.own());
+  const bool preempted = disk_state->reservation && keys.owner_of(disk_state->reservation->holder) == KeyOwner::partner;
   if (registered == 0) {
-    return {State::not_held, disk.name() + ": this node is not registered; the disk is " + holder_words(*said, keys),
+    return {State::not_held,
+            disk.name() + ": this node is not registered; the disk is " + holder_text(*disk_state, keys), preempted};
+  }
+  if (!held_by(*disk_state, keys.own())) {
+    return {State::shared, disk.name() + ": this node is registered, but the disk is " + holder_text(*disk_state, keys),
             preempted};
   }
-  if (!held_by(*said, keys.own())) {
-    return {State::shared, disk.name() + ": this node is registered, but the disk is " + holder_words(*said, keys),
-            preempted};
-  }
-  Standing standing{State::held, ""};
-  const auto other = std::ranges::find_if(said->keys, [&keys](ReservationKey key) { return key != keys.own(); });
-  if (other != said->keys.end()) {
-    append(standing.words, disk.name() + ": " + keys.title_of(*other) + " is also registered and can write");
+  DiskStatus disk_status{State::held, ""};
+  const auto other = std::ranges::find_if(disk_state->keys, [&keys](ReservationKey key) { return key != keys.own(); });
+  if (other != disk_state->keys.end()) {
+    append(disk_status.message, disk.name() + ": " + keys.title_of(*other) + " is also registered and can write");
   }
   if (registered < disk.paths()) {
-    append(standing.words, disk.name() + ": registered on " + std::to_string(registered) + " of " +
-                               std::to_string(disk.paths()) + " paths; the others are registered when they return");
+    append(disk_status.message, disk.name() + ": registered on " + std::to_string(registered) + " of " +
+                                    std::to_string(disk.paths()) +
+                                    " paths; the others are registered when they return");
   }
-  return standing;
+  return disk_status;
 }
 
 GivenUp give_up(ReservableDisk& disk, const Keyring& keys) {
@@ -162,14 +163,14 @@ GivenUp give_up(ReservableDisk& disk, const Keyring& keys) {
     const auto tell = [&](const ReserveOut& command) {
       const auto sent = disk.send(path, command);
       // A conflict means that this path is not registered, so there is nothing to release.
-      if (!sent && sent.error().kind != DiskProblem::Kind::conflict) append(given.words, sent.error().text);
+      if (!sent && sent.error().kind != DiskProblem::Kind::conflict) append(given.message, sent.error().text);
       return sent || sent.error().kind == DiskProblem::Kind::conflict;
     };
     if (tell({ReserveOutAction::release, keys.own(), {}})) tell({ReserveOutAction::change_key, keys.own(), {}});
   }
   const auto after = disk.read();
   if (!after || after->count(keys.own()) != 0) {
-    append(given.words, disk.name() + ": may still be registered under this node's key; the partner will preempt it");
+    append(given.message, disk.name() + ": may still be registered under this node's key; the partner will preempt it");
   }
   return given;
 }

@@ -25,32 +25,32 @@ struct TakingStep {
   std::string why;
 };
 // For a node that is registered already.
-TakingStep next_step(const std::string& disk, const DiskReservations& said, const Keyring& keys);
+TakingStep next_step(const std::string& disk, const DiskReservations& disk_state, const Keyring& keys);
 
 // Why this pair must not touch the disk; empty if it may.
-std::string refusal(const std::string& disk, const DiskReservations& said, const Keyring& keys);
+std::string refusal(const std::string& disk, const DiskReservations& disk_state, const Keyring& keys);
 
 // On success, returns a warning, such as a path that does not answer, or an empty string.
 std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring& keys, bool preempt = true);
 // Why the disk cannot be taken without preempting the partner; empty if it can.
-std::string used_by_partner(const std::string& disk, const DiskReservations& said, const Keyring& keys);
+std::string used_by_partner(const std::string& disk, const DiskReservations& disk_state, const Keyring& keys);
 
-struct Standing {
+struct DiskStatus {
   enum class State : std::uint8_t {
-    held,      // `words` describes any problem
+    held,      // `message` describes any problem
     not_held,  // not registered
     shared,    // registered, and not the holder
     unclear,   // the disk cannot be asked
   };
   State state = State::unclear;
-  std::string words;
+  std::string message;
   bool preempted = false;  // the partner has the reservation
 };
-Standing look(ReservableDisk& disk, const Keyring& keys);
+DiskStatus inspect_disk(ReservableDisk& disk, const Keyring& keys);
 
 struct GivenUp {
   bool was_held = false;  // until now
-  std::string words;      // set if the release could not be sent
+  std::string message;    // set if the release could not be sent
 };
 // Never fails. If a disk does not answer, the partner preempts what remains.
 GivenUp give_up(ReservableDisk& disk, const Keyring& keys);

@@ -96,15 +96,15 @@ std::string array_uuid_in(const std::string& configuration, std::string_view arr
   std::istringstream lines(configuration);
   bool in_array = false;
   for (std::string line; std::getline(lines, line);) {
-    std::istringstream words(line.substr(0, line.find('#')));
+    std::istringstream message(line.substr(0, line.find('#')));
     std::string word;
     // A line that begins with white space continues the one before it.
-    if (line.find_first_of(" \t") != 0 && words >> word) {
+    if (line.find_first_of(" \t") != 0 && message >> word) {
       std::string name;
-      words >> name;
+      message >> name;
       in_array = word == "ARRAY" && (name == array || "/dev/md/" + name == array);
     }
-    while (in_array && words >> word) {
+    while (in_array && message >> word) {
       if (word.starts_with("UUID=") || word.starts_with("uuid=")) return plain_uuid(word.substr(word.find('=')));
     }
   }

@@ -125,7 +125,7 @@ std::string words_of(const ProcessResult& result) {
   return line.empty() ? printable_line(last_line(result.out)) : line;
 }
 
-std::string with_words(const std::string& sentence, const ProcessResult& result) {
+std::string with_output(const std::string& sentence, const ProcessResult& result) {
   const std::string words = words_of(result);
   return words.empty() ? sentence : sentence + ": " + words;
 }
@@ -136,9 +136,9 @@ std::string ocf_sentence(const ResourceConfig& resource, ResourceAction action, 
     if (known.code != result.code) continue;
     sentence += std::string(known.name) + " (" + std::to_string(known.code);
     if (!known.meaning.empty()) sentence += ", " + std::string(known.meaning);
-    return with_words(sentence + ")", result);
+    return with_output(sentence + ")", result);
   }
-  return with_words(sentence + "exit code " + std::to_string(result.code) + ", which is not an OCF exit code", result);
+  return with_output(sentence + "exit code " + std::to_string(result.code) + ", which is not an OCF exit code", result);
 }
 
 ActionResult ocf_meaning(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result) {
@@ -180,10 +180,10 @@ ActionResult meaning_without_output(const ResourceConfig& resource, ResourceActi
       return out;
     case ProcessResult::End::timed_out:
       out.outcome = ActionOutcome::timed_out;
-      out.reason = with_words(resource.type + " " + std::string(text_of(action)) + ": " + result.reason, result);
+      out.reason = with_output(resource.type + " " + std::string(text_of(action)) + ": " + result.reason, result);
       return out;
     case ProcessResult::End::signalled:
-      out.reason = with_words(
+      out.reason = with_output(
           resource.type + " " + std::string(text_of(action)) + " was killed by " + signal_name(result.code), result);
       return out;
     case ProcessResult::End::exited:

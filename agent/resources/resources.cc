@@ -128,7 +128,7 @@ void Resources::on_result(ResourceId id, const ProcessResult& result) {
   const bool succeeded = meaning.outcome == ActionOutcome::succeeded;
   if (resource.kind == ResourceKind::systemd) {
     if (action.action == ResourceAction::monitor) check_stop_commands(resource, result, places_, meaning);
-    if (action.action != ResourceAction::monitor && succeeded) return look_at_unit(id, meaning);
+    if (action.action != ResourceAction::monitor && succeeded) return poll_unit(id, meaning);
   }
   const bool serves = succeeded && !action.hurried && (action.recurring || action.action == ResourceAction::start);
   if (auto check = serves ? nvmet_check_call(resource) : std::nullopt) {
@@ -142,7 +142,7 @@ void Resources::on_result(ResourceId id, const ProcessResult& result) {
           [this, id, meaning](const ProcessResult& check) { finish(id, after_io_check(meaning, check)); });
 }
 
-void Resources::look_at_unit(ResourceId id, const ActionResult& changed) {
+void Resources::poll_unit(ResourceId id, const ActionResult& changed) {
   const bool starts = running_.at(id).action == ResourceAction::start;
   const ResourceConfig& resource = config_of(id);
   // If this check times out, the action fails.
@@ -173,7 +173,7 @@ void Resources::finish(ResourceId id, ActionResult result) {
 void Resources::doubt(ResourceId id, ResourceAction action, ActionResult& result) {
   const auto groups = left_behind_.find(id);
   if (groups == left_behind_.end()) return;
-  std::erase_if(groups->second, [](int group) { return !group_lives(group); });
+  std::erase_if(groups->second, [](int group) { return !group_exists(group); });
   if (groups->second.empty()) {
     left_behind_.erase(groups);
     return;

@@ -68,7 +68,7 @@ class Resources {
   void launch(ResourceId id);
   void stop_unit(ResourceId id);
   void on_result(ResourceId id, const ProcessResult& result);
-  void look_at_unit(ResourceId id, const ActionResult& changed);
+  void poll_unit(ResourceId id, const ActionResult& changed);
   [[nodiscard]] std::string checked_directory(ResourceId id, const ProcessResult& monitor) const;
   void finish(ResourceId id, ActionResult result);
   void doubt(ResourceId id, ResourceAction action, ActionResult& result);

@@ -111,9 +111,9 @@ ActionResult unit_meaning(const ResourceConfig& unit, ResourceAction action, con
 }
 
 ActionResult after_start(const ResourceConfig& unit, ActionResult started, const ProcessResult& monitor) {
-  const ActionResult sight = meaning_of(unit, ResourceAction::monitor, monitor);
-  started.took += sight.took;
-  if (sight.outcome == ActionOutcome::succeeded) return started;
+  const ActionResult observed = meaning_of(unit, ResourceAction::monitor, monitor);
+  started.took += observed.took;
+  if (observed.outcome == ActionOutcome::succeeded) return started;
   const auto is = [&monitor](std::string_view name, std::string_view value) {
     return property_in(monitor.out, name) == value;
   };
@@ -124,24 +124,24 @@ ActionResult after_start(const ResourceConfig& unit, ActionResult started, const
                         unit.monitor_interval == Duration::zero();
   if (ran_once && !skipped) return started;
   started.outcome = ActionOutcome::failed;
-  started.reason = !sight.reason.empty() ? sight.reason
-                                         : "systemctl start " + unit.unit +
-                                               " succeeded, but the unit is not active: a condition skipped it, "
-                                               "or it ended at once (see: journalctl -u " +
-                                               unit.unit + ")";
+  started.reason = !observed.reason.empty() ? observed.reason
+                                            : "systemctl start " + unit.unit +
+                                                  " succeeded, but the unit is not active: a condition skipped it, "
+                                                  "or it ended at once (see: journalctl -u " +
+                                                  unit.unit + ")";
   return started;
 }
 
 ActionResult after_stop(const ResourceConfig& unit, ActionResult stopped, const ProcessResult& monitor) {
-  const ActionResult sight = meaning_of(unit, ResourceAction::monitor, monitor);
-  stopped.took += sight.took;
-  if (sight.outcome == ActionOutcome::not_running) return stopped;
+  const ActionResult observed = meaning_of(unit, ResourceAction::monitor, monitor);
+  stopped.took += observed.took;
+  if (observed.outcome == ActionOutcome::not_running) return stopped;
   stopped.outcome = ActionOutcome::failed;
-  stopped.reason = sight.outcome == ActionOutcome::succeeded
+  stopped.reason = observed.outcome == ActionOutcome::succeeded
                        ? "systemctl stop " + unit.unit +
                              " succeeded, but the unit is active again; disable the timer, socket or unit that starts "
                              "it, because only hapair may do so"
-                       : sight.reason;
+                       : observed.reason;
   return stopped;
 }
 

@@ -42,16 +42,16 @@ int Vetoes::on_soon(sd_event_source*, void* context) {
 }
 
 void Vetoes::finish(PoolIndex pool) {
-  std::vector<std::string> said = std::move(rounds_.at(pool).said);
+  std::vector<std::string> output_text = std::move(rounds_.at(pool).output_text);
   rounds_.erase(pool);
-  done_(pool, std::move(said));
+  done_(pool, std::move(output_text));
 }
 
 // A program that hangs in the kernel is not started again.
 bool Vetoes::hangs(const std::string& program) {
   const auto group = left_behind_.find(program);
   if (group == left_behind_.end()) return false;
-  if (group_lives(group->second)) return true;
+  if (group_exists(group->second)) return true;
   left_behind_.erase(group);
   return false;
 }
@@ -60,7 +60,7 @@ void Vetoes::run_next(PoolIndex pool) {
   Round& round = rounds_.at(pool);
   const auto& vetoes = (*pools_)[pool].vetoes;
   while (round.next < vetoes.size() && hangs(vetoes[round.next].program.front())) {
-    round.said.push_back(vetoes[round.next].name + " says: its previous call is still blocked in the kernel");
+    round.output_text.push_back(vetoes[round.next].name + " says: its previous call is still blocked in the kernel");
     ++round.next;
   }
   if (round.next == vetoes.size()) return;
@@ -82,7 +82,7 @@ void Vetoes::answered(PoolIndex pool, const ProcessResult& result) {
   const auto& vetoes = (*pools_)[pool].vetoes;
   if (result.left_behind != 0) left_behind_[vetoes[round.next].program.front()] = result.left_behind;
   if (const std::string why = objection(vetoes[round.next], result); !why.empty()) {
-    round.said.push_back(vetoes[round.next].name + " says: " + why);
+    round.output_text.push_back(vetoes[round.next].name + " says: " + why);
   }
   ++round.next;
   run_next(pool);

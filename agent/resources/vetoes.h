@@ -33,7 +33,7 @@ class Vetoes {
  private:
   struct Round {
     std::size_t next = 0;
-    std::vector<std::string> said;
+    std::vector<std::string> output_text;
     std::unique_ptr<RunningProcess> running;
   };
 

@@ -152,7 +152,7 @@ void StateWriter::write_bytes(std::uint64_t generation, std::vector<std::byte> b
 }
 
 void StateWriter::work() {
-  DiskHealth told = DiskHealth::fine;
+  DiskHealth reported = DiskHealth::fine;
   std::unique_lock lock(mutex_);
   const auto has_work = [this] { return stopping_ || waiting_; };
   for (auto inspect_at = std::chrono::steady_clock::now();;) {
@@ -162,7 +162,7 @@ void StateWriter::work() {
       const DiskHealth health = file_->inspect();
       lock.lock();
       inspect_at = std::chrono::steady_clock::now() + kInspectEvery;
-      if (std::exchange(told, health) == health && health != DiskHealth::unwritable) continue;
+      if (std::exchange(reported, health) == health && health != DiskHealth::unwritable) continue;
       health_ = health;
       wake_loop();
       continue;

@@ -30,7 +30,7 @@ void StorageChecker::check(const PoolName& pool, const std::vector<std::string>&
   cancel(pool);
   Check& check = checks_[pool.text()] = {this, pool.text(), std::move(done)};
   // More checks would only hang too.
-  if (const int group = blocked_[check.pool]; group != 0 && group_lives(group)) check.holder = kCheckHangs;
+  if (const int group = blocked_[check.pool]; group != 0 && group_exists(group)) check.holder = kCheckHangs;
   if (items.empty() || !check.holder.empty()) {
     check.answer = call_soon(
         loop_,

@@ -11,7 +11,7 @@ StorageSurvey::StorageSurvey(ProcessRunner& runner, std::function<void()> on_rep
 
 void StorageSurvey::ask(const std::vector<ToolQuery>& queries) {
   // More queries would only hang too.
-  if (blocked_group_ != 0 && group_lives(blocked_group_)) return;
+  if (blocked_group_ != 0 && group_exists(blocked_group_)) return;
   waiting_.insert(waiting_.end(), queries.begin(), queries.end());
   if (idle() && !waiting_.empty()) run_next();
 }

@@ -21,8 +21,8 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::size_t kMaxFileBytes = 65536;
-constexpr int kPatienceMs = 3000;
-constexpr int kLookEveryMs = 10;
+constexpr int kWaitLimitMs = 3000;
+constexpr int kPollMs = 10;
 
 std::string adoption_path(const std::string& run_dir) { return run_dir + "/adoption.json"; }
 
@@ -98,9 +98,9 @@ std::expected<void, std::string> hand_over(const PairConfig& config, const Early
   const std::string path = adoption_path(config.run_dir);
   if (auto written = write_text(path, json.dump() + "\n", O_CREAT | O_TRUNC); !written) return written;
   early.signal(SIGUSR1);
-  for (int waited = 0; waited < kPatienceMs; waited += kLookEveryMs) {
+  for (int waited = 0; waited < kWaitLimitMs; waited += kPollMs) {
     if (::access(path.c_str(), F_OK) != 0) return {};
-    if (early.ends_within(kLookEveryMs)) return std::unexpected("it has exited");
+    if (early.ends_within(kPollMs)) return std::unexpected("it has exited");
   }
   ::unlink(path.c_str());
   return std::unexpected("it did not answer within 3 s");
@@ -108,9 +108,9 @@ std::expected<void, std::string> hand_over(const PairConfig& config, const Early
 
 void end(const Early& early) {
   early.signal(SIGTERM);
-  if (early.ends_within(kPatienceMs)) return;
+  if (early.ends_within(kWaitLimitMs)) return;
   early.signal(SIGKILL);
-  (void)early.ends_within(kPatienceMs);
+  (void)early.ends_within(kWaitLimitMs);
 }
 
 }  // namespace

@@ -18,9 +18,9 @@ namespace hapair::ccm {
 namespace {
 
 constexpr const char* kInterfaces = "/sys/class/net";
-constexpr std::chrono::seconds kPatience{120};
+constexpr std::chrono::seconds kWaitLimit{120};
 constexpr std::chrono::seconds kHurry{10};
-constexpr std::chrono::seconds kUdevPatience{10};
+constexpr std::chrono::seconds kUdevTimeout{10};
 
 // An IPoIB address has 20 bytes. Only the last 8, the port's GUID, stay the same from boot to boot.
 std::string_view lasting_part(std::string_view address) {
@@ -87,8 +87,7 @@ void Interconnect::bring_up() {
     if (index == 0) return false;  // udev has just renamed it
     const EarlyBootConfig& early = *rail->early_boot;
     const bool named = !early.name.empty() || early.interface.starts_with("name:");
-    if (!named && SystemClock().now() - created_ < kUdevPatience && udev_may_rename("", *interface, index))
-      return false;
+    if (!named && SystemClock().now() - created_ < kUdevTimeout && udev_may_rename("", *interface, index)) return false;
     for (std::string& text : set_up_rail(*rail, *interface, index)) failures_.push_back(std::move(text));
     return true;
   });
@@ -122,8 +121,8 @@ void Interconnect::wait_for_rest(const std::function<bool()>& in_initramfs) {
                  " did not appear. The system's network configuration must bring them up");
       return;
     }
-    if (waited >= kPatience) {
-      say(4, "ccmd: after " + std::to_string(kPatience.count()) + " s no interface for " + waiting_names() +
+    if (waited >= kWaitLimit) {
+      say(4, "ccmd: after " + std::to_string(kWaitLimit.count()) + " s no interface for " + waiting_names() +
                  " has appeared. Check that the driver is in this image (early_boot.modules), and that "
                  "early_boot.interface uses mac:, path: or the kernel's name from before udev renames it");
       return;

@@ -94,7 +94,7 @@ std::expected<void, std::string> draw_boot_id(const std::string& file) {
 
 NodeInit::NodeInit(WatchdogService service)
     : service_(std::move(service)),
-      voice_(Voice::of(STDERR_FILENO)),
+      console_(ConsoleLog::of(STDERR_FILENO)),
       signals_(open_signals()),
       timer_(::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK)) {}
 
@@ -156,7 +156,7 @@ bool NodeInit::reap() {
 // Nothing here blocks. If the message is dropped, the exit status still gives the reason.
 void NodeInit::end_container() const {
   (void)::kill(-1, SIGKILL);
-  voice_.say(2, "hapair-node-init: the watchdog expired; killing this container");
+  console_.say(2, "hapair-node-init: the watchdog expired; killing this container");
   ::_exit(kEndedByWatchdog);
 }
 

@@ -56,7 +56,7 @@ class NodeInit {
   [[noreturn]] void end_container() const;
 
   WatchdogService service_;
-  Voice voice_;
+  ConsoleLog console_;
   Fd signals_;
   Fd timer_;
   bool more_ = false;  // the last turn left work undone

@@ -9,20 +9,20 @@
 
 namespace hapair::ccm {
 
-Voice Voice::of(int fd) {
-  Voice voice;
+ConsoleLog ConsoleLog::of(int fd) {
+  ConsoleLog console;
   struct stat st{};
-  if (::fstat(fd, &st) != 0) return voice;
+  if (::fstat(fd, &st) != 0) return console;
   if (S_ISSOCK(st.st_mode)) {
-    voice.socket_ = fd;
+    console.socket_ = fd;
   } else if (S_ISFIFO(st.st_mode) || ::isatty(fd) != 0) {
     const std::string path = "/proc/self/fd/" + std::to_string(fd);
-    voice.own_ = Fd(::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC));
+    console.own_ = Fd(::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC));
   }
-  return voice;
+  return console;
 }
 
-void Voice::say(int severity, std::string_view text) const {
+void ConsoleLog::say(int severity, std::string_view text) const {
   std::string line = "<" + std::to_string(severity) + ">";
   line += text;
   line += '\n';

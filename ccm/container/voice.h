@@ -8,10 +8,10 @@
 
 namespace hapair::ccm {
 
-class Voice {
+class ConsoleLog {
  public:
   // Examines the type of `fd` now. The descriptor stays open.
-  static Voice of(int fd);
+  static ConsoleLog of(int fd);
   void say(int severity, std::string_view text) const;
 
  private:

@@ -57,7 +57,7 @@ std::expected<WatchdogService, std::string> WatchdogService::open(const std::str
 }
 
 WatchdogService::WatchdogService(Fd listener, bool nowayout, const Clock& clock)
-    : listener_(std::move(listener)), timer_(nowayout), clock_(&clock), voice_(Voice::of(STDERR_FILENO)) {}
+    : listener_(std::move(listener)), timer_(nowayout), clock_(&clock), console_(ConsoleLog::of(STDERR_FILENO)) {}
 
 bool WatchdogService::turn() {
   if (!read_holder()) return false;
@@ -76,7 +76,7 @@ bool WatchdogService::read_holder() {
     }
     const auto packet = container_watchdog_packet(std::span(bytes).first(static_cast<std::size_t>(got)));
     if (packet && take(*packet)) continue;
-    say_once(told_of_garbage_, "disconnected a process that sent an invalid packet to the watchdog");
+    log_once(garbage_logged_, "disconnected a process that sent an invalid packet to the watchdog");
     holder_.reset();
   }
   return !holder_.valid();
@@ -118,7 +118,7 @@ bool WatchdogService::accept_next() {
     if (!next.valid()) return true;
     if (!is_inside(next)) {
       refuse(next, EPERM);
-      say_once(told_of_outsider_,
+      log_once(outsider_logged_,
                "refused the watchdog to a process outside this container's PID namespace; ccmd must run inside the "
                "container");
       continue;
@@ -139,9 +139,9 @@ void WatchdogService::refuse(const Fd& socket, int error) {
   (void)answer(socket, refused);
 }
 
-void WatchdogService::say_once(bool& told, std::string_view text) {
+void WatchdogService::log_once(bool& told, std::string_view text) {
   if (std::exchange(told, true)) return;
-  voice_.say(4, "hapair-node-init: " + std::string(text));
+  console_.say(4, "hapair-node-init: " + std::string(text));
 }
 
 }  // namespace hapair::ccm

@@ -41,15 +41,15 @@ class WatchdogService {
   void hold(const ContainerWatchdogPacket& wish);
   bool accept_next();
   void refuse(const Fd& socket, int error);
-  void say_once(bool& told, std::string_view text);
+  void log_once(bool& told, std::string_view text);
 
   Fd listener_;
   Fd holder_;
   ContainerTimer timer_;
   const Clock* clock_;
-  Voice voice_;
-  bool told_of_garbage_ = false;
-  bool told_of_outsider_ = false;
+  ConsoleLog console_;
+  bool garbage_logged_ = false;
+  bool outsider_logged_ = false;
 };
 
 }  // namespace hapair::ccm

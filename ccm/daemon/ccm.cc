@@ -69,11 +69,11 @@ std::expected<void, std::string> Ccm::open(int epoll) {
 }
 
 void Ccm::woken_by(int fd, Instant now) {
-  for (const Rail& rail : rails_) partner_looks_ |= rail.hears_partner_at(fd, now);
+  for (const Rail& rail : rails_) partner_polls_ |= rail.hears_partner_at(fd, now);
 }
 
 Instant Ccm::turn(Instant now) {
-  if (std::exchange(partner_looks_, false)) grid_.partner_looks(now);
+  if (std::exchange(partner_polls_, false)) grid_.partner_polls(now);
   // Advance the heartbeat before the rails answer the partner, so that it reads the new one.
   const bool beats = grid_.take(now);
   if (beats) {
@@ -93,10 +93,10 @@ Instant Ccm::turn(Instant now) {
   bool news = false;
   for (Rail& rail : rails_) {
     rail.turn(now, beats, grid_.late());
-    const RailNews last = rail.take_news();
-    told |= last != RailNews::none;
-    news |= last == RailNews::some;
-    if (const auto look = rail.take_look()) grid_.partner_looked(*look);
+    const RailUpdate last = rail.take_updates();
+    told |= last != RailUpdate::none;
+    news |= last == RailUpdate::some;
+    if (const auto look = rail.take_look()) grid_.partner_polled(*look);
   }
   if (beats) {
     const BeatNews own = this->news();

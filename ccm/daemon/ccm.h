@@ -75,7 +75,7 @@ class Ccm final : public PhaseSetter {
   std::uint64_t beat_ = 0;
   BeatGrid grid_;
   BeatCost cost_;
-  bool partner_looks_ = false;
+  bool partner_polls_ = false;
 };
 
 }  // namespace hapair::ccm

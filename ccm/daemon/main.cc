@@ -146,8 +146,8 @@ class RootSwitch {
   void look(Ccm& ccm, Instant now) {
     if (followed_) return;
     const BootPhase phase = ccm.phase();
-    if (phase == BootPhase::early && now >= next_look_) {
-      next_look_ = now + kLookEvery;
+    if (phase == BootPhase::early && now >= next_poll_) {
+      next_poll_ = now + kPollInterval;
       left_ = ::access(config_.c_str(), F_OK) != 0;
       if (left_) (void)ccm.set_phase(BootPhase::root);
       return;
@@ -171,12 +171,12 @@ class RootSwitch {
   }
 
  private:
-  static constexpr Duration kLookEvery = std::chrono::milliseconds(200);
+  static constexpr Duration kPollInterval = std::chrono::milliseconds(200);
 
   std::string run_dir_;
   std::string config_;
   RealRoot root_;
-  Instant next_look_;
+  Instant next_poll_;
   bool followed_ = false;
   bool left_ = false;  // the initramfs is gone, without an adoption or a new phase
 };
@@ -197,7 +197,7 @@ struct Around {
 };
 
 void run(const Loop& loop, Ccm& ccm, const Around& around, ServiceNotifier& notifier) {
-  loop.watch(around.ports->news_fd());
+  loop.watch(around.ports->update_fd());
   for (const Fabric* fabric : around.fabrics) {
     if (fabric->poll_fd() >= 0) loop.watch(fabric->poll_fd());
   }
@@ -221,7 +221,7 @@ void run(const Loop& loop, Ccm& ccm, const Around& around, ServiceNotifier& noti
         if (way) way->be_adopted(ccm, notifier);
         continue;
       }
-      if (fd == around.ports->news_fd()) around.ports->acknowledge_news();  // before the next turn reads the queue
+      if (fd == around.ports->update_fd()) around.ports->acknowledge_updates();  // before the next turn reads the queue
       ccm.woken_by(fd, around.clock->now());
       ccm.clients().handle(fd, event.events);
     }

@@ -10,8 +10,8 @@
 namespace hapair::ccm {
 namespace {
 
-constexpr int kToldInPaces = 10;   // the partner reads this node's page once per interval
-constexpr int kAgainInPaces = 10;  // before an unanswered order is written again
+constexpr int kAnswerVisiblePaces = 10;  // the partner reads this node's page once per interval
+constexpr int kAgainInPaces = 10;        // before an unanswered order is written again
 
 std::string_view why_reset(bool ordered) {
   return ordered ? ", as ordered" : ", because hapaird has not confirmed that all pools stopped";
@@ -30,12 +30,12 @@ PoisonKeeper::PoisonKeeper(const PairConfig& config, const Clock& clock, Incarna
       clock_(&clock),
       watchdog_(&watchdog),
       sysrq_(&sysrq),
-      taker_({config.poison.bound, config.poison.reset, kToldInPaces * config.pace}),
+      taker_({config.poison.bound, config.poison.reset, kAnswerVisiblePaces * config.pace}),
       giver_(own, kAgainInPaces * config.pace) {}
 
 bool PoisonKeeper::turn(Instant now, std::span<Rail> rails, const AgentPoisonState& agent) {
   const PoisonAnswerLayout before = taker_.answer();
-  taker_.agent_says(agent.stopped, agent.cannot);
+  taker_.set_agent_state(agent.stopped, agent.cannot);
   take_orders(now, rails);
   carry_out(now);
   giver_.ask(agent.asked);
@@ -70,10 +70,10 @@ void PoisonKeeper::carry_out(Instant now) {
 
 void PoisonKeeper::give_order(Instant now, std::span<Rail> rails) {
   for (Rail& rail : rails) {
-    const auto sight = rail.take_poison_sight();
-    if (!sight) continue;
-    taker_.sees_giver(sight->incarnation);
-    giver_.sees(*sight);
+    const auto observed = rail.take_poison_observation();
+    if (!observed) continue;
+    taker_.sees_giver(observed->incarnation);
+    giver_.sees(*observed);
   }
   const auto order = giver_.advance(now, std::ranges::any_of(rails, &Rail::connected));
   if (!order) return;

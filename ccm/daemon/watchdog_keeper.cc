@@ -11,7 +11,7 @@ namespace {
 
 constexpr Duration kRetry = std::chrono::seconds(1);
 // then a warning is logged, and the wait continues
-constexpr Duration kAnswerPatience = std::chrono::milliseconds(250);
+constexpr Duration kAnswerTimeout = std::chrono::milliseconds(250);
 
 std::uint32_t whole_ms(Duration time) {
   return static_cast<std::uint32_t>(std::chrono::duration_cast<std::chrono::milliseconds>(time).count());
@@ -55,7 +55,7 @@ void WatchdogKeeper::turn() {
   show_first();
   const Instant now = clock_->now();
   if (starved_) return;
-  tell_overdue(feed_.overdue(now));
+  log_overdue(feed_.overdue(now));
   switch (feed_.at(now)) {
     case Feeding::no_device:
       if (asked_at_) return wait_for_answer(now);
@@ -82,9 +82,9 @@ void WatchdogKeeper::show_first() {
   self_.fed_for = first ? first->name : ClientName{};
 }
 
-void WatchdogKeeper::tell_overdue(bool overdue) {
-  if (overdue == told_overdue_) return;
-  told_overdue_ = overdue;
+void WatchdogKeeper::log_overdue(bool overdue) {
+  if (overdue == overdue_logged_) return;
+  overdue_logged_ = overdue;
   if (!held_) return;  // the error is reported when it is opened
   const std::string device = "the watchdog " + config_->device;
   if (!overdue) return say(5, "ccmd: " + device + " is fed again, because the consumer renewed its deadline");
@@ -112,7 +112,7 @@ void WatchdogKeeper::wait_for_answer(Instant now) {
   const Instant asked = *asked_at_;
   const Watchdog::Answer answer = device_->look();
   if (answer && !*answer) {
-    if (now - asked >= kAnswerPatience) fail(WatchdogState::absent, {WatchdogProblem::cannot_open, ETIMEDOUT});
+    if (now - asked >= kAnswerTimeout) fail(WatchdogState::absent, {WatchdogProblem::cannot_open, ETIMEDOUT});
     return;
   }
   asked_at_.reset();
@@ -127,7 +127,7 @@ void WatchdogKeeper::cannot_hold(const WatchdogFault& fault) {
 
 void WatchdogKeeper::took_up(const Watchdog::Held& held, Instant decided) {
   held_ = true;
-  told_.reset();
+  reported_.reset();
   feed_.device_is_held(held.timeout, decided);
   self_.timeout_ms = whole_ms(held.timeout);
   self_.pretimeout_ms = whole_ms(held.pretimeout);
@@ -186,8 +186,8 @@ void WatchdogKeeper::fail(WatchdogState state, const WatchdogFault& fault) {
   self_.state = static_cast<std::uint8_t>(state);
   self_.problem = static_cast<std::uint8_t>(fault.problem);
   self_.error = fault.error;
-  if (told_ == fault) return;
-  told_ = fault;
+  if (reported_ == fault) return;
+  reported_ = fault;
   const bool tried_again = state == WatchdogState::absent || fault.problem == WatchdogProblem::feed_refused;
   say(4, "ccmd: the configured watchdog is not protecting this node: " + problem_of(self_) +
              (tried_again ? "; retrying automatically" : ""));
@@ -198,8 +198,8 @@ void WatchdogKeeper::succeed() {
   self_.state = static_cast<std::uint8_t>(WatchdogState::armed);
   self_.problem = static_cast<std::uint8_t>(WatchdogProblem::none);
   self_.error = 0;
-  if (!told_) return;
-  told_.reset();
+  if (!reported_) return;
+  reported_.reset();
   say(5, "ccmd: the watchdog " + config_->device + " accepts feeds again");
 }
 

@@ -47,7 +47,7 @@ class WatchdogKeeper final : public FedUntilTaker {
   void end_unanswered();
   void note_running();
   void show_first();
-  void tell_overdue(bool overdue);
+  void log_overdue(bool overdue);
   void take_up(Instant now);
   void wait_for_answer(Instant now);
   void cannot_hold(const WatchdogFault& fault);
@@ -67,12 +67,12 @@ class WatchdogKeeper final : public FedUntilTaker {
   WatchdogSelfLayout self_{};
   Instant next_try_;
   WatchdogProblem unfit_ = WatchdogProblem::none;  // why the held device is unsuitable
-  std::optional<WatchdogFault> told_;              // the last fault that was logged
+  std::optional<WatchdogFault> reported_;          // the last fault that was logged
   bool held_ = false;
   bool starved_ = false;
   std::optional<Instant> asked_at_;  // when the pending hold request was sent
   bool ran_before_ = false;          // it was running before that request
-  bool told_overdue_ = false;
+  bool overdue_logged_ = false;
 };
 
 }  // namespace hapair::ccm

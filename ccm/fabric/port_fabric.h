@@ -60,15 +60,15 @@ struct PortEvent {
 
 // Counts rejected input from the network. None of it is fatal.
 struct PortFabricCounters {
-  std::uint64_t refused_tokens = 0;     // a request for a port that does not exist, or with a wrong token
-  std::uint64_t refused_malformed = 0;  // bytes that are no request of this protocol
-  std::uint64_t refused_access = 0;     // an access to forbidden memory
-  std::uint64_t refused_strangers = 0;  // not from the partner's address
-  std::uint64_t refused_limit = 0;      // too many pending requests, so the oldest was evicted
-  std::uint64_t broken_rules = 0;       // another protocol violation, which ended the connection
+  std::uint64_t refused_tokens = 0;         // a request for a port that does not exist, or with a wrong token
+  std::uint64_t refused_malformed = 0;      // bytes that are no request of this protocol
+  std::uint64_t refused_access = 0;         // an access to forbidden memory
+  std::uint64_t refused_unknown_peers = 0;  // not from the partner's address
+  std::uint64_t refused_limit = 0;          // too many pending requests, so the oldest was evicted
+  std::uint64_t broken_rules = 0;           // another protocol violation, which ended the connection
 
   [[nodiscard]] std::uint64_t total() const {
-    return refused_tokens + refused_malformed + refused_access + refused_strangers + refused_limit + broken_rules;
+    return refused_tokens + refused_malformed + refused_access + refused_unknown_peers + refused_limit + broken_rules;
   }
 };
 

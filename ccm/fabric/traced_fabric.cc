@@ -63,7 +63,7 @@ bool TracedFabric::post_write(Instant now, OperationId id, RemotePage page, std:
   return true;
 }
 
-void TracedFabric::tell_done(Instant now, const FabricEvent& event, const char* what, Operations& operations) {
+void TracedFabric::trace_done(Instant now, const FabricEvent& event, const char* what, Operations& operations) {
   while (!operations.empty() && operations.front().id != event.operation) operations.pop();
   if (operations.empty()) return;
   const Operation one = operations.front();
@@ -94,9 +94,9 @@ void TracedFabric::tell(Instant now, const FabricEvent& event) {
     case FabricEvent::Kind::lost:
       return tell(now, "connection lost: " + std::string(text_of(event.error)));
     case FabricEvent::Kind::read_done:
-      return tell_done(now, event, "read", reads_);
+      return trace_done(now, event, "read", reads_);
     case FabricEvent::Kind::write_done:
-      return tell_done(now, event, "write", writes_);
+      return trace_done(now, event, "write", writes_);
   }
 }
 

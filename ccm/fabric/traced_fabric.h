@@ -52,7 +52,7 @@ class TracedFabric final : public Fabric {
 
   void tell(Instant now, const std::string& what) const;
   void tell(Instant now, const FabricEvent& event);
-  void tell_done(Instant now, const FabricEvent& event, const char* what, Operations& operations);
+  void trace_done(Instant now, const FabricEvent& event, const char* what, Operations& operations);
 
   std::unique_ptr<Fabric> real_;
   std::string rail_;

@@ -177,7 +177,7 @@ HandshakeOutput Handshake::page(Instant now, std::span<const std::byte> bytes, S
     page_fault_.reset();
     const HandshakeEnd end{head->node, head->incarnation, head->boot_id, head->nonce};
     if (partner_ != end) adopt_partner(now, end, out);
-    look_at_proof(now, *head, out);
+    verify_proof(now, *head, out);
     const bool authentic = round_.proof_seen && round_key_ && page_is_authentic(bytes, still, *round_key_);
     out.page = judge_mac(authentic, *head, out);
   }
@@ -188,7 +188,7 @@ HandshakeOutput Handshake::page(Instant now, std::span<const std::byte> bytes, S
 
 // ---- pages -----------------------------------------------------------------------------------------------------
 
-PageJudgement Handshake::page_is_no_page(std::span<const std::byte> bytes, PageError error, HandshakeOutput& out) {
+PageCheck Handshake::page_is_no_page(std::span<const std::byte> bytes, PageError error, HandshakeOutput& out) {
   switch (error) {
     case PageError::torn:
       break;  // it was being written: read it again
@@ -209,7 +209,7 @@ PageJudgement Handshake::page_is_no_page(std::span<const std::byte> bytes, PageE
   return {false, error, PageProof::none};
 }
 
-PageJudgement Handshake::foreign_page(const PageFault& fault, PageError error, HandshakeOutput& out) {
+PageCheck Handshake::foreign_page(const PageFault& fault, PageError error, HandshakeOutput& out) {
   if (page_fault_ != fault) {
     const Refusal refusal{fault.kind, fault.pair, fault.node, fault.layouts};
     count(refusal);
@@ -221,7 +221,7 @@ PageJudgement Handshake::foreign_page(const PageFault& fault, PageError error, H
   return {false, error, PageProof::none};
 }
 
-void Handshake::look_at_proof(Instant now, const StatusHead& head, HandshakeOutput& out) {
+void Handshake::verify_proof(Instant now, const StatusHead& head, HandshakeOutput& out) {
   if (round_.proof_seen || head.proof_for != own_.incarnation) return;
   const auto key_of_proof_over = [&](const Nonce& nonce) {
     HandshakeEnd own = own_;
@@ -246,7 +246,7 @@ void Handshake::look_at_proof(Instant now, const StatusHead& head, HandshakeOutp
   out.refusals.add(refusal);
 }
 
-PageJudgement Handshake::judge_mac(bool authentic, const StatusHead& head, HandshakeOutput& out) {
+PageCheck Handshake::judge_mac(bool authentic, const StatusHead& head, HandshakeOutput& out) {
   if (authentic) {
     round_.partner_in_session = true;
     round_.mac_wrong = false;

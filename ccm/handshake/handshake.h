@@ -64,7 +64,7 @@ struct RefusalCounters {
 };
 
 // The result of validating a page.
-struct PageJudgement {
+struct PageCheck {
   bool readable = false;  // false if the bytes are not a page of the partner
   PageError error = PageError::malformed;
   PageProof proof = PageProof::none;
@@ -83,8 +83,8 @@ struct HandshakeOutput {
   bool publish = false;                 // nonce, state, proof or session changed: the partner must see it now
   std::optional<Duration> established;  // a session began; the time since both pages were first seen
   std::optional<SessionEnd> ended;
-  std::optional<PageJudgement> page;  // answer to page()
-  RefusalList refusals;               // new ones, for the log; the counters have them already
+  std::optional<PageCheck> page;  // answer to page()
+  RefusalList refusals;           // new ones, for the log; the counters have them already
 };
 
 class Handshake {
@@ -199,10 +199,10 @@ class Handshake {
   [[nodiscard]] bool refusing() const;
 
   void count(const Refusal& refusal);
-  PageJudgement page_is_no_page(std::span<const std::byte> bytes, PageError error, HandshakeOutput& out);
-  PageJudgement foreign_page(const PageFault& fault, PageError error, HandshakeOutput& out);
-  void look_at_proof(Instant now, const StatusHead& head, HandshakeOutput& out);
-  PageJudgement judge_mac(bool authentic, const StatusHead& head, HandshakeOutput& out);
+  PageCheck page_is_no_page(std::span<const std::byte> bytes, PageError error, HandshakeOutput& out);
+  PageCheck foreign_page(const PageFault& fault, PageError error, HandshakeOutput& out);
+  void verify_proof(Instant now, const StatusHead& head, HandshakeOutput& out);
+  PageCheck judge_mac(bool authentic, const StatusHead& head, HandshakeOutput& out);
 
   void advance(Instant now, HandshakeOutput& out);
   void answer_greeting(Instant now);

@@ -90,9 +90,9 @@ std::optional<RecordView> HandshakeInbox::read(Slot& slot, RecordKind kind, Refu
 }
 
 bool HandshakeInbox::is_for_us(Slot& slot, const RecordView& record, const Nonces& nonces, RefusalList& refusals) {
-  const bool this_life = record.to_incarnation == identity_.incarnation;
-  if (this_life && record.to_nonce == nonces.own) return true;
-  if (this_life && std::ranges::find(nonces.past, record.to_nonce) != nonces.past.end()) {
+  const bool this_incarnation = record.to_incarnation == identity_.incarnation;
+  if (this_incarnation && record.to_nonce == nonces.own) return true;
+  if (this_incarnation && std::ranges::find(nonces.past, record.to_nonce) != nonces.past.end()) {
     slot.settled = true;
   } else {
     refuse(slot, RefusalKind::stale, record, refusals);

@@ -21,7 +21,7 @@ class BeatCost {
   [[nodiscard]] std::uint32_t share_ppm() const { return share_ppm_; }
 
  private:
-  bool looked_ = false;
+  bool polled_ = false;
   Instant at_;
   Instant next_;
   Duration used_{};

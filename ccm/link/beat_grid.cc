@@ -15,8 +15,8 @@ bool BeatGrid::take(Instant now) {
   if (now < next_) return false;
   last_but_one_ = std::exchange(last_, now);
   // If the follower's read came between two heartbeats, the leader sees none at the next.
-  in_step_ = leads_ && in_step_ && looked_;
-  looked_ = false;
+  in_step_ = leads_ && in_step_ && polled_;
+  polled_ = false;
   if (std::exchange(together_, false)) {
     late_ = {};
     next_ = now + pace_ + pace_ / kBehindShare;
@@ -28,14 +28,14 @@ bool BeatGrid::take(Instant now) {
   return true;
 }
 
-void BeatGrid::partner_looks(Instant now) {
+void BeatGrid::partner_polls(Instant now) {
   if (leads_ || now >= next_ || now - last_ < pace_ - pace_ / kNearShare) return;
   next_ = now;
   together_ = true;
 }
 
-void BeatGrid::partner_looked(Instant when) {
-  const bool first = !std::exchange(looked_, true);
+void BeatGrid::partner_polled(Instant when) {
+  const bool first = !std::exchange(polled_, true);
   const Duration near = pace_ / kNearShare;
   if (leads_) {
     const Duration since = when - (when < last_ ? last_but_one_ : last_);

@@ -14,9 +14,9 @@ class BeatGrid {
   // Returns true once for each heartbeat that is due. Missed ones are skipped.
   bool take(Instant now);
   // A read by the partner appears to be arriving. The follower beats with it if 3/4 of the interval has passed.
-  void partner_looks(Instant now);
+  void partner_polls(Instant now);
   // That read arrived at `when`, and has been answered.
-  void partner_looked(Instant when);
+  void partner_polled(Instant when);
 
   // True if the partner's read came just after the leader's heartbeat, or just before the follower's.
   [[nodiscard]] bool in_step() const { return in_step_; }
@@ -33,7 +33,7 @@ class BeatGrid {
   Instant last_but_one_;
   bool in_step_ = false;
   bool together_ = false;  // the partner's read triggers the next heartbeat
-  bool looked_ = false;    // the partner has read since the last heartbeat
+  bool polled_ = false;    // the partner has read since the last heartbeat
 };
 
 }  // namespace hapair::ccm

@@ -89,7 +89,7 @@ void Network::beat(Instant now, const BeatNews& news, const AgentBlockLayout& ag
 
 void Network::open(Instant now) {
   next_open_ = now + kOpenAgain;
-  looked_ = now;
+  polled_ = now;
   const auto opened = config_.device.empty() ? open_socket() : open_disk();
   if (opened) {
     if (!refused_open_.empty()) say(5, title_ + " is available now");
@@ -121,7 +121,7 @@ std::expected<void, std::string> Network::open_disk() {
 }
 
 void Network::receive(Instant now, Duration late, ObservationWriter& observations) {
-  const Duration since = now - std::exchange(looked_, now);
+  const Duration since = now - std::exchange(polled_, now);
   for (int batch = 0; batch < kBatches; ++batch) {
     const auto datagrams = carrier_->receive();
     for (const Datagram& datagram : datagrams) {
@@ -134,14 +134,15 @@ void Network::receive(Instant now, Duration late, ObservationWriter& observation
         log_refusal(now, beat.error());
         continue;
       }
-      tell_beat(came, late, bytes, observations);
-      if (block) tell_notice(now, datagram.bytes, *beat, observations);
+      report_beat(came, late, bytes, observations);
+      if (block) report_notice(now, datagram.bytes, *beat, observations);
     }
     if (datagrams.size() < kBeatBatch) break;
   }
 }
 
-void Network::tell_beat(Instant came, Duration late, std::span<const std::byte> beat, ObservationWriter& observations) {
+void Network::report_beat(Instant came, Duration late, std::span<const std::byte> beat,
+                          ObservationWriter& observations) {
   observation_.when_ns = ns_of(came);
   observation_.posted_ns = ns_of(exchange_.made_after());
   observation_.round_trip_ns = count_of(exchange_.round_trips().last);
@@ -154,8 +155,8 @@ void Network::tell_beat(Instant came, Duration late, std::span<const std::byte> 
 }
 
 // The notice shares the heartbeat's MAC, and so its incarnation and freshness.
-void Network::tell_notice(Instant now, std::span<const std::byte> block, const BeatView& beat,
-                          ObservationWriter& observations) {
+void Network::report_notice(Instant now, std::span<const std::byte> block, const BeatView& beat,
+                            ObservationWriter& observations) {
   auto notice = open_notice(block, beat, notice_keys_.current());
   if (!notice && notice_keys_.other()) notice = open_notice(block, beat, *notice_keys_.other());
   if (!notice) {

@@ -42,9 +42,9 @@ class Network {
   std::expected<void, std::string> open_socket();
   std::expected<void, std::string> open_disk();
   void receive(Instant now, Duration late, ObservationWriter& observations);
-  void tell_beat(Instant came, Duration late, std::span<const std::byte> beat, ObservationWriter& observations);
-  void tell_notice(Instant now, std::span<const std::byte> block, const BeatView& beat,
-                   ObservationWriter& observations);
+  void report_beat(Instant came, Duration late, std::span<const std::byte> beat, ObservationWriter& observations);
+  void report_notice(Instant now, std::span<const std::byte> block, const BeatView& beat,
+                     ObservationWriter& observations);
   bool send_block(Instant now, const BeatNews& news, const AgentBlockLayout& agent);
   void send(Instant now, const BeatNews& news, const AgentBlockLayout& agent);
   void log_refusal(Instant now, BeatRefusal refusal);
@@ -69,7 +69,7 @@ class Network {
   LinkKeys notice_keys_;
   bool other_version_ = false;
   DiskBlock block_{};  // to be written
-  Instant looked_;     // the last take()
+  Instant polled_;     // the last take()
   int logged_errno_ = 0;
   std::array<std::optional<Instant>, kBeatRefusals> logged_;  // when each kind was logged last
   std::array<std::optional<Instant>, kNoticeRefusals> logged_notice_;

@@ -72,7 +72,7 @@ void Rail::turn(Instant now, bool beats, Duration late) {
   late_ = late;
   if (beats) {
     (void)own_news_.take(fabric_->status_memory().first<kPageBytes>());
-    const bool news = own_news_.says_other();
+    const bool news = own_news_.shows_other();
     beats_as_before_ = news ? 0 : std::min(beats_as_before_ + 1, kBeatsToRest);
     // A write wakes a sleeping partner, which then reads the change.
     const std::uint64_t beat = page_.draft().ccm_beat;
@@ -90,7 +90,7 @@ void Rail::turn(Instant now, bool beats, Duration late) {
   log_trouble();
   // Report that nothing was seen, because silence is measured from such observations.
   if (!observed_since_beat_) observe(now, ObservationKind::pending, FabricError::none, nullptr);
-  hear_beat(now);
+  receive_beat(now);
   observed_since_beat_ = false;
 }
 
@@ -119,7 +119,9 @@ std::optional<std::span<const std::byte>> Rail::take_sealed_page() {
   return read_buffer_;
 }
 
-std::optional<PoisonObservation> Rail::take_poison_sight() { return std::exchange(poison_sight_, std::nullopt); }
+std::optional<PoisonObservation> Rail::take_poison_observation() {
+  return std::exchange(poison_observation_, std::nullopt);
+}
 
 std::optional<PoisonOrder> Rail::take_poison(Instant now, const PoisonOrder& newest) {
   RefusalList refusals;
@@ -129,12 +131,12 @@ std::optional<PoisonOrder> Rail::take_poison(Instant now, const PoisonOrder& new
 }
 
 // Copy it now, because the next read reuses the buffer.
-void Rail::note_poison_sight() {
-  poison_sight_.reset();
+void Rail::note_poison_observation() {
+  poison_observation_.reset();
   if (!sealed_) return;
   StatusPageLayout page;
   std::memcpy(&page, read_buffer_.data(), sizeof page);
-  poison_sight_ = {Incarnation(page.incarnation), BootId{page.boot_id}, page.session.capabilities, page.poison};
+  poison_observation_ = {Incarnation(page.incarnation), BootId{page.boot_id}, page.session.capabilities, page.poison};
 }
 
 void Rail::count_error(FabricError error) {
@@ -143,7 +145,7 @@ void Rail::count_error(FabricError error) {
 }
 
 // If the partner's page is readable, that already shows its heartbeat.
-void Rail::hear_beat(Instant now) {
+void Rail::receive_beat(Instant now) {
   RefusalList refusals;
   if (handshake_.take_beat(fabric_->mailbox_memory(), refusals)) {
     ++self_.written_here;
@@ -209,7 +211,7 @@ void Rail::take(Instant now, const FabricEvent& event) {
       const HandshakeOutput output = handshake_.page(now, read_buffer_, still_);
       if (output.page) sealed_ = output.page->readable && output.page->proof == PageProof::session;
       still_known_ = output.page && sealed_;
-      if (output.page) note_poison_sight();
+      if (output.page) note_poison_observation();
       // A torn page is not reported; it is read again.
       if (output.page && (output.page->readable || output.page->error != PageError::torn)) {
         observe(now, output.page->readable ? ObservationKind::page : ObservationKind::unreadable, FabricError::none,
@@ -257,8 +259,8 @@ void Rail::carry_out(Instant now, const HandshakeOutput& output) {
   }
   if (output.connect) fabric_->connect(now);
   // During a session, post the read first. The write wakes a sleeping partner, which then answers both.
-  const bool looks_first = connected();
-  if (output.read && looks_first) look(now);
+  const bool polls_first = connected();
+  if (output.read && polls_first) look(now);
   if (output.write) {
     write_buffer_ = output.write->bytes;
     const OperationId id(next_operation_++);
@@ -266,7 +268,7 @@ void Rail::carry_out(Instant now, const HandshakeOutput& output) {
       carry_out(now, handshake_.write_done(now, FabricError::disconnected));
     }
   }
-  if (output.read && !looks_first) look(now);
+  if (output.read && !polls_first) look(now);
 }
 
 void Rail::look(Instant now) {
@@ -282,20 +284,20 @@ bool Rail::post_read(Instant now, std::size_t bytes) {
                             std::span(read_buffer_).first(bytes));
 }
 
-void Rail::observe(Instant now, ObservationKind kind, FabricError error, const PageJudgement* judgement) {
+void Rail::observe(Instant now, ObservationKind kind, FabricError error, const PageCheck* judgement) {
   observed_since_beat_ = true;
   const bool unreached = kind == ObservationKind::failed || kind == ObservationKind::pending;
   if (unreached && !connected() && now < other_version_until_) {
-    constexpr PageJudgement kOtherVersion{.error = PageError::no_layout};
+    constexpr PageCheck kOtherVersion{.error = PageError::no_layout};
     return observe(now, ObservationKind::unreadable, FabricError::none, &kOtherVersion);
   }
   // An authenticated page counts as a change only if its content differs, or the previous observation was not such a
   // page.
   const bool sealed_page = kind == ObservationKind::page && judgement->proof == PageProof::session;
-  if (!sealed_page) page_news_.forget();
-  const bool as_before = sealed_page && !page_news_.take(read_buffer_);
-  news_ = std::max(news_, as_before ? RailNews::as_before : RailNews::some);
-  if (sealed_page && page_news_.says_other()) beats_as_before_ = 0;
+  if (!sealed_page) page_changes_.forget();
+  const bool as_before = sealed_page && !page_changes_.take(read_buffer_);
+  news_ = std::max(news_, as_before ? RailUpdate::as_before : RailUpdate::some);
+  if (sealed_page && page_changes_.shows_other()) beats_as_before_ = 0;
   shows_partner_ = sealed_page;
   observation_.when_ns = ns_of(now);
   observation_.posted_ns = read_posted_ ? ns_of(*read_posted_) : 0;

@@ -23,7 +23,7 @@
 namespace hapair::ccm {
 
 // Whether there were no observations, only unchanged ones, or a change.
-enum class RailNews : std::uint8_t { none, as_before, some };
+enum class RailUpdate : std::uint8_t { none, as_before, some };
 
 class Rail {
  public:
@@ -60,7 +60,7 @@ class Rail {
   }
   std::optional<Instant> take_look() { return fabric_->take_look(); }
   // Covers the observations since the last call.
-  RailNews take_news() { return std::exchange(news_, RailNews::none); }
+  RailUpdate take_updates() { return std::exchange(news_, RailUpdate::none); }
   // The last read returned an authenticated page.
   [[nodiscard]] bool shows_partner() const { return shows_partner_; }
 
@@ -71,7 +71,7 @@ class Rail {
   // The authenticated page that the last turn read. Each is returned once.
   std::optional<std::span<const std::byte>> take_sealed_page();
   // The poison fields of that page, copied when it was verified. Each is returned once.
-  std::optional<PoisonObservation> take_poison_sight();
+  std::optional<PoisonObservation> take_poison_observation();
   // A session is established, so poison orders can be exchanged.
   [[nodiscard]] bool connected() const { return handshake_.session().has_value(); }
   // give_poison() sends the order in the next turn. take_poison() returns an order from this rail that is newer than
@@ -83,10 +83,10 @@ class Rail {
   void poll_fabric(Instant now);
   void take(Instant now, const FabricEvent& event);
   void carry_out(Instant now, const HandshakeOutput& output);
-  void observe(Instant now, ObservationKind kind, FabricError error, const PageJudgement* judgement);
+  void observe(Instant now, ObservationKind kind, FabricError error, const PageCheck* judgement);
   void measure_read(Instant now);
-  void hear_beat(Instant now);
-  void note_poison_sight();
+  void receive_beat(Instant now);
+  void note_poison_observation();
   void look(Instant now);
   bool post_read(Instant now, std::size_t bytes);
   void count_error(FabricError error);
@@ -109,12 +109,12 @@ class Rail {
   std::string logged_trouble_;
   bool limitation_logged_ = false;
   bool observed_since_beat_ = false;
-  PageNews own_news_;
+  PageChanges own_news_;
   int beats_as_before_ = 0;  // since either node's page changed
-  RailNews news_ = RailNews::none;
+  RailUpdate news_ = RailUpdate::none;
   bool shows_partner_ = false;
-  PageNews page_news_;
-  std::optional<PoisonObservation> poison_sight_;
+  PageChanges page_changes_;
+  std::optional<PoisonObservation> poison_observation_;
   std::uint64_t other_versions_ = 0;  // the fabric's count at the last heartbeat
   Instant other_version_until_;
   bool sealed_ = false;

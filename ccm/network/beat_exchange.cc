@@ -32,13 +32,13 @@ BeatRefusal refusal_of(BeatError error) {
 BeatExchange::BeatExchange(const BeatIdentity& identity, const LinkKeys& keys)
     : identity_(identity), keys_(keys.derived(beat_key)) {}
 
-const BeatExchange::Life& BeatExchange::addressee(Instant now) const {
+const BeatExchange::PeerIncarnation& BeatExchange::addressee(Instant now) const {
   const bool faithful = partner_.known() && now - partner_.when <= kFaithfulBeats * identity_.pace;
   return faithful || !greeting_.known() ? partner_ : greeting_;
 }
 
 std::array<std::byte, kBeatBytes> BeatExchange::make(Instant now, const BeatNews& news) {
-  const Life& to = addressee(now);
+  const PeerIncarnation& to = addressee(now);
   BeatView beat;
   beat.pair = identity_.pair;
   beat.sender = identity_.node;
@@ -92,12 +92,12 @@ std::optional<BeatExchange::Answer> BeatExchange::answered(const BeatView& beat)
   return Answer{beat.heard_sequence, sent_at_[beat.heard_sequence % kSentKept]};
 }
 
-void BeatExchange::note_newest(Instant now, const BeatView& beat, Life& life) {
-  if (life.incarnation != beat.incarnation) life = {beat.incarnation, beat.sequence - 1, 0, now};
-  const std::uint64_t step = beat.sequence - life.newest;
-  life.seen = step < kWindow ? (life.seen << step) | 1U : 1U;
-  life.newest = beat.sequence;
-  life.when = now;
+void BeatExchange::note_newest(Instant now, const BeatView& beat, PeerIncarnation& peer) {
+  if (peer.incarnation != beat.incarnation) peer = {beat.incarnation, beat.sequence - 1, 0, now};
+  const std::uint64_t step = beat.sequence - peer.newest;
+  peer.seen = step < kWindow ? (peer.seen << step) | 1U : 1U;
+  peer.newest = beat.sequence;
+  peer.when = now;
 }
 
 void BeatExchange::greet(Instant now, const BeatView& beat) {
@@ -124,8 +124,8 @@ std::expected<BeatView, BeatRefusal> BeatExchange::take(Instant now, std::span<c
 }
 
 void BeatExchange::accept(Instant now, const BeatView& beat, const Answer& answer) {
-  const bool same_life = beat.incarnation == partner_.incarnation;
-  if (same_life) {
+  const bool same_incarnation = beat.incarnation == partner_.incarnation;
+  if (same_incarnation) {
     counters_.lost += beat.sequence - partner_.newest - 1;
     mean_arrival_ = moved_mean(mean_arrival_, now - partner_.when);
   } else if (partner_.known()) {

@@ -82,7 +82,7 @@ class BeatExchange {
   static constexpr std::size_t kWindow = 64;
 
   // The heartbeats of one incarnation of the partner's ccmd.
-  struct Life {
+  struct PeerIncarnation {
     Incarnation incarnation;
     std::uint64_t newest = 0;
     std::uint64_t seen = 0;  // bit i: newest - i was seen
@@ -99,17 +99,17 @@ class BeatExchange {
   [[nodiscard]] std::optional<BeatRefusal> stranger(std::span<const std::byte> bytes, const BeatView& beat);
   [[nodiscard]] std::optional<BeatRefusal> out_of_turn(const BeatView& beat);
   [[nodiscard]] std::optional<Answer> answered(const BeatView& beat) const;
-  void note_newest(Instant now, const BeatView& beat, Life& life);
+  void note_newest(Instant now, const BeatView& beat, PeerIncarnation& peer);
   void greet(Instant now, const BeatView& beat);
   void accept(Instant now, const BeatView& beat, const Answer& answer);
-  [[nodiscard]] const Life& addressee(Instant now) const;
+  [[nodiscard]] const PeerIncarnation& addressee(Instant now) const;
 
   BeatIdentity identity_;
   LinkKeys keys_;
   std::uint64_t sequence_ = 0;
   std::array<Instant, kSentKept> sent_at_{};
-  Life partner_;   // the established incarnation
-  Life greeting_;  // another one, which has not answered yet
+  PeerIncarnation partner_;   // the established incarnation
+  PeerIncarnation greeting_;  // another one, which has not answered yet
   std::array<Incarnation, kPastIncarnations> past_incarnations_{};
   std::size_t next_past_ = 0;
   Instant made_after_;

@@ -22,13 +22,13 @@ void PoisonGiver::withdraw() {
 }
 
 std::optional<PoisonWrite> PoisonGiver::withdrawal(Instant now, bool connected) {
-  if (!let_go_ || !connected || !sight_ || now < write_at_) return std::nullopt;
-  const PoisonAnswerLayout& answer = sight_->answer;
+  if (!let_go_ || !connected || !observation_ || now < write_at_) return std::nullopt;
+  const PoisonAnswerLayout& answer = observation_->answer;
   const bool ours = answer.from_incarnation == own_.value() && answer.serial == let_go_serial_;
   const bool done = ours && (answer.state == static_cast<std::uint8_t>(PoisonState::none) ||
                              answer.state == static_cast<std::uint8_t>(PoisonState::stopped) ||
                              answer.state == static_cast<std::uint8_t>(PoisonState::resetting));
-  if (done || sight_->incarnation != let_go_->incarnation || sight_->boot_id != let_go_->boot_id) {
+  if (done || observation_->incarnation != let_go_->incarnation || observation_->boot_id != let_go_->boot_id) {
     let_go_.reset();
     return std::nullopt;
   }
@@ -36,15 +36,15 @@ std::optional<PoisonWrite> PoisonGiver::withdrawal(Instant now, bool connected) 
   return PoisonWrite{let_go_serial_, true};
 }
 
-void PoisonGiver::sees(const PoisonObservation& sight) {
-  sight_ = sight;
+void PoisonGiver::sees(const PoisonObservation& observed) {
+  observation_ = observed;
   if (!pending() || !target_) return;
-  if (sight.boot_id != target_->boot_id) {
+  if (observed.boot_id != target_->boot_id) {
     progress_ = PoisonProgress::rebooted;
-  } else if (sight.incarnation != target_->incarnation) {
+  } else if (observed.incarnation != target_->incarnation) {
     progress_ = PoisonProgress::restarted;
-  } else if (sight.answer.from_incarnation == own_.value() && sight.answer.serial == serial_) {
-    take_answer(sight.answer);
+  } else if (observed.answer.from_incarnation == own_.value() && observed.answer.serial == serial_) {
+    take_answer(observed.answer);
   }
 }
 
@@ -72,7 +72,7 @@ void PoisonGiver::take_answer(const PoisonAnswerLayout& answer) {
 }
 
 std::optional<PoisonWrite> PoisonGiver::advance(Instant now, bool connected) {
-  if (!connected) sight_.reset();
+  if (!connected) observation_.reset();
   if (!pending()) return withdrawal(now, connected);
   const bool taken = progress_ == PoisonProgress::accepted || progress_ == PoisonProgress::resetting;
   if (!connected) {
@@ -80,14 +80,14 @@ std::optional<PoisonWrite> PoisonGiver::advance(Instant now, bool connected) {
     progress_ = target_ ? PoisonProgress::lost : PoisonProgress::no_rail;
     return std::nullopt;
   }
-  if (!sight_) return std::nullopt;  // the order needs the incarnation from the partner's next page
+  if (!observation_) return std::nullopt;  // the order needs the incarnation from the partner's next page
   const std::uint64_t needed = resets() ? kCapabilityPoison | kCapabilityPoisonReset : kCapabilityPoison;
-  if ((sight_->capabilities & needed) != needed) {
+  if ((observation_->capabilities & needed) != needed) {
     progress_ = PoisonProgress::not_known;
     return std::nullopt;
   }
   if (taken || (target_ && now < write_at_)) return std::nullopt;
-  target_ = Target{sight_->incarnation, sight_->boot_id};
+  target_ = Target{observation_->incarnation, observation_->boot_id};
   let_go_.reset();
   write_at_ = now + again_;
   progress_ = PoisonProgress::written;

@@ -29,7 +29,7 @@ class PoisonGiver {
 
   // hapaird's current request. A new number is a new order, and 0 withdraws it. The bit kPoisonResets asks for a reset.
   void ask(std::uint64_t number);
-  void sees(const PoisonObservation& sight);
+  void sees(const PoisonObservation& observed);
   // `connected`: some rail has a session. Returns what to write over each rail: the order, or its withdrawal if the
   // target may still act on it.
   std::optional<PoisonWrite> advance(Instant now, bool connected);
@@ -63,7 +63,7 @@ class PoisonGiver {
   PoisonProgress progress_ = PoisonProgress::none;
   std::uint8_t partner_reason_ = 0;
   std::int32_t partner_error_ = 0;
-  std::optional<PoisonObservation> sight_;  // from the current session
+  std::optional<PoisonObservation> observation_;  // from the current session
 };
 
 }  // namespace hapair::ccm

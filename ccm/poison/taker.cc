@@ -42,7 +42,7 @@ void PoisonTaker::lapse() {
   agent_cannot_ = false;
 }
 
-void PoisonTaker::agent_says(std::uint64_t stopped, std::uint64_t cannot) {
+void PoisonTaker::set_agent_state(std::uint64_t stopped, std::uint64_t cannot) {
   if (!stands() || resets_) return;  // stopping the pools does not satisfy a reset order
   if (stopped == number_) {
     state_ = PoisonState::stopped;

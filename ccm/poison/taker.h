@@ -54,7 +54,7 @@ class PoisonTaker {
   // Ends the order if the partner's ccmd has restarted, because nobody waits for the answer then.
   void sees_giver(const Incarnation& ccm);
   // hapaird's latest report: the number() of the order that it obeyed, and of the one that it cannot obey.
-  void agent_says(std::uint64_t stopped, std::uint64_t cannot);
+  void set_agent_state(std::uint64_t stopped, std::uint64_t cannot);
 
   enum class FaultInjector : std::uint8_t {
     none,

@@ -88,24 +88,24 @@ void HostedPort::received(const PortEvent& event) {
 // ---- connection --------------------------------------------------------------------------------------------------
 
 void HostedPort::connect(PortFabric& fabric, PortId id, std::uint32_t exposure, const PortToken& token) {
-  HAPAIR_CHECK(!reach_ && !wish_, "one connection of a port at a time");
-  wish_ = Wish{{&fabric, id, exposure, false}, token};
+  HAPAIR_CHECK(!reach_ && !pending_operation_, "one connection of a port at a time");
+  pending_operation_ = PendingOperation{{&fabric, id, exposure, false}, token};
 }
 
-void HostedPort::begin_wish(Instant now) {
-  if (!wish_ || outstanding()) return;
-  const Wish wish = *std::exchange(wish_, std::nullopt);
+void HostedPort::begin_operation(Instant now) {
+  if (!pending_operation_ || outstanding()) return;
+  const PendingOperation operation_request = *std::exchange(pending_operation_, std::nullopt);
   dropped_.reset();
-  reach_ = wish.way;
+  reach_ = operation_request.way;
   partner_memory_ = 0;
-  grants_.reaches(wish.way.exposure);
-  grants_.untold();
-  wish.way.fabric->connect(now, wish.way.id, wish.token);
+  grants_.reaches(operation_request.way.exposure);
+  grants_.unreported();
+  operation_request.way.fabric->connect(now, operation_request.way.id, operation_request.token);
 }
 
 void HostedPort::drop(Instant now) {
-  if (wish_) wish_->way.fabric->remove(now, wish_->way.id);
-  wish_.reset();
+  if (pending_operation_) pending_operation_->way.fabric->remove(now, pending_operation_->way.id);
+  pending_operation_.reset();
   if (!reach_) return;
   dropped_ = reach_->id;
   reach_->fabric->drop(now, reach_->id);
@@ -138,7 +138,7 @@ HostedPort::News HostedPort::take(Instant now, const PortEvent& event) {
         ++traffic_.failed;
         complete(operation.id, PortResult::failed, event.error);
       }
-      begin_wish(now);
+      begin_operation(now);
       return News::none;
     }
     case PortEvent::Kind::received:
@@ -335,12 +335,12 @@ void HostedPort::grant(Instant now) {
 }
 
 bool HostedPort::waiting() const {
-  return !outstanding_.empty() || wish_ || (reach_ && !reach_->up) || standing_waits_ || !delivered_.empty() ||
-         load(memory_.channel().submitted) != taken_;
+  return !outstanding_.empty() || pending_operation_ || (reach_ && !reach_->up) || standing_waits_ ||
+         !delivered_.empty() || load(memory_.channel().submitted) != taken_;
 }
 
 void HostedPort::work(Instant now) {
-  begin_wish(now);
+  begin_operation(now);
   if (!ended_ && !broken_) take_releases();
   push_standing();
   grant(now);

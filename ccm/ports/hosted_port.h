@@ -79,7 +79,7 @@ class HostedPort {
     std::uint64_t bytes = 0;
     bool of_client = true;
   };
-  struct Wish {
+  struct PendingOperation {
     Way way;
     PortToken token{};
   };
@@ -103,7 +103,7 @@ class HostedPort {
   void post_free_slots();
   void received(const PortEvent& event);
   void grant(Instant now);
-  void begin_wish(Instant now);
+  void begin_operation(Instant now);
 
   PortRef ref_;
   std::uint64_t life_;
@@ -112,7 +112,7 @@ class HostedPort {
   std::optional<Way> open_;
   std::optional<Way> reach_;
   std::optional<PortId> dropped_;  // whose operations may still complete
-  std::optional<Wish> wish_;
+  std::optional<PendingOperation> pending_operation_;
   PortStanding standing_;
   std::uint32_t standing_serial_ = 0;
   bool standing_waits_ = false;  // the completion ring is full, so the latest state is sent later

@@ -30,7 +30,7 @@ class MessageGrants {
     exposure_ = exposure;
     heard_ = 0;
     posted_ = 0;
-    untold();
+    unreported();
   }
   // The exposure has ended, and its grants with it.
   void closed() {
@@ -42,14 +42,14 @@ class MessageGrants {
   // The partner's count of sent messages. A false one harms only its own messages.
   void heard(std::uint64_t sent) { heard_ = sent; }
   // The connection is new, so the last grant may have been lost.
-  void untold() { told_.reset(); }
+  void unreported() { reported_.reset(); }
   [[nodiscard]] Grant grant() const { return {exposure_, heard_ + (posted_ > kReserved ? posted_ - kReserved : 0)}; }
   [[nodiscard]] bool worth_telling() const {
     if (exposure_ == 0) return false;
-    return !told_ || grant().total >= *told_ + kWorthTelling;
+    return !reported_ || grant().total >= *reported_ + kWorthTelling;
   }
   void told(const Grant& grant) {
-    if (grant.exposure == exposure_) told_ = grant.total;
+    if (grant.exposure == exposure_) reported_ = grant.total;
   }
 
   // ---- credits that this end has received ----
@@ -72,7 +72,7 @@ class MessageGrants {
   std::uint32_t exposure_ = 0;
   std::uint64_t heard_ = 0;
   std::uint64_t posted_ = 0;
-  std::optional<std::uint64_t> told_;
+  std::optional<std::uint64_t> reported_;
   Grant allowed_;
   std::uint32_t reached_ = 0;
   std::uint64_t sent_ = 0;

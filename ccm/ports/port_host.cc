@@ -53,7 +53,7 @@ void PortHost::tell(PortNews::Kind kind, const HostedPort& port, std::uint32_t e
   put_name(news.text, text);
 }
 
-std::optional<PortNews> PortHost::next_news() {
+std::optional<PortNews> PortHost::next_update() {
   if (news_.empty()) return std::nullopt;
   const PortNews news = news_.front();
   news_.pop_front();
@@ -222,7 +222,7 @@ void PortHost::close_broken(Instant now, const HostedPort& broken) {
     port->drop(now);
   }
   Client& client = clients_.at(broken.ref().slot);
-  if (!std::exchange(client.told_broken, true)) tell(PortNews::Kind::broken, broken, 0);
+  if (!std::exchange(client.broken_reported, true)) tell(PortNews::Kind::broken, broken, 0);
 }
 
 void PortHost::turn(Instant now) {

@@ -67,7 +67,7 @@ class PortHost {
   void carry_out(Instant now, const PortCommand& command);
   // Polls every fabric, serves every client, wakes those that have something to see.
   void turn(Instant now);
-  std::optional<PortNews> next_news();
+  std::optional<PortNews> next_update();
   [[nodiscard]] bool idle() const;     // there are no ports
   [[nodiscard]] bool waiting() const;  // some port needs polling
   // Afterwards no fabric touches a port's memory any more.
@@ -83,7 +83,7 @@ class PortHost {
     std::uint64_t life = 0;  // 0: free
     Fd kick;
     Fd wake;
-    bool told_broken = false;
+    bool broken_reported = false;
   };
   static constexpr std::size_t kPlaces = 4 * kMaxPorts;  // ended ports wait here for what is outstanding
 

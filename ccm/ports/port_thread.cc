@@ -14,9 +14,9 @@ namespace {
 
 constexpr std::size_t kStackBytes = std::size_t{256} * 1024;  // ccmd locks its memory, and a default stack is 8 MiB
 // The fabrics check their timeouts only when polled.
-constexpr int kLookEveryMs = 10;
-constexpr int kRestingLookEveryMs = 200;  // while ports are open but no timeout is running
-constexpr int kIdleLookEveryMs = 1000;
+constexpr int kPollMs = 10;
+constexpr int kRestingPollMs = 200;  // while ports are open but no timeout is running
+constexpr int kIdlePollMs = 1000;
 constexpr Duration kTrafficEvery = std::chrono::milliseconds(100);
 
 void raise(const Fd& event) {
@@ -44,8 +44,8 @@ PortThread::~PortThread() {
 std::expected<void, std::string> PortThread::start() {
   epoll_ = Fd(::epoll_create1(EPOLL_CLOEXEC));
   command_event_ = Fd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-  news_event_ = Fd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-  if (!epoll_.valid() || !command_event_.valid() || !news_event_.valid()) {
+  update_event_ = Fd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  if (!epoll_.valid() || !command_event_.valid() || !update_event_.valid()) {
     return std::unexpected(errno_text("epoll or eventfd"));
   }
   const auto watch = [this](int fd) {
@@ -84,7 +84,7 @@ bool PortThread::give(const PortCommand& command) {
 
 bool PortThread::take(PortNews& into) { return news_.pop(into); }
 
-void PortThread::acknowledge_news() const { consume(news_event_.get()); }
+void PortThread::acknowledge_updates() const { consume(update_event_.get()); }
 
 PortTraffic PortThread::traffic(PortRef port) const {
   const SharedTraffic& shared = traffic_.at(port.slot).at(port.index);
@@ -103,7 +103,7 @@ void PortThread::run_until_ended() {
     const Instant now = clock_->now();
     take_commands(now);
     host_->turn(now);
-    give_news();
+    post_update();
     show_traffic(now);
     wait();
   }
@@ -115,15 +115,15 @@ void PortThread::take_commands(Instant now) {
   while (commands_.pop(command)) host_->carry_out(now, command);
 }
 
-void PortThread::give_news() {
+void PortThread::post_update() {
   bool any = false;
   while (true) {
-    if (!unsent_) unsent_ = host_->next_news();
+    if (!unsent_) unsent_ = host_->next_update();
     if (!unsent_ || !news_.push(*unsent_)) break;
     unsent_.reset();
     any = true;
   }
-  if (any) raise(news_event_);
+  if (any) raise(update_event_);
 }
 
 void PortThread::show_traffic(Instant now) {
@@ -148,10 +148,7 @@ void PortThread::show_traffic(Instant now) {
 void PortThread::wait() {
   std::array<epoll_event, 16> events{};
   const bool resting = quiet_ && !host_->waiting();
-  const int patience_ms = unsent_         ? kLookEveryMs
-                          : host_->idle() ? kIdleLookEveryMs
-                          : resting       ? kRestingLookEveryMs
-                                          : kLookEveryMs;
+  const int patience_ms = unsent_ ? kPollMs : host_->idle() ? kIdlePollMs : resting ? kRestingPollMs : kPollMs;
   const int count = ::epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), patience_ms);
   quiet_ = count == 0;
   for (int i = 0; i < count; ++i) {

@@ -34,8 +34,8 @@ class PortThread final : public PortCarrier {
   bool give(const PortCommand& command) override;
   bool take(PortNews& into) override;
   // Readable when there is news.
-  [[nodiscard]] int news_fd() const { return news_event_.get(); }
-  void acknowledge_news() const;
+  [[nodiscard]] int update_fd() const { return update_event_.get(); }
+  void acknowledge_updates() const;
   // A copy, no older than a tenth of a second while something moves.
   [[nodiscard]] PortTraffic traffic(PortRef port) const override;
   [[nodiscard]] std::uint64_t turned_away(RailId rail) const override { return turned_away_.at(rail.value()); }
@@ -45,7 +45,7 @@ class PortThread final : public PortCarrier {
   void run_until_ended();
   void wait();
   void take_commands(Instant now);
-  void give_news();
+  void post_update();
   void show_traffic(Instant now);
 
   // Written by the thread and read by the loop. The fields are not consistent with each other.
@@ -58,7 +58,7 @@ class PortThread final : public PortCarrier {
   SystemRandom random_;
   Fd epoll_;
   Fd command_event_;
-  Fd news_event_;
+  Fd update_event_;
   std::optional<PortHost> host_;
   SpscRing<PortCommand, 256> commands_;
   SpscRing<PortNews, 256> news_;

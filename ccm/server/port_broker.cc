@@ -109,7 +109,7 @@ void PortBroker::flush() {
   while (!waiting_.empty() && carrier_->give(waiting_.front())) waiting_.pop();
 }
 
-void PortBroker::take_news(Instant now) {
+void PortBroker::take_updates(Instant now) {
   PortNews news;
   while (carrier_->take(news)) take(now, news);
 }
@@ -183,7 +183,7 @@ PortCommand PortBroker::command_of(const SessionCommand& command, std::span<cons
 }
 
 bool PortBroker::turn(Instant now, std::span<const Rail> rails) {
-  take_news(now);
+  take_updates(now);
   flush();
   if (waiting_.empty()) {  // otherwise the session repeats the command later
     for (const SessionCommand& command : session_.advance(now)) {

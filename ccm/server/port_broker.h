@@ -48,7 +48,7 @@ class PortBroker final : public PortRequests {
     bool made = false;
   };
 
-  void take_news(Instant now);
+  void take_updates(Instant now);
   void take(Instant now, const PortNews& news);
   void give(const PortCommand& command);
   void flush();

@@ -60,9 +60,9 @@ void Session::rail(RailId rail, std::uint64_t session) {
 
 bool Session::partner(const StatusPageLayout& page) {
   if (!session_block_is_sound(page.session)) return false;
-  const bool same_life = page.incarnation == partner_incarnation_;
-  if (same_life && page.session.serial < partner_.serial) return true;  // an older block, read late
-  if (!same_life) {
+  const bool same_incarnation = page.incarnation == partner_incarnation_;
+  if (same_incarnation && page.session.serial < partner_.serial) return true;  // an older block, read late
+  if (!same_incarnation) {
     // Exposure numbers of a new incarnation are unrelated to earlier failures.
     for (Port& port : std::views::join(ports_)) port.failures = {};
     partner_incarnation_ = page.incarnation;
@@ -71,7 +71,7 @@ bool Session::partner(const StatusPageLayout& page) {
   const auto same_client = [](const ClientSlotLayout& one, const ClientSlotLayout& other) {
     return one.life == other.life && one.state == other.state && one.name == other.name;
   };
-  if (same_life && partner_ == page.session && std::ranges::equal(partner_clients_, page.clients, same_client)) {
+  if (same_incarnation && partner_ == page.session && std::ranges::equal(partner_clients_, page.clients, same_client)) {
     return true;
   }
   dirty_ = true;

@@ -16,7 +16,7 @@ namespace {
 
 constexpr unsigned kMiscMajor = 10;  // /dev/watchdog: the first device under its old name
 constexpr std::string_view kSoftdog = "Software Watchdog";
-constexpr std::string_view kStopWord = "V";  // the magic close of the API
+constexpr std::string_view kMagicClose = "V";  // the magic close of the API
 
 int whole_seconds(Duration time) {
   return static_cast<int>(std::chrono::duration_cast<std::chrono::seconds>(time).count());
@@ -69,7 +69,7 @@ int LinuxWatchdog::feed(Instant /*decided*/) { return ::ioctl(fd_.get(), WDIOC_K
 
 void LinuxWatchdog::stop() {
   // A driver without magic close treats this as a feed, and stops when the descriptor is closed.
-  (void)!::write(fd_.get(), kStopWord.data(), kStopWord.size());
+  (void)!::write(fd_.get(), kMagicClose.data(), kMagicClose.size());
   fd_.reset();
 }
 

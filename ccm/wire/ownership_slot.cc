@@ -29,7 +29,7 @@ bool number_is_of(std::uint64_t number, PairSide side) {
 bool contradicts_itself(const OwnershipSlotLayout& in, PairSide writer) {
   const bool next = in.instance != 0 && in.instance - 1 == in.decided_instance;
   const bool voted = in.voted_in != 0;
-  return in.life == 0 || in.sequence == 0 || in.founded > 1 || (in.founded == 0 && in.ballot != 0) ||
+  return in.run_id == 0 || in.sequence == 0 || in.founded > 1 || (in.founded == 0 && in.ballot != 0) ||
          (!next && in.instance != in.decided_instance) || (in.instance == 0 && in.ballot != 0) ||
          in.voted_in > in.ballot || !number_is_of(in.ballot, writer) || !number_is_of(in.voted_in, writer) ||
          !value_fits(voted, in.vote_epoch, in.vote_owner) ||
@@ -77,7 +77,7 @@ std::array<std::byte, kSlotBytes> encode_slot(const OwnershipSlot& slot, const S
   put_name(out.pair, place.of.pair.view());
   put_name(out.node, writer_of(place).view());
   put_name(out.pool_name, place.pool.view());
-  out.life = slot.life;
+  out.run_id = slot.run_id;
   out.sequence = slot.sequence;
   out.instance = slot.instance;
   out.ballot = slot.ballot;
@@ -113,7 +113,7 @@ std::expected<OwnershipSlot, SlotError> decode_slot(std::span<const std::byte> b
   }
   if (contradicts_itself(in, place.writer)) return std::unexpected(SlotError::malformed);
   return OwnershipSlot{
-      .life = in.life,
+      .run_id = in.run_id,
       .sequence = in.sequence,
       .founded = in.founded == 1,
       .instance = in.instance,

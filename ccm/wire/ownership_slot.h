@@ -52,7 +52,7 @@ struct OwnershipSlotLayout {
   std::array<char, kNameBytes> pair;
   std::array<char, kNameBytes> node;
   std::array<char, kNameBytes> pool_name;
-  std::uint64_t life;
+  std::uint64_t run_id;
   std::uint64_t sequence;
   std::uint64_t instance;
   std::uint64_t ballot;
@@ -69,7 +69,7 @@ static_assert(sizeof(OwnershipSlotLayout) == kSlotBytes);
 static_assert(kSlotBytes <= 512, "a slot is within the smallest sector");
 static_assert(offsetof(OwnershipSlotLayout, pair) == 16);
 static_assert(offsetof(OwnershipSlotLayout, pool_name) == 80);
-static_assert(offsetof(OwnershipSlotLayout, life) == 112);
+static_assert(offsetof(OwnershipSlotLayout, run_id) == 112);
 static_assert(offsetof(OwnershipSlotLayout, instance) == 128);
 static_assert(offsetof(OwnershipSlotLayout, voted_in) == 144);
 static_assert(offsetof(OwnershipSlotLayout, decided_instance) == 160);
@@ -89,7 +89,7 @@ struct OwnershipDecision {
 };
 // The paper's names are in parentheses.
 struct OwnershipSlot {
-  std::uint64_t life = 0;       // identifies one run of the writer; random, never 0
+  std::uint64_t run_id = 0;     // identifies one run of the writer; random, never 0
   std::uint64_t sequence = 0;   // counts the writes of that run, from 1
   bool founded = false;         // the writer has a slot on every disk; until then it starts no ballot
   std::uint64_t instance = 0;   // that `ballot` and `vote` belong to: the last decided one or the next

@@ -5,7 +5,7 @@
 
 namespace hapair::ccm {
 
-bool PageNews::take(std::span<const std::byte, kPageBytes> page) {
+bool PageChanges::take(std::span<const std::byte, kPageBytes> page) {
   StatusPageLayout here;
   std::memcpy(&here, page.data(), sizeof here);
   const bool stands = std::exchange(beat_, here.ccm_beat) == here.ccm_beat;
@@ -20,7 +20,7 @@ bool PageNews::take(std::span<const std::byte, kPageBytes> page) {
   if (!same) std::memcpy(last_.data(), &here, sizeof here);
   const bool first = !std::exchange(known_, true);
   const bool stood = std::exchange(stood_, stands);
-  says_other_ = !same;
+  shows_other_ = !same;
   return first || stands || stood || !same;
 }
 

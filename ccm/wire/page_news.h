@@ -11,21 +11,21 @@
 
 namespace hapair::ccm {
 
-class PageNews {
+class PageChanges {
  public:
   // Takes each intact page in order, and returns true if it has news. The first page does. So does a page whose
   // heartbeat has not advanced, and the first after it resumes. Clients' heartbeats and progress, and the age of the
   // phase, are ignored.
   bool take(std::span<const std::byte, kPageBytes> page);
   // True if the last page's content changed, rather than only its heartbeat having stopped.
-  [[nodiscard]] bool says_other() const { return says_other_; }
+  [[nodiscard]] bool shows_other() const { return shows_other_; }
   // Makes the next page count as news.
   void forget() { known_ = false; }
 
  private:
   bool known_ = false;
   bool stood_ = false;
-  bool says_other_ = false;
+  bool shows_other_ = false;
   std::uint64_t beat_ = 0;
   std::array<std::byte, kPageBytes> last_{};  // with the ignored fields zeroed
 };

@@ -42,9 +42,9 @@ class Node {
                 .of = pair_of(lower),
                 .pools = {*PoolName::parse("pool-a")},
                 .pair_key = ccm::Key::from_secret(std::as_bytes(std::span("a secret of at least thirty-two bytes"))),
-                .life = lower ? 1U : 2U,
+                .run_id = lower ? 1U : 2U,
                 .disk_deadline = std::chrono::seconds(10),
-                .patience = std::chrono::seconds(60),
+                .wait_limit = std::chrono::seconds(60),
                 .backoff = std::chrono::milliseconds(10),
                 .lock = nullptr},
                {.outcome = [this](PoolIndex, const BallotOutcome& outcome) { outcome_ = outcome; }, .seen = nullptr}) {}

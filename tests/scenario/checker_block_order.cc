@@ -24,7 +24,7 @@ class BlockOrder final : public Checker {
   }
 
   void on_told(World& world, NodeIndex node, const ccm::AgentBlockLayout& block, bool notice) override {
-    const std::uint64_t reader = world.engine(node)->config().life;
+    const std::uint64_t reader = world.engine(node)->config().run_id;
     const Block told{block.agent_life, block.serial};
     Told& last = told_[node];
     // Lives are drawn in the order in which agents start.

@@ -140,7 +140,7 @@ void FenceRoom::restore_power(NodeIndex node) {
   carry_out(node);
 }
 
-void FenceRoom::on_poison(NodeIndex node, const agent::PoisonNews& news) {
+void FenceRoom::on_poison(NodeIndex node, const agent::PoisonUpdate& news) {
   drivers_.at(node)->rounds.on_poison(world_.now(), news);
   carry_out(node);
 }

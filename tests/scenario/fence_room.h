@@ -67,7 +67,7 @@ class FenceRoom {
   void abandon_round(NodeIndex node);
   void query_power(NodeIndex node);
   void restore_power(NodeIndex node);
-  void on_poison(NodeIndex node, const agent::PoisonNews& news);
+  void on_poison(NodeIndex node, const agent::PoisonUpdate& news);
 
   // The last behaviour holds for all later rounds.
   void set_behaviours(NodeIndex asker, std::deque<FenceBehaviour> behaviours);

@@ -48,7 +48,7 @@ class ClusterDrawer {
     policy.lease_arbiter = agent::LeaseArbiter::none;
     policy.fences = false;
     policy.asks_for_fences = chance(25);
-    policy.has_cluster_look = chance(70);
+    policy.checks_membership = chance(70);
   }
 
   static Act ring(bool up) {

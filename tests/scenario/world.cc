@@ -390,8 +390,8 @@ void World::start_agent(NodeIndex index) {
   config.policy.fence_acting = room_.start_agent(index);
   configure_signs(index, config);
   config.shared_config_hash = active.shared_config_hash;
-  config.life = next_life_++;
-  const std::uint64_t config_life = config.life;
+  config.run_id = next_life_++;
+  const std::uint64_t config_life = config.run_id;
   heartbeat::WatchLimits limits;
   limits.pace = milliseconds(10);
   limits.floor = milliseconds(30);

@@ -163,9 +163,10 @@ void World::replay_block(NodeIndex node, std::size_t disk) {
 void World::take_notice(NodeIndex index, const Notice& notice) {
   Agent& own = *nodes_[index].agent;
   const bool silent = own.watch.assessment().verdict == heartbeat::Verdict::interconnect_lost;
-  const agent::NoticeFate fate = own.blocks.take_notice(notice.reading, notice.agent, notice.block, silent);
-  if (fate == agent::NoticeFate::handed_on || fate == agent::NoticeFate::nothing_new) own.channel = notice.channel;
-  if (fate != agent::NoticeFate::handed_on) return;
+  const agent::NoticeOutcome fate = own.blocks.take_notice(notice.reading, notice.agent, notice.block, silent);
+  if (fate == agent::NoticeOutcome::handed_on || fate == agent::NoticeOutcome::nothing_new)
+    own.channel = notice.channel;
+  if (fate != agent::NoticeOutcome::handed_on) return;
   own.told_heard = own.blocks.agent_heard(now_, silent);
   hand_on(index, notice.block, notice.reading.boot_id, notice.channel);
 }

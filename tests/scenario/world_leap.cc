@@ -82,7 +82,7 @@ bool World::steady(NodeIndex index) const {
   const bool published = slot && slot->state == ccm::ClientState::registered && !shown.clients.empty() &&
                          shown.clients.front().life == slot->life && shown.phase == partner.phase &&
                          partner.agent->block && partner.agent->block->serial == shown.agent.serial;
-  const bool read = own.blocks.has_told(shown.agent) && own.inbox.empty() && own.told_sighting &&
+  const bool read = own.blocks.has_delivered(shown.agent) && own.inbox.empty() && own.told_sighting &&
                     own.told_sighting->phase == shown.phase && own.told_sighting->boot_id == shown.boot_id &&
                     node.ccm->session == partner.ccm->incarnation;
   // The time in this phase has a bound, which passes without an event.

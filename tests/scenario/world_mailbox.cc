@@ -29,7 +29,7 @@ std::unique_ptr<World::Mailbox> World::mailbox_of(NodeIndex index, std::uint64_t
   const ccm::PairSide own = index == 0 ? ccm::PairSide::lower : ccm::PairSide::upper;
   for (std::size_t pool = 0; pool < pools(); ++pool) {
     mailbox->ballots.emplace_back(agent::BallotSettings{
-        .own = own, .disks = options_.mailbox_disks, .life = life, .patience = kPatience, .backoff = kBackoff});
+        .own = own, .disks = options_.mailbox_disks, .run_id = life, .wait_limit = kPatience, .backoff = kBackoff});
     mailbox->looks.emplace_back(options_.mailbox_disks, own);
   }
   return mailbox;
@@ -42,7 +42,7 @@ void World::run_ballot(NodeIndex index, const agent::RunBallot& run) {
     return;
   }
   auto proposal = run.proposal;
-  if (proposal) proposal->luck = random_();
+  if (proposal) proposal->jitter = random_();
   carry_ballot(index, run.pool, ballot.begin(now_, proposal));
 }
 

@@ -513,8 +513,9 @@ agent::WallTime World::wall(NodeIndex node) const {
 
 void World::ask_vetoes(NodeIndex index, agent::PoolIndex pool) {
   schedule(vary(milliseconds(50)), Scope::agent, index, [this, index, pool] {
-    agent::VetoDone done{.pool = pool, .said = {}};
-    if (const std::string& said = nodes_[index].vetoes[pool]; !said.empty()) done.said = {"mirror says: " + said};
+    agent::VetoDone done{.pool = pool, .output_text = {}};
+    if (const std::string& said = nodes_[index].vetoes[pool]; !said.empty())
+      done.output_text = {"mirror says: " + said};
     step(index, done);
   });
 }

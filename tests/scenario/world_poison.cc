@@ -18,7 +18,7 @@ void World::poison_turn(NodeIndex index, bool sees_partner) {
   Node& node = nodes_[index];
   Ccm& own = *node.ccm;
   const bool registered = own.slot && own.slot->state == ccm::ClientState::registered && node.agent;
-  if (registered) own.poison_taker.agent_says(node.agent->poison_stopped, node.agent->poison_cannot);
+  if (registered) own.poison_taker.set_agent_state(node.agent->poison_stopped, node.agent->poison_cannot);
   take_poison(index);
   // The agent's block is published with the words of that same look at its memory.
   own.poison_giver.ask(registered && own.block && node.agent->block && own.block->serial == node.agent->block->serial
@@ -68,7 +68,7 @@ void World::see_poisoned(NodeIndex index) {
   };
   if (own.rails) {
     for (ccm::Rail& rail : own.rails->rails) {
-      if (const auto sight = rail.take_poison_sight()) sees(*sight);
+      if (const auto sight = rail.take_poison_observation()) sees(*sight);
     }
     return;
   }
@@ -121,7 +121,7 @@ void World::tell_agent_of_poison(NodeIndex index) {
   if (taker.stands() && taker.number() != own.poison_known) {
     own.poison_known = taker.number();
     own.poison_order = taker.newest();
-    own.blocks.forget_told();
+    own.blocks.forget_delivered();
     step(index, agent::Poisoned{taker.newest()});
     if (!nodes_[index].agent) return;
   }

@@ -113,7 +113,7 @@ Exit set_phase(const Common& common, const std::string& word) {
   }
   auto client = ccm_client(common, "hapair-phase");
   if (!client) return complain(common, client.error());
-  const auto set = client->set_phase(*phase, kPatience);
+  const auto set = client->set_phase(*phase, kWaitLimit);
   client->leave();
   if (!set) return complain(common, {Exit::failed, set.error().text});
   if (common.json) print_json({{"phase", word}});
@@ -124,7 +124,7 @@ Exit show_rails(const Common& common) {
   auto client = ccm_client(common, "hapair-rails");
   if (!client) return complain(common, client.error());
   const SystemClock clock;
-  const Instant end = clock.now() + kPatience;
+  const Instant end = clock.now() + kWaitLimit;
   auto self = client->self();
   while ((!self || self->beat == 0) && clock.now() < end) {
     ::usleep(5'000);

@@ -6,7 +6,7 @@
 
 namespace hapair::cli {
 
-void add_looking(CommandLine& line);  // status, rails, clients, top, fleet, why, events, fsm
+void add_status_commands(CommandLine& line);  // status, rails, clients, top, fleet, why, events, fsm
 void add_acting(
     CommandLine& line);  // takeover, giveback, confirm-down, maintenance, disable, enable, reset-state, phase
 void add_mailbox(CommandLine& line);

@@ -112,7 +112,7 @@ void add_cluster(CommandLine& line) {
       {.what = "log a Pacemaker alert from the CRM_alert_* environment variables",
        .example = "CRM_alert_kind=node CRM_alert_node=beta CRM_alert_desc=lost hapair cluster alert",
        .endings = {{0, "logged"}, {1, "refused"}, {2, "not an alert"}, {3, "hapaird is not running on this node"}}},
-      [&line] { return tell_alert(line.common()); }, cluster);
+      [&line] { return forward_alert(line.common()); }, cluster);
   add_pools(line, cluster, options);
 }
 

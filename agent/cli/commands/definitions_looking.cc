@@ -66,7 +66,7 @@ Exit show_fsm(const Common& common, const std::string& format) {
 
 }  // namespace
 
-void add_looking(CommandLine& line) {
+void add_status_commands(CommandLine& line) {
   line.add("status", {.what = "show the state of this node, its partner and the pools", .example = "hapair status"},
            [&line] { return show_status(line.common()); });
   add_rails(line);

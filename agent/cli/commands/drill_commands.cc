@@ -64,7 +64,7 @@ void add_run(CommandLine& line, arguments::Command drill) {
   run.add_option("--probe-at", options->probe_at,
                  "run the probe through this command, such as \"/usr/bin/ssh client\" (default: locally)")
       .type_name("COMMAND");
-  run.add_option("--patience", options->patience, "how long to wait for the pair to recover")
+  run.add_option("--patience", options->wait_limit, "how long to wait for the pair to recover")
       .type_name("TIME")
       .show_default();
 }

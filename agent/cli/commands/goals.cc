@@ -32,7 +32,7 @@ std::string server_of(const StatusReply& status, const PoolStatus& pool) {
                                                              : "";
 }
 
-std::string pool_standing(const StatusReply& status, const PoolStatus& pool) {
+std::string pool_summary(const StatusReply& status, const PoolStatus& pool) {
   const std::string server = server_of(status, pool);
   if (!server.empty()) return fmt::format("{} is serving on {}", pool.name(), server);
   return fmt::format("{} is not served ({})", pool.name(), pool.reason());
@@ -53,7 +53,7 @@ std::string obstacle_on(const StatusReply& status, const PoolStatus& pool, const
 
 Judgement judge_pool(const StatusReply& status, const PoolStatus& pool, const std::string& node) {
   const std::string server = server_of(status, pool);
-  if (!server.empty() && (node.empty() || server == node)) return Outcome{true, pool_standing(status, pool)};
+  if (!server.empty() && (node.empty() || server == node)) return Outcome{true, pool_summary(status, pool)};
   std::string obstacle = obstacle_on(status, pool, node.empty() ? status.node() : node);
   if (node.empty() && obstacle_on(status, pool, status.partner()).empty()) obstacle.clear();
   if (pool.state() == agent::PoolState::asking && pool.in_use_on_partner())
@@ -62,7 +62,7 @@ Judgement judge_pool(const StatusReply& status, const PoolStatus& pool, const st
     obstacle = "its storage is in use here: " + pool.storage_holder();
   if (pool.stopped() || pool.maintenance()) obstacle = pool.stopped() ? "it is stopped" : "it is in maintenance";
   if (obstacle.empty()) return std::nullopt;
-  return Outcome{false, pool_standing(status, pool) + "; " + obstacle};
+  return Outcome{false, pool_summary(status, pool) + "; " + obstacle};
 }
 
 }  // namespace
@@ -142,9 +142,9 @@ bool anything_moves(const StatusReply& status) {
   });
 }
 
-std::string standing_of(const StatusReply& status) {
+std::string summary_of(const StatusReply& status) {
   std::string text;
-  for (const PoolStatus& pool : status.pools()) append_item(text, pool_standing(status, pool));
+  for (const PoolStatus& pool : status.pools()) append_item(text, pool_summary(status, pool));
   return text;
 }
 

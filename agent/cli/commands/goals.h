@@ -24,7 +24,7 @@ Judgement judge_stored(const control::v1::StatusReply& status, const std::string
 // Something is starting or stopping, so the outcome may still come.
 bool anything_moves(const control::v1::StatusReply& status);
 // Describes each pool's state.
-std::string standing_of(const control::v1::StatusReply& status);
+std::string summary_of(const control::v1::StatusReply& status);
 // Null if there is none of that name.
 const control::v1::PoolStatus* pool_named(const control::v1::StatusReply& status, const std::string& name);
 

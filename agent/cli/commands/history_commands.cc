@@ -93,7 +93,7 @@ Exit show_why(const Common& common, std::uint64_t decision) {
     return Exit::ok;
   }
   const Style style = style_of_terminal();
-  print(why_text(records, decision, style, partner) + otherwise_text(otherwise(chosen, arbiter), style));
+  print(why_text(records, decision, style, partner) + preconditions_text(otherwise(chosen, arbiter), style));
   print_other_decisions(decisions, decision);
   return Exit::ok;
 }

@@ -99,8 +99,8 @@ class Dialog {
   std::string failure_;
 };
 
-constexpr std::string_view kNoneWord = "none";
-bool is_none(const std::string& text) { return text.empty() || text == kNoneWord; }
+constexpr std::string_view kNoneAnswer = "none";
+bool is_none(const std::string& text) { return text.empty() || text == kNoneAnswer; }
 
 std::expected<void, std::string> take_link(const std::string& given, const NodeSurvey& survey, PairPlan& plan) {
   const std::size_t equals = std::min(given.find('='), given.size());
@@ -172,7 +172,7 @@ void plan_fences(const InitOptions& options, const NodeSurvey& survey, Dialog& d
                     agents.empty() ? "none (Debian: package fence-agents)" : agents));
   }
   const auto partner = dialog.flag_or_ask("--fence", options.fence, "  " + plan.partner + " is powered off by",
-                                          std::string(kNoneWord), take);
+                                          std::string(kNoneAnswer), take);
   if (!partner) return;
   plan.against_partner = *partner;
   // Either both nodes can fence or neither can.
@@ -216,7 +216,7 @@ void plan_mailboxes(const InitOptions& options, const NodeSurvey& survey, Dialog
   if (!options.mailboxes.empty() || !dialog.asks()) return;
   const auto path =
       dialog.ask("Mailbox disk: a shared partition of at least 160 KiB, for heartbeats if all networks fail",
-                 std::string(kNoneWord), [&survey](const std::string& text) -> Taken<std::string> {
+                 std::string(kNoneAnswer), [&survey](const std::string& text) -> Taken<std::string> {
                    if (is_none(text)) return "";
                    return take_disk(text, survey.disks);
                  });
@@ -226,7 +226,7 @@ void plan_mailboxes(const InitOptions& options, const NodeSurvey& survey, Dialog
 // Empty for "none".
 Taken<std::optional<PlannedPool>> take_storage(const std::string& text, const NodeSurvey& survey,
                                                const PairPlan& plan) {
-  if (text == kNoneWord && !plan.pools.empty()) return std::nullopt;
+  if (text == kNoneAnswer && !plan.pools.empty()) return std::nullopt;
   const bool lvm = text.starts_with("lvm=");
   const bool zfs = text.starts_with("zfs=");
   const auto taken = lvm ? take_lvm(text.substr(4)) : zfs ? take_zfs(text.substr(4)) : take_disk(text, survey.disks);
@@ -248,22 +248,23 @@ void ask_file_system(const NodeSurvey& survey, Dialog& dialog, PlannedPool& pool
 
 void ask_pool(const std::string& home, const NodeSurvey& survey, Dialog& dialog, PairPlan& plan) {
   const auto storage =
-      dialog.ask(fmt::format("Disk that {} normally serves", home), plan.pools.empty() ? "" : std::string(kNoneWord),
+      dialog.ask(fmt::format("Disk that {} normally serves", home), plan.pools.empty() ? "" : std::string(kNoneAnswer),
                  [&](const std::string& text) { return take_storage(text, survey, plan); });
   if (!storage || !*storage) return;
   PlannedPool pool = **storage;
   pool.home = home;
   pool.name = dialog.ask("  Pool name", plan.pools.empty() ? "pool-a" : "pool-b", take_name).value_or("");
-  dialog.ask("  Service (nfs, iscsi or nvme)", std::string(kNoneWord), [&pool](const std::string& text) -> Taken<bool> {
-    const auto service = take_service(text);
-    if (!service) return std::unexpected(service.error());
-    pool.service = *service;
-    if (!pool.is_block() || pool.zfs.empty() || pool.zfs.contains('/')) return true;
-    return std::unexpected("found a service that needs a ZFS volume; allowed for a whole ZFS pool: nfs or none");
-  });
+  dialog.ask(
+      "  Service (nfs, iscsi or nvme)", std::string(kNoneAnswer), [&pool](const std::string& text) -> Taken<bool> {
+        const auto service = take_service(text);
+        if (!service) return std::unexpected(service.error());
+        pool.service = *service;
+        if (!pool.is_block() || pool.zfs.empty() || pool.zfs.contains('/')) return true;
+        return std::unexpected("found a service that needs a ZFS volume; allowed for a whole ZFS pool: nfs or none");
+      });
   if (!pool.is_block()) ask_file_system(survey, dialog, pool);
   dialog.ask("  Service address for its clients, such as 192.0.2.10/24",
-             pool.service == PoolService::none ? std::string(kNoneWord) : "",
+             pool.service == PoolService::none ? std::string(kNoneAnswer) : "",
              [&pool](const std::string& text) -> Taken<bool> {
                pool.address.clear();
                auto taken = is_none(text) ? std::expected<void, std::string>() : take_service_address(text, pool);

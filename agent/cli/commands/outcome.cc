@@ -92,7 +92,7 @@ std::expected<Outcome, Failure> poll_until(const Common& common, const Judge& ju
     if (const Judgement outcome = judge(reply->status())) return *outcome;
     if (anything_moves(reply->status())) moved_at = clock.now();
     if (clock.now() - moved_at > kStandstill)
-      return Outcome{false, "nothing is moving: " + standing_of(reply->status()) +
+      return Outcome{false, "nothing is moving: " + summary_of(reply->status()) +
                                 ". A veto may block a move; see hapair health and hapair events --both"};
   }
 }

@@ -21,7 +21,7 @@ class StatusPoller {
 
   std::expected<void, Failure> look(TopView& view) {
     if (!client_) {
-      auto client = connect(*common_, kPatience);
+      auto client = connect(*common_, kWaitLimit);
       if (!client) return std::unexpected(client.error());
       client_.emplace(std::move(*client));
     }
@@ -30,13 +30,13 @@ class StatusPoller {
     Request records;
     records.mutable_records()->set_last(kMostRecords);
     auto seen = client_->ask(status);
-    auto told = seen ? client_->ask(records) : std::unexpected(seen.error());
-    if (!told) {
+    auto reported = seen ? client_->ask(records) : std::unexpected(seen.error());
+    if (!reported) {
       client_.reset();
-      return std::unexpected(told.error());
+      return std::unexpected(reported.error());
     }
     view.status = std::move(*seen->mutable_status());
-    view.records = std::move(*told->mutable_records());
+    view.records = std::move(*reported->mutable_records());
     return {};
   }
 

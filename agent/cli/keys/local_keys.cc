@@ -37,7 +37,7 @@ std::expected<void, Failure> LocalKeys::reload_ccmd() const {
   auto client = ccm_client(common_, "hapair-key");
   if (!client) return std::unexpected(client.error());
   const bool supported = !client->ccm_version().empty();
-  const auto reloaded = supported ? client->reload_keys(kPatience) : std::expected<void, ccm::ClientError>();
+  const auto reloaded = supported ? client->reload_keys(kWaitLimit) : std::expected<void, ccm::ClientError>();
   client->leave();
   if (!supported) return std::unexpected(Failure{Exit::failed, "the running ccmd is too old; run: hapair restart"});
   if (!reloaded) return std::unexpected(Failure{Exit::failed, reloaded.error().text});

@@ -21,7 +21,7 @@ namespace hapair::cli {
 namespace {
 
 // How long to watch a heartbeat before calling it stopped: five of the disk's intervals, with a minimum.
-Duration patience_of(const ccm::NetworkConfig& disk) {
+Duration timeout_of(const ccm::NetworkConfig& disk) {
   return std::max<Duration>(5 * disk.pace, std::chrono::milliseconds(500));
 }
 // ccmd reads twice and writes once for each heartbeat.
@@ -37,16 +37,16 @@ struct Chosen {
     return static_cast<std::uint8_t>(found - pair.networks.begin());
   }
   [[nodiscard]] MailboxObservation look(const ccm::NetworkConfig& disk, const ccm::PairKeys& keys) const {
-    return observe_mailbox(disk.device, of(), number_of(disk), keys.link(), patience_of(disk));
+    return observe_mailbox(disk.device, of(), number_of(disk), keys.link(), timeout_of(disk));
   }
   // Empty if the disk is unreadable or does not vote.
-  [[nodiscard]] std::optional<PoolsOnDisk> look_at_ownership(const ccm::NetworkConfig& disk,
-                                                             const MailboxObservation& sight,
-                                                             const ccm::Key& key) const {
+  [[nodiscard]] std::optional<PoolsOnDisk> check_ownership(const ccm::NetworkConfig& disk,
+                                                           const MailboxObservation& observed,
+                                                           const ccm::Key& key) const {
     const auto deciding = agent::deciding_disks(pair);
     const auto place = std::ranges::find(deciding, disk.device);
-    if (!sight.whole() || place == deciding.end()) return std::nullopt;
-    return look_at_pools(disk.device, of(), pools, static_cast<std::size_t>(place - deciding.begin()), deciding.size(),
+    if (!observed.whole() || place == deciding.end()) return std::nullopt;
+    return observe_pools(disk.device, of(), pools, static_cast<std::size_t>(place - deciding.begin()), deciding.size(),
                          key);
   }
   [[nodiscard]] ccm::DiskPair of() const { return {pair.pair, pair.node, pair.partner}; }
@@ -83,13 +83,13 @@ std::expected<Chosen, Exit> choose(const Common& common, const std::vector<std::
 }
 
 // What is wrong with the disk, and what to do; empty where nothing is.
-std::string trouble_of(const ccm::NetworkConfig& disk, const MailboxObservation& sight) {
-  if (sight.not_ours) {
-    return disk.device + ": " + std::string(text_of(*sight.not_ours)) +
+std::string trouble_of(const ccm::NetworkConfig& disk, const MailboxObservation& observed) {
+  if (observed.not_ours) {
+    return disk.device + ": " + std::string(text_of(*observed.not_ours)) +
            ". To prepare it for this pair, run: hapair mailbox init " + disk.device +
-           std::string(init_option(*sight.not_ours));
+           std::string(init_option(*observed.not_ours));
   }
-  switch (sight.error) {
+  switch (observed.error) {
     case 0:
       return {};
     case EINVAL:
@@ -99,7 +99,7 @@ std::string trouble_of(const ccm::NetworkConfig& disk, const MailboxObservation&
     case EACCES:
       return disk.device + ": " + std::strerror(EACCES) + "; run as root";
     default:
-      return disk.device + ": " + std::strerror(sight.error);
+      return disk.device + ": " + std::strerror(observed.error);
   }
 }
 
@@ -136,13 +136,14 @@ std::string reads_text(const std::vector<Duration>& reads) {
                      ms_of(reads[reads.size() / 2]), ms_of(reads.back()), reads.size());
 }
 
-Json json_of(const ccm::NetworkConfig& disk, const MailboxObservation& sight, const std::optional<PoolsOnDisk>& pools) {
-  Json out{{"name", disk.name.text()}, {"device", disk.device}, {"ours", !sight.not_ours && sight.error == 0}};
-  out["problem"] = trouble_of(disk, sight);
-  out["looked_ms"] = ms_of(sight.span);
+Json json_of(const ccm::NetworkConfig& disk, const MailboxObservation& observed,
+             const std::optional<PoolsOnDisk>& pools) {
+  Json out{{"name", disk.name.text()}, {"device", disk.device}, {"ours", !observed.not_ours && observed.error == 0}};
+  out["problem"] = trouble_of(disk, observed);
+  out["looked_ms"] = ms_of(observed.span);
   Json nodes = Json::array();
-  for (const BlockObservation& block : sight.blocks) {
-    if (!sight.whole()) break;
+  for (const BlockObservation& block : observed.blocks) {
+    if (!observed.whole()) break;
     Json node{{"node", block.node.text()}, {"state", std::string(text_of(block.state))}};
     if (block.last) {
       node["incarnation"] = block.last->incarnation.value();
@@ -156,49 +157,49 @@ Json json_of(const ccm::NetworkConfig& disk, const MailboxObservation& sight, co
   }
   out["nodes"] = std::move(nodes);
   out["pools"] = pools ? json_of(*pools) : Json::array();
-  Json reads{{"n", sight.reads.size()}};
-  if (!sight.reads.empty()) {
-    reads["min_ms"] = ms_of(sight.reads.front());
-    reads["median_ms"] = ms_of(sight.reads[sight.reads.size() / 2]);
-    reads["max_ms"] = ms_of(sight.reads.back());
+  Json reads{{"n", observed.reads.size()}};
+  if (!observed.reads.empty()) {
+    reads["min_ms"] = ms_of(observed.reads.front());
+    reads["median_ms"] = ms_of(observed.reads[observed.reads.size() / 2]);
+    reads["max_ms"] = ms_of(observed.reads.back());
   }
   out["reads"] = std::move(reads);
   return out;
 }
 
-void print_sight(const Chosen& chosen, const ccm::NetworkConfig& disk, const MailboxObservation& sight,
-                 const std::optional<PoolsOnDisk>& pools) {
-  if (const std::string trouble = trouble_of(disk, sight); !trouble.empty()) {
+void print_observation(const Chosen& chosen, const ccm::NetworkConfig& disk, const MailboxObservation& observed,
+                       const std::optional<PoolsOnDisk>& pools) {
+  if (const std::string trouble = trouble_of(disk, observed); !trouble.empty()) {
     print(fmt::format("  {}\n", trouble));
     return;
   }
   print(fmt::format("  mailbox area of pair {}, version {}, {} blocks of {} bytes\n", chosen.pair.pair.view(),
                     ccm::kDiskVersion, ccm::kDiskBlocks, ccm::kDiskBlockBytes));
   const std::size_t columns = std::max(chosen.pair.node.view().size(), chosen.pair.partner.view().size());
-  for (const BlockObservation& block : sight.blocks) {
-    print(fmt::format("  {}  {}\n", padded(block.node.view(), columns), sentence_of(block, sight.span)));
+  for (const BlockObservation& block : observed.blocks) {
+    print(fmt::format("  {}  {}\n", padded(block.node.view(), columns), sentence_of(block, observed.span)));
   }
   print(pools ? text_of(*pools) : "  not used for arbitration, because the number of disks is even\n");
-  print(fmt::format("  a direct read takes {}\n", reads_text(sight.reads)));
+  print(fmt::format("  a direct read takes {}\n", reads_text(observed.reads)));
 }
 
-std::vector<std::string> problems_of(const ccm::NetworkConfig& disk, const MailboxObservation& sight) {
+std::vector<std::string> problems_of(const ccm::NetworkConfig& disk, const MailboxObservation& observed) {
   std::vector<std::string> problems = problems_of_device(disk.device);
-  if (const std::string trouble = trouble_of(disk, sight); !trouble.empty() && sight.error != ENOENT) {
+  if (const std::string trouble = trouble_of(disk, observed); !trouble.empty() && observed.error != ENOENT) {
     problems.push_back(trouble);
   }
-  const Duration usual = sight.reads.empty() ? Duration{} : sight.reads[sight.reads.size() / 2];
+  const Duration usual = observed.reads.empty() ? Duration{} : observed.reads[observed.reads.size() / 2];
   if (kAccessesABeat * usual > disk.pace) {
     problems.push_back(
         fmt::format("{}: the median read takes {:.1f} ms, a heartbeat needs {} accesses, and pace_ms is {:g}; raise "
                     "pace_ms or use a faster path",
                     disk.device, ms_of(usual), kAccessesABeat, ms_of(disk.pace)));
   }
-  for (const BlockObservation& block : sight.blocks) {
+  for (const BlockObservation& block : observed.blocks) {
     const bool right = block.state == BlockObservation::State::blank || block.state == BlockObservation::State::beats ||
                        block.state == BlockObservation::State::stands;
-    if (sight.whole() && !right) {
-      problems.push_back(fmt::format("{}: {}: {}", disk.device, block.node.view(), sentence_of(block, sight.span)));
+    if (observed.whole() && !right) {
+      problems.push_back(fmt::format("{}: {}: {}", disk.device, block.node.view(), sentence_of(block, observed.span)));
     }
   }
   return problems;
@@ -223,7 +224,7 @@ Exit init_mailbox(const Common& common, const std::string& device, bool overwrit
   } else {
     print(device +
           (was_there ? " already belongs to this pair; nothing was changed\n"
-           : *made == MadeArea::made_anew
+           : *made == MadeArea::recreated
                ? " was reinitialized, and its record of pool owners is erased. Restart hapaird on both nodes, one at a "
                  "time; until then the disk does not count for leases\n"
                : " is now a mailbox disk of pair " + chosen->pair.pair.text() +
@@ -245,13 +246,13 @@ Exit show_mailboxes(const Common& common, const std::vector<std::string>& device
       print(fmt::format("{}: {}\n", disk.title(), disk.device));
       std::fflush(stdout);  // a hung disk may block this program
     }
-    const MailboxObservation sight = chosen->look(disk, *key);
-    const auto pools = chosen->look_at_ownership(disk, sight, key->storage);
-    if (!sight.whole() || (pools && pools->error != 0)) exit = Exit::failed;
+    const MailboxObservation observed = chosen->look(disk, *key);
+    const auto pools = chosen->check_ownership(disk, observed, key->storage);
+    if (!observed.whole() || (pools && pools->error != 0)) exit = Exit::failed;
     if (common.json) {
-      shown.push_back(json_of(disk, sight, pools));
+      shown.push_back(json_of(disk, observed, pools));
     } else {
-      print_sight(*chosen, disk, sight, pools);
+      print_observation(*chosen, disk, observed, pools);
     }
   }
   if (common.json) print_json({{"disks", shown}});
@@ -267,9 +268,9 @@ Exit check_mailboxes(const Common& common, const std::vector<std::string>& devic
   std::vector<std::string> notes;
   for (std::size_t i = 0; i < chosen->disks.size(); ++i) {
     const ccm::NetworkConfig& disk = chosen->disks[i];
-    const MailboxObservation sight = chosen->look(disk, *key);
-    std::vector<std::string> found = problems_of(disk, sight);
-    if (const auto pools = chosen->look_at_ownership(disk, sight, key->storage)) {
+    const MailboxObservation observed = chosen->look(disk, *key);
+    std::vector<std::string> found = problems_of(disk, observed);
+    if (const auto pools = chosen->check_ownership(disk, observed, key->storage)) {
       const std::vector<std::string> unusable = problems_of(*pools);
       for (const std::string& problem : unusable) found.push_back(disk.device + ": " + problem);
     }
@@ -285,7 +286,7 @@ Exit check_mailboxes(const Common& common, const std::vector<std::string>& devic
                       "hapair never writes to a disk that is not this pair's");
     }
     if (!common.json && found.empty()) {
-      print(fmt::format("{}: ok; a direct read takes {}\n", disk.device, reads_text(sight.reads)));
+      print(fmt::format("{}: ok; a direct read takes {}\n", disk.device, reads_text(observed.reads)));
     }
   }
   if (common.json) print_json({{"ok", problems.empty()}, {"problems", problems}, {"notes", notes}});

@@ -100,7 +100,7 @@ std::expected<MadeArea, std::string> make_mailbox_area(const std::string& device
                   ". Nothing was written. To erase its first 160 KiB, add --overwrite");
   }
   if (auto written = write_area(*disk, device, of); !written) return std::unexpected(written.error());
-  return checked ? MadeArea::made_anew : MadeArea::made;
+  return checked ? MadeArea::recreated : MadeArea::made;
 }
 
 }  // namespace hapair::cli

@@ -8,7 +8,7 @@
 
 namespace hapair::cli {
 
-enum class MadeArea : std::uint8_t { made, made_anew, was_there };
+enum class MadeArea : std::uint8_t { made, recreated, was_there };
 
 // With `overwrite`, other data is replaced, and so is this pair's area with its ownership slots. That is refused if a
 // node sends heartbeats there, which takes some seconds to check. The error gives the remedy.

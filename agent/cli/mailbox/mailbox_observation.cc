@@ -64,48 +64,48 @@ void BlockObservation::take(std::span<const std::byte> block, const ccm::DiskPai
   if (keys.find([bytes](const ccm::Key& key) { return ccm::beat_is_authentic(bytes, key); }) == nullptr)
     return found(State::forged);
   if (beat->network != network) return found(State::misdirected);
-  const bool same_life = last && last->incarnation == beat->incarnation;
-  const bool moved = last && (!same_life || last->sequence != beat->sequence);
-  if (same_life && beat->sequence > last->sequence) moved_by += beat->sequence - last->sequence;
+  const bool same_incarnation = last && last->incarnation == beat->incarnation;
+  const bool moved = last && (!same_incarnation || last->sequence != beat->sequence);
+  if (same_incarnation && beat->sequence > last->sequence) moved_by += beat->sequence - last->sequence;
   state = moved || moved_before ? State::beats : State::stands;
   last = *beat;
 }
 
 MailboxObservation observe_mailbox(const std::string& device, const ccm::DiskPair& of, std::uint8_t network,
-                                   const ccm::LinkKeys& keys, Duration patience) {
-  MailboxObservation sight;
-  sight.blocks[0].node = of.node;
-  sight.blocks[1].node = of.partner;
+                                   const ccm::LinkKeys& keys, Duration wait_limit) {
+  MailboxObservation observed;
+  observed.blocks[0].node = of.node;
+  observed.blocks[1].node = of.partner;
   // O_NONBLOCK, in case the path is a FIFO.
   const Fd disk(::open(device.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC | O_NONBLOCK));
   if (!disk.valid()) {
-    sight.error = errno;
-    return sight;
+    observed.error = errno;
+    return observed;
   }
   const DirectBlock block;
   const ccm::LinkKeys beats_key = keys.derived(ccm::beat_key);
   const SystemClock clock;
   std::optional<Instant> begun;
   while (true) {
-    sight.error = timed_read(disk, 0, block, sight.reads);
-    if (sight.error == 0) {
+    observed.error = timed_read(disk, 0, block, observed.reads);
+    if (observed.error == 0) {
       const auto checked = ccm::check_disk_header(block.bytes(), of);
-      sight.not_ours = checked ? std::nullopt : std::optional(checked.error());
+      observed.not_ours = checked ? std::nullopt : std::optional(checked.error());
     }
-    for (std::size_t i = 0; i < sight.blocks.size() && sight.whole(); ++i) {
+    for (std::size_t i = 0; i < observed.blocks.size() && observed.whole(); ++i) {
       const std::size_t number = i == 0 ? ccm::beat_block(of.node, of.partner) : ccm::beat_block(of.partner, of.node);
-      sight.error = timed_read(disk, number, block, sight.reads);
-      if (sight.error == 0) sight.blocks.at(i).take(block.bytes(), of, network, beats_key);
+      observed.error = timed_read(disk, number, block, observed.reads);
+      if (observed.error == 0) observed.blocks.at(i).take(block.bytes(), of, network, beats_key);
     }
     if (!begun) begun = clock.now();
-    sight.span = clock.now() - *begun;
+    observed.span = clock.now() - *begun;
     const bool all_beat = std::ranges::all_of(
-        sight.blocks, [](const BlockObservation& one) { return one.state == BlockObservation::State::beats; });
-    if (!sight.whole() || all_beat || sight.span >= patience) break;
+        observed.blocks, [](const BlockObservation& one) { return one.state == BlockObservation::State::beats; });
+    if (!observed.whole() || all_beat || observed.span >= wait_limit) break;
     std::this_thread::sleep_for(kStep);
   }
-  std::ranges::sort(sight.reads);
-  return sight;
+  std::ranges::sort(observed.reads);
+  return observed;
 }
 
 std::vector<std::string> problems_of_device(const std::string& device) {

@@ -45,10 +45,10 @@ struct MailboxObservation {
   [[nodiscard]] bool whole() const { return error == 0 && !not_ours; }
 };
 
-// Watches until both heartbeats have advanced, or for `patience` after the first read. `network` is the disk's number
+// Watches until both heartbeats have advanced, or for `wait_limit` after the first read. `network` is the disk's number
 // in the configuration. Blocks for as long as the disk does.
 MailboxObservation observe_mailbox(const std::string& device, const ccm::DiskPair& of, std::uint8_t network,
-                                   const ccm::LinkKeys& keys, Duration patience);
+                                   const ccm::LinkKeys& keys, Duration wait_limit);
 
 // Problems of the device itself.
 std::vector<std::string> problems_of_device(const std::string& device);

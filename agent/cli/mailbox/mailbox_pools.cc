@@ -91,7 +91,7 @@ std::string lines_of(const PoolOnDisk& pool) {
 Json json_of(const PoolOnDisk& pool, const SlotOnDisk& on) {
   Json out{{"node", on.node.text()}, {"state", on.slot ? "written" : std::string(text_of(on.slot.error()))}};
   if (!on.slot) return out;
-  out["life"] = on.slot->life;
+  out["life"] = on.slot->run_id;
   out["sequence"] = on.slot->sequence;
   out["founded"] = on.slot->founded;
   out["instance"] = on.slot->instance;
@@ -105,19 +105,19 @@ Json json_of(const PoolOnDisk& pool, const SlotOnDisk& on) {
 
 }  // namespace
 
-PoolsOnDisk look_at_pools(const std::string& device, const ccm::DiskPair& of, const std::vector<PoolName>& pools,
+PoolsOnDisk observe_pools(const std::string& device, const ccm::DiskPair& of, const std::vector<PoolName>& pools,
                           std::size_t disk, std::size_t disks, const ccm::Key& key) {
-  PoolsOnDisk sight;
+  PoolsOnDisk observed;
   const Fd fd(::open(device.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC | O_NONBLOCK));
   if (!fd.valid()) {
-    sight.error = errno;
-    return sight;
+    observed.error = errno;
+    return observed;
   }
   const ccm::Key slots_key = ccm::slot_key(key);
   const DirectBlock block;
   const bool lower = ccm::side_of(of.node, of.partner) == PairSide::lower;
   for (std::size_t i = 0; i < pools.size(); ++i) {
-    PoolOnDisk& pool = sight.pools.emplace_back();
+    PoolOnDisk& pool = observed.pools.emplace_back();
     pool.pool = pools[i];
     pool.slots[0].node = lower ? of.node : of.partner;
     pool.slots[1].node = lower ? of.partner : of.node;
@@ -128,24 +128,24 @@ PoolsOnDisk look_at_pools(const std::string& device, const ccm::DiskPair& of, co
                                  .pool_place = static_cast<std::uint8_t>(i),
                                  .disk = static_cast<std::uint8_t>(disk),
                                  .disks = static_cast<std::uint8_t>(disks)};
-      sight.error = read_block(fd, place.block(), block);
-      if (sight.error != 0) return sight;
+      observed.error = read_block(fd, place.block(), block);
+      if (observed.error != 0) return observed;
       pool.slots.at(side == PairSide::lower ? 0 : 1).slot = ccm::decode_slot(block.bytes(), place, slots_key, pools);
     }
   }
-  return sight;
+  return observed;
 }
 
-std::string text_of(const PoolsOnDisk& sight) {
-  if (sight.error != 0) return fmt::format("  cannot read the ownership slots: {}\n", std::strerror(sight.error));
+std::string text_of(const PoolsOnDisk& observed) {
+  if (observed.error != 0) return fmt::format("  cannot read the ownership slots: {}\n", std::strerror(observed.error));
   std::string out;
-  for (const PoolOnDisk& pool : sight.pools) out += lines_of(pool);
+  for (const PoolOnDisk& pool : observed.pools) out += lines_of(pool);
   return out;
 }
 
-Json json_of(const PoolsOnDisk& sight) {
+Json json_of(const PoolsOnDisk& observed) {
   Json out = Json::array();
-  for (const PoolOnDisk& pool : sight.pools) {
+  for (const PoolOnDisk& pool : observed.pools) {
     const ccm::OwnershipDecision decided = decided_of(pool);
     Json one{{"pool", pool.pool.text()}, {"instance", decided.instance}};
     if (decided.instance > 0) {
@@ -158,9 +158,9 @@ Json json_of(const PoolsOnDisk& sight) {
   return out;
 }
 
-std::vector<std::string> problems_of(const PoolsOnDisk& sight) {
+std::vector<std::string> problems_of(const PoolsOnDisk& observed) {
   std::vector<std::string> problems;
-  for (const PoolOnDisk& pool : sight.pools) {
+  for (const PoolOnDisk& pool : observed.pools) {
     for (const SlotOnDisk& on : pool.slots) {
       if (!on.slot && on.slot.error() != ccm::SlotError::blank) problems.push_back(problem_text(pool, on));
     }

@@ -27,13 +27,13 @@ struct PoolsOnDisk {
 };
 
 // Reads voting disk number `disk` of `disks`, whose header has been checked. Blocks for as long as the disk does.
-PoolsOnDisk look_at_pools(const std::string& device, const ccm::DiskPair& of, const std::vector<PoolName>& pools,
+PoolsOnDisk observe_pools(const std::string& device, const ccm::DiskPair& of, const std::vector<PoolName>& pools,
                           std::size_t disk, std::size_t disks, const ccm::Key& key);
 
 // One line for each pool, open ballot and unusable slot.
-std::string text_of(const PoolsOnDisk& sight);
-Json json_of(const PoolsOnDisk& sight);
+std::string text_of(const PoolsOnDisk& observed);
+Json json_of(const PoolsOnDisk& observed);
 // Describes the unusable slots.
-std::vector<std::string> problems_of(const PoolsOnDisk& sight);
+std::vector<std::string> problems_of(const PoolsOnDisk& observed);
 
 }  // namespace hapair::cli

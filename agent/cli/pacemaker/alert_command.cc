@@ -12,7 +12,7 @@ namespace hapair::cli {
 namespace {
 
 // Pacemaker ends an alert agent after 30 s, and has others to call meanwhile.
-constexpr Duration kAlertPatience = std::chrono::seconds(3);
+constexpr Duration kAlertTimeout = std::chrono::seconds(3);
 
 std::optional<std::string> variable(const std::string& name) {
   const char* value = std::getenv(name.c_str());
@@ -41,12 +41,12 @@ Failure not_at_the_usual_place(const Common& common, const std::string& socket) 
           "alert) or pass --socket RUN_DIR/alerts.sock. Otherwise start the daemon: systemctl start hapaird"};
 }
 
-std::expected<control::v1::CommandReply, Failure> told(const Common& common) {
+std::expected<control::v1::CommandReply, Failure> reported(const Common& common) {
   const auto alert = agent::read_alert(variable);
   if (!alert) return std::unexpected(Failure{Exit::usage, "not a Pacemaker alert: " + alert.error()});
   const auto socket = alert_socket(common);
   if (!socket) return std::unexpected(socket.error());
-  auto client = ControlClient::connect(*socket, kAlertPatience);
+  auto client = ControlClient::connect(*socket, kAlertTimeout);
   if (!client && client.error().exit == Exit::not_running && is_hidden(common)) {
     return std::unexpected(not_at_the_usual_place(common, *socket));
   }
@@ -61,8 +61,8 @@ std::expected<control::v1::CommandReply, Failure> told(const Common& common) {
 
 }  // namespace
 
-Exit tell_alert(const Common& common) {
-  const auto reply = told(common);
+Exit forward_alert(const Common& common) {
+  const auto reply = reported(common);
   if (!reply) return complain(common, reply.error());
   if (common.json) {
     print_json({{"said", reply->reason()}});

@@ -34,10 +34,10 @@ using control::v1::PoolStatus;
 using control::v1::Request;
 using control::v1::StatusReply;
 
-constexpr useconds_t kLookEvery = 20'000;
+constexpr useconds_t kPollInterval = 20'000;
 constexpr std::uint32_t kOutlivesWaitS = 3;
-constexpr useconds_t kRestartLookEvery = 100'000;
-constexpr Duration kRestartPatience = std::chrono::seconds(8);  // for a hang, its watchdog and the start
+constexpr useconds_t kRestartPollInterval = 100'000;
+constexpr Duration kRestartTimeout = std::chrono::seconds(8);  // for a hang, its watchdog and the start
 
 // OCF Resource Agent API 1.1.
 namespace ocf {
@@ -135,7 +135,7 @@ std::expected<PoolStatus, Failure> await(const Common& common, const ClusterOpti
     if (clock.now() >= end) {
       return failed(fmt::format("timed out after {} s; {}", options.timeout_s, where_it_stands(*status, *pool)));
     }
-    ::usleep(kLookEvery);
+    ::usleep(kPollInterval);
   }
 }
 
@@ -199,7 +199,7 @@ Instant end_of(const ClusterOptions& options) { return SystemClock().now() + std
 bool comes_again(const Common& common, const ClusterOptions& options, const Failure& failure, Instant end) {
   if (failure.exit != Exit::not_running || SystemClock().now() >= end) return false;
   if (!options.started && !may_run_by_record(common, options.pool).value_or(false)) return false;
-  ::usleep(kRestartLookEvery);
+  ::usleep(kRestartPollInterval);
   return true;
 }
 
@@ -255,7 +255,7 @@ Exit epoch_to_keep(const Common& common, const ClusterOptions& options) {
 
 Exit demote(const Common& common, const ClusterOptions& options) {
   const Instant end = end_of(options);
-  const Instant restart_end = std::min(end, SystemClock().now() + kRestartPatience);
+  const Instant restart_end = std::min(end, SystemClock().now() + kRestartTimeout);
   auto pool = demote_until(common, options, end);
   while (!pool && comes_again(common, options, pool.error(), restart_end)) pool = demote_until(common, options, end);
   if (!pool) return complain(common, {Exit::failed, pool.error().text});
@@ -265,7 +265,7 @@ Exit demote(const Common& common, const ClusterOptions& options) {
 
 Exit cluster_monitor(const Common& common, const ClusterOptions& options) {
   const Instant end = end_of(options);
-  const Instant restart_end = std::min(end, SystemClock().now() + kRestartPatience);
+  const Instant restart_end = std::min(end, SystemClock().now() + kRestartTimeout);
   auto status = status_of(common);
   while (!status && comes_again(common, options, status.error(), restart_end)) status = status_of(common);
   if (!status && status.error().exit == Exit::not_running) {

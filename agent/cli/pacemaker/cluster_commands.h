@@ -41,7 +41,7 @@ Exit cluster_monitor(const Common& common, const ClusterOptions& options);
 
 // For resource-agents/alert_hapair: passes CRM_alert_* to hapaird. Exits with 2 for an invalid alert, and 3 if hapaird
 // is down. It waits only briefly.
-Exit tell_alert(const Common& common);
+Exit forward_alert(const Common& common);
 
 // For resource-agents/fence_hapair: resets the partner, and waits for its new boot ID or the timeout. Succeeds at once
 // if the partner is in its initramfs.

@@ -116,7 +116,7 @@ Exit check(const Common& common, const std::string& file) {
     problems = key_problems(*config);
     if (const auto id = ccm::load_boot_id(config->pair.boot_id_file); !id)
       problems.push_back(config->source.place("boot_id_file") + ": " + id.error());
-    if (problems.empty()) reservations = look_at_reservations(*config);
+    if (problems.empty()) reservations = inspect_reservations(*config);
     for (std::string& problem : reservations.problems) problems.push_back(problem.insert(0, file + ": "));
     check_boot_id(*config, problems);
     found = check_fence_devices(*config);

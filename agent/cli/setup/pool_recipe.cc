@@ -148,7 +148,7 @@ std::vector<std::string> service_resources(const PairPlan& plan, const PlannedPo
   return {address_resource(pool, "ocf:heartbeat:IPaddr2")};  // which a node of the first release can run too
 }
 
-std::string shell_word(const std::string& text) {
+std::string shell_quoted(const std::string& text) {
   const auto plain = [](unsigned char c) {
     return std::isalnum(c) != 0 || std::string_view("/._:-").contains(static_cast<char>(c));
   };
@@ -171,12 +171,12 @@ std::string client_command(const PairPlan& plan, const PlannedPool& pool) {
   const std::string host = pool.address.contains(':') ? "[" + pool.address + "]" : pool.address;
   switch (pool.service) {
     case PoolService::nfs:
-      return fmt::format("mount -t nfs {} /mnt/{}", shell_word(host + ":" + directory_of(pool)), pool.name);
+      return fmt::format("mount -t nfs {} /mnt/{}", shell_quoted(host + ":" + directory_of(pool)), pool.name);
     case PoolService::iscsi:
       return fmt::format("iscsiadm --mode discovery --type sendtargets --portal {} --login", host);
     case PoolService::nvme:
       return fmt::format("nvme connect --transport tcp --traddr {} --trsvcid 4420 --nqn {}", pool.address,
-                         shell_word(target_of(plan, pool)));
+                         shell_quoted(target_of(plan, pool)));
     case PoolService::none:
       break;
   }

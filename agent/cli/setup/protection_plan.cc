@@ -28,7 +28,8 @@ std::string probe_reservations(const std::string& storage) {
   if (!ran) return ran.error();
   if (!ran->ended) return "a disk does not answer";
   if (WIFEXITED(ran->status) && WEXITSTATUS(ran->status) == 0) return {};
-  return ran->said.empty() ? "hapair-reserve failed" : agent::printable_line(ran->said.substr(0, ran->said.find('\n')));
+  return ran->output_text.empty() ? "hapair-reserve failed"
+                                  : agent::printable_line(ran->output_text.substr(0, ran->output_text.find('\n')));
 }
 
 std::vector<std::string> resolve_host(const std::string& host) {

@@ -21,13 +21,14 @@ QuorumCheck check_quorum(const agent::AgentConfig& config) {
   const auto ran = run_program({agent, "--ask-corosync", config.pair.node.text(), config.pair.partner.text(), lease},
                                Output::words, kQuorumTimeout);
   if (!ran) return std::unexpected(ran.error());
-  const Json said = Json::parse(ran->said, nullptr, false);
-  if (!said.is_object()) return std::unexpected(fmt::format("{} gave no answer when asked to query Corosync", agent));
-  if (said.contains("error")) return std::unexpected(said.value("error", ""));
-  return QuorumFound{.problem = said.value("problem", ""),
-                     .trouble = said.value("trouble", ""),
-                     .text = said.value("text", ""),
-                     .slack = std::chrono::milliseconds(said.value("slack_ms", std::int64_t{0}))};
+  const Json output_text = Json::parse(ran->output_text, nullptr, false);
+  if (!output_text.is_object())
+    return std::unexpected(fmt::format("{} gave no answer when asked to query Corosync", agent));
+  if (output_text.contains("error")) return std::unexpected(output_text.value("error", ""));
+  return QuorumFound{.problem = output_text.value("problem", ""),
+                     .trouble = output_text.value("trouble", ""),
+                     .text = output_text.value("text", ""),
+                     .slack = std::chrono::milliseconds(output_text.value("slack_ms", std::int64_t{0}))};
 }
 
 std::string quorum_warning(const QuorumCheck& look) {

@@ -16,6 +16,6 @@ struct ReservationCheck {
   std::vector<std::string> problems;  // each names its disk
 };
 // Changes nothing on any disk. The configured timeout bounds the wait for a hung one.
-ReservationCheck look_at_reservations(const agent::AgentConfig& config);
+ReservationCheck inspect_reservations(const agent::AgentConfig& config);
 
 }  // namespace hapair::cli

@@ -22,9 +22,9 @@ std::uint64_t number_above(std::uint64_t floor, PairSide side) {
 }
 
 // 0.5 to 1.5 times `base`, doubled for each earlier loss.
-Duration wait_after(int losses, Duration base, std::uint64_t luck) {
+Duration wait_after(int losses, Duration base, std::uint64_t jitter) {
   constexpr std::uint64_t kParts = 1024;
-  const auto parts = static_cast<Duration::rep>(kParts / 2 + luck % kParts);
+  const auto parts = static_cast<Duration::rep>(kParts / 2 + jitter % kParts);
   return base * (1 << std::min(losses - 1, kMostDoublings)) * parts / static_cast<Duration::rep>(kParts);
 }
 
@@ -50,7 +50,7 @@ std::string_view text_of(BallotOutcome::Kind kind) {
 
 OwnershipBallot::OwnershipBallot(const BallotSettings& settings) : settings_(settings) {
   HAPAIR_CHECK(settings.disks == 1 || settings.disks == ccm::kMaxOwnershipDisks, "the configuration was checked");
-  HAPAIR_CHECK(settings.own != PairSide::none && settings.life != 0, "this node has a side and a life");
+  HAPAIR_CHECK(settings.own != PairSide::none && settings.run_id != 0, "this node has a side and a life");
 }
 
 BallotOutput OwnershipBallot::begin(Instant now, const std::optional<Proposal>& proposal) {
@@ -58,7 +58,7 @@ BallotOutput OwnershipBallot::begin(Instant now, const std::optional<Proposal>& 
   BallotOutput out;
   proposal_ = proposal;
   put_up_.reset();
-  deadline_ = now + settings_.patience;
+  deadline_ = now + settings_.wait_limit;
   if (recovered_ && proposal_) {
     go_on(out);
   } else {
@@ -80,15 +80,15 @@ BallotOutput OwnershipBallot::wrote(std::size_t disk, std::uint64_t round) {
   return finish(out);
 }
 
-BallotOutput OwnershipBallot::read(std::size_t disk, std::uint64_t round, const DiskObservation& sight) {
+BallotOutput OwnershipBallot::read(std::size_t disk, std::uint64_t round, const DiskObservation& observed) {
   BallotOutput out;
-  note(sight);
+  note(observed);
   if (!answers_this_round(disk, round, out)) return finish(out);
   if (phase_ == Phase::reading) {
-    read_at_start(disks_.at(disk), sight);
+    read_at_start(disks_.at(disk), observed);
     advance(out);
   } else {
-    read_in_ballot(disks_.at(disk), sight, out);
+    read_in_ballot(disks_.at(disk), observed, out);
   }
   return finish(out);
 }
@@ -153,15 +153,15 @@ void OwnershipBallot::note_decision(const ccm::OwnershipDecision& decision) {
 }
 
 // Records the facts that hold no matter when they were read.
-void OwnershipBallot::note(const DiskObservation& sight) {
-  for (const SlotObservation* slot : {&sight.own, &sight.partner}) {
+void OwnershipBallot::note(const DiskObservation& observed) {
+  for (const SlotObservation* slot : {&observed.own, &observed.partner}) {
     if (slot->state != State::written) continue;
     note_decision(slot->slot.decided);
     highest_epoch_ = std::max(highest_epoch_, slot->slot.vote.epoch);
   }
-  if (sight.partner.state != State::written) return;
-  partner_founded_ = partner_founded_ || sight.partner.slot.founded;
-  const OwnershipSlot& partner = sight.partner.slot;
+  if (observed.partner.state != State::written) return;
+  partner_founded_ = partner_founded_ || observed.partner.slot.founded;
+  const OwnershipSlot& partner = observed.partner.slot;
   if (partner.instance < partner_instance_) return;
   if (partner.instance > partner_instance_) {
     partner_instance_ = partner.instance;
@@ -173,16 +173,16 @@ void OwnershipBallot::note(const DiskObservation& sight) {
 }
 
 // Recovers this node's highest ballot and vote in its latest instance.
-void OwnershipBallot::read_at_start(Disk& disk, const DiskObservation& sight) {
-  if (sight.own.state == State::unreadable || sight.partner.state == State::unreadable) {
+void OwnershipBallot::read_at_start(Disk& disk, const DiskObservation& observed) {
+  if (observed.own.state == State::unreadable || observed.partner.state == State::unreadable) {
     disk.state = Disk::State::failed;
     return;
   }
   disk.state = Disk::State::done;
-  disk.own_blank = sight.own.state == State::blank;
-  disk.partner_blank = sight.partner.state == State::blank;
+  disk.own_blank = observed.own.state == State::blank;
+  disk.partner_blank = observed.partner.state == State::blank;
   if (recovered_ || disk.own_blank) return;
-  const OwnershipSlot& slot = sight.own.slot;
+  const OwnershipSlot& slot = observed.own.slot;
   saw_founded_ = saw_founded_ || slot.founded;
   if (slot.instance > own_.instance) {
     own_.instance = slot.instance;
@@ -198,13 +198,13 @@ void OwnershipBallot::read_at_start(Disk& disk, const DiskObservation& sight) {
   }
 }
 
-void OwnershipBallot::read_in_ballot(Disk& disk, const DiskObservation& sight, BallotOutput& out) {
+void OwnershipBallot::read_in_ballot(Disk& disk, const DiskObservation& observed, BallotOutput& out) {
   if (decided_.instance >= own_.instance) return settle(false, out);
   if (lost_to_partner()) return lose(out);
   const bool counts =
-      sight.own.state == State::written && sight.own.slot == own_ && sight.partner.state != State::unreadable;
+      observed.own.state == State::written && observed.own.slot == own_ && observed.partner.state != State::unreadable;
   disk.state = counts ? Disk::State::done : Disk::State::failed;
-  disk.partner_blank = sight.partner.state == State::blank;
+  disk.partner_blank = observed.partner.state == State::blank;
   advance(out);
 }
 
@@ -241,7 +241,7 @@ void OwnershipBallot::advance(BallotOutput& out) {
 
 void OwnershipBallot::recover(BallotOutput& out) {
   if (recovered_) return go_on(out);
-  own_.life = settings_.life;
+  own_.run_id = settings_.run_id;
   take_decision_along();
   own_.founded = saw_founded_;
   if (!saw_founded_) return begin_round(Phase::founding, out);
@@ -306,7 +306,7 @@ void OwnershipBallot::lose(BallotOutput& out) {
   out.outcome = {.kind = BallotOutcome::Kind::lost,
                  .decided = decided_,
                  .vote = std::nullopt,
-                 .wait = wait_after(losses_, settings_.backoff, proposal_->luck)};
+                 .wait = wait_after(losses_, settings_.backoff, proposal_->jitter)};
 }
 
 void OwnershipBallot::end(BallotOutcome::Kind kind, BallotOutput& out) {

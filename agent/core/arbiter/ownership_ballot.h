@@ -71,10 +71,10 @@ struct DiskObservation {
 
 struct BallotSettings {
   ccm::PairSide own = ccm::PairSide::none;
-  std::size_t disks = 0;   // 1 or 3
-  std::uint64_t life = 0;  // random for each run of this program; never 0
-  Duration patience{};     // after this time, a proposal ends with no_majority
-  Duration backoff{};      // the mean wait after the first lost ballot; it grows with further losses
+  std::size_t disks = 0;     // 1 or 3
+  std::uint64_t run_id = 0;  // random for each run of this program; never 0
+  Duration wait_limit{};     // after this time, a proposal ends with no_majority
+  Duration backoff{};        // the mean wait after the first lost ballot; it grows with further losses
 };
 
 struct Proposal {
@@ -83,7 +83,7 @@ struct Proposal {
   // The instance on whose decision this proposal is based. If a later one was decided, the outcome is `overtaken`. If
   // empty, the proposal is unconditional.
   std::optional<std::uint64_t> rests_on = std::nullopt;
-  std::uint64_t luck = 0;  // random, so that the two nodes back off for different times
+  std::uint64_t jitter = 0;  // random, so that the two nodes back off for different times
 };
 
 struct BallotOutcome {
@@ -119,7 +119,7 @@ class OwnershipBallot {
   // Report the end of the request to `disk` in `round`. A request that the caller reports as failed may still be in
   // flight; until it ends, the caller fails every further request to that disk.
   BallotOutput wrote(std::size_t disk, std::uint64_t round);
-  BallotOutput read(std::size_t disk, std::uint64_t round, const DiskObservation& sight);
+  BallotOutput read(std::size_t disk, std::uint64_t round, const DiskObservation& observed);
   BallotOutput failed(std::size_t disk, std::uint64_t round);
   // At `next_wake()`, or at any time.
   BallotOutput tick(Instant now);
@@ -155,10 +155,10 @@ class OwnershipBallot {
   void begin_round(Phase phase, BallotOutput& out);
   void ask(std::size_t disk, BallotOutput& out);
   bool answers_this_round(std::size_t disk, std::uint64_t round, BallotOutput& out);
-  void note(const DiskObservation& sight);
+  void note(const DiskObservation& observed);
   void note_decision(const ccm::OwnershipDecision& decision);
-  void read_at_start(Disk& disk, const DiskObservation& sight);
-  void read_in_ballot(Disk& disk, const DiskObservation& sight, BallotOutput& out);
+  void read_at_start(Disk& disk, const DiskObservation& observed);
+  void read_in_ballot(Disk& disk, const DiskObservation& observed, BallotOutput& out);
   void advance(BallotOutput& out);
   void recover(BallotOutput& out);
   void go_on(BallotOutput& out);

@@ -18,8 +18,8 @@ bool shows_what_is(const SlotObservation& slot, const ccm::OwnershipDecision& mi
 
 }  // namespace
 
-std::string_view text_of(ClaimObservation sight) {
-  switch (sight) {
+std::string_view text_of(ClaimObservation observed) {
+  switch (observed) {
     case ClaimObservation::none:
       return "none";
     case ClaimObservation::ballot:
@@ -34,13 +34,13 @@ std::string_view text_of(ClaimObservation sight) {
   return "unknown";
 }
 
-void OwnershipReader::take(std::size_t disk, Instant began, const DiskObservation& sight) {
-  own_founded_ = own_founded_ || (sight.own.state == State::written && sight.own.slot.founded);
-  partner_founded_ = partner_founded_ || (sight.partner.state == State::written && sight.partner.slot.founded);
-  if (sight.own.state == State::unreadable || sight.partner.state == State::unreadable) return;
+void OwnershipReader::take(std::size_t disk, Instant began, const DiskObservation& observed) {
+  own_founded_ = own_founded_ || (observed.own.state == State::written && observed.own.slot.founded);
+  partner_founded_ = partner_founded_ || (observed.partner.state == State::written && observed.partner.slot.founded);
+  if (observed.own.state == State::unreadable || observed.partner.state == State::unreadable) return;
   Seen& seen = seen_.at(disk);
   if (seen.readable && began < seen.began) return;
-  seen = {true, began, sight};
+  seen = {true, began, observed};
 }
 
 ClaimObservation OwnershipReader::claim_in(const ccm::OwnershipSlot& slot, const ccm::OwnershipDecision& mine) const {
@@ -60,12 +60,12 @@ std::optional<CompleteRead> OwnershipReader::newest(const ccm::OwnershipDecision
   ClaimObservation worst = ClaimObservation::none;
   for (const Seen& seen : std::span(seen_).first(disks_)) {
     if (!seen.readable) continue;
-    for (const SlotObservation* slot : {&seen.sight.own, &seen.sight.partner}) {
+    for (const SlotObservation* slot : {&seen.observed.own, &seen.observed.partner}) {
       if (slot->state == State::written) worst = std::max(worst, claim_in(slot->slot, mine));
     }
     // Rule R3 of ownership_ballot.h.
-    const bool own_blank = seen.sight.own.state == State::blank;
-    const bool partner_blank = seen.sight.partner.state == State::blank;
+    const bool own_blank = seen.observed.own.state == State::blank;
+    const bool partner_blank = seen.observed.partner.state == State::blank;
     if ((own_blank && own_founded_) || (partner_blank && partner_founded_)) continue;
     if (own_blank || partner_blank) needed = disks_;
     // The newest first.
@@ -76,7 +76,7 @@ std::optional<CompleteRead> OwnershipReader::newest(const ccm::OwnershipDecision
   if (n < needed) return std::nullopt;
   const auto newest = std::span(counted).first(n);
   const bool shown = std::ranges::any_of(newest.first(needed), [&](const Seen* seen) {
-    return shows_what_is(seen->sight.own, mine) || shows_what_is(seen->sight.partner, mine);
+    return shows_what_is(seen->observed.own, mine) || shows_what_is(seen->observed.partner, mine);
   });
   return CompleteRead{newest[needed - 1]->began,
                       shown || worst >= ClaimObservation::voted ? worst : ClaimObservation::forgotten};

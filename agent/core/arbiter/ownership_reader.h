@@ -42,9 +42,9 @@ enum class ClaimObservation : std::uint8_t {
   decided,    // the partner owns the pool
   forgotten,  // this node's ownership is missing too: the disks were reinitialized
 };
-std::string_view text_of(ClaimObservation sight);
-constexpr bool renews_lease(ClaimObservation sight) {
-  return sight == ClaimObservation::none || sight == ClaimObservation::ballot;
+std::string_view text_of(ClaimObservation observed);
+constexpr bool renews_lease(ClaimObservation observed) {
+  return observed == ClaimObservation::none || observed == ClaimObservation::ballot;
 }
 
 struct CompleteRead {
@@ -58,7 +58,7 @@ class OwnershipReader {
   OwnershipReader(std::size_t disks, ccm::PairSide own) : disks_(disks), own_(own) {}
 
   // Takes a successful read of `disk` that started at `began`.
-  void take(std::size_t disk, Instant began, const DiskObservation& sight);
+  void take(std::size_t disk, Instant began, const DiskObservation& observed);
 
   // The newest complete look, if any, compared with `mine`, the decision that made this node the owner.
   [[nodiscard]] std::optional<CompleteRead> newest(const ccm::OwnershipDecision& mine) const;
@@ -67,7 +67,7 @@ class OwnershipReader {
   struct Seen {
     bool readable = false;  // some read has succeeded; the other fields are from the newest
     Instant began;
-    DiskObservation sight;
+    DiskObservation observed;
   };
   [[nodiscard]] ClaimObservation claim_in(const ccm::OwnershipSlot& slot, const ccm::OwnershipDecision& mine) const;
 

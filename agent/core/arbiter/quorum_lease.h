@@ -72,7 +72,7 @@ struct QuorumWait {
 };
 
 // How long the wait lasts if the owner published `lease_over`.
-Duration vigil_wait(Duration slack, std::chrono::milliseconds lease_over);
+Duration quorum_wait(Duration slack, std::chrono::milliseconds lease_over);
 
 // A digest of the voting configuration. It is never 0, and never matches any part of a mailbox digest (lease.h).
 std::uint64_t quorum_digest(const std::string& what_decides);

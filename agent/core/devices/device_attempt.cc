@@ -14,7 +14,7 @@ constexpr int kGenericError = 1;
 constexpr Duration kBmcPollInterval = std::chrono::milliseconds(100);
 
 // Nothing while there is more to come.
-std::optional<DeviceAttempt::Answer> end_of_poison(const PoisonNews& news, const std::string& partner) {
+std::optional<DeviceAttempt::Answer> end_of_poison(const PoisonUpdate& news, const std::string& partner) {
   using Answer = DeviceAttempt::Answer;
   using ccm::PoisonProgress;
   if (news.not_sent)
@@ -206,7 +206,7 @@ void DeviceAttempt::on_checked(Instant now, const CallResult& result) {
   }
 }
 
-void DeviceAttempt::on_poison(const PoisonNews& news) {
+void DeviceAttempt::on_poison(const PoisonUpdate& news) {
   if (stage_ != Stage::poisoning) return;
   if (auto answer = end_of_poison(news, round_.partner)) {
     round_.out.emplace_back(WithdrawPoison{});

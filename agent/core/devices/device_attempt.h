@@ -40,7 +40,7 @@ class DeviceAttempt {
   void tick(Instant now);
   void on_call_done(Instant now, const CallResult& result);
   bool proceed(Instant now);
-  void on_poison(const PoisonNews& news);
+  void on_poison(const PoisonUpdate& news);
 
   [[nodiscard]] const std::optional<Answer>& answer() const { return answer_; }
   // The destructive step has begun.

@@ -24,13 +24,13 @@ void DeviceTrust::on_reading(Instant now, PowerState state, const Presence& part
   }
 }
 
-void DeviceTrust::review(Instant now, const Presence& partner, bool fed_otherwise) {
+void DeviceTrust::review(Instant now, const Presence& partner, bool has_other_supply) {
   if (!partner.alive) return;
   switched_off_ = false;
   if (!read_off_ || now < review_at_) return;
   const bool same_boot = partner.boot.known() && partner.boot == read_off_->partner.boot;
   if (same_boot || partner.since <= read_off_->began) {
-    off_beside_others_ = fed_otherwise && trust_ == Trust::trusted;
+    off_beside_others_ = has_other_supply && trust_ == Trust::trusted;
     if (!off_beside_others_) trust_ = Trust::untrusted;
   }
   read_off_.reset();

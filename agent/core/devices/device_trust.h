@@ -41,9 +41,9 @@ class DeviceTrust {
     switched_off_ = true;
     off_beside_others_ = false;
   }
-  // Called when the partner's presence changes, and at review_at(). `fed_otherwise`: another trusted device of the same
-  // level is on, which explains a live partner.
-  void review(Instant now, const Presence& partner, bool fed_otherwise = false);
+  // Called when the partner's presence changes, and at review_at(). `has_other_supply`: another trusted device of the
+  // same level is on, which explains a live partner.
+  void review(Instant now, const Presence& partner, bool has_other_supply = false);
 
   [[nodiscard]] Trust trust() const { return trust_; }
   [[nodiscard]] bool off_is_proof() const {

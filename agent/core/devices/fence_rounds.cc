@@ -92,7 +92,7 @@ void FenceRounds::on_call_done(Instant now, const CallResult& result) {
 
 bool FenceRounds::proceed(Instant now) { return round_ && round_->attempt && round_->attempt->proceed(now); }
 
-void FenceRounds::on_poison(Instant now, const PoisonNews& news) {
+void FenceRounds::on_poison(Instant now, const PoisonUpdate& news) {
   if (!round_ || !round_->attempt) return;
   round_->attempt->on_poison(news);
   advance(now, *round_);

@@ -41,7 +41,7 @@ class FenceRounds {
   void on_call_done(Instant now, const CallResult& result);
   // Answers AboutToSwitch. Returns true if the destructive step begins.
   bool proceed(Instant now);
-  void on_poison(Instant now, const PoisonNews& news);
+  void on_poison(Instant now, const PoisonUpdate& news);
   std::optional<FenceOutput> take();
 
   [[nodiscard]] bool idle() const { return !round_; }

@@ -26,7 +26,7 @@ struct CallResult {
   std::string failure{};                   // how it ended and what it printed
 };
 
-struct PoisonNews {
+struct PoisonUpdate {
   ccm::PoisonProgress progress = ccm::PoisonProgress::none;
   ccm::PoisonReason reason = ccm::PoisonReason::none;  // of `cannot`, as the partner says
   int error = 0;                                       // likewise

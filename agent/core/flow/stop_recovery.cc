@@ -67,7 +67,7 @@ bool StopRecovery::reset_would_help(PoolIndex pool) const {
   const PoolMachine& machine = view_.pools[pool];
   if (view_.config.pools[pool].on_stop_failure == OnStopFailure::block) return false;
   if (view_.inhibitions.stopped(pool)) return false;  // a reset would bring nothing back
-  if (machine.blocked_by_stranger()) return false;
+  if (machine.blocked_by_other_user()) return false;
   // A reset would not remove what hapair did not start, and the pool is served.
   return machine.has_permit() || !view_.partner.view() || !may_run(*view_.partner.pool(pool));
 }

@@ -16,7 +16,7 @@ void StorageWatch::run(Instant now) {
     const PoolMachine& machine = view_.pools[i];
     if (!machine.idle() || !view_.config.pools[i].has_storage) {
       seen_[i] = {};
-    } else if (take_news(now, i)) {
+    } else if (take_updates(now, i)) {
       driver_.check_storage(i, StorageCheck::Purpose::consent);
     } else if (const auto due = routine_at(i); due && now >= *due) {
       driver_.check_storage(i, StorageCheck::Purpose::routine);
@@ -24,7 +24,7 @@ void StorageWatch::run(Instant now) {
   }
 }
 
-bool StorageWatch::take_news(Instant now, PoolIndex pool) {
+bool StorageWatch::take_updates(Instant now, PoolIndex pool) {
   const StorageCheck& storage = view_.pools[pool].storage();
   const PartnerPool* theirs = view_.partner.pool(pool);
   const bool asks = theirs != nullptr && theirs->request == PoolRequest::answer;

@@ -25,7 +25,7 @@ class StorageWatch {
     bool stopped = false;
   };
 
-  bool take_news(Instant now, PoolIndex pool);
+  bool take_updates(Instant now, PoolIndex pool);
   [[nodiscard]] std::optional<Instant> routine_at(PoolIndex pool) const;
 
   const EngineState& view_;

@@ -14,10 +14,10 @@ constexpr Duration kFallbackLease = std::chrono::seconds(5);
 LeaseBasis::LeaseBasis(const EngineConfig& config, Outbox& out, const OwnershipStore& store, bool enabled)
     : config_(config), out_(out), store_(store), enabled_(enabled) {}
 
-bool LeaseBasis::update(Instant now, const LeasePreconditions& ground) {
-  preconditions_ = ground;
-  if (!requested_ && !inherited_) inherited_ = ground.fed_until;
-  const bool guarded = ground.watchdog && ground.fed_until && *ground.fed_until > now;
+bool LeaseBasis::update(Instant now, const LeasePreconditions& preconditions) {
+  preconditions_ = preconditions;
+  if (!requested_ && !inherited_) inherited_ = preconditions.fed_until;
+  const bool guarded = preconditions.watchdog && preconditions.fed_until && *preconditions.fed_until > now;
   if (!guarded) guarded_since_.reset();
   if (!guarded || guarded_since_) return false;
   guarded_since_ = now;

@@ -19,7 +19,7 @@ class LeaseBasis {
   LeaseBasis(const EngineConfig& config, Outbox& out, const OwnershipStore& store, bool enabled);
 
   // Returns true if the watchdog has just begun to be fed as leases need it.
-  bool update(Instant now, const LeasePreconditions& ground);
+  bool update(Instant now, const LeasePreconditions& preconditions);
   // Empty means no limit.
   void feed_until(std::optional<Instant> until);
   // Sets a final deadline for the watchdog, whatever the leases allow. It cannot be cancelled.

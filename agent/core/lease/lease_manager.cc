@@ -20,8 +20,8 @@ void LeaseManager::assume_unknown_past() {
   for (Lease& lease : leases_) lease.past_unknown = true;
 }
 
-void LeaseManager::on_lease_preconditions(Instant now, const LeasePreconditions& ground) {
-  if (!basis_.update(now, ground)) return;
+void LeaseManager::on_lease_preconditions(Instant now, const LeasePreconditions& preconditions) {
+  if (!basis_.update(now, preconditions)) return;
   for (PoolIndex i = 0; i < leases_.size(); ++i) source_.check_soon(now, i);
 }
 

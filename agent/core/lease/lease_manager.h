@@ -26,7 +26,7 @@ class LeaseManager {
 
   // Without an ownership record, whatever runs may be under a lease of an earlier hapaird.
   void assume_unknown_past();
-  void on_lease_preconditions(Instant now, const LeasePreconditions& ground);
+  void on_lease_preconditions(Instant now, const LeasePreconditions& preconditions);
   void on_checks(Instant now, const std::vector<LeaseSource::Check>& checks);
   // Called whenever the pool is reconciled.
   void update(Instant now, PoolIndex pool);

@@ -62,7 +62,7 @@ void QuorumSource::continue_wait(Instant now, PoolIndex pool, const QuorumCheck&
       .since = now, .standing = check.standing, .slack = check.slack, .ring = check.ring, .newest = check.began};
   entries_[pool].loss_logged = false;
   out_.log(now, pool, pools_[pool].decision(),
-           msg::QuorumWaitStarted{check.ring, vigil_wait(check.slack, store_.durable(pool).lease_over)});
+           msg::QuorumWaitStarted{check.ring, quorum_wait(check.slack, store_.durable(pool).lease_over)});
 }
 
 void QuorumSource::on_transition(Instant /*now*/, PoolIndex pool, const Transition& row) {
@@ -170,7 +170,7 @@ std::optional<msg::LeaseProblem> QuorumSource::agreement_problem() const {
 }
 
 Duration QuorumSource::takeover_wait() const {
-  return vigil_wait(newest_ ? newest_->slack : Duration{}, basis_.lease_over());
+  return quorum_wait(newest_ ? newest_->slack : Duration{}, basis_.lease_over());
 }
 
 bool QuorumSource::can_wait(PoolIndex pool) const {
@@ -187,7 +187,7 @@ std::optional<Instant> QuorumSource::wait_overdue_at(PoolIndex pool) const {
 std::optional<Instant> QuorumSource::expiry_at(PoolIndex pool) const {
   const auto& wait = entries_[pool].wait;
   if (!wait || !can_wait(pool)) return std::nullopt;
-  return wait->since + vigil_wait(wait->slack, store_.durable(pool).lease_over);
+  return wait->since + quorum_wait(wait->slack, store_.durable(pool).lease_over);
 }
 
 std::optional<TakeoverPermit> QuorumSource::expiry_permit(Instant now, PoolIndex pool) const {

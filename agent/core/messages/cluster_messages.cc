@@ -68,21 +68,21 @@ Message ClusterAnswered::render(const Names& names) const {
                         : fmt::format(
                               "cannot ask Corosync to check the membership of {}: {}. Corosync will detect a failure "
                               "after its token timeout",
-                              partner, event.said);
+                              partner, event.output_text);
       break;
     case ClusterNotice::fence:
       text = event.done ? fmt::format("the cluster fenced {} after {:.0f} ms", partner, took)
                         : fmt::format(
                               "cannot ask the cluster to fence {}: {}. The cluster will detect a failure after "
                               "Corosync's token timeout",
-                              partner, event.said);
+                              partner, event.output_text);
       break;
     case ClusterNotice::down:
       text = event.done ? fmt::format("the cluster accepted that {} is down, after {:.0f} ms", partner, took)
                         : fmt::format(
                               "cannot report {} to the cluster as down: {}. The cluster will detect the failure after "
                               "Corosync's token timeout",
-                              partner, event.said);
+                              partner, event.output_text);
       break;
   }
   return {event.done ? Severity::info : Severity::warning, "cluster-answered", std::move(text)};

@@ -7,18 +7,18 @@
 namespace hapair::agent::msg {
 namespace {
 
-std::string told_over(std::string_view channel) {
+std::string channel_suffix(std::string_view channel) {
   return channel.empty() ? std::string() : fmt::format(", as reported through {}", channel);
 }
 
 }  // namespace
 
 std::string release_proof(Epoch epoch, std::string_view channel) {
-  return fmt::format("the partner stopped and released the pool at epoch {}{}", epoch.value(), told_over(channel));
+  return fmt::format("the partner stopped and released the pool at epoch {}{}", epoch.value(), channel_suffix(channel));
 }
 
 std::string consent_proof(std::string_view channel) {
-  return "the partner confirmed that it neither holds nor claims the pool" + told_over(channel);
+  return "the partner confirmed that it neither holds nor claims the pool" + channel_suffix(channel);
 }
 
 std::string fence_proof(const FenceReport& report) {
@@ -49,11 +49,11 @@ std::string expiry_proof(Duration waited, Duration wait) {
       ms_of(waited), ms_of(wait));
 }
 
-std::string quorum_proof(const QuorumWait& vigil, Duration wait) {
+std::string quorum_proof(const QuorumWait& quorum_waited, Duration wait) {
   return fmt::format(
       "this node has had quorum without the partner for {:.0f} ms (Corosync ring {}), and the partner's "
       "lease expired within {:.0f} ms of that, so it has stopped the pool or was reset by its watchdog",
-      ms_of(vigil.newest - vigil.since), vigil.ring, ms_of(wait));
+      ms_of(quorum_waited.newest - quorum_waited.since), quorum_waited.ring, ms_of(wait));
 }
 
 std::string order_proof(std::string_view verdict) {

@@ -15,7 +15,7 @@ std::string consent_proof(std::string_view channel);
 std::string fence_proof(const FenceReport& report);
 std::string reboot_proof(const BootId& before, const heartbeat::Sighting& seen);
 std::string expiry_proof(Duration waited, Duration wait);
-std::string quorum_proof(const QuorumWait& vigil, Duration wait);
+std::string quorum_proof(const QuorumWait& quorum_waited, Duration wait);
 std::string order_proof(std::string_view verdict);
 std::string possession_proof(Epoch epoch);
 

@@ -84,7 +84,7 @@ struct EnginePolicy {
   bool cluster_decides = false;
   // With cluster_decides, for a silent partner: whether to trigger a Corosync membership check, and whether to request
   // a fence.
-  bool has_cluster_look = false;
+  bool checks_membership = false;
   bool asks_for_fences = false;
   LeaseArbiter lease_arbiter = LeaseArbiter::none;
   // The following settings apply only with a lease arbiter.
@@ -112,7 +112,7 @@ struct EngineConfig {
   std::vector<PoolPlan> pools;
   EnginePolicy policy;
   std::uint64_t shared_config_hash = 0;
-  std::uint64_t life = 0;            // random for each run of hapaird, never 0
+  std::uint64_t run_id = 0;          // random for each run of hapaird, never 0
   std::uint64_t first_decision = 1;  // above every decision number in the event log
 
   [[nodiscard]] bool at_home(PoolIndex pool) const { return pools[pool].home == self; }
@@ -263,7 +263,7 @@ struct FaultsSeen {  // sent on a change
 };
 struct VetoDone {  // answers AskVetoes
   PoolIndex pool = 0;
-  std::vector<std::string> said;  // the objections, each with its source
+  std::vector<std::string> output_text;  // the objections, each with its source
 };
 // What this node's leases depend on (lease.h). Sent on a change.
 struct LeasePreconditions {
@@ -301,7 +301,7 @@ enum class ClusterNotice : std::uint8_t {
 struct ClusterReported {  // answers ReportToCluster: once for a preceding membership check, and once for the request
   ClusterNotice word = ClusterNotice::look;
   bool done = false;
-  std::string said{};  // the error
+  std::string output_text{};  // the error
   Duration took{};
 };
 struct ShutdownAsked {

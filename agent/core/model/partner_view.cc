@@ -51,41 +51,41 @@ constexpr unsigned kReloadingAt = 16;
 constexpr unsigned kTargetsAt = 17;
 
 std::uint64_t mixed_words(const ccm::AgentBlockLayout& block) {
-  return std::uint64_t{node_word(block, NodeWord::mixed_high)} << 32U | node_word(block, NodeWord::mixed_low);
+  return std::uint64_t{node_word(block, NodeField::mixed_high)} << 32U | node_word(block, NodeField::mixed_low);
 }
 
-NodeWord usage_word(std::size_t entry) {
-  return static_cast<NodeWord>(std::to_underlying(NodeWord::pool_halves) + entry / 2);
+NodeField usage_field(std::size_t entry) {
+  return static_cast<NodeField>(std::to_underlying(NodeField::pool_halves) + entry / 2);
 }
 
-void read_node_words(const ccm::AgentBlockLayout& block, PartnerView& view) {
-  view.fence_timing = FenceTiming{std::chrono::milliseconds(node_word(block, NodeWord::fence_wait_ms)),
-                                  std::chrono::milliseconds(node_word(block, NodeWord::fence_acting_ms))};
-  view.standby = {{node_word(block, NodeWord::own_standby)}, {node_word(block, NodeWord::partner_standby)}};
-  view.faults = static_cast<std::uint16_t>(node_word(block, NodeWord::faults));
+void read_node_fields(const ccm::AgentBlockLayout& block, PartnerView& view) {
+  view.fence_timing = FenceTiming{std::chrono::milliseconds(node_word(block, NodeField::fence_wait_ms)),
+                                  std::chrono::milliseconds(node_word(block, NodeField::fence_acting_ms))};
+  view.standby = {{node_word(block, NodeField::own_standby)}, {node_word(block, NodeField::partner_standby)}};
+  view.faults = static_cast<std::uint16_t>(node_word(block, NodeField::faults));
   view.reloading = (mixed_words(block) >> kReloadingAt & 1U) != 0;
   for (std::size_t i = 0; i < view.fence_targets.size(); ++i)
     view.fence_targets.at(i) =
         mixed_words(block) >> (kTargetsAt + i * kFenceTargetBits) & ((1U << kFenceTargetBits) - 1);
 }
 
-void read_pool_words(const ccm::AgentBlockLayout& block, std::size_t entry, PartnerPool& pool) {
-  const auto half = static_cast<std::uint16_t>(node_word(block, usage_word(entry)) >> (entry % 2 * 16));
+void read_pool_fields(const ccm::AgentBlockLayout& block, std::size_t entry, PartnerPool& pool) {
+  const auto half = static_cast<std::uint16_t>(node_word(block, usage_field(entry)) >> (entry % 2 * 16));
   pool.directive = {block.pools[entry].directive};
   pool.digest = block.pools[entry].digest;
   pool.usage_digest = half & ((1U << kUsageDigestBits) - 1);
   if (pool.usage_digest != 0) pool.unsynced = static_cast<Settings>(half >> kUsageDigestBits);
-  pool.disk_missing = (node_word(block, NodeWord::faults) >> (16 + entry) & 1U) != 0;
+  pool.disk_missing = (node_word(block, NodeField::faults) >> (16 + entry) & 1U) != 0;
   pool.in_use = (mixed_words(block) >> entry & 1U) != 0;
 }
 
-void write_node_words(const PublishedView& view, ccm::AgentBlockLayout& block) {
+void write_node_fields(const PublishedView& view, ccm::AgentBlockLayout& block) {
   block.flags |= kFlagExtended;
-  set_node_word(block, NodeWord::fence_wait_ms, static_cast<std::uint32_t>(view.fence_timing.wait.count()));
-  set_node_word(block, NodeWord::fence_acting_ms, static_cast<std::uint32_t>(view.fence_timing.acting.count()));
-  set_node_word(block, NodeWord::own_standby, view.standby.own.bits);
-  set_node_word(block, NodeWord::partner_standby, view.standby.partner.bits);
-  set_node_word(block, NodeWord::faults, std::uint32_t{view.faults.missing_disks} << 16U | view.faults.node);
+  set_node_field(block, NodeField::fence_wait_ms, static_cast<std::uint32_t>(view.fence_timing.wait.count()));
+  set_node_field(block, NodeField::fence_acting_ms, static_cast<std::uint32_t>(view.fence_timing.acting.count()));
+  set_node_field(block, NodeField::own_standby, view.standby.own.bits);
+  set_node_field(block, NodeField::partner_standby, view.standby.partner.bits);
+  set_node_field(block, NodeField::faults, std::uint32_t{view.faults.missing_disks} << 16U | view.faults.node);
   std::uint64_t mixed = std::uint64_t{view.reloading ? 1U : 0U} << kReloadingAt;
   for (std::size_t i = 0; i < view.fence_targets.size(); ++i)
     mixed |= std::uint64_t{view.fence_targets.at(i)} << (kTargetsAt + i * kFenceTargetBits);
@@ -93,19 +93,19 @@ void write_node_words(const PublishedView& view, ccm::AgentBlockLayout& block) {
     const PublishedPool& pool = view.pools[i];
     mixed |= pool.in_use ? 1U << i : 0;
     const std::uint32_t half = std::uint32_t{pool.unsynced} << kUsageDigestBits | pool.usage_digest;
-    set_node_word(block, usage_word(i), node_word(block, usage_word(i)) | half << (i % 2 * 16));
+    set_node_field(block, usage_field(i), node_word(block, usage_field(i)) | half << (i % 2 * 16));
   }
-  set_node_word(block, NodeWord::mixed_low, static_cast<std::uint32_t>(mixed));
-  set_node_word(block, NodeWord::mixed_high, static_cast<std::uint32_t>(mixed >> 32U));
+  set_node_field(block, NodeField::mixed_low, static_cast<std::uint32_t>(mixed));
+  set_node_field(block, NodeField::mixed_high, static_cast<std::uint32_t>(mixed >> 32U));
 }
 
 }  // namespace
 
-std::uint32_t node_word(const ccm::AgentBlockLayout& block, NodeWord word) {
+std::uint32_t node_word(const ccm::AgentBlockLayout& block, NodeField word) {
   return (block.flags & kFlagExtended) == 0 ? 0 : block.pools[std::to_underlying(word)].node_word;
 }
 
-void set_node_word(ccm::AgentBlockLayout& block, NodeWord word, std::uint32_t value) {
+void set_node_field(ccm::AgentBlockLayout& block, NodeField word, std::uint32_t value) {
   block.pools[std::to_underlying(word)].node_word = value;
 }
 
@@ -178,10 +178,10 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   }
   PartnerView view;
   view.serial = block.serial;
-  view.life = block.agent_life;
+  view.run_id = block.agent_life;
   view.config_hash = block.shared_config_hash;
   view.saw_serial = block.saw_partner_serial;
-  view.saw_life = block.saw_partner_life;
+  view.saw_run_id = block.saw_partner_life;
   view.node_state = static_cast<NodeState>(block.node_state);
   view.leaving = (block.flags & kFlagLeaving) != 0;
   view.keeps_pools = (block.flags & kFlagKeepsPools) != 0;
@@ -193,12 +193,12 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   view.lease_over = std::chrono::milliseconds(block.lease_over_ms);
   view.mailbox = block.mailbox;
   view.extended = (block.flags & kFlagExtended) != 0;
-  if (view.extended) read_node_words(block, view);
+  if (view.extended) read_node_fields(block, view);
   view.pools.resize(pools.size());
   for (std::size_t i = 0; i < block.pool_count; ++i) {
     auto entry = read_entry(block.pools[i]);
     if (!entry) return std::nullopt;
-    if (view.extended) read_pool_words(block, i, *entry);
+    if (view.extended) read_pool_fields(block, i, *entry);
     const std::string_view name = ccm::name_in(block.pools[i].name);
     const auto known = std::ranges::find(pools, name, &PoolName::view);
     if (known != pools.end()) {
@@ -210,15 +210,15 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   return view;
 }
 
-ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t serial, std::uint64_t life,
-                                  std::uint64_t config_hash, std::uint64_t saw_serial, std::uint64_t saw_life) {
+ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t serial, std::uint64_t run_id,
+                                  std::uint64_t config_hash, std::uint64_t saw_serial, std::uint64_t saw_run_id) {
   HAPAIR_CHECK(view.pools.size() <= ccm::kMaxPools, "the configuration was checked");
   ccm::AgentBlockLayout block{};
   block.serial = serial;
-  block.agent_life = life;
+  block.agent_life = run_id;
   block.shared_config_hash = config_hash;
   block.saw_partner_serial = saw_serial;
-  block.saw_partner_life = saw_life;
+  block.saw_partner_life = saw_run_id;
   block.pool_count = static_cast<std::uint16_t>(view.pools.size());
   block.node_state = static_cast<std::uint8_t>(view.node_state);
   block.flags = static_cast<std::uint8_t>((view.leaving ? kFlagLeaving : 0) | (view.keeps_pools ? kFlagKeepsPools : 0));
@@ -229,7 +229,7 @@ ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t seria
   block.maintenance_left_s = view.maintenance_left_s;
   block.lease_over_ms = static_cast<std::uint64_t>(view.lease_over.count());
   block.mailbox = view.mailbox;
-  write_node_words(view, block);
+  write_node_fields(view, block);
   for (std::size_t i = 0; i < view.pools.size(); ++i) {
     const PublishedPool& pool = view.pools[i];
     ccm::PoolEntryLayout& entry = block.pools[i];

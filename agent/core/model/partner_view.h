@@ -75,10 +75,10 @@ bool may_run(const PartnerPool& pool);
 
 struct PartnerView {
   std::uint64_t serial = 0;
-  std::uint64_t life = 0;
+  std::uint64_t run_id = 0;
   std::uint64_t config_hash = 0;
   std::uint64_t saw_serial = 0;
-  std::uint64_t saw_life = 0;
+  std::uint64_t saw_run_id = 0;
   NodeState node_state = NodeState::joining;
   bool leaving = false;      // it is shutting down and takes no pool
   bool keeps_pools = false;  // and keeps its pools while it does (shutdown.hand_over false)
@@ -150,7 +150,7 @@ struct PublishedView {
 };
 
 // Which entry's node_word holds what. Wire format.
-enum class NodeWord : std::uint8_t {
+enum class NodeField : std::uint8_t {
   fence_wait_ms = 0,
   fence_acting_ms = 1,
   own_standby = 2,
@@ -165,10 +165,10 @@ enum class NodeWord : std::uint8_t {
   pool_halves = 8,
 };
 inline constexpr unsigned kUsageDigestBits = 13;
-std::uint32_t node_word(const ccm::AgentBlockLayout& block, NodeWord word);
-void set_node_word(ccm::AgentBlockLayout& block, NodeWord word, std::uint32_t value);
+std::uint32_t node_word(const ccm::AgentBlockLayout& block, NodeField word);
+void set_node_field(ccm::AgentBlockLayout& block, NodeField word, std::uint32_t value);
 
-ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t serial, std::uint64_t life,
-                                  std::uint64_t config_hash, std::uint64_t saw_serial, std::uint64_t saw_life);
+ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t serial, std::uint64_t run_id,
+                                  std::uint64_t config_hash, std::uint64_t saw_serial, std::uint64_t saw_run_id);
 
 }  // namespace hapair::agent

@@ -44,11 +44,11 @@ std::optional<TakeoverPermit> TakeoverPermit::from_release(const PoolDurable& mi
                         msg::release_proof(partner.epoch, channel));
 }
 
-std::optional<TakeoverPermit> TakeoverPermit::from_disclaimer(const PoolDurable& mine, const PartnerPool& partner,
-                                                              Epoch known, const PartnerView& view,
-                                                              std::uint64_t own_life, std::uint64_t asked_serial,
-                                                              std::string_view channel) {
-  const bool answered = view.saw_life == own_life && asked_serial != 0 && view.saw_serial >= asked_serial;
+std::optional<TakeoverPermit> TakeoverPermit::from_consent(const PoolDurable& mine, const PartnerPool& partner,
+                                                           Epoch known, const PartnerView& view,
+                                                           std::uint64_t own_run_id, std::uint64_t asked_serial,
+                                                           std::string_view channel) {
+  const bool answered = view.saw_run_id == own_run_id && asked_serial != 0 && view.saw_serial >= asked_serial;
   // A partner that still relies on an earlier lease of this node could rightly take over when that expires.
   if (!answered || !holds_nothing(partner) || partner.armed) return std::nullopt;
   return TakeoverPermit(PermitKind::released, mine.pool, next_epoch(mine, partner, known), msg::consent_proof(channel));
@@ -63,8 +63,8 @@ std::optional<TakeoverPermit> TakeoverPermit::from_fence(const PoolDurable& dura
 
 bool rebooted_since(const PoolDurable& durable, const NodeName& partner, const heartbeat::Sighting& seen) {
   const bool was_there = durable.owner == partner && durable.partner_boot.known();
-  const bool another_life = seen.boot_id.known() && seen.boot_id != durable.partner_boot;
-  return was_there && another_life && (ccm::before_storage(seen.phase) || seen.phase == ccm::BootPhase::panicked);
+  const bool another_boot = seen.boot_id.known() && seen.boot_id != durable.partner_boot;
+  return was_there && another_boot && (ccm::before_storage(seen.phase) || seen.phase == ccm::BootPhase::panicked);
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_reboot(const PoolDurable& durable, const NodeName& partner,
@@ -87,13 +87,14 @@ std::optional<TakeoverPermit> TakeoverPermit::from_expiry(const PoolDurable& dur
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_quorum(const PoolDurable& durable, const NodeName& partner,
-                                                          const QuorumWait& vigil) {
+                                                          const QuorumWait& quorum_waited) {
   const bool armed = durable.owner == partner && durable.armed.value() != 0 && durable.armed == durable.epoch;
-  const Duration wait = vigil_wait(vigil.slack, durable.lease_over);
-  if (durable.claim.value() == 0 || !armed || !of_quorum(durable.mailbox) || vigil.newest - vigil.since < wait) {
+  const Duration wait = quorum_wait(quorum_waited.slack, durable.lease_over);
+  if (durable.claim.value() == 0 || !armed || !of_quorum(durable.mailbox) ||
+      quorum_waited.newest - quorum_waited.since < wait) {
     return std::nullopt;
   }
-  return TakeoverPermit(PermitKind::expired, durable.pool, durable.claim, msg::quorum_proof(vigil, wait));
+  return TakeoverPermit(PermitKind::expired, durable.pool, durable.claim, msg::quorum_proof(quorum_waited, wait));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_order(const PoolDurable& durable, std::string_view not_heard) {

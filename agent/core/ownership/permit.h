@@ -39,9 +39,9 @@ class TakeoverPermit {
 
   // The partner has acknowledged publication `asked_serial` of this run of hapaird, and neither owns, claims nor starts
   // the pool. It now knows that this node may have the pool, so it needs a proof of its own to start it.
-  static std::optional<TakeoverPermit> from_disclaimer(const PoolDurable& mine, const PartnerPool& partner, Epoch known,
-                                                       const PartnerView& view, std::uint64_t own_life,
-                                                       std::uint64_t asked_serial, std::string_view channel = {});
+  static std::optional<TakeoverPermit> from_consent(const PoolDurable& mine, const PartnerPool& partner, Epoch known,
+                                                    const PartnerView& view, std::uint64_t own_run_id,
+                                                    std::uint64_t asked_serial, std::string_view channel = {});
 
   // `durable` is the record on disk, which must have held the claim before the fence was requested. `known` is the
   // partner's highest epoch. If it was switched off, that includes its claims, because it may have taken the pool just
@@ -74,7 +74,7 @@ class TakeoverPermit {
   //
   // This is the only proof that relies on another system. Pacemaker promotes a clone only if no other instance is
   // promoted, and first fences a node whose state it cannot know. That requires fencing to be enabled, which the
-  // resource agent checks before it starts. A partner that responds is asked instead (from_disclaimer, from_release),
+  // resource agent checks before it starts. A partner that responds is asked instead (from_consent, from_release),
   // so Pacemaker never overrules it.
   static std::optional<TakeoverPermit> from_order(const PoolDurable& durable, std::string_view not_heard);
 
@@ -88,10 +88,10 @@ class TakeoverPermit {
                                                    const ccm::OwnershipDecision& decided, Instant decided_at,
                                                    Instant now);
 
-  // The same for Corosync's quorum. `durable` was on disk before `vigil` began, and `vigil` was unbroken at its newest
-  // check. The argument is in agent/core/arbiter/quorum_lease.h.
+  // The same for Corosync's quorum. `durable` was on disk before `quorum_waited` began, and `quorum_waited` was
+  // unbroken at its newest check. The argument is in agent/core/arbiter/quorum_lease.h.
   static std::optional<TakeoverPermit> from_quorum(const PoolDurable& durable, const NodeName& partner,
-                                                   const QuorumWait& vigil);
+                                                   const QuorumWait& quorum_waited);
 
   [[nodiscard]] PermitKind kind() const { return kind_; }
   // The epoch under which the pool may be started, once it is durable.

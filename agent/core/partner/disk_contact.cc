@@ -15,12 +15,13 @@ void DiskContact::update(Instant now) {
   } else if (!unheard_since_) {
     unheard_since_ = now;
   }
-  if (const Hearing current = partner_.hearing(); std::exchange(hearing_, current) != current) changed_at_ = now;
-  if (logged_ == hearing_ || (pending() && now < changed_at_ + kGrace)) return;
-  logged_ = hearing_;
-  if (hearing_ == Hearing::both) {
+  if (const DiskContactState current = partner_.contact_state(); std::exchange(contact_state_, current) != current)
+    changed_at_ = now;
+  if (logged_ == contact_state_ || (pending() && now < changed_at_ + kGrace)) return;
+  logged_ = contact_state_;
+  if (contact_state_ == DiskContactState::both) {
     out_.log(now, partner_.decision(), msg::DiskContactMade{partner_.disk_channel()});
-  } else if (hearing_ == Hearing::one_way) {
+  } else if (contact_state_ == DiskContactState::one_way) {
     out_.log(now, partner_.decision(), msg::DiskContactOneWay{partner_.disk_channel(), partner_.one_way()});
   } else if (partner_.view() && partner_.view()->leaving) {
     out_.log(now, partner_.decision(), msg::DiskContactClosed{});

@@ -24,7 +24,9 @@ class DiskContact {
 
   [[nodiscard]] Instant changed_at() const { return changed_at_; }
   // The partner is heard, and may be about to say that it hears this node.
-  [[nodiscard]] bool pending() const { return hearing_ == Hearing::one_way && logged_ != Hearing::one_way; }
+  [[nodiscard]] bool pending() const {
+    return contact_state_ == DiskContactState::one_way && logged_ != DiskContactState::one_way;
+  }
   // The partner has been unheard for so long that it must be told, or it would wait for an answer.
   [[nodiscard]] bool lost(Instant now) const { return unheard_since_ && now >= *unheard_since_ + kGrace; }
   void add_wakeups(Wakeup& wakeup) const;
@@ -32,8 +34,8 @@ class DiskContact {
  private:
   Outbox& out_;
   const PartnerTracker& partner_;
-  Hearing hearing_ = Hearing::none;
-  Hearing logged_ = Hearing::none;
+  DiskContactState contact_state_ = DiskContactState::none;
+  DiskContactState logged_ = DiskContactState::none;
   Instant changed_at_;
   std::optional<Instant> unheard_since_;
 };

@@ -2,30 +2,30 @@
 
 namespace hapair::agent {
 
-std::string_view text_of(NoticeFate fate) {
+std::string_view text_of(NoticeOutcome fate) {
   switch (fate) {
-    case NoticeFate::handed_on:
+    case NoticeOutcome::handed_on:
       return "handed-on";
-    case NoticeFate::nothing_new:
+    case NoticeOutcome::nothing_new:
       return "nothing-new";
-    case NoticeFate::rails_tell:
+    case NoticeOutcome::rails_deliver:
       return "rails-tell";
-    case NoticeFate::no_page:
+    case NoticeOutcome::no_page:
       return "no-page";
-    case NoticeFate::before_page:
+    case NoticeOutcome::before_page:
       return "before-page";
-    case NoticeFate::before_poison:
+    case NoticeOutcome::before_poison:
       return "before-poison";
-    case NoticeFate::out_of_order:
+    case NoticeOutcome::out_of_order:
       return "out-of-order";
   }
   return "unknown";
 }
 
 bool PartnerBlocks::hand_on(const ccm::AgentBlockLayout& block) {
-  if (block.serial == 0 || has_told(block)) return false;
-  told_serial_ = block.serial;
-  told_life_ = block.agent_life;
+  if (block.serial == 0 || has_delivered(block)) return false;
+  delivered_serial_ = block.serial;
+  delivered_run_id_ = block.agent_life;
   return true;
 }
 
@@ -40,35 +40,36 @@ bool PartnerBlocks::take_page(const BlockReading& reading, const ccm::AgentBlock
   if (!page_ || reading.until >= page_->until) page_ = reading;
   if (reading.from <= poisoned_at_ || may_be_older_than_notice(reading)) return false;
   // The engine orders the runs of the partner's hapaird.
-  if (block.agent_life == told_life_ && block.serial < told_serial_) return false;
+  if (block.agent_life == delivered_run_id_ && block.serial < delivered_serial_) return false;
   return hand_on(block);
 }
 
-std::optional<NoticeFate> PartnerBlocks::refusal(const BlockReading& reading, bool rails_silent) const {
-  if (!rails_silent) return NoticeFate::rails_tell;
-  if (!page_ || page_->boot_id != reading.boot_id) return NoticeFate::no_page;
-  if (reading.from <= page_->until) return NoticeFate::before_page;
-  if (reading.from <= poisoned_at_) return NoticeFate::before_poison;
+std::optional<NoticeOutcome> PartnerBlocks::refusal(const BlockReading& reading, bool rails_silent) const {
+  if (!rails_silent) return NoticeOutcome::rails_deliver;
+  if (!page_ || page_->boot_id != reading.boot_id) return NoticeOutcome::no_page;
+  if (reading.from <= page_->until) return NoticeOutcome::before_page;
+  if (reading.from <= poisoned_at_) return NoticeOutcome::before_poison;
   if (!notice_) return std::nullopt;
   const bool in_order = reading.incarnation == notice_->incarnation ? reading.ccm_beat > notice_->ccm_beat
                                                                     : reading.from > notice_->until;
-  if (!in_order) return NoticeFate::out_of_order;
+  if (!in_order) return NoticeOutcome::out_of_order;
   return std::nullopt;
 }
 
-NoticeFate PartnerBlocks::take_notice(const BlockReading& reading, const AgentBeat& agent,
-                                      const ccm::AgentBlockLayout& block, bool rails_silent) {
-  NoticeFate fate = NoticeFate::nothing_new;
+NoticeOutcome PartnerBlocks::take_notice(const BlockReading& reading, const AgentBeat& agent,
+                                         const ccm::AgentBlockLayout& block, bool rails_silent) {
+  NoticeOutcome fate = NoticeOutcome::nothing_new;
   if (const auto refused = refusal(reading, rails_silent)) {
     fate = *refused;
   } else {
-    const bool same_life = notice_ && notice_->incarnation == reading.incarnation && agent_.life == agent.life;
-    const bool moved = agent.state == ccm::ClientState::registered && same_life && agent.beat != agent_.beat;
+    const bool same_incarnation =
+        notice_ && notice_->incarnation == reading.incarnation && agent_.run_id == agent.run_id;
+    const bool moved = agent.state == ccm::ClientState::registered && same_incarnation && agent.beat != agent_.beat;
     if (moved) agent_moved_ = reading.until;
     if (agent.state != ccm::ClientState::registered) agent_moved_.reset();
     notice_ = reading;
     agent_ = agent;
-    if (hand_on(block)) fate = NoticeFate::handed_on;
+    if (hand_on(block)) fate = NoticeOutcome::handed_on;
   }
   ++fates_.at(static_cast<std::size_t>(fate));
   return fate;

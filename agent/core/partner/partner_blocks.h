@@ -52,20 +52,20 @@ struct BlockReading {
 struct AgentBeat {
   ccm::ClientState state = ccm::ClientState::none;
   std::uint64_t beat = 0;
-  std::uint64_t life = 0;  // identifies the daemon's registration
+  std::uint64_t run_id = 0;  // identifies the daemon's registration
 };
 
-enum class NoticeFate : std::uint8_t {
+enum class NoticeOutcome : std::uint8_t {
   handed_on,
   nothing_new,    // the engine already has this block
-  rails_tell,     // the rails are not silent
+  rails_deliver,  // the rails are not silent
   no_page,        // this hapaird has read no page with that boot ID
   before_page,    // it may be older than the last page
   before_poison,  // it may be older than the partner's poison order
   out_of_order,   // it may be older than the last notice
 };
 inline constexpr std::size_t kNoticeFates = 7;
-std::string_view text_of(NoticeFate fate);
+std::string_view text_of(NoticeOutcome fate);
 
 class PartnerBlocks {
  public:
@@ -75,22 +75,22 @@ class PartnerBlocks {
   // Takes an authenticated page. Returns true if the engine should get its block.
   bool take_page(const BlockReading& reading, const ccm::AgentBlockLayout& block);
   // Takes a notice that ccmd has accepted. `rails_silent`: the partner runs, but no rail answers.
-  NoticeFate take_notice(const BlockReading& reading, const AgentBeat& agent, const ccm::AgentBlockLayout& block,
-                         bool rails_silent);
+  NoticeOutcome take_notice(const BlockReading& reading, const AgentBeat& agent, const ccm::AgentBlockLayout& block,
+                            bool rails_silent);
   // ccmd accepted a poison order at that time, possibly before this hapaird started.
   void poisoned_at(Instant at) { poisoned_at_ = at; }
   // The next reading is passed on even if its block is unchanged.
-  void forget_told() { told_serial_ = told_life_ = 0; }
-  [[nodiscard]] bool has_told(const ccm::AgentBlockLayout& block) const {
-    return block.serial == told_serial_ && block.agent_life == told_life_;
+  void forget_delivered() { delivered_serial_ = delivered_run_id_ = 0; }
+  [[nodiscard]] bool has_delivered(const ccm::AgentBlockLayout& block) const {
+    return block.serial == delivered_serial_ && block.agent_life == delivered_run_id_;
   }
   // True if the partner's hapaird is alive according to a disk, so that its notices are current.
   [[nodiscard]] bool agent_heard(Instant now, bool rails_silent) const;
-  [[nodiscard]] std::uint64_t count(NoticeFate fate) const { return fates_.at(static_cast<std::size_t>(fate)); }
+  [[nodiscard]] std::uint64_t count(NoticeOutcome fate) const { return fates_.at(static_cast<std::size_t>(fate)); }
 
  private:
   [[nodiscard]] bool may_be_older_than_notice(const BlockReading& page) const;
-  [[nodiscard]] std::optional<NoticeFate> refusal(const BlockReading& reading, bool rails_silent) const;
+  [[nodiscard]] std::optional<NoticeOutcome> refusal(const BlockReading& reading, bool rails_silent) const;
   bool hand_on(const ccm::AgentBlockLayout& block);
 
   Duration heard_for_;
@@ -99,8 +99,8 @@ class PartnerBlocks {
   AgentBeat agent_;                     // from notice_
   std::optional<Instant> agent_moved_;
   Instant poisoned_at_ = Instant::min();
-  std::uint64_t told_serial_ = 0;
-  std::uint64_t told_life_ = 0;
+  std::uint64_t delivered_serial_ = 0;
+  std::uint64_t delivered_run_id_ = 0;
   std::array<std::uint64_t, kNoticeFates> fates_{};
 };
 

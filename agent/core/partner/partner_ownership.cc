@@ -114,8 +114,8 @@ std::optional<TakeoverPermit> PartnerOwnership::release_permit(PoolIndex pool) c
 }
 
 std::optional<TakeoverPermit> PartnerOwnership::consent_permit(PoolIndex pool, std::uint64_t asked_serial) const {
-  return TakeoverPermit::from_disclaimer(store_.wanted(pool), *partner_.pool(pool), known_epoch(pool), *partner_.view(),
-                                         config_.life, asked_serial, partner_.status().channel());
+  return TakeoverPermit::from_consent(store_.wanted(pool), *partner_.pool(pool), known_epoch(pool), *partner_.view(),
+                                      config_.run_id, asked_serial, partner_.status().channel());
 }
 
 std::optional<TakeoverPermit> PartnerOwnership::reboot_permit(PoolIndex pool, Instant claimed_at) const {

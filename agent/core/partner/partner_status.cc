@@ -17,12 +17,12 @@ PartnerStatus::News PartnerStatus::take(const PartnerBlock& block) {
     set_aside_boot_id_ = block.boot_id;
     return News::ignored;
   }
-  const bool restarted = !view_ || view_->life != view->life;
+  const bool restarted = !view_ || view_->run_id != view->run_id;
   // A read over another rail took longer.
-  const bool replaced = view->life == replaced_life_ && view->serial <= replaced_serial_;
+  const bool replaced = view->run_id == replaced_run_id_ && view->serial <= replaced_serial_;
   if (replaced || (!restarted && view->serial < view_->serial)) return News::ignored;
   if (restarted && view_) {
-    replaced_life_ = view_->life;
+    replaced_run_id_ = view_->run_id;
     replaced_serial_ = view_->serial;
   }
   view_ = std::move(view);

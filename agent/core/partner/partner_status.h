@@ -46,7 +46,7 @@ class PartnerStatus {
   std::string channel_;
   std::optional<PartnerView> set_aside_;
   BootId set_aside_boot_id_;
-  std::uint64_t replaced_life_ = 0;  // the previous hapaird, whose last reads may arrive late
+  std::uint64_t replaced_run_id_ = 0;  // the previous hapaird, whose last reads may arrive late
   std::uint64_t replaced_serial_ = 0;
   std::vector<Epoch> earlier_epochs_;
   bool proven_down_ = false;

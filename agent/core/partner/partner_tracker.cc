@@ -131,13 +131,13 @@ void PartnerTracker::compare_configuration(Instant now, bool restarted) {
   configuration_differs_ = differs;
 }
 
-Hearing PartnerTracker::hearing() const {
-  if (verdict() != Verdict::interconnect_lost || !heard_on_disk_) return Hearing::none;
-  return has_seen(0) && !proven_down() ? Hearing::both : Hearing::one_way;
+DiskContactState PartnerTracker::contact_state() const {
+  if (verdict() != Verdict::interconnect_lost || !heard_on_disk_) return DiskContactState::none;
+  return has_seen(0) && !proven_down() ? DiskContactState::both : DiskContactState::one_way;
 }
 
 msg::OneWay PartnerTracker::one_way() const {
-  if (hearing() != Hearing::one_way) return msg::OneWay::no;
+  if (contact_state() != DiskContactState::one_way) return msg::OneWay::no;
   if (proven_down()) return msg::OneWay::proven_down;
   return view() && view()->node_state == NodeState::offline ? msg::OneWay::offline : msg::OneWay::deaf;
 }

@@ -21,7 +21,7 @@
 namespace hapair::agent {
 
 // Contact through the mailbox disks while every link is cut.
-enum class Hearing : std::uint8_t { none, one_way, both };
+enum class DiskContactState : std::uint8_t { none, one_way, both };
 
 // Its kernel or ccmd was heard, which ends a proof that it is down.
 bool shows_life(heartbeat::Verdict verdict);
@@ -84,13 +84,17 @@ class PartnerTracker {
            config_.policy.lease_arbiter != LeaseArbiter::quorum;
   }
 
-  [[nodiscard]] Hearing hearing() const;
+  [[nodiscard]] DiskContactState contact_state() const;
   [[nodiscard]] msg::OneWay one_way() const;
   [[nodiscard]] const std::string& disk_channel() const { return disk_channel_; }
   // Its status is current and it reads this node's, so it can be asked for a pool or given one.
-  [[nodiscard]] bool responds() const { return heartbeat::answers(verdict()) || hearing() == Hearing::both; }
+  [[nodiscard]] bool responds() const {
+    return heartbeat::answers(verdict()) || contact_state() == DiskContactState::both;
+  }
   // It responds, and its storage is not known to be stalled.
-  [[nodiscard]] bool healthy() const { return verdict() == heartbeat::Verdict::alive || hearing() == Hearing::both; }
+  [[nodiscard]] bool healthy() const {
+    return verdict() == heartbeat::Verdict::alive || contact_state() == DiskContactState::both;
+  }
   // It is not shutting down, evacuating, offline, in standby or in maintenance.
   [[nodiscard]] bool ready() const;
   [[nodiscard]] bool can_take() const { return healthy() && ready(); }
@@ -104,7 +108,7 @@ class PartnerTracker {
   [[nodiscard]] bool unheard() const;
   // It has read this node's publication `serial`.
   [[nodiscard]] bool has_seen(std::uint64_t serial) const {
-    return view() && view()->saw_life == config_.life && view()->saw_serial >= serial;
+    return view() && view()->saw_run_id == config_.run_id && view()->saw_serial >= serial;
   }
 
   // When the verdict has lasted long enough for a takeover; empty if it never allows one.

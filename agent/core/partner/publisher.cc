@@ -19,17 +19,17 @@ void Publisher::update(Instant now, PublishedView view) {
   const bool unheard = contact_.lost(now);
   const bool answers = may_answer(view) && !unheard;
   const bool asked = lifecycle_.active() && reliable && answers &&
-                     (theirs->serial != acknowledged_serial_ || theirs->life != acknowledged_life_) &&
+                     (theirs->serial != acknowledged_serial_ || theirs->run_id != acknowledged_run_id_) &&
                      std::ranges::any_of(theirs->pools, [](const PartnerPool& p) {
                        return p.request != PoolRequest::none || p.unleased;
                      });
   // This tells the partner whether it is heard. Saying that it is not needs no reliable record.
-  const std::uint64_t heard_life = unheard ? 0 : reliable ? theirs->life : acknowledged_life_;
-  const bool contact_changed = lifecycle_.active() && heard_life != acknowledged_life_;
+  const std::uint64_t heard_run_id = unheard ? 0 : reliable ? theirs->run_id : acknowledged_run_id_;
+  const bool contact_changed = lifecycle_.active() && heard_run_id != acknowledged_run_id_;
   if (!std::exchange(forced_, false) && view == shown_ && !asked && !contact_changed) return;
   shown_ = std::move(view);
   ++serial_;
-  if (!lifecycle_.offline()) acknowledged_life_ = heard_life;
+  if (!lifecycle_.offline()) acknowledged_run_id_ = heard_run_id;
   if (!lifecycle_.offline() && reliable) acknowledged_serial_ = theirs->serial;
   if (!answers) acknowledged_serial_ = 0;
   out_.publish();
@@ -45,8 +45,8 @@ void Publisher::on_own_phase(ccm::BootPhase phase) {
 }
 
 ccm::AgentBlockLayout Publisher::block() const {
-  return write_block(shown_, serial_, config_.life, config_.shared_config_hash, acknowledged_serial_,
-                     acknowledged_life_);
+  return write_block(shown_, serial_, config_.run_id, config_.shared_config_hash, acknowledged_serial_,
+                     acknowledged_run_id_);
 }
 
 // Before the partner learns that this node neither holds nor claims a pool, the record must name the boot that learns

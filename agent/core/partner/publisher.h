@@ -49,7 +49,7 @@ class Publisher {
   bool forced_ = false;
   std::uint64_t serial_ = 1;
   std::uint64_t acknowledged_serial_ = 0;
-  std::uint64_t acknowledged_life_ = 0;
+  std::uint64_t acknowledged_run_id_ = 0;
   ccm::BootPhase phase_ = ccm::BootPhase::unknown;
 };
 

@@ -37,7 +37,7 @@ void ClusterNotifier::update(Instant now) {
 
 // Only while the partner owns a pool: one that left the cluster cleanly may be switched off on purpose. With different
 // configurations, one of them may name a third node of the cluster as the partner.
-bool ClusterNotifier::has_news() const {
+bool ClusterNotifier::has_unreported_verdict() const {
   return reported_ != partner_.assessment().since && !lifecycle_.shutting_down() && !partner_.configuration_differs() &&
          std::ranges::any_of(store_.wanted().pools, [this](const PoolDurable& record) {
            return record.owner == config_.partner && !record.released && !record.earlier_boot;
@@ -46,7 +46,7 @@ bool ClusterNotifier::has_news() const {
 
 // A forced membership check can split a healthy cluster, so it needs proof or the full silence timeout.
 std::optional<Instant> ClusterNotifier::report_at() const {
-  if (!has_news()) return std::nullopt;
+  if (!has_unreported_verdict()) return std::nullopt;
   const heartbeat::Assessment& assessment = partner_.assessment();
   switch (assessment.verdict) {
     case Verdict::rebooted:

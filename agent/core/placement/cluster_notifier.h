@@ -24,13 +24,13 @@ class ClusterNotifier {
   // Reports at most once for each verdict.
   void update(Instant now);
 
-  [[nodiscard]] bool wants_power_state() const { return has_news() && reports_silence(); }
+  [[nodiscard]] bool wants_power_state() const { return has_unreported_verdict() && reports_silence(); }
   [[nodiscard]] std::optional<Instant> report_at() const;
 
  private:
-  [[nodiscard]] bool has_news() const;
+  [[nodiscard]] bool has_unreported_verdict() const;
   [[nodiscard]] bool reports_silence() const {
-    return config_.policy.has_cluster_look || config_.policy.asks_for_fences;
+    return config_.policy.checks_membership || config_.policy.asks_for_fences;
   }
 
   const EngineConfig& config_;

@@ -42,11 +42,11 @@ std::expected<Trigger, std::string> PlannedMoves::on_vetoes(Instant now, const V
     }
     return std::unexpected("");
   }
-  if (!done.said.empty() && !move->ignore_vetoes) {
+  if (!done.output_text.empty() && !move->ignore_vetoes) {
     take_veto(now, done, *move);
-    return std::unexpected(out_.render(msg::MoveVetoed{done.said}));
+    return std::unexpected(out_.render(msg::MoveVetoed{done.output_text}));
   }
-  if (!done.said.empty()) out_.log(now, done.pool, move->decision, msg::VetoOverridden{done.said});
+  if (!done.output_text.empty()) out_.log(now, done.pool, move->decision, msg::VetoOverridden{done.output_text});
   entry.vetoes.clear();
   entry.retry_at.reset();
   if (!still_wanted(now, done.pool, *move)) return std::unexpected("");
@@ -57,11 +57,11 @@ std::expected<Trigger, std::string> PlannedMoves::on_vetoes(Instant now, const V
 void PlannedMoves::take_veto(Instant now, const VetoDone& done, const Move& move) {
   Entry& entry = entries_[done.pool];
   const bool automatic = is_automatic(move.event);
-  const bool repeated = std::exchange(entry.vetoes, done.said) == done.said && automatic;
+  const bool repeated = std::exchange(entry.vetoes, done.output_text) == done.output_text && automatic;
   const Duration retry = std::max(view_.config.policy.giveback_stable, kVetoRetry);
   if (automatic) entry.retry_at = now + retry;
   if (move.event == PoolEvent::partner_wants) entry.request_vetoed = true;
-  if (!repeated) out_.log(now, done.pool, move.decision, msg::Vetoed{{done.said}, move.event, retry});
+  if (!repeated) out_.log(now, done.pool, move.decision, msg::Vetoed{{done.output_text}, move.event, retry});
 }
 
 // Things may have changed while the veto checks ran.

@@ -192,7 +192,7 @@ class PoolMachine {
   // A start would add a second writer. A stray resource is different: the start stops it first.
   [[nodiscard]] bool has_other_writer() const { return idle() && storage_.in_use() && !sequence_.any_stray(); }
   // What holds the storage may be older than this node's attempt to start the pool, such as an operator's fsck.
-  [[nodiscard]] bool blocked_by_stranger() const { return storage_.in_use() && !served_; }
+  [[nodiscard]] bool blocked_by_other_user() const { return storage_.in_use() && !served_; }
   // It is held here, or was until an operator stopped it under this hapaird.
   [[nodiscard]] bool stopped_as_owner() const { return held_here() || stop_cause_ == StopCause::operator_stop; }
   [[nodiscard]] const StorageCheck& storage() const { return storage_; }

@@ -129,7 +129,7 @@ std::string verdict_implication(const EngineState& view) {
     case Verdict::interconnect_lost:
       if (view.partner.deaf())
         return automatic.empty() ? "it sends heartbeats but hears none, so it is treated as silent" : automatic;
-      return view.partner.hearing() == Hearing::both
+      return view.partner.contact_state() == DiskContactState::both
                  ? "it is alive on another link, so there is no automatic takeover; manual moves use the mailbox disk"
                  : "it is alive on another link, so there is no takeover";
   }

@@ -103,7 +103,7 @@ class Sender final : public ccm::PortHandler {
     if (!began_) began_ = member_.now();
   }
 
-  void look_at_progress() {
+  void check_progress() {
     Progress seen{};
     std::memcpy(&seen, progress(), sizeof seen);
     if (seen.run == run_ && seen.consumed > consumed_ && seen.consumed <= acknowledged_) consumed_ = seen.consumed;
@@ -136,7 +136,7 @@ class Sender final : public ccm::PortHandler {
     // Progress arrives by RDMA, unannounced; a message of the receiver wakes this process for it.
     while (member_.ports().dispatch(*this) > 0) {
     }
-    look_at_progress();
+    check_progress();
     if (member_.port().partner().ready) {
       while (post_record()) {
       }

@@ -28,7 +28,7 @@ constexpr Duration kNudgeAfter = std::chrono::milliseconds(5);
 constexpr Duration kLinkCheckEvery = std::chrono::milliseconds(20);
 constexpr Duration kLinkCheckWell = std::chrono::milliseconds(200);
 // More bytes than one read request. A write is always followed by a read, so it exceeds this.
-constexpr int kMoreThanALook =
+constexpr int kLongerThanAPoll =
     static_cast<int>(fpdu_shape(iwarp::kUntaggedHeaderBytes + iwarp::kReadRequestBytes).bytes) + 1;
 // Only the answer with a whole page is this long.
 constexpr int kWholePage = static_cast<int>(kPageBytes);
@@ -284,7 +284,7 @@ void IwarpFabric::wake_for(Wakes what) {
   wakes_ = what;
   const bool everything = what == Wakes::everything;
   outbound_.wake_from(everything ? 1 : kWholePage);
-  for (Inbound& inbound : inbound_) inbound.connection.wake_from(everything ? 1 : kMoreThanALook);
+  for (Inbound& inbound : inbound_) inbound.connection.wake_from(everything ? 1 : kLongerThanAPoll);
 }
 
 std::size_t IwarpFabric::poll(Instant now, std::span<FabricEvent> into) {

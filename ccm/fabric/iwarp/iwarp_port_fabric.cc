@@ -119,7 +119,7 @@ void IwarpPortFabric::accept_all(Instant now) {
     auto newcomer = iwarp::accept_one(service_->listener, service_->partner);
     if (!newcomer) return;
     if (!newcomer->partner) {
-      ++counters_.refused_strangers;
+      ++counters_.refused_unknown_peers;
       continue;
     }
     // A free slot, or else the one that has waited longest.

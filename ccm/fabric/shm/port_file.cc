@@ -15,7 +15,7 @@ namespace {
 
 PortFileLayout& layout_of(const Mapping& mapping) { return *reinterpret_cast<PortFileLayout*>(mapping.bytes().data()); }
 
-std::uint32_t link_word(const Mapping& mapping) {
+std::uint32_t link_field(const Mapping& mapping) {
   return std::atomic_ref<std::uint32_t>(layout_of(mapping).link_up).load(std::memory_order_acquire);
 }
 
@@ -33,17 +33,17 @@ void PortView::refresh() {
   }
   if (!mapping_.valid() || st.st_dev != device_ || st.st_ino != inode_) {
     // An incomplete or foreign file counts as a machine that is not on yet.
-    if (!map_anew()) {
+    if (!remap()) {
       link_up_ = true;
       powered_ = false;
       return;
     }
   }
-  link_up_ = link_word(mapping_) != 0;
+  link_up_ = link_field(mapping_) != 0;
   powered_ = locked_by_another(fd_);
 }
 
-bool PortView::map_anew() {
+bool PortView::remap() {
   mapping_.reset();
   // Only read, but Linux answers F_OFD_GETLK for a write lock on any descriptor.
   fd_ = Fd(::open(path_.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
@@ -110,7 +110,7 @@ void PortFile::set_link(bool up) {
   std::atomic_ref<std::uint32_t>(layout_of(mapping_).link_up).store(up ? 1 : 0, std::memory_order_release);
 }
 
-bool PortFile::link_up() const { return link_word(mapping_) != 0; }
+bool PortFile::link_up() const { return link_field(mapping_) != 0; }
 bool PortFile::held() const { return locked_by_another(fd_); }
 
 }  // namespace hapair::ccm

@@ -45,7 +45,7 @@ class PortView {
   [[nodiscard]] bool powered() const { return powered_; }
 
  private:
-  bool map_anew();
+  bool remap();
 
   std::string path_;
   Fd fd_;

@@ -62,7 +62,7 @@ bool send_packet(const Fd& socket, std::span<const std::byte> bytes, std::span<c
   return ::sendmsg(socket.get(), &message, MSG_DONTWAIT | MSG_NOSIGNAL) == static_cast<ssize_t>(bytes.size());
 }
 
-bool send_word(const Fd& socket, PortWord word) {
+bool send_port_packet(const Fd& socket, PortWord word) {
   const auto byte = static_cast<std::byte>(word);
   return ::send(socket.get(), &byte, 1, MSG_DONTWAIT | MSG_NOSIGNAL) == 1;
 }

@@ -44,7 +44,7 @@ bool is_own_user(const Fd& socket);
 
 // Never blocks. Returns false if the socket is full or closed.
 bool send_packet(const Fd& socket, std::span<const std::byte> bytes, std::span<const int> memory = {});
-bool send_word(const Fd& socket, PortWord word);
+bool send_port_packet(const Fd& socket, PortWord word);
 PortPacket receive_packet(const Fd& socket);
 
 }  // namespace hapair::ccm

@@ -73,7 +73,7 @@ void ShmPortEnd::drop() {
   book_.drop();
 }
 
-void ShmPortEnd::hear_own() {
+void ShmPortEnd::read_from_own_port() {
   while (own_.valid()) {
     PortPacket packet = receive_packet(own_);
     if (packet.kind == PortPacket::Kind::nothing) return;
@@ -203,7 +203,7 @@ void ShmPortEnd::carry_out(Instant now) {
     Work& work = works_.at(next_);
     if (!has_right(work)) {
       if (next_ > 0) break;  // those before it complete first
-      (void)send_word(own_, PortWord::no_right);
+      (void)send_port_packet(own_, PortWord::no_right);
       return end(FabricError::remote_access, FabricError::remote_access);
     }
     if (!remote_->ring.begin_piece()) return end(FabricError::disconnected, FabricError::disconnected);
@@ -213,7 +213,7 @@ void ShmPortEnd::carry_out(Instant now) {
     placed = placed || work.kind == Work::Kind::send;
     if (work.moved == work.bytes) ++next_;
   }
-  if (placed) (void)send_word(own_, PortWord::bell);
+  if (placed) (void)send_port_packet(own_, PortWord::bell);
 }
 
 void ShmPortEnd::complete(Instant now) {
@@ -252,7 +252,7 @@ bool ShmPortEnd::take_partner(Fd socket, const Fd& epoll, std::uint64_t number) 
   return true;
 }
 
-ShmPortEnd::Broken ShmPortEnd::hear_partner() {
+ShmPortEnd::Broken ShmPortEnd::read_from_partner() {
   Broken broken = Broken::no;
   while (partners_.valid() && broken == Broken::no) {
     const PortPacket packet = receive_packet(partners_);
@@ -278,7 +278,7 @@ ShmPortEnd::Broken ShmPortEnd::hear_partner() {
     book_.received(ring_->take(book_.receive(0).into));
     took = true;
   }
-  if (took && partners_.valid()) (void)send_word(partners_, PortWord::bell);
+  if (took && partners_.valid()) (void)send_port_packet(partners_, PortWord::bell);
   if (broken != Broken::no) {
     close_partner();
     book_.partner_left();

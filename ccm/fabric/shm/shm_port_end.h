@@ -50,7 +50,7 @@ class ShmPortEnd {
   bool post_read(Instant now, OperationId id, std::uint64_t offset, std::span<std::byte> into);
   bool post_send(Instant now, OperationId id, std::span<const std::byte> message);
   // Reads the socket. Call it before work(): when a simulated power loss ends the peer, its power state changes first.
-  void hear_own();
+  void read_from_own_port();
   void work(Instant now, const Way& way);
   [[nodiscard]] bool has_work() const { return book_.up() && next_ < works_.size(); }
 
@@ -58,7 +58,7 @@ class ShmPortEnd {
   enum class Broken : std::uint8_t { no, right, rule };
   // Accepts the request and replaces the previous connection. Returns false if memory or descriptors run out.
   bool take_partner(Fd socket, const Fd& epoll, std::uint64_t number);
-  Broken hear_partner();
+  Broken read_from_partner();
   void work_partner(PortPath::State path);
 
   // Afterwards only unpolled events remain. See shm_port_fabric.h for what a partner can still do.

@@ -148,7 +148,7 @@ void ShmPortFabric::accept_all(Instant now) {
     Fd socket = accept_from(listener_);
     if (!socket.valid()) return;
     if (!is_own_user(socket)) {
-      ++counters_.refused_strangers;
+      ++counters_.refused_unknown_peers;
       continue;
     }
     // Use a free slot, or else the oldest.
@@ -162,7 +162,7 @@ void ShmPortFabric::accept_all(Instant now) {
   }
 }
 
-void ShmPortFabric::hear_newcomer(Newcomer& newcomer) {
+void ShmPortFabric::read_from_newcomer(Newcomer& newcomer) {
   if (!newcomer.socket.valid()) return;
   const PortPacket packet = receive_packet(newcomer.socket);
   if (packet.kind == PortPacket::Kind::nothing) return;
@@ -188,7 +188,7 @@ void ShmPortFabric::let_in(Newcomer& newcomer) {
   }
   if (wanted == nullptr) {
     ++counters_.refused_tokens;
-    (void)send_word(newcomer.socket, PortWord::refused);
+    (void)send_port_packet(newcomer.socket, PortWord::refused);
     newcomer.socket.reset();
     return;
   }
@@ -220,11 +220,11 @@ void ShmPortFabric::hear(Instant now) {
 void ShmPortFabric::hear(Instant now, std::uint64_t number) {
   if (number == kWork) return;
   if (number == kListener) return accept_all(now);
-  if (number >= kFirstNewcomer) return hear_newcomer(newcomers_.at(number - kFirstNewcomer));
+  if (number >= kFirstNewcomer) return read_from_newcomer(newcomers_.at(number - kFirstNewcomer));
   ShmPortEnd* port = ports_.at(number / 2).get();
   if (port == nullptr) return;
-  if (number % 2 == 0) return port->hear_own();
-  switch (port->hear_partner()) {
+  if (number % 2 == 0) return port->read_from_own_port();
+  switch (port->read_from_partner()) {
     case ShmPortEnd::Broken::no:
       break;
     case ShmPortEnd::Broken::right:
@@ -258,7 +258,7 @@ bool ShmPortFabric::has_work() {
 }
 
 void ShmPortFabric::set_work(bool there) {
-  if (std::exchange(work_told_, there) == there) return;
+  if (std::exchange(work_signalled_, there) == there) return;
   std::uint64_t count = 1;
   if (there) {
     (void)!::write(work_.get(), &count, sizeof count);

@@ -76,7 +76,7 @@ class ShmPortFabric final : public PortFabric {
   void hear(Instant now);
   void hear(Instant now, std::uint64_t number);
   void accept_all(Instant now);
-  void hear_newcomer(Newcomer& newcomer);
+  void read_from_newcomer(Newcomer& newcomer);
   void let_in(Newcomer& newcomer);
   void check_newcomers(Instant now);
 
@@ -89,7 +89,7 @@ class ShmPortFabric final : public PortFabric {
   Fd listener_;
   Fd epoll_;
   Fd work_;  // an eventfd in epoll_, for work that no socket signals
-  bool work_told_ = false;
+  bool work_signalled_ = false;
   std::array<std::unique_ptr<ShmPortEnd>, kMaxPorts> ports_;
   std::array<Newcomer, kNewcomers> newcomers_;
   std::size_t first_to_deliver_ = 0;

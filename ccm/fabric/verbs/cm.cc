@@ -162,25 +162,25 @@ Fd reserve_tcp_port(const Endpoint& local) {
 }
 
 std::expected<Handle<rdma_cm_id>, int> begin_to_resolve(rdma_event_channel& channel, const Endpoint& local,
-                                                        const Endpoint& partner, Duration patience) {
+                                                        const Endpoint& partner, Duration wait_limit) {
   rdma_cm_id* id = nullptr;
   if (::rdma_create_id(&channel, &id, nullptr, RDMA_PS_TCP) != 0) return std::unexpected(ENODEV);
   Handle<rdma_cm_id> made(id);
   sockaddr_storage from = without_port(local);
   auto* const to = const_cast<sockaddr*>(partner.address());
-  if (::rdma_resolve_addr(id, reinterpret_cast<sockaddr*>(&from), to, whole_ms(patience)) != 0) {
+  if (::rdma_resolve_addr(id, reinterpret_cast<sockaddr*>(&from), to, whole_ms(wait_limit)) != 0) {
     return std::unexpected(errno);
   }
   return made;
 }
 
 std::expected<void, int> resolve_route(rdma_cm_id& id, std::uint8_t ack_timeout_exponent, std::uint8_t traffic_class,
-                                       Duration patience) {
+                                       Duration wait_limit) {
   if (const auto set = set_traffic_class(id, traffic_class); !set) return set;
   // Some devices lack this option. The operation deadline then applies.
   (void)::rdma_set_option(&id, RDMA_OPTION_ID, RDMA_OPTION_ID_ACK_TIMEOUT, &ack_timeout_exponent,
                           sizeof ack_timeout_exponent);
-  if (::rdma_resolve_route(&id, whole_ms(patience)) != 0) return std::unexpected(errno);
+  if (::rdma_resolve_route(&id, whole_ms(wait_limit)) != 0) return std::unexpected(errno);
   return {};
 }
 

@@ -65,9 +65,9 @@ std::expected<void, std::string> listen(rdma_cm_id& bound, int backlog, std::uin
 Fd reserve_tcp_port(const Endpoint& local);
 // Starts resolving `partner` from `local`. The error is an errno.
 std::expected<Handle<rdma_cm_id>, int> begin_to_resolve(rdma_event_channel& channel, const Endpoint& local,
-                                                        const Endpoint& partner, Duration patience);
+                                                        const Endpoint& partner, Duration wait_limit);
 // The next step, once the address is resolved. The error is an errno.
 std::expected<void, int> resolve_route(rdma_cm_id& id, std::uint8_t ack_timeout_exponent, std::uint8_t traffic_class,
-                                       Duration patience);
+                                       Duration wait_limit);
 
 }  // namespace hapair::ccm::verbs

@@ -12,7 +12,7 @@
 namespace hapair::ccm::verbs {
 namespace {
 
-constexpr int kDeviceLookEveryMs = 200;
+constexpr int kDevicePollMs = 200;
 constexpr int kBusyWaitMs = 2;
 constexpr int kPriority = 5;  // below the heartbeat thread, above ordinary load
 // A single failure is normal when the partner gives up a request.
@@ -32,7 +32,7 @@ Connector::Connector(const VerbsSettings& settings, const Endpoint& local, const
       acceptor_(settings, local, partner, slow_, exchange),
       dialer_(settings, local, partner, slow_) {
   look_for_device(clock_.now());
-  send_news();
+  send_update();
   thread_ = start_worker_thread(&Connector::run, this);
   sched_param priority{};
   priority.sched_priority = kPriority;
@@ -63,7 +63,7 @@ void Connector::wait() const {
                              {device_ ? device_->bindings().fd() : -1, POLLIN, 0},
                              {device_ ? device_->async_fd() : -1, POLLIN, 0}}};
   const bool busy = !room || !unsent_.empty() || dialer_.requesting() || acceptor_.has_waiting();
-  const int idle_ms = device_ ? -1 : kDeviceLookEveryMs;
+  const int idle_ms = device_ ? -1 : kDevicePollMs;
   (void)::poll(fds.data(), fds.size(), busy ? kBusyWaitMs : idle_ms);
 }
 
@@ -79,12 +79,12 @@ void Connector::turn() {
   acceptor_.decide(now);
   acceptor_.take_completions();
   if (const auto accepted = acceptor_.take_result()) note_setup(accepting_, *accepted ? "" : accepted->error());
-  send_news();
+  send_update();
 }
 
 void Connector::look_for_device(Instant now) {
-  if (device_ || lost_device_ || now < next_device_look_) return;
-  next_device_look_ = now + std::chrono::milliseconds(kDeviceLookEveryMs);
+  if (device_ || lost_device_ || now < next_device_poll_) return;
+  next_device_poll_ = now + std::chrono::milliseconds(kDevicePollMs);
   const auto taken = open_device();
   if (taken || taken.error() == no_device_ || !unsent_.empty()) return;
   no_device_ = taken.error();
@@ -119,7 +119,7 @@ void Connector::lose_device(const std::string& why) {
   no_device_ = why;
   unsent_.push_back({.kind = News::Kind::no_device, .text = ShortText(why)});
   attempt_ended_ = true;
-  send_news();
+  send_update();
   slow_.hold(false);
   acceptor_.close();
 }
@@ -191,7 +191,7 @@ void Connector::report(const Dialer::Progress& progress) {
     unsent_.push_back({.kind = News::Kind::ended, .attempt = attempt_, .error = error});
     note_setup(dialing_, failure.call);
   }
-  send_news();
+  send_update();
 }
 
 void Connector::note_setup(Failures& failures, const std::string& failed_call) {
@@ -205,7 +205,7 @@ void Connector::note_setup(Failures& failures, const std::string& failed_call) {
   unsent_.push_back({.kind = News::Kind::setup_trouble, .text = ShortText(trouble)});
 }
 
-void Connector::send_news() {
+void Connector::send_update() {
   if (unsent_.empty()) return;
   while (!unsent_.empty() && exchange_.news.push(unsent_.front())) unsent_.pop_front();
   exchange_.to_heartbeat.ring();

@@ -53,7 +53,7 @@ class Connector {
   void take_async_events();
   void report(const Dialer::Progress& progress);
   void note_setup(Failures& failures, const std::string& failed_call);
-  void send_news();
+  void send_update();
   [[nodiscard]] bool link_up() { return device_ && !exchange_.port_down && interface_.up(); }
 
   const VerbsSettings& settings_;
@@ -67,7 +67,7 @@ class Connector {
   std::shared_ptr<Device> device_;
   std::shared_ptr<Device> lost_device_;  // the heartbeat thread may still use it
   std::uint64_t devices_ = 0;
-  Instant next_device_look_;
+  Instant next_device_poll_;
   std::string no_device_;  // the reason that was reported last
   Acceptor acceptor_;
   Dialer dialer_;

@@ -13,7 +13,7 @@ namespace {
 
 using Kind = PortEvent::Kind;
 
-constexpr int kConnectPatience = 10;  // multiples of retry_timeout, because setup takes several round trips
+constexpr int kConnectTimeout = 10;  // multiples of retry_timeout, because setup takes several round trips
 constexpr std::uint64_t kReceiveWork = std::uint64_t{1} << 62U;  // marks the work request ID of a receive
 constexpr std::size_t kDirectBytes = std::size_t{256} * 1024;    // a piece that needs no copy
 constexpr std::uint8_t kRnrRetries = 6;                          // 7 would be for ever
@@ -73,7 +73,7 @@ void PortEnd::connect(Instant now, const PortToken& partner_token, const Way& wa
   partner_token_ = partner_token;
   if (way.channel == nullptr || !memory_ || !way.link_up)
     return end_own(FabricError::link_down, FabricError::link_down);
-  auto id = begin_to_resolve(*way.channel, way.local, way.partner, way.retry_timeout * kConnectPatience);
+  auto id = begin_to_resolve(*way.channel, way.local, way.partner, way.retry_timeout * kConnectTimeout);
   if (!id) return fail_own(error_of_errno(id.error()));
   own_ = std::move(*id);
   ++generation_;
@@ -85,7 +85,7 @@ void PortEnd::take_own_event(Instant now, const CmEvent& event, const Way& way) 
   if (event.type == RDMA_CM_EVENT_ADDR_RESOLVED) {
     const auto begun =
         own_->verbs == memory_->device().context()
-            ? resolve_route(*own_, way.ack_timeout_exponent, way.traffic_class, way.retry_timeout * kConnectPatience)
+            ? resolve_route(*own_, way.ack_timeout_exponent, way.traffic_class, way.retry_timeout * kConnectTimeout)
             : std::unexpected(ENODEV);
     if (!begun) fail_own(error_of_errno(begun.error()));
     return;
@@ -304,7 +304,7 @@ void PortEnd::check_time(Instant now, const Way& way) {
   if (!way.link_up) return end_own(FabricError::link_down, FabricError::link_down);
   const bool attempt = link_ == Link::attempt;
   if (!attempt && operations_.empty()) return;
-  if (now - progress_ >= way.retry_timeout * (attempt ? kConnectPatience : 1)) {
+  if (now - progress_ >= way.retry_timeout * (attempt ? kConnectTimeout : 1)) {
     fail_own(FabricError::retry_exceeded);
   }
 }

@@ -34,7 +34,7 @@ std::expected<void, std::string> VerbsFabric::open() {
   }
   watch(exchange_.to_heartbeat.fd());
   connector_.emplace(settings_, *local, *partner, pages_, exchange_);
-  take_news();
+  take_updates();
   return {};
 }
 
@@ -161,7 +161,7 @@ void VerbsFabric::take_completions(Instant now) {
   }
 }
 
-void VerbsFabric::take_news() {
+void VerbsFabric::take_updates() {
   News news;
   while (exchange_.news.pop(news)) {
     switch (news.kind) {
@@ -180,13 +180,13 @@ void VerbsFabric::take_news() {
         break;
       case News::Kind::established:
       case News::Kind::ended:
-        take_attempt_news(news);
+        take_attempt_updates(news);
         break;
     }
   }
 }
 
-void VerbsFabric::take_attempt_news(const News& news) {
+void VerbsFabric::take_attempt_updates(const News& news) {
   if (news.attempt != exchange_.wanted) return;
   if (news.kind == News::Kind::ended) return end_own(news.error);
   pair_ = news.pair;
@@ -225,7 +225,7 @@ void VerbsFabric::take_ready(Instant now) {
       device_->operations().rearm();
     }
   }
-  take_news();
+  take_updates();
   take_completions(now);
 }
 

@@ -71,8 +71,8 @@ class VerbsFabric final : public Fabric {
 
   void watch(int fd) const;
   void take_ready(Instant now);
-  void take_news();
-  void take_attempt_news(const verbs::News& news);
+  void take_updates();
+  void take_attempt_updates(const verbs::News& news);
   void release_device();
   void take_completions(Instant now);
   void check_times(Instant now);

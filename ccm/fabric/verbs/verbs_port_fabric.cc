@@ -15,7 +15,7 @@ using verbs::CmEvent;
 using verbs::PortDevice;
 using verbs::PortEnd;
 
-constexpr Duration kDeviceLookEvery = std::chrono::milliseconds(200);
+constexpr Duration kDevicePollInterval = std::chrono::milliseconds(200);
 constexpr Duration kLinkCheckEvery = std::chrono::milliseconds(20);
 constexpr int kBacklog = 64;
 
@@ -40,7 +40,7 @@ std::expected<void, std::string> VerbsPortFabric::open() {
   epoll_ = Fd(::epoll_create1(EPOLL_CLOEXEC));
   if (!epoll_.valid()) return std::unexpected(errno_text("epoll_create1"));
   if (auto taken = open_device(); !taken) trouble_ = taken.error();
-  look_at_link();
+  poll_link();
   return {};
 }
 
@@ -95,8 +95,8 @@ void VerbsPortFabric::lose_device(const std::string& why) {
 }
 
 void VerbsPortFabric::look_for_device(Instant now) {
-  if (device_ || now < next_device_look_) return;
-  next_device_look_ = now + kDeviceLookEvery;
+  if (device_ || now < next_device_poll_) return;
+  next_device_poll_ = now + kDevicePollInterval;
   if (auto taken = open_device(); !taken) {
     trouble_ = taken.error();
     for (auto& port : ports_) {
@@ -149,7 +149,7 @@ void VerbsPortFabric::remove(Instant /*now*/, PortId port) {
 void VerbsPortFabric::connect(Instant now, PortId port, const PortToken& partner_token) {
   PortEnd* one = find(port);
   HAPAIR_CHECK(one != nullptr && epoll_.valid(), "a port is added before it is connected");
-  look_at_link();
+  poll_link();
   one->connect(now, partner_token, way());
 }
 
@@ -210,7 +210,7 @@ void VerbsPortFabric::take_request(Instant now, const CmEvent& event) {
   const auto request = parse_connect_request(event.private_data());
   PortEnd* wanted = nullptr;
   if (!verbs::comes_from(*id, *partner_)) {
-    ++counters_.refused_strangers;
+    ++counters_.refused_unknown_peers;
   } else if (!request) {
     ++counters_.refused_malformed;
   } else {
@@ -257,7 +257,7 @@ void VerbsPortFabric::take_ready(Instant now) {
   }
 }
 
-void VerbsPortFabric::look_at_link() {
+void VerbsPortFabric::poll_link() {
   link_up_ = interface_->up();
   slow_.hold(!link_up_);
 }
@@ -265,7 +265,7 @@ void VerbsPortFabric::look_at_link() {
 void VerbsPortFabric::check_times(Instant now) {
   if (now >= next_link_check_) {
     next_link_check_ = now + kLinkCheckEvery;
-    look_at_link();
+    poll_link();
   }
   for (auto& port : ports_) {
     if (port && !port->removed()) port->check_time(now, way());

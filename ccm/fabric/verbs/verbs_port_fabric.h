@@ -55,7 +55,7 @@ class VerbsPortFabric final : public PortFabric {
  private:
   [[nodiscard]] verbs::PortEnd* find(PortId port);
   [[nodiscard]] verbs::PortEnd::Way way();
-  void look_at_link();
+  void poll_link();
   std::expected<void, std::string> open_device();
   void lose_device(const std::string& why);
   void look_for_device(Instant now);
@@ -73,7 +73,7 @@ class VerbsPortFabric final : public PortFabric {
   std::optional<LocalLink> interface_;
   bool link_up_ = true;
   Instant next_link_check_;
-  Instant next_device_look_;
+  Instant next_device_poll_;
   Instant polled_at_;
   std::string trouble_;
   Fd epoll_;

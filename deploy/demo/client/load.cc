@@ -22,7 +22,7 @@ Load::Load(LoadPlan plan, std::uint64_t run, Ledger ledger, Say say)
 void Load::dial(Instant now) {
   ++result_.dials;
   was_ready_ = false;
-  session_ = std::make_unique<iscsi::Session>(plan_.target, iscsi::Patience{}, now,
+  session_ = std::make_unique<iscsi::Session>(plan_.target, iscsi::Timeouts{}, now,
                                               [this](Instant t, std::uint64_t tag, bool ok) { on_done(t, tag, ok); });
 }
 

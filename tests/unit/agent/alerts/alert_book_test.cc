@@ -60,7 +60,7 @@ class AnAlertBook : public testing::Test {
   // The record's text; where there is none, what was said.
   std::string told(const ClusterAlert& alert, Instant now = kNow) {
     AlertBook::Answer answer = book_.take(now, kWallUs, alert);
-    if (answer.records.empty()) return answer.said;
+    if (answer.records.empty()) return answer.output_text;
     last_ = answer.records.back();
     EXPECT_EQ(last_.decision, 0U);
     return last_.text;

@@ -67,9 +67,9 @@ class AMailboxDisk : public testing::Test {
                                  .of = of(lower),
                                  .pools = {*PoolName::parse("pool-a"), *PoolName::parse("pool-b")},
                                  .pair_key = ccm::Key::from_secret(std::as_bytes(std::span(kSecret))),
-                                 .life = 5,
+                                 .run_id = 5,
                                  .disk_deadline = std::chrono::seconds(5),
-                                 .patience = std::chrono::seconds(20),
+                                 .wait_limit = std::chrono::seconds(20),
                                  .backoff = std::chrono::milliseconds(5),
                                  .lock = nullptr},
                                 {.outcome = [&](agent::PoolIndex, const agent::BallotOutcome& one) { outcome = one; },
@@ -114,7 +114,7 @@ TEST_F(AMailboxDisk, ShowsForEachPoolWhatIsDecidedAndABallotUnderWay) {
                              .disk = 0,
                              .disks = 1};
   const ccm::Key key = ccm::slot_key(ccm::Key::from_secret(std::as_bytes(std::span(kSecret))));
-  ccm::OwnershipSlot slot{.life = 9, .sequence = 3, .founded = true, .instance = 2, .ballot = 4};
+  ccm::OwnershipSlot slot{.run_id = 9, .sequence = 3, .founded = true, .instance = 2, .ballot = 4};
   slot.decided = {1, {Epoch(7), ccm::PairSide::lower}};
   write(devices_[0], place.block(), ccm::encode_slot(slot, place, key));
   EXPECT_THAT(run({"show"}).out, HasSubstr("  pool-a: committed to alpha at epoch 7 (instance 1)\n"

@@ -395,7 +395,7 @@ TEST_F(EngineTellsTheCluster,
 TEST_F(EngineTellsTheCluster, to_look_for_a_partner_that_it_is_not_to_fence_by_this_nodes_word) {
   EngineConfig config = engine_->config();
   config.policy.asks_for_fences = false;
-  config.policy.has_cluster_look = true;
+  config.policy.checks_membership = true;
   engine_.emplace(config);
   settle();
   verdict(Verdict::unreachable);
@@ -404,8 +404,8 @@ TEST_F(EngineTellsTheCluster, to_look_for_a_partner_that_it_is_not_to_fence_by_t
   ASSERT_NE(told(out), nullptr);
   EXPECT_EQ(told(out)->word, ClusterNotice::look);
   const auto answer = [this](ClusterNotice word, bool done) {
-    const EngineOutput answered =
-        step(ClusterReported{.word = word, .done = done, .said = done ? "" : "it says no", .took = milliseconds(40)});
+    const EngineOutput answered = step(
+        ClusterReported{.word = word, .done = done, .output_text = done ? "" : "it says no", .took = milliseconds(40)});
     return answered.records.empty() ? "" : answered.records.front().text;
   };
   EXPECT_EQ(

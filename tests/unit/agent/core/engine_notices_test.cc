@@ -15,8 +15,8 @@ class Notices : public EngineContract {
     return view;
   }
   // Over the disk, by a partner that has seen the agent of that life last.
-  EngineOutput notice(const PublishedView& view, std::uint64_t saw_life = kOwnLife) {
-    return step(PartnerBlock{write_block(view, ++partner_serial_, kPartnerLife, 0, 0, saw_life), {}, kDisk, true});
+  EngineOutput notice(const PublishedView& view, std::uint64_t saw_run_id = kOwnLife) {
+    return step(PartnerBlock{write_block(view, ++partner_serial_, kPartnerLife, 0, 0, saw_run_id), {}, kDisk, true});
   }
   void cut() {
     settle();

@@ -34,7 +34,7 @@ class EngineContract : public ::testing::Test {
     config.policy.fence_retry = seconds(1);
     config.policy.beats_end = milliseconds(620);
     config.policy.agent_silent = seconds(10);
-    config.life = 5;
+    config.run_id = 5;
     config.first_decision = 40;
     engine_.emplace(config);
     boot_.bytes[0] = 1;

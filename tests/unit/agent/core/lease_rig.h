@@ -69,7 +69,7 @@ class LeaseRig : public PartnerRig {
   Publisher& publisher_ = state_.publisher;
   Pools& pools_ = state_.pools;
   LeaseBasis basis_{config_, out_, store_, true};
-  PartnerLeases partner_leases_{state_, out_, store_, basis_, partner_leases_, source_};
+  PartnerLeases partner_leases_{config_, store_, poison_, partner_, pools_, basis_};
   Source source_ = make_source();
   LeaseManager leases_{state_, out_, store_, basis_, partner_leases_, source_};
 };

@@ -21,7 +21,7 @@ class NodeRig : public testing::Test {
     config.self = *NodeName::parse("a");
     config.partner = *NodeName::parse("b");
     config.pools = {{*PoolName::parse("pool"), config.partner, std::vector<ResourcePlan>(1)}};
-    config.life = 5;
+    config.run_id = 5;
     config.policy.beats_end = milliseconds(500);
     config.policy.lease = seconds(4);
     config.policy.lease_stop = seconds(10);

@@ -268,8 +268,8 @@ TEST(OwnershipOfOneDisk, ADiskThatWasMadeAnewIsNoMajorityForWhoKnowsBetter) {
 TEST(OwnershipOfOneDisk, WhatCannotBeReadDoesNotCount) {
   OwnershipBallot machine({.own = PairSide::lower,
                            .disks = 1,
-                           .life = 7,
-                           .patience = std::chrono::seconds(1),
+                           .run_id = 7,
+                           .wait_limit = std::chrono::seconds(1),
                            .backoff = std::chrono::milliseconds(10)});
   const Instant now(std::chrono::seconds(10));
   const auto begun = machine.begin(now, Proposal{.epoch = Epoch(1), .owner = PairSide::lower});

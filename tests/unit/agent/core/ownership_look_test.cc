@@ -15,7 +15,7 @@ const OwnershipDecision kMine{4, {Epoch(9), PairSide::lower}};
 
 SlotObservation slot_of(const OwnershipSlot& slot) { return {State::written, slot}; }
 OwnershipSlot settled() {
-  return {.life = 1,
+  return {.run_id = 1,
           .sequence = 1,
           .founded = true,
           .instance = 4,
@@ -118,7 +118,7 @@ TEST(OwnershipReader, DoesNotCountADiskThatHasForgottenWhatAnotherShows) {
 }
 
 TEST(OwnershipReader, TakesAllDisksWhereThePartnerHasNeverUsedABallot) {
-  const OwnershipSlot first{.life = 2, .sequence = 1};
+  const OwnershipSlot first{.run_id = 2, .sequence = 1};
   const DiskObservation alone{slot_of(settled()), {State::blank, {}}};
   for (const DiskObservation& second : {alone, partner_shows(first)}) {
     OwnershipReader look(3, PairSide::lower);
@@ -135,7 +135,7 @@ TEST(OwnershipReader, TakesAllDisksWhereThePartnerHasNeverUsedABallot) {
 
 TEST(OwnershipReader, OfDisksThatWereAllMadeAnewRenewsNothing) {
   EXPECT_EQ(shown_by({{State::blank, {}}, {State::blank, {}}}), ClaimObservation::forgotten);
-  OwnershipSlot anew{.life = 3, .sequence = 4, .founded = true, .instance = 1, .ballot = 2};
+  OwnershipSlot anew{.run_id = 3, .sequence = 4, .founded = true, .instance = 1, .ballot = 2};
   EXPECT_EQ(shown_by({{State::blank, {}}, slot_of(anew)}), ClaimObservation::forgotten);
   EXPECT_FALSE(renews_lease(ClaimObservation::forgotten));
 }

@@ -76,8 +76,8 @@ bool World::start(std::size_t n) {
   ++node.lives;
   node.machine.emplace(BallotSettings{.own = side_of(n),
                                       .disks = disks_,
-                                      .life = 2 * node.lives + n,
-                                      .patience = std::chrono::seconds(5),
+                                      .run_id = 2 * node.lives + n,
+                                      .wait_limit = std::chrono::seconds(5),
                                       .backoff = std::chrono::milliseconds(10)});
   return true;
 }

@@ -22,7 +22,7 @@ class PartnerRig : public NodeRig {
   }
   // The partner publishes theirs_, having seen this node's publication `saw`.
   PartnerStatus::News publish(std::uint64_t saw = 0) {
-    return partner_.on_block({write_block(theirs_, ++serial_, 9, 0, saw, config_.life), boot(7)});
+    return partner_.on_block({write_block(theirs_, ++serial_, 9, 0, saw, config_.run_id), boot(7)});
   }
   void sight(std::uint8_t boot_number, ccm::BootPhase phase) {
     heartbeat::Sighting sighting;

@@ -26,10 +26,10 @@ TEST(PartnerView, is_read_as_it_was_written) {
   const auto view = read_block(write_block(sample(), 5, 11, 13, 17, 19), kPools);
   ASSERT_TRUE(view);
   EXPECT_EQ(view->serial, 5U);
-  EXPECT_EQ(view->life, 11U);
+  EXPECT_EQ(view->run_id, 11U);
   EXPECT_EQ(view->config_hash, 13U);
   EXPECT_EQ(view->saw_serial, 17U);
-  EXPECT_EQ(view->saw_life, 19U);
+  EXPECT_EQ(view->saw_run_id, 19U);
   EXPECT_EQ(view->node_state, NodeState::serving_both);
   EXPECT_TRUE(view->leaving);
   ASSERT_EQ(view->pools.size(), 2U);

@@ -73,7 +73,7 @@ TEST(PermitByRelease, is_not_made_of_half_an_offer) {
 
 PartnerView answer(std::uint64_t life, std::uint64_t serial) {
   PartnerView view;
-  view.saw_life = life;
+  view.saw_run_id = life;
   view.saw_serial = serial;
   return view;
 }
@@ -87,15 +87,15 @@ PartnerPool idle() {
 
 TEST(PermitByAnswer, needs_an_answer_to_this_very_question_of_this_very_life) {
   const PoolDurable record = mine(3, kSelf);
-  EXPECT_TRUE(TakeoverPermit::from_disclaimer(record, idle(), Epoch(), answer(1, 8), 1, 8));
-  EXPECT_TRUE(TakeoverPermit::from_disclaimer(record, idle(), Epoch(), answer(1, 9), 1, 8));
-  EXPECT_FALSE(TakeoverPermit::from_disclaimer(record, idle(), Epoch(), answer(1, 7), 1, 8)) << "an older question";
-  EXPECT_FALSE(TakeoverPermit::from_disclaimer(record, idle(), Epoch(), answer(2, 8), 1, 8)) << "another life";
-  EXPECT_FALSE(TakeoverPermit::from_disclaimer(record, idle(), Epoch(), answer(1, 8), 1, 0)) << "nothing was asked";
+  EXPECT_TRUE(TakeoverPermit::from_consent(record, idle(), Epoch(), answer(1, 8), 1, 8));
+  EXPECT_TRUE(TakeoverPermit::from_consent(record, idle(), Epoch(), answer(1, 9), 1, 8));
+  EXPECT_FALSE(TakeoverPermit::from_consent(record, idle(), Epoch(), answer(1, 7), 1, 8)) << "an older question";
+  EXPECT_FALSE(TakeoverPermit::from_consent(record, idle(), Epoch(), answer(2, 8), 1, 8)) << "another life";
+  EXPECT_FALSE(TakeoverPermit::from_consent(record, idle(), Epoch(), answer(1, 8), 1, 0)) << "nothing was asked";
 }
 
 TEST(PermitByAnswer, goes_above_what_the_cluster_keeps) {
-  const auto permit = TakeoverPermit::from_disclaimer(mine(3, kSelf), idle(), Epoch(41), answer(1, 8), 1, 8);
+  const auto permit = TakeoverPermit::from_consent(mine(3, kSelf), idle(), Epoch(41), answer(1, 8), 1, 8);
   ASSERT_TRUE(permit);
   EXPECT_EQ(permit->epoch(), Epoch(42));
 }
@@ -103,13 +103,13 @@ TEST(PermitByAnswer, goes_above_what_the_cluster_keeps) {
 TEST(PermitByAnswer, needs_a_partner_that_has_nothing) {
   PartnerPool pool = idle();
   pool.claim = Epoch(4);
-  EXPECT_FALSE(TakeoverPermit::from_disclaimer(mine(3, kSelf), pool, Epoch(), answer(1, 8), 1, 8));
+  EXPECT_FALSE(TakeoverPermit::from_consent(mine(3, kSelf), pool, Epoch(), answer(1, 8), 1, 8));
   pool = idle();
   pool.state = PoolState::starting;
-  EXPECT_FALSE(TakeoverPermit::from_disclaimer(mine(3, kSelf), pool, Epoch(), answer(1, 8), 1, 8));
+  EXPECT_FALSE(TakeoverPermit::from_consent(mine(3, kSelf), pool, Epoch(), answer(1, 8), 1, 8));
   pool = idle();
   pool.owner = PoolOwner::publisher;
-  EXPECT_FALSE(TakeoverPermit::from_disclaimer(mine(3, kSelf), pool, Epoch(), answer(1, 8), 1, 8));
+  EXPECT_FALSE(TakeoverPermit::from_consent(mine(3, kSelf), pool, Epoch(), answer(1, 8), 1, 8));
 }
 
 TEST(PermitByOrder, needs_a_durable_claim_and_says_why_the_partner_was_not_asked) {
@@ -278,11 +278,11 @@ TEST(PermitByAnswer, is_not_made_while_the_partner_may_still_wait_for_the_end_of
   partner.state = PoolState::elsewhere;
   partner.owner = PoolOwner::reader;
   PartnerView view;
-  view.saw_life = 5;
+  view.saw_run_id = 5;
   view.saw_serial = 9;
-  ASSERT_TRUE(TakeoverPermit::from_disclaimer(mine(4, kSelf), partner, Epoch(), view, 5, 9));
+  ASSERT_TRUE(TakeoverPermit::from_consent(mine(4, kSelf), partner, Epoch(), view, 5, 9));
   partner.armed = true;
-  EXPECT_FALSE(TakeoverPermit::from_disclaimer(mine(4, kSelf), partner, Epoch(), view, 5, 9));
+  EXPECT_FALSE(TakeoverPermit::from_consent(mine(4, kSelf), partner, Epoch(), view, 5, 9));
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ constexpr ccm::GoldenRun kGolden[] = {
     {336, "636c61696d696e67"},
 };
 
-FleetNews golden_news() {
+FleetUpdate golden_news() {
   FleetReport report = fleet_report(
       "pair-1", "alpha", "beta",
       {fleet_pool("pool-a", "alpha", "serving", 0x1122334455667788), fleet_pool("pool-b", "", "claiming", 7)});
@@ -70,7 +70,7 @@ TEST(FleetMessage, IsTheseBytes) {
 }
 
 TEST(FleetMessage, OfMostPoolsComesThroughAndOfNone) {
-  FleetNews news = golden_news();
+  FleetUpdate news = golden_news();
   for (std::size_t i = 2; i < ccm::kMaxPools; ++i) {
     news.report.pools.push_back(fleet_pool("pool-" + std::to_string(i), "beta", "elsewhere", i));
   }
@@ -81,9 +81,9 @@ TEST(FleetMessage, OfMostPoolsComesThroughAndOfNone) {
 }
 
 TEST(FleetMessage, WithAWordThatIsTooLongIsCut) {
-  FleetNews news = golden_news();
+  FleetUpdate news = golden_news();
   news.report.state = std::string(100, 'a');
-  EXPECT_EQ(decode_fleet_message(encode_fleet_message(news))->report.state, std::string(kFleetWordBytes - 1, 'a'));
+  EXPECT_EQ(decode_fleet_message(encode_fleet_message(news))->report.state, std::string(kFleetTextBytes - 1, 'a'));
 }
 
 TEST(FleetMessage, OfStrangersIsForeign) {

@@ -124,7 +124,7 @@ class AQuorumWatch : public ::testing::Test {
     for (Instant now = clock_.now(); now < end; now = clock_.now()) {
       pollfd news{watch_->fd(), POLLIN, 0};
       ::poll(&news, 1, static_cast<int>(std::chrono::ceil<milliseconds>(end - now).count()));
-      const QuorumNews taken = watch_->take(clock_.now());
+      const QuorumUpdate taken = watch_->take(clock_.now());
       if (std::exchange(trouble_, taken.trouble) != trouble_) told_.push_back(trouble_);
       if (taken.look) return true;
     }

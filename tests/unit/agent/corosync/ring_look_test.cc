@@ -82,7 +82,7 @@ TEST_F(ALook, begins_anew_with_another_ring_and_with_the_same_that_is_told_again
 TEST_F(ALook, begins_anew_where_a_message_does_not_come_back) {
   const auto lost = look_.to_send();
   look_.sending(now_);
-  EXPECT_EQ(look_.patience_ends(), now_ + seconds(1));
+  EXPECT_EQ(look_.timeout_at(), now_ + seconds(1));
   now_ += seconds(1);
   look_.tick(now_);
   EXPECT_EQ(look_.came(*lost), RingCheck::Came::nothing) << "it is late, and of the look that was given up";

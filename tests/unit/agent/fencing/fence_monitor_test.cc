@@ -10,7 +10,7 @@ using testing::HasSubstr;
 
 class NoPoisoner final : public Poisoner {
  public:
-  bool poison(OnNews /*on_news*/) override { return false; }
+  bool poison(OnUpdate /*on_update*/) override { return false; }
   void withdraw_poison() override {}
 };
 

@@ -22,7 +22,7 @@ constexpr const char* kTellsOff = "[ $ACTION = status ] && exit 2; exit 0";
 // This node's CCM, as far as a fence by poison knows it.
 class FakePoisoner final : public Poisoner {
  public:
-  bool poison(OnNews on_news) override {
+  bool poison(OnUpdate on_news) override {
     if (!there) return false;
     ++orders;
     on_news_ = std::move(on_news);
@@ -30,8 +30,8 @@ class FakePoisoner final : public Poisoner {
   }
   void withdraw_poison() override { on_news_ = nullptr; }
   void tell(ccm::PoisonProgress progress, ccm::PoisonReason reason = ccm::PoisonReason::none, bool lost = false) {
-    const OnNews on_news = on_news_;
-    PoisonNews news;
+    const OnUpdate on_news = on_news_;
+    PoisonUpdate news;
     news.progress = progress;
     news.reason = reason;
     news.own_ccm_lost = lost;
@@ -43,7 +43,7 @@ class FakePoisoner final : public Poisoner {
   int orders = 0;
 
  private:
-  OnNews on_news_;
+  OnUpdate on_news_;
 };
 
 class AFencer : public MonitorRig {
@@ -355,7 +355,7 @@ class AFencerByPoison : public AFencer {
     config_.devices.push_back(device);
   }
   // A round in which the CCM tells this, one after the other.
-  FenceReport fence_and_hear(const std::vector<PoisonNews>& all) {
+  FenceReport fence_and_hear(const std::vector<PoisonUpdate>& all) {
     std::optional<FenceReport> report;
     steps_.clear();
     begin(
@@ -365,13 +365,13 @@ class AFencerByPoison : public AFencer {
         },
         [&](const FenceReport& given) { report = given; });
     EXPECT_TRUE(loop_.run_until([&] { return poisoner_.waits() || report.has_value(); }));
-    for (const PoisonNews& news : all) poisoner_.tell(news.progress, news.reason, news.own_ccm_lost);
+    for (const PoisonUpdate& news : all) poisoner_.tell(news.progress, news.reason, news.own_ccm_lost);
     EXPECT_TRUE(loop_.run_until([&] { return report.has_value(); }));
     EXPECT_FALSE(poisoner_.waits()) << "an order that is over is withdrawn";
     return report.value_or(FenceReport{});
   }
-  static PoisonNews told(ccm::PoisonProgress progress) {
-    PoisonNews news;
+  static PoisonUpdate told(ccm::PoisonProgress progress) {
+    PoisonUpdate news;
     news.progress = progress;
     return news;
   }
@@ -402,7 +402,7 @@ TEST_F(AFencerByPoison, NothingButThatAnswerConfirms) {
     EXPECT_THAT(report.reason, HasSubstr("beta"));
   }
   EXPECT_THAT(fence_and_hear({told(PoisonProgress::not_known)}).reason, HasSubstr("does not support poison"));
-  PoisonNews lost;
+  PoisonUpdate lost;
   lost.own_ccm_lost = true;
   EXPECT_EQ(fence_and_hear({told(PoisonProgress::accepted), lost}).result, FenceResult::unknown);
 }

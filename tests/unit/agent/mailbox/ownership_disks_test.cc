@@ -35,9 +35,9 @@ class Side {
                .of = lower ? pair_of("alpha", "beta") : pair_of("beta", "alpha"),
                .pools = {*PoolName::parse("pool-a"), *PoolName::parse("pool-b")},
                .pair_key = ccm::Key::from_secret(std::as_bytes(std::span("a secret of at least thirty-two bytes"))),
-               .life = lower ? 11U : 12U,
+               .run_id = lower ? 11U : 12U,
                .disk_deadline = std::chrono::milliseconds(1000),
-               .patience = std::chrono::seconds(20),
+               .wait_limit = std::chrono::seconds(20),
                .backoff = std::chrono::milliseconds(5),
                .lock = std::move(lock)},
               {.outcome = [this](PoolIndex pool, const BallotOutcome& outcome) { outcomes[pool] = outcome; },
@@ -46,7 +46,7 @@ class Side {
 
   void claim(PoolIndex pool) {
     outcomes.erase(pool);
-    disks.begin(pool, Proposal{.epoch = Epoch(1), .owner = own, .rests_on = std::nullopt, .luck = luck += 7919});
+    disks.begin(pool, Proposal{.epoch = Epoch(1), .owner = own, .rests_on = std::nullopt, .jitter = luck += 7919});
   }
   void learn(PoolIndex pool) {
     outcomes.erase(pool);

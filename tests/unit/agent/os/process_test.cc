@@ -139,9 +139,9 @@ TEST_F(AChild, IsAnsweredForOnlyWhenItsWholeGroupHasEnded) {
   EXPECT_EQ(result_->end, End::timed_out);
   EXPECT_THAT(result_->reason, HasSubstr("survived SIGKILL and is blocked in the kernel"));
   ASSERT_NE(result_->left_behind, 0);
-  EXPECT_TRUE(group_lives(result_->left_behind));
+  EXPECT_TRUE(group_exists(result_->left_behind));
   held.let_go();
-  EXPECT_TRUE(loop_.run_until([&] { return !group_lives(result_->left_behind); }));
+  EXPECT_TRUE(loop_.run_until([&] { return !group_exists(result_->left_behind); }));
 }
 
 TEST_F(AChild, ThatHangsInTheKernelItselfIsLeftBehindAndReapedLater) {
@@ -154,7 +154,7 @@ TEST_F(AChild, ThatHangsInTheKernelItselfIsLeftBehindAndReapedLater) {
   EXPECT_EQ(result_->left_behind, pid);
   EXPECT_EQ(runner_.lingering(), 1U);
   held.let_go();
-  EXPECT_TRUE(loop_.run_until([&] { return runner_.lingering() == 0 && !group_lives(pid); }));
+  EXPECT_TRUE(loop_.run_until([&] { return runner_.lingering() == 0 && !group_exists(pid); }));
 }
 
 TEST_F(AChild, ThatIgnoresSigtermIsKilled) {

@@ -67,8 +67,8 @@ class AClusterTeller : public testing::Test {
         [&](const std::string& sentence) { trouble_ = sentence; });
     teller.tell(ClusterNotice::look);
     EXPECT_TRUE(loop_.run_until([&] { return answer && (put_back() || !trouble_.empty()); }));
-    EXPECT_TRUE(answer && answer->word == ClusterNotice::look && answer->done == answer->said.empty());
-    return answer ? answer->said : "";
+    EXPECT_TRUE(answer && answer->word == ClusterNotice::look && answer->done == answer->output_text.empty());
+    return answer ? answer->output_text : "";
   }
 
   NodeName beta_ = *NodeName::parse("beta");
@@ -82,11 +82,11 @@ class AClusterTeller : public testing::Test {
 
 TEST_F(AClusterTeller, AsksForAFenceAndConfirmsADeathByTheNodesNameInTheCluster) {
   const std::string program = folder_.write_script("stonith_admin", "echo \"$@\" >&2; exit 1");
-  EXPECT_EQ(tell(program, ClusterNotice::fence).said, "--reboot beta");
-  EXPECT_EQ(tell(program, ClusterNotice::down).said, "--confirm beta");
+  EXPECT_EQ(tell(program, ClusterNotice::fence).output_text, "--reboot beta");
+  EXPECT_EQ(tell(program, ClusterNotice::down).output_text, "--confirm beta");
   config_.partner_node = "beta.example";
   const ClusterReported told = tell(program, ClusterNotice::down);
-  EXPECT_EQ(told.said, "--confirm beta.example");
+  EXPECT_EQ(told.output_text, "--confirm beta.example");
   EXPECT_EQ(told.word, ClusterNotice::down);
   EXPECT_FALSE(told.done);
   EXPECT_EQ(log(), "") << "Corosync is not to look";
@@ -95,10 +95,11 @@ TEST_F(AClusterTeller, AsksForAFenceAndConfirmsADeathByTheNodesNameInTheCluster)
 TEST_F(AClusterTeller, SaysThatItIsDoneOnlyWhereTheProgramSaysSo) {
   EXPECT_TRUE(tell(folder_.write_script("good", "exit 0"), ClusterNotice::fence).done);
   EXPECT_FALSE(tell(folder_.write_script("bad", "exit 7"), ClusterNotice::fence).done);
-  EXPECT_THAT(tell(folder_.write_script("bad", "exit 7"), ClusterNotice::fence).said, HasSubstr("exited with code 7"));
+  EXPECT_THAT(tell(folder_.write_script("bad", "exit 7"), ClusterNotice::fence).output_text,
+              HasSubstr("exited with code 7"));
   const ClusterReported none = tell("/nowhere/stonith_admin", ClusterNotice::fence);
   EXPECT_FALSE(none.done);
-  EXPECT_FALSE(none.said.empty());
+  EXPECT_FALSE(none.output_text.empty());
 }
 
 TEST_F(AClusterTeller, EndsARequestThatALaterOneReplaces) {
@@ -125,9 +126,9 @@ TEST_F(AClusterTeller, HasCorosyncLookBeforeItSaysMoreAndSaysTheLatestWord) {
   teller.tell(ClusterNotice::down);
   EXPECT_TRUE(loop_.run_until([&] { return answers.size() == 2; }));
   EXPECT_EQ(answers[0].word, ClusterNotice::look);
-  EXPECT_TRUE(answers[0].done) << answers[0].said;
+  EXPECT_TRUE(answers[0].done) << answers[0].output_text;
   EXPECT_EQ(answers[1].word, ClusterNotice::down);
-  EXPECT_EQ(answers[1].said, "--confirm after 1") << "one look is enough for both";
+  EXPECT_EQ(answers[1].output_text, "--confirm after 1") << "one look is enough for both";
 }
 
 TEST_F(AClusterTeller, PutsBackWhatItLoweredForALook) {
@@ -228,12 +229,12 @@ TEST_F(AClusterTeller, LooksAgainOnlyAfterAPause) {
       with_pause, beta_, [&](const ClusterReported& told) { answers.push_back(told); }, [](const std::string&) {});
   teller.tell(ClusterNotice::look);
   EXPECT_TRUE(loop_.run_until([&] { return answers.size() == 1; }));
-  EXPECT_TRUE(answers[0].done) << answers[0].said;
+  EXPECT_TRUE(answers[0].done) << answers[0].output_text;
   const std::string before = log();
   teller.tell(ClusterNotice::look);
   EXPECT_EQ(answers.size(), 1U) << "the answer came from inside tell()";
   EXPECT_TRUE(loop_.run_until([&] { return answers.size() == 2; }));
-  EXPECT_EQ(answers[1].said, "a check has just been made");
+  EXPECT_EQ(answers[1].output_text, "a check has just been made");
   EXPECT_EQ(log(), before);
 }
 
@@ -259,7 +260,7 @@ TEST_F(AClusterTeller, DoesNotCallAPartnerDownThatHasGoneOnWithItsBoot) {
   teller.take_back_down();
   ASSERT_EQ(answers.size(), 1U);
   EXPECT_FALSE(answers[0].done);
-  EXPECT_THAT(answers[0].said, HasSubstr("may be a cluster member again"));
+  EXPECT_THAT(answers[0].output_text, HasSubstr("may be a cluster member again"));
 }
 
 }  // namespace

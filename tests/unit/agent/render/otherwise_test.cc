@@ -28,7 +28,7 @@ class OfADecision : public testing::Test {
     add("pool-state", {{"from", from}, {"event", event}, {"to", to}});
     kept_.back().set_pool("pool-b");
   }
-  std::string text(const std::string& arbiter = "none") { return otherwise_text(otherwise(records_, arbiter), {}); }
+  std::string text(const std::string& arbiter = "none") { return preconditions_text(otherwise(records_, arbiter), {}); }
 
   std::deque<RecordEntry> kept_;
   std::vector<const RecordEntry*> records_;
@@ -46,7 +46,7 @@ TEST_F(OfADecision, ThatTurnedBackFromAFenceNamesEveryProof) {
             "  - the partner reported a new boot ID after the claim was written; no fencing needed\n");
   EXPECT_THAT(text("mailbox"), HasSubstr("lease has expired"));
   EXPECT_THAT(text("pacemaker"), HasSubstr("  - the cluster"));
-  EXPECT_EQ(otherwise_json(otherwise(records_, "none"))[0]["ways"][1]["event"], "fence-confirmed");
+  EXPECT_EQ(preconditions_json(otherwise(records_, "none"))[0]["ways"][1]["event"], "fence-confirmed");
 }
 
 TEST_F(OfADecision, ThatEndedAsItWasToHasNothingToDiffer) {

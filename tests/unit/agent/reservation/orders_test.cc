@@ -38,7 +38,7 @@ TEST_F(TwoPools, AStartTouchesNoDiskWhereOneIsRefused) {
   Disks both = disks("alpha", {&a_, &b_});
   const ReserveAnswer answer = start_reservation(both, alphas_);
   EXPECT_EQ(answer.code, kReserveFailed);
-  EXPECT_THAT(answer.words, HasSubstr("which does not belong to pair lab"));
+  EXPECT_THAT(answer.message, HasSubstr("which does not belong to pair lab"));
   EXPECT_TRUE(a_.log.empty());
 }
 
@@ -52,7 +52,7 @@ TEST_F(TwoPools, AMonitorTellsWhatIsStillHeld) {
   ASSERT_EQ(start_reservation(betas_b_, betas_).code, kReserveDone);
   const ReserveAnswer half = monitor_reservation(both, alphas_);
   EXPECT_EQ(half.code, kReserveFailed);
-  EXPECT_THAT(half.words, HasSubstr("reserved under beta's key"));
+  EXPECT_THAT(half.message, HasSubstr("reserved under beta's key"));
   const StopAnswer stopped = stop_reservation(both, alphas_);
   EXPECT_EQ(stopped.answer.code, kReserveDone);
   EXPECT_FALSE(stopped.all_were_held);
@@ -76,7 +76,7 @@ TEST_F(TwoPools, WhoWasFencedFencesNobody) {
   const std::size_t before = b_.log.size();
   const ReserveAnswer refused = fence_by_reservation(alphas_a_, alphas_b_, alphas_);
   EXPECT_EQ(refused.code, kReserveFailed);
-  EXPECT_THAT(refused.words, HasSubstr("this node was itself preempted, and must not preempt beta"));
+  EXPECT_THAT(refused.message, HasSubstr("this node was itself preempted, and must not preempt beta"));
   EXPECT_EQ(b_.log.size(), before);
   EXPECT_NE(status_of_fence(alphas_a_, alphas_b_, alphas_).code, kFenceStatusOff);
 }

@@ -113,13 +113,13 @@ TEST_F(FollowedPool, AFenceTakesADiskThatTheOwnerHasNotReservedYet) {
 }
 
 TEST_F(FollowedPool, TheCountChangesOnlyWithASign) {
-  EXPECT_EQ(on(beta_).listen().words, "");
+  EXPECT_EQ(on(beta_).listen().message, "");
   on(alpha_).start(kTitle);
-  const std::string count = on(beta_).listen().words;
+  const std::string count = on(beta_).listen().message;
   EXPECT_EQ(on(beta_).pulse().code, kReserveNotHeld);
-  EXPECT_EQ(on(beta_).listen().words, count);
+  EXPECT_EQ(on(beta_).listen().message, count);
   EXPECT_EQ(on(alpha_).pulse().code, kReserveDone);
-  EXPECT_NE(on(beta_).listen().words, count);
+  EXPECT_NE(on(beta_).listen().message, count);
   beta_.silent = {"one"};
   EXPECT_EQ(on(beta_).listen().code, kReserveDegraded);
   beta_.silent = {"one", "two"};

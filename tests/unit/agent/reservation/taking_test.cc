@@ -35,8 +35,8 @@ TEST_F(ASharedDisk, IsTakenAndGivenUp) {
   EXPECT_EQ(take(alpha_, alphas_), "");
   expect_only(alphas_);
   EXPECT_FALSE(disk_.may_write("beta"));
-  EXPECT_EQ(look(alpha_, alphas_).state, Standing::State::held);
-  EXPECT_EQ(look(beta_, betas_).state, Standing::State::not_held);
+  EXPECT_EQ(inspect_disk(alpha_, alphas_).state, DiskStatus::State::held);
+  EXPECT_EQ(inspect_disk(beta_, betas_).state, DiskStatus::State::not_held);
   EXPECT_TRUE(give_up(alpha_, alphas_).was_held);
   EXPECT_TRUE(disk_.said().keys.empty());
   EXPECT_EQ(disk_.said().reservation, std::nullopt);
@@ -56,9 +56,9 @@ TEST_F(ASharedDisk, IsPreemptedWhereThePartnerHoldsIt) {
   EXPECT_EQ(take(alpha_, alphas_), "");
   expect_only(alphas_);
   EXPECT_FALSE(disk_.may_write("beta"));
-  const Standing lost = look(beta_, betas_);
-  EXPECT_EQ(lost.state, Standing::State::not_held);
-  EXPECT_THAT(lost.words, HasSubstr("this node is not registered; the disk is reserved under alpha's key"));
+  const DiskStatus lost = inspect_disk(beta_, betas_);
+  EXPECT_EQ(lost.state, DiskStatus::State::not_held);
+  EXPECT_THAT(lost.message, HasSubstr("this node is not registered; the disk is reserved under alpha's key"));
   EXPECT_FALSE(give_up(beta_, betas_).was_held);
   expect_only(alphas_);
 }
@@ -72,7 +72,7 @@ TEST_F(ASharedDisk, IsCleanedOfRegistrationsThatHoldNothing) {
 
 TEST_F(ASharedDisk, IsTakenFromAnEarlierLifeOfThisNode) {
   ASSERT_TRUE(take(alpha_, keys_of("alpha", 9)));
-  EXPECT_EQ(look(alpha_, alphas_).state, Standing::State::not_held);
+  EXPECT_EQ(inspect_disk(alpha_, alphas_).state, DiskStatus::State::not_held);
   EXPECT_EQ(take(alpha_, alphas_), "");
   expect_only(alphas_);
 }
@@ -100,7 +100,7 @@ TEST_F(ASharedDisk, IsRegisteredOverEachPath) {
   DiskOfNode two(disk_, "alpha", 2);
   EXPECT_EQ(take(two, alphas_), "");
   expect_only(alphas_, 2);
-  EXPECT_EQ(look(two, alphas_).words, "");
+  EXPECT_EQ(inspect_disk(two, alphas_).message, "");
   ASSERT_TRUE(take(beta_, betas_));
   expect_only(betas_);
   ASSERT_TRUE(take(two, alphas_));
@@ -117,30 +117,30 @@ TEST_F(ASharedDisk, IsTakenOverThePathsThatAnswer) {
               HasSubstr("reserved, but not registered on every path: /dev/shared over path 0: does not answer"));
   expect_only(alphas_);
   two.silent = {};
-  const Standing held = look(two, alphas_);
-  EXPECT_EQ(held.state, Standing::State::held);
-  EXPECT_THAT(held.words, HasSubstr("registered on 1 of 2 paths"));
+  const DiskStatus held = inspect_disk(two, alphas_);
+  EXPECT_EQ(held.state, DiskStatus::State::held);
+  EXPECT_THAT(held.message, HasSubstr("registered on 1 of 2 paths"));
   two.silent = {0, 1};
   EXPECT_FALSE(take(two, alphas_));
-  EXPECT_EQ(look(two, alphas_).state, Standing::State::unclear);
+  EXPECT_EQ(inspect_disk(two, alphas_).state, DiskStatus::State::unclear);
   const GivenUp given = give_up(two, alphas_);
   EXPECT_FALSE(given.was_held);
-  EXPECT_THAT(given.words, HasSubstr("may still be registered under this node's key; the partner will preempt it"));
+  EXPECT_THAT(given.message, HasSubstr("may still be registered under this node's key; the partner will preempt it"));
 }
 
 TEST_F(ASharedDisk, IsNotHeldByWhoIsRegisteredAndNotTheHolder) {
   disk_.carry_out({"alpha", 0}, {ReserveOutAction::register_key, {}, alphas_.own()});
-  const Standing half = look(alpha_, alphas_);
-  EXPECT_EQ(half.state, Standing::State::shared);
-  EXPECT_THAT(half.words, HasSubstr("this node is registered, but the disk is not reserved"));
+  const DiskStatus half = inspect_disk(alpha_, alphas_);
+  EXPECT_EQ(half.state, DiskStatus::State::shared);
+  EXPECT_THAT(half.message, HasSubstr("this node is registered, but the disk is not reserved"));
 }
 
 TEST_F(ASharedDisk, TellsOfWhoeverElseMayWrite) {
   ASSERT_TRUE(take(alpha_, alphas_));
   disk_.carry_out({"stranger", 0}, {ReserveOutAction::register_key, {}, ReservationKey(0xabc)});
-  const Standing held = look(alpha_, alphas_);
-  EXPECT_EQ(held.state, Standing::State::held);
-  EXPECT_THAT(held.words, HasSubstr("is also registered and can write"));
+  const DiskStatus held = inspect_disk(alpha_, alphas_);
+  EXPECT_EQ(held.state, DiskStatus::State::held);
+  EXPECT_THAT(held.message, HasSubstr("is also registered and can write"));
 }
 
 TEST_F(ASharedDisk, IsNotToldTakenByWhoWasPreemptedMeanwhile) {
@@ -166,7 +166,7 @@ TEST_F(ASharedDisk, IsNotDoneWhileItsHolderIsAnother) {
 
 TEST_F(ASharedDisk, ThatIsAbsentIsNotHeld) {
   alpha_.broken = DiskProblem{DiskProblem::Kind::absent, "/dev/shared: No such file or directory"};
-  EXPECT_EQ(look(alpha_, alphas_).state, Standing::State::not_held);
+  EXPECT_EQ(inspect_disk(alpha_, alphas_).state, DiskStatus::State::not_held);
   EXPECT_EQ(take(alpha_, alphas_).error(), "/dev/shared: No such file or directory");
 }
 

@@ -192,17 +192,17 @@ TEST_F(RailTest, WhatItKnewOfAPageEndsWithTheSession) {
 TEST_F(RailTest, HasNewsWhereAPageTellsMoreThanThatThePartnerBeats) {
   connect();
   turn();
-  (void)alpha_.rail.take_news();
-  EXPECT_EQ(alpha_.rail.take_news(), RailNews::none);
+  (void)alpha_.rail.take_updates();
+  EXPECT_EQ(alpha_.rail.take_updates(), RailUpdate::none);
   turn();
-  EXPECT_EQ(alpha_.rail.take_news(), RailNews::as_before);
+  EXPECT_EQ(alpha_.rail.take_updates(), RailUpdate::as_before);
   EXPECT_TRUE(alpha_.rail.shows_partner());
   ++beta_.rail.page().agent.serial;
   turn();
-  EXPECT_EQ(alpha_.rail.take_news(), RailNews::some);
+  EXPECT_EQ(alpha_.rail.take_updates(), RailUpdate::some);
   alpha_.fabric.next_error = FabricError::remote_access;
   turn();
-  EXPECT_EQ(alpha_.rail.take_news(), RailNews::some);
+  EXPECT_EQ(alpha_.rail.take_updates(), RailUpdate::some);
   EXPECT_FALSE(alpha_.rail.shows_partner());
 }
 

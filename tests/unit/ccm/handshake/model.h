@@ -56,7 +56,7 @@ struct ModelNode {
 
   std::optional<Duration> established;  // of the last session
   std::optional<SessionEnd> ended;
-  std::optional<PageJudgement> judgement;
+  std::optional<PageCheck> judgement;
   int sessions = 0;
   int ends = 0;
   int connects = 0;

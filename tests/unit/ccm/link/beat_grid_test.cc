@@ -42,7 +42,7 @@ TEST(BeatGrid, MissedBeatsAreNotMadeUpFor) {
 TEST(BeatGrid, ANearBeatComesWithThePartnersLookAndIsNotLate) {
   BeatGrid grid(kBegin, kPace, kFollows);
   const Instant look = kBegin - milliseconds(2);
-  grid.partner_looks(look);
+  grid.partner_polls(look);
   EXPECT_TRUE(grid.take(look));
   EXPECT_EQ(grid.late(), Duration{});
   EXPECT_GT(grid.next(), look + kPace) << "the partner's next look comes first";
@@ -51,14 +51,14 @@ TEST(BeatGrid, ANearBeatComesWithThePartnersLookAndIsNotLate) {
 TEST(BeatGrid, AFarBeatStaysWhereItIs) {
   BeatGrid grid(kBegin, kPace, kFollows);
   ASSERT_TRUE(grid.take(kBegin));
-  grid.partner_looks(kBegin + milliseconds(3));
+  grid.partner_polls(kBegin + milliseconds(3));
   EXPECT_FALSE(grid.take(kBegin + milliseconds(3)));
   EXPECT_EQ(grid.next(), kBegin + kPace);
 }
 
 TEST(BeatGrid, WithoutItsPartnerItKeepsItsPace) {
   BeatGrid grid(kBegin, kPace, kFollows);
-  grid.partner_looks(kBegin - milliseconds(1));
+  grid.partner_polls(kBegin - milliseconds(1));
   ASSERT_TRUE(grid.take(kBegin - milliseconds(1)));
   const Instant first = grid.next();
   ASSERT_TRUE(grid.take(first));
@@ -69,7 +69,7 @@ TEST(BeatGrid, WhoeverLooksWithoutEndHardlySpeedsItUp) {
   BeatGrid grid(kBegin, kPace, kFollows);
   int beats = 0;
   for (Instant now = kBegin; now < kBegin + 100 * kPace; now += microseconds(10)) {
-    grid.partner_looks(now);
+    grid.partner_polls(now);
     beats += grid.take(now) ? 1 : 0;
   }
   EXPECT_GE(beats, 100);
@@ -78,7 +78,7 @@ TEST(BeatGrid, WhoeverLooksWithoutEndHardlySpeedsItUp) {
 
 TEST(BeatGrid, WhoLeadsKeepsItsGrid) {
   BeatGrid grid(kBegin, kPace, kLeads);
-  grid.partner_looks(kBegin - milliseconds(1));
+  grid.partner_polls(kBegin - milliseconds(1));
   EXPECT_EQ(grid.next(), kBegin);
 }
 
@@ -86,22 +86,22 @@ TEST(BeatGrid, WhoLeadsIsInStepWithAPartnerThatLooksRightAfterItsBeats) {
   BeatGrid grid(kBegin, kPace, kLeads);
   ASSERT_TRUE(grid.take(kBegin));
   EXPECT_FALSE(grid.in_step());
-  grid.partner_looked(kBegin + microseconds(700));
+  grid.partner_polled(kBegin + microseconds(700));
   EXPECT_TRUE(grid.in_step()) << "it was heard at once";
   ASSERT_TRUE(grid.take(kBegin + kPace));
   EXPECT_TRUE(grid.in_step()) << "so nothing of it waits for this beat";
   ASSERT_TRUE(grid.take(kBegin + 2 * kPace));
   EXPECT_FALSE(grid.in_step()) << "but for this one, or it is late, or gone";
-  grid.partner_looked(kBegin + kPace + microseconds(700));
+  grid.partner_polled(kBegin + kPace + microseconds(700));
   EXPECT_TRUE(grid.in_step());
-  grid.partner_looked(kBegin + 5 * kPace / 2);
+  grid.partner_polled(kBegin + 5 * kPace / 2);
   EXPECT_FALSE(grid.in_step()) << "it has a time of its own";
 }
 
 TEST(BeatGrid, WhoFollowsIsInStepWithAPartnerThatLookedRightBeforeItsBeat) {
   BeatGrid grid(kBegin, kPace, kFollows);
   ASSERT_TRUE(grid.take(kBegin));
-  grid.partner_looked(kBegin - microseconds(600));
+  grid.partner_polled(kBegin - microseconds(600));
   EXPECT_TRUE(grid.in_step());
   ASSERT_TRUE(grid.take(grid.next()));
   EXPECT_FALSE(grid.in_step()) << "it may be late, or gone";
@@ -112,7 +112,7 @@ TEST(BeatGrid, NoLookMovesABeatFar) {
   for (const Duration off : {-std::chrono::hours(1), std::chrono::hours(1)}) {
     BeatGrid grid(kBegin, kPace, kFollows);
     ASSERT_TRUE(grid.take(kBegin));
-    grid.partner_looked(kBegin + off);
+    grid.partner_polled(kBegin + off);
     EXPECT_GE(grid.next(), kBegin + 3 * kPace / 4);
     EXPECT_LE(grid.next(), kBegin + 2 * kPace);
   }
@@ -132,10 +132,10 @@ TEST(BeatGrid, TwoThatLookAtEachOtherComeToBeatInStep) {
         for (std::size_t n : {0U, 1U}) {
           if (!beats[1 - n].empty() && now == beats[1 - n].back() + kWay) looks[n] = now;
           const bool wakes = looks[n] && !(rest && grids[n].in_step());
-          if (wakes) grids[n].partner_looks(now);
+          if (wakes) grids[n].partner_polls(now);
           const bool beaten = grids[n].take(now);
           if (beaten) beats[n].push_back(now);
-          if ((wakes || beaten) && looks[n]) grids[n].partner_looked(*std::exchange(looks[n], std::nullopt));
+          if ((wakes || beaten) && looks[n]) grids[n].partner_polled(*std::exchange(looks[n], std::nullopt));
         }
       }
       const Duration behind = beats[1].back() - beats[0].back();

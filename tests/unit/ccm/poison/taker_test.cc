@@ -29,7 +29,7 @@ TEST_F(APoisonTaker, SaysNothingBeforeAnOrder) {
   start(PoisonReset::watchdog);
   EXPECT_EQ(taker_->answer(), PoisonAnswerLayout{});
   EXPECT_EQ(taker_->advance(now_ + seconds(1000)), FaultInjector::none);
-  taker_->agent_says(0, 0);
+  taker_->set_agent_state(0, 0);
   EXPECT_EQ(taker_->state(), PoisonState::none);
 }
 
@@ -40,7 +40,7 @@ TEST_F(APoisonTaker, AnswersStoppedForTheOrderThatTheAgentObeyed) {
   EXPECT_EQ(taker_->state(), PoisonState::accepted);
   EXPECT_EQ(taker_->answer().from_incarnation, 7U);
   EXPECT_EQ(taker_->answer().serial, 3U);
-  taker_->agent_says(taker_->number(), 0);
+  taker_->set_agent_state(taker_->number(), 0);
   EXPECT_EQ(taker_->state(), PoisonState::stopped);
   EXPECT_FALSE(taker_->stands()) << "an agent that comes later is not told of it";
   EXPECT_EQ(taker_->advance(now_ + seconds(1000)), FaultInjector::none);
@@ -50,9 +50,9 @@ TEST_F(APoisonTaker, WhatWasSaidOfAnEarlierOrderIsNoAnswerToTheNext) {
   start(PoisonReset::watchdog);
   take(3);
   const std::uint64_t first = taker_->number();
-  taker_->agent_says(first, 0);
+  taker_->set_agent_state(first, 0);
   take(4);
-  taker_->agent_says(first, 0);
+  taker_->set_agent_state(first, 0);
   EXPECT_EQ(taker_->state(), PoisonState::accepted);
   EXPECT_EQ(taker_->answer().serial, 4U);
 }
@@ -73,7 +73,7 @@ TEST_F(APoisonTaker, StarvesTheWatchdogOnceWhereNobodyObeysWithinTheBound) {
 TEST_F(APoisonTaker, DoesNotWaitForTheBoundWhereTheAgentSaysThatItCannot) {
   start(PoisonReset::sysrq);
   take(1);
-  taker_->agent_says(0, taker_->number());
+  taker_->set_agent_state(0, taker_->number());
   EXPECT_EQ(taker_->advance(now_), FaultInjector::reset_by_sysrq);
 }
 
@@ -106,7 +106,7 @@ TEST_F(APoisonTaker, CannotWithoutAReset) {
   taker_->starved(now_ + kBound, std::nullopt);
   EXPECT_EQ(reason(), PoisonReason::no_watchdog);
   // An operator stops what runs: that is true, and said.
-  taker_->agent_says(taker_->number(), 0);
+  taker_->set_agent_state(taker_->number(), 0);
   EXPECT_EQ(taker_->state(), PoisonState::stopped);
 }
 
@@ -140,7 +140,7 @@ TEST_F(APoisonTaker, AnOrderThatIsWithdrawnEndsAndNobodyIsReset) {
   EXPECT_FALSE(taker_->stands());
   EXPECT_EQ(taker_->answer().serial, 1U) << "so that the giver sees that it is known";
   EXPECT_EQ(taker_->advance(now_ + 10 * kBound), FaultInjector::none);
-  taker_->agent_says(taker_->number(), 0);
+  taker_->set_agent_state(taker_->number(), 0);
   EXPECT_EQ(taker_->state(), PoisonState::none) << "what is not waited for is not answered";
 }
 
@@ -169,7 +169,7 @@ TEST_F(APoisonTaker, AResetThatIsUnderWayIsNotCalledBack) {
 TEST_F(APoisonTaker, WhatWasObeyedStaysSoForItsOwnOrderAlone) {
   start(PoisonReset::watchdog);
   take(1);
-  taker_->agent_says(taker_->number(), 0);
+  taker_->set_agent_state(taker_->number(), 0);
   withdraw(1);
   EXPECT_EQ(taker_->state(), PoisonState::stopped);
   withdraw(2);  // of an order that never came
@@ -192,11 +192,11 @@ TEST_F(APoisonTaker, ResetsTheNodeAsOrderedOnceThatItHasTheOrderCouldBeRead) {
   take_reset(1);
   EXPECT_EQ(taker_->state(), PoisonState::accepted);
   EXPECT_EQ(taker_->advance(now_ + kTold - Duration(1)), FaultInjector::none);
-  taker_->agent_says(taker_->number(), 0);
+  taker_->set_agent_state(taker_->number(), 0);
   EXPECT_EQ(taker_->state(), PoisonState::accepted) << "pools that have stopped are not what was ordered";
   EXPECT_EQ(taker_->advance(now_ + kTold), FaultInjector::starve_watchdog);
   taker_->starved(now_ + kTold, seconds(7));
-  taker_->agent_says(taker_->number(), 0);
+  taker_->set_agent_state(taker_->number(), 0);
   EXPECT_EQ(taker_->state(), PoisonState::resetting);
 }
 
@@ -217,7 +217,7 @@ TEST_F(APoisonTaker, AnOrderToResetCanBeWithdrawnAndRefused) {
   EXPECT_EQ(taker_->advance(now_ + kTold), FaultInjector::none);
   EXPECT_EQ(taker_->state(), PoisonState::cannot);
   EXPECT_EQ(reason(), PoisonReason::no_reset);
-  taker_->agent_says(taker_->number(), 0);
+  taker_->set_agent_state(taker_->number(), 0);
   EXPECT_EQ(taker_->state(), PoisonState::cannot);
 }
 
@@ -227,7 +227,7 @@ TEST_F(APoisonTaker, AResetThatIsUnderWayNeverAnswersStoppedWhenItsOrderIsWithdr
   ASSERT_EQ(taker_->advance(now_ + kTold), FaultInjector::starve_watchdog);
   taker_->starved(now_ + kTold, seconds(7));
   withdraw(1);
-  taker_->agent_says(taker_->number(), 0);
+  taker_->set_agent_state(taker_->number(), 0);
   EXPECT_EQ(taker_->state(), PoisonState::resetting);
   EXPECT_TRUE(taker_->resets());
   take(2);

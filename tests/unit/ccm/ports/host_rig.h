@@ -135,7 +135,7 @@ struct HostNode {
   }
   void turn() {
     host->turn(clock.now());
-    while (const auto one = host->next_news()) news.push_back(*one);
+    while (const auto one = host->next_update()) news.push_back(*one);
   }
   void carry_out(const PortCommand& command) { host->carry_out(clock.now(), command); }
   // Takes the first of that kind out of what was told.

@@ -58,7 +58,7 @@ TEST(MessageGrantsOfThisEnd, AreToldAtOnceOverANewWayAndThenWhenTheyAreWorthAMes
   EXPECT_TRUE(grants.worth_telling());
   grants.told(grants.grant());
   EXPECT_FALSE(grants.worth_telling());
-  grants.untold();
+  grants.unreported();
   EXPECT_TRUE(grants.worth_telling());
 }
 
@@ -282,7 +282,7 @@ class TwoEnds {
     from.on_way.clear();
     from.grant_on_way = false;
     from.grants.reaches(to.exposure);
-    from.grants.untold();
+    from.grants.unreported();
   }
   void renew_exposure(std::size_t i) {
     ends_.at(i).open(ends_.at(i).exposure + 1);

@@ -24,7 +24,7 @@ SlotPlace golden_place() {
 }
 
 OwnershipSlot golden_slot() {
-  return {.life = 0x1122334455667788,
+  return {.run_id = 0x1122334455667788,
           .sequence = 0x0102030405060708,
           .founded = true,
           .instance = 6,
@@ -152,7 +152,7 @@ TEST(OwnershipSlot, CopiedToAnotherPlaceSaysSo) {
 
 TEST(OwnershipSlot, WhoseNumbersContradictEachOtherIsMalformed) {
   const std::vector<std::function<void(OwnershipSlotLayout&)>> malformed{
-      [](auto& s) { s.life = 0; },
+      [](auto& s) { s.run_id = 0; },
       [](auto& s) { s.sequence = 0; },
       [](auto& s) { s.founded = 2; },
       [](auto& s) { s.founded = 0; },
@@ -177,7 +177,7 @@ TEST(OwnershipSlot, WhoseNumbersContradictEachOtherIsMalformed) {
 }
 
 TEST(OwnershipSlot, OfANodeThatHasUsedNoBallotComesBack) {
-  const OwnershipSlot first{.life = 1, .sequence = 1};
+  const OwnershipSlot first{.run_id = 1, .sequence = 1};
   const auto block = block_of(encode_slot(first, golden_place(), golden_key()));
   EXPECT_EQ(decode_slot(block, golden_place(), golden_key()), first);
 }

@@ -28,7 +28,7 @@ class PageNewsTest : public ::testing::Test {
   bool take() { return news_.take(std::as_bytes(std::span(&page_, 1)).first<kPageBytes>()); }
 
   StatusPageLayout page_{};
-  PageNews news_;
+  PageChanges news_;
 };
 
 TEST_F(PageNewsTest, BeatsAndWorkThatGoOnAreNone) {

@@ -44,7 +44,7 @@ TEST_F(Placing, APromotionThatTimesOutIsCancelled) {
 }
 
 TEST_F(Placing, TheClusterHearsOfASilenceOnceAfterTheTimeout) {
-  config_.policy.has_cluster_look = true;
+  config_.policy.checks_membership = true;
   config_.policy.silence = seconds(4);
   serve_there();
   verdict(Verdict::unreachable);

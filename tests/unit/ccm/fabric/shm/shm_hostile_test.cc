@@ -114,7 +114,7 @@ TEST_F(ShmPortExposer, AFloodOfConnectionsIsCountedAndThePortServesOn) {
   ASSERT_TRUE(fabric_.post_receive(PortId(1), OperationId(9), buffer));
   visitor.words().length[0] = 5;
   visitor.words().poster.sent = 1;
-  ASSERT_TRUE(send_word(visitor.socket, PortWord::bell));
+  ASSERT_TRUE(send_port_packet(visitor.socket, PortWord::bell));
   const auto heard = turn();
   ASSERT_EQ(heard.size(), 1U);
   EXPECT_EQ(heard[0].kind, Kind::received);
@@ -137,7 +137,7 @@ TEST_F(ShmPortExposer, AnotherUserIsAStranger) {
   ASSERT_EQ(::waitpid(other, &status, 0), other);
   ASSERT_EQ(WEXITSTATUS(status), 0);
   EXPECT_TRUE(turn().empty());
-  EXPECT_EQ(fabric_.counters().refused_strangers, 1U);
+  EXPECT_EQ(fabric_.counters().refused_unknown_peers, 1U);
 }
 
 TEST_F(ShmPortExposer, TheSocketIsForItsOwnerAlone) {
@@ -175,7 +175,7 @@ TEST_F(ShmPortExposer, ALengthThatLiesEndsTheConnection) {
   ASSERT_TRUE(fabric_.post_receive(PortId(1), OperationId(9), buffer));
   visitor.words().length[0] = 0xffff'ffff;
   visitor.words().poster.sent = 1;
-  ASSERT_TRUE(send_word(visitor.socket, PortWord::bell));
+  ASSERT_TRUE(send_port_packet(visitor.socket, PortWord::bell));
   expect_thrown_out(visitor);
   EXPECT_EQ(fabric_.counters().broken_rules, 1U);
 }
@@ -183,7 +183,7 @@ TEST_F(ShmPortExposer, ALengthThatLiesEndsTheConnection) {
 TEST_F(ShmPortExposer, AMessageThatNoBufferAwaitsEndsTheConnection) {
   const Visitor visitor = visit();
   visitor.words().poster.sent = 1;
-  ASSERT_TRUE(send_word(visitor.socket, PortWord::bell));
+  ASSERT_TRUE(send_port_packet(visitor.socket, PortWord::bell));
   expect_thrown_out(visitor);
   EXPECT_EQ(fabric_.counters().broken_rules, 1U);
 }
