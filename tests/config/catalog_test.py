@@ -16,7 +16,7 @@ SOURCE = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file_
 CATALOG = os.path.join(SOURCE, "deploy/journal/hapair.catalog")
 KIND = r'"([a-z]+(?:-[a-z]+)*)"'
 # How records are made: record(now, severity, "kind", ..., tell(severity, "kind", ..., .kind = "kind", Record{now, severity, "kind", ...
-MADE = (re.compile(rf"(?:[sS]everity(?:::\w+)?\b[^\";{{}}]{{0,90}}?),\s*{KIND}\s*,"), re.compile(rf"\bkind = {KIND}"), re.compile(rf"tell_journal\({KIND}"),
+MADE = (re.compile(rf"(?:[sS]everity(?:::\w+)?\b[^\";{{}}]{{0,90}}?),\s*{KIND}\s*,"), re.compile(rf"\bkind = {KIND}"), re.compile(rf"log_to_journal\({KIND}"),
         re.compile(rf"\? {KIND} : \"fence-failed\""), re.compile(rf"\"fence-confirmed\" : {KIND}"))
 ALERTS = ("node", "fencing", "resource", "attribute")  # text_of(ClusterAlert::Kind), behind "pacemaker-"
 
@@ -40,10 +40,12 @@ class Catalog(unittest.TestCase):
 
     def test_it_has_what_the_code_makes_and_nothing_else(self):
         made = {f"pacemaker-{alert}" for alert in ALERTS}
+        named = dict(re.findall(r'(k\w+) = (".*");', read(os.path.join(SOURCE, "agent/core/model/event_kinds.h"))))
         for folder in ("core", "alerts", "control", "events", "mailbox", "corosync", "pacemaker", "state", "daemon"):
             sources = glob.glob(os.path.join(SOURCE, "agent", folder, "**/*.cc"), recursive=True)
             for path in set(sources) - {os.path.join(SOURCE, "agent/events/record_text.cc")}:
-                made.update(*({found[1] for found in pattern.finditer(read(path))} for pattern in MADE))
+                text = re.sub(r"event_kind::(\w+)", lambda found: named[found[1]], read(path))
+                made.update(*({found[1] for found in pattern.finditer(text)} for pattern in MADE))
         entries = re.findall(r"^# ([a-z-]+)\n-- ([0-9a-f]{32})$", read(CATALOG), flags=re.MULTILINE)
         self.assertEqual([kind for kind, _ in entries], sorted(made))
         self.assertEqual(entries, [(kind, message_id(kind)) for kind, _ in entries])
