@@ -58,7 +58,7 @@ void Engine::route(Instant now, const Event& event) {
             if (e.result == SignGiven::Result::preempted) driver_.check_reservations(now);
           },
           [&](const SignsRead& e) { state_.signs.on_read(now, e); },
-          [&](const MailboxSeen& e) { state_.signs.on_mailbox(e); },
+          [&](const MailboxSeen& e) { state_.signs.on_mailbox(now, e); },
           [&](const ActionDone& e) { driver_.on_action_done(now, e); },
           [&](const StorageChecked& e) { driver_.on_storage_checked(now, e); },
           [&](const VetoDone& e) { driver_.on_vetoes(now, e); },

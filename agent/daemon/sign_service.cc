@@ -76,13 +76,15 @@ void SignService::poll_mailbox() {
   const auto self = link_.own_ccm();
   int reached = 0;
   int heard = 0;
+  std::uint64_t late = 0;
   for (std::size_t i = 0; self && i < std::min<std::size_t>(self->network_count, self->networks.size()); ++i) {
     if (self->networks.at(i).is_disk == 0) continue;
     const ccm::NetworkState state = ccm::state_of(self->networks.at(i), clock_.now());
     if (state != ccm::NetworkState::unsent) ++reached;
     if (state == ccm::NetworkState::beats) ++heard;
+    late += self->networks.at(i).refused.at(static_cast<std::size_t>(ccm::BeatRefusal::late));
   }
-  const MailboxSeen seen{.reached = reached > disks / 2, .partner_heard = heard > disks / 2};
+  const MailboxSeen seen{.reached = reached > disks / 2, .partner_heard = heard > disks / 2, .late_beats = late};
   if (std::exchange(mailbox_, seen) != seen) step_(seen);
 }
 

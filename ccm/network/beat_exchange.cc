@@ -117,6 +117,9 @@ std::expected<BeatView, BeatRefusal> BeatExchange::take(Instant now, std::span<c
   const auto answer = answered(*beat);
   if (!answer || now - answer->sent_at - beat->held > kMaxRoundTrip) {
     greet(now, *beat);
+    // hapaird takes a late heartbeat as a sign of life, so the same one must not be late twice.
+    if (beat->incarnation == late_.incarnation && beat->sequence <= late_.newest) return refuse(BeatRefusal::replayed);
+    note_newest(now, *beat, late_);
     return refuse(BeatRefusal::late);
   }
   accept(now, *beat, *answer);

@@ -110,6 +110,7 @@ class BeatExchange {
   std::array<Instant, kSentKept> sent_at_{};
   PeerIncarnation partner_;   // the established incarnation
   PeerIncarnation greeting_;  // another one, which has not answered yet
+  PeerIncarnation late_;      // the newest heartbeat that came too late
   std::array<Incarnation, kPastIncarnations> past_incarnations_{};
   std::size_t next_past_ = 0;
   Instant made_after_;

@@ -225,6 +225,7 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"devices-reachable", [](World& w, NodeIndex n) { w.room().set_reachable(n, true); }},
       {"disks-lost", [](World& w, NodeIndex n) { w.reserved_disks().set_reached(n, false); }},
       {"disks-back", [](World& w, NodeIndex n) { w.reserved_disks().set_reached(n, true); }},
+      {"mailbox-slow", [](World& w, NodeIndex) { w.slow_down_mailbox(); }},
       {"signs-fail", [](World& w, NodeIndex) { w.reserved_disks().freeze_counters(); }},
       {"signs-work", [](World& w, NodeIndex) { w.reserved_disks().freeze_counters(false); }},
       {"hanging-shutdown", [](World& w, NodeIndex n) { w.hang_in_shutdown(n); }},

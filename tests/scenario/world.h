@@ -202,6 +202,7 @@ class World {
   [[nodiscard]] bool corosync_withholds(NodeIndex node) const;
   // What the node's block of beats holds now is kept, and from then on read in place of what it writes.
   void record_block(NodeIndex node, std::size_t disk);
+  void slow_down_mailbox() { mailbox_slow_ = true; }
   void replay_block(NodeIndex node, std::size_t disk);
   // Where the world has one.
   PacemakerModel* pacemaker() { return pacemaker_ ? &*pacemaker_ : nullptr; }
@@ -640,6 +641,7 @@ class World {
   std::array<Node, kNodes> nodes_;
   FenceRoom room_{*this, room_host(), options_.room, options_.policy.fences, options_.bmc, options_.fence_delays};
   ReservedDisks reserved_disks_;
+  bool mailbox_slow_ = false;
   Duration firmware_ = options_.room.firmware;
   std::array<MailboxDisk, ccm::kMaxOwnershipDisks> disks_;
   int bad_writes_ = 0;         // of a hundred

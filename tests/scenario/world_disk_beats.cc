@@ -57,6 +57,7 @@ void World::begin_disk_beats(NodeIndex index) {
 }
 
 Duration World::stall() {
+  if (mailbox_slow_) return milliseconds(600);
   if (options_.seed == 0 || std::uniform_int_distribution<int>(1, 100)(random_) > 3) return {};
   return milliseconds(std::uniform_int_distribution<int>(0, kLongestStallMs)(random_));
 }

@@ -31,12 +31,17 @@ void World::tell_mailbox(NodeIndex node) {
   const Node& partner = nodes_[1 - node];
   std::size_t reached = 0;
   std::size_t shared = 0;
+  std::uint64_t late = 0;
+  if (nodes_[node].ccm) {
+    for (const DiskBeats& beats : nodes_[node].ccm->disk_beats)
+      late += beats.exchange.counters().of(ccm::BeatRefusal::late);
+  }
   for (std::size_t disk = 0; disk < options_.mailbox_disks; ++disk) {
     if (disk_answers(node, disk)) ++reached;
     if (disk_answers(node, disk) && disk_answers(1 - node, disk)) ++shared;
   }
   const std::size_t half = options_.mailbox_disks / 2;
-  const agent::MailboxSeen seen{reached > half, shared > half && partner.ccm && !partner.paused};
+  const agent::MailboxSeen seen{reached > half, shared > half && partner.ccm && !partner.paused, late};
   if (std::exchange(nodes_[node].agent->told_mailbox, seen) != seen) step(node, seen);
 }
 

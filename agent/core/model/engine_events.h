@@ -199,6 +199,7 @@ struct SignsRead {  // answers ReadSigns
 struct MailboxSeen {  // of most of the mailbox disks; sent when it changes
   bool reached = false;
   bool partner_heard = false;
+  std::uint64_t late_beats = 0;  // new heartbeats of the partner that took too long to count
   bool operator==(const MailboxSeen&) const = default;
 };
 struct ActionDone {

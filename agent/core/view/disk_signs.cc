@@ -91,6 +91,10 @@ void DiskSigns::follow_silence(Instant now) {
               .must_yield = agreed || disagreed_at_ >= began_at - kYieldAfterOffer};
     giving_.due = reading_.due = now;
   }
+  if (watch_->late_beat_at && now >= *watch_->late_beat_at + config_.policy.silence) {
+    watch_->late_beat_at.reset();
+    if (!partner_lives()) out_.log(now, partner_.decision(), msg::LifeOnDisks{false});
+  }
   const bool trouble = troubled();
   if (std::exchange(watch_->troubled, trouble) == trouble) return;
   if (trouble) watch_->disturbed_before = watch_->disturbed_at;
@@ -119,6 +123,13 @@ void DiskSigns::run(Instant now) {
     out_.send(GiveSign{});
   }
   if (wants_to_read() && reading_.begin(now)) out_.send(ReadSigns{});
+}
+
+// On a slow disk, no heartbeat is answered in time to count. Each new one still shows that the partner has run.
+void DiskSigns::on_mailbox(Instant now, const MailboxSeen& seen) {
+  if (seen.late_beats <= std::exchange(mailbox_, seen).late_beats || !watch_) return;
+  if (!partner_lives()) out_.log(now, partner_.decision(), msg::LifeOnDisks{true});
+  watch_->late_beat_at = watch_->last_life_at = now;
 }
 
 void DiskSigns::on_given(Instant now, const SignGiven& answer) {
@@ -178,6 +189,7 @@ std::optional<Instant> DiskSigns::disturbed_at() const {
 }
 
 void DiskSigns::add_wakeups(Wakeup& wakeup) const {
+  if (watch_ && watch_->late_beat_at) wakeup.at(*watch_->late_beat_at + config_.policy.silence);
   if (wants_to_give() && !giving_.began_at) wakeup.at(giving_.due);
   if (wants_to_read() && !reading_.began_at) wakeup.at(reading_.due);
 }

@@ -29,7 +29,7 @@ class DiskSigns {
   DiskSigns(const EngineConfig& config, Outbox& out, const PartnerTracker& partner, const Pools& pools,
             const ClientNetwork& network);
 
-  void on_mailbox(const MailboxSeen& seen) { mailbox_ = seen; }
+  void on_mailbox(Instant now, const MailboxSeen& seen);
   void on_given(Instant now, const SignGiven& answer);
   void on_read(Instant now, const SignsRead& answer);
   // Called in every step, before a fence may start.
@@ -39,7 +39,7 @@ class DiskSigns {
   // For the partner: this node's signs work.
   [[nodiscard]] bool offered() const;
   [[nodiscard]] bool agreed() const { return agreed_; }
-  [[nodiscard]] bool partner_lives() const { return watch_ && watch_->partner_lives; }
+  [[nodiscard]] bool partner_lives() const { return watch_ && (watch_->partner_lives || watch_->late_beat_at); }
   // The partner has taken a disk from this node.
   [[nodiscard]] bool preempted() const { return watch_ && watch_->own == SignGiven::Result::preempted; }
   // A reading that may yet show life is still to come.
@@ -66,6 +66,7 @@ class DiskSigns {
     bool must_yield = false;
     bool partner_lives = false;
     bool troubled = false;
+    std::optional<Instant> late_beat_at{};  // within the last silence timeout
     std::optional<Instant> disturbed_at{};
     std::optional<Instant> disturbed_before{};  // the current trouble
     std::optional<SignGiven::Result> own{};

@@ -176,6 +176,7 @@ TEST_F(BeatExchanges, a_beat_that_was_kept_from_this_node_is_too_late) {
   const Bytes kept = beta_beats();
   now_ += BeatExchange::kMaxRoundTrip + milliseconds(1);
   EXPECT_EQ(refusal(kept), BeatRefusal::late) << "never seen before, and no proof that its sender lives";
+  EXPECT_EQ(refusal(kept), BeatRefusal::replayed);
 }
 
 TEST_F(BeatExchanges, a_recording_of_an_earlier_life_of_this_node_never_counts) {
