@@ -33,6 +33,7 @@ class Epochs final : public Checker {
       return;
     }
     const agent::PoolDurable* other = entry_of(world.disk(1 - node), pool);
+    if (world.reserved_disks().refuses_start(node, action)) return;
     // What nobody can read, or what was thrown away, nobody can know.
     const bool reset = world.record_reset(0) || world.record_reset(1) || world.record_corrupt(1 - node);
     if (other != nullptr && other->owner.view() == world.name(1 - node) && other->epoch >= own->epoch && !reset &&

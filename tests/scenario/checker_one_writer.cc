@@ -12,6 +12,7 @@ class OneWriter final : public Checker {
   // A writer is added only by a start.
   void on_action(World& world, NodeIndex node, const agent::RunResource& action) override {
     if (action.action != agent::ResourceAction::start || world.fence_lied()) return;
+    if (world.reserved_disks().refuses_start(node, action)) return;
     const DiskIndex disk = world.configuration(node).disk_of(action.resource);
     if (!world.writes_to(1 - node, disk) || world.reserved_disks().refuses_writes(1 - node, disk)) return;
     world.violation(fmt::format("two writers: {} starts a resource of {} on {}, which {} has in use\n{}",

@@ -30,6 +30,10 @@ class ReservedDisks {
   [[nodiscard]] bool refuses_writes(NodeIndex node, agent::PoolIndex pool) const {
     return pool < kPools && holders_.at(pool) == 1 - node;
   }
+  // A start of the reservation that does not preempt, on the partner's disk. It fails, and nothing else is started.
+  [[nodiscard]] bool refuses_start(NodeIndex node, const agent::RunResource& start) const {
+    return start.resource.resource == 0 && start.partner_may_serve && refuses_writes(node, start.resource.pool);
+  }
 
  private:
   static constexpr std::size_t kPools = 2;

@@ -99,6 +99,7 @@ bool World::could_serve(NodeIndex index, agent::PoolIndex pool) const {
   const Node& partner = nodes_[other];
   // After a lying fence there may be two owners, and takeover is disabled.
   if (options_.pacemaker || fence_lied() || !fit(index, pool)) return false;
+  if (options_.room.wiring == Wiring::bmc_then_disks && !reserved_disks_.reached(index)) return false;
   const bool blocks = options_.on_stop_failure == agent::OnStopFailure::block;
   if (blocks && std::ranges::any_of(nodes_, [pool](const Node& node) {
         return node.agent && node.agent->engine.pool_report(pool).state == agent::PoolState::failed;

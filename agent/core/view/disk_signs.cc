@@ -88,7 +88,7 @@ void DiskSigns::follow_silence(Instant now) {
     watch_ = {.began_at = began_at,
               .last_life_at = began_at,
               .may_skip_turn = agreed || disagreed_at_ >= began_at - kSkipAfterOffer,
-              .must_yield = agreed || disagreed_at_ >= began_at - kYieldAfterOffer};
+              .must_yield = reserves() || agreed || disagreed_at_ >= began_at - kYieldAfterOffer};
     giving_.due = reading_.due = now;
   }
   if (watch_->late_beat_at && now >= *watch_->late_beat_at + config_.policy.silence) {

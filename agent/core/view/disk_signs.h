@@ -5,6 +5,7 @@
 //  1. A node that has reached the disks throughout, and sees no life there, fences without waiting for its turn.
 //  2. A node that cannot show life, or see it, lets such a fence pass before it begins one.
 // So two nodes never both fence out of turn: the first rule needs a partner that is dead or bound by the second.
+// With reserved disks, the second rule holds beside any partner, because a node without them could serve nothing.
 #pragma once
 
 #include <chrono>
