@@ -105,8 +105,13 @@ TEST_P(OwnershipOnSomeDisks, IsDecidedPoolByPoolAndLearntByThePartner) {
   EXPECT_EQ(learnt(*beta), Kind::known);
   EXPECT_EQ(claimed(*alpha, 0), Kind::decided);
   EXPECT_EQ(claimed(*beta, 1), Kind::decided);
-  EXPECT_EQ(learnt(*beta, 0), Kind::known);
-  EXPECT_EQ(learnt(*alpha, 1), Kind::known);
+  // A node writes its decision to the disks after it has reported the outcome.
+  const auto learn_decision = [this](Side& side, PoolIndex pool) {
+    for (int tries = 0; tries < 100'000 && side.disks.decided(pool).instance == 0; ++tries)
+      ASSERT_EQ(learnt(side, pool), Kind::known);
+  };
+  learn_decision(*beta, 0);
+  learn_decision(*alpha, 1);
   EXPECT_EQ(beta->disks.decided(0), (ccm::OwnershipDecision{1, {Epoch(1), PairSide::lower}}));
   EXPECT_EQ(alpha->disks.decided(1), (ccm::OwnershipDecision{1, {Epoch(1), PairSide::upper}}));
   EXPECT_THAT(alpha->disks.troubles(), IsEmpty());
