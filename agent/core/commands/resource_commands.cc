@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "agent/core/messages/directive_messages.h"
+#include "agent/core/messages/move_messages.h"
 
 namespace hapair::agent {
 
@@ -37,7 +38,7 @@ CommandResult restart_resource(const CommandCall& call, bool reloading) {
   if (!machine.in(PoolState::serving))
     return call.refuse(id->pool, msg::NotServedHere{machine.state(), machine.reason()});
   if (!machine.sequence().steady()) return call.refuse(id->pool, msg::Refusal{msg::Cause::resource_restarting});
-  const CommandReply reply = accept(call, id->pool, true);
+  CommandReply reply = accept(call, id->pool, true);
   call.driver.open_decision(call.now, id->pool, reply.decision);
   call.driver.run_sequence(call.now, id->pool,
                            [&](PoolSequence& sequence) { return sequence.restart(call.now, id->resource); });
@@ -50,7 +51,7 @@ CommandResult clean_up_resource(const CommandCall& call, bool reloading, Planned
   const auto id = named_resource(call, reloading);
   if (!id) return std::unexpected(id.error());
   const PoolMachine& machine = call.view.pools[id->pool];
-  const CommandReply reply = accept(call, id->pool, false);
+  CommandReply reply = accept(call, id->pool, false);
   call.driver.run_sequence(call.now, id->pool,
                            [&](PoolSequence& sequence) { return sequence.clear_restarts(id->resource); });
   if (!machine.disk_refused()) call.driver.clear_failure(id->pool);
