@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "agent/core/messages/node_messages.h"
+#include "agent/core/messages/pool_messages.h"
 
 namespace hapair::agent {
 
