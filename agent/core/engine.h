@@ -57,7 +57,7 @@ class Engine {
   [[nodiscard]] bool may_exit() const { return shutdown_.may_exit(); }
   // The engine needs every authenticated read of the partner's status, not only those that show a change.
   [[nodiscard]] bool wants_sighting() const;
-  // What reads of the mailbox disks are compared with; empty if none are due.
+  // The decision that reads of the mailbox disks are checked against; empty if the pool needs no reads.
   [[nodiscard]] const std::optional<ccm::OwnershipDecision>& lease_decision(PoolIndex pool) const {
     return state_.source().own_decision(pool);
   }
@@ -98,7 +98,7 @@ class Engine {
   void settle(Instant now);
   void log_isolation(Instant now);
 
-  // Each refers only to those above it.
+  // Each member refers only to members declared above it.
   EngineState state_;
   PoolDriver driver_{state_,       state_.pools,       state_.ownership, state_.source(),
                      state_.power, state_.placement(), state_.moves};

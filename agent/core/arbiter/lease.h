@@ -12,8 +12,7 @@
 // Protocol. A pool starts without a lease. Each node makes its record durable before the other relies on it.
 //   P1. The owner commits its ownership to the mailbox disks (ownership_ballot.h).
 //   P2. It gives its watchdog a deadline (Client::fed_until), and then reads the disks (ownership_reader.h). If the
-//   read
-//       finds no claim, the lease is valid for `lease` from the start of that read.
+//       read finds no claim, the lease is valid for `lease` from the start of that read.
 //   P3. It becomes bound, and then publishes that the pool is leased.
 //   P4. The partner reads that, finds the owner's decision on the same disks, and becomes armed.
 //   P5. An owner that cannot renew the lease asks the partner to cancel it. It stays bound until the partner publishes
@@ -51,10 +50,10 @@ namespace hapair::agent {
 // A claimant waits 1/kDrift longer than the owner's published time. NTP slews a clock by at most 1/2000.
 inline constexpr int kDrift = 100;
 inline constexpr std::chrono::milliseconds kLongestLeaseOver = std::chrono::hours(1);
-// From a durable claim to its ballot on the mailbox disks.
+// The delay between making a claim durable and starting its ballot on the mailbox disks.
 inline constexpr Duration kClaimRests = std::chrono::seconds(1);
 
-// How often an owner renews its lease on the mailbox disks. It survives a pause of the rest of the lease.
+// How often an owner renews its lease on the mailbox disks. The rest of the lease time absorbs a stall.
 constexpr Duration renewal_interval(Duration lease) {
   return std::min<Duration>(lease / 4, std::chrono::milliseconds(500));
 }
@@ -64,7 +63,7 @@ constexpr Duration expiry_wait(std::chrono::milliseconds lease_over) { return le
 // A digest of this node's one or three mailbox disks, in configuration order. Each disk has 21 bits, which are zero
 // until it has been read. The top bit is set if there are three.
 std::uint64_t mailbox_digest(const std::vector<std::optional<ccm::DiskAreaId>>& areas);
-// True if a disk is known to differ between the nodes, or their numbers differ.
+// True if the digests show that a disk, or the number of disks, differs between the nodes.
 bool other_mailbox(std::uint64_t one, std::uint64_t other);
 // True if no disk differs and a majority is known to match.
 bool same_mailbox(std::uint64_t one, std::uint64_t other);

@@ -217,7 +217,7 @@ void OwnershipBallot::advance(BallotOutput& out) {
       case Phase::founding:
         recovered_ = true;
         own_.founded = true;
-        // The earlier read recovered only this node's own slots.
+        // The earlier read recovered only this node's own slots, so without a proposal, read the disks again.
         return proposal_ ? go_on(out) : begin_round(Phase::reading, out);
       case Phase::preparing:
         return vote(out);
@@ -290,7 +290,7 @@ void OwnershipBallot::settle(bool by_this_node, BallotOutput& out) {
   go_on(out);
 }
 
-// A decision that was only read may be old, so it counts only if it is this very proposal.
+// A decision that was read from a slot may be old, so it counts only if it decided this proposal's value.
 bool OwnershipBallot::fulfilled(bool by_this_node) const {
   const bool fits = decided_.value.owner == proposal_->owner && decided_.value.epoch >= proposal_->epoch;
   return fits && (by_this_node || (put_up_ == decided_.value && decided_.instance == own_.instance));
@@ -350,7 +350,7 @@ std::size_t OwnershipBallot::count(Disk::State state) const {
 // Rule R3 of ownership_ballot.h.
 bool OwnershipBallot::remembers(const Disk& disk) const {
   if (phase_ == Phase::reading && !recovered_) {
-    if (!saw_founded_) return true;  // every disk is required
+    if (!saw_founded_) return true;  // needed() then requires every disk
     if (disk.own_blank) return false;
   }
   if (!disk.partner_blank) return true;

@@ -121,7 +121,7 @@ class OwnershipBallot {
   BallotOutput wrote(std::size_t disk, std::uint64_t round);
   BallotOutput read(std::size_t disk, std::uint64_t round, const DiskObservation& observed);
   BallotOutput failed(std::size_t disk, std::uint64_t round);
-  // At `next_wake()`, or at any time.
+  // Call at next_wake(); extra calls are harmless.
   BallotOutput tick(Instant now);
   [[nodiscard]] std::optional<Instant> next_wake() const;
 
@@ -186,14 +186,14 @@ class OwnershipBallot {
   std::optional<Proposal> proposal_;
   std::optional<ccm::OwnershipValue> put_up_;  // the value that this proposal introduced
   Instant deadline_;
-  int losses_ = 0;  // in a row
+  int losses_ = 0;  // consecutive lost ballots
 
   bool recovered_ = false;  // R1 is satisfied, and this node is founded
   bool saw_founded_ = false;
   ccm::OwnershipSlot own_;  // what this node writes; during recovery, what its slots contained
   ccm::OwnershipDecision decided_;
-  Epoch highest_epoch_;           // ever seen
-  bool partner_founded_ = false;  // some disk has shown it
+  Epoch highest_epoch_;           // the highest epoch ever seen
+  bool partner_founded_ = false;  // a disk has shown that the partner is founded
   std::uint64_t partner_instance_ = 0;
   std::uint64_t partner_ballot_ = 0;  // the highest seen, in that instance
   Vote partner_vote_;                 // the highest seen, in that instance

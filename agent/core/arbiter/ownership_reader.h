@@ -74,7 +74,7 @@ class OwnershipReader {
   std::size_t disks_;
   ccm::PairSide own_;
   std::array<Seen, ccm::kMaxOwnershipDisks> seen_{};
-  bool own_founded_ = false;  // some disk has shown it
+  bool own_founded_ = false;  // a disk has shown that this node is founded
   bool partner_founded_ = false;
 };
 

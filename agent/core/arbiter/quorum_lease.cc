@@ -15,7 +15,7 @@ std::uint64_t never_zero(std::uint64_t bits) { return bits == 0 ? 1 : bits; }
 }  // namespace
 
 Duration quorum_wait(Duration slack, std::chrono::milliseconds lease_over) {
-  // Measured by this node's clock, as the lease is by the owner's.
+  // Add the drift allowance, because this node times the wait and the owner times the lease.
   return 2 * (slack + slack / kDrift) + expiry_wait(lease_over);
 }
 

@@ -53,8 +53,8 @@ namespace hapair::agent {
 
 struct QuorumCheck {
   Instant began;
-  bool quorate = false;         // and the votes are safe (quorum_standing.h)
-  bool partner_member = false;  // of this node's ring
+  bool quorate = false;         // has quorum with a safe vote setup (quorum_standing.h)
+  bool partner_member = false;  // the partner is a member of this node's ring
   // Stays the same while this node has quorum in one ring without interruption. Never reused within a run of hapaird.
   // Meaningless without quorum.
   std::uint64_t standing = 0;
@@ -68,7 +68,7 @@ struct QuorumWait {
   std::uint64_t standing = 0;
   Duration slack{};
   std::string ring{};
-  Instant newest;  // when the newest check began that showed it unbroken
+  Instant newest;  // the start of the newest check that found the wait unbroken
 };
 
 // How long the wait lasts if the owner published `lease_over`.

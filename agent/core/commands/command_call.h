@@ -1,4 +1,4 @@
-// What every command gets. One that changes more than pools has further parameters.
+// The arguments common to all commands. A command that changes more than pools takes extra parameters.
 #pragma once
 
 #include <expected>

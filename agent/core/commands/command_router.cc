@@ -74,7 +74,7 @@ CommandResult dispatch(const CommandCall& call, EngineState& state, StandbyProbe
   return reset_record(call, state);
 }
 
-// The event carries the pools' states, from which `hapair why` derives what would have had to differ.
+// Logs the pools' states with the refusal, so that `hapair why` can explain what prevented the command.
 CommandReply log_refusal(const CommandCall& call, const std::string& why) {
   const auto& [view, out, driver, now, command] = call;
   msg::CommandRefused refused{command, why};

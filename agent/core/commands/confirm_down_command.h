@@ -1,4 +1,4 @@
-// hapair confirm-down. It counts as a confirmed fence, so it is refused while any evidence may speak against it.
+// hapair confirm-down. It counts as a confirmed fence, so it is refused while the partner may be running.
 #pragma once
 
 #include "agent/core/commands/command_call.h"

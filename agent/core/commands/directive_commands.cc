@@ -14,7 +14,7 @@ bool partner_too_old(const CommandCall& call) {
   return call.view.partner.view() && !call.view.partner.view()->extended;
 }
 
-// True for this node.
+// Returns true if the command names this node, and false if it names the partner.
 std::expected<bool, std::string> node_of(const CommandCall& call) {
   const auto& [view, out, driver, now, command] = call;
   if (command.node.empty() || command.node == view.config.self.view()) return true;

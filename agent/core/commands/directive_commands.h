@@ -5,7 +5,7 @@
 
 namespace hapair::agent {
 
-// Gives the pool's flags in `mask` that value.
+// Sets the pool's directive flags in `mask` to `value`.
 CommandResult set_directive(const CommandCall& call, DirectiveSet& directives, std::uint32_t mask, std::uint32_t value);
 CommandResult move_pool(const CommandCall& call, DirectiveSet& directives, FenceCoordinator& fence,
                         PlannedMoves& moves);

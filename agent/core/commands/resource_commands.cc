@@ -45,7 +45,7 @@ CommandResult restart_resource(const CommandCall& call, bool reloading) {
   return reply;
 }
 
-// A failure of the pool keeps the resource from being tried, so that goes too.
+// Also clears the pool's failure, which would otherwise keep the resource from being started.
 CommandResult clean_up_resource(const CommandCall& call, bool reloading, PlannedMoves& moves, ResetLimit& resets,
                                 StandbyProbe& standby) {
   const auto id = named_resource(call, reloading);

@@ -93,7 +93,7 @@ CommandResult take_over(const CommandCall& call, FenceCoordinator& fence) {
       chosen.push_back(i);
   }
   for (PoolIndex i = 0; chosen.empty() && i < view.pools.size(); ++i) {
-    if (!view.pools[i].in(PoolState::serving)) chosen.push_back(i);  // for the reason of the refusal
+    if (!view.pools[i].in(PoolState::serving)) chosen.push_back(i);  // so that the refusal can name a reason
   }
   if (chosen.empty()) return call.refuse(msg::Refusal{msg::Cause::serves_everything});
   for (const PoolIndex pool : chosen) {
@@ -104,7 +104,7 @@ CommandResult take_over(const CommandCall& call, FenceCoordinator& fence) {
   const std::uint64_t decision = out.new_decision();
   const std::string names = msg::list_of(view.config, chosen);
   msg::TakeoverRequested requested{names, command.by};
-  // A pool that failed here is only tried again.
+  // Retrying a pool that failed here needs no fence, even with --force.
   if (command.force && std::ranges::any_of(chosen, [&](PoolIndex pool) {
         return !view.pools[pool].in(PoolState::failed) && !view.pools[pool].awaits_retry();
       })) {

@@ -13,7 +13,7 @@ constexpr int kSuccess = 0;
 constexpr int kGenericError = 1;
 constexpr Duration kBmcPollInterval = std::chrono::milliseconds(100);
 
-// Nothing while there is more to come.
+// Returns the result of a poison order, or nothing while the order is still in progress.
 std::optional<DeviceAttempt::Answer> end_of_poison(const PoisonUpdate& news, const std::string& partner) {
   using Answer = DeviceAttempt::Answer;
   using ccm::PoisonProgress;
@@ -70,7 +70,7 @@ void DeviceAttempt::tick(Instant now) {
   end(FenceResult::unknown, round_.partner + " did not answer within timeout_ms; its pools may still be running");
 }
 
-// A BMC that lost power with its server must not delay the disks.
+// A BMC may have lost power with its server. Skip it if it would delay a later level that takes the disks.
 std::string DeviceAttempt::reason_to_skip(Instant now) const {
   if (plan().status == StatusMeaning::reservation && round_.partner_runs)
     return round_.partner + " is still running, so taking only its disks would prove nothing";
@@ -87,7 +87,7 @@ void DeviceAttempt::prepare(Instant now) {
   if (std::string why = reason_to_skip(now); !why.empty()) return end(FenceResult::failed, std::move(why));
   state().set_reserved(true);
   round_.out.emplace_back(EndQuery{device_});
-  // After a wait for the turn, the earlier reading stands. A slow query must not cost the next turn too.
+  // After waiting for the turn, reuse the earlier status, so that a slow query cannot waste this turn too.
   if (deferred_ || (!needs_trust(plan().status) && plan().status != StatusMeaning::message)) return announce(now);
   call(Stage::querying, DeviceAction::status, plan().timeout);
 }
@@ -115,7 +115,7 @@ void DeviceAttempt::on_first_status(Instant now, const CallResult& result) {
   if (result.state == PowerState::on) return announce(now);
   if (result.state == PowerState::unknown)
     return end(FenceResult::failed, "the status query failed: " + result.failure);
-  // With an old pill on the disk, fence_sbd would report success without waiting for msgwait.
+  // Clear an old SBD message first, or fence_sbd would report success without waiting for msgwait.
   if (plan().status == StatusMeaning::message) return call(Stage::clearing, DeviceAction::on, plan().timeout);
   if (!state().trust().off_is_proof()) {
     return end(FenceResult::failed, "it reads \"off\" already, which is no proof: it has never read \"on\" while " +
@@ -148,7 +148,7 @@ bool DeviceAttempt::defer(Instant now) {
 
 bool DeviceAttempt::proceed(Instant now) {
   if (stage_ != Stage::ready) return false;
-  // This node may have stalled since.
+  // Check the turn again, because this node may have stalled since announce().
   if (defer(now)) return false;
   sent_at_ = now;
   if (plan().status == StatusMeaning::none) {
@@ -160,7 +160,7 @@ bool DeviceAttempt::proceed(Instant now) {
   state().trust().on_switched_off();
   state().on_off_sent(now);
   round_.restore.note_off(device_);
-  // No command may leave after the turn. SBD acts long before its call returns.
+  // End a power-off call with the turn. SBD is exempt, because it acts long before its call returns.
   const bool limited = round_.turns && needs_trust(plan().status);
   call(Stage::switching, DeviceAction::off,
        limited ? std::min(plan().timeout, round_.turns->end(now) - now) : plan().timeout);
@@ -176,10 +176,10 @@ void DeviceAttempt::on_switched(const CallResult& result) {
   objection_ = result.objection;
   if (result.exit_code == kSuccess) {
     report(FenceStep::Kind::checking);
-  } else if (!plan().answers_early) {  // of a BMC, only the reply may have been lost
+  } else if (!plan().answers_early) {  // a BMC is always checked: its reply may have been lost
     if (result.exit_code != kGenericError) return end(FenceResult::unknown, objection_);
-    // Agents also exit so if the power did not drop in time. Only the last level is asked, because a device that is
-    // absent takes long to say so, and the next one would wait.
+    // A fence agent also exits with 1 if the power dropped late. Check the status only on the last level, because an
+    // unreachable device is slow to fail and would delay the next level.
     if (plan().level != round_.devices.back()->plan().level) return end(FenceResult::failed, objection_);
   }
   call(Stage::checking, DeviceAction::status, plan().timeout);
@@ -189,7 +189,7 @@ void DeviceAttempt::on_checked(Instant now, const CallResult& result) {
   const bool off = result.state == PowerState::off;
   if (!objection_.empty() && !plan().answers_early) {
     if (!off) return end(FenceResult::failed, objection_);
-    // The device contradicts itself. The next round has a proof.
+    // "off" failed, but the status reads off. The next round accepts that reading as proof.
     return end(FenceResult::unknown, objection_ + ", but \"status\" reports that " + round_.partner + " is now off");
   }
   if (off) return end(FenceResult::confirmed);

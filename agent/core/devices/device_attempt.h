@@ -34,7 +34,7 @@ class DeviceAttempt {
     std::string reason{};
   };
 
-  // Begins at once.
+  // The attempt begins in the constructor.
   DeviceAttempt(Instant now, const RoundContext& round, std::size_t device);
 
   void tick(Instant now);
@@ -43,7 +43,7 @@ class DeviceAttempt {
   void on_poison(const PoisonUpdate& news);
 
   [[nodiscard]] const std::optional<Answer>& answer() const { return answer_; }
-  // The destructive step has begun.
+  // True once the power-off or the poison order has been sent.
   [[nodiscard]] bool sent() const { return sent_at_.has_value(); }
   [[nodiscard]] std::size_t device() const { return device_; }
   [[nodiscard]] const DevicePlan& plan() const { return state().plan(); }
@@ -72,7 +72,7 @@ class DeviceAttempt {
   std::optional<Instant> due_;
   std::optional<Instant> sent_at_;
   bool deferred_ = false;
-  std::string objection_;  // of an "off" that exited with an error
+  std::string objection_;  // the error text of a failed "off" call
   std::optional<Answer> answer_;
 };
 

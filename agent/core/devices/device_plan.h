@@ -38,21 +38,21 @@ struct DevicePlan {
   StatusMeaning status = StatusMeaning::unusable;
   bool answers_early = false;  // "off" returns before the power has dropped
   bool reboots = false;
-  bool stays_off_if_found_off = false;  // although it reboots
+  bool stays_off_if_found_off = false;  // overrides `reboots` if hapair did not switch it off
   Duration timeout{};
   Duration delay{};
   std::string unusable_because{};
   std::optional<Duration> measured_off{};  // the longest time from a power-off command to the reading "off"
-  Duration slowest_query{};                // of those that were answered
+  Duration slowest_query{};                // the slowest status query that was answered
 
   // How long a power-off that was sent may still take effect.
   [[nodiscard]] Duration off_allowance() const;
 };
 
-// What fence-agents allow a power switch by default.
+// The power-off time assumed for an unmeasured device: the default of fence-agents.
 inline constexpr Duration kUnmeasuredOff = std::chrono::seconds(20);
 
-// The parts of FenceTiming. Poison does not count, because it needs a working rail.
+// The devices' contribution to FenceTiming. Poison does not count, because it needs a working rail.
 struct SplitTimes {
   Duration delay{};
   Duration acting{};

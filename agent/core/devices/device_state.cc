@@ -6,7 +6,7 @@
 namespace hapair::agent {
 namespace {
 
-// A later "off" has another cause.
+// An "off" reading later than this after a power-off command is not attributed to that command.
 constexpr Duration kLongestPowerOff = std::chrono::seconds(60);
 // A reading after a longer gap says little about when the power dropped.
 constexpr Duration kLongestGap = std::chrono::seconds(3);
@@ -54,7 +54,7 @@ bool DeviceState::take_reading(Instant now, PowerState state, const Presence& pa
   return recovered;
 }
 
-// If the command is repeated, the first one may be the one that works.
+// If the power-off is repeated, measure from the first command, which may be the one that takes effect.
 void DeviceState::on_off_sent(Instant now) {
   if (!off_sent_at_ || now - *off_sent_at_ > kLongestPowerOff) off_sent_at_ = now;
   last_contact_ = now;

@@ -18,19 +18,19 @@ class DeviceState {
     Instant began;
     Instant ended;
     PowerState state = PowerState::unknown;
-    bool partner_alive = false;  // at both ends of the query
+    bool partner_alive = false;  // at both the start and the end of the query
     std::string failure{};
   };
 
   DeviceState(DevicePlan plan, DeviceTrust trust) : plan_(std::move(plan)), trust_(trust) {}
 
   void begin_reading(Instant now, const Presence& partner);
-  // Returns true if it reads on, and the query before this one failed.
+  // Returns true if the device has recovered: it reads "on", and the previous query failed.
   bool take_reading(Instant now, PowerState state, const Presence& partner, std::string failure);
-  // A power-off is sent to a device that reads on. The next reading of "off" measures the device.
+  // Call when a power-off is sent. The time until the next "off" reading is the device's measured_off.
   void on_off_sent(Instant now);
   void on_off_returned(Instant now) { last_contact_ = now; }
-  // A fence round has the device. Some devices allow only one session.
+  // Reserves the device for a fence round, because some devices allow only one session.
   void set_reserved(bool reserved);
   // The partner's configuration names the same BMC or outlet, so one of the nodes would switch itself off.
   void set_shared(bool shared) { shared_ = shared; }
@@ -43,16 +43,16 @@ class DeviceState {
   [[nodiscard]] bool reserved() const { return reserved_; }
   [[nodiscard]] bool shared() const { return shared_; }
   [[nodiscard]] bool untrusted() const { return needs_trust(plan_.status) && trust_.trust() == Trust::untrusted; }
-  // Its query has just failed, or has waited for long.
+  // True if a status query failed recently, or the current one is overdue.
   [[nodiscard]] bool unresponsive(Instant now) const;
-  // Why no round may use it; empty if one may.
+  // Why fence rounds must not use this device; empty if they may.
   [[nodiscard]] std::string refusal() const;
 
  private:
   DevicePlan plan_;
   DeviceTrust trust_;
   std::optional<Reading> reading_;
-  Reading next_;  // in flight
+  Reading next_;  // the query in progress
   std::optional<Instant> off_sent_at_;
   Instant last_contact_;
   bool querying_ = false;
@@ -60,12 +60,12 @@ class DeviceState {
   bool shared_ = false;
 };
 
-// In the order in which they are tried.
+// The devices, in the order in which a round tries them.
 using DeviceStates = std::vector<DeviceState*>;
 
-// Compares the readings with the partner's heartbeats. Call it when they change, and at each DeviceTrust::review_at().
+// Compares the readings with the partner's heartbeats. Call when `partner` changes, and at DeviceTrust::review_at().
 void review_trust(const DeviceStates& devices, Instant now, const Presence& partner);
-// The last device of the first level that has read "off" everywhere since `asked`, if that proves a power-off.
+// Finds the first level whose devices all prove a power-off since `asked`. Returns its last device, or null.
 const DeviceState* proof_of_power_off(const DeviceStates& devices, Instant asked);
 SplitTimes split_times(const DeviceStates& devices);
 

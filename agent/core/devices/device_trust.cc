@@ -4,7 +4,7 @@ namespace hapair::agent {
 
 Presence presence_of(const heartbeat::Assessment& seen, const std::optional<heartbeat::Sighting>& sighting) {
   using heartbeat::Verdict;
-  // Boot IDs are read over the rails.
+  // Boot IDs are read over the rails, so without a rail the last one may be stale.
   const bool rails_lost = seen.verdict == Verdict::interconnect_lost;
   return {.alive = heartbeat::answers(seen.verdict) || seen.verdict == Verdict::agent_hung || rails_lost,
           .since = seen.since,

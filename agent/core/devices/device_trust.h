@@ -1,4 +1,4 @@
-// Decides whether a device's "off" is about the partner, by comparing its readings with the partner's heartbeats. Pure.
+// Decides whether a device really controls the partner, by comparing its readings with the heartbeats. Pure.
 #pragma once
 
 #include <cstdint>
@@ -14,19 +14,19 @@ namespace hapair::agent {
 
 // The numbers are stored on disk.
 enum class Trust : std::uint8_t {
-  unverified = 0,  // until it is read while the partner is alive
-  trusted = 1,     // it read on for a live partner; until it reads off for one
-  untrusted = 2,   // it read off for a live partner; until it reads on for one
+  unverified = 0,  // not yet read while the partner was alive
+  trusted = 1,     // read "on" while the partner was alive
+  untrusted = 2,   // read "off" while the partner was alive
 };
 
 struct Presence {
   bool alive = false;  // authenticated heartbeats arrive
-  Instant since{};     // without interruption
+  Instant since{};     // when the current verdict began
   BootId boot{};       // the partner's last known boot ID; unknown if it may have changed unseen
 };
 
 Presence presence_of(const heartbeat::Assessment& seen, const std::optional<heartbeat::Sighting>& sighting);
-// The partner gets what this node publishes.
+// True if the partner can read the status that this node publishes.
 inline bool reads_status(const Presence& partner) { return partner.alive && partner.boot.known(); }
 
 class DeviceTrust {
@@ -49,9 +49,9 @@ class DeviceTrust {
   [[nodiscard]] bool off_is_proof() const {
     return trust_ == Trust::trusted || (trust_ == Trust::unverified && switched_off_);
   }
-  // By this hapaird, since the partner was last alive.
+  // True if this hapaird has switched the device off since the partner was last alive.
   [[nodiscard]] bool switched_off() const { return switched_off_; }
-  // It is off, and the partner runs on another power supply.
+  // True if the device is off while the partner runs on another power supply.
   [[nodiscard]] bool off_beside_others() const { return off_beside_others_; }
   [[nodiscard]] std::optional<Instant> review_at() const;
 
@@ -63,7 +63,7 @@ class DeviceTrust {
   Trust trust_;
   Duration settle_;
   Query query_;
-  std::optional<Query> read_off_;  // not yet compared with the heartbeats
+  std::optional<Query> read_off_;  // an "off" reading not yet compared with the heartbeats
   Instant review_at_;
   bool switched_off_ = false;
   bool off_beside_others_ = false;

@@ -66,7 +66,7 @@ void FenceRounds::undo_incomplete_levels(Instant now) {
 
 void FenceRounds::tick(Instant now) {
   if (!round_) return restore_.tick(now);
-  // An "on" that is under way could take effect after this round's "off".
+  // Wait for a running "on" call, which could otherwise take effect after this round's "off".
   if (restore_.calling()) return;
   Round& round = *round_;
   if (round.attempt) {
@@ -134,7 +134,7 @@ std::optional<std::size_t> FenceRounds::take_answer(Instant now, Round& round, c
   }
   if (answer.result == FenceResult::unknown) report.result = FenceResult::unknown;
   append_item(report.reason, plan.name + ": " + answer.reason, "; ");
-  // A partner with two power supplies runs on with one.
+  // The whole level must confirm, because a partner with two power supplies keeps running on one.
   if (!round.confirmed.empty()) report.reason += " (confirmed, but not enough alone: " + round.confirmed + ")";
   round.confirmed.clear();
   while (in_level()) ++next;

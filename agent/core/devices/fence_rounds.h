@@ -18,7 +18,7 @@ namespace hapair::agent {
 
 class FenceRounds {
  public:
-  // Both outlive this, and change only while at_rest(). `off_time` passes before anything is switched on again.
+  // The arguments must outlive this object, and may change only while at_rest(). `off_time` precedes any power-on.
   FenceRounds(const DeviceStates& devices, const Duration& off_time) : devices_(devices), off_time_(off_time) {}
   FenceRounds(const FenceRounds&) = delete;
   FenceRounds& operator=(const FenceRounds&) = delete;
@@ -30,11 +30,11 @@ class FenceRounds {
   void cancel(Instant now, bool withdraw_poison);
   // Ends the round without a report.
   void abandon(Instant now);
-  // The devices of this level were found off.
+  // Schedules the power-on of a level whose devices were found off, if their action is reboot.
   void restore(Instant now, int level);
-  // Takes over the pending_power_on() of an earlier hapaird.
+  // Resumes the power-ons that an earlier hapaird left pending.
   void resume_power_on(Instant now, const std::vector<std::string>& names);
-  // The partner is alive. Does nothing during a round.
+  // Switches a partly fenced level on again once the partner is alive. Does nothing during a round.
   void undo_incomplete_levels(Instant now);
 
   void tick(Instant now);
@@ -53,10 +53,10 @@ class FenceRounds {
   struct Round {
     RoundContext context;
     Instant began_at;
-    std::optional<Instant> due;  // of its beginning, or of its end after a cancellation
+    std::optional<Instant> due;  // when the round begins, or ends after a cancellation
     std::optional<DeviceAttempt> attempt{};
     bool cancelled = false;
-    std::string confirmed{};  // the devices of this level so far
+    std::string confirmed{};  // the devices of this level that have confirmed
     FenceReport report{.result = FenceResult::failed, .device = {}, .reason = {}};
   };
 

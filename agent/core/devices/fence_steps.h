@@ -22,29 +22,29 @@ struct CallResult {
   bool started = true;
   std::optional<int> exit_code{};          // empty unless the program exited normally
   PowerState state = PowerState::unknown;  // of a status call
-  std::string objection{};                 // a sentence about the call, unless it exited with 0
+  std::string objection{};                 // the error message; empty if the call exited with 0
   std::string failure{};                   // how it ended and what it printed
 };
 
 struct PoisonUpdate {
   ccm::PoisonProgress progress = ccm::PoisonProgress::none;
-  ccm::PoisonReason reason = ccm::PoisonReason::none;  // of `cannot`, as the partner says
-  int error = 0;                                       // likewise
-  bool own_ccm_lost = false;                           // no more news will come
+  ccm::PoisonReason reason = ccm::PoisonReason::none;  // for `cannot`: the partner's reason
+  int error = 0;                                       // for `cannot`: the partner's errno
+  bool own_ccm_lost = false;                           // ccmd stopped, so no update will follow
   bool not_sent = false;                               // the local ccmd is not running
 };
 
 // Progress of one device, for the event log.
 struct FenceStep {
   enum class Kind : std::uint8_t {
-    waiting,   // for its configured delay
-    deferred,  // to this node's next turn, for `took`
+    waiting,   // waits for the device's configured delay
+    deferred,  // waits `took` for this node's next turn
     acting,    // the power-off or the poison order is next
     taken,     // the partner's ccmd has the poison order
-    resets,    // and resets its node, because the pools did not stop
-    checking,  // the status after a power-off
+    resets,    // the pools did not stop, so the partner resets itself
+    checking,  // verifies the status after a power-off
     answered,  // `result` and `reason` are set
-    on_again,  // after the round
+    on_again,  // switched on again after the round
     left_off,  // switching on failed: `reason` is set
   };
   Kind kind = Kind::acting;
@@ -57,14 +57,14 @@ struct FenceStep {
 // "power: result unknown after 20003 ms: ..."
 std::string sentence_of(const FenceStep& step);
 
-// One at a time. The caller also passes the result of a status call to the device's DeviceState.
+// Runs a device action, one at a time. The caller also passes a status result to the device's DeviceState.
 struct RunCall {
   std::size_t device = 0;
   DeviceAction action = DeviceAction::status;
   Duration timeout{};
 };
-struct EndCall {};  // without a result
-struct EndQuery {   // the periodic one of a device that a round has reserved
+struct EndCall {};  // aborts the running call; no result is expected
+struct EndQuery {   // aborts the periodic query of a device that a round has reserved
   std::size_t device = 0;
 };
 struct DevicesReleased {};

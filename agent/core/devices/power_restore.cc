@@ -10,7 +10,7 @@ constexpr int kPowerOnAttempts = 4;
 
 }  // namespace
 
-// An outlet that was off beside a running partner may be off for a repair.
+// An outlet that was already off while the partner ran is left off, because it may be under repair.
 void PowerRestore::note_off(std::size_t device) {
   const DeviceState& state = *devices_[device];
   if (state.plan().stays_off_if_found_off && !state.trust().switched_off()) return;

@@ -19,16 +19,16 @@ class PowerRestore {
 
   // The device is off, or may be. It is switched on later if its action says so.
   void note_off(std::size_t device);
-  // Takes over the pending() of an earlier hapaird. Unknown names are ignored.
+  // Resumes the power-ons that an earlier hapaird left pending. Unknown device names are ignored.
   void resume(const std::vector<std::string>& names);
   void forget(std::size_t device) { std::erase(off_, device); }
   // The device was switched off, but its level has more devices.
   void note_incomplete(const std::string& name) { incomplete_.insert(name); }
-  // The partner is fenced, so only a reboot switches anything on.
+  // The fence is confirmed, so only devices with action reboot are switched on again.
   void on_confirmed();
   // Returns false if no level is incomplete.
   bool undo_incomplete_levels();
-  // Not at once: a power supply bridges a short cut, and then nothing was off.
+  // Schedules the power-on. The delay matters, because a power supply can ride through a short outage.
   void begin_at(Instant when);
   void pause() { due_.reset(); }
   void tick(Instant now);

@@ -15,14 +15,14 @@ class FenceCoordinator {
   enum class Phase : std::uint8_t {
     idle,
     running,      // until the devices answer, even if the round is cancelled
-    verifying,    // a device confirmed while the partner was still seen; until it goes silent or the deadline passes
+    verifying,    // a device confirmed, but heartbeats continue; waits for silence or the deadline
     retrying,     // between two rounds of a series
     backing_off,  // between two series
   };
   enum class Outcome : std::uint8_t { confirmed, cancelled, retry, give_up };
   struct Claims {
     bool any = false;           // a durable claim waits for proof
-    bool need_fence = false;    // and the reason for one of them still holds
+    bool need_fence = false;    // at least one of those claims still needs a fence
     bool partner_down = false;  // the partner's state would justify a claim
   };
   struct Actions {
@@ -45,11 +45,11 @@ class FenceCoordinator {
   // Ends a retry pause or a backoff at the next tick().
   void hurry(Instant now);
   void set_devices_broken(bool broken) { devices_broken_ = broken; }
-  // Returns true when a backoff ends, or the round that interrupted it.
+  // Returns true when a backoff ends, or when a round that interrupted the backoff ends.
   bool tick(Instant now);
 
   [[nodiscard]] Phase phase() const { return phase_; }
-  // A power-off may be on its way.
+  // True while a power-off may still take effect.
   [[nodiscard]] bool in_flight() const { return phase_ == Phase::running || phase_ == Phase::verifying; }
   // A backoff holds back automatic claims, not an operator's.
   [[nodiscard]] bool may_start() const { return phase_ == Phase::idle || phase_ == Phase::backing_off; }
@@ -75,7 +75,7 @@ class FenceCoordinator {
   bool poison_withdrawn_ = false;
   bool counted_ = false;
   bool devices_broken_ = false;
-  bool may_have_acted_ = false;  // in this outage
+  bool may_have_acted_ = false;  // a device may have switched during this outage
   FenceReport unverified_;
 };
 

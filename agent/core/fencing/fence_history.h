@@ -1,4 +1,4 @@
-// Remembers the last fence result, and notices when a partner that was confirmed down never was.
+// Remembers the last fence result, and detects a partner that kept running after a confirmed fence.
 #pragma once
 
 #include <optional>
@@ -17,11 +17,11 @@ class FenceHistory {
  public:
   FenceHistory(const EngineConfig& config, Outbox& out, InhibitionSet& inhibitions, const PartnerTracker& partner);
 
-  // Before the partner is marked as proven down.
+  // Call before the partner is marked as proven down.
   void record(Instant now, const FenceReport& report);
-  // The pool is started on that proof.
+  // Notes that the pool was started on the last confirmed fence.
   void note_takeover(PoolIndex pool) { taken_.push_back(pool); }
-  // When a new verdict arrives, before it ends the proof.
+  // Call on a new verdict, before that verdict clears the partner's proven-down state.
   void check_proof(Instant now);
 
   [[nodiscard]] const std::optional<FenceReport>& last() const { return last_; }

@@ -17,15 +17,15 @@ class FenceLimit {
   FenceLimit(const EngineConfig& config, const Lifecycle& lifecycle, OwnershipStore& store);
 
   void count(Instant now);
-  // The last counted fence switched nothing.
+  // Removes the last fence from the count, because it switched nothing.
   void refund();
-  // Converts the times from an earlier boot. A wrong wall clock puts none in the future.
+  // Converts fence times from an earlier boot. Even with a wrong wall clock, none ends up in the future.
   void rebase(Instant now);
 
-  // Empty if there is no limit or no device.
+  // The number of automatic fences still allowed; empty if there is no limit or no device.
   [[nodiscard]] std::optional<std::uint32_t> left(Instant now) const;
   [[nodiscard]] bool reached(Instant now) const { return left(now) == 0U; }
-  // Only if reached().
+  // When fencing is allowed again. Call only if reached().
   [[nodiscard]] Instant lifts_at() const;
 
  private:

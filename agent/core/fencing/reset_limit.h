@@ -20,8 +20,8 @@ class ResetLimit {
  public:
   ResetLimit(const EngineConfig& config, OwnershipStore& store, const PartnerTracker& partner, const Pools& pools);
 
-  // Records that a reset is wanted for exactly these pools. It counts from the next boot. Returns true once that is on
-  // disk.
+  // Records that a reset is wanted for exactly these pools, and returns true once the request is on disk. The reset is
+  // counted at the next boot.
   bool request(const std::vector<PoolIndex>& stuck);
   void clear(PoolIndex pool);
   // Called after every step.

@@ -19,14 +19,14 @@ Duration split_cycle(const TieBreak& tie) {
   return losers_turn(tie) + loser(tie).acting + kSplitMargin - winner(tie).wait;
 }
 
-// An operator who configured the loser's delay has chosen the gap between the two nodes.
+// A delay that an operator configured on the tie-break's loser already separates the nodes, so none is added.
 bool starts_at_own_wait(const TieBreak& tie) {
   return wins(tie) || (tie.delay_configured && tie.own.wait > tie.partner.wait);
 }
 
 }  // namespace
 
-// The turns are: the winner, the loser, and last a winner whose own link is down.
+// The tie-break's winner fences first, then the loser. A winner whose own link is down waits until last.
 Duration split_delay(const TieBreak& tie) {
   if (tie.partner.acting.count() == 0) return {};  // the partner has no device that works in a split
   if (starts_at_own_wait(tie)) return tie.own_link_down ? split_cycle(tie) : Duration{};

@@ -23,7 +23,7 @@ inline constexpr Duration kSplitMargin = std::chrono::seconds(1);
 
 // How much longer than own.wait this node waits.
 Duration split_delay(const TieBreak& tie);
-// The nodes alternate for as long as the silence lasts. Nothing if the partner cannot fence in a split.
+// This node's turns; the nodes alternate while the silence lasts. Empty if either cannot fence in a split.
 std::optional<Turns> turns_in(const TieBreak& tie, Instant silence_began);
 
 }  // namespace hapair::agent

@@ -32,7 +32,7 @@ bool ClaimDriver::claim_if_down(Instant now, PoolIndex pool) {
   // A partner that counts as down but still responds has the request's timeout to answer.
   if (machine.in(PoolState::asking, PoolState::requesting) && view_.partner.responds()) return false;
   const std::optional<Instant> down_at = view_.partner.down_at();
-  // With the links cut, a question gets no answer, and an operator must know.
+  // With all links cut, the partner cannot answer a request for consent. Stop asking, so that status shows this.
   const bool cut_off = machine.in(PoolState::asking) && view_.partner.verdict() == Verdict::interconnect_lost;
   if (!cut_off && (!down_at || now < *down_at)) return false;
   if (takes_over(pool)) {
@@ -78,7 +78,7 @@ bool ClaimDriver::review_claim(Instant now, PoolIndex pool) {
   if (auto permit = view_.source().expiry_permit(now, pool)) {
     return driver_.fire(now, pool, Trigger{PoolEvent::lease_expired, machine.decision(), std::move(permit)});
   }
-  // A node that shuts down waits neither for a disk nor for its turn to fence.
+  // During a shutdown, give the claim up instead of waiting for the mailbox disks or a turn to fence.
   return view_.lifecycle.shutting_down() && machine.in(PoolState::fencing) && !view_.fence.in_flight() &&
          !view_.rules.needs_fence(now, pool) && !view_.source().claim_committed(pool) &&
          driver_.fire(now, pool, PoolEvent::fence_given_up);

@@ -21,7 +21,7 @@ class ClaimDriver {
 
  private:
   void refuse_unprovable(Instant now, PoolIndex pool);
-  // A partner that is down is taken over from this state without an operator.
+  // True if the pool's state here allows an automatic takeover from a partner that is down.
   [[nodiscard]] bool takes_over(PoolIndex pool) const;
 
   const EngineState& view_;

@@ -55,7 +55,7 @@ void FenceDriver::settle(Instant now) {
 void FenceDriver::start_if_due(Instant now) {
   if (!fence_.may_start()) return;
   if (power_.reads_off() && wants_power_state(now)) return;  // the next query is about to prove the claims
-  if (view_.contact.pending()) return;                       // the partner may soon be asked instead
+  if (view_.contact.pending()) return;                       // the partner may soon answer over a disk
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (!view_.rules.needs_fence(now, i) || now < view_.rules.fence_at(now, i)) continue;
     const bool counts =
@@ -115,11 +115,11 @@ void FenceDriver::on_power_state(Instant now, const PowerQueried& answer) {
       now,
       {.result = FenceResult::confirmed, .device = answer.device, .reason = "", .took = answer.took, .by_query = true},
       proven);
-  // This node did not see the partner fail, and an operator may have switched it off.
+  // If this node never heard the partner, leave it off: an operator may have switched it off.
   if (!alone) out_.send(RestorePower{});
 }
 
-// The outage that hid the device may have hidden the partner too, so its heartbeats get time to return.
+// One network outage may have hidden both the device and the partner, so give the heartbeats time to return.
 void FenceDriver::on_device_back(Instant now) {
   if (now < view_.rules.automatic_fence_at() + view_.config.policy.fence_delay) return;
   if (!partner_.silence().restart(now)) return;
@@ -127,8 +127,8 @@ void FenceDriver::on_device_back(Instant now) {
   if (fence_.cancel()) out_.send(CancelFence{});
 }
 
-// An adapter can keep answering reads after its host has panicked. That speaks against a power switch, but not against
-// a fence that has only taken the disks.
+// An RDMA adapter can keep answering reads after its host has panicked. Such answers contradict a confirmed power-off,
+// but not a fence that only took the disks.
 bool FenceDriver::contradicted(Instant now, const FenceReport& report) const {
   return partner_.runs(now) && !(report.by_disks && (partner_.verdict() == Verdict::hung || partner_.deaf() ||
                                                      partner_.verdict() == Verdict::leaving));
@@ -187,7 +187,7 @@ void FenceDriver::end_round(Instant now, const FenceReport& report) {
   }
 }
 
-// Until the backoff ends.
+// Stops fencing for this pool until the backoff ends.
 void FenceDriver::give_up(Instant now, PoolIndex pool) {
   if (view_.partner_leases.expiry_possible(pool)) {
     driver_.set_fence_failed(pool, true);

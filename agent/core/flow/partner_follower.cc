@@ -15,7 +15,7 @@
 namespace hapair::agent {
 namespace {
 
-// After a failed stop of a pool that the partner runs.
+// The delay before a failed stop is retried, if the partner also runs the pool.
 constexpr Duration kStopRetry = std::chrono::seconds(5);
 
 }  // namespace
@@ -34,8 +34,8 @@ bool PartnerFollower::follow(Instant now, PoolIndex pool) {
   return negotiate(now, pool);
 }
 
-// The cluster may promote the pool after a restart of hapaird, when no status of the partner is left to compare with.
-// A pair that has left the cluster drops the note, so that 0.2.0 can read its record again.
+// Stores the comparison, because Pacemaker may promote the pool after hapaird restarts without the partner's status.
+// Without Pacemaker the field is cleared, so that hapair 0.2.0 can read the record.
 void PartnerFollower::note_agreed_usage(PoolIndex pool) {
   const std::uint16_t agreed =
       view_.placement().decides_takeovers()
@@ -44,7 +44,7 @@ void PartnerFollower::note_agreed_usage(PoolIndex pool) {
   if (store_.wanted(pool).agreed_usage != agreed) store_.edit(pool).agreed_usage = agreed;
 }
 
-// Once, however often the partner retries.
+// Logs the partner's failed stop once, however often the partner retries it.
 void PartnerFollower::log_failed_stop(Instant now, PoolIndex pool) {
   const PoolState state = view_.partner.pool(pool)->state;
   if (state == PoolState::stopping || state == PoolState::releasing) return;
@@ -55,7 +55,7 @@ void PartnerFollower::log_failed_stop(Instant now, PoolIndex pool) {
 
 bool PartnerFollower::yield_to_newer_owner(Instant now, PoolIndex pool) {
   const PoolMachine& machine = view_.pools[pool];
-  // Even during maintenance, whatever a new probe finds must stop.
+  // The partner runs the pool, so probe again and stop whatever runs here, even during maintenance.
   if (machine.held_back() || machine.awaits_retry()) {
     driver_.probe(now, pool);
     return true;
@@ -65,8 +65,8 @@ bool PartnerFollower::yield_to_newer_owner(Instant now, PoolIndex pool) {
   return must_stop && driver_.fire(now, pool, Trigger{PoolEvent::superseded, out_.new_decision()});
 }
 
-// The partner remembers a higher epoch if this node once lost its record. This node has the pool by proof, so its epoch
-// goes above.
+// If this node once lost its ownership record, the partner may remember a higher epoch. This node serves the pool with
+// a valid permit, so it raises its epoch above the partner's.
 void PartnerFollower::raise_epoch(Instant now, PoolIndex pool) {
   const PartnerPool& theirs = *view_.partner.pool(pool);
   const Epoch mine = store_.wanted(pool).epoch;
@@ -92,7 +92,7 @@ bool PartnerFollower::negotiate(Instant now, PoolIndex pool) {
     if (fire(PoolEvent::partner_holds)) return true;
   } else if (responds && theirs.claim.value() == 0 && !view_.inhibitions.in_maintenance(pool) &&
              !view_.poison.pending()) {
-    // There is no point in asking while the partner asks and would go first.
+    // Do not ask for consent while the partner is asking too and has priority.
     const bool yields = machine.in(PoolState::elsewhere) && ownership_.partner_holds(pool, PoolState::asking);
     if (!yields && fire(PoolEvent::partner_vacant)) return true;
   }

@@ -21,7 +21,7 @@ void PoisonHandler::on_order(Instant now, const ccm::PoisonOrder& order) {
   if (view_.lifecycle.offline()) answer(now);
 }
 
-// The stopped pools are then settled with the partner, as after a start.
+// The nodes then agree on owners for the stopped pools, as they do when hapaird starts.
 void PoisonHandler::on_withdrawn(Instant now, const ccm::PoisonOrder& order) {
   if (poison_.withdraw(order)) out_.log(now, decision_, msg::PoisonWithdrawn{});
 }
@@ -31,7 +31,7 @@ void PoisonHandler::obey(Instant now) {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     const PoolMachine& pool = view_.pools[i];
     if (store_.wanted(i).held) store_.edit(i).held = false;
-    // A partner that takes the pool on this answer runs it without a lease.
+    // Stop relying on the partner's lease: after this answer, the partner may start the pool without one.
     store_.disarm(i);
     driver_.stop_for_poison(i);
     if (pool.held_back() || pool.awaits_lease() || pool.awaits_retry()) driver_.probe(now, i);

@@ -19,7 +19,7 @@ class PoisonHandler {
 
   void on_order(Instant now, const ccm::PoisonOrder& order);
   void on_withdrawn(Instant now, const ccm::PoisonOrder& order);
-  // Repeated until the order is answered, because actions under way lead to states with more to undo.
+  // Call until the order is answered: a running action can lead to a state that must be stopped in turn.
   void obey(Instant now);
 
   // The order can still be obeyed, and has not been answered.

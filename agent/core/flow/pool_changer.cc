@@ -46,7 +46,7 @@ std::string PoolChanger::obstacle() const {
   return storage_obstacle();
 }
 
-// Nothing may leave a pool while it is in use here, and nothing may start that the partner could still have.
+// A reload must not remove storage that is in use here, or start a resource that the partner may still hold.
 std::string PoolChanger::storage_obstacle() const {
   const auto in_use = [this](PoolIndex pool) {
     return text(pool, ChangeObstacle::action_failed,
@@ -121,7 +121,7 @@ bool PoolChanger::ready_to_swap() {
          (phase_ == Phase::undoing || std::ranges::all_of(removed_, [this](PoolIndex pool) { return has_left(pool); }));
 }
 
-// The next hapaird does not know the pool, so the record must not show it as running or leased.
+// The restarted hapaird will not know a removed pool, so the record must not show it as held or leased.
 bool PoolChanger::has_left(PoolIndex pool) {
   if (!view_.pools[pool].in(PoolState::unsettled, PoolState::elsewhere)) return false;
   if (view_.pools[pool].storage().pending(StorageCheck::Purpose::consent)) return false;
@@ -190,7 +190,7 @@ void PoolChanger::finish(Instant now, std::string problem) {
   out_.send(PoolsChanged{std::move(problem)});
 }
 
-// Not before the end: the partner may start what a pool has lost, and undoing the change would start it here again.
+// Publish only at the end. The partner may then start a resource that left a pool, so an undo is no longer safe.
 void PoolChanger::publish_digests(Instant now) {
   config_.shared_config_hash = request_.shared_config_hash;
   for (const Target& target : targets_) {

@@ -31,7 +31,7 @@ class PoolChanger {
   // Called after the pools are reconciled. Returns true if they must be reconciled again.
   bool advance(Instant now);
   [[nodiscard]] bool active() const { return phase_ != Phase::idle; }
-  // Resources may run that the published digests do not describe.
+  // True while resources may run that the published configuration digests do not cover yet.
   [[nodiscard]] bool unpublished() const { return phase_ == Phase::starting || phase_ == Phase::undoing; }
 
  private:
@@ -39,8 +39,8 @@ class PoolChanger {
   struct Target {
     PoolIndex pool = 0;
     PoolPlan other;        // the plan that is not in force
-    PoolChange change;     // leads to it
-    bool checked = false;  // the kernel was asked about what the change takes out
+    PoolChange change;     // from the active plan to `other`
+    bool checked = false;  // a check of the removed storage has begun
   };
 
   [[nodiscard]] std::string obstacle() const;

@@ -26,7 +26,7 @@ class PoolDriver {
 
   // Returns true if a row of the table was taken.
   bool fire(Instant now, PoolIndex pool, std::optional<Trigger> trigger);
-  // The event is logged with the decision that the pool already has.
+  // Fires the event under the pool's current decision.
   bool fire(Instant now, PoolIndex pool, std::optional<PoolEvent> event);
 
   // These run resource actions, or continue after one.
@@ -44,22 +44,21 @@ class PoolDriver {
   void on_written(Instant now, std::uint64_t generation, bool disk_recovered);
   void on_write_failed(Instant now, std::uint64_t generation);
   void tick(Instant now);
-  // After maintenance has begun or ended.
+  // Call when maintenance begins or ends.
   void apply_maintenance(Instant now);
   void hurry_monitor(Instant now, const ResourceSuspect& suspect);
-  // The partner may have taken the disks while this node was paused or cut off.
+  // Monitors the disk reservations now: the partner may have taken them while this node was paused or cut off.
   void check_reservations(Instant now);
 
-  // Claims.
   void take_for_operator(Instant now, PoolIndex pool, const OperatorCommand& command, std::uint64_t decision);
-  // No automatic takeover until something changes.
+  // Blocks automatic takeover of the pool until it is allowed again.
   void refuse_takeover(PoolIndex pool) { pools_[pool].refuse_takeover(); }
   void allow_takeover(PoolIndex pool);
-  // A refusal that the state disk caused stays.
+  // Allows automatic takeovers again, except those blocked by a failed write to the state disk.
   void retry_takeovers();
   void set_fence_failed(PoolIndex pool, bool failed) { pools_[pool].claim().fence_failed = failed; }
 
-  // These take no transition.
+  // The following functions cause no state transition.
   void begin(Instant now, PoolIndex pool) { pools_[pool].begin(now); }
   void explain(PoolIndex pool, std::string reason) { pools_[pool].explain(std::move(reason)); }
   void open_decision(Instant now, PoolIndex pool, std::uint64_t decision) { pools_[pool].open_decision(now, decision); }

@@ -33,7 +33,7 @@ std::optional<std::string> PoolOverlap::against_start(PoolIndex pool) const {
     if (other == pool || pools[other].held_here() || partner_has(*view, other, plan, config.shared_config_hash))
       continue;
     const PartnerPool& theirs = view->pools[other];
-    // If each node is about to start one of the two, the pool whose name sorts first does.
+    // If each node is about to start one of the two pools, the pool whose name sorts first has priority.
     const bool about_to_start = theirs.state == PoolState::asking || pools[other].in(PoolState::released);
     const bool goes_first = plan.name.view() < config.pools[pool].name.view() || !partner.responds();
     if (may_run(theirs) || theirs.claim.value() != 0 || (about_to_start && goes_first)) return plan.name.text();

@@ -1,5 +1,5 @@
-// While the nodes' configurations differ, a disk or address can be in one pool here and in another pool on the partner.
-// A permit covers only its own pool, so these rules keep such a thing from being started on both nodes.
+// While the nodes' configurations differ, a disk or address can be in one pool here and in another on the partner. A
+// permit covers only its own pool, so these checks keep both nodes from using that disk or address.
 //
 // Each node's own configuration has no conflict. So an overlap needs two pools whose disks or addresses both differ
 // between the nodes, and the published digests show that. A node publishes a new digest only when it has freed what the

@@ -14,7 +14,7 @@ void Reconciler::reconcile(Instant now) {
   stops_.escalate(now);
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     driver_.expire_failures(now, i);
-    // The partner took the disks, so nothing is wrong with this node.
+    // If the pool failed because the partner took its disks, this node is not at fault, so clear the failure.
     const bool reserved = view_.config.pools[i].reserves_disks;
     if (reserved && view_.pools[i].failed_here() && view_.ownership.partner_claimed(i)) driver_.clear_failure(i);
     int rounds = 0;
@@ -24,7 +24,7 @@ void Reconciler::reconcile(Instant now) {
   stops_.escalate(now);
 }
 
-// In order of precedence.
+// Tries the rules in order of precedence, until one changes the pool's state.
 bool Reconciler::advance(Instant now, PoolIndex pool) {
   if (follow_lease(now, pool)) return true;
   if (follow_stop(now, pool)) return true;
@@ -71,7 +71,7 @@ bool Reconciler::follow_stop(Instant now, PoolIndex pool) {
 
 bool Reconciler::follow_shutdown(Instant now, PoolIndex pool) {
   if (!view_.lifecycle.shutting_down()) return false;
-  // No pool goes to a partner that a power-off may still reach.
+  // Do not hand a pool to a partner that a pending fence may still power off.
   const bool keeps = view_.pools[pool].in(PoolState::serving, PoolState::starting) && view_.fence.in_flight() &&
                      view_.partner.responds();
   if (view_.pools[pool].awaits_retry() && !view_.inhibitions.hands_over(pool)) return false;

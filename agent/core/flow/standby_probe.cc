@@ -6,7 +6,7 @@
 
 namespace hapair::agent {
 
-// A stray resource keeps the partner from starting the pool, so its end must be noticed in any state.
+// A resource started outside hapair blocks the partner's start, so probe it in every idle state until it stops.
 bool StandbyProbe::applies(PoolIndex pool) const {
   const PoolMachine& machine = view_.pools[pool];
   return machine.in(PoolState::elsewhere) || (machine.idle() && machine.sequence().any_stray());

@@ -17,14 +17,14 @@ class StandbyProbe {
 
   // Called after each event.
   void run(Instant now);
-  // Starts a new round without waiting for the interval.
+  // Starts a new pass over the pool's resources without waiting for the interval.
   void hurry(PoolIndex pool) { rounds_[pool] = {.ended_at = {}, .hurried = true}; }
   void add_wakeups(Wakeup& wakeup) const;
 
  private:
   struct Round {
     Instant ended_at;
-    std::size_t next = 0;  // the resource; above zero while a round is under way
+    std::size_t next = 0;  // index of the next resource; above zero during a pass
     bool hurried = false;
   };
 

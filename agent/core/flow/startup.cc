@@ -37,7 +37,7 @@ void start_engine(EngineState& state, PoolDriver& driver, Instant now, const Sta
     go_offline(state, driver, Lifecycle::Offline::record_unusable, *event.record_problem, msg::Waiting::record_repair);
     return state.out.log(now, decision, msg::RecordUnusable{*event.record_problem});
   }
-  // This node could not stop an unknown pool when its lease expires.
+  // A leased pool is missing from the configuration, so this node could not stop it when the lease expires.
   if (!loaded) {
     go_offline(state, driver, Lifecycle::Offline::pool_dropped,
                state.out.render(msg::LeasedPoolMissing{loaded.error().view()}), msg::Waiting::configuration_repair);

@@ -9,7 +9,7 @@
 namespace hapair::agent {
 
 void start_engine(EngineState& state, PoolDriver& driver, Instant now, const Started& event);
-// An operator gives up the unusable record. Returns the decision.
+// Discards the unusable record at an operator's request. Returns the decision number.
 std::uint64_t discard_record(EngineState& state, PoolDriver& driver, Instant now, const std::string& by);
 
 }  // namespace hapair::agent

@@ -23,12 +23,12 @@ bool StopRecovery::enabled(PoolIndex pool) const {
   return view_.placement().decides_takeovers() && !view_.inhibitions.in_maintenance(pool);
 }
 
-// The pool was healthy, so it is better served here again than escalated.
+// A planned stop began with a healthy pool, so if it fails, restarting the pool here is better than a reset.
 bool StopRecovery::planned(PoolIndex pool) const {
   return is_planned(view_.pools[pool].stop_cause()) || view_.pools[pool].stop_cause() == StopCause::operator_stop;
 }
 
-// After a failure, clients are already waiting, and another timeout would outlast their patience.
+// If the stop of a failed pool hangs, do not retry: clients are already waiting and could time out.
 bool StopRecovery::exhausted(PoolIndex pool) const {
   const PoolMachine& machine = view_.pools[pool];
   const bool hung = machine.stop_cause() == StopCause::failure && machine.sequence().stop_hung();
@@ -46,7 +46,7 @@ std::optional<StopRecovery::Step> StopRecovery::next_step(PoolIndex pool) const 
   if (view_.config.pools[pool].on_stop_failure == OnStopFailure::block) return std::nullopt;
   const Duration pause = std::min(view_.config.policy.first_retry * std::max(machine.failed_stops() - 1, 1),
                                   view_.config.policy.longest_retry);
-  // Nobody else can serve it, and what failed may work by now.
+  // The partner cannot serve a pool that is stuck here, and the fault may have cleared, so restart the pool.
   const bool own_failure = machine.stop_cause() == StopCause::failure || machine.stop_cause() == StopCause::evacuation;
   if (may_serve && own_failure && !view_.config.pools[pool].reserves_disks)
     return Step{PoolEvent::roll_back, std::max(machine.since() + pause, machine.failures().retry_at())};
@@ -66,9 +66,9 @@ bool StopRecovery::partner_fences(PoolIndex pool) const {
 bool StopRecovery::reset_would_help(PoolIndex pool) const {
   const PoolMachine& machine = view_.pools[pool];
   if (view_.config.pools[pool].on_stop_failure == OnStopFailure::block) return false;
-  if (view_.inhibitions.stopped(pool)) return false;  // a reset would bring nothing back
+  if (view_.inhibitions.stopped(pool)) return false;  // the pool would stay stopped anyway
   if (machine.blocked_by_other_user()) return false;
-  // A reset would not remove what hapair did not start, and the pool is served.
+  // A reset does not help if hapair did not start the resources here and the partner already serves the pool.
   return machine.has_permit() || !view_.partner.view() || !may_run(*view_.partner.pool(pool));
 }
 
@@ -78,13 +78,13 @@ bool StopRecovery::needs_reset(PoolIndex pool) const {
   return partner_fences(pool) || basis_.has_watchdog() || resets_itself(pool);
 }
 
-// A partner that serves the pool has no reason to fence, and ZFS stays suspended once its writes were refused.
+// A partner that already serves the pool will not fence. A reset is still needed, because ZFS stays suspended.
 bool StopRecovery::resets_itself(PoolIndex pool) const {
   return view_.config.pools[pool].may_reset_node && may_run(*view_.partner.pool(pool));
 }
 
-// Not while a fence would take down another pool. The first failed stop counts, because the partner may miss the
-// status that hapaird publishes as it exits after the last one.
+// The pools that a shutdown failed to stop; none if a fence would take down another pool. One failed stop is enough,
+// because the partner may miss the last status that hapaird publishes before it exits.
 std::vector<PoolIndex> StopRecovery::abandoned() const {
   std::vector<PoolIndex> left;
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
@@ -95,10 +95,10 @@ std::vector<PoolIndex> StopRecovery::abandoned() const {
   return left;
 }
 
-// Otherwise a reset would take pools down instead of bringing one back.
+// A reset is useful only if the partner can take every pool; otherwise it would take working pools down.
 bool StopRecovery::partner_takes_everything() const {
   if (!view_.partner.healthy() || !view_.partner.view() || view_.partner.view()->no_takeover) return false;
-  // If both nodes are stuck, the one whose name sorts first goes on.
+  // If both nodes have a failed stop, only the node whose name sorts first continues its evacuation.
   const bool goes_first =
       view_.partner.view()->evacuating && evacuation_.active() && view_.config.own_side() == ccm::PairSide::lower;
   return (view_.partner.ready() || goes_first) &&

@@ -20,7 +20,7 @@ class StopRecovery {
   void escalate(Instant now);
   // Returns true if the pool's state changed.
   bool follow(Instant now, PoolIndex pool);
-  // A shutdown waits for the first retry.
+  // True while a shutdown must wait for the first retry of a failed stop.
   [[nodiscard]] bool delays_exit() const;
   void add_wakeups(Wakeup& wakeup) const;
 

@@ -6,7 +6,7 @@
 namespace hapair::agent {
 namespace {
 
-// The partner repeats its question in each publication. Checking for each could keep both nodes publishing forever.
+// The partner repeats its request for consent in each status. Checking every time could cause an endless exchange.
 constexpr Duration kAnswerStaysValid = std::chrono::seconds(1);
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Checks the storage of the pools that this node does not serve: before the partner gets consent to start one, when an
-// operator stops or starts one, and at intervals. The published status withholds the consent until then.
+// Checks that the storage of pools not served here is unused: before the partner gets consent to start one, when an
+// operator stops or starts one, and periodically. Consent is withheld until its check completes.
 #pragma once
 
 #include <cstdint>

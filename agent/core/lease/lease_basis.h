@@ -18,17 +18,17 @@ class LeaseBasis {
  public:
   LeaseBasis(const EngineConfig& config, Outbox& out, const OwnershipStore& store, bool enabled);
 
-  // Returns true if the watchdog has just begun to be fed as leases need it.
+  // Returns true if the watchdog has just become limited by a deadline, which leases require.
   bool update(Instant now, const LeasePreconditions& preconditions);
-  // Empty means no limit.
+  // Has the watchdog fed only until this deadline; empty means no limit.
   void feed_until(std::optional<Instant> until);
   // Sets a final deadline for the watchdog, whatever the leases allow. It cannot be cancelled.
   void reset_at(std::optional<Instant> at) { reset_at_ = at; }
 
-  // The arbiter grants leases.
+  // True if the configured arbiter grants leases.
   [[nodiscard]] bool enabled() const { return enabled_; }
   [[nodiscard]] Duration duration() const;
-  // From a committed claim until this node has stopped or was reset; zero without leases.
+  // The longest time from a committed claim until this node has stopped the pool or was reset; zero without leases.
   [[nodiscard]] std::chrono::milliseconds lease_over() const;
   // Identifies the arbiter; zero while it is unknown.
   [[nodiscard]] std::uint64_t digest() const { return enabled_ ? preconditions_.mailbox : 0; }
@@ -40,7 +40,7 @@ class LeaseBasis {
   [[nodiscard]] std::optional<Instant> deadline() const { return requested_ ? requested_->until : std::nullopt; }
   // The deadline that an earlier hapaird set.
   [[nodiscard]] std::optional<Instant> inherited_deadline() const { return inherited_; }
-  // The partner relies on the published lease time and arbiter. A later configuration must keep to both.
+  // True if the configuration still matches the lease time and arbiter that the partner was promised.
   [[nodiscard]] bool keeps_promise(PoolIndex pool) const;
 
  private:

@@ -36,11 +36,11 @@ void LeaseManager::on_checks(Instant now, const std::vector<LeaseSource::Check>&
   }
 }
 
-// The partner may count the last lease as expired.
+// True if the partner may already consider this node's lease expired.
 bool LeaseManager::lapsed(Instant now, PoolIndex pool) const {
   if (!store_.leased(pool)) return false;
   if (leases_[pool].until != Instant()) return now >= leases_[pool].until;
-  // The inherited deadline covers what was running then. It says nothing about a pool that had already been stopped.
+  // The watchdog deadline of the previous hapaird covers only pools that were still running.
   const bool probed = !view_.pools[pool].in(PoolState::probing) || view_.pools[pool].awaits_lease();
   if (!probed || !view_.pools[pool].anything_runs()) return true;
   const std::optional<Instant> inherited = basis_.inherited_deadline();
@@ -73,7 +73,7 @@ void LeaseManager::ask_to_cancel(PoolIndex pool) {
   if (!std::exchange(leases_[pool].cancelling, true)) leases_[pool].cancel_serial = view_.publisher.next_serial();
 }
 
-// The promised terms stay in the record: they count until this change is on disk.
+// Leave the lease terms in the record, because they apply until the cancellation is on disk.
 void LeaseManager::finish_cancellation(PoolIndex pool) {
   if (!store_.wanted(pool).leased || !leases_[pool].cancelling) return;
   const PartnerPool* theirs = view_.partner.pool(pool);
@@ -85,7 +85,7 @@ void LeaseManager::finish_cancellation(PoolIndex pool) {
 void LeaseManager::give_up(Instant now, PoolIndex pool, const msg::LeaseProblem& problem) {
   if (!std::exchange(leases_[pool].offered, false)) return;
   ask_to_cancel(pool);
-  // A disk that answers only now and then would give no lease for long.
+  // Pause before the next offer, because an intermittent disk would soon lose the new lease too.
   leases_[pool].offer_from = now + 2 * basis_.duration();
   out_.log(now, pool, 0, msg::LeaseGivenUp{problem});
 }
@@ -93,7 +93,7 @@ void LeaseManager::give_up(Instant now, PoolIndex pool, const msg::LeaseProblem&
 void LeaseManager::review_offer(Instant now, PoolIndex pool) {
   if (left_running(pool)) return give_up(now, pool, {msg::LeaseCause::hapaird_stopping});
   if (partner_leaves()) {
-    // No pause follows, because nothing is wrong with the arbiter.
+    // Unlike give_up(), do not delay the next offer, because the arbiter is healthy.
     leases_[pool].offered = false;
     ask_to_cancel(pool);
     return out_.log(now, pool, 0, msg::LeaseGivenUp{{msg::LeaseCause::partner_leaving}});
@@ -101,7 +101,7 @@ void LeaseManager::review_offer(Instant now, PoolIndex pool) {
   if (view_.partner.view() && other_mailbox(basis_.digest(), view_.partner.view()->mailbox)) {
     return give_up(now, pool, {msg::LeaseCause::arbiter_changed});
   }
-  // After a pause of this node the lease is old, but its renewal has had no chance yet.
+  // After this node has stalled, give the overdue renewal time to complete.
   const bool renewing =
       basis_.guarded_since() && now < std::min(view_.partner.silence().caught_up_at(), leases_[pool].until);
   if (!fresh(now, pool) && !renewing) give_up(now, pool, problem(now, pool));
@@ -127,13 +127,13 @@ void LeaseManager::make_offer(Instant now, PoolIndex pool) {
     record.lease_over = basis_.lease_over();
     record.mailbox = basis_.digest();
   }
-  // The partner is told only what is promised on disk.
+  // Offer the lease to the partner only after its terms are on disk.
   if (!written || !has_terms(store_.durable(pool))) return;
   lease.offered = true;
   out_.log(now, pool, 0, msg::LeaseStarted{source_.takeover_wait()});
 }
 
-// A node that has left takes nothing over, so a lease could only harm the one that remains.
+// A partner that shuts down takes nothing over, so a lease would only put this node's pools at risk.
 bool LeaseManager::partner_leaves() const { return view_.partner.view() && view_.partner.view()->leaving; }
 
 bool LeaseManager::can_offer(Instant now, PoolIndex pool) const {
@@ -151,7 +151,7 @@ bool LeaseManager::left_running(PoolIndex pool) const {
          (!view_.inhibitions.hands_over(pool) || view_.pools[pool].in(PoolState::failed));
 }
 
-// When a pool that is served beside a healthy partner is overdue for a lease.
+// When to warn that a pool is served without a lease although the partner is healthy.
 std::optional<Instant> LeaseManager::absence_at(PoolIndex pool) const {
   const Lease& lease = leases_[pool];
   if (!basis_.enabled() || lease.offered || lease.absence_logged || !view_.pools[pool].in(PoolState::serving) ||
@@ -182,7 +182,7 @@ msg::LeaseProblem LeaseManager::problem(Instant now, PoolIndex pool) const {
   return source_.renewal_problem(now, pool);
 }
 
-// Disks that have failed for good show no claim. Then the partner's status is all there is.
+// Failed mailbox disks cannot show a claim, so the partner's status is checked too.
 bool LeaseManager::claimed(PoolIndex pool) const {
   return store_.leased(pool) && (source_.partner_claimed(pool) || view_.ownership.partner_took(pool));
 }
@@ -232,7 +232,7 @@ void LeaseManager::prepare(Instant now, PoolIndex pool) {
     leases_[pool].prepared_until = now + basis_.duration() + view_.config.policy.lease_stop;
 }
 
-// The inherited deadline stands until this hapaird has a lease for the pool, or knows that nobody waits for one.
+// Keep the previous hapaird's deadline until the lease is renewed or is known to be cancelled.
 std::optional<Instant> LeaseManager::watchdog_deadline(PoolIndex pool) const {
   const Lease& lease = leases_[pool];
   const bool only_waits = view_.pools[pool].awaits_lease() && !view_.pools[pool].anything_runs();
@@ -245,7 +245,7 @@ bool LeaseManager::delays_exit(Instant now) const {
   if (!view_.lifecycle.shutting_down() || now >= view_.lifecycle.shutdown_at() + kCancelTimeout ||
       !view_.partner.responds())
     return false;
-  // Earlier releases keep their leases.
+  // Do not wait for an older hapaird (no usage digest), which never cancels its leases for this shutdown.
   const auto partner_cancels = [](const PartnerPool* theirs) {
     return theirs != nullptr && theirs->usage_digest != 0 && (theirs->leased || theirs->unleased);
   };

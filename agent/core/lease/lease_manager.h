@@ -48,10 +48,10 @@ class LeaseManager {
   [[nodiscard]] bool lost_to_claim(PoolIndex pool) const { return leases_[pool].lost_to_claim; }
   [[nodiscard]] bool offered(PoolIndex pool) const { return leases_[pool].offered; }
   [[nodiscard]] bool cancelling(PoolIndex pool) const { return store_.leased(pool) && leases_[pool].cancelling; }
-  // When the lease of what runs here ends without a renewal.
+  // When the running pool's lease expires unless it is renewed.
   [[nodiscard]] std::optional<Instant> end_of(PoolIndex pool) const;
-  // A hapaird that leaves pools running first has their leases cancelled, or the watchdog would reset the node.
-  // It also stays until the partner has cancelled its own.
+  // A shutdown waits until the leases of pools left running are cancelled, or the watchdog would reset the node. It
+  // also waits until the partner has cancelled the leases of its own pools.
   [[nodiscard]] bool delays_exit(Instant now) const;
   void add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds) const;
 
@@ -59,10 +59,10 @@ class LeaseManager {
   struct Lease {
     Instant until;                          // zero: this hapaird has had none yet
     std::optional<Instant> prepared_until;  // the watchdog's deadline for a lease that is about to begin
-    Instant offer_from;                     // a pause after a lease that had to be given up
+    Instant offer_from;                     // no new lease is offered before this time
     bool offered = false;                   // the partner is told that the pool runs under a lease
-    bool cancelling = true;                 // at first, for what an earlier hapaird offered
-    std::uint64_t cancel_serial = 1;        // the publication that asks for it
+    bool cancelling = true;                 // initially true, to cancel an earlier hapaird's lease
+    std::uint64_t cancel_serial = 1;        // the first status that requests the cancellation
     bool lost_to_claim = false;
     bool past_unknown = false;
     bool absence_logged = false;

@@ -1,5 +1,5 @@
 // The arbiter that renews this node's leases and proves that the partner's have expired. This base class grants no
-// leases, and is used as it is without such an arbiter.
+// leases, and is used directly if no such arbiter is configured.
 #pragma once
 
 #include <optional>
@@ -21,7 +21,7 @@ class LeaseSource {
   struct Check {
     PoolIndex pool = 0;
     Instant began;
-    bool recovered = false;  // the arbiter was reported as lost before
+    bool recovered = false;  // the first success after a logged loss of the arbiter
   };
 
   LeaseSource() = default;
@@ -44,12 +44,12 @@ class LeaseSource {
 
   // As the owner:
 
-  // Checks can renew the pool's lease.
+  // True if checks of the arbiter can renew this pool's lease.
   [[nodiscard]] virtual bool tracks(PoolIndex) const { return false; }
   // When the newest successful check began.
   [[nodiscard]] virtual Instant checked_at(PoolIndex) const { return {}; }
   [[nodiscard]] virtual bool loss_logged(PoolIndex) const { return false; }
-  // The newest check shows nothing against a renewal.
+  // True if the newest check found nothing that forbids a renewal.
   [[nodiscard]] virtual bool allows_renewal(PoolIndex) const { return true; }
   // The arbiter stores claims, so a check can safely renew a lease that has already expired.
   [[nodiscard]] virtual bool stores_claims() const { return true; }
@@ -61,7 +61,7 @@ class LeaseSource {
   }
   // What keeps the nodes from agreeing on a lease, given a status from the partner.
   [[nodiscard]] virtual std::optional<msg::LeaseProblem> agreement_problem() const { return std::nullopt; }
-  // What reads of the mailbox disks are compared with.
+  // The decision that made this node the owner. Reads of the mailbox disks are checked against it.
   [[nodiscard]] virtual const std::optional<ccm::OwnershipDecision>& own_decision(PoolIndex) const {
     static const std::optional<ccm::OwnershipDecision> kNone;
     return kNone;
@@ -69,7 +69,7 @@ class LeaseSource {
 
   // As the claimant:
 
-  // This node has seen the partner's ownership at the arbiter itself.
+  // True if the arbiter itself has shown this node that the partner owns the pool.
   [[nodiscard]] virtual bool confirms_owner(PoolIndex) const { return false; }
   // The claim is stored at the arbiter and can no longer be withdrawn.
   [[nodiscard]] virtual bool claim_committed(PoolIndex) const { return false; }

@@ -7,7 +7,7 @@
 namespace hapair::agent {
 namespace {
 
-// After an undecided ballot that gave no retry time.
+// The delay after an undecided ballot that gave no retry time.
 constexpr Duration kBallotRetry = std::chrono::seconds(1);
 
 }  // namespace
@@ -63,12 +63,12 @@ void MailboxSource::on_ballot_done(Instant now, const BallotDone& event) {
       log_loss(now, event.pool, outcome.kind);
       return;
   }
-  // A standby that waits for the partner's ballot need not hurry.
+  // If the partner serves the pool, this node only waits for the partner's ballot, so it polls slowly.
   slot.ballot_at = pools_[event.pool].in(PoolState::elsewhere) ? now + kBallotRetry : now;
   take_ownership(now, event.pool);
 }
 
-// This node's ownership is committed, possibly by an earlier hapaird.
+// Adopts a decision that names this node as the owner, even if an earlier hapaird committed it.
 void MailboxSource::take_ownership(Instant now, PoolIndex pool) {
   Slot& slot = slots_[pool];
   const ccm::OwnershipValue& value = slot.newest->value;
@@ -112,7 +112,7 @@ void MailboxSource::on_partner_restart() {
 
 void MailboxSource::update(Instant now, PoolIndex pool) {
   Slot& slot = slots_[pool];
-  // Without a lease nobody counts on the disks, so an ownership that is outdated or gone is committed again.
+  // If the ownership on the disks is outdated or lost, commit it again. That is safe only without a lease.
   if (slot.own && !store_.leased(pool) &&
       (slot.own->value.epoch < store_.wanted(pool).epoch || !allows_renewal(pool))) {
     slot.own.reset();
@@ -167,20 +167,20 @@ MailboxSource::Ballot MailboxSource::next_ballot(PoolIndex pool, bool claim_hold
   if (runs(pool)) {
     if (slot.own) return Ballot::none;
     if (!known) return Ballot::learn;
-    // Under a lease it proposes nothing: its reads would have shown an ownership that is gone or taken.
+    // Propose nothing under a lease: if the disks do not name this node, its ownership was lost or taken.
     return store_.leased(pool) ? Ballot::none : Ballot::own;
   }
-  // A claim that only waits for a fence to answer is withdrawn afterwards, and a committed one could not be.
+  // Commit only a claim whose reason still holds, because a committed claim cannot be withdrawn.
   if (claim_holds && partner_leases_.expiry_possible(pool)) {
     if (slot.claim) return Ballot::none;
     if (!known) return Ballot::learn;
-    // Otherwise the owner reads other slots, and would not see the claim.
+    // If these disks lack the owner's epoch, the owner is reading other slots and would not see the claim.
     return slot.newest->value.epoch >= store_.durable(pool).armed ? Ballot::claim : Ballot::none;
   }
   return partner_leases_.may_arm(pool) ? Ballot::learn : Ballot::none;
 }
 
-// A committed claim also stops an owner that was silent only for a moment, so it waits for the silence timeout.
+// Wait for the silence timeout, because a committed claim stops even an owner that was only briefly silent.
 Instant MailboxSource::ballot_at(PoolIndex pool, Ballot ballot) const {
   if (ballot != Ballot::claim) return slots_[pool].ballot_at;
   const Claim& claim = pools_[pool].claim();

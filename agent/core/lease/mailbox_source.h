@@ -61,7 +61,7 @@ class MailboxSource final : public LeaseSource {
   enum class Ballot : std::uint8_t { none, learn, own, claim };
   struct Slot {
     Ballot running = Ballot::none;
-    Instant ballot_at;  // the earliest start of the next one
+    Instant ballot_at;  // the earliest start of the next ballot
     std::optional<ccm::OwnershipDecision> newest;
     bool current = false;  // `newest` was learned in the pool's current state
     std::optional<ccm::OwnershipDecision> own;

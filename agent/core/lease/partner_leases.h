@@ -20,7 +20,7 @@ class PartnerLeases {
 
   // The record stays armed only while the owner reports the same lease.
   void disarm_if_stale(PoolIndex pool);
-  // Only if may_arm() and the arbiter confirms the owner.
+  // Call only if may_arm() and the arbiter confirms the owner.
   void arm(PoolIndex pool);
 
   // By the partner's last status, both nodes use the same mailbox disks or Corosync cluster.
@@ -28,9 +28,9 @@ class PartnerLeases {
     return partner_.view() && same_mailbox(basis_.digest(), partner_.view()->mailbox);
   }
   [[nodiscard]] bool can_agree() const { return partner_.healthy() && same_arbiter(); }
-  // Only the arbiter's confirmation is missing.
+  // True if arm() needs only the arbiter's confirmation of the owner.
   [[nodiscard]] bool may_arm(PoolIndex pool) const;
-  // This holds without a status from the partner too: it may have died before this hapaird started.
+  // True if the partner's lease can prove a takeover. No status is needed: it may have died before hapaird started.
   [[nodiscard]] bool expiry_possible(PoolIndex pool) const;
 
  private:

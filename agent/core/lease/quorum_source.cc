@@ -10,10 +10,10 @@
 namespace hapair::agent {
 namespace {
 
-// A check is three messages over the ring. They come often enough for a lease to outlast the forming of a new ring.
+// A check costs three Corosync messages. Checks are frequent enough for a lease to survive a ring change.
 constexpr int kChecksPerLease = 4;
 constexpr Duration kLongestBusyInterval = std::chrono::seconds(1);
-// While nothing depends on the quorum, its loss is still reported before it is needed.
+// Check even while nothing needs quorum, so that its loss is reported early.
 constexpr Duration kIdleInterval = std::chrono::seconds(5);
 
 }  // namespace
@@ -91,7 +91,7 @@ bool QuorumSource::poll_node(Instant now) {
     check_at_ = std::min(check_at_, now);
   if (now < check_at_) return false;
   check_at_ = now + interval_;
-  // A wait ends with one more check.
+  // Schedule a check for the end of each wait, because the permit requires one.
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     if (const auto at = expiry_at(i); at && *at > now) check_at_ = std::min(check_at_, *at);
   }
@@ -135,7 +135,7 @@ void QuorumSource::log_blocked_wait(Instant now, PoolIndex pool) {
            msg::PartnerInRing{partner_.verdict(), newest_->ring, withholds_fence(now, pool)});
 }
 
-// For a node that runs no pool. Otherwise the loss is logged for each pool.
+// Logs quorum changes on a node that runs no pool. Other nodes log them for each pool.
 void QuorumSource::log_standby(Instant now) {
   bool could_take_over = false;
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
@@ -199,15 +199,15 @@ bool QuorumSource::partner_is_member() const {
   return checked_within(lifecycle_.last_step(), basis_.duration()) && newest_->quorate && newest_->partner_member;
 }
 
-// Forming a new ring takes less than a lease. This counts unanswered checks, not time, because a stalled hapaird has
-// not asked.
+// Corosync counts as failed after a lease time without answers, which is longer than a ring change takes. Count
+// unanswered checks rather than elapsed time, because a stalled hapaird sends none.
 bool QuorumSource::breaks_ties() const {
   return basis_.problem().empty() && (unanswered_ - 1) * busy_interval() <= basis_.duration();
 }
 
-// A silent partner is not fenced automatically while Corosync lists it, because only hapair's links may be cut, nor
-// without quorum, because this node may be the isolated one. If Corosync does not answer or grants no leases, there is
-// no arbiter to wait for. A hapaird that has no answer yet does wait.
+// Withholds an automatic fence while Corosync lists the partner (only hapair's links may be cut), while this node lacks
+// quorum (it may be the isolated one), or while a recent check is missing. Nothing is withheld once Corosync counts as
+// failed or cannot grant leases.
 bool QuorumSource::withholds_fence(Instant now, PoolIndex pool) const {
   const ClaimCause cause = pools_[pool].claim().cause;
   const bool automatic = cause == ClaimCause::verdict || cause == ClaimCause::request;

@@ -73,7 +73,7 @@ class QuorumSource final : public LeaseSource {
   [[nodiscard]] bool needs_quorum(Instant now, PoolIndex pool) const {
     return can_wait(pool) || withholds_fence(now, pool);
   }
-  // When a claim is overdue to begin its wait.
+  // When to warn that a claim has not begun its quorum wait.
   [[nodiscard]] std::optional<Instant> wait_overdue_at(PoolIndex pool) const;
   [[nodiscard]] Duration busy_interval() const;
   [[nodiscard]] Duration interval(Instant now) const;

@@ -44,7 +44,7 @@ class Outbox {
   EngineOutput take();
 
   std::uint64_t new_decision() { return next_decision_++; }
-  // For a decision that may not be needed. It gets this number only if use_decision() follows.
+  // Returns the next decision number without consuming it. Call use_decision() if the number was used.
   [[nodiscard]] std::uint64_t next_decision() const { return next_decision_; }
   void use_decision(std::uint64_t decision) {
     if (decision == next_decision_) ++next_decision_;

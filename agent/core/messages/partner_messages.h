@@ -11,7 +11,7 @@
 
 namespace hapair::agent::msg {
 
-// Why a partner that is heard through a mailbox disk cannot be talked to.
+// Why contact with the partner through a mailbox disk works in only one direction.
 enum class OneWay : std::uint8_t { no, proven_down, offline, deaf };
 std::string_view text_of(OneWay cause);
 

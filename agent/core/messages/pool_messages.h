@@ -75,7 +75,7 @@ struct StorageNotFreed {
   [[nodiscard]] std::string render(const Names& names) const;
 };
 
-// Of a pool that does not run here. `holder` is empty when the use has ended.
+// Storage use by a pool that is not served here. `holder` is empty when the use has ended.
 struct StorageUse {
   std::string_view holder{};
   [[nodiscard]] Message render(const Names& names) const;

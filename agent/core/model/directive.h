@@ -34,11 +34,11 @@ struct Directive {
   static Settings settings_in(std::uint32_t mask) { return static_cast<Settings>(mask >> 1U); }
   static std::uint32_t mask_of(Settings settings) { return std::uint32_t{settings} << 1U | (settings & 1U); }
 
-  // The successor of this one, in which the flags in `mask` have `value`.
+  // Returns a newer directive in which the flags in `mask` are set to `value`.
   [[nodiscard]] Directive changed(std::uint32_t mask, std::uint32_t value, WallTime wall) const {
     constexpr std::int64_t kLastStamp = (1 << 28) - 1;
     constexpr std::chrono::seconds kYear2020(1'577'836'800);
-    // A clock in the far future must leave room for later changes.
+    // Cap the timestamp, so that a clock set far ahead leaves room for later changes.
     const std::int64_t by_clock = std::min<std::int64_t>((wall - kYear2020) / std::chrono::seconds(16), kLastStamp / 2);
     const std::int64_t stamp = std::min(std::max<std::int64_t>(by_clock, (bits >> 4U) + 1), kLastStamp);
     return {static_cast<std::uint32_t>(stamp) << 4U | (flags() & ~mask) | (value & mask)};

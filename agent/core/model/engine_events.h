@@ -37,9 +37,9 @@ struct PoolPlan {
   SequenceLimits limits{};
   OnStopFailure on_stop_failure = OnStopFailure::fence;
   bool reserves_disks = false;     // a failure may then mean that the partner has preempted this node
-  std::uint16_t digest = 0;        // of what both nodes must agree on
-  std::uint16_t usage_digest = 0;  // of its disks and addresses; never 0 in a daemon
-  bool may_reset_node = false;     // without a watchdog, if it cannot be stopped after the partner took its disks
+  std::uint16_t digest = 0;        // hash of the settings that both nodes must share
+  std::uint16_t usage_digest = 0;  // hash of its disks and addresses; never 0 in a daemon
+  bool may_reset_node = false;     // a failed stop after losing the disks may reset the node without a watchdog
   bool has_storage = false;        // CheckStorage applies to it
 };
 
@@ -60,15 +60,15 @@ struct EnginePolicy {
   // ID is then the proof.
   Duration reboot_silent{};
   int fence_attempts = 3;
-  // The most automatic fences within that time. After that an operator decides. 0: no limit.
+  // The most automatic fences within fence_window. After that an operator decides. 0: no limit.
   int fence_limit = 3;
   Duration fence_window = std::chrono::hours(1);
   Duration fence_retry{};
-  Duration beats_end{};  // a fenced partner's heartbeats must have stopped by then
+  Duration beats_end{};  // how soon a fenced partner's heartbeats must stop
   bool automatic_giveback = true;
   Duration giveback_stable{};                          // how long the home node must be alive and ready first
   Duration giveback_bound = std::chrono::seconds(10);  // how long a release is offered before it is taken back
-  // After this many automatic givebacks within that time, a pool that has come back stays here. 0: no limit.
+  // After this many automatic givebacks within giveback_window, a returned pool stays here. 0: no limit.
   int giveback_limit = 3;
   Duration giveback_window = std::chrono::hours(1);
   bool hand_over_at_shutdown = true;
@@ -128,7 +128,7 @@ struct Started {
 struct PartnerAssessed {
   heartbeat::Assessment assessment;
 };
-// Local overload has changed, and with it the heartbeat timeouts.
+// Sent when this node's overload, and therefore its heartbeat timeouts, change.
 struct LocalStrained {
   heartbeat::Strain strain;
 };
@@ -157,7 +157,7 @@ struct NotDurable {
   bool untouched = false;  // the previous record is certainly still in place
 };
 struct StateDiskSuspect {};  // a write would probably fail
-struct OwnPhase {            // what this node's ccmd publishes when hapaird connects to it
+struct OwnPhase {            // the phase that ccmd is publishing when hapaird connects
   ccm::BootPhase phase = ccm::BootPhase::unknown;
 };
 struct ClientNetworkSeen {  // sent on a change
@@ -166,7 +166,7 @@ struct ClientNetworkSeen {  // sent on a change
   std::string detail{};  // "eth0 has no link"
   bool cut_off = false;  // no client can reach the pool here
 };
-struct ResourceSuspect {  // it may have died, so its monitor should not wait for its turn
+struct ResourceSuspect {  // the resource may have died, so monitor it now
   PoolIndex pool = 0;
   std::string resource;
 };
@@ -181,25 +181,25 @@ struct PowerQueried {  // answers QueryPower
   std::string device{};
   Duration took{};
 };
-struct FenceDeviceBack {};  // a device that did not answer does again, and reads on
-// Sent at the start, after a reload, and otherwise only while the partner can read the result.
+struct FenceDeviceBack {};  // an unresponsive device answers again, and reads "on"
+// This node's measured turn length. Sent at start, after a reload, and while the partner can read it.
 struct FenceTurnMeasured {
   Duration acting{};
 };
-struct SignGiven {  // answers GiveSign
+struct SignGiven {  // answers GiveSign (view/disk_signs.h)
   enum class Result : std::uint8_t { no_disks, given, failed, preempted };
   Result result = Result::failed;
 };
 struct SignsRead {  // answers ReadSigns
   enum class Reach : std::uint8_t { none, some, all };
-  Reach reach = Reach::none;             // of the disks that this node does not hold
-  std::optional<std::uint64_t> count{};  // changes with each sign; nothing if the partner has reserved none of them
+  Reach reach = Reach::none;             // how many of the disks not held here were readable
+  std::optional<std::uint64_t> count{};  // changes with each sign of life; empty if the partner reserves none
   bool operator==(const SignsRead&) const = default;
 };
-struct MailboxSeen {  // of most of the mailbox disks; sent when it changes
+struct MailboxSeen {  // the state of a majority of the mailbox disks; sent on a change
   bool reached = false;
   bool partner_heard = false;
-  std::uint64_t late_beats = 0;  // new heartbeats of the partner that took too long to count
+  std::uint64_t late_beats = 0;  // partner heartbeats that arrived too late to count
   bool operator==(const MailboxSeen&) const = default;
 };
 struct ActionDone {
@@ -250,7 +250,7 @@ struct OperatorCommand {
 // A reload. Pools that the engine does not have are ignored, and those that are not listed are stopped. Answered with
 // PoolsChanged; one at a time.
 struct ChangePools {
-  struct Move {  // of a disk, an address or a resource
+  struct Move {  // a disk, address or resource changes pools
     PoolName from;
     PoolName to;
     bool operator==(const Move&) const = default;
@@ -274,7 +274,7 @@ struct LeasePreconditions {
   std::uint64_t mailbox = 0;         // mailbox_digest() or quorum_digest(); 0: unknown, or unusable for leases
   std::string problem{};             // arbiter corosync: why its quorum is unusable; otherwise empty
 };
-struct OwnershipSeen {  // compared with the pool's lease_decision(); sent for each newer read
+struct OwnershipSeen {  // a new read of the mailbox disks, checked against lease_decision()
   PoolIndex pool = 0;
   CompleteRead look;
 };
@@ -321,11 +321,11 @@ struct RunResource {
   ResourceId resource;
   ResourceAction action = ResourceAction::monitor;
   Duration timeout{};
-  // The partner may have the pool. A start must not preempt it. A stop must not free the disks: if this node has
-  // preempted it after all, the partner would write again without noticing.
+  // The partner may have the pool, so a start must not preempt its reservation. A stop must not free the disks: if this
+  // node did preempt the partner, the partner could resume writing without noticing.
   bool partner_may_serve = false;
 };
-struct HurryMonitor {  // a start or stop waits for it, so it may end before its timeout; it is still answered
+struct HurryMonitor {  // cuts short a monitor that delays a start or stop; the monitor is still answered
   ResourceId resource;
 };
 // Asks the kernel whether the pool's storage is free. It need not be answered once another check of the pool, or a
@@ -333,24 +333,24 @@ struct HurryMonitor {  // a start or stop waits for it, so it may end before its
 struct CheckStorage {
   PoolIndex pool = 0;
   std::uint64_t serial = 0;
-  bool for_reload = false;  // only what the other configuration of ChangePools does not have in this pool
+  bool for_reload = false;  // check only the storage that the reload removes from this pool
 };
 // One round through the configured fence devices.
 struct StartFence {
-  std::optional<Turns> turns{};  // nothing if the partner cannot be fencing too, or an operator has decided
-  bool partner_runs = false;     // its pools may be healthy, so taking only its disks would do nothing but harm
+  std::optional<Turns> turns{};  // empty if the partner cannot be fencing too, or an operator asked
+  bool partner_runs = false;     // its pools may be healthy, so do not fence by taking only its disks
 };
 struct AbandonFence {};  // stop waiting for the round in flight, and try no further device
-// The round in flight starts no further destructive step. It still answers.
+// Stops the running round before its next destructive step. FenceDone still follows.
 struct CancelFence {
-  bool withdraw_poison = false;  // no claim is left that an answer from the partner could prove
+  bool withdraw_poison = false;  // no remaining claim needs the partner's answer to poison
 };
-// On the reserved disks; one of each at a time.
+// Write a sign of life to the reserved disks, or read the partner's (view/disk_signs.h). One of each at a time.
 struct GiveSign {};
 struct ReadSigns {};
 struct ResetNode {};     // at once, without a shutdown
 struct QueryPower {};    // switches nothing; one at a time
-struct RestorePower {};  // the last query proved a takeover: its devices with action reboot switch the partner on
+struct RestorePower {};  // after a query proved a takeover: power the partner on if the action is reboot
 struct AskVetoes {       // runs all of the pool's vetoes while it is still served; one request at a time
   PoolIndex pool = 0;
 };
@@ -373,12 +373,12 @@ struct FeedUntil {      // sets the watchdog's deadline until the next one; empt
 struct ReportToCluster {
   ClusterNotice word = ClusterNotice::look;
 };
-// Answers the order: no resource runs here and the durable record holds no pool, or that cannot be achieved.
+// Answers a poison order. `obeyed`: no resource runs here, and the record on disk holds no pool.
 struct AnswerPoison {
   ccm::PoisonOrder order;
   bool obeyed = false;
 };
-// From here on, resource numbers refer to the other configuration of ChangePools. A second one undoes the first.
+// Switches resource indexes to the new configuration of ChangePools. A second swap switches them back.
 struct SwapResources {};
 struct PoolsChanged {
   std::string problem{};  // empty: the change is complete
@@ -434,20 +434,20 @@ struct PoolReport {
   bool leased = false;                // it runs here under a lease
   std::optional<Instant> lease_over;  // when it expires without a renewal
   bool armed = false;                 // this node may take over when the partner's lease expires
-  std::optional<Instant> expiry;      // when that is, once this node's claim is decided
+  std::optional<Instant> expiry;      // when the partner's lease expires, once the claim is decided
   bool ordered = false;               // the cluster has promoted it here
-  bool may_be_held = false;           // by any version of the record that may be on disk
+  bool may_be_held = false;           // some version of the record that may be on disk holds it
   Epoch highest;                      // the highest known epoch; a claim is at most kClaimReach above it
   bool stopped = false;               // by an operator
   bool maintenance = false;
   NodeName pinned_to{};
   bool directive_stored = false;  // on this node's disk, and on the partner's if that responds
-  bool differs = false;           // the partner's configuration of the pool
+  bool differs = false;           // the partner configures the pool differently
   std::string holder{};           // what uses its storage here although its resources are stopped
   bool checking_storage = false;
   bool in_use_on_partner = false;   // the partner reports a holder or a stray resource
-  bool may_run_on_partner = false;  // nothing that is known now rules that out
-  bool resets_used_up = false;      // a failed stop no longer has this node fenced or reset
+  bool may_run_on_partner = false;  // it may be running on the partner
+  bool resets_used_up = false;      // another failed stop will not fence or reset this node
 };
 
 }  // namespace hapair::agent

@@ -15,7 +15,7 @@ struct FenceTiming {
   bool operator==(const FenceTiming&) const = default;
 };
 
-// Rounds start only this early in a turn. It has room for the default three attempts.
+// A round may start only this long into a turn. That leaves room for the default three attempts.
 inline constexpr Duration kRoundWindow = std::chrono::milliseconds(4500);
 
 // This node's turns in one silence. The partner's turns lie between them.
@@ -28,14 +28,14 @@ struct Turns {
   [[nodiscard]] Instant next(Instant now, Duration window) const {
     return now <= start(now) + window ? now : start(now) + period;
   }
-  // Of the turn that `now` is in.
+  // The end of the turn that contains `now`.
   [[nodiscard]] Instant end(Instant now) const { return start(now) + length; }
 
  private:
   [[nodiscard]] Instant start(Instant now) const { return now < first ? first : now - (now - first) % period; }
 };
 
-// Digests of what a node's first devices switch. 0: there is none.
+// Digests that identify the BMCs or outlets of a node's first fence devices. 0: no device.
 inline constexpr unsigned kFenceTargetBits = 23;
 using FenceTargets = std::array<std::uint32_t, 2>;
 

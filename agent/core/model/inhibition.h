@@ -30,7 +30,7 @@ enum class Inhibited : std::uint8_t {
 inline constexpr std::size_t kInhibited = 4;
 std::string_view text_of(Inhibited what);
 
-// The size of the field on disk.
+// The sizes of `reason` and `by` on disk.
 inline constexpr std::size_t kReasonBytes = 120;
 inline constexpr std::size_t kByBytes = 48;
 
@@ -39,7 +39,7 @@ struct Inhibition {
   WallTime since{};
   WallTime length{};  // 0: unlimited
   WallTime until{};   // the end, for use after a reboot
-  Instant ends;       // the end, within the record's boot
+  Instant ends;       // the end, valid only in the boot that wrote the record
   std::string by;
   std::string reason;
   bool operator==(const Inhibition&) const = default;
@@ -49,7 +49,7 @@ using Inhibitions = std::array<Inhibition, kInhibited>;
 // The start of an automatic fence.
 struct FenceStamp {
   WallTime wall{};  // for use after a reboot
-  Instant when;     // within the record's boot
+  Instant when;     // valid only in the boot that wrote the record
   bool operator==(const FenceStamp&) const = default;
 };
 

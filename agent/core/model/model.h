@@ -43,7 +43,7 @@ struct ActionResult {
   std::string output{};   // after a failure: the end of the program's error output
 };
 
-// What keeps clients from reaching a pool on one node. Less is better, and links count first.
+// Faults that keep clients from a pool on one node. Fewer is better; links_down is compared first.
 struct NetworkFaults {
   std::uint8_t links_down = 0;
   std::uint8_t targets_lost = 0;
@@ -61,7 +61,7 @@ struct NodeFaults {
   static constexpr std::uint16_t kKeyRotation = 64;
   static constexpr std::uint16_t kWatchdog = 128;
   static constexpr std::uint16_t kStrayResource = 256;
-  static constexpr std::uint16_t kConflict = 512;  // two pools, or a pool and a mailbox disk, use the same thing
+  static constexpr std::uint16_t kConflict = 512;  // two pools, or a pool and a mailbox disk, overlap
   static constexpr std::uint16_t kVolatileCache = 1024;
 
   std::uint16_t node = 0;
@@ -93,8 +93,8 @@ struct ResetRecord {
   static constexpr std::uint8_t kLimit = 3;
 
   std::uint8_t count = 0;
-  bool served = false;     // by either node, since the last one
-  bool requested = false;  // in this boot, and not yet counted
+  bool served = false;     // either node has served the pool since the last reset
+  bool requested = false;  // a reset was requested in this boot, and is not counted yet
 
   [[nodiscard]] bool allows_another() const { return count == 0 || (served && count < kLimit); }
   bool operator==(const ResetRecord&) const = default;
@@ -113,11 +113,11 @@ struct PoolDurable {
   bool held = false;  // acquired in the boot that `boot_id` names, so its resources may run here
   // Written in an earlier boot and not yet confirmed. The partner may have taken or released the pool meanwhile.
   bool earlier_boot = false;
-  // If this node is the owner: the partner may take the pool when the lease has expired (lease.h), so it never runs
-  // here without one.
+  // If this node is the owner: the pool may run only under a lease, because the partner may take it when the lease
+  // expires (lease.h).
   bool leased = false;
-  // If the partner is the owner, within `partner_boot`: the epoch at which it runs under a lease. 0: it may serve
-  // without one.
+  // If the partner is the owner: the epoch at which it runs the pool under a lease, in `partner_boot`. 0: it may serve
+  // without a lease.
   Epoch armed{};
   // The owner's lease terms, for `leased` and `armed`: the time from a decided claim until expiry, and its arbiter
   // (mailbox_digest()).
@@ -126,7 +126,7 @@ struct PoolDurable {
   Directive directive{};
   Settings unsynced = 0;  // changed here, and not yet seen in the partner's directive
   ResetRecord resets{};
-  // Under Pacemaker: the digest of the pool's disks and addresses when the partner last had the same, or
+  // Under Pacemaker: the pool's usage_digest if it matched the partner's at the last comparison, otherwise
   // kUsageDiffers. 0: never compared.
   std::uint16_t agreed_usage = 0;
   bool operator==(const PoolDurable&) const = default;

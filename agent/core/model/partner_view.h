@@ -16,7 +16,7 @@
 
 namespace hapair::agent {
 
-// Relative to the node whose page it is. Wire format.
+// A pool's owner, relative to the node that publishes the page. Wire format.
 enum class PoolOwner : std::uint8_t { nobody = 0, publisher = 1, reader = 2 };
 // What the publisher asks of its partner. Wire format.
 enum class PoolRequest : std::uint8_t {
@@ -49,13 +49,13 @@ struct PartnerPool {
   PoolState state = PoolState::probing;
   PoolRequest request = PoolRequest::none;
   bool released = false;
-  bool failed_there = false;  // it tried, and could not start or keep it
-  // It was asked to hand the pool over, and something there is against it. If it does not hold the pool: it wants no
+  bool failed_there = false;  // the partner failed to start the pool or keep it running
+  // If the partner holds the pool: it refuses the requested handover. If it does not hold the pool: it declines an
   // automatic giveback.
   bool vetoes = false;
   bool leased = false;       // it serves under a lease, and this node may take the pool when that runs out
-  bool unleased = false;     // it asks this node to give its arms up: it has no lease any more
-  bool armed = false;        // it takes the pool when this node's lease runs out
+  bool unleased = false;     // the partner asks this node to cancel the lease
+  bool armed = false;        // the partner may take the pool when this node's lease expires
   bool wants_fence = false;  // it cannot stop the pool, and asks to be fenced
   std::optional<NetworkFaults> network{};  // older nodes publish none
   Directive directive{};
@@ -63,7 +63,7 @@ struct PartnerPool {
   std::uint16_t usage_digest = 0;         // 0 in the same cases
   Settings unsynced = kAllSettings;
   bool disk_missing = false;
-  bool in_use = false;  // there, although hapair has not started it
+  bool in_use = false;  // in use on the partner, although hapair did not start it
 };
 
 // True if the partner requests the pool.
@@ -81,7 +81,7 @@ struct PartnerView {
   std::uint64_t saw_run_id = 0;
   NodeState node_state = NodeState::joining;
   bool leaving = false;      // it is shutting down and takes no pool
-  bool keeps_pools = false;  // and keeps its pools while it does (shutdown.hand_over false)
+  bool keeps_pools = false;  // it keeps its pools during the shutdown (shutdown.hand_over false)
   bool evacuating = false;   // it cannot stop a pool, and hands the others over before it is reset
   bool no_takeover = false;  // automatic takeover is off there
   bool fences_on_request = false;
@@ -90,15 +90,15 @@ struct PartnerView {
   std::chrono::milliseconds lease_over{};  // from a decided claim until its lease has expired; 0: it has no leases
   std::uint64_t mailbox = 0;               // mailbox_digest(); 0: it has no arbiter
   std::vector<PartnerPool> pools;          // in this node's order; a pool that the partner does not list is `probing`
-  std::string unknown_pool{};              // one that may run there, and that this node does not have
-  // The first release publishes none of the rest.
+  std::string unknown_pool{};              // a pool that may run there but is not configured here
+  // False for a partner on hapair 0.1.0, which publishes none of the following fields.
   bool extended = false;
   std::optional<FenceTiming> fence_timing;
   StandbyDirectives standby{};  // `own` is the partner's
   std::uint16_t faults = 0;     // NodeFaults::node
   bool reloading = false;       // it is starting resources that its digests do not show yet
   FenceTargets fence_targets{};
-  bool shows_life = false;  // on the disks, during a silence; see DiskSigns
+  bool shows_life = false;  // it writes signs of life to the disks during a silence (DiskSigns)
 
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };
@@ -149,7 +149,7 @@ struct PublishedView {
   bool operator==(const PublishedView&) const = default;
 };
 
-// Which entry's node_word holds what. Wire format.
+// Node-wide fields are stored in the pool entries' node_word. Each value is an entry index. Wire format.
 enum class NodeField : std::uint8_t {
   fence_wait_ms = 0,
   fence_acting_ms = 1,

@@ -10,9 +10,9 @@ namespace hapair::agent {
 
 // The numbers are indexes into the old list, except those in `added`.
 struct PoolChange {
-  std::vector<std::size_t> removed;    // stopped; what comes after them keeps running
+  std::vector<std::size_t> removed;    // stopped; their dependents keep running
   std::vector<std::size_t> changed;    // stopped with their old parameters, and started with the new ones
-  std::vector<std::size_t> restarted;  // unchanged, but they come after a changed one
+  std::vector<std::size_t> restarted;  // unchanged, but they depend on a changed resource
   std::vector<std::size_t> added;
   std::vector<std::optional<std::size_t>> kept;  // for each index in the new list: the unchanged resource's old index
   bool reordered = false;

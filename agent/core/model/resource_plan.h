@@ -43,7 +43,7 @@ struct ResourceNote {
     slow,      // a monitor timed out once, and is repeated
     unusable,  // it is not installed or is misconfigured here
     usable,
-    stray,  // it runs on the standby
+    stray,  // found running while the partner owns the pool
     stray_gone,
   };
   Kind kind = Kind::started;

@@ -31,25 +31,25 @@ inline constexpr std::uint8_t kPoolStates = 14;
 std::string_view text_of(PoolState state);
 
 enum class PoolEvent : std::uint8_t {
-  all_running,  // the result of a probe
+  all_running,  // this event and the next two are probe results
   some_running,
   none_running,
   partner_holds,     // the partner's page: it has the pool
   partner_vacant,    // the partner's page: it neither has nor offers it
   partner_released,  // the partner's page: stopped, and offered
   partner_wants,     // the partner's page: asks for it
-  partner_answered,  // the partner's page: asked, and it neither has nor claims it
+  partner_answered,  // the partner's page: it saw the request, and neither has nor claims the pool
   partner_vetoes,    // the partner's page: it refuses to hand it over
   superseded,        // the partner runs it at a higher epoch than this node's
   partner_down,      // the verdict allows a takeover, and has lasted for its timeout
   partner_rebooted,  // the partner has rebooted since it held the pool
-  reboot_proved,     // a page that was read after the claim was durable confirms that
+  reboot_proved,     // a page read after the claim was durable confirms the reboot
   poisoned,          // the partner has told this node to stop every pool (PoisonHandler)
   partner_back,      // the verdict no longer supports the claim: the partner is back, or its state is unknown
   durable,           // the write that this pool waited for is on disk
   not_durable,       // that write failed
   fence_confirmed,
-  fence_failed,  // this round; another will be tried
+  fence_failed,  // this fence round failed; another will be tried
   fence_given_up,
   all_started,
   start_failed,
@@ -68,7 +68,7 @@ enum class PoolEvent : std::uint8_t {
   cluster_demote,   // it runs here or is requested, but Pacemaker does not want it here
   shutdown,
   retry_stop,     // the pause after a failed stop is over
-  roll_back,      // the stop keeps failing, and the pool is better served here again
+  roll_back,      // the stop keeps failing, so serve the pool here again
   evacuate,       // another pool cannot be stopped, so this node will be reset
   partner_stuck,  // the partner cannot stop it, and asks to be fenced
   partner_able,   // it failed here, and the partner can now try it
@@ -86,8 +86,8 @@ enum class Guard : std::uint8_t {
   offered_here,        // the record: released by this node in this boot
   partners_by_record,  // the record: the partner's, as seen in this boot
   runs_above,          // the partner runs it, and its ownership is the newer one
-  home_or_owner_here,  // at home here, or this node's by the record
-  owner_here,          // this node's by the record
+  home_or_owner_here,  // this node is the pool's home, or its recorded owner
+  owner_here,          // the record names this node as the owner
   may_take,            // this node is not shutting down, and the pool has not failed here
   automatic_may_take,  // may_take, and automatic takeover is on
   partner_alive,
@@ -103,13 +103,13 @@ enum class Guard : std::uint8_t {
   clusters_held,     // held_here, and Pacemaker places the pools
   cluster_decides,   // Pacemaker places the pools
   clusters_to_give,  // Pacemaker wants it elsewhere, and only the record says that it is this node's
-  heard_may_take,  // as automatic_may_take, and the partner's status was seen: this node did not just boot into a split
-  alone_may_take,  // as automatic_may_take, and the partner reads off after this node has waited for it
-  retries_here,    // it failed here, and the partner cannot take it
-  retry_awaited,   // it is stopped, and is retried after a pause
-  stop_wanted,     // see PoolEvent::operator_stop
+  heard_may_take,    // automatic_may_take, and the partner's status was seen (no boot into a split)
+  alone_may_take,    // automatic_may_take, and the partner's power reads off after the startup wait
+  retries_here,      // it failed here, and the partner cannot take it
+  retry_awaited,     // it is stopped, and is retried after a pause
+  stop_wanted,       // see PoolEvent::operator_stop
   held_but_stopped,  // both held_here and stop_wanted
-  was_stopped,       // the stop was for that reason
+  was_stopped,       // the stop was caused by PoolEvent::operator_stop
   held_back,         // it was not started because of maintenance, and the shutdown hands the pools over
 };
 std::string_view text_of(Guard guard);

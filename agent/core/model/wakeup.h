@@ -11,11 +11,11 @@ class Wakeup {
  public:
   explicit Wakeup(Instant last_step) : last_step_(last_step) {}
 
-  // For a deadline that a step clears.
+  // Adds a deadline that the step which handles it will clear.
   void at(std::optional<Instant> when) {
     if (when && (!earliest_ || *when < *earliest_)) earliest_ = when;
   }
-  // For a deadline that stays after it has passed.
+  // Adds a deadline only if it is in the future. Use it for deadlines that stay set after they pass.
   void if_ahead(std::optional<Instant> when) {
     if (when && *when > last_step_) at(when);
   }

@@ -30,7 +30,7 @@ bool DirectiveSet::follow_partner(Instant now, const PartnerView& partner) {
   return changed;
 }
 
-// The later `standby on` would have been refused with contact. Both nodes derive the same correction.
+// Nodes without contact can both enter standby. Undo the later `standby on`; both nodes choose the same one.
 void DirectiveSet::keep_one_node_serving(Instant now) {
   const StandbyDirectives standby = store_.wanted().standby;
   if (!standby.own.has(Directive::kStandby) || !standby.partner.has(Directive::kStandby)) return;
@@ -40,7 +40,7 @@ void DirectiveSet::keep_one_node_serving(Instant now) {
                 "hapaird, because both nodes were in standby");
 }
 
-// Of two changes to one setting, the later one stands.
+// If both nodes changed the same setting, the later change wins.
 bool DirectiveSet::merge(Instant now, PoolIndex pool, const PartnerPool& theirs) {
   const Directive own = store_.wanted(pool).directive;
   const Settings unsynced = store_.wanted(pool).unsynced;

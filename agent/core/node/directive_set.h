@@ -22,7 +22,7 @@ class DirectiveSet {
   std::string set_standby(Instant now, bool own, bool on, std::string_view by);
   // Returns true if a pool's directive changed.
   bool follow_partner(Instant now, const PartnerView& partner);
-  // For a pair that Pacemaker now manages.
+  // Drops all directives, for a pair that Pacemaker now manages.
   void clear();
 
  private:

@@ -8,9 +8,9 @@
 namespace hapair::agent {
 
 struct Evacuation {
-  std::vector<PoolIndex> stuck;        // the pools that it is for; empty if there is none
-  bool complete = false;               // the other pools are gone, so the partner is asked to fence
-  std::vector<PoolIndex> abandoned{};  // by a shutdown; the partner fences this node if that does not end
+  std::vector<PoolIndex> stuck;        // the pools that failed to stop; empty: no evacuation
+  bool complete = false;               // the other pools are handed over, so the fence or reset is due
+  std::vector<PoolIndex> abandoned{};  // a shutdown failed to stop these; the partner fences if it hangs
 
   [[nodiscard]] bool active() const { return !stuck.empty(); }
 };

@@ -69,7 +69,7 @@ void InhibitionSet::clear(Instant now) {
   out_.log(now, 0, msg::InhibitionsCleared{});
 }
 
-// Only the wall clock spans a reboot, and it may be wrong after a power failure. It never extends an inhibition.
+// Only the wall clock spans a reboot. It may be wrong after a power failure, so never let it extend an inhibition.
 void InhibitionSet::rebase(Instant now) {
   const WallTime wall = lifecycle_.wall(now);
   for (Inhibition& inhibition : store_.edit_inhibitions()) {

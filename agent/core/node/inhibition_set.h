@@ -22,9 +22,9 @@ class InhibitionSet {
  public:
   InhibitionSet(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store);
 
-  // A zero `length` has no end.
+  // A zero `length` means no time limit.
   const Inhibition& set(Instant now, Inhibited what, std::string_view by, std::string_view reason, WallTime length);
-  // Sets it without an end, unless it is already.
+  // Sets an inhibition without a time limit on hapaird's own behalf. An existing unlimited one is kept.
   void set_by_agent(Instant now, Inhibited what, std::string_view reason);
   void end(Instant now, const msg::InhibitionEnded& end);
   // Returns true if this node's maintenance ended.
@@ -32,7 +32,7 @@ class InhibitionSet {
   // The partner's maintenance is remembered while the partner is silent or offline.
   void follow_partner(Instant now, const PartnerView& partner);
   void set_removing(PoolIndex pool, bool removing) { removing_[pool] = removing; }
-  // After the record is loaded: drops everything, or converts the end times from an earlier boot.
+  // Call after loading the record. clear() drops all inhibitions; rebase() converts times from an earlier boot.
   void clear(Instant now);
   void rebase(Instant now);
 
@@ -43,13 +43,13 @@ class InhibitionSet {
   [[nodiscard]] bool any_maintenance() const { return in_maintenance() || get(Inhibited::partner_maintenance).on; }
   [[nodiscard]] bool blocks_takeover() const { return get(Inhibited::takeover).on || any_maintenance(); }
   [[nodiscard]] bool blocks_giveback() const { return get(Inhibited::giveback).on || any_maintenance(); }
-  // With the directives (agent/core/model/directive.h) and a reload that removes the pool.
+  // These queries also consider directives (model/directive.h). A pool that a reload removes counts as stopped.
   [[nodiscard]] bool in_standby() const { return store_.wanted().standby.own.has(Directive::kStandby); }
   [[nodiscard]] bool stopped(PoolIndex pool) const { return directed(pool, Directive::kStopped) || removing_[pool]; }
   [[nodiscard]] bool in_maintenance(PoolIndex pool) const {
     return in_maintenance() || directed(pool, Directive::kMaintenance);
   }
-  // Not even an operator's command starts the pool here.
+  // True if the pool must not start here, even on an operator's command.
   [[nodiscard]] bool bars(PoolIndex pool) const {
     return in_standby() || stopped(pool) || directed(pool, Directive::kMaintenance);
   }
@@ -65,7 +65,7 @@ class InhibitionSet {
     return config_.policy.hand_over_at_shutdown && !in_maintenance() && !lifecycle_.keeps_pools();
   }
   [[nodiscard]] bool hands_over(PoolIndex pool) const { return hands_over() && !in_maintenance(pool); }
-  // Rounded up to minutes, so that it is not published at each step.
+  // The remaining maintenance time, rounded up to minutes so that the status does not change at every step.
   [[nodiscard]] std::uint32_t maintenance_left_s(Instant now) const;
   [[nodiscard]] std::vector<InhibitionReport> report(Instant now) const;
   void add_wakeups(Wakeup& wakeup) const;

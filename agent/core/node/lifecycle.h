@@ -17,7 +17,7 @@ class Lifecycle {
  public:
   // Why the node takes no action.
   enum class Offline : std::uint8_t { no, record_unusable, pool_dropped };
-  // After a power failure, one server may take longer to switch itself on than the other.
+  // How long to wait for the partner after starting. After a power failure, it may boot later than this node.
   static constexpr Duration kPartnerWait = std::chrono::seconds(30);
 
   void begin_step(Instant now) { last_step_ = now; }
@@ -43,11 +43,11 @@ class Lifecycle {
   [[nodiscard]] bool offline() const { return offline_ != Offline::no; }
   [[nodiscard]] bool pool_dropped() const { return offline_ == Offline::pool_dropped; }
   [[nodiscard]] bool shutting_down() const { return shutdown_at_.has_value(); }
-  // hapaird may be restarting, and no other node could serve the pools meanwhile.
+  // True if this shutdown leaves the pools running, because hapaird may restart and the partner cannot take them.
   [[nodiscard]] bool keeps_pools() const { return keeps_pools_; }
   [[nodiscard]] const std::string& offline_reason() const { return offline_reason_; }
   [[nodiscard]] Instant started_at() const { return started_at_.value_or(Instant()); }
-  // From then on, a partner that has not been heard is taken over if its power reads off.
+  // After this time, the pools of a partner that was never heard are taken over if its power reads off.
   [[nodiscard]] Instant partner_wait_ends() const { return started_at() + kPartnerWait; }
   [[nodiscard]] Instant shutdown_at() const { return shutdown_at_.value_or(Instant()); }
   [[nodiscard]] Instant last_step() const { return last_step_; }

@@ -1,4 +1,4 @@
-// The partner's order to stop every pool. Nothing that could lead to a start begins while one is pending.
+// Tracks the partner's order to stop every pool. While an order is pending, no pool is claimed or started.
 #pragma once
 
 #include <cstddef>

@@ -20,7 +20,7 @@ std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableSt
     if (it == wanted_.pools.end()) {
       if (same_boot && entry.leased) dropped = entry.pool;
       if (same_boot && entry.held) unlisted_ = entry.pool;
-      dirty_ |= entry.directive != Directive{};  // a pool that is added again must not inherit it
+      dirty_ |= entry.directive != Directive{};  // so that a re-added pool has no old directive
       continue;
     }
     *it = entry;
@@ -68,7 +68,7 @@ void OwnershipStore::roll_back(PoolIndex pool) {
   wanted_.pools[pool].unsynced = before.unsynced;
   wanted_.pools[pool].resets = before.resets;
   wanted_.pools[pool].agreed_usage = before.agreed_usage;
-  wanted_.pools[pool].held = false;  // the record of an earlier stop may be unwritten too
+  wanted_.pools[pool].held = false;  // the record on disk may predate the last stop
 }
 
 void OwnershipStore::release(PoolIndex pool) {

@@ -35,11 +35,11 @@ class OwnershipStore {
   void disarm(PoolIndex pool);
   void roll_back(PoolIndex pool);
 
-  // One write at a time, so that a failed write takes no later one with it. `urgent` skips the pause after a failure.
+  // Only one write runs at a time, so a failure affects no later write. `urgent` skips the pause after a failure.
   std::optional<PersistRequest> next_write(Instant now, bool urgent);
   Write on_written(std::uint64_t generation);
   Write on_failed(Instant now, std::uint64_t generation, bool untouched = false);
-  // Writes the record again, to learn whether the disk still takes it.
+  // Writes the record again, to test that the disk is still writable.
   void rewrite() { dirty_ = true; }
 
   [[nodiscard]] const PoolDurable& wanted(PoolIndex pool) const { return wanted_.pools[pool]; }
@@ -62,8 +62,8 @@ class OwnershipStore {
   [[nodiscard]] bool writing() const { return in_flight_.has_value(); }
   [[nodiscard]] bool flushed() const { return !writing() && !dirty_; }
   [[nodiscard]] bool failing() const { return retry_at_.has_value(); }
-  // A failed write may be on the disk and say that this node holds a pool or counts on a lease. The partner gets no
-  // answers until a write succeeds.
+  // True if a failed write may have reached the disk, recording that this node holds a pool or relies on a lease. The
+  // partner's requests are not answered until a write succeeds.
   [[nodiscard]] bool doubtful() const { return doubtful_; }
   [[nodiscard]] std::optional<Instant> next_wakeup() const { return in_flight_ ? std::nullopt : retry_at_; }
 

@@ -8,7 +8,7 @@
 namespace hapair::agent {
 namespace {
 
-// Above every epoch that either node has seen for the pool.
+// Returns an epoch above all that either node has seen for the pool.
 Epoch next_epoch(const PoolDurable& mine, const PartnerPool& partner, Epoch known) {
   return std::max({mine.epoch, mine.claim, partner.epoch, partner.claim, known}).next();
 }

@@ -5,8 +5,8 @@
 
 namespace hapair::agent {
 
-// `written` is that last record. An earlier release may have run since, so each pool gets the later of its two entries.
-// Where their order is not known, it keeps every obligation and drops every proof.
+// `written` is the last record written. An older hapair may have run since, so each pool gets the later of its two
+// entries. If their order is unknown, the result keeps lease obligations and drops evidence for a takeover.
 DurableState merge_records(const DurableState& found, const DurableState& written);
 
 }  // namespace hapair::agent

@@ -14,7 +14,7 @@ namespace hapair::agent {
 
 class DiskContact {
  public:
-  // When a cut begins, each node hears the other a few heartbeats before it learns that it is heard.
+  // When the links fail, a node hears its partner on disk a few heartbeats before the partner confirms hearing it.
   static constexpr Duration kGrace = std::chrono::seconds(1);
 
   DiskContact(Outbox& out, const PartnerTracker& partner);
@@ -23,11 +23,11 @@ class DiskContact {
   void update(Instant now);
 
   [[nodiscard]] Instant changed_at() const { return changed_at_; }
-  // The partner is heard, and may be about to say that it hears this node.
+  // True if this node hears the partner, and is still waiting to learn whether the partner hears it.
   [[nodiscard]] bool pending() const {
     return contact_state_ == DiskContactState::one_way && logged_ != DiskContactState::one_way;
   }
-  // The partner has been unheard for so long that it must be told, or it would wait for an answer.
+  // True once the partner has been unheard for kGrace. It is then told so, or it would keep waiting for answers.
   [[nodiscard]] bool lost(Instant now) const { return unheard_since_ && now >= *unheard_since_ + kGrace; }
   void add_wakeups(Wakeup& wakeup) const;
 

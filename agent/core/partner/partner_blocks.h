@@ -60,9 +60,9 @@ enum class NoticeOutcome : std::uint8_t {
   nothing_new,    // the engine already has this block
   rails_deliver,  // the rails are not silent
   no_page,        // this hapaird has read no page with that boot ID
-  before_page,    // it may be older than the last page
-  before_poison,  // it may be older than the partner's poison order
-  out_of_order,   // it may be older than the last notice
+  before_page,    // the notice may predate the last page that was read
+  before_poison,  // the notice may predate the partner's poison order
+  out_of_order,   // the notice may predate the last accepted notice
 };
 inline constexpr std::size_t kNoticeFates = 7;
 std::string_view text_of(NoticeOutcome fate);
@@ -94,8 +94,8 @@ class PartnerBlocks {
   bool hand_on(const ccm::AgentBlockLayout& block);
 
   Duration heard_for_;
-  std::optional<BlockReading> page_;    // the newest authenticated one
-  std::optional<BlockReading> notice_;  // the last accepted one
+  std::optional<BlockReading> page_;    // the newest authenticated page
+  std::optional<BlockReading> notice_;  // the last accepted notice
   AgentBeat agent_;                     // from notice_
   std::optional<Instant> agent_moved_;
   Instant poisoned_at_ = Instant::min();

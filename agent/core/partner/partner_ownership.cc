@@ -58,7 +58,7 @@ bool PartnerOwnership::partner_runs_above(PoolIndex pool) const {
   if (theirs == nullptr || theirs->owner != PoolOwner::publisher) return false;
   if (theirs->state != PoolState::starting && theirs->state != PoolState::serving) return false;
   const Epoch mine = store_.wanted(pool).epoch;
-  // With equal epochs, the home node goes on.
+  // With equal epochs, the home node keeps the pool.
   return theirs->epoch > mine || (theirs->epoch == mine && !config_.at_home(pool));
 }
 
@@ -99,9 +99,9 @@ Epoch PartnerOwnership::known_epoch(PoolIndex pool) const {
 }
 
 Epoch PartnerOwnership::epoch_to_claim(PoolIndex pool, bool uses_leases) const {
-  // The partner may have written the next epoch on this node's answer, just before it went silent.
+  // Skip one epoch: the partner may have taken it with this node's consent just before going silent.
   Epoch claim = known_epoch(pool).next().next();
-  // It may also have claimed a released pool when the lease expired.
+  // Skip another: the partner may have claimed a released pool when this node's lease expired.
   if (uses_leases && store_.wanted(pool).released) claim = claim.next();
   // One node's claims are odd and the other's even, so two nodes without contact never claim the same epoch.
   const bool partners_turn = claim.value() % 2 == (config_.own_side() == ccm::PairSide::lower ? 0 : 1);
@@ -125,8 +125,8 @@ std::optional<TakeoverPermit> PartnerOwnership::reboot_permit(PoolIndex pool, In
 
 std::optional<TakeoverPermit> PartnerOwnership::fence_permit(PoolIndex pool, const FenceReport& report) const {
   if (!report.by_partner) return TakeoverPermit::from_fence(store_.durable(pool), report, known_epoch(pool));
-  // A partner that obeyed a poison order keeps running. Going above its claim would make this node the winner when
-  // the partner later proves that claim.
+  // A partner that obeyed a poison order keeps running, so ignore the epoch of its claim. If it later proves that
+  // claim, its epoch must not lose to this node's.
   const PartnerPool* theirs = partner_.pool(pool);
   return TakeoverPermit::from_fence(
       store_.durable(pool), report,

@@ -22,7 +22,7 @@ class PartnerOwnership {
 
   // Records that the partner owns the pool, if its status proves that. `state` is the pool's state here.
   void follow(PoolIndex pool, PoolState state);
-  // Records which boot of the partner asks for the pool. Only a reboot of that one counts afterwards.
+  // Records the boot ID under which the partner asks for the pool, so that only a later boot counts as a reboot.
   void note_asking_boot(PoolIndex pool, PoolState state);
   // The cluster has seen the pool served at `epoch`.
   void raise_epoch_floor(PoolIndex pool, Epoch epoch) { floors_[pool] = std::max(floors_[pool], epoch); }
@@ -32,16 +32,16 @@ class PartnerOwnership {
   [[nodiscard]] bool partner_runs_above(PoolIndex pool) const;
   // The partner reports that it owns the pool at a higher epoch.
   [[nodiscard]] bool partner_took(PoolIndex pool) const;
-  // It took the pool from this node without a release.
+  // True if the partner took the pool from this node without a release.
   [[nodiscard]] bool partner_claimed(PoolIndex pool) const;
   // The partner held the pool in an earlier boot than the one in which it is seen now.
   [[nodiscard]] bool partner_rebooted(PoolIndex pool) const;
   [[nodiscard]] bool any_rebooted() const;
-  // The next read of its status will prove the reboot, so no fence is needed.
+  // True if the partner's next page will prove its reboot, so no fence is needed.
   [[nodiscard]] bool reboot_awaited(PoolIndex pool) const;
 
   [[nodiscard]] Epoch known_epoch(PoolIndex pool) const;
-  // At most kClaimReach above known_epoch(), so that a cluster can store it before there is a claim.
+  // The result is at most kClaimReach above known_epoch(), so Pacemaker can store an upper bound in advance.
   [[nodiscard]] Epoch epoch_to_claim(PoolIndex pool, bool uses_leases) const;
 
   // The proofs that use the partner's status or a fence. Each is empty while it is incomplete.

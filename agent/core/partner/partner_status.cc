@@ -18,7 +18,7 @@ PartnerStatus::News PartnerStatus::take(const PartnerBlock& block) {
     return News::ignored;
   }
   const bool restarted = !view_ || view_->run_id != view->run_id;
-  // A read over another rail took longer.
+  // Ignore an outdated status, which a slower rail can deliver late.
   const bool replaced = view->run_id == replaced_run_id_ && view->serial <= replaced_serial_;
   if (replaced || (!restarted && view->serial < view_->serial)) return News::ignored;
   if (restarted && view_) {

@@ -1,4 +1,4 @@
-// The newest status that the partner's hapaird published, as long as it still counts.
+// The newest valid status that the partner's hapaird published.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ class PartnerStatus {
   void on_boot_seen(const BootId& boot_id);
   // After a confirmed fence, the status is set aside until the partner shows signs of life.
   void prove_down();
-  // `answers`: its hapaird runs, so the status that was set aside is current.
+  // Ends the proven-down state. If the partner's hapaird `answers`, the status that was set aside is restored.
   void on_signs_of_life(bool answers);
   void forget();
 

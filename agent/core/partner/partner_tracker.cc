@@ -62,7 +62,7 @@ void PartnerTracker::log_stall(Instant now, const std::optional<heartbeat::Phase
   if (stall) out_.log(now, decision_, msg::PhaseStalled{*stall});
 }
 
-// No pool moves, because it is not known which pool depends on that consumer.
+// A hung consumer is only logged, because it is not known which pool depends on it.
 void PartnerTracker::log_hung_consumer(Instant now, const std::string& before) {
   const std::string& hung = assessment_.hung_client;
   if (hung == before) return;
@@ -76,7 +76,7 @@ void PartnerTracker::note_going_down(Verdict before) {
     case Verdict::unreachable:
     case Verdict::ccm_gone:
     case Verdict::unproven:
-    case Verdict::interconnect_lost:  // its interfaces go down one after the other
+    case Verdict::interconnect_lost:  // a shutdown closes the links one by one
       if (before == Verdict::leaving) {
         went_down_ = sighting_ && sighting_->phase == ccm::BootPhase::shutting_down;
         went_down_with_pools_ = went_down_ && view() && view()->keeps_pools;
@@ -195,13 +195,13 @@ std::optional<Instant> PartnerTracker::down_at() const {
     case Verdict::unproven:
     case Verdict::alive:
     case Verdict::rebooted:  // a booting partner is never fenced, and it asks before it serves
-    case Verdict::leaving:   // it hands over, or becomes unreachable
+    case Verdict::leaving:   // it will hand over or become unreachable
       return std::nullopt;
   }
   return std::nullopt;
 }
 
-// Stalled storage is reported by a partner that is not silent, and has a timeout of its own.
+// No silence timeout applies to stalled storage: the partner reports that itself, and it has its own timeout.
 Duration PartnerTracker::silence_timeout() const {
   if (verdict() == Verdict::storage_stalled) return {};
   return std::max(config_.policy.silence, config_.policy.takeover_hold);

@@ -23,9 +23,9 @@ namespace hapair::agent {
 // Contact through the mailbox disks while every link is cut.
 enum class DiskContactState : std::uint8_t { none, one_way, both };
 
-// Its kernel or ccmd was heard, which ends a proof that it is down.
+// True if the partner's kernel or ccmd was heard, which invalidates a proof that the partner is down.
 bool shows_life(heartbeat::Verdict verdict);
-// Something answers at its address, but nothing that is both authenticated and recent.
+// True if something answers at the partner's address, but no answer is both authenticated and recent.
 bool answers_without_proof(heartbeat::Verdict verdict);
 
 class PartnerTracker {
@@ -70,15 +70,15 @@ class PartnerTracker {
     return confirmed_by_ && (verdict() == heartbeat::Verdict::unreachable || answers_without_proof(verdict()));
   }
   [[nodiscard]] const std::string& confirmed_by() const { return *confirmed_by_; }
-  // It announced a shutdown, and has been silent since.
+  // True if the partner announced a shutdown, and has been silent since.
   [[nodiscard]] bool went_down() const { return went_down_; }
-  // It announced a shutdown that keeps its pools, and has been silent since.
+  // As went_down(), and the partner kept its pools.
   [[nodiscard]] bool went_down_with_pools() const { return went_down_with_pools_; }
-  // It announced a shutdown without having this pool, and has been silent since.
+  // As went_down(), and the partner was not running this pool.
   [[nodiscard]] bool went_down_without(PoolIndex index) const { return went_down_ && view() && !may_run(*pool(index)); }
   [[nodiscard]] const ShutdownWatch& shutdown() const { return shutdown_; }
-  // It sends heartbeats but hears none, so it takes this node for silent. Corosync and Pacemaker decide that
-  // themselves.
+  // True if the partner sends heartbeats but hears none, and so considers this node silent. Always false with Corosync
+  // or Pacemaker, which handle that case themselves.
   [[nodiscard]] bool deaf() const {
     return assessment_.deaf_since && !config_.policy.cluster_decides &&
            config_.policy.lease_arbiter != LeaseArbiter::quorum;
@@ -87,26 +87,26 @@ class PartnerTracker {
   [[nodiscard]] DiskContactState contact_state() const;
   [[nodiscard]] msg::OneWay one_way() const;
   [[nodiscard]] const std::string& disk_channel() const { return disk_channel_; }
-  // Its status is current and it reads this node's, so it can be asked for a pool or given one.
+  // True if both nodes read each other's current status, so pools can be requested and handed over.
   [[nodiscard]] bool responds() const {
     return heartbeat::answers(verdict()) || contact_state() == DiskContactState::both;
   }
-  // It responds, and its storage is not known to be stalled.
+  // True if the partner responds, and its storage is not known to be stalled.
   [[nodiscard]] bool healthy() const {
     return verdict() == heartbeat::Verdict::alive || contact_state() == DiskContactState::both;
   }
-  // It is not shutting down, evacuating, offline, in standby or in maintenance.
+  // True if the partner is not shutting down, evacuating, offline, in standby or in maintenance.
   [[nodiscard]] bool ready() const;
   [[nodiscard]] bool can_take() const { return healthy() && ready(); }
   [[nodiscard]] bool can_take(PoolIndex index) const { return can_take() && pool(index)->state != PoolState::probing; }
-  // It cannot stop the pool and asks to be fenced, or its shutdown hangs while it has the pool.
+  // True if the partner cannot stop the pool and asks to be fenced, or its shutdown hangs while it has the pool.
   [[nodiscard]] bool wants_fence(PoolIndex index) const {
     return shutdown_.overdue(index) || (responds() && view() && pool(index)->wants_fence && !view()->leaving);
   }
   [[nodiscard]] bool wants_fence() const;
-  // Nothing that it publishes reaches this node.
+  // True if the partner's status does not reach this node.
   [[nodiscard]] bool unheard() const;
-  // It has read this node's publication `serial`.
+  // True if the partner has read this node's status up to `serial`.
   [[nodiscard]] bool has_seen(std::uint64_t serial) const {
     return view() && view()->saw_run_id == config_.run_id && view()->saw_serial >= serial;
   }

@@ -11,7 +11,7 @@ Publisher::Publisher(const EngineConfig& config, Outbox& out, const Lifecycle& l
                      const PartnerTracker& partner, const DiskContact& contact)
     : config_(config), out_(out), lifecycle_(lifecycle), store_(store), partner_(partner), contact_(contact) {}
 
-// An acknowledgement alone is published only on request. Otherwise the two nodes would publish at each other forever.
+// A status that only acknowledges the partner's is published only on request, to avoid an endless exchange.
 void Publisher::update(Instant now, PublishedView view) {
   view.faults = faults_;
   const std::optional<PartnerView>& theirs = partner_.view();
@@ -23,7 +23,7 @@ void Publisher::update(Instant now, PublishedView view) {
                      std::ranges::any_of(theirs->pools, [](const PartnerPool& p) {
                        return p.request != PoolRequest::none || p.unleased;
                      });
-  // This tells the partner whether it is heard. Saying that it is not needs no reliable record.
+  // The acknowledged run ID tells the partner that it is heard. Clearing it is safe even if the record is in doubt.
   const std::uint64_t heard_run_id = unheard ? 0 : reliable ? theirs->run_id : acknowledged_run_id_;
   const bool contact_changed = lifecycle_.active() && heard_run_id != acknowledged_run_id_;
   if (!std::exchange(forced_, false) && view == shown_ && !asked && !contact_changed) return;
@@ -49,8 +49,8 @@ ccm::AgentBlockLayout Publisher::block() const {
                      acknowledged_run_id_);
 }
 
-// Before the partner learns that this node neither holds nor claims a pool, the record must name the boot that learns
-// it. Otherwise that boot would count as a reboot, and prove a takeover.
+// Before consenting to a start on the partner, record the partner's current boot ID. Otherwise that boot would still
+// look like a reboot, and would wrongly prove that the pool has stopped there.
 bool Publisher::may_answer(const PublishedView& view) const {
   const auto names_earlier_boot = [this](const PoolDurable& record) {
     return record.owner == config_.partner && record.partner_boot.known() &&

@@ -7,7 +7,7 @@ using heartbeat::Verdict;
 void RunningEvidence::on_verdict(Instant now, Verdict before, Verdict verdict) {
   unreachable_ = verdict == Verdict::unreachable;
   switch (verdict) {
-    case Verdict::unknown:  // the local ccmd is gone, so neither this nor the silence after it is evidence
+    case Verdict::unknown:  // the local ccmd is down, so the silence proves nothing
       blind_since_ = now;
       return;
     case Verdict::unreachable:
@@ -31,7 +31,7 @@ void RunningEvidence::on_verdict(Instant now, Verdict before, Verdict verdict) {
       runs_ = true;
       last_seen_ = verdict;
       break;
-    case Verdict::ccm_gone:  // its host still runs, if it was ever seen to
+    case Verdict::ccm_gone:  // only ccmd is gone, so keep the earlier evidence
       break;
   }
   blind_since_.reset();

@@ -7,7 +7,7 @@
 namespace hapair::agent {
 namespace {
 
-// The rest of a shutdown often succeeds without the pool. The takeover still begins within an initiator's 120 s.
+// A shutdown often completes despite a failed stop, so wait, but take over within an iSCSI initiator's 120 s.
 constexpr Duration kAfterFailedStop = std::chrono::seconds(60);
 
 }  // namespace

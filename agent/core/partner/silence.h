@@ -17,22 +17,22 @@ constexpr bool is_silent(heartbeat::Verdict verdict) {
 
 class Silence {
  public:
-  // `boot` is the partner's last known boot ID. A `deaf` partner measures a silence itself, and this one follows it.
+  // `boot` is the partner's last known boot ID. `deaf`: the partner hears no heartbeats, which counts as a silence.
   void on_verdict(const heartbeat::Assessment& assessment, const BootId& boot, bool deaf = false);
   // `due` is the wakeup that was pending before this step.
   void on_step(Instant now, std::optional<Instant> due);
-  // Starts the wait again, at most once per silence. Returns whether it did. The turns to fence stay where they are.
+  // Restarts the silence timeout, at most once per silence, and returns whether it did. Turns do not shift.
   bool restart(Instant now);
 
   // The start of the current silence, or of the current verdict if the partner is not silent.
   [[nodiscard]] Instant since() const { return since_; }
   [[nodiscard]] Instant turns_since() const { return turns_since_; }
-  // At any time in this silence. A carrier returns before the traffic does.
+  // True if a local link was down at any time in this silence. A link's carrier returns before its traffic does.
   [[nodiscard]] bool own_link_was_down() const { return own_link_was_down_; }
-  // After a local stall, heartbeats and lease renewals have until then to arrive.
+  // After a local stall, heartbeats and lease renewals have until this time to arrive.
   [[nodiscard]] Instant recovered_at() const { return recovered_at_; }
-  // As recovered_at(), but also after a late wakeup that is too short to count as a stall. Answers may be queued
-  // behind it, so an overdue lease renewal is judged only then.
+  // Like recovered_at(), but also covers a late wakeup too short to count as a stall. Answers may still be queued, so a
+  // lease renewal is not treated as overdue before this time.
   [[nodiscard]] Instant caught_up_at() const { return std::max(recovered_at_, queue_drained_at_); }
   // The longest silence that the partner came back from without a reboot.
   [[nodiscard]] Duration longest() const { return longest_; }
@@ -44,8 +44,8 @@ class Silence {
   Instant since_;
   Instant turns_since_;
   Instant last_heard_;
-  BootId boot_;       // before the silence
-  Duration ended_{};  // counts once the partner shows the same boot ID
+  BootId boot_;       // the partner's boot ID before the silence
+  Duration ended_{};  // the last silence's length; counts only if the boot ID is unchanged
   Duration longest_{};
   Instant recovered_at_;
   Instant queue_drained_at_;

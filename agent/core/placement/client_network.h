@@ -27,13 +27,13 @@ class ClientNetwork {
   [[nodiscard]] std::optional<Instant> partner_better_since(PoolIndex pool) const {
     return entries_[pool].better_since;
   }
-  // Empty while the partner is worse off.
+  // Since when the partner's client network has been no worse than this node's; empty while it is worse.
   [[nodiscard]] std::optional<Instant> partner_no_worse_since(PoolIndex pool) const {
     return entries_[pool].no_worse_since;
   }
   // No client can reach the pool here, and the partner's last report was better.
   [[nodiscard]] bool only_partner_reachable(PoolIndex pool) const;
-  // When the pool was last cut off here.
+  // When clients last regained access to the pool on this node.
   [[nodiscard]] Instant reconnected_at(PoolIndex pool) const { return entries_[pool].reconnected_at; }
 
  private:

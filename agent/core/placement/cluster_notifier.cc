@@ -35,8 +35,8 @@ void ClusterNotifier::update(Instant now) {
   out_.send(ReportToCluster{word});
 }
 
-// Only while the partner owns a pool: one that left the cluster cleanly may be switched off on purpose. With different
-// configurations, one of them may name a third node of the cluster as the partner.
+// Report only a partner that owns a pool; one that left the cluster cleanly may be off on purpose. Do not report if the
+// configurations differ, because one of them may name a third cluster node as the partner.
 bool ClusterNotifier::has_unreported_verdict() const {
   return reported_ != partner_.assessment().since && !lifecycle_.shutting_down() && !partner_.configuration_differs() &&
          std::ranges::any_of(store_.wanted().pools, [this](const PoolDurable& record) {
@@ -51,7 +51,7 @@ std::optional<Instant> ClusterNotifier::report_at() const {
   switch (assessment.verdict) {
     case Verdict::rebooted:
     case Verdict::panicked:
-      // Later in its boot the partner may be a member again, and the cluster would apply the report to that boot.
+      // Report only early in the partner's boot. Later it may have rejoined, and the cluster would mark it down again.
       if (ownership_.any_rebooted() && ccm::ccm_alone(partner_.sighting()->phase)) return assessment.since;
       return std::nullopt;
     case Verdict::unreachable:

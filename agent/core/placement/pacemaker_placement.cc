@@ -54,10 +54,10 @@ bool PacemakerPlacement::supports(OperatorCommand::Kind command) const {
 bool PacemakerPlacement::heeds(PoolIndex pool, PoolEvent event) const {
   // The cluster moves pools too, so an old status may no longer be true.
   if (event == PoolEvent::partner_released || event == PoolEvent::partner_holds) return partner_.responds();
-  // If both nodes were promoted, the home node's question goes first.
+  // If both nodes were promoted, the home node asks for consent first.
   if (event == PoolEvent::partner_vacant)
     return partner_.pool(pool)->state != PoolState::asking || pools_[pool].at_home();
-  // Of two promotions, the older one holds until the cluster demotes it.
+  // If this node is promoted too, it keeps the pool until the cluster demotes it.
   return event != PoolEvent::partner_wants || !orders_[pool].promoted;
 }
 
@@ -86,7 +86,7 @@ bool PacemakerPlacement::order_is_proof(PoolIndex pool) const {
   return false;
 }
 
-// A pool that was never compared is new, unless no pool was.
+// A pool that was never compared is new and counts as different, unless no pool was ever compared.
 bool PacemakerPlacement::usage_differs(PoolIndex pool) const {
   const bool compared = std::ranges::any_of(store_.wanted().pools, &PoolDurable::agreed_usage);
   return compared && store_.wanted(pool).agreed_usage != pools_[pool].config().pools[pool].usage_digest;
@@ -157,7 +157,7 @@ bool PacemakerPlacement::should_request(PoolIndex pool) const {
   if (lifecycle_.shutting_down() || machine.failures().marked() || machine.takeover_refused() || poison_.pending())
     return false;
   if (!partner_.responds()) return order_is_proof(pool);
-  // An offer or a vacancy shows in its status. It is asked only for a pool that it owns by the record alone.
+  // Request only a pool that the partner owns on record but does not run. Its status already shows any other case.
   const PartnerPool* theirs = partner_.pool(pool);
   if (theirs == nullptr || machine.in(PoolState::unsettled)) return false;
   const bool holds = ownership_.partner_holds(pool, machine.state());

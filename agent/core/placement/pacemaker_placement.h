@@ -53,8 +53,8 @@ class PacemakerPlacement final : public Placement {
 
  private:
   struct Order {
-    bool promoted = false;  // and the pool has not been lost since
-    bool demoted = false;   // explicitly, since this hapaird started
+    bool promoted = false;  // cleared when the pool stops or the promotion times out
+    bool demoted = false;   // demoted explicitly since this hapaird started
     std::optional<Instant> timeout_at{};
   };
 

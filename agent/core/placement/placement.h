@@ -29,11 +29,11 @@ class Placement {
   // How long a released pool is offered before it is taken back.
   [[nodiscard]] virtual std::optional<Duration> offer_timeout() const = 0;
 
-  // The rest concerns a cluster.
+  // The remaining functions apply only under Pacemaker.
   [[nodiscard]] virtual ClusterOrder order(PoolIndex) const { return ClusterOrder::none; }
   // A promotion proves that the partner, which cannot be asked, has stopped the pool.
   [[nodiscard]] virtual bool order_is_proof(PoolIndex) const { return false; }
-  // A pool under which that partner may have a disk or address of this one. The promotion is then no proof.
+  // Another pool in which the partner may hold a disk or address of this pool. A promotion is then no proof.
   [[nodiscard]] virtual std::optional<PoolIndex> overlapping_pool(PoolIndex) const { return std::nullopt; }
   [[nodiscard]] virtual bool wants_power_state() const { return false; }
   // The order is dropped at `timeout_at` unless the pool has been acquired.

@@ -14,7 +14,7 @@ namespace {
 
 // The shortest pause before a vetoed automatic giveback is tried again.
 constexpr Duration kVetoRetry = std::chrono::seconds(10);
-// After an outage, the partner's old status is replaced a moment after its verdict. It may be in standby too.
+// After an outage, wait this long for the partner's new status, which may show that it is in standby too.
 constexpr Duration kFreshStatus = std::chrono::milliseconds(200);
 
 bool is_automatic(PoolEvent move) { return move == PoolEvent::giveback_due || move == PoolEvent::standby; }
@@ -64,7 +64,7 @@ void PlannedMoves::take_veto(Instant now, const VetoDone& done, const Move& move
   if (!repeated) out_.log(now, done.pool, move.decision, msg::Vetoed{{done.output_text}, move.event, retry});
 }
 
-// Things may have changed while the veto checks ran.
+// Checks the move's conditions again, because they may have changed while the vetoes ran.
 bool PlannedMoves::still_wanted(Instant now, PoolIndex pool, const Move& move) {
   if (move.event == PoolEvent::operator_giveback) {
     const auto refusal = giveback_refusal(pool, move.ignore_vetoes);
@@ -89,7 +89,7 @@ std::optional<Trigger> PlannedMoves::due_giveback(Instant now, PoolIndex pool) {
   Entry& entry = entries_[pool];
   const EnginePolicy& policy = view_.config.policy;
   std::erase_if(entry.givebacks, [&](Instant when) { return now - when >= policy.giveback_window; });
-  // A pool that returns after every giveback is better off where it is.
+  // Stop automatic givebacks of a pool that keeps coming back to this node.
   if (const auto given = static_cast<int>(entry.givebacks.size());
       policy.giveback_limit != 0 && given >= policy.giveback_limit) {
     entry.giveback_refused = true;
@@ -102,7 +102,7 @@ std::optional<Trigger> PlannedMoves::due_giveback(Instant now, PoolIndex pool) {
   return Trigger{PoolEvent::giveback_due, decision};
 }
 
-// The partner leaves a pool alone while this node's record names this node as the owner.
+// A node in standby must offer a stopped pool that it still owns, or the partner would never start it.
 std::optional<Trigger> PlannedMoves::due_offer(PoolIndex pool) {
   const bool offers = view_.inhibitions.in_standby() && view_.pools[pool].in(PoolState::elsewhere) &&
                       view_.pools[pool].can_offer() && !view_.inhibitions.stopped(pool) &&
@@ -202,7 +202,7 @@ std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
   return std::max({*due, entry.retry_at.value_or(*due), entry.giveback_from});
 }
 
-// If the home node failed again, this node must be able to take the pool back.
+// When giveback is safe: if the home node fails again, this node must be able to take the pool back.
 std::optional<Instant> PlannedMoves::home_safe_at(PoolIndex pool, Instant stable_since) const {
   const bool needs_fence =
       view_.config.policy.lease_arbiter == LeaseArbiter::none && view_.config.policy.automatic_takeover;

@@ -1,5 +1,5 @@
 // Planned moves of the pools that are served here: automatic givebacks with their limit, moves to a better client
-// network, and the veto checks. A failure, including that of the network, moves a pool without those.
+// network, and the veto checks. A move after a failure, including a network failure, skips the limit and vetoes.
 #pragma once
 
 #include <cstdint>
@@ -41,7 +41,7 @@ class PlannedMoves {
   bool grant_request(PoolIndex pool, bool wanted, std::uint64_t decision);
   std::optional<Trigger> due_network_move(Instant now, PoolIndex pool);
   void on_transition(Instant now, PoolIndex pool, const Transition& row);
-  // No automatic giveback until something changes.
+  // Blocks automatic giveback of the pool until it is allowed again.
   void refuse_giveback(PoolIndex pool) { entries_[pool].giveback_refused = true; }
   void allow_giveback(PoolIndex pool) { entries_[pool].giveback_refused = false; }
   void forget_failed_moves(PoolIndex pool);
@@ -59,15 +59,15 @@ class PlannedMoves {
  private:
   struct Entry {
     std::optional<Move> pending;
-    std::vector<std::string> vetoes;  // the last answer
+    std::vector<std::string> vetoes;  // the objections from the last veto check
     std::optional<Instant> retry_at;
-    bool request_vetoed = false;  // until the partner withdraws it
-    bool rolled_back = false;     // the same, after the pool failed to stop for that request
-    Instant giveback_from;        // pauses after a move that failed
+    bool request_vetoed = false;  // the partner's request is refused until it is withdrawn
+    bool rolled_back = false;     // also refused, because the pool failed to stop
+    Instant giveback_from;        // no giveback before this time, after a failed move
     Instant network_move_from;
     bool giveback_refused = false;
-    std::vector<Instant> givebacks;  // automatic ones
-    int failed_givebacks = 0;        // in a row; each doubles the wait
+    std::vector<Instant> givebacks;  // the times of recent automatic givebacks
+    int failed_givebacks = 0;        // consecutive failures; each doubles the wait
   };
 
   void take_veto(Instant now, const VetoDone& done, const Move& move);

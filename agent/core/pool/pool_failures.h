@@ -11,14 +11,14 @@ namespace hapair::agent {
 
 class PoolFailures {
  public:
-  // Each failure before the last one has expired doubles the pause.
+  // Records a failure. The retry pause doubles if the previous failure has not expired.
   void record(Instant now, const EnginePolicy& policy, Duration failure_timeout);
   // Lets the partner try first, without counting a failure.
   void defer(Instant now, const EnginePolicy& policy) { retry_at_ = now + policy.first_retry; }
   // The pool is started again. Its next failure still continues the backoff.
   void unmark() { marked_ = false; }
   void clear() { *this = {}; }
-  // Returns true if this removed the mark.
+  // Forgets expired failures. Returns true if that cleared marked().
   bool expire(Instant now);
 
   // The pool failed here, and has not been started here since.

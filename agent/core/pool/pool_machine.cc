@@ -10,10 +10,10 @@
 namespace hapair::agent {
 namespace {
 
-// What a request may take besides the partner's veto checks and stop timeouts.
+// The time allowed for a handover request in addition to the partner's veto and stop timeouts.
 constexpr Duration kRequestMargin = std::chrono::seconds(5);
 
-// Resources may have to stop one after the other.
+// Sums the stop timeouts, because the resources may have to stop one after the other.
 Duration request_timeout(const PoolPlan& plan) {
   Duration timeout = plan.vetoes_time + kRequestMargin;
   for (const ResourcePlan& resource : plan.resources) timeout += resource.stop_timeout;
@@ -172,7 +172,7 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
     case Guard::lease_awaited:
       return awaits_lease_ && !anything_runs();
     case Guard::taker_is_deaf:
-      // Readiness does not count: a partner that asks without being ready would have the pool stopped again and again.
+      // Ignore whether the partner is ready. An unready partner that keeps asking would cause repeated stops.
       return is_planned(stop_cause_) && may_take && !facts.partner_responds && !facts.lease_claimed;
     case Guard::clusters_held:
       return by_cluster && held_here;
@@ -205,7 +205,7 @@ void PoolMachine::change_state(Instant now, const Transition& row, const PoolFac
   awaited_generation_ = asked_serial_ = 0;
   if (may_run()) storage_.cancel();
   held_back_ = awaits_lease_ = awaits_retry_ = false;
-  // It was served a moment ago, so maintenance does not hold it back.
+  // The pool was served just before the aborted move, so restart it even during maintenance.
   start_wanted_ = row.guard == Guard::taker_is_deaf || row.event == PoolEvent::roll_back;
   if (row.to == PoolState::failed) ++failed_stops_;
   if (row.to != PoolState::failed && row.to != PoolState::stopping && row.to != PoolState::releasing) failed_stops_ = 0;
@@ -243,7 +243,7 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
     case PoolState::claiming:
       claim_.cause = claim_cause_of(row);
       claim_.made_in_silence = facts.partner_silent;
-      // A withdrawn claim leaves the pool in `elsewhere`, and the next one must not fence either.
+      // Keep `alone` after a withdrawn claim, because the next automatic claim must not fence either.
       claim_.alone = row.guard == Guard::alone_may_take ||
                      (claim_.alone && claim_.cause == ClaimCause::verdict && !facts.partner_heard);
       store_.edit(index_).claim = facts.epoch_to_claim;
@@ -357,8 +357,8 @@ std::optional<PoolEvent> PoolMachine::on_storage_checked(Instant now, const Stor
   return probed ? std::optional(PoolEvent::none_running) : std::nullopt;
 }
 
-// Then a holder is a part of the pool that still runs, and a lease must go on covering it. A lost record may have
-// promised a lease.
+// True if hapair may have started the pool here. Storage in use then counts as part of the running pool, which a lease
+// must keep covering. If the record was lost, assume that it promised a lease.
 bool PoolMachine::may_have_started() const {
   const PoolDurable& record = store_.wanted(index_);
   return record.held || store_.leased(index_) ||
@@ -387,7 +387,7 @@ std::optional<PoolEvent> PoolMachine::on_written(Instant now, std::uint64_t gene
     out_.log(now, index_, decision_, msg::EpochWritten{store_.durable(index_).epoch, state_ == PoolState::releasing});
     return PoolEvent::durable;
   }
-  // What follows depends on whether the claim still holds, and on which proof is at hand.
+  // Fire no event: ClaimDriver continues, depending on whether the claim still holds and which proof is available.
   out_.log(now, index_, decision_, msg::ClaimWritten{store_.durable(index_).claim});
   claim_.written_at = now;
   return std::nullopt;
@@ -396,7 +396,7 @@ std::optional<PoolEvent> PoolMachine::on_written(Instant now, std::uint64_t gene
 std::optional<PoolEvent> PoolMachine::on_write_failed(std::uint64_t generation) {
   if (!take_write(generation)) return std::nullopt;
   store_.roll_back(index_);
-  // Otherwise it would accept the next offer and fail again, as fast as the disk does.
+  // Block further takeovers, or this node would accept each offer and fail the write in a tight loop.
   if (in(PoolState::claiming, PoolState::acquiring)) {
     disk_refused_ = takeover_refused_ = true;
     write_failed_ |= state_ == PoolState::acquiring;

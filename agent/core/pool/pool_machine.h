@@ -28,15 +28,15 @@ namespace hapair::agent {
 enum class ClaimCause : std::uint8_t {
   verdict,    // withdrawn when the verdict no longer allows a takeover, unless a reboot is the proof
   operator_,  // withdrawn when the partner is seen alive or booting
-  request,    // as verdict: the partner was healthy when the operator asked, so this node judged it down
+  request,    // the partner failed during an operator's request; withdrawn like `verdict`
   force,      // never withdrawn: the operator knows that the partner may be healthy
 };
 
 struct Claim {
   ClaimCause cause = ClaimCause::verdict;
   bool made_in_silence = false;
-  bool alone = false;         // automatic, and the partner was never heard, so it must not lead to a fence
-  bool fence_failed = false;  // it waits for the partner's lease to expire instead
+  bool alone = false;         // automatic claim against a partner never heard; must not fence
+  bool fence_failed = false;  // fencing failed, so wait for the partner's lease to expire
   Instant written_at;
   // A fence round or power query that began before the claim was on disk proves nothing for it.
   std::uint64_t first_round = 0;
@@ -64,16 +64,16 @@ struct PoolFacts {
   bool partner_heard = false;   // its status was seen since hapaird started or was poisoned
   bool partner_failed = false;  // it reports that the pool failed there
   bool partner_silent = false;
-  bool partner_reads_off = false;  // and the wait for it after the start has ended
+  bool partner_reads_off = false;  // its power reads off, and the startup wait has ended
   bool partner_runs_above = false;
-  bool partner_obeyed_poison = false;  // the last fence was confirmed that way
+  bool partner_obeyed_poison = false;  // the partner confirmed the last fence by obeying poison
   bool lease_expired = false;          // it runs only under a lease, and has none now
   bool lease_claimed = false;          // it runs only under a lease, and the partner has committed a claim
-  bool lost_to_claim = false;          // such a claim ended its last lease
+  bool lost_to_claim = false;          // a claim by the partner ended the pool's last lease
   Epoch epoch_to_claim{};
-  std::uint64_t next_serial = 0;  // of this node's status
+  std::uint64_t next_serial = 0;  // the serial of this node's next status
   std::optional<Duration> offer_timeout{};
-  std::string_view channel{};  // of the partner's status; empty for a rail
+  std::string_view channel{};  // how the partner's status arrived; empty for a rail
 };
 
 enum class StopCause : std::uint8_t {
@@ -119,7 +119,7 @@ class PoolMachine {
   std::optional<PoolEvent> on_action_done(Instant now, const ActionDone& done);
   std::optional<PoolEvent> on_storage_checked(Instant now, const StorageChecked& result);
   void check_storage(StorageCheck::Purpose purpose);
-  // In place of run_entry_actions() for the state `starting`.
+  // Replaces run_entry_actions() in `starting` when the pool overlaps one on the partner. Fails the start.
   PoolEvent refuse_start(std::string_view overlapping_pool);
   void inspect(Instant now, std::size_t resource) { apply(now, sequence_.inspect(now, resource)); }
   // For an operator's request or a reload. `call` runs one of PoolSequence's actions.
@@ -135,7 +135,7 @@ class PoolMachine {
   void begin(Instant now) { since_ = now; }
   void explain(std::string reason) { reason_ = std::move(reason); }
   void open_decision(Instant now, std::uint64_t decision);
-  // Continues under another decision without restarting its clock.
+  // Moves the pool to another decision, but keeps the start time of the current one.
   void join_decision(std::uint64_t decision) { decision_ = decision; }
   void set_monitored(bool monitored) { sequence_.set_watched(monitored); }
   void take_times(Instant now) {
@@ -143,10 +143,10 @@ class PoolMachine {
   }
   // Returns true once, when the state has lasted as long as it may.
   bool take_timeout(Instant now);
-  // A stop under way ends as a poison order requires.
+  // Makes a stop in progress count as caused by the poison order, so the pool is not released.
   void stop_for_poison();
 
-  // No automatic takeover until something changes.
+  // Blocks automatic takeover of the pool until it is allowed again.
   void refuse_takeover() { takeover_refused_ = true; }
   void allow_takeover() { takeover_refused_ = false; }
   void allow_takeover_unless_disk_failed() { takeover_refused_ = takeover_refused_ && disk_refused_; }
@@ -182,25 +182,25 @@ class PoolMachine {
   }
   // The record names this node as the owner, and a release could be written.
   [[nodiscard]] bool can_offer() const { return store_.wanted(index_).owner == config_.self && !store_.failing(); }
-  // The partner cannot have the pool now.
+  // True if this node holds the pool, so the partner cannot have it.
   [[nodiscard]] bool held_here() const { return store_.wanted(index_).held; }
   [[nodiscard]] bool has_running_resources() const;
   // A resource is not stopped, or the storage is not known to be free.
   [[nodiscard]] bool anything_runs() const;
   // Something that hapair did not start was found using the pool here.
   [[nodiscard]] bool used_by_others() const { return idle() && (storage_.in_use() || sequence_.any_stray()); }
-  // A start would add a second writer. A stray resource is different: the start stops it first.
+  // True if a start would add a second writer. A stray resource does not count, because a start stops it first.
   [[nodiscard]] bool has_other_writer() const { return idle() && storage_.in_use() && !sequence_.any_stray(); }
-  // What holds the storage may be older than this node's attempt to start the pool, such as an operator's fsck.
+  // True if the storage is in use although the pool has not served here yet, for example by an operator's fsck.
   [[nodiscard]] bool blocked_by_other_user() const { return storage_.in_use() && !served_; }
-  // It is held here, or was until an operator stopped it under this hapaird.
+  // True if this node holds the pool, or held it until an operator stopped it in this run of hapaird.
   [[nodiscard]] bool stopped_as_owner() const { return held_here() || stop_cause_ == StopCause::operator_stop; }
   [[nodiscard]] const StorageCheck& storage() const { return storage_; }
   // Why the last start or stop failed, or a resource was lost.
   [[nodiscard]] std::string failure() const { return failure_.empty() ? sequence_.failure() : failure_; }
   [[nodiscard]] const PoolSequence& sequence() const { return sequence_; }
   [[nodiscard]] const Claim& claim() const { return claim_; }
-  // The publication that carries this node's question or request.
+  // The serial of the status that carries this node's request for consent or for a release.
   [[nodiscard]] std::uint64_t asked_serial() const { return asked_serial_; }
   [[nodiscard]] bool has_timeout() const { return timeout_at_.has_value(); }
   [[nodiscard]] bool awaits_write() const { return awaited_generation_ != 0; }
@@ -220,7 +220,7 @@ class PoolMachine {
   [[nodiscard]] StopCause stop_cause() const { return stop_cause_; }
   // How often the current stop has ended in the state `failed`.
   [[nodiscard]] int failed_stops() const { return failed_stops_; }
-  // This hapaird started or adopted what runs.
+  // True if this hapaird started or adopted the running resources.
   [[nodiscard]] bool has_permit() const { return permit_.has_value(); }
   [[nodiscard]] bool takeover_refused() const { return takeover_refused_; }
   // failed_here() or takeover_refused() is the state disk's fault, and ends when a write succeeds.
@@ -250,9 +250,9 @@ class PoolMachine {
   std::uint64_t decision_ = 0;
   Instant decided_at_;
   std::optional<TakeoverPermit> permit_;
-  bool served_ = false;  // since this node last acquired the pool
+  bool served_ = false;  // the pool has served since this node last acquired it
   StorageCheck storage_;
-  std::string failure_;  // if it is no resource's
+  std::string failure_;  // a failure that no single resource caused
   Claim claim_;
   StopCause stop_cause_ = StopCause::none;
   std::optional<Instant> timeout_at_;

@@ -204,7 +204,7 @@ PoolSequence::Output PoolSequence::resume(Instant now) {
   return out;
 }
 
-// A stop in progress still belongs to the request. One that a failure requires continues.
+// Cancels requested stops that have not begun. Stops that a failure requires still happen.
 void PoolSequence::withdraw_requests() {
   for (Entry& entry : entries_) {
     if (entry.requested && entry.status.busy != ResourceAction::stop)
@@ -361,7 +361,7 @@ void PoolSequence::restart_or_lose(Output& out, Instant now, std::size_t resourc
                                    const ActionResult& result) {
   ResourceStatus& status = entries_[resource].status;
   if (plan_[resource].on_failure == OnFailure::restart && status.restarts_used < plan_[resource].restarts) {
-    // A cause that lasts a moment must not use up all attempts.
+    // Space the restarts out, so that a brief fault does not use up all attempts.
     const Instant pause_ends =
         entries_[resource].restarted_at + std::chrono::seconds(std::min(status.restarts_used, 5));
     if (status.restarts_used > 0 && now < pause_ends) entries_[resource].start_from = pause_ends;
@@ -516,7 +516,7 @@ void PoolSequence::run_due_monitors(Output& out, Instant now) {
   }
 }
 
-// The earliest, so that none starves when more are due than may run.
+// Picks the monitor that is due first, so that none starves when more are due than may run.
 std::optional<std::size_t> PoolSequence::next_monitor() const {
   std::optional<std::size_t> next;
   if (goal_ != Goal::up || !announced_up_ || failed_ || !watched_ || retiring_ || monitors_ >= limits_.parallel_actions)
@@ -594,7 +594,7 @@ bool PoolSequence::prerequisites_run(std::size_t resource) const {
   });
 }
 
-// Also through dependents that keep running.
+// True if no direct or indirect dependent still has to stop.
 bool PoolSequence::no_dependent_stops(std::size_t resource) const {
   std::vector<bool> seen(entries_.size());
   std::vector<std::size_t> open = entries_[resource].dependents;

@@ -69,8 +69,8 @@ class PoolSequence {
   Output start(Instant now, const TakeoverPermit& permit);
   // Monitors resources that were found running under a permit which this node still holds.
   Output adopt(Instant now, const TakeoverPermit& permit);
-  // `after_loss`: a stop that has just timed out in a restart is not tried again, and fails this one.
-  // `addresses_first`: the partner may have them too, so they do not wait for their dependents.
+  // `after_loss`: if a stop has just timed out during a restart, fail at once instead of retrying it.
+  // `addresses_first`: stop addresses without waiting for their dependents, because the partner may use them too.
   Output stop(Instant now, bool after_loss = false, bool addresses_first = false);
   Output done(Instant now, std::size_t resource, ResourceAction action, const ActionResult& result);
 
@@ -79,7 +79,7 @@ class PoolSequence {
   Output restart(Instant now, std::size_t resource);
   Output clear_restarts(std::size_t resource);
   // A reload calls retire(), waits until retired(), and then calls replace(), or resume() to give up. Monitors pause
-  // meanwhile. With `trial`, a failed start after replace() is left for another retire().
+  // meanwhile. With `trial`, a failed start after replace() does not fail the pool, so the reload can be undone.
   Output retire(Instant now, const PoolChange& change);
   Output replace(Instant now, std::vector<ResourcePlan> plan, const PoolChange& change, bool trial);
   Output resume(Instant now);
@@ -123,13 +123,13 @@ class PoolSequence {
     bool timed_out = false;    // its last monitor timed out
     bool inspected = false;    // the monitor under way came from inspect()
     bool stop_failed = false;  // its last stop failed
-    bool untouched = false;    // no start has had an effect on it, so it is stopped if it is unusable
+    bool untouched = false;    // never started, so "unusable" means that it is stopped
     bool requested = false;    // `must_stop` is for an operator's request
     bool alone = false;        // it stops although its dependents keep running
-    bool parked = false;       // it is not started
+    bool parked = false;       // a reload keeps it from starting
     bool trial = false;
     bool stop_hung = false;             // its last stop timed out
-    std::optional<Instant> start_from;  // the pause between two restarts
+    std::optional<Instant> start_from;  // the earliest time of the next restart
     Instant restarted_at;
     Doubt doubt = Doubt::none;
     Instant monitor_due;
@@ -172,7 +172,7 @@ class PoolSequence {
   std::vector<ResourcePlan> plan_;
   SequenceLimits limits_;
   std::vector<Entry> entries_;
-  int monitors_ = 0;  // under way
+  int monitors_ = 0;  // monitors in progress
   int changes_ = 0;   // starts and stops under way
   int unusable_ = 0;
   Goal goal_ = Goal::none;

@@ -1,4 +1,4 @@
-// What the kernel last said about one pool's storage on this node. A resource agent's "stopped" is only a claim.
+// The kernel's last report on whether a pool's storage is in use here. A resource agent's "stopped" is not proof.
 #pragma once
 
 #include <cstdint>
@@ -17,8 +17,8 @@ class StorageCheck {
     probe,    // no resource was found running
     stop,     // every resource has stopped
     consent,  // the partner is about to be told that this node holds nothing
-    routine,  // on the standby; nothing waits for it
-    reload,   // only of what a reload takes out of the pool
+    routine,  // a periodic check of a pool not served here
+    reload,   // checks only the storage that a reload removes
   };
 
   // Replaces a check that is under way. Returns the serial for CheckStorage.
@@ -26,7 +26,7 @@ class StorageCheck {
     pending_ = purpose;
     return ++serial_;
   }
-  // Nothing if that check was replaced or forgotten.
+  // Returns the check's purpose, or nothing if the check was replaced or cancelled.
   std::optional<Purpose> finish(Instant now, const StorageChecked& result) {
     if (!pending_ || result.serial != serial_) return std::nullopt;
     holder_ = result.holder;
@@ -42,7 +42,7 @@ class StorageCheck {
 
   [[nodiscard]] bool pending() const { return pending_.has_value(); }
   [[nodiscard]] bool pending(Purpose purpose) const { return pending_ == purpose; }
-  // A probe or a stop waits for it.
+  // True if a probe or a stop is waiting for this check.
   [[nodiscard]] bool awaited() const { return pending(Purpose::probe) || pending(Purpose::stop); }
   [[nodiscard]] bool in_use() const { return !holder_.empty(); }
   [[nodiscard]] const std::string& holder() const { return holder_; }

@@ -101,7 +101,7 @@ NodeReason uncommitted_claim_reason(const EngineState& view, PoolIndex pool) {
                   mailbox ? "hapair mailbox check" : "corosync-quorumtool", view.config.partner.view())};
 }
 
-// Every fence device may have died with the partner.
+// Suggests confirm-down after a failed fence, because every fence device may have failed with the partner.
 std::string way_without_a_fence(const EngineState& view) {
   const bool failed = view.history.last() && view.history.last()->result != FenceResult::confirmed;
   if (!failed || view.partner.verdict() != Verdict::unreachable) return {};

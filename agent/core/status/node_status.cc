@@ -16,8 +16,8 @@ using heartbeat::Verdict;
 
 namespace {
 
-// No release takes `probing` as consent. A partner that runs the pool needs none, and must still be able to cancel its
-// lease and to move the pool here.
+// Publishes the state `probing`, which no hapair version treats as consent. That is skipped if the partner already runs
+// the pool: it needs no consent, and must still be able to cancel its lease and move the pool here.
 void withhold_consent(const EngineState& view, PoolIndex pool, PublishedPool& entry) {
   entry.released = false;
   const PartnerPool* theirs = view.partner.pool(pool);
@@ -26,8 +26,8 @@ void withhold_consent(const EngineState& view, PoolIndex pool, PublishedPool& en
     entry.state = PoolState::probing;
 }
 
-// Without the partner's status, only an owner that has never given the pool up knows. Even it does not if the partner
-// can take a pool from a running node: by lease, by the cluster's order or by its reserved disks.
+// Without the partner's status, only an owner that never gave the pool up can rule this out. Even the owner cannot if
+// the partner can take a pool from a running node: by lease, by Pacemaker's order or by disk reservation.
 bool may_run_on_partner(const EngineState& view, PoolIndex pool) {
   if (view.partner.proven_down()) return false;
   if (view.partner.responds() && view.partner.view()) return may_run(*view.partner.pool(pool));
@@ -38,7 +38,7 @@ bool may_run_on_partner(const EngineState& view, PoolIndex pool) {
          !view.pools[pool].stopped_as_owner();
 }
 
-// The last transition says what was true then. The partner may have lost the pool since.
+// The last transition's text may be stale, because the partner may have lost the pool since.
 std::string reason_of(const EngineState& view, PoolIndex index) {
   const PoolMachine& pool = view.pools[index];
   const PartnerPool* reported = view.partner.pool(index);
@@ -125,7 +125,7 @@ PublishedView published_view(const EngineState& view, Instant now) {
   published.fence_timing = fence_timing(view.config.policy);
   published.fence_targets = view.config.policy.fence_targets;
   published.mailbox = view.basis.digest();
-  // The partner takes a published directive as stored. If the disk fails, it must learn the directive anyway.
+  // Publish only stored directives, as the partner assumes. If the disk is failing, publish the unstored ones too.
   const DurableState& directives = view.store.failing() ? view.store.wanted() : view.store.durable();
   published.standby = directives.standby;
   published.pools.reserve(view.pools.size());
@@ -217,7 +217,7 @@ std::string under_way(const EngineState& view) {
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     const PoolMachine& pool = view.pools[i];
     const std::string_view name = view.config.pools[i].name.view();
-    if (pool.in(PoolState::fencing) && pool.claim().fence_failed) continue;  // the devices may need a correction
+    if (pool.in(PoolState::fencing) && pool.claim().fence_failed) continue;  // allow a reload to fix the devices
     if (!pool.at_rest() && !pool.in(PoolState::probing, PoolState::asking, PoolState::released)) {
       return fmt::format("{} is {}", name, text_of(pool.state()));
     }

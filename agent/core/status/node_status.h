@@ -12,7 +12,7 @@ NodeState node_state(const EngineState& view);
 ccm::BootPhase boot_phase(const EngineState& view);
 PublishedView published_view(const EngineState& view, Instant now);
 PoolReport pool_report(const EngineState& view, PoolIndex index);
-// As PoolReport::directive_stored.
+// True if the standby directives are on this node's disk, and on the partner's if it responds.
 bool standby_stored(const EngineState& view);
 // What is being moved or fenced; empty if nothing is.
 std::string under_way(const EngineState& view);

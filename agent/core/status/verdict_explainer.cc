@@ -33,7 +33,7 @@ std::string inhibition_text(const EngineState& view) {
 std::string verdict_implication(const EngineState& view) {
   const EnginePolicy& policy = view.config.policy;
   if (!view.placement().decides_takeovers()) return "Pacemaker decides on any action";
-  // A pending claim also means that the pool is served there. This verdict may withdraw it.
+  // A claimed pool also counts as served by the partner, because this verdict may withdraw the claim.
   const bool settled = std::ranges::any_of(view.pools, [](const PoolMachine& p) {
     return p.state() == PoolState::elsewhere || p.state() == PoolState::claiming || p.state() == PoolState::fencing;
   });

@@ -16,8 +16,8 @@ using std::chrono::seconds;
 constexpr Duration kGivePause = milliseconds(400);
 constexpr Duration kReadPause = milliseconds(200);
 constexpr Duration kLongestRetestPause = seconds(60);
-// The failure that begins a silence may end an offer just before it. The node that yields allows for more than the
-// one that goes first.
+// The fault that causes a silence may also withdraw an offer of signs just before it, so a recent offer still counts.
+// It counts longer for yielding (rule 2) than for fencing out of turn (rule 1).
 constexpr Duration kSkipAfterOffer = seconds(2);
 constexpr Duration kYieldAfterOffer = seconds(4);
 
@@ -60,7 +60,7 @@ bool DiskSigns::offered() const {
          (reserved_pools_in_service() & ~tested_) == 0;
 }
 
-// A node that no client can reach should be taken over.
+// A node that no client can reach writes no signs of life, so that the partner takes over.
 bool DiskSigns::withholds_signs() const {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     if (pools_[i].in(PoolState::serving) && !network_.only_partner_reachable(i)) return false;
@@ -103,7 +103,7 @@ void DiskSigns::follow_silence(Instant now) {
   watch_->disturbed_at = brief ? watch_->disturbed_before : now;
 }
 
-// A partner that has shut down fences nobody before it has heard this node again.
+// A partner that has shut down needs no signs, because it will not fence until it has heard this node again.
 bool DiskSigns::wants_to_give() const {
   if (!enabled() || !reserves()) return false;
   if (!watch_) return (reserved_pools_in_service() & ~tested_) != 0 && partner_.responds();
@@ -125,7 +125,7 @@ void DiskSigns::run(Instant now) {
   if (wants_to_read() && reading_.begin(now)) out_.send(ReadSigns{});
 }
 
-// On a slow disk, no heartbeat is answered in time to count. Each new one still shows that the partner has run.
+// On a slow disk, heartbeats arrive too late to count, but each new one still shows that the partner is running.
 void DiskSigns::on_mailbox(Instant now, const MailboxSeen& seen) {
   if (seen.late_beats <= std::exchange(mailbox_, seen).late_beats || !watch_) return;
   if (!partner_lives()) out_.log(now, partner_.decision(), msg::LifeOnDisks{true});
@@ -134,8 +134,8 @@ void DiskSigns::on_mailbox(Instant now, const MailboxSeen& seen) {
 
 void DiskSigns::on_given(Instant now, const SignGiven& answer) {
   const bool given = answer.result == SignGiven::Result::given;
-  // A pool that is starting or stopping has no reservation to show life on. Until a test succeeds, a takeover of
-  // this node waits for the tie-break, so one failure must not delay the next test for long.
+  // A write may fail while a pool starts or stops, because it has no reservation then. Retry soon: until a test write
+  // succeeds, a takeover from this node must wait for the tie-break.
   const bool expected = watch_ || given || any_in(pools_, PoolState::starting, PoolState::stopping);
   give_pause_ = expected ? kGivePause : std::clamp(2 * give_pause_, kGivePause, kLongestRetestPause);
   const Instant began_at = giving_.end(now + give_pause_);
@@ -158,7 +158,7 @@ void DiskSigns::on_read(Instant now, const SignsRead& answer) {
   if (std::exchange(watch.partner_lives, lives) != lives) out_.log(now, partner_.decision(), msg::LifeOnDisks{lives});
 }
 
-// The newest reading is from the end of the silence timeout. A count must also have stood still for half of it.
+// True if the reads cover the silence timeout, and the partner's counter, if any, was constant for half of it.
 bool DiskSigns::watched_long_enough() const {
   const Duration silence = config_.policy.silence;
   return watch_ && watch_->reading && watch_->read_at >= watch_->last_life_at + silence - 2 * kReadPause &&

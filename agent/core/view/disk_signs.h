@@ -1,7 +1,7 @@
 // Uses the shared disks to tell a split from a dead partner.
 //
-// During a silence, this node shows life on its reserved disks and watches the partner's. ccmd's heartbeats do the same
-// on mailbox disks. If both nodes offered signs when the silence began, they keep two rules:
+// During a silence, this node writes signs of life to its reserved disks and reads the partner's. ccmd's heartbeats do
+// the same on mailbox disks. If both nodes offered signs when the silence began, they keep two rules:
 //  1. A node that has reached the disks throughout, and sees no life there, fences without waiting for its turn.
 //  2. A node that cannot show life, or see it, lets such a fence pass before it begins one.
 // So two nodes never both fence out of turn: the first rule needs a partner that is dead or bound by the second.
@@ -37,15 +37,15 @@ class DiskSigns {
   void run(Instant now);
   void add_wakeups(Wakeup& wakeup) const;
 
-  // For the partner: this node's signs work.
+  // True if this node's signs of life work. Published to the partner.
   [[nodiscard]] bool offered() const;
   [[nodiscard]] bool agreed() const { return agreed_; }
   [[nodiscard]] bool partner_lives() const { return watch_ && (watch_->partner_lives || watch_->late_beat_at); }
   // The partner has taken a disk from this node.
   [[nodiscard]] bool preempted() const { return watch_ && watch_->own == SignGiven::Result::preempted; }
-  // A reading that may yet show life is still to come.
+  // True while a pending disk read could still show that the partner is alive.
   [[nodiscard]] bool undecided() const;
-  // For the first rule: since when the partner has shown no life. Nothing if its absence means nothing.
+  // For rule 1: since when the partner has shown no sign of life. Empty if missing signs prove nothing.
   [[nodiscard]] std::optional<Instant> quiet_since() const;
   // For the second rule: when this node lost or regained the disks or its clients.
   [[nodiscard]] std::optional<Instant> disturbed_at() const;
@@ -69,11 +69,11 @@ class DiskSigns {
     bool troubled = false;
     std::optional<Instant> late_beat_at{};  // within the last silence timeout
     std::optional<Instant> disturbed_at{};
-    std::optional<Instant> disturbed_before{};  // the current trouble
+    std::optional<Instant> disturbed_before{};  // disturbed_at before the current trouble began
     std::optional<SignGiven::Result> own{};
     std::optional<SignsRead> reading{};
     Instant read_at{};          // when the newest reading began
-    Instant unchanged_since{};  // when the first reading like it ended
+    Instant unchanged_since{};  // when the first identical reading ended
   };
 
   [[nodiscard]] bool enabled() const;
@@ -95,7 +95,7 @@ class DiskSigns {
   Poll giving_;
   Poll reading_;
   Duration give_pause_{};
-  std::uint32_t testing_ = 0;  // a bit for each pool that the sign under way tests
+  std::uint32_t testing_ = 0;  // a bit for each pool that the pending GiveSign tests
   std::uint32_t tested_ = 0;
   bool agreed_ = false;
   Instant disagreed_at_ = Instant::min();

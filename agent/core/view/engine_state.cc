@@ -12,7 +12,7 @@ namespace hapair::agent {
 
 namespace {
 
-// These three choose by the arbiter, whose change needs a restart.
+// These three functions depend on the arbiter, which cannot change without a restart.
 msg::Wording wording_for(const EnginePolicy& policy) {
   return {.pacemaker = policy.cluster_decides, .corosync = policy.lease_arbiter == LeaseArbiter::quorum};
 }

@@ -80,7 +80,7 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
     case ClaimCause::force:
       return {};
     case ClaimCause::operator_:
-      // Just after the start, the partner has not had time to be heard.
+      // Just after hapaird starts, allow a full silence timeout for the partner to be heard.
       if (view_.partner.verdict() == Verdict::unknown)
         return std::max(view_.partner.silence_over_at(),
                         view_.lifecycle.started_at() + view_.partner.silence_timeout());
@@ -91,14 +91,14 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
   }
   Instant due = std::max(now, automatic_fence_at());
   if (!automatic(pool)) return due;
-  // A link returns before its traffic does.
+  // After the client network recovers, wait: a link's carrier returns before its traffic does.
   due = std::max(due, view_.network.reconnected_at(pool) + view_.partner.silence_timeout());
-  // The partner may be using its extra turn.
+  // The partner may be fencing out of turn (rule 2 in disk_signs.h), so wait until that fence would have ended.
   if (const auto disturbed_at = view_.signs.disturbed_at(); disturbed_at && split()) {
     const FenceTiming theirs = tie_break().partner;
     due = std::max(due, *disturbed_at + theirs.wait + theirs.acting + kSplitMargin);
   }
-  // It is probably in its firmware, and its next boot will be the proof.
+  // The partner is probably rebooting. Delay the fence, because its next boot ID will prove that it has stopped.
   if (view_.partner.went_down_without(pool))
     due = std::max(due, view_.partner.silence().turns_since() + view_.config.policy.reboot_silent);
   const std::optional<Turns> own = turns(pool);
@@ -118,12 +118,12 @@ Instant FenceRules::automatic_fence_at() const {
 }
 
 TieBreak FenceRules::tie_break() const {
-  // Only the side with quorum fences an unreachable partner.
+  // With Corosync, no tie-break is needed: only the node with quorum fences an unreachable partner.
   const bool reachable =
       view_.partner.verdict() == Verdict::ccm_gone || view_.partner.verdict() == Verdict::storage_stalled;
   if (!reachable && view_.source().breaks_ties()) return {};
   const EnginePolicy& policy = view_.config.policy;
-  EnginePolicy assumed = policy;  // of a partner that has published no timing
+  EnginePolicy assumed = policy;  // used if the partner has published no timing
   assumed.fence_delay = {};
   assumed.measured_acting.reset();
   const std::optional<PartnerView>& theirs = view_.partner.view();

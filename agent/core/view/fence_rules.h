@@ -29,7 +29,7 @@ class FenceRules {
   [[nodiscard]] std::optional<Instant> query_alone_at(PoolIndex pool) const;
   // The earliest start of a round for this claim, from `now` on.
   [[nodiscard]] Instant fence_at(Instant now, PoolIndex pool) const;
-  // Nothing unless the claim is automatic and the partner may be about to fence this node.
+  // This node's turns to fence. Empty unless the claim is automatic and the partner may also be about to fence.
   [[nodiscard]] std::optional<Turns> turns(PoolIndex pool) const;
   [[nodiscard]] Instant automatic_fence_at() const;
   [[nodiscard]] TieBreak tie_break() const;
