@@ -1,5 +1,5 @@
-// A fabric gives one rail one-sided access to the partner's memory: the partner's software need not run. Each
-// implementation has a folder, and one contract test suite covers them all.
+// A fabric is the transport of one rail. It gives one-sided access to the partner's memory: the partner's software need
+// not run. Each implementation has a folder, and one contract test suite covers them all.
 //
 // Ordering and ownership
 //   - The fabric owns the two local pages. The partner can only read `status_memory`, and only write `mailbox_memory`.
@@ -61,9 +61,9 @@ class Fabric {
   // Ends the connection or the attempt, if there is one. Outstanding operations complete as disconnected, an attempt
   // ends with `not_connected`, and a pending `lost` is discarded.
   virtual void drop(Instant now) = 0;
-  // During an authenticated session, only one inbound connection reaches the mailbox, and none can displace it. That is
-  // the newest one when the session begins; the others are closed. If the partner's is among them, it reconnects and a
-  // new session begins.
+  // Reports whether an authenticated session exists. When one begins, the fabric keeps only the newest inbound
+  // connection, and no other can reach the mailbox or displace it. If that closes the partner's connection, the partner
+  // reconnects and a new session begins.
   virtual void set_session(bool /*stands*/) {}
 
   // One-sided operations on the partner's page at `offset`. Only while connected; false means that the send queue is
@@ -82,7 +82,7 @@ class Fabric {
 
   // Round-trip time of the last operation that succeeded; zero before the first.
   [[nodiscard]] virtual Duration last_round_trip() const = 0;
-  // The RDMA device, address or folder that it uses. It can change at run time.
+  // The RDMA device, address or folder that this fabric uses. It can change at run time.
   [[nodiscard]] virtual std::string_view device() const = 0;
   // Counts rejected connections and protocol violations.
   [[nodiscard]] virtual std::uint64_t turned_away() const { return 0; }
@@ -92,9 +92,9 @@ class Fabric {
   // bypass this process.
   virtual std::optional<Instant> take_look() { return std::nullopt; }
   [[nodiscard]] virtual std::string_view kind() const = 0;  // "shm", "verbs", "iwarp", "sim"
-  // Why it cannot connect at present; empty if it can.
+  // Why the fabric cannot connect at present; empty if it can.
   [[nodiscard]] virtual std::string_view trouble() const { return {}; }
-  // A feature that it works without, as a sentence for the log; usually empty.
+  // A log message about a missing optional device feature; usually empty.
   [[nodiscard]] virtual std::string_view limitation() const { return {}; }
   // The page's address in the partner's address space; 0 if the fabric has no addresses.
   [[nodiscard]] virtual std::uint64_t remote_address(RemotePage /*page*/) const { return 0; }

@@ -34,8 +34,8 @@ class OwnConnection {
   [[nodiscard]] bool outstanding() const { return !posted_.empty(); }
   [[nodiscard]] Duration last_round_trip() const { return last_round_trip_; }
 
-  void begin(Instant now);  // an attempt
-  void established();       // it succeeded
+  void begin(Instant now);  // starts a connection attempt
+  void established();       // the attempt succeeded
   void post(const Posted& operation) { posted_.push(operation); }
   void complete_oldest(Instant now);
   // The connection has failed. The first operation gets the error, and the others are flushed.

@@ -51,9 +51,9 @@ class PortBook {
   bool post_receive(OperationId id, std::span<std::byte> into);
   [[nodiscard]] std::size_t receives() const { return receives_.size(); }
   [[nodiscard]] const Receive& receive(std::size_t i) { return receives_.at(i); }
-  void received(std::uint32_t bytes);  // into the oldest buffer
+  void received(std::uint32_t bytes);  // a message has filled the oldest receive buffer
 
-  // Afterwards, only unpolled events remain.
+  // Drops the connections and the receive buffers. Pending events can still be polled.
   void remove();
   [[nodiscard]] bool removed() const { return removed_; }
   [[nodiscard]] bool drained() const { return events_.empty(); }

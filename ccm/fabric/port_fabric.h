@@ -35,7 +35,7 @@ struct PortExposure {
   bool partner_reads = false;
   bool partner_writes = false;
   // The memfd that `memory` maps from its start. Only fabric shm uses it, and only during add(). A new memfd for each
-  // add() keeps late writers out (shm_port_fabric.h).
+  // add() keeps an old connection's late writes from reaching the new port (shm_port_fabric.h).
   int memory_fd = -1;
   // The memory that operations and receive buffers will use. A device registers it; other memory costs a copy.
   std::array<std::span<std::byte>, 2> local{};
@@ -49,7 +49,7 @@ struct PortEvent {
     done,           // a write, read or send has completed with `error`
     received,       // a message: `operation` is the receive buffer's, `bytes` its length
     partner_in,     // the partner's own connection to this port is up: it may write and read now
-    partner_out,    // ... and has ended; posted receive buffers stay posted
+    partner_out,    // the partner's connection has ended; receive buffers stay posted
   };
   Kind kind = Kind::lost;
   PortId port;
@@ -61,7 +61,7 @@ struct PortEvent {
 // Counts rejected input from the network. None of it is fatal.
 struct PortFabricCounters {
   std::uint64_t refused_tokens = 0;         // a request for a port that does not exist, or with a wrong token
-  std::uint64_t refused_malformed = 0;      // bytes that are no request of this protocol
+  std::uint64_t refused_malformed = 0;      // not a valid request of this protocol
   std::uint64_t refused_access = 0;         // an access to forbidden memory
   std::uint64_t refused_unknown_peers = 0;  // not from the partner's address
   std::uint64_t refused_limit = 0;          // too many pending requests, so the oldest was evicted
@@ -81,22 +81,22 @@ class PortFabric {
   // Listens on this rail's port service.
   virtual std::expected<void, std::string> open() = 0;
 
-  // From here on a connection that shows `own_token` reaches this memory. At most kMaxReceives receive buffers.
+  // Exposes the memory to connections that present `own_token`. A port has at most kMaxReceives receive buffers.
   virtual std::expected<void, std::string> add(PortId port, const PortToken& own_token,
                                                const PortExposure& exposure) = 0;
   virtual void remove(Instant now, PortId port) = 0;
 
-  // This node's own connection to the partner's end of the port, which exposes its memory under `partner_token`.
+  // Connects to the partner's end of the port, and presents `partner_token`.
   virtual void connect(Instant now, PortId port, const PortToken& partner_token) = 0;
   virtual void drop(Instant now, PortId port) = 0;
 
-  // False: not connected, or the queue is full, or outside the partner's memory; nothing was posted.
+  // These return false, and post nothing, if there is no connection, the queue is full, or the range is out of bounds.
   virtual bool post_write(Instant now, PortId port, OperationId id, std::uint64_t offset,
                           std::span<const std::byte> from) = 0;
   virtual bool post_read(Instant now, PortId port, OperationId id, std::uint64_t offset, std::span<std::byte> into) = 0;
   // At most kMaxMessage bytes. The caller uses credits to ensure that the partner has posted a receive buffer.
   virtual bool post_send(Instant now, PortId port, OperationId id, std::span<const std::byte> message) = 0;
-  // A buffer of at least kMaxMessage bytes for one message of the partner. Allowed from add() on.
+  // Posts a buffer of at least kMaxMessage bytes for one incoming message. Allowed any time after add().
   virtual bool post_receive(PortId port, OperationId id, std::span<std::byte> into) = 0;
 
   virtual std::size_t poll(Instant now, std::span<PortEvent> into) = 0;

@@ -48,7 +48,7 @@ class TracedFabric final : public Fabric {
     Instant when;
     std::span<const std::byte> into{};  // a read's destination
   };
-  using Operations = FixedRing<Operation, 64>;  // those of one kind, which complete in order
+  using Operations = FixedRing<Operation, 64>;  // reads or writes; each kind completes in order
 
   void tell(Instant now, const std::string& what) const;
   void tell(Instant now, const FabricEvent& event);

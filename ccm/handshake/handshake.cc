@@ -8,14 +8,14 @@
 namespace hapair::ccm {
 namespace {
 
-// The wait between reads while the handshake is progressing. Sixteen of them outlast one interval of a partner that has
-// just started; after that, the wait doubles up to the interval.
+// The wait between reads while the handshake is progressing. Sixteen waits outlast one heartbeat interval of a partner
+// that has just started. After that, the wait doubles up to the interval.
 constexpr Duration kQuickWait = std::chrono::microseconds(500);
 constexpr int kQuickTries = 16;
 constexpr int kSlackShare = 8;            // 1/8 interval: see slack_
 constexpr int kBeatShare = 2;             // a read that is due within half an interval is made with the heartbeat
-constexpr int kRewritePaces = 1;          // until a record without effect is written again
-constexpr int kRefusedRewritePaces = 10;  // the same while the partner is refused, which only an operator can fix
+constexpr int kRewritePaces = 1;          // intervals until an unanswered handshake message is rewritten
+constexpr int kRefusedRewritePaces = 10;  // the same if the partner is refused, which needs an operator to fix
 
 }  // namespace
 
@@ -191,7 +191,7 @@ HandshakeOutput Handshake::page(Instant now, std::span<const std::byte> bytes, S
 PageCheck Handshake::page_is_no_page(std::span<const std::byte> bytes, PageError error, HandshakeOutput& out) {
   switch (error) {
     case PageError::torn:
-      break;  // it was being written: read it again
+      break;  // the partner was writing the page; read it again
     case PageError::not_a_page: {
       // All zeros means that the partner has not published yet. Anything else is garbage.
       const bool blank = std::ranges::all_of(bytes.first(std::min(bytes.size(), sizeof kStatusMagic)),
@@ -346,8 +346,8 @@ void Handshake::fail_link(Instant now, SessionEnd why, std::optional<FabricError
   drained();
 }
 
-// An attempt that began before the partner was up may wait until its deadline. If the partner greets meanwhile, connect
-// again at once. No session existed, so the nonce stays.
+// An attempt that began before the partner was up may wait until its deadline. If the partner's hello arrives
+// meanwhile, connect again at once. No session existed, so the nonce stays.
 void Handshake::give_up_attempt(Instant next, FabricError why, HandshakeOutput& out) {
   out.drop = why;
   link_ = Link::draining;
@@ -428,8 +428,8 @@ void Handshake::advance(Instant now, HandshakeOutput& out) {
   }
 }
 
-// The partner has proved that it holds the key and saw this node's nonce, so prove the same. The greeting must match
-// the page that this node reads, or the proof would go to an earlier incarnation.
+// Publishes this node's proof once the partner's hello shows that it holds the key and saw this node's nonce. The hello
+// must match the page that this node read, or the proof would go to an earlier incarnation.
 void Handshake::answer_greeting(Instant now) {
   if (round_.greeted || !partner_ || inbox_.greeted_by() != partner_) return;
   round_.greeted = true;

@@ -34,19 +34,19 @@
 namespace hapair::ccm {
 
 struct HandshakeSettings {
-  Duration pace{};                // between two reads while connected; the longest wait between two attempts
+  Duration pace{};                // the read interval while connected; also the longest wait between attempts
   Duration operation_deadline{};  // an operation or attempt that takes longer ends the connection
-  Duration stall_timeout{};       // an operation gets this much longer, for the transport's retransmissions
-  Duration setup_timeout{};       // an attempt gets this much longer, for an adapter's firmware
+  Duration stall_timeout{};       // extra time for an operation, to allow for retransmissions
+  Duration setup_timeout{};       // extra time for a connection attempt, to allow for adapter firmware
   [[nodiscard]] Duration answer_deadline() const { return operation_deadline + stall_timeout; }
   [[nodiscard]] Duration attempt_deadline() const { return operation_deadline + setup_timeout; }
 };
 
 enum class SessionEnd : std::uint8_t {
-  partner_restarted,  // its page shows another incarnation
-  partner_renewed,    // the same incarnation with another nonce: it lost the connection itself
+  partner_restarted,  // the partner's page shows a new incarnation
+  partner_renewed,    // the partner has a new nonce, because it lost its own connection
   not_the_partner,    // the page at the partner's address is no longer the partner's
-  connection_lost,    // the fabric says so, or an operation failed
+  connection_lost,    // the fabric reported a lost connection or a failed operation
   deadline,           // an operation had no answer within the deadline
   key_changed,        // this node signs with another key
 };
@@ -78,21 +78,21 @@ struct RecordWrite {
 struct HandshakeOutput {
   std::optional<FabricError> drop;  // end the connection or attempt first; the value says why
   bool connect = false;
-  bool read = false;  // the partner's whole status page
+  bool read = false;  // read the partner's status page
   std::optional<RecordWrite> write;
   bool publish = false;                 // nonce, state, proof or session changed: the partner must see it now
   std::optional<Duration> established;  // a session began; the time since both pages were first seen
   std::optional<SessionEnd> ended;
-  std::optional<PageCheck> page;  // answer to page()
-  RefusalList refusals;           // new ones, for the log; the counters have them already
+  std::optional<PageCheck> page;  // set by page()
+  RefusalList refusals;           // newly rejected input, to be logged; already counted
 };
 
 class Handshake {
  public:
-  // `random` outlives this object; it gives nonces and jitter.
+  // `random` must outlive this object. It provides nonces and jitter.
   Handshake(const HandshakeIdentity& identity, const HandshakeSettings& settings, const LinkKeys& keys, Random& random);
 
-  // Call before tick() in an iteration with a heartbeat, so that a read that is nearly due is made with it.
+  // Call before tick() when a heartbeat is due. A read that is nearly due is then sent together with the heartbeat.
   void beat(Instant now);
   // `mailbox` is this node's own mailbox page.
   HandshakeOutput tick(Instant now, std::span<const std::byte> mailbox);
@@ -102,7 +102,7 @@ class Handshake {
   // `still` caches the digest of the page's unchanged part.
   HandshakeOutput page(Instant now, std::span<const std::byte> bytes, StillDigest& still);
   HandshakeOutput page_failed(Instant now, FabricError error);
-  // The page needs a second read operation, which gets a full deadline of its own.
+  // Call when the page needs a second read operation. Restarts the read deadline.
   void read_goes_on(Instant now);
   HandshakeOutput write_done(Instant now, FabricError error);
 
@@ -146,21 +146,21 @@ class Handshake {
     draining,  // dropped, with completions outstanding
   };
 
-  // The progress for one pair of nonces.
+  // The progress of one handshake, which is identified by the two nodes' nonces.
   struct Round {
-    Instant seen_at;     // the partner's page was first read
-    Instant greeted_at;  // its hello to this nonce was first seen, with that page known
+    Instant seen_at;     // when the partner's page was first read
+    Instant greeted_at;  // when the partner's hello first matched that page and this node's nonce
     bool greeted = false;
     bool hello_posted = false;
     bool hello_written = false;
     bool proof_seen = false;
     bool connected_posted = false;
     bool connected_written = false;
-    bool partner_in_session = false;  // its page has carried the session's MAC
+    bool partner_in_session = false;  // the partner's page has carried the session's MAC
     bool proof_wrong = false;
     bool mac_wrong = false;
     Mac partner_proof{};
-    Instant rewrite_at;  // when to write our record again, because a delayed old write may have overwritten it
+    Instant rewrite_at;  // when to repeat the last handshake write, which a delayed older one may have overwritten
   };
   struct PendingWrite {
     RecordKind kind = RecordKind::hello;
@@ -240,7 +240,7 @@ class Handshake {
   std::optional<PageFault> page_fault_;
   Mac refused_proof_{};
   static constexpr std::size_t kPastNonces = 8;
-  std::array<Nonce, kPastNonces> past_nonces_{};  // a proof or record for one of these is late, not invalid
+  std::array<Nonce, kPastNonces> past_nonces_{};  // a message for one of these is late, not invalid
   std::size_t next_past_nonce_ = 0;
 
   int quick_left_ = 0;

@@ -27,7 +27,7 @@ void HandshakeInbox::own_nonce_changed() {
   confirmed_ = false;
   for (Slot* slot : {&hello_, &connected_, &poison_, &beat_}) {
     slot->settled = true;
-    slot->counted = true;  // it was valid when it arrived
+    slot->counted = true;  // do not count the old record as refused
   }
 }
 
@@ -78,7 +78,7 @@ std::optional<RecordView> HandshakeInbox::read(Slot& slot, RecordKind kind, Refu
       slot.settled = true;
       break;
     case RecordError::torn:
-      // The first sight may be a write in progress. The same bytes at the next poll are garbage.
+      // A bad checksum may be a write in progress. If the bytes are unchanged at the next poll, they are garbage.
       if (slot.torn_before) refuse(slot, RefusalKind::malformed, {}, refusals);
       slot.torn_before = true;
       break;
@@ -163,7 +163,7 @@ bool HandshakeInbox::beat(std::span<const std::byte> mailbox, const Nonce& own_n
   const auto record = read(beat_, RecordKind::beat, refusals);
   if (!record || !is_for_us(beat_, *record, {own_nonce, past_nonces}, refusals)) return false;
   if (!signed_with_pair_key(beat_)) {
-    beat_.counted = wrong_key_of_ == record->from_incarnation;  // its greeting has already been counted
+    beat_.counted = wrong_key_of_ == record->from_incarnation;  // do not count a wrong key twice
     refuse(beat_, RefusalKind::key, *record, refusals);
     return false;
   }

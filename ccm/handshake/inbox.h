@@ -1,5 +1,5 @@
-// Validates the records that the partner writes into this node's mailbox page. Anyone who reaches the memory can write
-// there, so a record with a wrong MAC only increments a counter, once.
+// Validates the messages (records) that the partner writes into this node's mailbox page. Anyone who reaches the memory
+// can write there, so a record with a wrong MAC only increments a counter, once.
 #pragma once
 
 #include <array>
@@ -17,7 +17,7 @@
 namespace hapair::ccm {
 
 enum class RefusalKind : std::uint8_t {
-  key,        // a MAC or a proof that is not of the pair's key
+  key,        // a MAC or proof that was not made with the pair's key
   identity,   // another pair or node name
   layout,     // no layout version in common
   stale,      // a record for an older nonce or incarnation
@@ -34,7 +34,7 @@ struct Refusal {
   LayoutRange layouts;
 };
 
-// Holds the most that one event can cause: one for the page, and one for each slot.
+// The refusals that one event can cause: at most one for the status page, and one for each mailbox slot.
 class RefusalList {
  public:
   static constexpr std::size_t kMax = 4;
@@ -67,27 +67,27 @@ class HandshakeInbox {
   // The partner's incarnation or nonce has changed, so its earlier "connected" no longer counts.
   void partner_changed();
 
-  // A record for one of `past_nonces` crossed the change of nonce, and is late rather than invalid.
+  // Checks the hello and "connected" slots. A record for one of `past_nonces` is late, and is ignored without counting.
   void poll(std::span<const std::byte> mailbox, const Nonce& own_nonce, std::span<const Nonce> past_nonces,
             const HandshakeEnd* partner, const Key* session_key, RefusalList& refusals);
 
-  // Returns each new poison order once. `partner` and `session_key` are from the current session; an earlier record
-  // waits for it. `newest` is the last order from that ccmd on any rail. An order needs a higher serial, unless it
-  // withdraws that one.
+  // Returns each new poison order once. `partner` and `session_key` belong to the current session; an order that
+  // arrives before the session is checked once the session exists. `newest` is the partner's last order on any rail. A
+  // new order must have a higher serial than `newest`, or withdraw it.
   std::optional<PoisonOrder> poison(std::span<const std::byte> mailbox, const Nonce& own_nonce,
                                     std::span<const Nonce> past_nonces, const HandshakeEnd& partner,
                                     const Key& session_key, const PoisonOrder& newest, RefusalList& refusals);
 
-  // Returns true for each new heartbeat that the partner has written for this node's current nonce. That shows it alive
-  // even if this node cannot read its page. Repeated heartbeats, and those of an earlier incarnation, do not count.
+  // Returns true for each new heartbeat that the partner has written for this node's current nonce. The partner is then
+  // alive, even if its page is unreadable. Repeated heartbeats, and those of an earlier incarnation, do not count.
   bool beat(std::span<const std::byte> mailbox, const Nonce& own_nonce, std::span<const Nonce> past_nonces,
             RefusalList& refusals);
 
-  // The end that greeted this node's current nonce with the pair's key.
+  // The sender of a valid hello for this node's current nonce.
   [[nodiscard]] const std::optional<HandshakeEnd>& greeted_by() const { return greeted_by_; }
   // True once the current partner's "connected" under the session's key was seen.
   [[nodiscard]] bool confirmed() const { return confirmed_; }
-  // The incarnation that greeted under another key, if the last greeting was one; 0: none did.
+  // The sender's incarnation if the last hello was signed with the wrong key; otherwise 0.
   [[nodiscard]] Incarnation wrong_key_of() const { return wrong_key_of_; }
 
  private:
@@ -95,7 +95,7 @@ class HandshakeInbox {
 
   struct Slot {
     std::array<std::byte, kRecordBytes> bytes{};
-    bool settled = true;   // these bytes have been judged
+    bool settled = true;   // these bytes need no further check
     bool counted = false;  // counted as refused
     bool torn_before = false;
   };

@@ -16,10 +16,10 @@ struct HandshakeEnd {
   bool operator==(const HandshakeEnd&) const = default;
 };
 
-// "I, the prover, hold the pair's key, am running, and have seen the challenger's hello": what a status page carries.
+// The MAC on the prover's status page. It shows that the prover holds the pair's key and saw the challenger's hello.
 Mac proof_of(const Key& pair_key, const PairName& pair, const HandshakeEnd& prover, const HandshakeEnd& challenger);
 
-// The same on both nodes: the ends are ordered by name.
+// Both nodes derive the same key, because the ends are ordered by node name.
 Key session_key_of(const Key& pair_key, const PairName& pair, const HandshakeEnd& one, const HandshakeEnd& other);
 
 }  // namespace hapair::ccm

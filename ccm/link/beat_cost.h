@@ -17,7 +17,7 @@ class BeatCost {
   void take(Instant now, Duration used);
 
   [[nodiscard]] Duration used() const { return used_; }
-  // Between the last two samples, in millionths of a core; 0 after only one.
+  // CPU use between the last two samples, in millionths of a core; 0 until there are two samples.
   [[nodiscard]] std::uint32_t share_ppm() const { return share_ppm_; }
 
  private:

@@ -14,7 +14,7 @@ constexpr int kBehindShare = 8;  // the follower beats 1/8 interval after the le
 bool BeatGrid::take(Instant now) {
   if (now < next_) return false;
   last_but_one_ = std::exchange(last_, now);
-  // If the follower's read came between two heartbeats, the leader sees none at the next.
+  // The leader stays in step only if the follower has read since the last heartbeat.
   in_step_ = leads_ && in_step_ && polled_;
   polled_ = false;
   if (std::exchange(together_, false)) {
@@ -43,7 +43,7 @@ void BeatGrid::partner_polled(Instant when) {
     return;
   }
   in_step_ |= when <= last_ && last_ - when <= near;
-  // However often the partner reads, and whatever its timestamp, the next heartbeat moves only a little.
+  // Only the first read per interval moves the next heartbeat, and the clamp limits the effect of a wrong timestamp.
   if (!first) return;
   next_ = std::clamp(when + pace_ + pace_ / kBehindShare, last_ + pace_ - near, last_ + 2 * pace_);
 }

@@ -1,5 +1,6 @@
-// Schedules ccmd's heartbeats. If the nodes are in step, neither has to wake for the other, because its messages are
-// waiting at the next heartbeat. The leader keeps a fixed schedule, and the follower beats just after it. Pure.
+// Schedules ccmd's heartbeats. One node (the leader) keeps a fixed schedule, and the other (the follower) sends its
+// heartbeats just after the leader's. While they are in step, neither needs extra wakeups for the other's messages.
+// Pure.
 #pragma once
 
 #include "ccm/base/time.h"
@@ -13,9 +14,9 @@ class BeatGrid {
 
   // Returns true once for each heartbeat that is due. Missed ones are skipped.
   bool take(Instant now);
-  // A read by the partner appears to be arriving. The follower beats with it if 3/4 of the interval has passed.
+  // Call when the partner's read seems to arrive. The follower's heartbeat becomes due if 3/4 of the interval is over.
   void partner_polls(Instant now);
-  // That read arrived at `when`, and has been answered.
+  // Call after answering the partner's read, which arrived at `when`.
   void partner_polled(Instant when);
 
   // True if the partner's read came just after the leader's heartbeat, or just before the follower's.

@@ -51,7 +51,7 @@ std::unique_ptr<Fabric> make_fabric(const PairConfig& pair, std::size_t number) 
   return nullptr;
 }
 
-// The ports listen beside the early channel.
+// The ports' listener uses the early channel's service port plus one.
 std::unique_ptr<PortFabric> make_port_fabric(const PairConfig& pair, std::size_t number) {
   const RailConfig& rail = pair.rails[number];
   const auto port = static_cast<std::uint16_t>(rail.service_port + 1);

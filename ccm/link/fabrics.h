@@ -12,7 +12,7 @@
 
 namespace hapair::ccm {
 
-// Opens one for each rail, in configuration order. The error names the rail. With `trace`, each logs its calls
+// Opens one fabric for each rail, in configuration order. The error names the rail. With `trace`, each logs its calls
 // (ccm/fabric/traced_fabric.h). Not real-time.
 std::expected<std::vector<std::unique_ptr<Fabric>>, std::string> open_fabrics(const PairConfig& config, bool trace);
 std::expected<std::vector<std::unique_ptr<PortFabric>>, std::string> open_port_fabrics(const PairConfig& config);

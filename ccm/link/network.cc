@@ -17,7 +17,7 @@ constexpr Duration kOpenAgain = std::chrono::seconds(1);
 // Limits the work that a flood of datagrams can cause in one heartbeat.
 constexpr int kBatches = 16;
 
-// What is wrong, and what to do.
+// Describes the problem and its remedy, for the log.
 std::string advice_for(BeatRefusal refusal, const BeatExchange& exchange, const NodeName& partner) {
   switch (refusal) {
     case BeatRefusal::malformed:
@@ -154,7 +154,7 @@ void Network::report_beat(Instant came, Duration late, std::span<const std::byte
   observations.write(observation_);
 }
 
-// The notice shares the heartbeat's MAC, and so its incarnation and freshness.
+// The notice's MAC also covers the heartbeat, so the heartbeat's incarnation and freshness apply to the notice.
 void Network::report_notice(Instant now, std::span<const std::byte> block, const BeatView& beat,
                             ObservationWriter& observations) {
   auto notice = open_notice(block, beat, notice_keys_.current());
@@ -214,7 +214,7 @@ std::string Network::advice_for_sending() const {
 
 void Network::log_refusal(Instant now, BeatRefusal refusal) {
   if (nobodys_fault(refusal)) return;
-  // A sender without the key can cause these at any rate.
+  // Limit the log rate, because a sender without the key can cause any number of refusals.
   auto& logged = logged_[static_cast<std::size_t>(refusal)];
   if (logged && now - *logged < kLogAgain) return;
   logged = now;

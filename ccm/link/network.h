@@ -58,7 +58,7 @@ class Network {
   NodeName node_;
   NodeName partner_;
   std::uint8_t number_;
-  std::uint64_t every_;  // one heartbeat here for this many of ccmd's
+  std::uint64_t every_;  // this network sends on every Nth heartbeat of ccmd
   std::uint64_t beats_ = 0;
   std::unique_ptr<BeatCarrier> carrier_;
   DiskCarrier* disk_ = nullptr;  // `carrier_`, if that is a disk
@@ -68,10 +68,10 @@ class Network {
   BeatExchange exchange_;
   LinkKeys notice_keys_;
   bool other_version_ = false;
-  DiskBlock block_{};  // to be written
-  Instant polled_;     // the last take()
+  DiskBlock block_{};  // the next block to write to the disk
+  Instant polled_;     // the time of the last take()
   int logged_errno_ = 0;
-  std::array<std::optional<Instant>, kBeatRefusals> logged_;  // when each kind was logged last
+  std::array<std::optional<Instant>, kBeatRefusals> logged_;  // when each kind of refusal was last logged
   std::array<std::optional<Instant>, kNoticeRefusals> logged_notice_;
   NetworkSelfLayout self_{};
   ObservationLayout observation_{};

@@ -15,7 +15,7 @@ std::uint64_t ns_between(Instant from, Instant to) {
 
 constexpr std::uint64_t kMeanOver = 16;
 // During a session, one heartbeat in this many is also written to the partner's memory, to test that direction. Without
-// a session, all are.
+// a session, every heartbeat is written.
 constexpr std::uint64_t kWrittenEvery = 100;
 // After a change, stay responsive for this many heartbeats, because the partner is waiting for answers.
 constexpr int kBeatsToRest = 20;
@@ -26,9 +26,9 @@ constexpr int kAtOnceShare = 2;
 void take_mean(std::uint64_t& mean, std::uint64_t measured) {
   mean = mean == 0 ? measured : mean - mean / kMeanOver + measured / kMeanOver;
 }
-// Repeated refusals of one kind are logged this rarely, unless a session came between them.
+// Each kind of refusal is logged at most once in this period, unless a new session begins.
 constexpr Duration kLogAgain = std::chrono::hours(1);
-// Longer than the time between two connection attempts or heartbeats of a live partner.
+// How long note_other_version() applies. It exceeds the time between a live partner's attempts or heartbeats.
 constexpr Duration kOtherVersionFor = std::chrono::seconds(3);
 
 }  // namespace
@@ -79,7 +79,7 @@ void Rail::turn(Instant now, bool beats, Duration late) {
     if (beat != 0 && (beat % kWrittenEvery == 0 || news || !connected())) handshake_.give_beat(beat);
   }
   poll_fabric(now);
-  // The answer to the last read may have waited for this beat.
+  // Poll before scheduling the next read, because the last read's answer may have arrived without a wakeup.
   if (beats) handshake_.beat(now);
   carry_out(now, handshake_.tick(now, fabric_->mailbox_memory()));
   poll_fabric(now);
@@ -130,7 +130,7 @@ std::optional<PoisonOrder> Rail::take_poison(Instant now, const PoisonOrder& new
   return order;
 }
 
-// Copy it now, because the next read reuses the buffer.
+// Copies the poison fields now, because the next read reuses the buffer.
 void Rail::note_poison_observation() {
   poison_observation_.reset();
   if (!sealed_) return;
@@ -144,7 +144,7 @@ void Rail::count_error(FabricError error) {
   self_.last_error = static_cast<std::uint8_t>(error);
 }
 
-// If the partner's page is readable, that already shows its heartbeat.
+// A heartbeat that the partner wrote here is reported only if its page, which also shows the heartbeat, is unreadable.
 void Rail::receive_beat(Instant now) {
   RefusalList refusals;
   if (handshake_.take_beat(fabric_->mailbox_memory(), refusals)) {
@@ -169,7 +169,7 @@ void Rail::measure_read(Instant now) {
 
 void Rail::poll_fabric(Instant now) {
   std::array<FabricEvent, 8> events;
-  // A fabric may complete new requests inside poll(). The limit stops one that always does.
+  // A fabric may complete new requests inside poll(). The limit prevents an endless loop.
   for (int round = 0; round < 32; ++round) {
     const std::size_t count = fabric_->poll(now, events);
     for (std::size_t i = 0; i < count; ++i) take(now, events[i]);
@@ -203,7 +203,7 @@ void Rail::take(Instant now, const FabricEvent& event) {
       }
       measure_read(now);
       self_.last_error = static_cast<std::uint8_t>(FabricError::none);
-      // The unread part has changed, or the page was being written, so the read must continue.
+      // A partial read fails the CRC if the skipped part changed or the page was being written. Read the whole page.
       if (read_bytes_ < kPageBytes && !page_is_whole(read_buffer_) && post_read(now, kPageBytes)) {
         handshake_.read_goes_on(now);
         return;
@@ -333,7 +333,7 @@ void Rail::log_trouble() {
 
 void Rail::log_refusals(Instant now, const RefusalList& refusals) {
   for (const Refusal& refusal : refusals.items()) {
-    // A peer without the key can cause these at any rate, with any incarnation.
+    // Limit the log rate, because a peer without the key can cause any number of refusals.
     auto& logged = logged_refusals_[static_cast<std::size_t>(refusal.kind)];
     if (logged && now - *logged < kLogAgain) continue;
     logged = now;

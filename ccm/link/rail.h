@@ -22,16 +22,16 @@
 
 namespace hapair::ccm {
 
-// Whether there were no observations, only unchanged ones, or a change.
+// What a rail has observed of the partner: nothing, an unchanged page, or a change.
 enum class RailUpdate : std::uint8_t { none, as_before, some };
 
 class Rail {
  public:
-  // `fabric` is open. It, `random`, `journal` and the observation writer outlive this.
+  // `fabric` must be open. `fabric`, `random`, `journal` and the observation writer must outlive this object.
   Rail(RailId id, const RailName& name, const HandshakeIdentity& identity, const HandshakeSettings& settings,
        const LinkKeys& keys, Fabric& fabric, Random& random, Journal& journal = daemon_journal());
 
-  // Where observations go, once clients are served.
+  // Sets the ring through which local clients receive this rail's observations.
   void set_observations(ObservationWriter& observations) { observations_ = &observations; }
 
   // ccmd writes the fields that all rails share here. The rail writes the handshake's fields.
@@ -40,26 +40,26 @@ class Rail {
   void withdraw(Instant now);
 
   void set_keys(Instant now, const LinkKeys& keys) { carry_out(now, handshake_.set_keys(now, keys)); }
-  // The partner was heard in a format that this release cannot read. For a while, a failure to reach it is then
-  // reported as an unreadable page, for which it is not fenced.
+  // Call when the partner uses a format that this release cannot read. For a few seconds, a failure to reach the
+  // partner is then reported as an unreadable page, which does not lead to fencing.
   void note_other_version(Instant now);
 
-  // One iteration of the loop. `beats`: a heartbeat is due, so seeing nothing counts as silence. `late`: the loop's
-  // delay.
+  // Runs one iteration of ccmd's loop. `beats` is true if a heartbeat is due; if nothing was observed since the last
+  // one, that is reported as silence. `late` is the loop's scheduling delay.
   void turn(Instant now, bool beats, Duration late);
   [[nodiscard]] std::optional<Instant> next_wake() const { return handshake_.next_wake(); }
-  // Call after each turn. With `in_step` (beat_grid.h) and no recent change, the partner's traffic does not wake the
+  // Call after each turn(). With `in_step` (beat_grid.h) and no recent change, the partner's traffic does not wake the
   // loop before the next heartbeat.
   void rest(bool in_step);
   // True if an event on `fd` follows the partner's own schedule, rather than being an immediate answer to this node's
   // read.
   [[nodiscard]] bool hears_partner_at(int fd, Instant now) const;
-  // True where this node's own end, its interface or its device, cannot be used.
+  // True if this node's interface or device for the rail is unusable.
   [[nodiscard]] bool unusable() const {
     return !fabric_->trouble().empty() || self_.last_error == static_cast<std::uint8_t>(FabricError::link_down);
   }
   std::optional<Instant> take_look() { return fabric_->take_look(); }
-  // Covers the observations since the last call.
+  // Summarizes the observations since the last call.
   RailUpdate take_updates() { return std::exchange(news_, RailUpdate::none); }
   // The last read returned an authenticated page.
   [[nodiscard]] bool shows_partner() const { return shows_partner_; }
@@ -68,13 +68,13 @@ class Rail {
   [[nodiscard]] const RailName& name() const { return name_; }
   [[nodiscard]] const Handshake& handshake() const { return handshake_; }
   [[nodiscard]] const RailSelfLayout& self() const { return self_; }
-  // The authenticated page that the last turn read. Each is returned once.
+  // The authenticated page that the last turn() read. Each page is returned once.
   std::optional<std::span<const std::byte>> take_sealed_page();
   // The poison fields of that page, copied when it was verified. Each is returned once.
   std::optional<PoisonObservation> take_poison_observation();
   // A session is established, so poison orders can be exchanged.
   [[nodiscard]] bool connected() const { return handshake_.session().has_value(); }
-  // give_poison() sends the order in the next turn. take_poison() returns an order from this rail that is newer than
+  // give_poison() sends the order in the next turn(). take_poison() returns an order from this rail that is newer than
   // `newest`.
   void give_poison(const PoisonWrite& order) { handshake_.give_poison(order); }
   std::optional<PoisonOrder> take_poison(Instant now, const PoisonOrder& newest);
@@ -110,7 +110,7 @@ class Rail {
   bool limitation_logged_ = false;
   bool observed_since_beat_ = false;
   PageChanges own_news_;
-  int beats_as_before_ = 0;  // since either node's page changed
+  int beats_as_before_ = 0;  // heartbeats since either node's page changed
   RailUpdate news_ = RailUpdate::none;
   bool shows_partner_ = false;
   PageChanges page_changes_;
@@ -122,10 +122,10 @@ class Rail {
   std::optional<Instant> read_posted_;
   std::optional<Instant> last_page_;
   std::size_t read_bytes_ = 0;  // the size of the current or last read
-  bool read_given_up_ = false;  // its completion is not reported
-  // When each kind was logged last, since the last session; the counters have every occurrence.
+  bool read_given_up_ = false;  // the read timed out, so its completion is not reported again
+  // When each kind of refusal was last logged. A new session resets these times.
   std::array<std::optional<Instant>, kRefusalKinds> logged_refusals_;
-  // The partner's page. After an authenticated one, the next read skips the part that seldom changes.
+  // The partner's page. After an authenticated read, the next read skips the part that seldom changes.
   alignas(64) std::array<std::byte, kPageBytes> read_buffer_{};
   bool still_known_ = false;
   StillDigest still_;

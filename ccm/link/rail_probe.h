@@ -1,4 +1,4 @@
-// ccmd --probe-rails, which hapair rails test runs so that hapair itself needs no RDMA library.
+// Implements `ccmd --probe-rails`. `hapair rails test` runs that command, so hapair itself needs no RDMA library.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // The token that admits the partner's connection to a port. It derives from the rail's session key, and is valid for
-// one exposure.
+// one exposure (see session.h).
 #pragma once
 
 #include <cstdint>

@@ -18,8 +18,8 @@ constexpr Duration kFirstRetry = std::chrono::milliseconds(5);
 constexpr std::uint32_t kMostDoublings = 7;  // up to 640 ms
 constexpr std::uint32_t kFailuresToAvoid = 3;
 constexpr Duration kAvoidFor = std::chrono::seconds(2);
-constexpr Duration kGivenUpFor = std::chrono::seconds(1);  // longer than any port result can be in flight
-// A connection that ends sooner counts as a failure, because a path may pass small frames and drop large ones.
+constexpr Duration kGivenUpFor = std::chrono::seconds(1);  // longer than a port result can be delayed
+// Only a connection that lasts this long resets the failure count, because a path may drop only large frames.
 constexpr Duration kStandsAfter = std::chrono::seconds(1);
 
 std::uint8_t bit_of(RailId rail) { return static_cast<std::uint8_t>(1U << rail.value()); }
@@ -67,7 +67,7 @@ bool Session::partner(const StatusPageLayout& page) {
     for (Port& port : std::views::join(ports_)) port.failures = {};
     partner_incarnation_ = page.incarnation;
   }
-  // Ignore the clients' heartbeat counters.
+  // Compare the clients without their heartbeat counters.
   const auto same_client = [](const ClientSlotLayout& one, const ClientSlotLayout& other) {
     return one.life == other.life && one.state == other.state && one.name == other.name;
   };
@@ -153,7 +153,7 @@ std::uint8_t Session::not_yet(Instant now, const std::array<Instant, kMaxRails>&
   return rails;
 }
 
-// A port stays on its rail while that works. If the partner cannot reach it there, only that port moves.
+// A port stays on its rail while that works. If the partner cannot reach the port there, it moves; other ports stay.
 std::optional<RailId> Session::rail_for(Instant now, const Port& port, const Counterpart& other) {
   if (other.port == nullptr) return std::nullopt;
   const unsigned open = connected_rails() & partner_.rails & ~unsigned{not_yet(now, port.cannot_open_until)};
@@ -220,7 +220,7 @@ void Session::advance_reach(Instant now, PortRef ref, const Counterpart& other, 
     forgive(now, port);
     out.push({.kind = Kind::drop, .port = ref, .rail = reach.rail, .exposure = reach.exposure, .standing = {}});
     // The token was probably for a session or client that has ended. Wait before retrying, so that a late result of
-    // this attempt is not taken for the next one's. A new incarnation uses other numbers.
+    // this attempt is not taken for the next one's. A restarted partner uses new exposure numbers, so it needs no wait.
     if (same_partner) {
       port.failures.exposure = reach.exposure;
       port.failures.again = now + kGivenUpFor;

@@ -87,9 +87,9 @@ class Session {
   // Exposure numbers start at a value derived from `own`, so that traffic for an earlier incarnation does not match.
   Session(std::string_view software, Incarnation own);
 
-  // Local clients. `life` is random for each registration. A request for 0 ports withdraws the earlier one. The caller
-  // has checked kMaxClientPorts and kMaxPorts, and has closed the slot's memory and connections: both calls reset its
-  // ports to `waiting`.
+  // A local client requests ports, or ends. `life` is a random ID of its registration. A request for 0 ports withdraws
+  // the earlier request. Both calls reset the slot's ports to `waiting`, so the caller must first close their memory
+  // and connections. The caller also checks kMaxClientPorts and kMaxPorts.
   void client_wants(std::uint8_t slot, std::string_view name, std::uint64_t life, const PortWants& wants);
   void client_ended(std::uint8_t slot);
 
@@ -98,8 +98,8 @@ class Session {
   // Takes an authenticated status block. Returns false, and changes nothing, if it is malformed.
   bool partner(const StatusPageLayout& page);
 
-  // Results from the ports. A late result for an abandoned exposure is ignored; such an exposure is not retried within
-  // a second.
+  // Results from the port fabric. A late result for an abandoned exposure is ignored. So that it cannot be mistaken for
+  // a new result, that exposure is not retried for one second.
   void connected(PortRef port, std::uint32_t exposure);
   void not_connected(Instant now, PortRef port, std::uint32_t exposure);  // or the connection was lost
   void not_exposed(Instant now, PortRef port, std::uint32_t exposure);    // the fabric refused
@@ -115,7 +115,7 @@ class Session {
   [[nodiscard]] SessionState state() const { return state_; }
   [[nodiscard]] std::uint16_t protocol() const { return protocol_; }
   [[nodiscard]] const SessionBlockLayout& partner_block() const { return partner_; }
-  // The name is part of the tokens of that client's ports.
+  // The client's name is an input to its ports' access tokens.
   [[nodiscard]] std::string_view client_name(std::uint8_t slot) const { return name_in(clients_.at(slot).name); }
   [[nodiscard]] const PortStanding& standing(PortRef port) const { return port_at(port).told; }
 
@@ -144,16 +144,16 @@ class Session {
   };
   // A port's recent consecutive connection failures.
   struct Failures {
-    std::uint32_t count = 0;  // over `rail`
+    std::uint32_t count = 0;  // consecutive failures on `rail`
     RailId rail;
-    std::uint32_t exposure = 0;  // the last one that failed or was abandoned
+    std::uint32_t exposure = 0;  // the last exposure that failed or was abandoned
     Instant again;               // the earliest retry
     std::array<Instant, kMaxRails> avoid_until;
   };
   struct Port {
     std::optional<Exposure> exposure;
     std::optional<Reach> reach;
-    std::array<Instant, kMaxRails> cannot_open_until;  // after an exposure failed on that rail
+    std::array<Instant, kMaxRails> cannot_open_until;  // set per rail when exposing the memory fails
     Failures failures;
     PortStanding told;
   };

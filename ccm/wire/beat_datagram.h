@@ -25,7 +25,7 @@ inline constexpr std::size_t kMaxNetworks = 4;
 struct BeatDatagramLayout {
   std::uint64_t magic;
   std::uint16_t version;
-  std::uint8_t network;      // its index in the configuration
+  std::uint8_t network;      // the network's index in the configuration
   std::uint8_t phase;        // BootPhase
   std::uint8_t agent_state;  // ClientState of hapaird
   std::array<std::uint8_t, 3> zero;
@@ -35,8 +35,8 @@ struct BeatDatagramLayout {
   std::array<std::uint8_t, 16> boot_id;
   std::uint64_t sequence;           // from 1 in each incarnation, on each network
   std::uint64_t heard_incarnation;  // the receiver's incarnation as the sender last saw it; 0: none yet
-  std::uint64_t heard_sequence;     // the newest sequence received from it
-  std::uint64_t held_us;            // the time since then, by the sender's clock
+  std::uint64_t heard_sequence;     // the newest sequence number that the sender received from that incarnation
+  std::uint64_t held_us;            // the time since the sender received that heartbeat, by its own clock
   std::uint64_t ccm_beat;
   std::uint64_t agent_beat;
   std::uint64_t agent_life;
@@ -86,17 +86,17 @@ enum class BeatRefusal : std::uint8_t {
   malformed,    // not a heartbeat
   version,      // an unsupported version
   foreign,      // from another pair or node, or this node's own, reflected
-  forged,       // the right names, not the pair's key
+  forged,       // the names match, but the MAC is wrong
   misdirected,  // sent on a different network: the nodes list their networks in different orders
   replayed,     // seen before, or from an earlier incarnation of the partner
   reordered,    // authentic, but older than one that was accepted
   unanswered,   // authentic, but it does not acknowledge this incarnation: a first heartbeat, or a replay
-  late,         // delayed too long, or it acknowledges one that this node never sent
+  late,         // delayed too long, or it acknowledges a heartbeat that this node never sent
   truncated,    // the magic matches, but the length does not
 };
 inline constexpr std::size_t kBeatRefusals = 10;
 std::string_view text_of(BeatRefusal refusal);
-// True for what is normal on any UDP network. It is counted, but not reported.
+// True for refusals that are normal on any UDP network. They are counted, but not logged.
 constexpr bool nobodys_fault(BeatRefusal refusal) {
   return refusal == BeatRefusal::reordered || refusal == BeatRefusal::unanswered;
 }

@@ -23,7 +23,6 @@ using ConnectBytes = std::array<std::byte, kConnectDataBytes>;
 // Admits a connection to a port. See ccm/session/port_token.h.
 using PortToken = std::array<std::uint8_t, 32>;
 
-// What the connection is for.
 enum class ConnectService : std::uint8_t {
   early_channel = 1,
   port = 2,
@@ -34,8 +33,8 @@ struct ConnectRequest {
   PortToken token{};
 };
 
-// Memory that the answering side exposes. The address, and for user-space iWARP the key, are constants where the device
-// allows it. Otherwise the peer learns them here. A length of zero means that there is no region.
+// Memory that the accepting side exposes. The connecting side learns the address and key here, because not every device
+// allows fixed values. A length of zero means that there is no region.
 struct RemoteRegion {
   std::uint64_t address = 0;
   std::uint32_t length = 0;
@@ -45,7 +44,7 @@ struct RemoteRegion {
 
 struct ConnectAnswer {
   ConnectService service = ConnectService::early_channel;
-  // early channel: status page, mailbox page; port: its memory, its control words.
+  // For the early channel, the status page and the mailbox page. For a port, its memory and a fabric-specific region.
   std::array<RemoteRegion, 2> regions{};
 };
 

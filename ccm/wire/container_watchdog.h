@@ -16,10 +16,10 @@ inline constexpr std::uint32_t kContainerWatchdogMagic = 0x31445743;  // "CWD1";
 enum class ContainerWatchdogMessage : std::uint32_t {
   hold = 1,     // start with `timeout_ms`, fed at `at_ns`; answered by held or refused
   feed = 2,     // fed at `at_ns`; answered by fed
-  stop = 3,     // like a magic close: closing without it leaves the timer running
-  held = 4,     // it runs with `timeout_ms`; `cannot_stop`
-  refused = 5,  // `error`; the connection is closed
-  fed = 6,      // the feed of `at_ns` was read
+  stop = 3,     // stop the timer (as a magic close does); a plain close leaves it running
+  held = 4,     // the watchdog runs with `timeout_ms`; `cannot_stop` is set if it cannot be stopped
+  refused = 5,  // `error` gives the reason; the connection is then closed
+  fed = 6,      // acknowledges the feed with this `at_ns`
 };
 
 struct ContainerWatchdogPacket {

@@ -31,7 +31,7 @@ class Key {
   static Key from_secret(std::span<const std::byte> secret);
   // The inverse of bytes().
   static Key from_bytes(std::span<const std::uint8_t, kKeyBytes> bytes);
-  // A key for one purpose: two contexts never give the same key.
+  // Derives a key for one purpose. Different contexts never give the same key.
   [[nodiscard]] Key derive(std::string_view context, std::initializer_list<std::span<const std::byte>> parts) const;
   Key(const Key&) = default;
   Key& operator=(const Key&) = default;
@@ -46,9 +46,9 @@ class Key {
 // The MAC of the concatenated parts. All callers use fixed-width parts, so no separator is needed.
 Mac mac_of(const Key& key, std::initializer_list<std::span<const std::byte>> parts);
 ShortMac short_mac_of(const Key& key, std::initializer_list<std::span<const std::byte>> parts);
-// Without a key.
+// An unkeyed hash.
 Digest digest_of(std::span<const std::byte> bytes);
-// In constant time.
+// Compares in constant time.
 bool same(std::span<const std::uint8_t> a, std::span<const std::uint8_t> b);
 
 // Initializes libsodium; it may be called repeatedly. Returns false if there is no source of randomness.

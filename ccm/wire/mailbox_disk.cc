@@ -66,7 +66,7 @@ std::expected<DiskAreaId, DiskError> check_disk_header(std::span<const std::byte
     return std::unexpected(blank ? DiskError::blank : DiskError::no_area);
   }
   if (header.version == 1 || header.version == 2) return std::unexpected(older_one(block));
-  // Check this before the checksum, which a newer version may have moved.
+  // Check the version before the checksum, which a newer version may have moved.
   if (header.version > kDiskVersion) return std::unexpected(DiskError::version);
   if (header.crc != crc32c(block.first(kCovered))) return std::unexpected(DiskError::malformed);
   if (header.version != kDiskVersion) return std::unexpected(DiskError::version);

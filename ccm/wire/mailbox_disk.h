@@ -24,7 +24,7 @@
 namespace hapair::ccm {
 
 inline constexpr std::uint64_t kDiskMagic = 0x314b534944504148;  // "HAPDISK1"
-inline constexpr std::uint16_t kDiskVersion = 3;                 // 1 had no ownership slots, and 2 had no ID
+inline constexpr std::uint16_t kDiskVersion = 3;                 // version 1 had no ownership slots; 2 had no area ID
 inline constexpr std::size_t kDiskBlockBytes = 4096;
 inline constexpr std::size_t kFirstSlotBlock = 8;
 inline constexpr std::size_t kDiskBlocks = kFirstSlotBlock + 2 * kMaxPools;
@@ -60,10 +60,10 @@ struct DiskPair {
 };
 enum class DiskError : std::uint8_t {
   blank,      // all zeros
-  no_area,    // other data
+  no_area,    // data that is not a mailbox area
   version,    // a newer version
   malformed,  // an area whose header is damaged
-  foreign,    // another pair's
+  foreign,    // an area that belongs to another pair
   older,      // version 1 or 2
 };
 std::string_view text_of(DiskError error);

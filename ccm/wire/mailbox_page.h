@@ -1,6 +1,6 @@
 // The mailbox page: the 4096 bytes of a node that its partner may write. It has sixteen slots of 256 bytes, one for
-// each kind of record, so a late write never overwrites another kind. Every record has a MAC. Unauthenticated data only
-// increments a counter.
+// each kind of message (record), so a late write never overwrites another kind. Every record has a MAC. Unauthenticated
+// data only increments a counter.
 //
 //   slot 0 hello (step 2)   slot 1 connected (step 4)   slot 2 poison (poison.h)   slot 3 beat   slots 4 to 15 zero
 #pragma once
@@ -35,14 +35,14 @@ struct RecordLayout {
   std::array<char, kNameBytes> pair;
   std::array<char, kNameBytes> from;
   std::uint64_t from_incarnation;
-  std::uint64_t to_incarnation;  // the receiver's, as the writer read it
+  std::uint64_t to_incarnation;  // the receiver's incarnation, as the writer last read it
   std::array<std::uint8_t, 16> from_boot_id;
   Nonce from_nonce;
-  Nonce to_nonce;                           // the nonce read in step 1: a record for an older nonce is stale
+  Nonce to_nonce;                           // the receiver's nonce; a record for an older nonce is stale
   std::array<std::uint8_t, 16> to_boot_id;  // poison only; otherwise zero
   std::uint64_t serial;                     // poison and beat: rises within the writer's incarnation
   std::uint64_t order_mark;                 // poison only. 1: that order is withdrawn; 2: it demands a reset
-  Mac mac;  // hello and beat: under the pair's key; connected and poison: under the session's
+  Mac mac;  // signed with the pair's key (hello, beat) or the session key (connected, poison)
   std::array<std::uint8_t, 16> zero_c;
 };
 static_assert(sizeof(RecordLayout) == kRecordBytes);
@@ -69,7 +69,7 @@ struct RecordView {
   Nonce to_nonce{};
   BootId to_boot_id{};       // poison only; never the unknown ID
   std::uint64_t serial = 0;  // poison and beat; never 0
-  bool withdrawn = false;    // this and the next: poison only
+  bool withdrawn = false;    // `withdrawn` and `resets` apply only to poison
   bool resets = false;
 };
 

@@ -13,9 +13,9 @@ enum class BootPhase : std::uint8_t {
   unknown = 0,            // ccmd started late and was given no phase
   early = 1,              // ccmd runs, but no storage software does
   root = 2,               // the real root file system is mounted
-  awaiting_giveback = 3,  // the partner has its pools; it has touched no shared disk
-  storage_starting = 4,   // from here on it may touch shared disks
-  storage_active = 5,     // it serves, or could serve at once
+  awaiting_giveback = 3,  // the partner serves this node's pools; no shared disk was touched
+  storage_starting = 4,   // from this phase on, the node may touch shared disks
+  storage_active = 5,     // the node serves pools, or is ready to
   storage_stopping = 6,
   shutting_down = 7,
   panicked = 8,  // written by a crash kernel
@@ -29,10 +29,10 @@ bool before_storage(BootPhase phase);
 bool ccm_alone(BootPhase phase);
 
 // Bits of the status page's `trouble`. They explain why no handshake succeeds, but are not authenticated.
-inline constexpr std::uint8_t kTroubleNoKey = 1;          // it has no usable key, so it cannot authenticate
+inline constexpr std::uint8_t kTroubleNoKey = 1;          // the node has no usable key, so it cannot authenticate
 inline constexpr std::uint8_t kTroubleRail = 2;           // a rail has no usable interface or device
-inline constexpr std::uint8_t kTroubleCcmConfig = 4;      // ccmd refused the file and uses its previous configuration
-inline constexpr std::uint8_t kTroubleAgentConfig = 8;    // hapaird refused the file
+inline constexpr std::uint8_t kTroubleCcmConfig = 4;      // ccmd rejected the new configuration and kept the old one
+inline constexpr std::uint8_t kTroubleAgentConfig = 8;    // hapaird rejected the configuration file
 inline constexpr std::uint8_t kTroubleAgentVersion = 16;  // ccmd and hapaird have no protocol in common
 inline constexpr std::uint8_t kDaemonTroubles = kTroubleCcmConfig | kTroubleAgentConfig | kTroubleAgentVersion;
 std::string text_of_trouble(std::uint8_t trouble);  // empty for none
@@ -60,23 +60,23 @@ enum class FabricError : std::uint8_t {
   disconnected = 7,    // the connection ended during the operation
 };
 std::string_view text_of(FabricError error);
-// True where the error itself proves that the partner's host (its kernel or its adapter) answered.
+// True if the error itself proves that the partner's host (its kernel or its adapter) answered.
 bool host_answered(FabricError error);
 
 // What a page of the partner proves about who wrote it.
 enum class PageProof : std::uint8_t {
   none = 0,  // unauthenticated
-  // it has the proof over this node's nonce, so the partner holds the key at this incarnation and boot ID. The rest of
-  // the page is not authenticated
+  // The page has the handshake proof for this node's nonce, so the partner holds the key at this incarnation and boot
+  // ID. The rest of the page is not authenticated.
   handshake = 1,
-  session = 2,  // it has the session's MAC, so every byte is authentic
+  session = 2,  // the page has the session's MAC, so every byte is authentic
 };
 
 enum class ClientState : std::uint8_t {
   none = 0,        // the slot is free
-  registered = 1,  // the client holds its socket to the CCM
-  gone = 2,        // its socket closed without a goodbye: it was killed or it crashed
-  left = 3,        // it said goodbye
+  registered = 1,  // the client holds its socket to ccmd
+  gone = 2,        // the client's socket closed without a goodbye message: it was killed or crashed
+  left = 3,        // the client disconnected cleanly
 };
 std::string_view text_of(ClientState state);
 

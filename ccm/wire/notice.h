@@ -6,8 +6,8 @@
 //    512  the notice (NoticeLayout)
 //
 // The MAC uses a key derived from the pair's, and also covers the heartbeat. So the heartbeat proves the notice's
-// sender, incarnation and freshness (ccm/network/beat_exchange.h), and a notice from a different write is rejected.
-// agent/core/partner/partner_blocks.h decides whether it is newer than the last page.
+// sender, incarnation and freshness (ccm/network/beat_exchange.h), and a notice from a different write is rejected. The
+// notice may be older than the last status page; agent/core/partner/partner_blocks.h picks the newer.
 #pragma once
 
 #include <array>
@@ -33,7 +33,7 @@ struct NoticeLayout {
   std::uint64_t magic;
   std::uint16_t version;
   std::array<std::uint8_t, 6> zero;
-  std::uint64_t incarnation;  // this and the sequence match the heartbeat's
+  std::uint64_t incarnation;  // `incarnation` and `sequence` must equal the heartbeat's
   std::uint64_t sequence;
   AgentBlockLayout agent;
   ShortMac mac;       // over the heartbeat and the fields above

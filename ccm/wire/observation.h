@@ -1,5 +1,5 @@
-// The memory that the CCM shares with its clients: a ring of observations of the partner, which all clients read, and
-// one block that each client writes. The layouts are fixed. A client with another protocol version is refused at
+// The memory that ccmd shares with its clients: a ring of observations of the partner, which all clients read, and one
+// block that each client writes. The layouts are fixed. A client with another protocol version is refused at
 // registration.
 #pragma once
 
@@ -33,7 +33,7 @@ enum class ObservationKind : std::uint32_t {
   failed = 3,      // the last operation or the attempt to connect failed with `error`
   unreadable = 4,  // data arrived, but it is not a valid page (`page_error`)
   beat = 5,        // a heartbeat was accepted on network `channel`; `page` begins with its datagram
-  notice = 6,      // the previous heartbeat had a valid notice; `page` is the disk block
+  notice = 6,      // the heartbeat just reported came with a valid notice; `page` is the disk block
   written = 7,  // the partner wrote a heartbeat into this node's memory, over a rail on which its page cannot be read
 };
 
@@ -67,18 +67,18 @@ struct RailSelfLayout {
   std::uint16_t zero_a;
   std::uint32_t zero_b;
   std::int64_t since_ns;          // CLOCK_BOOTTIME of the last change of the handshake state
-  std::uint64_t connected_in_us;  // how long the last handshake took, from both CCMs seen to connected; 0: never
-  std::uint64_t sessions;         // how many times connected
+  std::uint64_t connected_in_us;  // how long the last handshake took, from first contact; 0: none has completed
+  std::uint64_t sessions;         // the number of completed handshakes
   std::uint64_t reads;
   std::uint64_t writes;
   std::uint64_t errors;
-  std::uint64_t round_trip_ns;  // of the last successful read; this and the next three are 0 before the first
+  std::uint64_t round_trip_ns;  // of the last successful read; all round trips are 0 until one is measured
   std::uint64_t round_trip_min_ns;
   std::uint64_t round_trip_mean_ns;  // moving average with a weight of 1/16
   std::uint64_t round_trip_max_ns;
   // Connections that were rejected, or closed for a protocol violation.
-  std::uint64_t turned_away;        // at the early channel
-  std::uint64_t ports_turned_away;  // at the ports' service
+  std::uint64_t turned_away;        // by the early channel's listener
+  std::uint64_t ports_turned_away;  // by the ports' listener
   std::uint64_t unanswered;         // reads without an answer within the deadline
   std::uint64_t mean_arrival_ns;    // moving average of the time between pages
   // Heartbeats that the partner wrote into this node's memory, and when the last was seen (CLOCK_BOOTTIME).
@@ -103,7 +103,7 @@ struct NetworkSelfLayout {
   std::uint64_t heard;
   std::uint64_t lost;
   std::array<std::uint64_t, kBeatRefusals> refused;  // by BeatRefusal
-  std::uint64_t round_trip_ns;                       // this and the next three are 0 before the first
+  std::uint64_t round_trip_ns;                       // all round trips are 0 until one is measured
   std::uint64_t round_trip_min_ns;
   std::uint64_t round_trip_mean_ns;
   std::uint64_t round_trip_max_ns;
@@ -117,9 +117,9 @@ struct NetworkSelfLayout {
 };
 static_assert(sizeof(NetworkSelfLayout) == 368);
 enum class NetworkState : std::uint8_t {
-  silent,   // no heartbeat was accepted for half a second and ten intervals
-  beats,    // both directions
-  one_way,  // the partner is heard, but has not heard this node for that long
+  silent,   // no heartbeat was accepted for 500 ms or ten intervals, whichever is longer
+  beats,    // heartbeats arrive in both directions
+  one_way,  // heartbeats arrive, but the partner has not acknowledged any for that long
   unsent,   // sending fails
 };
 std::string_view text_of(NetworkState state);
@@ -142,7 +142,7 @@ struct PortSelfLayout {
 };
 static_assert(sizeof(PortSelfLayout) == 80);
 
-// The CCM's own status, in the ring's header.
+// ccmd's own status, in the ring's header.
 struct CcmSelfLayout {
   std::uint64_t incarnation;
   std::uint64_t beat;
@@ -162,11 +162,11 @@ struct CcmSelfLayout {
   std::array<char, kNameBytes> refused_node;
   std::uint16_t refused_layout_min;
   std::uint16_t refused_layout_max;
-  std::uint32_t trouble;  // as on the status page
+  std::uint32_t trouble;  // kTroubleNoKey and the other bits in names.h
   std::array<RailSelfLayout, kMaxRails> rails;
   std::uint8_t session;  // SessionState
   std::uint8_t port_count;
-  std::uint16_t protocol;  // of the session
+  std::uint16_t protocol;  // the protocol version negotiated with the partner
   // CPU use of the heartbeat thread: its share of one core over the last seconds (0: not known yet), and its total.
   std::uint32_t beat_cost_ppm;
   std::uint64_t beat_cost_ns;
@@ -193,25 +193,25 @@ struct ObservationRing {
 };
 inline constexpr std::uint64_t kRingMagic = 0x31474e4952504148;  // "HAPRING1"
 
-// One client's block. The CCM writes only fed_until_taken_ns. It reads the rest at each heartbeat and copies it into
-// the status page, except for the watchdog and poison fields.
+// One client's block. ccmd writes only fed_until_taken_ns. It reads the rest at each heartbeat and copies it into the
+// status page, except for the watchdog and poison fields.
 struct ClientBlock {
   std::uint64_t magic;  // kClientBlockMagic
   std::uint64_t beat;
-  // The client's Progress.
+  // The client's I/O progress (Progress in ccm/client).
   std::uint64_t completed;
   std::uint32_t outstanding;
   std::uint32_t stall_limit_ms;
   std::uint32_t agent_sequence;  // odd while `agent` changes
   std::uint32_t refused_config;  // not 0: hapaird refused its configuration file
-  std::int64_t fed_until_ns;     // watchdog_layout.h
-  // written by the CCM: the deadline in effect, even after a restart; kSaysNothing: none yet
+  std::int64_t fed_until_ns;     // the client's watchdog deadline (watchdog_layout.h)
+  // Written by ccmd: the watchdog deadline in effect, which survives a restart; kSaysNothing if there is none yet.
   std::int64_t fed_until_taken_ns;
-  // These, like `agent`, are only for the client named kAgentClientName.
+  // Only hapaird (kAgentClientName) uses the remaining fields.
   std::uint64_t poison_asked;    // a new number for each poison request (see kPoisonResets); 0: none
-  std::uint64_t poison_stopped;  // PoisonSelfLayout::number of the last order that it has obeyed
-  std::uint64_t poison_cannot;   // and of the last that it cannot obey
-  AgentBlockLayout agent;        // only the client named kAgentClientName publishes one
+  std::uint64_t poison_stopped;  // PoisonSelfLayout::number of the last order that hapaird has obeyed
+  std::uint64_t poison_cannot;   // the number of the last order that hapaird cannot obey
+  AgentBlockLayout agent;
 };
 static_assert(offsetof(ClientBlock, agent_sequence) == 32);
 static_assert(offsetof(ClientBlock, fed_until_ns) == 40);
@@ -261,27 +261,27 @@ std::optional<T> sequence_read(std::uint32_t& sequence_word, T& shared, int trie
   return std::nullopt;
 }
 
-// Messages on the CCM's Unix socket (SOCK_SEQPACKET, one struct a packet).
+// Messages on ccmd's Unix socket (SOCK_SEQPACKET, one struct a packet).
 enum class ClientMessage : std::uint32_t {
-  hello = 1,      // client -> CCM
-  welcome = 2,    // CCM -> client, with three descriptors: ring (read-only), client block (read-write), eventfd
-  refuse = 3,     // CCM -> client; the socket is then closed
-  phase = 4,      // client -> CCM: the node is in this boot phase from now on
-  phase_set = 5,  // CCM -> client: answer to `phase`
-  goodbye = 6,    // client -> CCM: this client leaves on purpose
-  ports = 7,      // client -> CCM: it wants `ports` ports; answered by ports_made or refuse, which leaves it registered
-  // CCM -> client, with two eventfds: for submissions and for wakeups; then one `port` message per port
+  hello = 1,      // client -> ccmd
+  welcome = 2,    // ccmd -> client, with three descriptors: ring (read-only), client block (read-write), eventfd
+  refuse = 3,     // ccmd -> client; the socket is then closed
+  phase = 4,      // client -> ccmd: the node is in this boot phase from now on
+  phase_set = 5,  // ccmd -> client: answer to `phase`
+  goodbye = 6,    // client -> ccmd: this client leaves on purpose
+  ports = 7,      // client -> ccmd: requests `ports` ports; answered by ports_made, or refuse without a disconnect
+  // ccmd -> client, with two eventfds: for submissions and for wakeups; then one `port` message per port
   ports_made = 8,
-  port = 9,            // CCM -> client, with two descriptors: the memory of port `port`, its channel (port_channel.h)
-  reload_keys = 10,    // client -> CCM: read key_file again
-  keys_reloaded = 11,  // CCM -> client
+  port = 9,            // ccmd -> client, with descriptors for the memory and channel (port_channel.h) of `port`
+  reload_keys = 10,    // client -> ccmd: read key_file again
+  keys_reloaded = 11,  // ccmd -> client
 };
 enum class ClientRefusal : std::uint32_t {
   none = 0,
   version = 1,
   no_slot = 2,
   name_taken = 3,
-  not_permitted = 4,  // neither root nor the CCM's own user
+  not_permitted = 4,  // neither root nor ccmd's own user
   malformed = 5,
   phase_backward = 6,  // a phase earlier than the node is in
   port_count = 7,      // `ports` holds the current limit
@@ -299,9 +299,9 @@ struct ClientPacket {
   std::uint32_t phase;     // BootPhase
   std::uint32_t pace_us;   // the client's heartbeat interval; 0: it sends none
   std::uint32_t slot;
-  std::uint64_t incarnation;  // of the CCM
-  std::uint64_t life;         // identifies the registration; chosen by the CCM
-  std::array<char, 24> name;  // of the client; in `welcome`, the version of the CCM
+  std::uint64_t incarnation;  // ccmd's incarnation
+  std::uint64_t life;         // identifies the registration; chosen by ccmd
+  std::array<char, 24> name;  // the client's name; in `welcome`, ccmd's version
   // For `ports`: the size of each port's exposed memory, and of its staging memory.
   std::uint64_t memory_bytes;
   std::uint64_t staging_bytes;

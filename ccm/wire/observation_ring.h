@@ -1,5 +1,5 @@
-// The lock-free ring of observations, with one writer (the CCM) and any number of readers. A slow reader loses the
-// oldest observations and learns how many.
+// The lock-free ring of observations, with one writer (ccmd) and any number of readers. A slow reader loses the oldest
+// observations and learns how many.
 #pragma once
 
 #include <cstdint>

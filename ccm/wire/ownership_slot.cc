@@ -16,12 +16,12 @@ bool is_side(std::uint8_t value) {
   return value == static_cast<std::uint8_t>(PairSide::lower) || value == static_cast<std::uint8_t>(PairSide::upper);
 }
 
-// A value must be complete if `there`, and otherwise zero.
+// The epoch and the owner must both be set if `there` is true, and both be zero otherwise.
 bool value_fits(bool there, std::uint64_t epoch, std::uint8_t owner) {
   return there ? epoch != 0 && is_side(owner) : epoch == 0 && owner == 0;
 }
 
-// The lower node uses odd numbers and the upper node even ones, so they never collide.
+// The lower node uses odd ballot numbers and the upper node even ones, so they never collide.
 bool number_is_of(std::uint64_t number, PairSide side) {
   return number == 0 || number % 2 == (side == PairSide::lower ? 1 : 0);
 }

@@ -44,7 +44,7 @@ struct OwnershipSlotLayout {
   std::uint64_t magic;
   std::uint16_t version;
   std::uint8_t side;   // PairSide of the writer
-  std::uint8_t pool;   // its index in the configuration
+  std::uint8_t pool;   // the pool's index in the configuration
   std::uint8_t disk;   // this disk's index among the voting disks
   std::uint8_t disks;  // the number of voting disks
   std::uint8_t founded;
@@ -87,13 +87,13 @@ struct OwnershipDecision {
   OwnershipValue value;
   bool operator==(const OwnershipDecision&) const = default;
 };
-// The paper's names are in parentheses.
+// A decoded slot. The names from the Disk Paxos paper are in parentheses.
 struct OwnershipSlot {
   std::uint64_t run_id = 0;     // identifies one run of the writer; random, never 0
   std::uint64_t sequence = 0;   // counts the writes of that run, from 1
   bool founded = false;         // the writer has a slot on every disk; until then it starts no ballot
-  std::uint64_t instance = 0;   // that `ballot` and `vote` belong to: the last decided one or the next
-  std::uint64_t ballot = 0;     // (mbal) the highest that the writer began; odd for the lower node, even for the upper
+  std::uint64_t instance = 0;   // the Paxos instance of `ballot` and `vote`: the last decided one or the next
+  std::uint64_t ballot = 0;     // (mbal) the writer's highest ballot; odd for the lower node, even for the upper
   std::uint64_t voted_in = 0;   // (bal) the ballot of `vote`; 0: no vote in this instance
   OwnershipValue vote{};        // (inp)
   OwnershipDecision decided{};  // the last decision that the writer knows
@@ -102,7 +102,7 @@ struct OwnershipSlot {
 
 // Identifies a slot on a disk.
 struct SlotPlace {
-  DiskPair of;  // as this node sees it
+  DiskPair of;  // the names of the pair, this node and its partner
   PairSide writer = PairSide::none;
   PoolName pool;
   std::uint8_t pool_place = 0;
@@ -116,9 +116,9 @@ enum class SlotError : std::uint8_t {
   blank,         // all zeros: never written
   garbage,       // not a slot, or torn
   version,       // an unsupported version
-  foreign_pair,  // another pair's
+  foreign_pair,  // written by another pair
   foreign_node,  // written by the wrong node
-  foreign_pool,  // another pool's: the nodes list their pools in different orders
+  foreign_pool,  // written for another pool: the nodes list their pools in different orders
   misplaced,     // written for another disk, pool index or number of disks
   forged,        // the MAC is wrong
   malformed,     // authentic, but inconsistent
@@ -132,8 +132,8 @@ std::array<std::byte, kSlotBytes> encode_slot(const OwnershipSlot& slot, const S
 // `block` is the slot's whole block. It is untrusted.
 std::expected<OwnershipSlot, SlotError> decode_slot(std::span<const std::byte> block, const SlotPlace& place,
                                                     const Key& key);
-// The same, but an authentic slot of a pool that is not among `pools` is blank: that pool was removed, and the
-// next pool at this position reuses the slot.
+// As above, but reports an authentic slot as blank if its pool is not in `pools`. That pool was removed from the
+// configuration, and the next pool at this position reuses the slot.
 std::expected<OwnershipSlot, SlotError> decode_slot(std::span<const std::byte> block, const SlotPlace& place,
                                                     const Key& key, std::span<const PoolName> pools);
 

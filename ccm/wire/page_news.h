@@ -13,13 +13,12 @@ namespace hapair::ccm {
 
 class PageChanges {
  public:
-  // Takes each intact page in order, and returns true if it has news. The first page does. So does a page whose
-  // heartbeat has not advanced, and the first after it resumes. Clients' heartbeats and progress, and the age of the
-  // phase, are ignored.
+  // Call with each intact page, in order. Returns true for the first page, for changed content, and when ccmd's
+  // heartbeat is stalled or has just resumed. Clients' heartbeats and progress, and the age of the phase, are ignored.
   bool take(std::span<const std::byte, kPageBytes> page);
   // True if the last page's content changed, rather than only its heartbeat having stopped.
   [[nodiscard]] bool shows_other() const { return shows_other_; }
-  // Makes the next page count as news.
+  // Makes the next take() return true.
   void forget() { known_ = false; }
 
  private:

@@ -1,5 +1,5 @@
-// Poison: a node orders its partner's CCM to stop all pools there, and learns when they have stopped. This file has the
-// wire format, and the messages between a node's own daemons.
+// Poison: a node orders its partner's ccmd to stop all pools there, and learns when they have stopped. This file has
+// the wire format, and the messages between a node's own daemons.
 //
 // The order is a record in slot 2 of the mailbox page (mailbox_page.h), under the session's key. It names both
 // incarnations, the session's nonces, the target's boot ID and a serial. A late or repeated order, or one for another
@@ -24,14 +24,14 @@ inline constexpr std::uint64_t kCapabilityPoison = 1;
 inline constexpr std::uint64_t kCapabilityPoisonReset = 2;  // PoisonOrder::resets is understood
 
 struct PoisonOrder {
-  Incarnation from;          // the sender's
-  std::uint64_t serial = 0;  // 0: none was given
+  Incarnation from;          // the sender's incarnation
+  std::uint64_t serial = 0;  // 0: there is no order
   bool withdrawn = false;    // the sender no longer waits, so remaining steps may be skipped
-  bool resets = false;       // reset at once, because more than pools depends on it
+  bool resets = false;       // the target must reset at once, because stopping its pools is not enough
   bool operator==(const PoisonOrder&) const = default;
 };
 
-// This node's own order, as it is to be written.
+// A poison order that this node is about to send.
 struct PoisonWrite {
   std::uint64_t serial = 0;
   bool withdrawn = false;
@@ -45,10 +45,10 @@ inline constexpr std::uint64_t kPoisonResets = std::uint64_t{1} << 63;
 // The target's progress. Wire format.
 enum class PoisonState : std::uint8_t {
   none = 0,
-  accepted = 1,   // its hapaird must now stop the pools
-  stopped = 2,    // no resource runs there, and none starts without newer proof
-  resetting = 3,  // they did not stop in time, so it resets; only a new boot ID confirms that
-  cannot = 4,     // they did not stop, and it cannot reset itself either: PoisonReason
+  accepted = 1,   // the target's hapaird must now stop its pools
+  stopped = 2,    // no resource runs on the target, and none starts without newer proof
+  resetting = 3,  // the pools did not stop in time, so the target resets; only a new boot ID confirms that
+  cannot = 4,     // the pools did not stop, and the target cannot reset itself; see PoisonReason
 };
 inline constexpr std::uint8_t kPoisonStates = 5;
 std::string_view text_of(PoisonState state);
@@ -57,9 +57,9 @@ std::string_view text_of(PoisonState state);
 enum class PoisonReason : std::uint8_t {
   none = 0,
   no_reset = 1,         // ccm.poison.reset is "none"
-  no_watchdog = 2,      // it holds no watchdog that could reset it
-  watchdog_failed = 3,  // the starved watchdog did not reset it within its bound
-  sysrq_failed = 4,     // the write failed with errno `error`
+  no_watchdog = 2,      // the target's ccmd holds no watchdog that can reset the node
+  watchdog_failed = 3,  // the watchdog was no longer fed, but did not reset the node in time
+  sysrq_failed = 4,     // the sysrq write failed with errno `error`
 };
 std::string_view text_of(PoisonReason reason);
 
@@ -81,15 +81,15 @@ static_assert(offsetof(PoisonAnswerLayout, error) == 20);
 // The progress of this node's own order, as ccmd reports it to hapaird.
 enum class PoisonProgress : std::uint8_t {
   none = 0,
-  written = 1,    // it is in the partner's mailbox, or on its way
-  accepted = 2,   // this and the next three mirror PoisonState
+  written = 1,    // the order is in the partner's mailbox, or on its way
+  accepted = 2,   // accepted, resetting, stopped and cannot mean the same as in PoisonState
   resetting = 3,  // lasts until the partner disappears or shows a new boot ID
   stopped = 4,
   cannot = 5,
   no_rail = 6,    // no rail is connected, so nothing was written
   not_known = 7,  // the partner's ccmd does not support poison, so nothing was written
   lost = 8,       // every rail was lost before there was an answer
-  restarted = 9,  // the partner's CCM restarted before there was an answer
+  restarted = 9,  // the partner's ccmd restarted before there was an answer
   rebooted = 10,  // the partner has a new boot ID
 };
 // True if the order can make no further progress.

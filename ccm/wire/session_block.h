@@ -1,5 +1,5 @@
-// The session's part of a status page, which describes the node and its clients' ports. It is state rather than
-// messages: every rail shows all of it, so nothing can be lost. It counts only on a page with the session's MAC.
+// The session's part of a status page, which describes the node and its clients' ports. Every rail shows the whole
+// state, so no update can be lost. The block is valid only on a page with the session's MAC.
 //
 //   offset in the page
 //   1840  protocol_min, protocol_max, rails, port_count, capabilities, software   64 bytes
@@ -25,13 +25,13 @@ inline constexpr std::uint8_t kPartnerReads = 1;
 inline constexpr std::uint8_t kPartnerWrites = 2;
 
 struct SessionPortLayout {
-  std::uint8_t slot;       // its client's slot on this page
-  std::uint8_t index;      // among that client's ports
-  std::uint8_t rail;       // over which the partner reaches it
+  std::uint8_t slot;       // the slot of the port's client on this page
+  std::uint8_t index;      // the port's index among that client's ports
+  std::uint8_t rail;       // the rail over which the port is exposed
   std::uint8_t rights;     // kPartnerReads, kPartnerWrites
   std::uint32_t exposure;  // changes each time the memory is exposed to the partner; 0: not exposed
   std::uint32_t reaches;   // the partner's exposure that this node is connected to; 0: none
-  std::uint8_t avoids;     // bit i: over rail i this node could not reach the partner's port, and asks for another one
+  std::uint8_t avoids;     // bit i: this node could not reach the partner's port over rail i, and wants another
   std::array<std::uint8_t, 3> zero;
   std::uint64_t memory_bytes;
   bool operator==(const SessionPortLayout&) const = default;
@@ -43,14 +43,14 @@ static_assert(offsetof(SessionPortLayout, avoids) == 12);
 static_assert(offsetof(SessionPortLayout, memory_bytes) == 16);
 
 struct SessionBlockLayout {
-  std::uint16_t protocol_min;  // 0: this CCM has no sessions
+  std::uint16_t protocol_min;  // 0: this ccmd does not support ports
   std::uint16_t protocol_max;
   std::uint8_t rails;  // bit i: rail i is connected, as this node sees it
   std::uint8_t port_count;
   std::uint16_t zero_a;
-  std::uint64_t capabilities;     // kCapability... (poison.h); unknown bits are no error
+  std::uint64_t capabilities;     // kCapability... (poison.h); unknown bits are ignored
   std::array<char, 24> software;  // the version, for display
-  std::uint64_t serial;           // rises with every change: pages of several rails may be read in any order
+  std::uint64_t serial;           // rises with every change, to order pages read over different rails
   std::array<std::uint8_t, 16> zero_b;
   std::array<SessionPortLayout, kMaxPorts> ports;
   bool operator==(const SessionBlockLayout&) const = default;
@@ -64,7 +64,7 @@ static_assert(offsetof(SessionBlockLayout, ports) == 64);
 // The state of the protocol negotiation.
 enum class SessionState : std::uint8_t {
   none = 0,         // the partner has not been heard
-  established = 1,  // both speak `protocol()`
+  established = 1,  // the nodes have a protocol version in common
   refused = 2,      // no version in common
 };
 std::string_view text_of(SessionState state);

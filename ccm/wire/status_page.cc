@@ -29,7 +29,7 @@ constexpr std::uint64_t kLargestMs = (std::uint64_t{1} << 42) - 1;
 bool known_phase(std::uint8_t value) { return value <= static_cast<std::uint8_t>(BootPhase::panicked); }
 bool known_handshake(std::uint8_t value) { return value <= static_cast<std::uint8_t>(HandshakeState::refused); }
 bool known_client_state(std::uint8_t value) { return value <= static_cast<std::uint8_t>(ClientState::left); }
-// Applies the registry's rule, because the name is shown in terminals.
+// Allows only printable ASCII, as client registration does, because the name is shown in terminals.
 bool is_client_name(const std::array<char, 24>& field) {
   const std::string_view name = name_in(field);
   return !name.empty() && name.size() < field.size() &&
@@ -155,8 +155,8 @@ void StatusPublisher::publish(const std::optional<Key>& session) {
   if (session) draft_.page_mac = mac_of_page(draft_bytes, still_.of(draft_bytes), *session);
   draft_.crc = crc32c(draft_bytes.subspan(kCoveredFrom));
 
-  // The sequence is odd while the words change. A remote read is not ordered against them, so the CRC decides; the
-  // sequence spares a local reader the CRC.
+  // The sequence is odd while the page changes, so a local reader can detect a torn read without computing the CRC. An
+  // RDMA read is not ordered against these stores, so a remote reader relies on the CRC.
   std::atomic_ref<std::uint32_t> sequence(
       *reinterpret_cast<std::uint32_t*>(memory_.data() + offsetof(StatusPageLayout, sequence)));
   sequence.store(++sequence_, std::memory_order_relaxed);

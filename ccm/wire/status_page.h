@@ -2,7 +2,7 @@
 //
 // Fields are little-endian and of fixed width. A read can race with the writer. `sequence` (even when stable) and the
 // CRC32C detect that, also if only the first part was reread. After the handshake, `page_mac` proves under the
-// session's key that the partner wrote the page. Before it, a page only shows that something answers. The MAC covers a
+// session's key that the partner wrote the page. Before the handshake, a page is unauthenticated. The MAC covers a
 // digest of the rarely changing part, so that a heartbeat does not hash the whole page.
 //
 //   offset
@@ -11,7 +11,7 @@
 //     24  pair, node, incarnation, boot id, phase, handshake, nonce, beat, proof
 //    240  8 client slots of 64 bytes         each registered client, its heartbeat and its progress
 //         the rest changes rarely
-//    752  hapaird's block, 64 + 16 * 64      pools, owners and epochs; the CCM only copies it
+//    752  hapaird's block, 64 + 16 * 64      pools, owners and epochs; ccmd only copies it
 //   1840  the session's block (session_block.h)
 //   2288  the answer to the partner's poison (poison.h)
 //   2320  zero
@@ -68,21 +68,21 @@ static_assert(offsetof(ClientSlotLayout, completed) == 48);
 static_assert(offsetof(ClientSlotLayout, outstanding) == 56);
 static_assert(offsetof(ClientSlotLayout, stall_limit_ms) == 60);
 
-// agent/core defines these values. The CCM neither reads nor checks them.
+// agent/core defines these values. ccmd neither reads nor checks them.
 struct PoolEntryLayout {
   std::array<char, kNameBytes> name;
   std::uint64_t epoch;
   std::uint64_t claim_epoch;  // 0: this node claims nothing
-  // What keeps clients from reaching the pool on the publisher. Valid if `flags` says so.
+  // Network faults that keep storage clients from reaching the pool on this node. Valid if `flags` says so.
   std::uint8_t links_down;
   std::uint8_t targets_lost;
-  std::uint16_t digest;  // of the pool's configuration
+  std::uint16_t digest;  // a hash of the pool's configuration
   std::uint8_t owner;    // 0 not known, 1 the node that publishes this, 2 its partner
   std::uint8_t state;
   std::uint8_t request;
   std::uint8_t flags;
-  // These two and `digest` are valid if the block's flags say so. Node words are about the publisher, not the pool, and
-  // also use entries beyond pool_count.
+  // `node_word`, `directive` and `digest` are valid if AgentBlockLayout::flags says so. `node_word` holds data about
+  // the publishing node rather than the pool, so it is also used in entries beyond pool_count.
   std::uint32_t node_word;
   std::uint32_t directive;
 };
@@ -94,7 +94,7 @@ static_assert(offsetof(PoolEntryLayout, owner) == 52);
 static_assert(offsetof(PoolEntryLayout, directive) == 60);
 
 struct AgentBlockLayout {
-  std::uint64_t serial;              // rises with every publication; 0: the agent has published nothing yet
+  std::uint64_t serial;              // rises with every publication; 0: hapaird has published nothing yet
   std::uint64_t agent_life;          // random for each run of hapaird
   std::uint64_t shared_config_hash;  // a hash of the settings that both nodes must share
   std::uint16_t pool_count;
@@ -128,14 +128,13 @@ struct StatusPageLayout {
   std::uint8_t handshake;  // HandshakeState
   std::uint8_t trouble;    // bits: kTroubleNoKey and so on
   std::uint8_t zero_a;
-  std::uint32_t pace_us;         // the CCM's heartbeat interval
+  std::uint32_t pace_us;         // ccmd's heartbeat interval
   std::uint64_t phase_since_ms;  // how long the node has been in this phase
   Nonce nonce;
   std::uint64_t ccm_beat;
   std::uint64_t proof_for_incarnation;  // the incarnation whose nonce `proof` covers; 0: none
   Mac proof;
-  // Under the session key, over bytes 16 to 751 (with this field zero) and the digest of the rest. Zero without a
-  // session.
+  // The session key's MAC of bytes 16 to 751 (with this field zero) and the digest of the rest; zero without a session.
   ShortMac page_mac;
   std::array<std::uint8_t, 16> zero_b;
   std::array<ClientSlotLayout, kMaxClients> clients;
@@ -184,7 +183,7 @@ struct ClientView {
   ClientState state = ClientState::none;
   std::uint64_t completed = 0;
   std::uint32_t outstanding = 0;
-  Duration stall_limit{};  // zero: it reports no progress
+  Duration stall_limit{};  // zero if the client does not report its progress
 };
 
 enum class PageError : std::uint8_t {
@@ -196,7 +195,7 @@ enum class PageError : std::uint8_t {
 };
 std::string_view text_of(PageError error);
 
-// The part of a page that the CCM needs at every read. All fields are validated as for StatusView, but nothing is
+// The part of a page that ccmd needs at every read. All fields are validated as for StatusView, but nothing is
 // allocated.
 struct StatusHead {
   PairName pair;
@@ -215,7 +214,7 @@ struct StatusHead {
 };
 // The whole page, for hapaird.
 struct StatusView : StatusHead {
-  std::vector<ClientView> clients;  // registered, gone and left ones; free slots are skipped
+  std::vector<ClientView> clients;  // every client slot that is not free
   AgentBlockLayout agent{};         // unvalidated; agent/core checks it
 };
 

@@ -64,29 +64,29 @@ std::string_view text_of(WatchdogState state);
 
 enum class WatchdogProblem : std::uint8_t {
   none = 0,
-  cannot_open = 1,      // `error`
-  no_watchdog = 2,      // the path is something else
+  cannot_open = 1,      // opening the device failed with `error`
+  no_watchdog = 2,      // the path is not a watchdog device
   other_timeout = 3,    // the device refused the timeout, and uses `timeout_ms`
   alarm_only = 4,       // its driver raises an alarm instead of resetting
-  ends_with_ccm = 5,    // its driver stops it when its holder dies: no magic close, and nowayout is off
-  feed_refused = 6,     // `error`
+  ends_with_ccm = 5,    // the driver stops the watchdog if ccmd dies: no magic close, and nowayout is off
+  feed_refused = 6,     // feeding the device failed with `error`
   not_kept = 7,         // the deadlines could not be stored in run_dir
   time_has_passed = 8,  // a deadline passed before the device was opened, and opening it would feed it
-  software = 9,         // softdog: it dies with the kernel
-  processes_only = 10,  // a container's, and the pools are not declared to end with its processes
-  hosts_boot_id = 11,   // a container's, whose boot ID is the host's and so survives it
+  software = 9,         // softdog, which cannot reset a hung kernel
+  processes_only = 10,  // a container's watchdog ends only processes, and container_covers_pools is not set
+  hosts_boot_id = 11,   // the container uses the host's boot ID, so the partner cannot detect its restart
   unanswered = 12,      // process 1 of the container has not acknowledged the last feed
 };
 
-// Stands in for a client name when the watchdog is starved to reset a poisoned node. Client names have no spaces, so no
-// client can cancel it.
+// Used as the client name when ccmd stops feeding the watchdog to obey a poison order. Real client names have no
+// spaces, so no client can cancel this deadline.
 inline constexpr std::string_view kStarvedFor = "a poison of the partner";
 
 struct WatchdogSelfLayout {
-  std::array<char, 48> device;  // its path, truncated
+  std::array<char, 48> device;  // the device's path; may be truncated
   std::uint8_t state;           // WatchdogState
   std::uint8_t problem;         // WatchdogProblem
-  std::uint8_t cannot_stop;     // 1 with nowayout: it keeps running when ccmd exits
+  std::uint8_t cannot_stop;     // 1 with nowayout: the watchdog keeps running when ccmd exits
   std::uint8_t kind;            // WatchdogKind, while it is held
   std::int32_t error;           // errno of the problem
   std::uint32_t wanted_ms;      // the configured timeout
@@ -103,7 +103,7 @@ static_assert(offsetof(WatchdogSelfLayout, error) == 52);
 static_assert(offsetof(WatchdogSelfLayout, feeds) == 72);
 static_assert(offsetof(WatchdogSelfLayout, fed_until_ns) == 88);
 
-// "resets this node", "ends this container".
+// What an expiry does, for messages: "resets this node" or "kills this container".
 std::string_view end_by(WatchdogKind kind);
 // A sentence with the problem and its remedy; empty if there is none.
 std::string problem_of(const WatchdogSelfLayout& watchdog);

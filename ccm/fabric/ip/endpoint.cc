@@ -38,7 +38,7 @@ std::expected<Endpoint, std::string> Endpoint::make(const std::string& address, 
   return std::unexpected("\"" + address + "\" is not a numeric IPv4 or IPv6 address");
 }
 
-// The interface may appear after ccmd has started.
+// Resolves the IPv6 zone on use, because its interface may appear after ccmd has started.
 const sockaddr* Endpoint::address() const {
   auto& v6 = reinterpret_cast<sockaddr_in6&>(storage_);
   if (zone_.front() != '\0' && v6.sin6_scope_id == 0) {

@@ -19,7 +19,7 @@ class Endpoint {
   [[nodiscard]] const sockaddr* address() const;
   [[nodiscard]] socklen_t length() const { return length_; }
   [[nodiscard]] int family() const { return storage_.ss_family; }
-  // The same address, whatever the port.
+  // Compares the addresses and ignores the ports.
   [[nodiscard]] bool same_host(const sockaddr_storage& other) const;
   [[nodiscard]] bool loopback() const;  // IPv4 only
 

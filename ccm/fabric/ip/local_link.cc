@@ -39,7 +39,7 @@ bool LocalLink::up() {
       constexpr short kUp = IFF_UP | IFF_RUNNING;
       return (request.ifr_flags & kUp) == kUp;
     }
-    interface_.clear();  // it is gone; the address may be on another one now
+    interface_.clear();  // the interface is gone; another may have the address now
   }
   return false;
 }

@@ -11,7 +11,7 @@ namespace hapair::ccm {
 class LocalLink {
  public:
   explicit LocalLink(const Endpoint& local);
-  // False if no interface has the address, or that interface is down or has no carrier. Cheap once it is found.
+  // False if no interface has the address, or that interface is down or has no carrier. Caches the interface name.
   [[nodiscard]] bool up();
 
  private:

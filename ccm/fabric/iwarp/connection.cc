@@ -17,7 +17,7 @@ namespace hapair::ccm::iwarp {
 namespace {
 
 constexpr std::uint16_t kReads = 16;  // IRD and ORD that we offer
-constexpr int kReceivesATurn = 16;    // then other connections get their turn
+constexpr int kReceivesATurn = 16;    // limits one read loop, so that other connections are served
 
 }  // namespace
 

@@ -25,7 +25,7 @@ class Connection {
     idle,
     dialling,          // the TCP connection is being made
     awaiting_reply,    // our request was sent
-    awaiting_request,  // TCP has accepted it, and the peer's request is due
+    awaiting_request,  // TCP is connected; waiting for the peer's MPA request
     requested,         // the request is complete: call accept() or reject()
     up,
     ended,  // see error(); stream() has the remaining completions
@@ -33,17 +33,17 @@ class Connection {
 
   explicit Connection(std::size_t max_payload) : stream_(max_payload) {}
 
-  // The active end. Returns false if it failed at once.
+  // Connects as the initiator. Returns false if the attempt failed at once.
   bool dial(const Endpoint& local, const Endpoint& remote, const ConnectRequest& request, bool crc,
             Duration user_timeout, Instant now);
-  // The passive end.
+  // Takes over an accepted socket, as the responder.
   void take(Fd socket, bool crc, Duration user_timeout, Instant now);
   void accept(const ConnectAnswer& answer, std::span<const Region> regions);
   void reject();
 
   // Reads and writes as much as the socket allows.
   void work();
-  // Call after posting.
+  // Sends the pending output. Call it after posting to stream().
   void flush();
   // Closes at once, without sending anything.
   void close();
@@ -92,7 +92,7 @@ class Connection {
   Instant came_;
   int wakes_from_ = 1;
   std::uint32_t watched_ = 0;  // the events registered with epoll
-  std::uint64_t number_ = 0;   // their number in epoll
+  std::uint64_t number_ = 0;   // the socket's identifier in epoll events
   ConnectRequest request_;
   ConnectAnswer answer_;
   MpaFrame peer_;  // the other end's frame, without its private data

@@ -38,7 +38,7 @@ bool known(const TerminateCode& code) {
     case 0:
       return code.type <= 2;
     case 1:
-      // DDP's "local catastrophic" is never sent, and equals a swapped "remote protection error".
+      // Exclude type 0 ("local catastrophic"): it is never sent, and looks like a swapped "remote protection error".
       return code.type == 1 || code.type == 2;
     case 2:
       return code.type == 0;
@@ -76,7 +76,7 @@ void encode(const ReadRequest& request, std::span<std::byte, kReadRequestBytes> 
 }
 
 std::array<std::byte, 4> encode(const TerminateCode& code) {
-  // The last two bytes: no copies of the failing segment's headers follow.
+  // The last two bytes are zero, because no copies of the failing segment's headers follow.
   return {std::byte{static_cast<std::uint8_t>(code.layer << 4U | code.type)}, std::byte{code.code}, std::byte{0},
           std::byte{0}};
 }

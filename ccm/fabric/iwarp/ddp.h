@@ -91,7 +91,7 @@ std::array<std::byte, 4> encode(const TerminateCode& code);
 // Parses one frame's untrusted ULPDU. The error is the code to send back.
 std::expected<Segment, TerminateCode> parse_segment(std::span<const std::byte> ulpdu);
 std::expected<ReadRequest, TerminateCode> parse_read_request(std::span<const std::byte> payload);
-// Some senders swap layer and type. If only one order is valid, that is used.
+// Some senders swap layer and type. The two are swapped back if the code is otherwise invalid.
 TerminateCode parse_terminate(std::span<const std::byte> payload);
 
 }  // namespace hapair::ccm::iwarp

@@ -20,22 +20,22 @@ using iwarp::fpdu_shape;
 
 constexpr std::uint64_t kListener = 100;
 constexpr std::uint64_t kOutbound = 101;
-// A new connection has this long to send its request. An accepted one that is idle this long can be evicted.
+// A new connection is closed unless it sends its MPA request within this time.
 constexpr Duration kSilenceAllowed = std::chrono::seconds(2);
-// A kernel's passive end may ignore the stream until more data arrives.
+// Send an empty write if an answer is this late: a kernel's soft-iWARP may ignore the stream until more data arrives.
 constexpr Duration kNudgeAfter = std::chrono::milliseconds(5);
-// Checked only while an answer is late, because a timely answer proves that the link is up.
+// How often the local link is checked while an answer is late, and otherwise.
 constexpr Duration kLinkCheckEvery = std::chrono::milliseconds(20);
 constexpr Duration kLinkCheckWell = std::chrono::milliseconds(200);
-// More bytes than one read request. A write is always followed by a read, so it exceeds this.
+// A wakeup threshold that one read request stays below. A write exceeds it, because a read always follows the write.
 constexpr int kLongerThanAPoll =
     static_cast<int>(fpdu_shape(iwarp::kUntaggedHeaderBytes + iwarp::kReadRequestBytes).bytes) + 1;
-// Only the answer with a whole page is this long.
+// A wakeup threshold that only the response to a whole-page read reaches.
 constexpr int kWholePage = static_cast<int>(kPageBytes);
 static_assert(fpdu_shape(iwarp::kTaggedHeaderBytes + kStillFrom).bytes +
                   fpdu_shape(iwarp::kTaggedHeaderBytes + iwarp::Stream::kProbeBytes).bytes <
               kPageBytes);
-// A partner reads far more often than this.
+// An inbound connection that is idle this long can be evicted. A live partner reads far more often.
 constexpr Duration kQuietAfter = std::chrono::seconds(1);
 
 }  // namespace
@@ -168,7 +168,7 @@ void IwarpFabric::set_session(bool stands) {
   for (Inbound& inbound : inbound_) set_probation(inbound, false);
 }
 
-// The partner has written its handshake records.
+// Prefers a connection that has written, because the partner must have written its handshake messages.
 void IwarpFabric::keep_newest_writer() {
   const Inbound& kept = *std::ranges::max_element(inbound_, {}, [](Inbound& one) {
     const bool open = one.connection.phase() != Connection::Phase::idle;
@@ -206,9 +206,9 @@ void IwarpFabric::accept_all(Instant now) {
   }
 }
 
-// Chooses a slot for a new connection: a free one; else the oldest that never carried data; else one that has long been
-// idle, as a restarted partner leaves; else the youngest. So a flood of connections evicts its own, never the
-// partner's.
+// Chooses a slot for a new connection. In order of preference: a free slot, a connection that never carried data, one
+// on probation, a long-idle one (left by a restarted partner), and the youngest. A flood of connections therefore
+// evicts its own members, not the partner's connection.
 IwarpFabric::Inbound* IwarpFabric::place_for_newcomer(Instant now) {
   const auto worth = [now](const Inbound& one) -> std::pair<int, Duration> {
     if (one.connection.phase() == Connection::Phase::idle) return {0, {}};
@@ -237,7 +237,7 @@ void IwarpFabric::work_inbound(Inbound& inbound, Instant now) {
   if (const std::uint64_t sum = moved.reads_served + moved.writes_placed; sum != inbound.moved) {
     inbound.moved = sum;
     inbound.active = now;
-    // Earlier reads were counted in an earlier turn.
+    // Note when the partner's new read arrived, for take_look().
     if (std::exchange(inbound.answered, moved.reads_served) != moved.reads_served && !inbound.on_probation) {
       look_ = std::clamp(connection.came(), polled_before_, now);
     }
@@ -273,7 +273,7 @@ void IwarpFabric::take_ready(Instant now) {
     }
   }
   if (wakes_ == Wakes::everything) return;
-  // epoll reports nothing for these, so check their timeouts.
+  // epoll does not report input below the wakeup threshold, so read these connections directly.
   for (Inbound& inbound : inbound_) {
     if (inbound.connection.phase() == Connection::Phase::up) work_inbound(inbound, now);
   }
@@ -288,7 +288,7 @@ void IwarpFabric::wake_for(Wakes what) {
 }
 
 std::size_t IwarpFabric::poll(Instant now, std::span<FabricEvent> into) {
-  // Once for each `now`. Later input leaves the descriptor readable.
+  // Call epoll only once per `now`. Later input leaves the descriptor readable.
   if (polled_at_ != now) {
     polled_before_ = std::exchange(polled_at_, now);
     take_ready(now);

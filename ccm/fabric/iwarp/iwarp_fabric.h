@@ -31,7 +31,7 @@
 
 namespace hapair::ccm {
 
-// The STags of our pages. A device chooses its own, and sends them in its answer.
+// The STags of this node's pages. An RDMA device chooses its own STags, and sends them when it accepts a connection.
 inline constexpr std::uint32_t kStatusStag = 0x4841'0001;
 inline constexpr std::uint32_t kMailboxStag = 0x4841'0002;
 
@@ -52,7 +52,7 @@ struct IwarpCounters {
   std::uint64_t refused_address = 0;    // not from the partner's address
   std::uint64_t refused_limit = 0;      // evicted because all slots were taken
   std::uint64_t refused_malformed = 0;  // no MPA, or not hapair's request
-  std::uint64_t other_versions = 0;     // those of the malformed ones that came from another hapair version
+  std::uint64_t other_versions = 0;     // the part of refused_malformed that came from another hapair version
   std::uint64_t refused_silent = 0;     // connected but sent no request
   std::uint64_t terminated = 0;         // a protocol violation, answered with a Terminate
 };
@@ -75,7 +75,7 @@ class IwarpFabric final : public Fabric {
   std::size_t poll(Instant now, std::span<FabricEvent> into) override;
   [[nodiscard]] int poll_fd() const override { return service_ ? service_->epoll.get() : -1; }
   void wake_for(Wakes what) override;
-  // Measured on the last write, if there was one, because a read's answer may have waited for the partner's heartbeat.
+  // Measured on writes once there has been one, because a read may wait for the partner's next heartbeat.
   [[nodiscard]] Duration last_round_trip() const override { return round_trip_; }
   [[nodiscard]] std::string_view kind() const override { return "iwarp"; }
   [[nodiscard]] std::uint64_t remote_address(RemotePage page) const override { return remote(page, 0).offset; }
@@ -115,7 +115,7 @@ class IwarpFabric final : public Fabric {
   static constexpr std::size_t kInbound = 4;
 
   IwarpSettings settings_;
-  std::optional<iwarp::Service> service_;  // from open() on
+  std::optional<iwarp::Service> service_;  // set by open()
   struct FreePages {
     void operator()(std::byte* pages) const;
   };

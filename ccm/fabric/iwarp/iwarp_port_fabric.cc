@@ -122,7 +122,7 @@ void IwarpPortFabric::accept_all(Instant now) {
       ++counters_.refused_unknown_peers;
       continue;
     }
-    // A free slot, or else the one that has waited longest.
+    // Use a free slot, or else evict the connection that has waited longest.
     const auto place = std::ranges::min_element(newcomers_, {}, [](const auto& one) {
       return std::pair(one->phase() != Connection::Phase::idle, one->since());
     });

@@ -18,7 +18,7 @@ namespace hapair::ccm {
 
 class IwarpPortFabric final : public PortFabric {
  public:
-  // `service_port` is the ports' listener. `stall_timeout` applies while no byte moves.
+  // The ports' listener uses `service_port`. `stall_timeout` counts only time in which no byte moves.
   explicit IwarpPortFabric(IwarpSettings settings);
   ~IwarpPortFabric() override;
 
@@ -54,7 +54,7 @@ class IwarpPortFabric final : public PortFabric {
   void check_times(Instant now);
 
   IwarpSettings settings_;
-  std::optional<iwarp::Service> service_;  // from open() on
+  std::optional<iwarp::Service> service_;  // set by open()
   bool link_up_ = true;
   Instant next_link_check_;
   Instant polled_at_;

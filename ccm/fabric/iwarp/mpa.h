@@ -40,7 +40,7 @@ enum class MpaError : std::uint8_t {
   not_mpa,        // the key does not match
   wrong_frame,    // a request where a reply was due, or the other way round
   revision,       // neither 1 nor 2
-  too_much_data,  // more private data than the standard has, or less than the flag E needs
+  too_much_data,  // more private data than the standard allows, or less than the flag E needs
 };
 std::string_view text_of(MpaError error);
 

@@ -41,7 +41,7 @@ class PortEnd {
   bool post_read(Instant now, OperationId id, std::uint64_t offset, std::span<std::byte> into);
   bool post_send(Instant now, OperationId id, std::span<const std::byte> message);
   void flush(const Way& way);
-  // Serves the socket, and then checks the timeouts.
+  // work_own() does the outbound socket's I/O; check_time() enforces its timeouts.
   void work_own(Instant now, const Way& way, bool link_up);
   void check_time(Instant now, Duration retry_timeout, Duration stall_timeout);
   [[nodiscard]] bool own_ended() const { return own_->phase() == Connection::Phase::ended; }
@@ -54,7 +54,7 @@ class PortEnd {
   // Returns the Terminate code if the connection broke the protocol.
   std::optional<TerminateCode> work_partner(const Fd& epoll, std::uint64_t number);
 
-  // Afterwards, only unpolled events remain.
+  // Closes both connections. Pending events can still be polled.
   void remove();
   [[nodiscard]] bool removed() const { return book_.removed(); }
   [[nodiscard]] bool drained() const { return book_.drained(); }
@@ -68,7 +68,7 @@ class PortEnd {
 
   PortBook book_;
   PortToken token_;
-  alignas(8) std::array<std::byte, 8> control_{};  // a harmless target that the partner may always read
+  alignas(8) std::array<std::byte, 8> control_{};  // always readable, for the reads that confirm writes
   std::array<Region, 2> regions_;
   std::unique_ptr<Connection> own_;
   std::unique_ptr<Connection> partners_;

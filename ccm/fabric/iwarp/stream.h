@@ -36,8 +36,8 @@ struct Region {
 struct StreamTerms {
   bool crc = true;
   std::uint32_t reads_out = 16;     // ORD: own reads outstanding at a time, 1 to kMaxReads
-  std::uint32_t reads_in = 16;      // IRD: the other end's, at most kMaxReads; one more is a Terminate
-  std::span<const Region> regions;  // outlive the connection
+  std::uint32_t reads_in = 16;      // IRD: the peer's outstanding reads, at most kMaxReads; more cause a Terminate
+  std::span<const Region> regions;  // must outlive the connection
   bool ready_to_receive = false;    // the peer's first frame is a zero-length write with no target (RFC 6581, 9.2)
 };
 
@@ -80,14 +80,14 @@ class Stream {
   // Resets the stream for a new connection, and reuses the buffers.
   void begin(const StreamTerms& terms);
 
-  // False: the queue is full, or the stream has ended.
+  // These return false if the queue is full or the stream has ended.
   bool post_read(OperationId id, RemoteBuffer from, std::span<std::byte> into);
   // `probe`: kProbeBytes of readable remote memory, for the read that confirms placement. A zero-length read would be
   // enough, but while another read is in progress, Linux's soft-iWARP answers it with the previous response's length.
   bool post_write(OperationId id, RemoteBuffer to, RemoteBuffer probe, std::span<const std::byte> from);
   bool post_send(OperationId id, RemoteBuffer probe, std::span<const std::byte> message);
   bool post_receive(OperationId id, std::span<std::byte> into);
-  // Sends a zero-length write, which some passive ends need before they process the stream.
+  // Sends a zero-length write, which some responders need before they process the stream.
   void nudge(RemoteBuffer to);
 
   // Read TCP input into receive_space(), and then report its length. False means that the stream has ended, and only
@@ -114,13 +114,13 @@ class Stream {
     Kind kind = Kind::read;
     OperationId id;
     RemoteBuffer remote;              // a write's target
-    RemoteBuffer probe;               // the target of its read
+    RemoteBuffer probe;               // what its read request fetches
     std::span<std::byte> into;        // a read's destination
     std::span<const std::byte> from;  // the source of a write or send
     std::size_t emitted = 0;          // bytes that are in the output
     bool data_out = false;            // all segments are in the output
     bool read_out = false;            // the read request is in the output
-    std::uint32_t sink = 0;           // STag of its read's answer
+    std::uint32_t sink = 0;           // the STag for its read response
     std::size_t placed = 0;           // bytes of the read response so far
   };
   struct PendingAnswer {

@@ -16,9 +16,8 @@
 
 namespace hapair::ccm::iwarp {
 
-// Listens without blocking. The address need not be there yet: an interface may come up later.
+// Listens without blocking. The address need not exist yet, because its interface may come up later.
 std::expected<Fd, std::string> listen_at(const Endpoint& local);
-// An accepted connection.
 struct Newcomer {
   Fd socket;
   bool partner = false;  // it comes from the partner's address

@@ -15,7 +15,7 @@ inline struct flock whole_file() {
   return lock;
 }
 
-// False with errno EAGAIN where another holds it.
+// Returns false, with errno EAGAIN, if the file is already locked.
 inline bool lock_whole(const Fd& fd) {
   struct flock lock = whole_file();
   return ::fcntl(fd.get(), F_OFD_SETLK, &lock) == 0;

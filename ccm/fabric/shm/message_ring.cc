@@ -31,7 +31,7 @@ bool ExposerRing::revoke() {
 ExposerRing::Look ExposerRing::look() {
   const std::uint64_t sent = shared(layout().poster.sent).load(std::memory_order_acquire);
   if (sent == taken_) return Look::nothing;
-  // A counter that went backwards also exceeds this, because it is unsigned.
+  // The unsigned difference also exceeds the limit if `sent` went backwards.
   if (sent - taken_ > kRingPlaces) return Look::broken;
   length_ = shared(layout().length[taken_ % kRingPlaces]).load(std::memory_order_relaxed);
   return length_ > PortFabric::kMaxMessage ? Look::broken : Look::message;

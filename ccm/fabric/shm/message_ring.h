@@ -1,5 +1,5 @@
 // The shared memory of one shm port connection: the messages in transit, and the flag that revokes access to the
-// exposed memory. The exposing side creates it for each connection, and both map it.
+// exposed memory. The exposer owns that memory and creates the ring; the poster posts operations to it.
 //
 //   offset  written by  what
 //      0    exposer     magic u64 "HAPMSGR1"
@@ -53,8 +53,8 @@ class ExposerRing {
   // `memory` is kRingBytes, zeroed.
   explicit ExposerRing(Mapping memory);
 
-  // Revokes the poster's access. Returns false if it is in the middle of a copy. This library checks before each copy,
-  // so after a true result the poster never touches the memory again.
+  // Revokes the poster's access. Returns false if the poster is in the middle of a copy. It checks the flag before each
+  // copy, so after a true result the poster never touches the memory again.
   bool revoke();
 
   enum class Look : std::uint8_t { nothing, message, broken };
@@ -65,21 +65,21 @@ class ExposerRing {
   [[nodiscard]] RingLayout& layout() { return *reinterpret_cast<RingLayout*>(memory_.bytes().data()); }
   Mapping memory_;
   std::uint64_t taken_ = 0;
-  std::uint32_t length_ = 0;  // of what was found
+  std::uint32_t length_ = 0;  // of the message that look() found
 };
 
-// The other side's half.
+// The posting side's half.
 class PosterRing {
  public:
   // Empty if the memory is not a ring.
   static std::optional<PosterRing> attach(Mapping memory);
 
-  // The caller has at most kRingPlaces messages outstanding. Counted from 1.
+  // The caller has at most kRingPlaces messages outstanding. Returns the message's number, from 1.
   std::uint64_t put(std::span<const std::byte> message);
   // How many messages were taken; empty if the other side's count is impossible.
   [[nodiscard]] std::optional<std::uint64_t> taken();
 
-  // Bracket each copy to or from the exposed memory. False means that access was revoked.
+  // Call these around each copy to or from the exposed memory. False means that access was revoked.
   bool begin_piece();
   void end_piece();
 

@@ -45,7 +45,7 @@ void PortView::refresh() {
 
 bool PortView::remap() {
   mapping_.reset();
-  // Only read, but Linux answers F_OFD_GETLK for a write lock on any descriptor.
+  // Read-only is enough: Linux answers F_OFD_GETLK for a write lock on any descriptor.
   fd_ = Fd(::open(path_.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
   struct stat st{};
   if (!fd_.valid() || ::fstat(fd_.get(), &st) != 0 || !S_ISREG(st.st_mode) ||

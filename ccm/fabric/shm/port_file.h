@@ -5,11 +5,11 @@
 //      8  link_up   u32  0: the link is cut; anything else: it is up
 //     12  zero
 //
-// Link: a port without a file is up. Cutting either port cuts both directions.
-// Power: the process that represents the machine (PID 1 of a namespace node, or `hapair-shm-port hold`) holds an OFD
-// write lock on the whole file while the machine is on. The kernel drops the lock when it dies. A POSIX record lock
-// (F_SETLK, Python's fcntl.lockf) also works; flock(2) does not. An unlocked file is a machine without power. Without a
-// file the machine counts as on, and only ccmd's own lock shows whether that runs.
+// Link: a port without a file is up. Cutting either port cuts both directions. Power: the process that represents the
+// machine (PID 1 of a namespace node, or `hapair-shm-port hold`) holds an OFD write lock on the whole file while the
+// machine is on. The kernel drops the lock when it dies. A POSIX record lock (F_SETLK, Python's fcntl.lockf) also
+// works; flock(2) does not. An unlocked file is a machine without power. Without a file the machine counts as on, and
+// only ccmd's own lock shows whether ccmd runs.
 #pragma once
 
 #include <sys/types.h>
@@ -34,7 +34,7 @@ struct PortFileLayout {
 static_assert(sizeof(PortFileLayout) <= kPortFileBytes);
 static_assert(offsetof(PortFileLayout, link_up) == 8);
 
-// A port as the fabric sees it. The file may come, go and be replaced at any time.
+// A read-only view of a port file. The file may be created, removed or replaced at any time.
 class PortView {
  public:
   explicit PortView(std::string path) : path_(std::move(path)) {}
@@ -68,12 +68,12 @@ class PortPath {
   PortView partner_;
 };
 
-// A port that this process holds or sets.
+// A writable port file, for setting the simulated link and power.
 class PortFile {
  public:
-  // Creates the file where it is missing (link up) and maps it.
+  // Maps the file. With `create`, a missing file is created with its link up.
   static std::expected<PortFile, std::string> open(const std::string& path, bool create);
-  // Powers the machine on for the life of this object; the error says that another process holds it.
+  // Powers the simulated machine on while this object exists. Fails if another process holds the lock.
   std::expected<void, std::string> hold();
   void set_link(bool up);
   [[nodiscard]] bool link_up() const;

@@ -27,7 +27,7 @@ struct PortPacket {
   enum class Kind : std::uint8_t { nothing, bytes, ended };
   Kind kind = Kind::nothing;
   std::array<std::byte, 64> data{};
-  std::size_t size = 0;      // more than `data` where the packet was longer
+  std::size_t size = 0;      // exceeds data.size() if the packet was truncated
   std::array<Fd, 2> memory;  // descriptors that came with it, in their order
   [[nodiscard]] bool is(PortWord word) const { return size == 1 && data[0] == static_cast<std::byte>(word); }
   [[nodiscard]] std::span<const std::byte> bytes() const { return std::span(data).first(std::min(size, data.size())); }
@@ -35,9 +35,9 @@ struct PortPacket {
 
 // Accessible only to this user. Replaces a leftover socket.
 std::expected<Fd, std::string> listen_at(const std::string& path);
-// The error is not_listening if there is no listener, and none if its backlog is full: try again.
+// Fails with not_listening if there is no listener. FabricError::none means that the backlog is full: try again.
 std::expected<Fd, FabricError> dial(const std::string& path);
-// Invalid if no connection is pending.
+// Returns an invalid descriptor if no connection is pending.
 Fd accept_from(const Fd& listener);
 // The process at the other end runs as this user, or as root.
 bool is_own_user(const Fd& socket);

@@ -10,13 +10,13 @@
 
 namespace hapair::ccm {
 
-// New, zeroed, of a fixed size.
+// Creates zeroed memory of a fixed size.
 std::expected<Fd, std::string> make_sealed_memory(const char* name, std::size_t bytes);
 
 // Seals the caller's memory against shrinking, and returns a descriptor for the partner, read-only unless `writable`.
 std::expected<Fd, std::string> share_memory(int memory, std::size_t bytes, bool writable);
 
-// Maps what another process sent. refused: it is no sealed memory of at least `bytes`, or not writable as wanted.
+// Maps another process's memfd. Fails with `refused` if it is unsealed, smaller than `bytes`, or lacks the access.
 std::expected<Mapping, FabricError> map_foreign_memory(const Fd& memory, std::size_t bytes, bool writable);
 
 }  // namespace hapair::ccm

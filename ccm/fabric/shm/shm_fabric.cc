@@ -84,7 +84,7 @@ bool ShmFabric::post_write(Instant now, OperationId id, RemotePage page, std::si
 }
 
 bool ShmFabric::post(const Operation& operation) {
-  // Room for every completion, and for one event of the connection.
+  // The event queue must keep room for every completion and for one connection event.
   if (link_ != Link::up || operations_.size() + events_.size() >= kQueueDepth) return false;
   operations_.push(operation);
   return true;
@@ -150,7 +150,7 @@ void ShmFabric::advance_operations(Instant now) {
   if (!partner_->alive()) return end_connection(FabricError::remote_access, FabricError::disconnected);
   while (!operations_.empty()) {
     const Instant posted = operations_.front().posted;
-    // `now` does not advance within a turn, so time the copy itself.
+    // `now` does not advance within one poll(), so time the copy itself.
     const auto began = std::chrono::steady_clock::now();
     const FabricError error = perform(operations_.front());
     const Duration copied = std::chrono::steady_clock::now() - began;

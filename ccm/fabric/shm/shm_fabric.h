@@ -37,12 +37,12 @@ struct ShmSettings {
   PairName pair;
   NodeName node;
   NodeName partner;
-  Duration retry_timeout = std::chrono::milliseconds(20);  // where the link is cut or the machine off
+  Duration retry_timeout = std::chrono::milliseconds(20);  // applies if the link is cut or the partner is off
   // For ports: the limit for steps that need the partner's process, such as accepting a connection or taking a message.
   Duration answer_timeout = std::chrono::seconds(1);
 };
 
-// DIR/NODE with `suffix`.
+// Returns the path DIR/NODE followed by `suffix`.
 std::string shm_path(const ShmSettings& settings, const NodeName& node, const char* suffix);
 
 class ShmFabric final : public Fabric {
@@ -98,7 +98,7 @@ class ShmFabric final : public Fabric {
   Instant attempt_since_;
   std::optional<PartnerMemory> partner_;
   FixedRing<Operation, kQueueDepth> operations_;    // posted and not completed
-  FixedRing<FabricEvent, 2 * kQueueDepth> events_;  // happened and not polled
+  FixedRing<FabricEvent, 2 * kQueueDepth> events_;  // not yet polled
   Duration last_round_trip_{};
 };
 

@@ -14,10 +14,10 @@
 namespace hapair::ccm {
 namespace {
 
-// Flags in the key of the answer's first region, which is the exposed memory. The second is the ring.
+// Access rights, sent in the `key` of the connect answer's first region (the exposed memory; the second is the ring).
 constexpr std::uint32_t kReads = 1;
 constexpr std::uint32_t kWrites = 2;
-// How often remove() yields while the poster is copying: enough for one copy, but bounded.
+// How often remove() yields the CPU while the partner is copying: enough for one copy, but bounded.
 constexpr int kTurnsToWait = 1000;
 
 bool watch(const Fd& epoll, const Fd& socket, std::uint64_t number) {
@@ -82,7 +82,7 @@ void ShmPortEnd::read_from_own_port() {
       own_ended_ = true;
     } else if (book_.attempting() && !answer_) {
       answer_ = std::move(packet);
-    }  // A notification only wakes this side, which checks the ring in every turn.
+    }  // A notification only wakes this side, which checks the ring in every poll().
   }
 }
 
@@ -202,7 +202,7 @@ void ShmPortEnd::carry_out(Instant now) {
   while (has_work() && budget > 0) {
     Work& work = works_.at(next_);
     if (!has_right(work)) {
-      if (next_ > 0) break;  // those before it complete first
+      if (next_ > 0) break;  // let the earlier operations complete first
       (void)send_port_packet(own_, PortWord::no_right);
       return end(FabricError::remote_access, FabricError::remote_access);
     }
@@ -266,7 +266,7 @@ ShmPortEnd::Broken ShmPortEnd::read_from_partner() {
       broken = Broken::rule;
     }
   }
-  // Deliver the messages that it sent before it ended.
+  // Deliver the messages in the ring, even if the connection has ended.
   bool took = false;
   while (ring_) {
     const auto look = ring_->look();
@@ -286,7 +286,7 @@ ShmPortEnd::Broken ShmPortEnd::read_from_partner() {
   return broken;
 }
 
-// Nothing crosses a cut link, not even a close.
+// While the simulated link is cut, this side must not notice that the partner has closed its socket.
 void ShmPortEnd::work_partner(PortPath::State path) {
   if (!partner_ended_ || path != PortPath::State::open) return;
   close_partner();

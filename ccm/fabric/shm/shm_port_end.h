@@ -24,7 +24,7 @@ namespace hapair::ccm {
 
 class ShmPortEnd {
  public:
-  // The most that a port copies in one turn, so that it does not delay the others.
+  // The most that a port copies in one poll(), so that it does not delay other ports.
   static constexpr std::size_t kPieceBytes = std::size_t{512} * 1024;
 
   static std::expected<std::unique_ptr<ShmPortEnd>, std::string> make(PortId id, const PortToken& token,
@@ -37,7 +37,7 @@ class ShmPortEnd {
 
   // ---- the outbound connection; its socket is registered with `epoll` under `number`
   struct Way {
-    const std::string& partner;  // where it listens
+    const std::string& partner;  // the path of the partner's socket
     PortPath::State path;
     Duration retry_timeout;
     Duration answer_timeout;
@@ -49,7 +49,8 @@ class ShmPortEnd {
   bool post_write(Instant now, OperationId id, std::uint64_t offset, std::span<const std::byte> from);
   bool post_read(Instant now, OperationId id, std::uint64_t offset, std::span<std::byte> into);
   bool post_send(Instant now, OperationId id, std::span<const std::byte> message);
-  // Reads the socket. Call it before work(): when a simulated power loss ends the peer, its power state changes first.
+  // Reads the outbound socket. Call it before work() samples the path: a simulated power loss changes the power state
+  // before it closes the socket, and must not look like an ordinary close.
   void read_from_own_port();
   void work(Instant now, const Way& way);
   [[nodiscard]] bool has_work() const { return book_.up() && next_ < works_.size(); }
@@ -61,7 +62,7 @@ class ShmPortEnd {
   Broken read_from_partner();
   void work_partner(PortPath::State path);
 
-  // Afterwards only unpolled events remain. See shm_port_fabric.h for what a partner can still do.
+  // Closes both connections; pending events can still be polled. See shm_port_fabric.h for late writes by the partner.
   void remove();
 
  private:
@@ -113,7 +114,7 @@ class ShmPortEnd {
   std::optional<Remote> remote_;
   Instant progress_;                                // the last progress of a pending operation
   FixedRing<Work, PortFabric::kQueueDepth> works_;  // parallel to the book's operations
-  std::size_t next_ = 0;                            // earlier ones are done
+  std::size_t next_ = 0;                            // index of the first unfinished entry of works_
 
   Fd partners_;
   bool partner_ended_ = false;

@@ -17,7 +17,7 @@
 namespace hapair::ccm {
 namespace {
 
-// epoll numbers: each port's outbound (even) and inbound (odd) connection, then unidentified connections, then these.
+// epoll numbers: each port's outbound (even) and inbound (odd) connection, then these.
 constexpr std::uint64_t kFirstNewcomer = 500;
 constexpr std::uint64_t kListener = 1000;
 constexpr std::uint64_t kWork = 1001;
@@ -151,7 +151,7 @@ void ShmPortFabric::accept_all(Instant now) {
       ++counters_.refused_unknown_peers;
       continue;
     }
-    // Use a free slot, or else the oldest.
+    // Use a free slot, or else evict the oldest connection.
     const auto place = std::ranges::min_element(
         newcomers_, {}, [](const Newcomer& one) { return std::pair(one.socket.valid(), one.since); });
     if (place->socket.valid()) ++counters_.refused_limit;
@@ -192,7 +192,7 @@ void ShmPortFabric::let_in(Newcomer& newcomer) {
     newcomer.socket.reset();
     return;
   }
-  if (!wanted->book().takes_partner()) return;  // retried at the next turn
+  if (!wanted->book().takes_partner()) return;  // retried at the next poll()
   ::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, newcomer.socket.get(), nullptr);
   if (!wanted->take_partner(std::move(newcomer.socket), epoll_, number)) ++counters_.refused_limit;
 }

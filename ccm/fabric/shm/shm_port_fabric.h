@@ -64,7 +64,7 @@ class ShmPortFabric final : public PortFabric {
   struct Newcomer {
     Fd socket;
     Instant since;
-    std::optional<PortToken> token;  // from its request, while the port cannot accept it
+    std::optional<PortToken> token;  // set while the request waits for its port to accept it
   };
 
   [[nodiscard]] ShmPortEnd* find(PortId port);
@@ -84,7 +84,7 @@ class ShmPortFabric final : public PortFabric {
   std::string own_path_;
   std::string partner_path_;
   PortPath path_;
-  bool path_open_ = false;  // at the last turn
+  bool path_open_ = false;  // at the last poll()
   Fd lock_;
   Fd listener_;
   Fd epoll_;

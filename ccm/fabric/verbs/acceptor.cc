@@ -73,7 +73,7 @@ void Acceptor::reject(Handle<rdma_cm_id> id) {
   slow_.release({.id = std::move(id)});
 }
 
-// It takes a free place, or that of the oldest connection: the partner uses one at a time.
+// Uses a free slot, or else evicts the oldest connection. The partner uses only one connection at a time.
 void Acceptor::admit(Request request) {
   auto& place = *std::ranges::min_element(connections_, {}, number_of);
   end(place);

@@ -1,8 +1,8 @@
 // Listens for the partner's connections and admits them. Its calls may wait for firmware.
 //
-// A request proves nothing but its source address. During a session the partner needs no new connection, so a request
-// gets no memory and displaces nobody. It waits briefly, because a partner that reconnects ends the session within a
-// heartbeat, and is then rejected.
+// A connection request is not authenticated. During a session the partner needs no new connection, so a request is not
+// admitted. It is held briefly, in case the partner is reconnecting, which ends the session within a heartbeat. If the
+// session lasts, the request is rejected.
 #pragma once
 
 #include <array>
@@ -41,7 +41,7 @@ class Acceptor {
   // Admits or rejects waiting requests. Call it when a session begins, and often while has_waiting().
   void decide(Instant now);
   [[nodiscard]] bool has_waiting() const { return !waiting_.empty(); }
-  // Whether the last request that was admitted could be accepted. Each result is returned once.
+  // The outcome of setting up the last admitted connection. Each outcome is returned once.
   std::optional<std::expected<void, std::string>> take_result() { return std::exchange(result_, std::nullopt); }
 
  private:

@@ -17,7 +17,7 @@ struct Capabilities {
   bool infiniband_link = false;
 };
 
-// `bound` is bound to the device. The error names the call that failed.
+// Queries the device that `bound` is bound to. The error names the call that failed.
 std::expected<Capabilities, std::string> capabilities_of(const rdma_cm_id& bound);
 
 }  // namespace hapair::ccm::verbs

@@ -32,7 +32,7 @@ struct ReadDepth {
   }
 };
 
-// A copy of an acknowledged event. An identifier cannot be destroyed before the acknowledgement.
+// A copy of an rdma_cm_event. The original is acknowledged at once, because until then its ID cannot be destroyed.
 struct CmEvent {
   rdma_cm_event_type type = RDMA_CM_EVENT_TIMEWAIT_EXIT;
   rdma_cm_id* id = nullptr;
@@ -44,24 +44,24 @@ struct CmEvent {
 };
 void set_nonblocking(int fd);
 std::expected<Handle<rdma_event_channel>, std::string> open_channel();
-// False: there is none.
+// Returns false if no event is pending.
 bool next_event(rdma_event_channel& channel, CmEvent& event);
 
 // The error if this event ends the outbound attempt or connection.
 std::optional<FabricError> error_of(const CmEvent& event);
-// True where the event ends the partner's connection.
+// True if the event ends the partner's connection.
 bool ends_inbound(const CmEvent& event);
 FabricError error_of(ibv_wc_status status);
 FabricError error_of_errno(int error);
 
-// Binds an identifier to the RDMA device at `local`, on that port or on any.
+// make_bound() binds a new rdma_cm_id to the RDMA device at `local`, on the port of `local` or on any free port.
 enum class Port : std::uint8_t { own, any };
 std::expected<Handle<rdma_cm_id>, std::string> make_bound(rdma_event_channel& channel, const Endpoint& local, Port port,
                                                           const std::string& address);
 [[nodiscard]] bool comes_from(rdma_cm_id& request, const Endpoint& host);
 std::expected<void, std::string> listen(rdma_cm_id& bound, int backlog, std::uint8_t traffic_class);
-// An iWARP adapter shares its TCP ports with the host, which does not know of the adapter's listener. This keeps the
-// host from choosing the port for a connection. It fails harmlessly on soft-iWARP, whose listener is a host socket.
+// An iWARP adapter shares its TCP ports with the host, which does not know of the adapter's listener. Binding a socket
+// keeps the host from using that port. The bind fails harmlessly on soft-iWARP, whose listener is a host socket.
 Fd reserve_tcp_port(const Endpoint& local);
 // Starts resolving `partner` from `local`. The error is an errno.
 std::expected<Handle<rdma_cm_id>, int> begin_to_resolve(rdma_event_channel& channel, const Endpoint& local,

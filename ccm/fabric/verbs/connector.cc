@@ -15,9 +15,9 @@ namespace {
 constexpr int kDevicePollMs = 200;
 constexpr int kBusyWaitMs = 2;
 constexpr int kPriority = 5;  // below the heartbeat thread, above ordinary load
-// A single failure is normal when the partner gives up a request.
+// Only repeated setup failures are reported, because one is normal when the partner abandons a request.
 constexpr int kFailuresToReport = 3;
-// Other work gets its turn during a flood of requests.
+// Limits the events per loop iteration, so that a flood of requests cannot starve other work.
 constexpr int kEventsPerTurn = 16;
 
 }  // namespace

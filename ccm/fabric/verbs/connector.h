@@ -1,7 +1,7 @@
 // The thread that makes every call of a verbs rail that may wait for firmware. It finds the device, follows its events,
-// and drives the dialer and the acceptor. The heartbeat thread only posts operations and polls their completions.
+// and drives Dialer and Acceptor. The heartbeat thread only posts operations and polls their completions.
 //
-// The device's asynchronous events are read here. The ports on the same device share its context and leave them alone.
+// The device's asynchronous events are read here. The port fabric shares the device context, but does not read them.
 #pragma once
 
 #include <pthread.h>
@@ -26,7 +26,7 @@ namespace hapair::ccm::verbs {
 
 class Connector {
  public:
-  // Looks for the device once before it returns. `settings`, `pages` and `exchange` outlive it.
+  // Looks for the device once before it returns. `settings`, `pages` and `exchange` must outlive this object.
   Connector(const VerbsSettings& settings, const Endpoint& local, const Endpoint& partner, const Pages& pages,
             Exchange& exchange);
   ~Connector();

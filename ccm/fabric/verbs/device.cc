@@ -48,7 +48,7 @@ std::expected<std::shared_ptr<Device>, std::string> Device::open(Handle<rdma_cm_
 }
 
 Handle<ibv_mr> Device::expose(std::span<std::byte> page, unsigned int own_right, unsigned int remote_right) const {
-  // With windows the region itself gives the peer nothing.
+  // With memory windows, the peer gets its access through the window, so the region needs no remote right.
   const unsigned int rights = own_right | (capabilities_.windows ? unsigned{IBV_ACCESS_MW_BIND} : remote_right);
   return Handle<ibv_mr>(::ibv_reg_mr(domain_.get(), page.data(), page.size(), rights));
 }

@@ -2,7 +2,7 @@
 // queues. It exists while the device does.
 //
 // librdmacm owns the device context and shares it among all rails. After a removal it closes the context with the last
-// identifier, so this class holds one, the anchor.
+// identifier, so this class holds an identifier (the anchor) to keep the context open.
 #pragma once
 
 #include <cstddef>

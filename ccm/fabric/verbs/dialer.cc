@@ -73,7 +73,7 @@ Dialer::Progress Dialer::send_request() {
   if (!device_->capabilities().iwarp) {
     return ::rdma_connect(id_.get(), &parameters) == 0 ? std::nullopt : call_failed("rdma_connect", errno);
   }
-  // On iWARP the call may make the whole TCP connection, and an earlier one may not have returned yet.
+  // On iWARP, rdma_connect() may block for the TCP handshake, so SlowCalls runs it, after any earlier call returns.
   request_ = slow_.connecting() ? Request::waiting : Request::sent;
   if (request_ == Request::waiting) {
     slow_.interrupt_abandoned();

@@ -22,7 +22,7 @@ class Dialer {
     FabricError error = FabricError::none;
     std::string call{};  // the local call that failed, if the cause is on this node
   };
-  // Empty while the attempt or the connection goes on as before.
+  // The partner's answer or a failure; empty if nothing has changed.
   using Progress = std::optional<std::expected<ConnectAnswer, Failure>>;
 
   Dialer(const VerbsSettings& settings, const Endpoint& local, const Endpoint& partner, SlowCalls& slow)

@@ -1,7 +1,7 @@
-// All that a verbs rail's heartbeat thread and its connector's thread share. Neither waits for the other.
+// The state that a verbs rail's heartbeat thread shares with its Connector thread. Neither waits for the other.
 //
-// The connector owns the device and the queue pair. It keeps the queue pair until `wanted` changes, and a device that
-// it has reported lost until `devices_released` has counted it.
+// The connector owns the device and the queue pair. It keeps the queue pair until `wanted` changes. It keeps a lost
+// device until the heartbeat thread confirms through `devices_released` that it no longer uses the device.
 #pragma once
 
 #include <sys/eventfd.h>

@@ -1,5 +1,5 @@
-// Owning handles for rdma-core objects. Declare them so that windows are released before queue pairs, those before
-// regions, and regions before the protection domain.
+// Owning handles for rdma-core objects. Declare them so that windows are released before queue pairs, queue pairs
+// before regions, and regions before the protection domain.
 #pragma once
 
 #include <infiniband/verbs.h>

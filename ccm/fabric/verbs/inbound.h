@@ -28,7 +28,7 @@ class Inbound {
   // A later connection has a higher number.
   [[nodiscard]] std::uint64_t number() const { return number_; }
   [[nodiscard]] bool answered() const { return answered_; }
-  // Returns true if the completion belongs to one of its windows.
+  // Returns true if the completion is for binding one of this connection's memory windows.
   bool take_bound(const ibv_wc& completion);
   // Moves everything out, for SlowCalls to release.
   Remains take_apart() {

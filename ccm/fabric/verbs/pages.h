@@ -12,7 +12,7 @@
 
 namespace hapair::ccm {
 
-// Between the pages of one rail and those of the next.
+// The address distance between the pages of consecutive rails.
 inline constexpr std::uint64_t kRailStride = 0x100'0000;
 
 namespace verbs {

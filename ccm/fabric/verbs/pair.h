@@ -1,4 +1,4 @@
-// The queue pair of a connection that the partner opened, and the windows onto memory that are bound to it.
+// The queue pair of a connection that the partner opened, and the memory windows that are bound to it.
 #pragma once
 
 #include <infiniband/verbs.h>

@@ -15,8 +15,8 @@ using Kind = PortEvent::Kind;
 
 constexpr int kConnectTimeout = 10;  // multiples of retry_timeout, because setup takes several round trips
 constexpr std::uint64_t kReceiveWork = std::uint64_t{1} << 62U;  // marks the work request ID of a receive
-constexpr std::size_t kDirectBytes = std::size_t{256} * 1024;    // a piece that needs no copy
-constexpr std::uint8_t kRnrRetries = 6;                          // 7 would be for ever
+constexpr std::size_t kDirectBytes = std::size_t{256} * 1024;    // the largest piece of registered memory
+constexpr std::uint8_t kRnrRetries = 6;                          // 7 means unlimited retries
 
 }  // namespace
 
@@ -122,7 +122,7 @@ void PortEnd::send_request(const Way& way) {
     if (::rdma_connect(own_.get(), &parameters) != 0) fail_own(error_of_errno(errno));
     return;
   }
-  // On iWARP the call may make the whole TCP connection.
+  // On iWARP, rdma_connect() may block for the TCP handshake, so SlowCalls runs it.
   request_waits_ = slow_->connecting();
   if (request_waits_) {
     slow_->interrupt_abandoned();
@@ -319,7 +319,7 @@ void PortEnd::post_receive_buffer(std::uint64_t sequence) {
   work.num_sge = 1;
   ibv_recv_wr* refused = nullptr;
   ibv_qp* const pair = partners_.pair ? partners_.pair.get() : partners_.id->qp;
-  // If the device refuses the buffer, the partner's next send ends the connection, and the new one posts it again.
+  // If the device refuses the buffer, the partner's next send ends the connection, and reconnecting reposts it.
   (void)::ibv_post_recv(pair, &work, &refused);
 }
 
@@ -332,7 +332,7 @@ bool PortEnd::post_receive(OperationId id, std::span<std::byte> into) {
 }
 
 bool PortEnd::take_partner(Instant now, Handle<rdma_cm_id> request, ReadDepth requested) {
-  if (memory_) take_completions(now);  // the previous connection's last messages
+  if (memory_) take_completions(now);  // collect the previous connection's last messages
   bury_partners();
   if (!memory_ || request->verbs != memory_->device().context()) {
     slow_->release({.id = std::move(request)});
@@ -370,7 +370,7 @@ std::expected<void, std::string> PortEnd::make_partners_pair() {
   return {};
 }
 
-// The windows first, because the partner's first operation may follow the answer at once.
+// Accepts only once the memory window is bound, because the partner's first operation may follow at once.
 bool PortEnd::answer_when_bound() {
   if (to_bind_ || answered_) return true;
   const ibv_mr* const exposed = memory_->exposed();
@@ -413,7 +413,7 @@ bool PortEnd::take_partner_event(Instant now, const CmEvent& event) {
 
 void PortEnd::take_received(const ibv_wc& completion) {
   if (completion.wr_id != (kReceiveWork | partners_generation_) || completion.status != IBV_WC_SUCCESS) return;
-  note_partner_in();  // its first message may arrive before the connection event
+  note_partner_in();  // a message may arrive before the ESTABLISHED event
   if (receives_.empty()) return;
   const Receive one = receives_.front();
   receives_.pop();

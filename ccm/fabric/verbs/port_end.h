@@ -36,12 +36,12 @@ class PortEnd {
   // Compares in constant time.
   [[nodiscard]] bool is_token(const PortToken& shown) const;
 
-  // Call when the device appears or disappears. Without it, the connections end.
+  // Call attach() when the RDMA device appears, and detach(), which ends both connections, when it disappears.
   std::expected<void, std::string> attach(std::shared_ptr<PortDevice> device);
   void detach();
   [[nodiscard]] bool attached() const { return memory_ != nullptr; }
 
-  // The own connection.
+  // The outbound connection.
   struct Way {
     rdma_event_channel* channel;  // null: there is no device
     const Endpoint& local;
@@ -74,7 +74,7 @@ class PortEnd {
   void take_completions(Instant now);
   void check_time(Instant now, const Way& way);
 
-  // Afterwards, only unpolled events remain.
+  // Closes both connections. Pending events can still be polled.
   void remove();
   [[nodiscard]] bool removed() const { return removed_; }
   [[nodiscard]] bool drained() const { return events_.empty(); }
@@ -108,7 +108,7 @@ class PortEnd {
   static constexpr std::size_t kEvents =
       PortFabric::kQueueDepth + PortFabric::kMaxReceives + kPartnerEvents + kLinkEvents;
 
-  // Ends the outbound connection. Reports link_down instead if the local link is down.
+  // Ends the outbound connection with `error`, or with link_down if the local link is down.
   void fail_own(FabricError error);
   void push(PortEvent::Kind kind, OperationId operation, FabricError error, std::uint32_t bytes = 0);
   void complete_front(FabricError error);
@@ -134,7 +134,7 @@ class PortEnd {
   PortExposure exposure_;
   LocalLink* interface_;
   SlowCalls* slow_;
-  std::shared_ptr<PortMemory> memory_;  // while there is a device
+  std::shared_ptr<PortMemory> memory_;  // null while there is no RDMA device
 
   Handle<rdma_cm_id> own_;
   PortToken partner_token_{};
@@ -158,7 +158,7 @@ class PortEnd {
   bool removed_ = false;
 
   FixedRing<Receive, PortFabric::kMaxReceives> receives_;
-  std::uint64_t first_receive_ = 0;  // sequence of the oldest in receives_
+  std::uint64_t first_receive_ = 0;  // the sequence number of the oldest buffer in receives_
   FixedRing<PortEvent, kEvents> events_;
   std::size_t done_events_ = 0;
   std::size_t received_events_ = 0;

@@ -17,7 +17,7 @@
 
 namespace hapair::ccm::verbs {
 
-// The device as all ports of a fabric use it.
+// The RDMA device, shared by all ports of a fabric.
 struct PortDevice : Capabilities {
   // `anchor` is bound to the device and keeps it open (see device.h).
   static std::expected<std::shared_ptr<PortDevice>, std::string> open(Handle<rdma_cm_id> anchor);
@@ -47,8 +47,8 @@ class PortMemory {
   [[nodiscard]] std::span<std::byte> piece(std::size_t slot) const;
   [[nodiscard]] std::span<std::byte> receive(std::size_t slot) const;
   [[nodiscard]] ibv_sge in_buffers(std::span<const std::byte> bytes) const;
-  // Returns the entry for `bytes` if they are in registered memory, and so need no copy. A read's target qualifies only
-  // if that gives the partner no extra right.
+  // Returns a scatter/gather entry if `bytes` are in registered memory, and so need no copy. On iWARP a read's target
+  // never qualifies, because it would have to be remotely writable.
   [[nodiscard]] std::optional<ibv_sge> in_registered(std::span<const std::byte> bytes, bool as_target) const;
 
   [[nodiscard]] ibv_qp_init_attr pair_attributes() const;

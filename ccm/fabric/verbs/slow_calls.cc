@@ -143,7 +143,7 @@ void SlowCalls::work_until_closed() {
     if (waiting_.empty()) return;
     bool removed = false;
     {
-      // Its destructor releases in the right order; an assignment would not.
+      // Move into a local: ~Remains() releases in the right order, and an assignment would not.
       Remains next = std::move(waiting_.front());
       waiting_.pop_front();
       removed = next.removed;

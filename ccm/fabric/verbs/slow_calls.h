@@ -21,8 +21,8 @@
 
 namespace hapair::ccm::verbs {
 
-// The members are released in reverse order. The device outlives everything created on it. A window goes before its
-// queue pair, or soft-RoCE waits 50 s.
+// RDMA objects that wait to be destroyed, in reverse order of declaration. The device must outlive everything created
+// on it. A window must be destroyed before its queue pair, or soft-RoCE waits 50 s.
 struct Remains {
   std::shared_ptr<const void> device{};
   Handle<rdma_cm_id> id{};
@@ -42,30 +42,30 @@ inline void disable(rdma_cm_id& id) {
 class SlowCalls {
  public:
   SlowCalls();
-  // Waits until all is released.
+  // Waits until all queued objects are destroyed.
   ~SlowCalls();
   SlowCalls(const SlowCalls&) = delete;
   SlowCalls& operator=(const SlowCalls&) = delete;
 
-  // Disables at once, releases when it can.
+  // Disables the queue pair at once, and queues the objects for destruction on the worker thread.
   void release(Remains remains);
   // Holds all releases while the link is down. Otherwise the disconnect request cannot be sent, and soft-RoCE (Linux
   // 6.1) then never sends another connection manager message.
   void hold(bool without_link);
-  // False while too much waits to be released. Requests from the network then have to wait too.
+  // False while too many objects wait for destruction. New connection events are then left unread.
   [[nodiscard]] bool has_room();
   // The next event, if there is one and has_room(). librdmacm modifies an identifier's queue pair while it fetches an
   // event, so that must not coincide with the queue pair's release.
   bool next_event(rdma_event_channel& channel, CmEvent& event);
 
-  // rdma_connect(). `id` stays valid until it is given to release(), which waits for this call. One at a time.
+  // Runs rdma_connect() on the worker thread, one call at a time. A release() of `id` takes effect after the call.
   void connect(rdma_cm_id* id, const rdma_conn_param& parameters, const ConnectBytes& data);
   [[nodiscard]] bool connecting();
   // The errno of the last connect for `id`, if it has failed.
   std::optional<int> take_connect_error(const rdma_cm_id* id);
   // Abandons the connect for `id`.
   void interrupt_connect(const rdma_cm_id* id);
-  // Repeat while connecting(), because a signal just before the call has no effect.
+  // Signals an abandoned rdma_connect(). Repeat while connecting(), because a signal just before the call is lost.
   void interrupt_abandoned();
 
  private:
@@ -84,13 +84,13 @@ class SlowCalls {
   std::mutex mutex_;
   std::condition_variable changed_;
   std::deque<Remains> waiting_;
-  std::optional<Connect> connect_;  // to be made, or being made
+  std::optional<Connect> connect_;  // the queued or running rdma_connect()
   bool abandoned_ = false;
   const rdma_cm_id* failed_ = nullptr;  // the identifier that connect_error_ belongs to
   std::optional<int> connect_error_;
   bool held_ = false;
   bool closed_ = false;
-  pthread_t thread_;  // last, because it uses the other members at once
+  pthread_t thread_;  // declared last, because the thread uses the other members at once
 };
 
 }  // namespace hapair::ccm::verbs

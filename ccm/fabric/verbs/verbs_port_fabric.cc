@@ -237,7 +237,7 @@ void VerbsPortFabric::rearm() const {
   void* context = nullptr;
   while (::ibv_get_cq_event(device_->channel.get(), &queue, &context) == 0) {
     (void)::ibv_req_notify_cq(queue, 0);
-    ::ibv_ack_cq_events(queue, 1);  // last: from here on the queue may be released
+    ::ibv_ack_cq_events(queue, 1);  // must come last, because the queue may then be destroyed
   }
 }
 

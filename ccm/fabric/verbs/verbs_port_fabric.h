@@ -1,7 +1,7 @@
 // Ports over verbs. Another thread runs them, so they have their own listener, event channel and SlowCalls, and share
 // only the device context with the early channel. Errors are as in verbs_fabric.h; an unknown token gives `refused`.
-// Each port has its own protection domain. If the device has type 2 windows, the memory is exposed through one that is
-// bound to the partner's queue pair.
+// Each port has its own protection domain. If the device has type 2 windows, the memory is exposed through a window
+// that is bound to the partner's queue pair.
 //
 // Memory that was named in add() needs no copy. Other memory goes through registered buffers.
 //
@@ -29,11 +29,11 @@ namespace hapair::ccm {
 
 class VerbsPortFabric final : public PortFabric {
  public:
-  // `service_port` is the ports' listener. `retry_timeout` applies while no piece completes.
+  // The ports' listener uses `service_port`. `retry_timeout` counts only time in which no work request completes.
   explicit VerbsPortFabric(VerbsSettings settings);
   ~VerbsPortFabric() override;
 
-  // A missing device is used as soon as it appears.
+  // Succeeds even without an RDMA device, and starts using the device when it appears.
   std::expected<void, std::string> open() override;
   // Refuses more than kMaxPorts, memory of 4 GiB or more, and memory that the device cannot register.
   std::expected<void, std::string> add(PortId port, const PortToken& own_token, const PortExposure& exposure) override;

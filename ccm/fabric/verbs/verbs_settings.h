@@ -1,4 +1,3 @@
-// The settings of a verbs rail.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +15,7 @@ struct VerbsSettings {
   // Each transmission waits 4.096 us x 2^exponent. Retries are 1 to 6, because 7 means for ever on some devices.
   std::uint8_t ack_timeout_exponent = 10;
   std::uint8_t retry_count = 3;
-  std::uint8_t rail = 0;           // its number among the rails of this node; the partner's need not be the same
+  std::uint8_t rail = 0;           // this rail's index on this node; the partner's index may differ
   std::uint8_t traffic_class = 0;  // the IP header's DSCP and ECN byte; 0 keeps the system's default
 };
 

@@ -11,15 +11,15 @@ namespace {
 
 constexpr std::size_t kStackBytes = std::size_t{256} * 1024;  // ccmd locks its memory, and a default stack is 8 MiB
 
-// A call that waits in the kernel returns when its thread gets a signal that has a handler.
+// Installs an empty handler, so that kInterrupt makes a blocked system call return.
 void catch_interrupts() {
   struct sigaction action{};
   action.sa_handler = [](int) {};
   (void)::sigaction(kInterrupt, &action, nullptr);
 }
 
-// librdmacm 44 sorts its devices by the difference of their addresses, cut to an int. With devices from the arenas of
-// different threads, it then loses one that is still there, or deadlocks.
+// librdmacm 44 sorts its devices by the difference of their addresses, cut to an int. If devices are allocated in
+// different malloc arenas, it can lose a device or deadlock, so use one arena.
 void share_one_heap() { (void)::mallopt(M_ARENA_MAX, 1); }
 
 }  // namespace

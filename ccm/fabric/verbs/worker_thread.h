@@ -1,4 +1,4 @@
-// A thread beside the heartbeat thread, with a small stack. It receives no signal but kInterrupt.
+// Starts helper threads, which have a small stack and receive no signal but kInterrupt.
 #pragma once
 
 #include <pthread.h>
