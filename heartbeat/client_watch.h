@@ -1,9 +1,8 @@
-// Watches the partner's consumers other than hapaird, which PartnerWatch judges: each one's heartbeat, and the I/O
-// progress that it reports. This finds a node whose storage has stalled while everything else runs (gray failure: Huang
-// et al., HotOS 2017).
+// Watches the heartbeat and the reported I/O progress of each consumer on the partner. PartnerWatch covers hapaird.
+// This finds a node whose storage has stalled while everything else runs (gray failure: Huang et al., HotOS 2017).
 //
-// To avoid flapping, stalled work counts as recovered only after it has progressed for its limit, with no pause of half
-// that time.
+// To avoid flapping, stalled work counts as recovered only after it has progressed for a whole stall limit, with no
+// pause of half that time.
 #pragma once
 
 #include <cstdint>
@@ -22,13 +21,13 @@ struct WatchedClient {
   std::string name;
   std::uint64_t life = 0;
   std::uint64_t beat = 0;
-  std::optional<Detector> beats;  // if it sends heartbeats
+  std::optional<Detector> beats;  // set if the consumer sends heartbeats
   std::uint64_t completed = 0;
   std::uint32_t outstanding = 0;
-  std::optional<Detector> work;  // if it reports progress
+  std::optional<Detector> work;  // set if the consumer reports progress
   Duration work_limit{};         // the consumer's limit, widened while this node is overloaded
   bool stalled = false;
-  Instant stood_last;  // when it last paused for half its limit
+  Instant stood_last;  // when its work was last seen paused for half the stall limit or more
 
   [[nodiscard]] bool hung() const { return beats && beats->silent(); }
 };
@@ -42,8 +41,8 @@ class ClientWatch {
   // `clients` is from an authenticated page.
   void look(Instant now, std::span<const ccm::ClientView> clients);
   void reset() { watched_.clear(); }
-  // Multiplies the timeouts while this node is overloaded. Heartbeat timeouts stop at their ceiling; work limits have
-  // none. Survives reset().
+  // Multiplies the timeouts while this node is overloaded. Heartbeat timeouts stop at their ceiling; stall limits have
+  // no ceiling. reset() keeps the factor.
   void widen(int factor);
 
   [[nodiscard]] std::span<const WatchedClient> clients() const { return watched_; }

@@ -9,7 +9,7 @@ namespace {
 
 constexpr Duration kFlapsWithin = std::chrono::minutes(1);
 constexpr int kFlapsAllowed = 2;
-constexpr std::uint64_t kMostLost = 1'000'000;  // between two arrivals; keeps the sum from overflowing
+constexpr std::uint64_t kMostLost = 1'000'000;  // caps the losses per arrival, so that their sum cannot overflow
 
 }  // namespace
 

@@ -17,13 +17,13 @@
 //   loss 30 %  31 (30)       31 (37)                 0 (1213)     5 (491)
 //   jitter      9 (30)       88 (30)                 0 (46)       0 (47)
 // Without a floor, phi accrual suspects a regular partner after the slightest delay. NFD-E does not learn the jitter,
-// and expects a fixed schedule, which a stalled partner leaves.
+// and expects a fixed schedule, which a partner no longer follows after a stall.
 //
 // Only observed silence counts: the time during which this node polled and saw nothing. A late poll adds at most two
 // intervals, so a node does not count its own delays against its partner. This matters under memory pressure.
 //
 // Flapping: a silence that exceeded the timeout and ended below the ceiling was a false alarm. After three within a
-// minute, the timeout is 1.5 times the longest, up to the ceiling, until a minute passes without one.
+// minute, the timeout is 1.5 times the longest of them, up to the ceiling, until a minute passes without one.
 //
 // Losses are not jitter: at 10 % loss and 10 ms, five in a row occur every 15 minutes, which a normal distribution does
 // not predict. Numbered heartbeats give the loss rate. While the window contains a loss, the floor is extended so that
@@ -54,14 +54,14 @@ class Detector {
  public:
   explicit Detector(const DetectorLimits& limits) : limits_(limits) {}
 
-  // Takes one poll; `moved` says whether the counter has changed. The first poll only sets the baseline, and one that
-  // is out of order adds no silence. `lost`: how many numbered heartbeats before this one never arrived.
+  // Takes one poll; `moved` says whether the counter has changed. The first poll only sets the baseline. A poll that is
+  // out of order adds no silence. `lost`: how many numbered heartbeats before this one never arrived.
   void look(Instant now, bool moved, std::uint64_t lost = 0);
   // Forgets the history, as after a restart of the watched process.
   void reset();
-  // reset(), with new limits.
+  // Like reset(), but also sets new limits.
   void begin(const DetectorLimits& limits);
-  // Multiplies the timeout by `factor`, up to the ceiling. Survives reset().
+  // Multiplies the timeout by `factor`, up to the ceiling. reset() keeps the factor.
   void widen(int factor) { factor_ = factor; }
 
   [[nodiscard]] bool silent() const { return watching_ && silence_ >= limit(); }
@@ -102,7 +102,7 @@ class Detector {
   Duration limit_ = limits_.floor;
   bool by_losses_ = false;  // losses, not jitter, set the timeout
   int factor_ = 1;
-  // False alarms, each within a minute of the previous one.
+  // The number of consecutive false alarms, each within a minute of the previous one.
   int flaps_ = 0;
   Duration longest_flap_{};
   Instant last_flap_;

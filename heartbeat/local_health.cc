@@ -12,15 +12,15 @@ namespace {
 
 constexpr Duration kStays = std::chrono::seconds(5);
 constexpr Duration kSuspended = std::chrono::milliseconds(1);
-constexpr Duration kWindow = std::chrono::milliseconds(500);  // a fraction of a shorter time is meaningless
+constexpr Duration kWindow = std::chrono::milliseconds(500);  // the shortest span for steal and pressure ratios
 
-// A threshold, and the factor for the timeouts from there on.
+// A measurement of at least `from` multiplies the timeouts by `factor`.
 struct Degree {
   double from;
   int factor;
 };
 using Degrees = std::array<Degree, 2>;
-constexpr Degrees kLateFloors{{{1.0, 2}, {3.0, 4}}};  // in multiples of the floor
+constexpr Degrees kLateFloors{{{1.0, 2}, {3.0, 4}}};  // in multiples of the shortest heartbeat timeout
 constexpr Degrees kStolenShare{{{0.2, 2}, {0.5, 4}}};
 // Uses PSI's "full": with only "some" tasks waiting, a machine is merely busy.
 constexpr Degrees kMemoryShare{{{0.1, 2}, {0.4, 4}}};
@@ -118,7 +118,7 @@ std::optional<Strain> LocalHealth::take(const LocalSample& sample) {
   }
   if (now.factor == strain_.factor && (now.factor == 1 || now.extent < kMuchWorse * strain_.extent)) {
     if (now.factor > 1) shown_last_ = sample.when;
-    return std::nullopt;  // on a tie, keep the earlier one
+    return std::nullopt;  // same factor and not much worse: keep the earlier report
   }
   if (now.factor < strain_.factor && sample.when - shown_last_ < kStays) return std::nullopt;
   shown_last_ = sample.when;

@@ -3,8 +3,8 @@
 // (docs/concepts.md). The idea is from Dadgar, Phillips, Currey: Lifeguard: Local Health Awareness for More Accurate
 // Failure Detection, DSN-W 2018.
 //
-// An overload stays active for five seconds after its last sample. Another with the same factor is reported only if it
-// is four times as bad.
+// An overload stays active for five seconds after its last sample. A new overload with the same timeout factor is
+// reported only if it is four times as bad.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +20,12 @@ namespace hapair::heartbeat {
 // Those that the kernel does not provide are empty.
 struct LocalSample {
   Instant when;
-  Duration suspended{};                  // CLOCK_BOOTTIME less CLOCK_MONOTONIC
-  Duration wall_ahead{};                 // the wall clock less CLOCK_BOOTTIME
-  Duration latest{};                     // the longest delay of a poll or heartbeat since the last sample
-  std::optional<Duration> memory_waits;  // every task that could have run waited for memory: "full" of the kernel's PSI
-  std::optional<Duration> io_waits;      // likewise for I/O
-  std::optional<std::uint64_t> stolen_ticks;  // of all processors together; likewise below
+  Duration suspended{};                       // CLOCK_BOOTTIME less CLOCK_MONOTONIC
+  Duration wall_ahead{};                      // the wall clock less CLOCK_BOOTTIME
+  Duration latest{};                          // the longest delay of a poll or heartbeat since the last sample
+  std::optional<Duration> memory_waits;       // time in which all non-idle tasks waited for memory (PSI "full")
+  std::optional<Duration> io_waits;           // likewise for I/O
+  std::optional<std::uint64_t> stolen_ticks;  // CPU steal; like `all_ticks`, summed over all processors
   std::optional<std::uint64_t> all_ticks;
 };
 
@@ -35,8 +35,8 @@ std::string_view text_of(StrainCause cause);
 struct Strain {
   StrainCause cause = StrainCause::none;
   int factor = 1;     // multiplies the timeouts
-  double extent = 0;  // as a multiple of the lowest threshold
-  std::string fact;   // "waited 43 % of the last 1.0 s for memory"
+  double extent = 0;  // the measurement, as a multiple of its lowest threshold
+  std::string fact;   // "memory pressure during 43 % of the last 1.0 s"
   Duration latest{};  // the longest delay of a poll or heartbeat since the last report
 };
 

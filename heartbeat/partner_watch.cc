@@ -10,13 +10,13 @@
 namespace hapair::heartbeat {
 namespace {
 
-// An IP network is silent after this many intervals plus one poll, however slow its own interval: while the rails are
-// silent, the partner sends there at every ccmd heartbeat. A disk gets three of its own intervals.
+// The shortest timeouts, in heartbeat intervals of that link or process. An IP network gets one extra poll; the partner
+// sends there at every ccmd heartbeat while the rails are silent.
 constexpr int kNetworkBeats = 2;
 constexpr int kDiskBeats = 3;
 constexpr int kAgentBeats = 3;
-// A beat is unanswered if it names none of this node's that is younger than the first. A partner is deaf when its beats
-// have been so for the second; after an outage, one direction often returns before the other.
+// A partner's heartbeat is "unanswered" if the last one that the partner received is older than kOldAnswer. The partner
+// is "deaf" once that has lasted for kDeafAfter. The delay allows for one direction recovering before the other.
 constexpr Duration kOldAnswer = std::chrono::seconds(1);
 constexpr Duration kDeafAfter = std::chrono::seconds(2);
 
@@ -100,7 +100,7 @@ PartnerWatch::PartnerWatch(const WatchLimits& limits)
       clients_(limits.agent_floor, limits.pace) {
   for (std::size_t i = 0; i < limits.network_paces.size(); ++i) {
     if (limits.network_paces.at(i) == Duration{}) break;
-    // Polls jitter, so a timeout of whole intervals would often need one more poll.
+    // Polls jitter, so subtract a quarter poll. Otherwise the timeout would often be noticed one poll late.
     const Duration floor = std::max(limits.floor, network_floor(limits, i) - limits.pace / 4);
     networks_.push_back({Detector({floor, network_ceiling(limits, i), limits.pace}), limits.network_lags.at(i),
                          std::nullopt, Instant()});
@@ -127,10 +127,10 @@ std::optional<Assessment> PartnerWatch::observe(const Observation& seen) {
     return std::nullopt;  // the failed read was reported before this, and the next poll decides
   }
   const bool page = seen.kind == ccm::ObservationKind::page && seen.page.has_value();
-  // Ignore a page without a session while another rail has one.
+  // Ignore an unauthenticated page while another rail delivers authenticated ones.
   if (page && seen.proof != ccm::PageProof::session && proven_elsewhere(seen)) {
     rails_.at(seen.rail.value()) = {};
-    rail_.look(seen.when, true);  // except that the rail answers
+    rail_.look(seen.when, true);  // but record that a rail still answers
     return std::nullopt;
   }
   rail_.look(seen.when, page);
@@ -202,8 +202,8 @@ bool PartnerWatch::proven_elsewhere(const Observation& seen) const {
   return false;
 }
 
-// Feeds a page to the detectors. A restarted process has a new counter, and a page that another rail has overtaken is
-// ignored.
+// Feeds a page to the detectors. A restarted process resets its detector. A page older than one already read over
+// another rail is ignored.
 void PartnerWatch::take_page(const Observation& seen) {
   other_version_ = false;
   const ccm::StatusView& page = *seen.page;
@@ -234,7 +234,7 @@ void PartnerWatch::take_page(const Observation& seen) {
   note_phase(seen);
 }
 
-// The partner reports its own time in the phase, authenticated, so no clocks are compared.
+// The authenticated page says how long the partner has been in its phase, so the nodes' clocks are not compared.
 void PartnerWatch::note_phase(const Observation& seen) {
   const ccm::StatusView& page = *seen.page;
   sighting_ = Sighting{seen.when, page.boot_id, page.phase};
@@ -269,7 +269,7 @@ const PartnerWatch::Rail* PartnerWatch::answering_host() const {
   return nullptr;
 }
 
-// The rail that is being polled now may have been silent for longer.
+// Names the rail that delivered the last page, or `otherwise` if none has.
 std::string PartnerWatch::last_answering_rail(RailId otherwise) const {
   const auto newest = std::ranges::max_element(rails_, {}, &Rail::last_page);
   if (newest->last_page == Instant()) return rail_name(otherwise);
@@ -278,8 +278,8 @@ std::string PartnerWatch::last_answering_rail(RailId otherwise) const {
 
 std::optional<PartnerWatch::Finding> PartnerWatch::judge_silence(const Observation& seen) {
   const std::string channel = rail_name(seen.rail);
-  // A failure on one rail means nothing while any rail shows the partner, unless the host itself answers on that rail
-  // that ccmd is not running.
+  // Ignore a failure while any rail has a recent page. A rail does not count if the partner's host has since answered
+  // on it that ccmd is not running.
   const auto shows_partner = [&](const Rail& rail) {
     return !rail.host_answers && rail.last_page != Instant() && rail_.last_moved() - rail.last_page < rail_.limit();
   };
@@ -290,7 +290,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_silence(const Observati
   };
   if (std::ranges::any_of(rails_, strange)) return std::nullopt;
   const Rail* const written = written_rail(seen.when);
-  // Wait briefly, because a handshake also begins like this.
+  // Wait for the shortest timeout, because writes also arrive without successful reads at the start of a handshake.
   if (written != nullptr && seen.when - written->written_since >= limits_.floor) return written_only(*written);
   if (const Rail* rail = answering_host()) {
     const Network* const network = beating_network();
@@ -361,7 +361,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_page(const Observation&
     const Network* const network = beating_network();
     const Duration younger = network == nullptr ? Duration{} : network->made() - ccm_.last_moved();
     if (younger > limits_.pace) {
-      if (younger <= 2 * limits_.pace) return std::nullopt;  // its next heartbeat or its timeout decides
+      if (younger <= 2 * limits_.pace) return std::nullopt;  // wait for the network's next heartbeat or timeout
       return Finding{
           Verdict::interconnect_lost,
           {{seen.when, channel, "its status is readable, but ccmd's heartbeat " + standing(ccm_)}, beats_of(*network)},
@@ -375,7 +375,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_page(const Observation&
   }
   const bool sealed = seen.proof == ccm::PageProof::session;
   if (!sealed && seen.when - rails_.at(seen.rail.value()).unsealed_since < timeout_for(seen)) return std::nullopt;
-  // the handshake's proof does not cover the phase
+  // Trust the phase only with the session's MAC. The handshake does not authenticate it.
   const ccm::BootPhase phase = sealed ? page.phase : ccm::BootPhase::unknown;
   if (seen.proof == ccm::PageProof::none) {
     const std::string trouble = ccm::text_of_trouble(page.trouble);
@@ -471,7 +471,7 @@ std::optional<PartnerWatch::Finding> PartnerWatch::judge_agent(const Observation
   if (agent->state == ccm::ClientState::left) {
     return Finding{Verdict::agent_hung, {{seen.when, channel, "its ccmd reports that hapaird stopped cleanly"}}, true};
   }
-  if (!agent_.silent()) return std::nullopt;  // it has just registered, and its first heartbeat is due
+  if (!agent_.silent()) return std::nullopt;  // hapaird has just registered, and its first heartbeat is due
   return Finding{Verdict::agent_hung,
                  {{agent_.last_moved(), channel, fmt::format("last heartbeat from hapaird ({})", agent->beat)},
                   {seen.when, channel, "ccmd's heartbeat is current, but hapaird's " + standing(agent_)}},

@@ -1,5 +1,5 @@
-// Turns observations of the partner into its state (the verdict; see the table in docs/concepts.md). It has a detector
-// for each of the rails' answers, ccmd's heartbeat, hapaird's heartbeat and each network. Pure.
+// Turns observations of the partner into its state (the verdict; see the table in docs/concepts.md). It has one
+// detector each for the rails' answers, ccmd's heartbeat, hapaird's heartbeat and every network. It does no I/O.
 //
 // Only authenticated data counts. A boot ID needs the session's MAC or the handshake's proof, and a phase needs the
 // session's MAC. A page with neither shows only that something answers. A heartbeat from a network, or one written into
@@ -56,14 +56,14 @@ struct WatchLimits {
 
 // The longest time to detect silence on this network.
 Duration network_ceiling(const WatchLimits& limits, std::size_t network);
-// The shortest such time.
+// The shortest time to detect silence on this network.
 Duration network_floor(const WatchLimits& limits, std::size_t network);
 
 class PartnerWatch {
  public:
   explicit PartnerWatch(const WatchLimits& limits);
 
-  // Each returns the new assessment where the verdict changed.
+  // observe() and own_ccm_lost() return the new assessment if it has changed.
   std::optional<Assessment> observe(const Observation& seen);
   // The local ccmd has stopped reporting, so the partner's state is unknown.
   std::optional<Assessment> own_ccm_lost(Instant now, std::string why);
@@ -75,7 +75,7 @@ class PartnerWatch {
   [[nodiscard]] const std::optional<ccm::StatusView>& proven_page() const { return proven_; }
   // The partner is unproven because it runs an incompatible version.
   [[nodiscard]] bool other_version() const { return other_version_ && current_.verdict == Verdict::unproven; }
-  // The boot ID and phase from that page.
+  // The boot ID and phase from the last authenticated page.
   [[nodiscard]] const std::optional<Sighting>& sighting() const { return sighting_; }
   [[nodiscard]] double suspicion() const;
   [[nodiscard]] const Detector& rail_detector() const { return rail_; }
@@ -93,13 +93,13 @@ class PartnerWatch {
   struct Rail {
     ccm::FabricError last_error = ccm::FabricError::none;
     Instant failed_at;
-    bool host_answers = false;  // the last failure was the host's own answer
+    bool host_answers = false;  // the partner's host reported the last failure, so the host is up
     bool sealed = false;        // its last page carried the session's MAC
     Instant last_page;
     bool late = false;
     Instant written;         // when the partner last wrote a heartbeat here while reads failed
-    Instant written_since;   // the first such one in a row
-    Instant unsealed_since;  // the first of consecutive pages without that MAC
+    Instant written_since;   // when that run of writes began
+    Instant unsealed_since;  // when the current run of pages without the session's MAC began
     bool unsealed = false;
     Instant strange;        // the last invalid answer, if no page has come since
     Instant strange_since;  // the first such answer in a row
@@ -109,11 +109,11 @@ class PartnerWatch {
     Duration lag;
     std::optional<ccm::BeatView> last;
     Instant heard;
-    std::optional<Instant> unanswered_since{};  // the first beat in a row that answers only an old one of this node
+    std::optional<Instant> unanswered_since{};  // since when the partner's heartbeats acknowledge only old ones
 
-    // The earliest time at which it can have been created.
+    // The earliest time at which the partner can have created the last heartbeat.
     [[nodiscard]] Instant made() const { return heard - lag; }
-    // Beats between the last one and this that never came.
+    // The number of heartbeats lost between `last` and `beat`.
     [[nodiscard]] std::uint64_t lost_before(const ccm::BeatView& beat) const;
   };
   struct Finding {

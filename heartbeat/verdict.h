@@ -25,8 +25,8 @@ enum class Verdict : std::uint8_t {
   rebooted,           // it has a new boot ID, or is first seen while booting, and serves nothing until hapaird runs
   ccm_restarted,      // a new incarnation in the same boot, which says nothing about the pools
   leaving,            // it published storage-stopping or shutting-down
-  panicked,           // its crash kernel says so
-  ccm_gone,           // the host answers, its CCM does not
+  panicked,           // its crash kernel reports a panic
+  ccm_gone,           // the host answers, but ccmd is not running
   interconnect_lost,  // the rails are silent, but another link has heartbeats
   unreachable,        // every link is silent: it is down or cut off
 };
@@ -46,7 +46,7 @@ struct Evidence {
 struct PhaseStall {
   BootId boot_id;
   ccm::BootPhase phase = ccm::BootPhase::unknown;
-  Duration in_phase{};  // when it was noticed
+  Duration in_phase{};  // the time spent in the phase when the stall was noticed
   Duration bound{};
 };
 
@@ -56,7 +56,7 @@ struct Assessment {
   std::vector<Evidence> because;  // oldest first
   bool agent_left = false;        // for agent_hung: hapaird was stopped deliberately
   bool own_link_down = false;  // for unreachable: the local link is down, so this node may be the one that is cut off
-  // Of interconnect_lost: its heartbeats arrive, and say that it has heard none of this node's since then.
+  // For interconnect_lost: the partner's heartbeats arrive, but show that it has not heard this node since this time.
   std::optional<Instant> deaf_since{};
   std::optional<PhaseStall> stalled;  // from its last authenticated page
   std::string hung_client;            // a consumer other than hapaird whose heartbeat has stopped; changes no verdict

@@ -1,5 +1,5 @@
-// Command-line parsing for every program. CLI11 does the work behind this interface, so that only one source file pays
-// for compiling it.
+// Command-line parsing for every program. CLI11 does the work behind this interface, so that only one source file has
+// to compile it.
 #pragma once
 
 #include <cstdint>
@@ -108,8 +108,8 @@ class Parser {
                const std::string& description = "Display program version information and exit");
   void format_errors(std::function<std::string(const UsageError&)> format);
 
-  // Returns nothing if the program should run. Otherwise it has printed the help or the version (0) or a usage error
-  // (not 0).
+  // Returns nothing if the program should run. Otherwise returns the exit status: 0 after printing the help or the
+  // version, nonzero after printing a usage error.
   [[nodiscard]] std::optional<int> parse(int argc, const char* const* argv);
 
  private:

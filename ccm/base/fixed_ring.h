@@ -1,4 +1,4 @@
-// A queue of at most N that never allocates.
+// A queue of at most N items that never allocates.
 #pragma once
 
 #include <array>

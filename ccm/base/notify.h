@@ -1,5 +1,5 @@
-// The sd_notify(3) protocol: one datagram to $NOTIFY_SOCKET. ccmd is locked in memory and runs in an initramfs, and
-// libsystemd would more than double its size.
+// The sd_notify(3) protocol: one datagram to $NOTIFY_SOCKET. It is implemented here because libsystemd would more than
+// double the size of ccmd, which is locked in memory and runs in an initramfs.
 #pragma once
 
 #include <optional>

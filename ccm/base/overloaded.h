@@ -2,7 +2,7 @@
 
 namespace hapair {
 
-// A visitor made of lambdas. std::visit does not compile if one alternative has none.
+// A visitor made of lambdas. std::visit does not compile if an alternative has no lambda.
 template <class... Cases>
 struct Overloaded : Cases... {
   using Cases::operator()...;

@@ -22,7 +22,7 @@ struct ReceiveStamp {
 };
 
 void stamp_received(const Fd& socket);
-// `now` is CLOCK_REALTIME after the call. Zero if there is no timestamp; arbitrary if the clock was set meanwhile.
+// `now` is CLOCK_REALTIME after the receive call. Returns zero without a timestamp. A clock step makes it wrong.
 Duration age_of(msghdr& header, const timespec& now);
 
 }  // namespace hapair::ccm

@@ -21,7 +21,7 @@ std::expected<void, std::string> replace_file(const std::string& path, std::stri
   const Fd file(::mkostemps(temporary.data(), 1, O_CLOEXEC));
   if (!file.valid()) return std::unexpected(errno_text("cannot write " + path));
   const bool durable = durability == Durability::on_disk;
-  errno = ENOSPC;  // a short write sets none
+  errno = ENOSPC;  // a short write does not set errno
   if (::fchmod(file.get(), mode) != 0 ||
       ::write(file.get(), content.data(), content.size()) != static_cast<ssize_t>(content.size()) ||
       (durable && ::fsync(file.get()) != 0) || ::rename(temporary.c_str(), target.c_str()) != 0) {

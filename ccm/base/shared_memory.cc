@@ -24,7 +24,7 @@ std::uint64_t available_bytes() {
 }  // namespace
 
 std::expected<Fd, std::string> sealed_memory(const char* name, std::uint64_t bytes) {
-  // Otherwise the allocation would trigger the OOM killer.
+  // Refuse an allocation that could trigger the OOM killer.
   if (const std::uint64_t available = available_bytes(); bytes > available / 2) {
     return std::unexpected(std::to_string(bytes) + " bytes of shared memory are more than half of what is available (" +
                            std::to_string(available) + ")");

@@ -8,7 +8,7 @@ namespace hapair {
 
 using Duration = std::chrono::nanoseconds;
 
-// The tag of CLOCK_BOOTTIME. It has no now(): pure code receives the time, and other code asks `Clock`.
+// The std::chrono clock for CLOCK_BOOTTIME. It has no now(): take the time as an argument, or from `Clock`.
 struct BootTime {
   using rep = Duration::rep;
   using period = Duration::period;

@@ -31,8 +31,8 @@ std::string environment(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-// The recorded PID may have been reused. Only a process whose argv[0] begins with '@' counts, and the pidfd prevents a
-// later mix-up.
+// The ccmd that the initramfs started. Its recorded PID may have been reused, so argv[0] must begin with '@'. The pidfd
+// guards against later reuse.
 struct Early {
   pid_t pid = 0;
   Fd process;
@@ -63,7 +63,7 @@ std::expected<void, std::string> write_text(const std::string& path, const std::
   return {};
 }
 
-// Moves `pid` into this process's cgroup, which is the service's. In cgroup v2 that reads
+// Moves `pid` into this process's cgroup, which is the service's. With cgroup v2, /proc/self/cgroup reads
 // "0::/system.slice/ccmd.service".
 std::expected<void, std::string> take_into_own_group(pid_t pid) {
   const auto groups = read_file("/proc/self/cgroup", kMaxFileBytes);
@@ -74,7 +74,7 @@ std::expected<void, std::string> take_into_own_group(pid_t pid) {
   return write_text("/sys/fs/cgroup" + group + "/cgroup.procs", std::to_string(pid), 0);
 }
 
-// Empty if both match; otherwise a phrase with the remedy.
+// Describes how the early ccmd differs from the installed one, with the remedy. Empty if they match.
 std::string difference(const EarlyBootNote& early, const EarlyBootNote& own) {
   std::string what;
   if (early.config != own.config) {

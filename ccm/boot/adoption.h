@@ -26,9 +26,9 @@ void remove_adoption(const std::string& run_dir);
 void take_standard_error(pid_t adopter);
 
 enum class Adopted : std::uint8_t {
-  yes,       // it is the service's process now
+  yes,       // the early ccmd is now the service's main process
   nobody,    // no early ccmd runs: the service starts its own
-  replaced,  // one could not be adopted, and was ended
+  replaced,  // the early ccmd could not be adopted and was terminated
 };
 
 // `own` describes what the service itself would run with. Blocks for a few seconds at most, and logs the outcome.

@@ -1,10 +1,10 @@
-// What an initramfs needs so that this node's ccmd runs in it: one line each, words separated by spaces, for the hooks
-// that build the image and for the script that runs in it (deploy/early-boot).
+// Lists what an initramfs needs to run this node's ccmd, for the hooks that build the image and the script that runs in
+// it (deploy/early-boot). Each line is one item, with words separated by spaces:
 //   config FILE                                     the configuration itself
 //   key FILE
 //   module NAME                                     kernel modules, in the order in which they are loaded
-//   provider NAME                                   of libibverbs, for a verbs rail's device; * is all of them
-//   rail NAME                                       whose interface ccmd brings up there
+//   provider NAME                                   the libibverbs provider for a verbs rail; * means all
+//   rail NAME                                       a rail whose interface ccmd brings up in the initramfs
 // A rail without early_boot has no line: nothing is known of its interface.
 #pragma once
 

@@ -16,7 +16,7 @@
 namespace hapair::ccm {
 namespace {
 
-// A process with threads cannot join a mount namespace, but it can move its root into one.
+// A process with threads cannot join a mount namespace, so chroot into the service's root instead.
 std::expected<void, std::string> take_file_system_view(pid_t service) {
   const std::string folder = "/proc/" + std::to_string(service);
   Fd mounts(::open((folder + "/ns/mnt").c_str(), O_RDONLY | O_CLOEXEC));

@@ -13,8 +13,8 @@ namespace hapair::ccm {
 // (systemd.io/ROOT_STORAGE_DAEMONS).
 void mark_as_storage_daemon(char** argv);
 
-// Forks into the background and logs to the kernel log. Only the child returns. The parent exits with the child's
-// status, or once the child has called started() and `afterwards` has run.
+// Forks into the background and logs to the kernel log. Only the child returns. Once the child calls started(), the
+// parent runs `afterwards` and exits with 0. If the child exits first, the parent exits with its status.
 class EarlyDaemon {
  public:
   static EarlyDaemon become(const std::function<void()>& afterwards);

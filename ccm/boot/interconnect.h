@@ -16,7 +16,7 @@ namespace hapair::ccm {
 // The kernel's name for the `interface` of early_boot, or empty if it has not appeared. `sysfs` is /sys/class/net.
 std::optional<std::string> find_interface(const std::string& sysfs, const std::string& interface);
 
-// Whether udev has yet to decide the interface's name. It cannot rename an interface that is up. `root` is empty,
+// True if udev has yet to decide the interface's name. udev cannot rename an interface that is up. `root` is empty,
 // except in tests.
 bool udev_may_rename(const std::string& root, const std::string& interface, int index);
 
@@ -28,7 +28,7 @@ class Interconnect {
   void bring_up();
   // The problems so far, including each missing interface.
   [[nodiscard]] std::vector<std::string> problems() const;
-  // Waits up to two minutes for missing interfaces, while `in_initramfs` holds. After that the system configures them.
+  // Waits up to two minutes for missing interfaces, while `in_initramfs` is true. The booted system sets up the rest.
   void wait_for_rest(const std::function<bool()>& in_initramfs);
 
  private:

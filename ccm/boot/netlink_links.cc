@@ -28,7 +28,7 @@ using Address = std::unique_ptr<rtnl_addr, FreedBy<rtnl_addr_put>>;
 using RawAddress = std::unique_ptr<nl_addr, FreedBy<nl_addr_put>>;
 using Message = std::unique_ptr<nl_msg, FreedBy<nlmsg_free>>;
 
-// `request` returns 0 or a negative libnl error. `tolerated` counts as success.
+// `request` returns 0 or a negative libnl error. The error `tolerated` counts as success.
 template <class Request>
 Result ask_kernel(int protocol, int tolerated, const Request& request) {
   const Socket socket(nl_socket_alloc());
@@ -91,7 +91,7 @@ Result add_address(int index, const std::string& address, std::uint8_t prefix_le
   });
 }
 
-// RDMA_NLDEV_CMD_NEWLINK of the kernel's include/uapi/rdma/rdma_netlink.h, which loads the driver `kind` too.
+// Sends RDMA_NLDEV_CMD_NEWLINK (include/uapi/rdma/rdma_netlink.h). The kernel then also loads the driver `kind`.
 Result add_rdma_device(const std::string& name, const std::string& kind, const std::string& interface) {
   return ask_kernel(NETLINK_RDMA, NLE_EXIST, [&](nl_sock* socket) {
     const Message message(

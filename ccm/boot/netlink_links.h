@@ -1,5 +1,5 @@
-// Configures interfaces and soft RDMA devices by netlink, so that an initramfs needs no tool for it. What exists
-// already is no error. Errors are libnl's texts.
+// Configures interfaces and soft RDMA devices by netlink, so that an initramfs needs no tool for it. Adding something
+// that already exists succeeds. Error strings come from libnl.
 #pragma once
 
 #include <cstdint>

@@ -16,7 +16,7 @@
 namespace hapair::ccm {
 namespace {
 
-// The kernel names a partition after this much of its parent's name.
+// The kernel starts an IPoIB partition's name with at most this many characters of its parent's name.
 constexpr std::size_t kPartitionPrefix = 10;
 
 struct Interface {
@@ -85,7 +85,7 @@ class RailSetup {
     return child;
   }
 
-  // It goes on the port, because soft-RoCE refuses a VLAN and serves the port's VLANs itself.
+  // Adds the device to the physical interface: soft-RoCE refuses a VLAN interface, but serves its parent's VLANs.
   std::string add_soft_device(const Interface& port) {
     const std::string& kind = early_.soft_rdma;
     if (kind.empty()) return "";

@@ -1,6 +1,6 @@
-// The client library of the CCM. A local process registers, sends heartbeats and reads the CCM's observations of the
-// partner; hapaird also publishes its pools. The library uses no exceptions or threads: the caller's loop polls two
-// descriptors. If a client dies, the partner sees it as gone, and the early channel stays up.
+// The client library of ccmd, the cluster connection manager (CCM). A local process registers, sends heartbeats and
+// reads observations of the partner; hapaird also publishes its pools. There are no exceptions or threads: the caller
+// polls two descriptors. If a client dies, the partner sees it as gone, and the early channel stays up.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ namespace hapair::ccm {
 // A client's I/O progress. Its storage counts as stalled if work is outstanding and none completes for `stall_limit`,
 // even while heartbeats continue. With nothing outstanding it is idle and healthy. The limit is rounded to milliseconds
 // and can be up to 49 days; zero turns the reports off. Count only work that does not wait for the partner, because the
-// partner evaluates it.
+// partner judges this node by it.
 struct Progress {
   std::uint64_t completed = 0;    // since registration; any change counts as progress
   std::uint32_t outstanding = 0;  // begun and not completed
@@ -33,15 +33,15 @@ struct Progress {
 // it.
 struct WatchdogStanding {
   bool armed = false;
-  Duration timeout{};  // the device's own
+  Duration timeout{};  // the device's effective timeout
   Duration bound{};
 };
 
 class Client {
  public:
-  // Registers with the CCM under `name` (at most 23 bytes). `pace` is this client's heartbeat interval, and its wakeup
-  // interval while nothing changes. Zero means a read-only client, which is woken for every observation. Blocks for at
-  // most `patience`.
+  // Registers with the CCM under `name` (at most 23 bytes). `pace` is this client's heartbeat interval. While nothing
+  // changes, the client is also woken at that interval. Zero means a read-only client, which is woken for every
+  // observation. Blocks for at most `patience`.
   static std::expected<Client, ClientError> connect(const std::string& socket_path, std::string_view name,
                                                     Duration pace, Duration patience);
   Client(Client&&) noexcept;
@@ -79,7 +79,7 @@ class Client {
   // Clears the deadline. Call it when this client has stopped all that it serves.
   void fed_freely();
   // The deadline that the CCM has applied, which happens at its next heartbeat; empty if it was cleared. Before the
-  // first call, the deadline that an earlier client of this name left.
+  // first fed_until(), returns the deadline that an earlier client of this name left.
   [[nodiscard]] std::optional<Instant> fed_until_taken() const;
   // Empty while the CCM is writing it.
   [[nodiscard]] std::optional<WatchdogStanding> watchdog() const;
@@ -89,8 +89,8 @@ class Client {
   std::uint64_t ask_for_poison(bool resets);
   // Withdraws the order without waiting for an answer. A reset in progress continues.
   void withdraw_poison();
-  // Answers the partner's order with that number in self().poison: all pools have stopped and that is on disk, or this
-  // failed.
+  // Answer the partner's poison order, whose `number` is in self().poison. "Obeyed" means that all pools have stopped
+  // and that this is recorded on disk.
   void poison_obeyed(std::uint64_t number);
   void poison_not_obeyed(std::uint64_t number);
 
@@ -100,7 +100,7 @@ class Client {
   std::expected<void, ClientError> reload_keys(Duration patience);
   // For hapaird: tells the partner that the configuration file was refused.
   void set_refused_config(bool refused);
-  // Empty for a CCM of the first release.
+  // Empty if ccmd is version 0.1.0, which reports no version.
   [[nodiscard]] const std::string& ccm_version() const;
   // Requests this client's ports, once per registration. Blocks for at most `patience`. A refusal states the limits.
   std::expected<Ports, ClientError> request_ports(const PortsRequest& request, Duration patience);

@@ -38,13 +38,13 @@ struct Port::State {
   std::span<std::byte> staging;
   PartnerPort partner;
   std::uint32_t standing = 0;         // the serial of the newest dispatched port state
-  std::uint64_t last_ready_life = 0;  // the registration of the partner's client
+  std::uint64_t last_ready_life = 0;  // identifies the partner's client that was last ready
   std::uint32_t submitted = 0;
   std::uint32_t consumed = 0;
   std::uint32_t released = 0;
   std::size_t outstanding = 0;
   std::array<bool, kMessageSlots> slot_used{};
-  std::array<std::uint32_t, kSubmissionSlots> send_slots{};  // of outstanding operations in order; kNoSlot: no message
+  std::array<std::uint32_t, kSubmissionSlots> send_slots{};  // each outstanding operation's slot, or kNoSlot
   std::size_t first_outstanding = 0;
   bool unflushed = false;
 };

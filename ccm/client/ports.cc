@@ -180,7 +180,7 @@ std::size_t Port::State::dispatch(std::size_t number, PortHandler& handler) {
     store(words.consumed, ++consumed);
     complete(number, completion, handler);
   }
-  // The CCM may hold back what did not fit.
+  // Notify the CCM, which may be waiting for room in the completion ring.
   if (entries > 0) unflushed = true;
   return entries;
 }

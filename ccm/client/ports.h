@@ -1,5 +1,6 @@
 // A client's ports. Each has memory that the partner's client of the same name can access, and one-sided operations on
-// the partner's memory. The CCM chooses the rail. If that fails, the port moves and the client is notified.
+// the partner's memory. The CCM chooses the rail. If that rail fails, the port moves to another and the client is
+// notified.
 //
 // Ordering and ownership
 //   - The operations of one port run and complete in posting order, each exactly once.
@@ -109,7 +110,7 @@ class Ports {
  public:
   [[nodiscard]] std::size_t size() const { return ports_.size(); }
   Port& operator[](std::size_t i) { return ports_.at(i); }
-  // Readable when dispatch() has something.
+  // Readable when events are pending for dispatch().
   [[nodiscard]] int event_fd() const { return wake_.get(); }
   // Delivers pending events in order, so messages follow their partner_ready. Returns their number. Does not block.
   // Callbacks may post operations.

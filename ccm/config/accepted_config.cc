@@ -28,7 +28,7 @@ std::string run_dir_named_in(const std::string& config_file) {
   return std::string(definition_of("run_dir").text);
 }
 
-// The name keeps a copy from being used for another file, or after a reboot if run_dir is on a disk.
+// The copy's name hashes the file's path and the boot ID, so it is never used for another file or after a reboot.
 AcceptedConfig::AcceptedConfig(std::string_view program, const std::string& config_file, const std::string& run_dir) {
   std::error_code ignored;
   const std::string origin =

@@ -1,5 +1,6 @@
 // A copy in run_dir of the configuration that a daemon last accepted since the boot. A daemon that restarts while pools
-// may be running uses it if the file is refused, because the partner would fence a node without its daemons.
+// may be running uses the copy if the configuration file is invalid, because the partner would fence a node without its
+// daemons.
 #pragma once
 
 #include <expected>

@@ -53,7 +53,7 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
   return row[b.size()];
 }
 
-// nlohmann/json cannot know that a comma is missing.
+// Suggests a missing comma, which nlohmann/json reports as a missing bracket.
 std::string hint_at(const std::string& text, std::size_t at, const std::string& error) {
   const char found = at < text.size() ? text[at] : '\0';
   const bool ends_early = error.ends_with("expected '}'") || error.ends_with("expected ']'");
@@ -64,7 +64,7 @@ std::string hint_at(const std::string& text, std::size_t at, const std::string& 
 
 std::string nearest_word(std::string_view word, const std::vector<std::string>& known) {
   std::string nearest;
-  std::size_t best = 4;  // further away than this a suggestion only confuses
+  std::size_t best = 4;  // a suggestion at this edit distance or more would only confuse
   for (const std::string& candidate : known) {
     const std::size_t distance = edit_distance(small_letters(word), small_letters(candidate));
     if (distance < best && distance * 2 <= std::max(word.size(), candidate.size())) {
@@ -170,7 +170,7 @@ std::int64_t ConfigObject::integer(std::string_view key, std::optional<std::int6
     if (!fallback) required_missing(key, allowed);
     return fallback.value_or(min);
   }
-  // Templates write "8080" and 8080.0.
+  // Also accept "8080" and 8080.0, which templating tools produce.
   const auto quoted = value->is_string() ? quoted_number(value->get_ref<const std::string&>()) : std::nullopt;
   const double real = value->is_number_float() ? value->get<double>() : quoted.value_or(std::nan(""));
   if (real >= static_cast<double>(min) && real <= static_cast<double>(max) && real == std::floor(real))
@@ -341,7 +341,7 @@ std::expected<Document, ConfigProblems> load_document(const std::string& file, c
     problems.add_at(position_in(*content, at), what + hint_at(*content, at, what));
     return std::unexpected(problems);
   } catch (const nlohmann::json::exception& error) {
-    // "[...] number overflow parsing '1e999'"
+    // Extract the number from "[...] number overflow parsing '1e999'".
     const std::string what = error.what();
     const std::size_t quote = what.find('\'');
     const std::string number = quote == std::string::npos ? "" : what.substr(quote + 1, what.rfind('\'') - quote - 1);

@@ -108,7 +108,7 @@ class ConfigObject {
                      std::span<const std::string_view> words);
   // A member object. If it is missing, an empty one, whose getters return their defaults.
   ConfigObject object(std::string_view key, bool required);
-  // The objects of an array; anything else in it is a problem.
+  // The objects of an array; any other element is reported as an error.
   std::vector<ConfigObject> objects(std::string_view key, bool required);
   std::vector<std::string> texts(std::string_view key);
   // A member object whose values are all strings, numbers or booleans, as text (parameters of an agent).
@@ -133,11 +133,11 @@ class ConfigObject {
   std::set<std::string, std::less<>> known_;
 };
 
-// The whole file as an object. It must outlive the ConfigObjects of it.
+// The whole file as an object. It must outlive the ConfigObjects that refer to it.
 struct Document {
   std::shared_ptr<const nlohmann::json> root;
   ConfigProblems problems;           // duplicate keys; readers add their own problems
-  std::vector<std::string> nodes{};  // for a shared file, with this node first; otherwise empty
+  std::vector<std::string> nodes{};  // both names, this node's first; empty unless the file has "nodes"
 };
 // Fails if the file cannot be read or is not a JSON object. `node` chooses the section of a shared file; see
 // select_node().

@@ -17,7 +17,7 @@ namespace hapair::ccm {
 struct EarlyBootNote {
   pid_t pid = 0;
   std::string version;
-  std::string config;  // fingerprints of what it runs with
+  std::string config;  // fingerprint of the early ccmd's configuration; `key` is that of its keys
   std::string key;
   std::vector<std::string> problems;
 };
@@ -28,7 +28,7 @@ std::optional<EarlyBootNote> read_early_boot_note(const std::string& run_dir);
 // A hexadecimal hash that allows comparison without revealing the content.
 std::string fingerprint_of_file(const std::string& file);
 std::string fingerprint_of(const Key& key);
-// Covers all keys that ccmd uses. Outside a rotation, it is the fingerprint of the current key.
+// Covers all keys that ccmd uses. Outside a key rotation, it is the fingerprint of the current key.
 std::string fingerprint_of(const LinkKeys& keys);
 
 }  // namespace hapair::ccm

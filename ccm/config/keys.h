@@ -17,7 +17,7 @@ struct KeyDefinition {
   std::string_view text{};         // the default of a string
   std::optional<double> number{};  // the default of a number, or of a boolean as 0 or 1
   double min = 0;
-  double max = 0;  // of a list: its greatest length
+  double max = 0;  // for a list, the maximum length
   Applies applies = Applies::restart;
 
   [[nodiscard]] std::size_t max_items() const { return static_cast<std::size_t>(max); }

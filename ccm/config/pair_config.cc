@@ -47,7 +47,7 @@ void require_absolute(ConfigObject& object, std::string_view key, const std::str
 
 namespace {
 
-// The two ends of a rail or network.
+// Reads the local and partner addresses of a rail or network.
 void read_addresses(ConfigObject& object, std::string& address, std::string& partner_address) {
   address = object.text("address", std::nullopt);
   partner_address = object.text("partner_address", std::nullopt);
@@ -164,8 +164,7 @@ void read_network(ConfigObject& object, NetworkConfig& network, Duration pace) {
 }
 
 void read_mailbox_disk(ConfigObject& object, NetworkConfig& disk, Duration pace) {
-  // The partner reads a heartbeat at its own interval, and this node reads the answer likewise. The round trip must fit
-  // in a second.
+  // Each node polls the disk once per interval, so a round trip takes several intervals. It must fit in one second.
   constexpr double kSlowestMs = 200;
   const double usual_ms = std::min(kSlowestMs, ms_of(pace) * std::ceil(100 / ms_of(pace)));
   disk.name = read_name<NetworkName>(object, "name");

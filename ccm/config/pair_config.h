@@ -37,12 +37,12 @@ struct RailConfig {
   std::optional<EarlyBootConfig> early_boot;
 };
 
-// An IP network or a mailbox disk that carries heartbeats, which shows the partner when every rail is silent. Its
-// number is its index in the list, with disks after networks. The order must be the same on both nodes.
+// An IP network or a mailbox disk whose heartbeats show that the partner runs when every rail is silent. Its number is
+// its index in the list, with disks after networks. The order must be the same on both nodes.
 struct NetworkConfig {
   NetworkName name;
   std::string device;   // the mailbox disk; empty for an IP network
-  std::string address;  // this node's, IPv4 or IPv6; empty for a disk
+  std::string address;  // this node's IPv4 or IPv6 address; empty for a disk
   std::string partner_address;
   std::uint16_t port = 0;  // UDP, at both ends
   Duration pace{};         // the heartbeat interval; a multiple of PairConfig::pace
@@ -64,7 +64,8 @@ struct WatchdogConfig {
   bool operator==(const WatchdogConfig&) const = default;
 };
 inline constexpr std::size_t kMaxWatchdogPath = 95;
-// ccmd feeds at the first heartbeat after each quarter of the timeout. The remainder allows for a late heartbeat.
+// The watchdog timeout must span at least this many heartbeat intervals. ccmd feeds at the first heartbeat after each
+// quarter of the timeout, and the rest allows for late heartbeats.
 inline constexpr int kPacesPerWatchdogTimeout = 10;
 
 // What this node does when its partner poisons it (ccm/poison/taker.h).
@@ -95,10 +96,10 @@ struct PairConfig {
 // AF_INET, AF_INET6 (also with a zone, as in fe80::1%eth0), or AF_UNSPEC for anything else.
 int family_of(const std::string& address);
 std::string without_zone(const std::string& address);
-// An invalid name, for a message.
+// Quotes an invalid name for an error message, and says if it is too long.
 std::string described_name(const std::string& text);
 
-// Reads the keys of this layer; problems go to `root.problems()`. Does not call root.finish().
+// Reads the keys that both daemons use; problems go to `root.problems()`. Does not call root.finish().
 PairConfig read_pair_config(ConfigObject& root);
 
 // Loads the key file. It must be a regular file of at least 32 bytes, without permissions for group and others. The

@@ -21,9 +21,9 @@ struct TextProblem {
 // Blanks out # comments and trailing commas. Syntax errors are left to the parser.
 std::expected<std::string, TextProblem> plain_json(std::string text);
 
-// "8080", "1.5".
+// Parses a number that was written as a string, such as "8080" or "1.5".
 std::optional<double> quoted_number(std::string_view text);
-// In milliseconds: "250", "250ms", "30s", "5 min", "1.5h".
+// Parses a time into milliseconds: "250", "250ms", "30s", "5 min", "1.5h".
 std::optional<double> quoted_milliseconds(std::string_view text);
 
 }  // namespace hapair::ccm

@@ -70,7 +70,7 @@ class Walk {
     }
   }
 
-  // Counts on from the previous call, because a generated file may be one long line.
+  // Resumes counting columns where the previous call stopped, because a generated file may be one long line.
   Position here() {
     if (counted_ < line_begin_) {
       counted_ = line_begin_;

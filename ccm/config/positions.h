@@ -15,7 +15,7 @@ struct Position {
   std::size_t column = 0;  // from 1, in characters
   bool operator==(const Position&) const = default;
 };
-// The place of byte `at`, from 0.
+// The line and column of the byte at offset `at`.
 Position position_in(std::string_view text, std::size_t at);
 
 class Positions {

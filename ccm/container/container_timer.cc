@@ -5,7 +5,7 @@
 namespace hapair::ccm {
 
 void ContainerTimer::start(Duration timeout, Instant fed_at, Instant now) {
-  // Count from now: a start request that was queued for long must not end the container when it is read.
+  // Count from now: a start request that was queued for long must not expire the timer at once.
   if (!running_) {
     running_ = Running{.timeout = timeout, .fed_at = now};
     return;

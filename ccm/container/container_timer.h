@@ -1,4 +1,4 @@
-// The timer of a container's watchdog. Pure.
+// The timer of a container's watchdog. It does no I/O and reads no clock.
 #pragma once
 
 #include <optional>
@@ -9,14 +9,14 @@ namespace hapair::ccm {
 
 class ContainerTimer {
  public:
-  // `nowayout`: once started it cannot be stopped.
+  // With `nowayout`, the timer cannot be stopped once it has started.
   explicit ContainerTimer(bool nowayout) : nowayout_(nowayout) {}
 
   // Starts the timer from `now`, or changes the timeout of a running one that was fed at `fed_at`. Expiry is final.
   void start(Duration timeout, Instant fed_at, Instant now);
-  // Feeds as of `at`. A future time counts as `now`, and an older feed is ignored.
+  // Records a feed at time `at`. A future time counts as `now`, and a time before the last feed is ignored.
   void feed(Instant at, Instant now);
-  // Returns false if it cannot be stopped.
+  // Returns false if the timer has expired or `nowayout` is set.
   bool stop(Instant now);
 
   [[nodiscard]] std::optional<Instant> ends_at() const;

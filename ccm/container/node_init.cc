@@ -27,7 +27,7 @@ constexpr int kPriority = 11;                       // above ccmd's, so that ccm
 constexpr int kCannotStart = 127;
 constexpr int kSignalsATurn = 64;
 constexpr int kReapedATurn = 64;
-// Enough rounds to drain the holder's socket, so that a timely feed is never missed.
+// Enough iterations to drain the socket from ccmd, so that a timely feed is never missed.
 constexpr int kRounds = 64;
 
 // The signals that are forwarded to the command. Container managers stop a container with one of these.
@@ -46,7 +46,7 @@ Fd open_signals() {
   return Fd(::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK));
 }
 
-// Children do not inherit the priority.
+// Locks memory and takes real-time priority, which children do not inherit.
 void become_punctual() {
   if (::mlockall(MCL_CURRENT | MCL_FUTURE) != 0) {
     log_line(5, errno_text("hapair-node-init: cannot lock its memory, so its watchdog may be late"));
@@ -85,7 +85,6 @@ std::optional<std::string> why_no_container() {
   return std::nullopt;
 }
 
-// The file is replaced atomically.
 std::expected<void, std::string> draw_boot_id(const std::string& file) {
   const auto drawn = read_file("/proc/sys/kernel/random/uuid", 64);
   if (!drawn) return std::unexpected(drawn.error());

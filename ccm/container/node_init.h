@@ -17,7 +17,7 @@
 //   - Addresses in a network namespace that is held from outside (`ip netns add`, --net=host).
 //   - A failure of the host. The other node must be on another host.
 //
-// So leases rely on it only if ccm.watchdog.container_covers_pools is set.
+// Because of these gaps, leases rely on this watchdog only if ccm.watchdog.container_covers_pools is set.
 #pragma once
 
 #include <sys/types.h>
@@ -59,7 +59,7 @@ class NodeInit {
   ConsoleLog console_;
   Fd signals_;
   Fd timer_;
-  bool more_ = false;  // the last turn left work undone
+  bool more_ = false;  // the last loop iteration left work undone
   pid_t command_ = 0;
   std::optional<int> status_;
 };

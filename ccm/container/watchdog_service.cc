@@ -32,7 +32,7 @@ bool is_inside(const Fd& peer) {
   return ::getsockopt(peer.get(), SOL_SOCKET, SO_PEERCRED, &who, &size) == 0 && who.pid > 0;
 }
 
-// Empty if the path is free or is a stale socket.
+// Why `path` cannot be used. Empty if the path is free or is a stale socket.
 std::string path_obstacle(const std::string& path) {
   struct stat st{};
   if (::lstat(path.c_str(), &st) != 0) return "";
@@ -102,7 +102,7 @@ bool WatchdogService::take(const ContainerWatchdogPacket& packet) {
   return false;
 }
 
-// A holder that left before the answer may have queued a stop request.
+// A failed answer is ignored: a client that has already left may have queued a stop request, which must be read.
 void WatchdogService::hold(const ContainerWatchdogPacket& wish) {
   const std::uint32_t timeout_ms = std::clamp(wish.timeout_ms, kShortestContainerTimeoutMs, kLongestContainerTimeoutMs);
   timer_.start(std::chrono::milliseconds(timeout_ms), instant_of_ns(wish.at_ns), clock_->now());

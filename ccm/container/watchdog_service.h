@@ -34,7 +34,7 @@ class WatchdogService {
  private:
   WatchdogService(Fd listener, bool nowayout, const Clock& clock);
 
-  // Returns false if more is pending.
+  // Returns false if more packets are pending.
   bool read_holder();
   // Returns false if the holder must be disconnected.
   bool take(const ContainerWatchdogPacket& packet);

@@ -74,7 +74,7 @@ void Ccm::woken_by(int fd, Instant now) {
 
 Instant Ccm::turn(Instant now) {
   if (std::exchange(partner_polls_, false)) grid_.partner_polls(now);
-  // Advance the heartbeat before the rails answer the partner, so that it reads the new one.
+  // Advance the heartbeat before the rails answer the partner, so that the partner reads the new value.
   const bool beats = grid_.take(now);
   if (beats) {
     ++beat_;
@@ -100,7 +100,8 @@ Instant Ccm::turn(Instant now) {
   }
   if (beats) {
     const BeatNews own = this->news();
-    // Both nodes see a rail fail. Each then sends at once, and so is heard in time whatever the network's interval.
+    // While any rail is silent, send at every ccmd heartbeat, so that a network with a long interval is heard in time.
+    // The partner sees the same failure and does likewise.
     const bool at_once = !std::ranges::all_of(rails_, &Rail::shows_partner);
     const AgentBlockLayout& agent = rails_.front().page().agent;
     for (Network& network : networks_) network.beat(now, own, agent, at_once);
@@ -153,7 +154,7 @@ void Ccm::publish_self() {
   self_.handshake = static_cast<std::uint8_t>(HandshakeState::searching);
   self_.refused_key = self_.refused_identity = self_.refused_layout = self_.refused_stale = self_.refused_malformed = 0;
   const auto progress = [](std::uint8_t state) {
-    // Ranks the states: a refused rail is more informative than one with no peer, and less than one that makes
+    // Rank the handshake states for reporting: `refused` is above `searching` and below every state that shows
     // progress.
     return state == static_cast<std::uint8_t>(HandshakeState::refused) ? 1 : 2 * int{state};
   };

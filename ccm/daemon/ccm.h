@@ -28,23 +28,23 @@ struct CcmIdentity {
   LinkKeys keys{Key()};
   Incarnation incarnation;
   BootId boot_id;
-  std::uint8_t trouble = 0;  // what is known at the start: kTroubleNoKey, kTroubleCcmConfig
+  std::uint8_t trouble = 0;  // faults found at startup: kTroubleNoKey, kTroubleCcmConfig
 };
 
 class Ccm final : public PhaseSetter {
  public:
-  // `fabrics` are open, and they and `networks` are in configuration order. `ports` is running. All references must
-  // outlive this.
+  // `fabrics` must be open and `ports` running. `fabrics` and `networks` are in configuration order. All references
+  // must outlive this.
   Ccm(const CcmIdentity& identity, std::span<Fabric* const> fabrics, std::vector<Network> networks, PortCarrier& ports,
       WatchdogKeeper& watchdog, const SysrqTrigger& sysrq, Random& random, PhaseRecord phase, const Clock& clock);
 
-  // Starts listening for clients. Call before the first turn. Not real-time.
+  // Starts listening for clients. Call before the first turn(). Not real-time.
   std::expected<void, std::string> open(int epoll);
   ClientRegistry& clients() { return clients_; }
 
   // Call before turn() for each ready descriptor. A rail's descriptor signals a read by the partner.
   void woken_by(int fd, Instant now);
-  // Does all that is due at `now`. Returns the deadline of the next turn.
+  // Does all that is due at `now`. Returns when to call it again.
   Instant turn(Instant now);
   // Reads each client's final watchdog deadline, and releases the watchdog.
   void end_watchdog();

@@ -48,7 +48,7 @@
 namespace hapair::ccm {
 namespace {
 
-// Named only here, because a write to it resets the whole machine.
+// No other file names this path, because a write to it resets the whole machine.
 constexpr const char* kSysrqTrigger = "/proc/sysrq-trigger";
 
 // The lock is held until the process ends. The error is an exit status.
@@ -120,8 +120,8 @@ struct Loop {
     event.data.fd = fd;
     (void)::epoll_ctl(epoll.get(), EPOLL_CTL_ADD, fd, &event);
   }
-  // Waits for an event, at most `until`. After a suspend it waits for the remainder, which is less than one heartbeat.
-  // This takes one system call, and a timerfd would take three at 100 heartbeats a second.
+  // Waits for an event, for at most `until`. The timeout pauses during a suspend, which delays the loop by less than
+  // one heartbeat. A timerfd would avoid that, but needs three system calls instead of one, 100 times a second.
   int wait(std::span<epoll_event> events, Duration until) const {
     const std::int64_t ns = std::max<std::int64_t>(until.count(), 0);
     const timespec left{ns / 1'000'000'000, ns % 1'000'000'000};
@@ -129,9 +129,9 @@ struct Loop {
   }
 };
 
-// Moves an early ccmd to the real root when it is adopted, or is given a phase after `early`. `config` is its file in
-// the initramfs, which is deleted at the switch. The phase then becomes `root` even if no service adopts this process,
-// because the partner takes `early` as proof that nothing else runs here.
+// Moves an early ccmd to the real root when it is adopted, or is given a phase after `early`. `config` is its
+// configuration file in the initramfs, which is deleted at the switch of roots. When that file disappears, the phase
+// becomes `root` even without adoption, because the partner takes `early` as proof that nothing else runs here.
 class RootSwitch {
  public:
   RootSwitch(std::string run_dir, std::string config) : run_dir_(std::move(run_dir)), config_(std::move(config)) {}
@@ -329,7 +329,7 @@ int serve(const Options& options, Startup& startup, Random& random, EarlyDaemon*
   for (const auto& fabric : *fabrics) rails.push_back(fabric.get());
   auto loop = Loop::make();
   if (!loop) return failed(loop.error());
-  // Start it before this thread gets real-time priority, which it must not inherit.
+  // Start the port thread now, so that it does not inherit the real-time priority that this thread takes below.
   PortThread ports(std::move(*port_fabrics), clock);
   if (auto started = ports.start(); !started) return failed("cannot set up ports: " + started.error());
   NodeWatchdog watchdog(identity, clock);
@@ -356,15 +356,15 @@ int serve(const Options& options, Startup& startup, Random& random, EarlyDaemon*
   return 0;
 }
 
-// If ccmd cannot run, it records the reason for the booted system.
+// Records why the early ccmd cannot run, so that the booted system can report it.
 void leave_note_without_config(const EarlyBootNote& note) {
   const std::string run_dir = "/run/hapair";
   (void)::mkdir(run_dir.c_str(), 0755);
   (void)write_early_boot_note(run_dir, note);
 }
 
-// Brings up the existing interfaces before the daemon starts. The parent waits for the others, and then updates the
-// note.
+// Brings up the existing interfaces before the daemon starts. The parent process then waits for the missing interfaces,
+// and updates the problems in the EarlyBootNote.
 EarlyDaemon begin_early(const Options& options, Startup& startup) {
   const PairConfig& config = startup.identity.config;
   Interconnect interconnect(config.rails);
@@ -377,7 +377,7 @@ EarlyDaemon begin_early(const Options& options, Startup& startup) {
   };
   startup.note.problems = with_interconnect();
   return EarlyDaemon::become([&] {
-    // The file is deleted at the switch of roots.
+    // The configuration file is deleted at the switch of roots.
     const auto in_initramfs = [&] { return ::access(options.config.c_str(), F_OK) == 0; };
     interconnect.wait_for_rest(in_initramfs);
     auto note = read_early_boot_note(config.run_dir);

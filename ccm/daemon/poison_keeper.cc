@@ -11,7 +11,7 @@ namespace hapair::ccm {
 namespace {
 
 constexpr int kAnswerVisiblePaces = 10;  // the partner reads this node's page once per interval
-constexpr int kAgainInPaces = 10;        // before an unanswered order is written again
+constexpr int kAgainInPaces = 10;        // intervals before an unanswered order is written again
 
 std::string_view why_reset(bool ordered) {
   return ordered ? ", as ordered" : ", because hapaird has not confirmed that all pools stopped";
@@ -45,8 +45,8 @@ bool PoisonKeeper::turn(Instant now, std::span<Rail> rails, const AgentPoisonSta
   return true;
 }
 
-// Uses the time at which the mailbox was read, because this process may have stalled since the turn began. A page that
-// was requested earlier does not show what the partner knew when it gave the order. hapaird's deadline also starts now.
+// Stamps each order with a fresh clock reading, because this process may have stalled since `now`. A page requested
+// before that time may not show what the partner knew when it gave the order. hapaird's deadline also starts then.
 void PoisonKeeper::take_orders(Instant now, std::span<Rail> rails) {
   for (Rail& rail : rails) {
     if (const auto order = rail.take_poison(now, taker_.newest())) taker_.take(clock_->now(), *order);

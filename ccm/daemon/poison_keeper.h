@@ -1,5 +1,5 @@
-// Connects the two halves of ccm/poison with the rails, hapaird, the watchdog and sysrq. It informs hapaird through
-// PoisonSelfLayout in the ring's header. Real-time.
+// Connects PoisonGiver and PoisonTaker with the rails, hapaird, the watchdog and sysrq. It informs hapaird through
+// PoisonSelfLayout in the observation ring's header. It runs in ccmd's real-time loop.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@ class PoisonKeeper {
   PoisonKeeper(const PairConfig& config, const Clock& clock, Incarnation own, WatchdogKeeper& watchdog,
                const SysrqTrigger& sysrq);
 
-  // Call after the rails' turn and before their pages are published. Returns true if answer() has changed and must be
+  // Call after Rail::turn() and before the pages are published. Returns true if answer() has changed and must be
   // published now.
   bool turn(Instant now, std::span<Rail> rails, const AgentPoisonState& agent);
 

@@ -17,7 +17,7 @@ constexpr std::array kAgentKeys{"state_dir", "heartbeat", "arbiter",  "lease",  
                                 "fencing",   "takeover",  "giveback", "shutdown",  "records",
                                 "pools",     "corosync",  "alerts",   "dashboard", "drills"};
 
-// Returns the problems.
+// Loads `file` into `startup`, and returns one line per configuration error.
 std::vector<std::string> load_config(const std::string& file, Startup& startup) {
   auto document = load_document(file);
   if (!document) return document.error().lines();

@@ -16,7 +16,7 @@ struct Startup {
   EarlyBootNote note;                              // fingerprints, and each problem as a sentence
   std::shared_ptr<const nlohmann::json> document;  // null if the file was refused
   bool usable = false;
-  bool shared_file = false;  // it describes both nodes
+  bool shared_file = false;  // the file describes both nodes
 };
 
 // In the initramfs and at a restart, ccmd runs even without a usable key, and says so on its status page. At a restart

@@ -10,7 +10,7 @@ namespace hapair::ccm {
 namespace {
 
 constexpr Duration kRetry = std::chrono::seconds(1);
-// then a warning is logged, and the wait continues
+// If the watchdog has not answered by then, a warning is logged and the wait continues.
 constexpr Duration kAnswerTimeout = std::chrono::milliseconds(250);
 
 std::uint32_t whole_ms(Duration time) {
@@ -69,7 +69,7 @@ void WatchdogKeeper::turn() {
   }
 }
 
-// Record it first, because the device may run as soon as it is opened.
+// Records the watchdog as running. Call it before opening the device, which may start the timer.
 void WatchdogKeeper::note_running() {
   put_name(running_->device, config_->device);
   running_->pretimeout_ms = whole_ms(config_->pretimeout);
@@ -85,7 +85,7 @@ void WatchdogKeeper::show_first() {
 void WatchdogKeeper::log_overdue(bool overdue) {
   if (overdue == overdue_logged_) return;
   overdue_logged_ = overdue;
-  if (!held_) return;  // the error is reported when it is opened
+  if (!held_) return;  // take_up() reports this when it tries to open the device
   const std::string device = "the watchdog " + config_->device;
   if (!overdue) return say(5, "ccmd: " + device + " is fed again, because the consumer renewed its deadline");
   say(2, "ccmd: the deadline of consumer " + std::string(name_in(self_.fed_for)) + " has passed: " + device +
@@ -107,7 +107,7 @@ void WatchdogKeeper::take_up(Instant now) {
   asked_at_ = now;
 }
 
-// Ask only once, however long the answer takes. A second request would restart the timer.
+// Send the hold request only once, however long the answer takes. A second request would restart the timer.
 void WatchdogKeeper::wait_for_answer(Instant now) {
   const Instant asked = *asked_at_;
   const Watchdog::Answer answer = device_->look();
@@ -145,7 +145,7 @@ void WatchdogKeeper::took_up(const Watchdog::Held& held, Instant decided) {
   succeed();
 }
 
-// A shorter timeout than requested is acceptable, if a loop that is merely late cannot miss it.
+// A timeout shorter than requested is acceptable if it still spans kPacesPerWatchdogTimeout heartbeat intervals.
 WatchdogProblem WatchdogKeeper::unfitness_of(const Watchdog::Held& held) const {
   if (!held.resets) return WatchdogProblem::alarm_only;
   if (held.timeout > config_->timeout || held.timeout < kPacesPerWatchdogTimeout * pace_) {
@@ -203,7 +203,7 @@ void WatchdogKeeper::succeed() {
   say(5, "ccmd: the watchdog " + config_->device + " accepts feeds again");
 }
 
-// If every table entry holds a client's deadline, only this run of ccmd remembers the decision.
+// Records an expired deadline, so that a restarted ccmd does not feed either. If the table is full, that is lost.
 std::optional<Duration> WatchdogKeeper::starve() {
   if (!held_) return std::nullopt;
   starved_ = true;
@@ -214,8 +214,8 @@ std::optional<Duration> WatchdogKeeper::starve() {
   return reset_bound_of(std::chrono::milliseconds(self_.timeout_ms));
 }
 
-// The stop request is queued behind the hold request. It may fail, so the watchdog stays recorded as running, and the
-// next ccmd feeds it.
+// Handles an exit while the hold request is unanswered. The stop request queues behind it and may fail, so the watchdog
+// stays recorded as running, and the next ccmd feeds it.
 void WatchdogKeeper::end_unanswered() {
   asked_at_.reset();
   if (feed_.first()) return device_->leave_running();

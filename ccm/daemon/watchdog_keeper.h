@@ -1,6 +1,6 @@
 // Opens the node's watchdog, feeds it while WatchdogFeed allows, and reports its faults. No device fault stops ccmd.
-// Real-time, except for opening a device, which is retried once a second. A container's watchdog is opened
-// asynchronously.
+// It is safe for the real-time loop, except when opening a device, which is retried once a second. A container's
+// watchdog is opened asynchronously.
 #pragma once
 
 #include <cstdint>
@@ -71,7 +71,7 @@ class WatchdogKeeper final : public FedUntilTaker {
   bool held_ = false;
   bool starved_ = false;
   std::optional<Instant> asked_at_;  // when the pending hold request was sent
-  bool ran_before_ = false;          // it was running before that request
+  bool ran_before_ = false;          // the watchdog was running before that request
   bool overdue_logged_ = false;
 };
 

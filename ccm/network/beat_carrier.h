@@ -12,7 +12,7 @@ struct Datagram {
   // From a network, an oversized datagram is cut to one byte more than a heartbeat, so that it is still rejected. From
   // a disk, this is the partner's whole block, which begins with its heartbeat.
   std::span<const std::byte> bytes;
-  Duration age{};  // from the wall clock, so it is capped at the time since the last receive()
+  Duration age{};  // time queued; the wall clock can jump, so cap it at the time since the last receive()
 };
 
 inline constexpr std::size_t kBeatBatch = 16;

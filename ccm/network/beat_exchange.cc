@@ -6,8 +6,8 @@ namespace hapair::ccm {
 namespace {
 
 constexpr Duration::rep kMeanOver = 16;
-// Keep answering the established incarnation, not a new one, until this many of its heartbeats are missing. A restarted
-// partner need not wait: it answers this node's heartbeat and counts at once.
+// Keep acknowledging the partner's established incarnation until this many of its heartbeats are missing. This does not
+// delay a restarted partner: its heartbeats are accepted as soon as they acknowledge one of this node's.
 constexpr int kFaithfulBeats = 10;
 
 Duration moved_mean(Duration mean, Duration value) {
@@ -101,7 +101,7 @@ void BeatExchange::note_newest(Instant now, const BeatView& beat, PeerIncarnatio
 }
 
 void BeatExchange::greet(Instant now, const BeatView& beat) {
-  // Answer the latest arrival, whatever age it claims, so that a replay cannot shut out the real partner.
+  // Acknowledge the latest arrival, whatever its sequence number, so that a replay cannot shut out the real partner.
   if (beat.incarnation != partner_.incarnation) note_newest(now, beat, greeting_ = {});
 }
 
@@ -117,7 +117,7 @@ std::expected<BeatView, BeatRefusal> BeatExchange::take(Instant now, std::span<c
   const auto answer = answered(*beat);
   if (!answer || now - answer->sent_at - beat->held > kMaxRoundTrip) {
     greet(now, *beat);
-    // hapaird takes a late heartbeat as a sign of life, so the same one must not be late twice.
+    // hapaird takes a late heartbeat as a sign of life, so a duplicate of one must count as a replay.
     if (beat->incarnation == late_.incarnation && beat->sequence <= late_.newest) return refuse(BeatRefusal::replayed);
     note_newest(now, *beat, late_);
     return refuse(BeatRefusal::late);

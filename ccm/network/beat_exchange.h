@@ -1,11 +1,11 @@
-// Creates this node's heartbeats for one link, and validates the partner's. Pure; it does not allocate.
+// Creates this node's heartbeats for one link, and validates the partner's. It does no I/O and does not allocate.
 //
 // Each heartbeat names the last one that its sender received, and how long ago. Without comparing clocks, the receiver
-// learns the round trip, that the other direction works, and that the heartbeat is not a replay. It counts if:
+// learns the round trip, that the other direction works, and that the heartbeat is not a replay. It is valid if:
 //   1. Its MAC, names, version and network match the configuration.
-//   2. It is newer than all that counted. A window of 64 (RFC 4303, section 3.4.3) tells replays from reordering.
+//   2. It is newer than every valid one. A window of 64 (RFC 4303, section 3.4.3) tells replays from reordering.
 //   3. It answers a heartbeat of this ccmd incarnation, with a round trip of at most kMaxRoundTrip.
-// So none counts before the first exchange. A rejected heartbeat changes only a counter.
+// So none is valid before the first exchange. A rejected heartbeat is counted, but is never returned to the caller.
 #pragma once
 
 #include <array>
@@ -42,8 +42,8 @@ struct RoundTrips {
 
 struct BeatCounters {
   std::uint64_t sent = 0;
-  std::uint64_t heard = 0;  // those that counted
-  std::uint64_t lost = 0;   // numbers that never came
+  std::uint64_t heard = 0;  // valid heartbeats received
+  std::uint64_t lost = 0;   // sequence numbers that never arrived
   std::array<std::uint64_t, kBeatRefusals> refused{};
   [[nodiscard]] std::uint64_t of(BeatRefusal refusal) const { return refused[static_cast<std::size_t>(refusal)]; }
 };
@@ -59,7 +59,7 @@ class BeatExchange {
 
   // The next beat, to be sent at `now`.
   std::array<std::byte, kBeatBytes> make(Instant now, const BeatNews& news);
-  // Takes one datagram. Returns the heartbeat if it counts.
+  // Takes one datagram. Returns the heartbeat if it is valid.
   std::expected<BeatView, BeatRefusal> take(Instant now, std::span<const std::byte> bytes);
 
   [[nodiscard]] const BeatCounters& counters() const { return counters_; }
@@ -67,7 +67,7 @@ class BeatExchange {
   [[nodiscard]] Duration mean_arrival() const { return mean_arrival_; }
   // When the last valid heartbeat arrived.
   [[nodiscard]] std::optional<Instant> heard_at() const;
-  // When this node sent the heartbeat that the last valid one answers. The partner created that one later.
+  // The partner created its last valid heartbeat after this time, when this node sent the one that it acknowledges.
   [[nodiscard]] Instant made_after() const { return made_after_; }
   // When this node sent the newest heartbeat that the partner has acknowledged. If that is long before heard_at(), only
   // the outgoing direction is cut.
@@ -91,7 +91,7 @@ class BeatExchange {
     [[nodiscard]] bool known() const { return incarnation.value() != 0; }
   };
   struct Answer {
-    std::uint64_t sequence = 0;  // of this node's beats
+    std::uint64_t sequence = 0;  // the number of one of this node's heartbeats
     Instant sent_at;
   };
 
@@ -109,12 +109,12 @@ class BeatExchange {
   std::uint64_t sequence_ = 0;
   std::array<Instant, kSentKept> sent_at_{};
   PeerIncarnation partner_;   // the established incarnation
-  PeerIncarnation greeting_;  // another one, which has not answered yet
+  PeerIncarnation greeting_;  // a new incarnation that has not yet acknowledged this node
   PeerIncarnation late_;      // the newest heartbeat that came too late
   std::array<Incarnation, kPastIncarnations> past_incarnations_{};
   std::size_t next_past_ = 0;
   Instant made_after_;
-  Answer answer_;  // the newest; kept when it falls out of `sent_at_`
+  Answer answer_;  // the newest acknowledged heartbeat; kept even after `sent_at_` has overwritten it
   BeatCounters counters_;
   RoundTrips round_trips_;
   Duration mean_arrival_{};

@@ -105,8 +105,8 @@ int DiskCarrier::Shared::beat(const Fd& disk, DirectBlock& own, DirectBlock& par
   std::array<std::byte, kBeatBytes> before{};
   std::memcpy(before.data(), partners.bytes().data(), before.size());
   if (const int failed = read_block(disk, beat_block(of.partner, of.node), partners); failed != 0) return failed;
-  // A block that the loop has not taken is read again after the next heartbeat. If only the part after the heartbeat
-  // has changed, the read was torn, and the next one gets all of it.
+  // Pass the block on only if its heartbeat has changed. A change in the rest alone is a torn read, which the next read
+  // completes. If the loop has not taken the previous block yet, this one is read again after the next heartbeat.
   if (std::ranges::equal(partners.bytes().first(kBeatBytes), before)) return 0;
   if (in_full.load(std::memory_order_acquire)) {
     std::memcpy(partners.bytes().data(), before.data(), before.size());

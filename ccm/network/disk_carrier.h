@@ -33,7 +33,7 @@ class DiskCarrier final : public BeatCarrier {
   std::span<const Datagram> receive() override;
   // ETIMEDOUT while the disk does not answer.
   [[nodiscard]] int error() const override;
-  // The disk is not this pair's: nothing is written to it.
+  // Why the disk was rejected as not this pair's, if it was. Nothing is written to such a disk.
   [[nodiscard]] std::optional<DiskError> refused() const;
 
  private:

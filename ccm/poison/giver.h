@@ -1,8 +1,8 @@
-// Handles a poison order on the node that sends it, from hapaird's request to the result. Pure.
+// Handles a poison order on the node that sends it, from hapaird's request to the result. It does no I/O.
 //
 // An order is addressed to the ccmd incarnation that was seen when it was first written. It ends with the answer, or
-// when no answer can come: a new incarnation, a new boot ID, or the loss of every rail. Those do not prove that the
-// partner obeyed, but a new boot ID is a proof of its own (TakeoverPermit::from_reboot).
+// when no answer can come: a new incarnation, a new boot ID, or the loss of every rail. None of these three proves that
+// the partner obeyed, but a new boot ID proves a reboot (TakeoverPermit::from_reboot).
 #pragma once
 
 #include <cstdint>
@@ -56,7 +56,7 @@ class PoisonGiver {
   Duration again_;
   std::uint64_t asked_ = 0;
   std::uint64_t serial_ = 0;      // of the last order
-  std::optional<Target> target_;  // set once the order was written
+  std::optional<Target> target_;  // set once the order has been written to the partner
   std::optional<Target> let_go_;  // the target of a withdrawn order, until it has seen the withdrawal
   std::uint64_t let_go_serial_ = 0;
   Instant write_at_;

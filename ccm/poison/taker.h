@@ -1,5 +1,5 @@
 // Handles a poison order on the node that receives it, from the order to the answer. It works even if the local hapaird
-// is hung or dead. Pure.
+// is hung or dead. It does no I/O.
 //
 // Terms
 //   sender  The node that gives the order. The other is the target.
@@ -41,7 +41,7 @@ enum class PoisonReset : std::uint8_t {
 struct PoisonSettings {
   Duration bound{};  // the node is reset unless hapaird has stopped all pools this long after the order
   PoisonReset reset = PoisonReset::none;
-  Duration told{};  // before a reset order is carried out, so that the sender can read the answer
+  Duration told{};  // the delay before a reset order is carried out, so that the sender can read the answer
 };
 
 class PoisonTaker {
@@ -58,7 +58,7 @@ class PoisonTaker {
 
   enum class FaultInjector : std::uint8_t {
     none,
-    starve_watchdog,  // never feed it again
+    starve_watchdog,  // never feed the watchdog again
     reset_by_sysrq,
   };
   // Call at each heartbeat. Carry the result out at once, and report it with starved() or sysrq_failed().
@@ -68,7 +68,7 @@ class PoisonTaker {
   void sysrq_failed(int error);
 
   [[nodiscard]] const PoisonOrder& newest() const { return order_; }
-  // Counts the orders, from 1; 0: there was none.
+  // The number of orders received so far.
   [[nodiscard]] std::uint64_t number() const { return number_; }
   [[nodiscard]] PoisonState state() const { return state_; }
   [[nodiscard]] Instant accepted_at() const { return accepted_at_; }
@@ -93,7 +93,7 @@ class PoisonTaker {
   Instant accepted_at_;
   Instant bound_at_;
   bool agent_cannot_ = false;
-  std::optional<Instant> reset_by_;  // once the watchdog is no longer fed
+  std::optional<Instant> reset_by_;  // when the unfed watchdog must have reset the node
 };
 
 }  // namespace hapair::ccm

@@ -60,7 +60,7 @@ void HostedPort::post_free_slots() {
   }
 }
 
-// The message is untrusted. A false value can harm only the partner's own messages.
+// The header is untrusted, but wrong counts in it can only disrupt this port's messages to and from the partner.
 void HostedPort::received(const PortEvent& event) {
   const auto slot = static_cast<std::size_t>(event.operation.value());
   HAPAIR_CHECK(slot < slots_.size() && slots_.at(slot) == Slot::posted, "a message fills a posted buffer");
@@ -204,7 +204,8 @@ bool HostedPort::take_wake() { return std::exchange(wake_, false); }
 
 std::uint32_t HostedPort::completions_waiting() const { return completed_ - load(memory_.channel().consumed); }
 
-// Needs room for this operation, the outstanding ones, and a message in every posted or filled buffer.
+// The completion ring needs room for one more entry, the outstanding operations, and a message in every posted or
+// filled buffer.
 bool HostedPort::room_for_completion() const {
   return completions_waiting() + outstanding_.size() + posted_slots_ + arrived_.size() < kCompletionSlots;
 }
@@ -212,7 +213,7 @@ bool HostedPort::room_for_completion() const {
 void HostedPort::push(const PortCompletion& completion) {
   if (ended_ || broken_) return;
   if (completions_waiting() >= kCompletionSlots) {
-    broken_ = true;  // its read index is ahead of what was written
+    broken_ = true;  // the client's read index is ahead of what was written
     return;
   }
   PortChannel& channel = memory_.channel();

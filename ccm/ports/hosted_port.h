@@ -27,7 +27,8 @@ struct PortTraffic {
 
 class HostedPort {
  public:
-  // The fabric port of an exposure or of a connection.
+  // The fabric endpoint for one direction: an exposure (the partner's access to local memory), or the connection to the
+  // partner's memory.
   struct Way {
     PortFabric* fabric = nullptr;
     PortId id;
@@ -42,13 +43,13 @@ class HostedPort {
   [[nodiscard]] const PortMemory& memory() const { return memory_; }
   [[nodiscard]] const PortTraffic& traffic() const { return traffic_; }
 
-  // Exposure. The error comes from the fabric.
+  // Opens this port's memory to the partner over `fabric`. `exposure` numbers this opening.
   std::expected<void, std::string> expose(PortFabric& fabric, PortId id, std::uint32_t exposure,
                                           const PortToken& token);
   [[nodiscard]] const std::optional<Way>& open() const { return open_; }
-  void concealed();  // the fabric has released it, and delivered everything that arrived
+  void concealed();  // the fabric has closed the exposure and delivered everything that arrived
 
-  // Connection. It begins once nothing of an earlier one is outstanding.
+  // Connects to the partner's memory, once all operations of the previous connection have completed.
   void connect(PortFabric& fabric, PortId id, std::uint32_t exposure, const PortToken& token);
   void drop(Instant now);
   [[nodiscard]] const std::optional<Way>& reach() const { return reach_; }
@@ -63,11 +64,11 @@ class HostedPort {
   enum class News : std::uint8_t { none, connected, not_connected };
   News take(Instant now, const PortEvent& event);
   [[nodiscard]] bool knows(PortId id) const;
-  // Processes the client's submissions and the timeouts.
+  // Processes the client's submissions, and sends pending state changes and credits.
   void work(Instant now);
   // True if the port needs polling: a timeout is running, or the client may continue without a notification.
   [[nodiscard]] bool waiting() const;
-  // True once after completions were written or the standing changed.
+  // True once after completions were written or the port's state changed.
   bool take_wake();
   // The client has corrupted its rings, and is no longer served.
   [[nodiscard]] bool broken() const { return broken_; }
@@ -111,7 +112,7 @@ class HostedPort {
   PortMemory memory_;
   std::optional<Way> open_;
   std::optional<Way> reach_;
-  std::optional<PortId> dropped_;  // whose operations may still complete
+  std::optional<PortId> dropped_;  // a dropped connection whose operations may still complete
   std::optional<PendingOperation> pending_operation_;
   PortStanding standing_;
   std::uint32_t standing_serial_ = 0;

@@ -1,6 +1,7 @@
 // Credit-based flow control for a port's messages. A message without a receive buffer would end the connection, so each
-// end sends only what the other has granted. Grants are running totals for one exposure. They count from what the
-// sender reports as sent, because a message that was lost with a connection uses no buffer. Pure.
+// end sends only what the other has granted. Grants are running totals for one exposure (one opening of the port's
+// memory to the partner). They build on the sender's own count of sent messages, because a message that was lost with a
+// connection uses no buffer.
 #pragma once
 
 #include <algorithm>
@@ -32,14 +33,14 @@ class MessageGrants {
     posted_ = 0;
     unreported();
   }
-  // The exposure has ended, and its grants with it.
+  // Ends the exposure, and discards the credits received.
   void closed() {
     exposure_ = 0;
     allowed_ = {};
   }
   void buffer_posted() { ++posted_; }
   void buffer_filled() { --posted_; }
-  // The partner's count of sent messages. A false one harms only its own messages.
+  // Records how many messages the partner says it has sent. A wrong count disrupts only the partner's messages.
   void heard(std::uint64_t sent) { heard_ = sent; }
   // The connection is new, so the last grant may have been lost.
   void unreported() { reported_.reset(); }
@@ -60,7 +61,7 @@ class MessageGrants {
       allowed_.total = std::max(allowed_.total, grant.total);
     }
   }
-  // A new connection. If it is to the same exposure, the count continues.
+  // Call for each new connection. The count of sent messages restarts only if it leads to a different exposure.
   void reaches(std::uint32_t exposure) {
     if (std::exchange(reached_, exposure) != exposure) sent_ = 0;
   }

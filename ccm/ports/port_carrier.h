@@ -11,10 +11,10 @@ namespace hapair::ccm {
 
 class PortCarrier {
  public:
-  // Returns false if the queue is full. Repeat the command in the next turn.
+  // Returns false if the queue is full. Repeat the command in the next loop iteration.
   virtual bool give(const PortCommand& command) = 0;
   virtual bool take(PortNews& into) = 0;
-  // What the port has moved so far.
+  // The port's traffic counters.
   [[nodiscard]] virtual PortTraffic traffic(PortRef port) const = 0;
   // Counts the rejected input on that rail's ports.
   [[nodiscard]] virtual std::uint64_t turned_away(RailId rail) const = 0;

@@ -163,7 +163,7 @@ void PortHost::expose(const PortCommand& command, HostedPort& port) {
   }
 }
 
-// Deliver what arrived before the memory was closed, because its sender has been told so.
+// Deliver what arrived before the memory was closed, because the sender has seen it complete.
 void PortHost::conceal(Instant now, HostedPort& port) {
   if (!port.open()) return;
   PortFabric& fabric = *port.open()->fabric;
@@ -173,7 +173,7 @@ void PortHost::conceal(Instant now, HostedPort& port) {
 }
 
 void PortHost::connect(Instant now, const PortCommand& command, HostedPort& port) {
-  // A result of the previous connection may have crossed this command, so that one may still exist.
+  // The previous connection may still exist, if its result and this command crossed in the queues.
   port.drop(now);
   PortFabric& fabric = *fabrics_.at(command.rail.value());
   const PortId id = new_id(port);

@@ -1,5 +1,5 @@
-// Runs the ports of all local clients on all rails. The session in ccmd's loop decides, and this class carries it out
-// on a separate thread (port_thread.h), so that client traffic cannot delay heartbeats. It never blocks.
+// Runs the ports of all local clients on all rails. The session in ccmd's loop issues commands, and this class executes
+// them on a separate thread (port_thread.h), so that client traffic cannot delay heartbeats. It never blocks.
 #pragma once
 
 #include <array>
@@ -37,15 +37,15 @@ struct PortNews {
   enum class Kind : std::uint8_t {
     created,        // the descriptors are in `grant`
     not_created,    // `text` says why
-    connected,      // answers to connect
-    not_connected,  // or the connection has ended
+    connected,      // the connect command succeeded
+    not_connected,  // the connect command failed, or the connection has ended
     not_exposed,    // `text` says why
     broken,         // the client corrupted its rings, so its ports are closed
   };
-  // What the client gets; the descriptors are the host's, until destroy.
+  // The descriptors to pass to the client. PortHost owns them until the destroy command.
   struct Grant {
     int kick = -1;  // the client writes it after submitting
-    int wake = -1;  // it is written after completions
+    int wake = -1;  // ccmd writes it after adding completions
     std::array<int, kMaxClientPorts> memory{};
     std::array<int, kMaxClientPorts> control{};
   };
@@ -65,12 +65,12 @@ class PortHost {
   PortHost(std::span<PortFabric* const> fabrics, Random& random, int epoll);
 
   void carry_out(Instant now, const PortCommand& command);
-  // Polls every fabric, serves every client, wakes those that have something to see.
+  // Polls every fabric, serves every client, and wakes the clients that have new completions.
   void turn(Instant now);
   std::optional<PortNews> next_update();
   [[nodiscard]] bool idle() const;     // there are no ports
   [[nodiscard]] bool waiting() const;  // some port needs polling
-  // Afterwards no fabric touches a port's memory any more.
+  // Afterwards no fabric accesses any port's memory.
   void close_all(Instant now);
   // Consumes a client's notification.
   void kicked(int fd);
@@ -85,7 +85,7 @@ class PortHost {
     Fd wake;
     bool broken_reported = false;
   };
-  static constexpr std::size_t kPlaces = 4 * kMaxPorts;  // ended ports wait here for what is outstanding
+  static constexpr std::size_t kPlaces = 4 * kMaxPorts;  // includes ended ports with outstanding operations
 
   [[nodiscard]] HostedPort* find(const PortCommand& command) const;
   [[nodiscard]] HostedPort* live(PortRef port) const;

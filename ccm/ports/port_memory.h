@@ -14,7 +14,7 @@ namespace hapair::ccm {
 
 class PortMemory {
  public:
-  // Takes as long as zeroing the memory does.
+  // Blocks while the kernel zeroes the memory.
   static std::expected<PortMemory, std::string> make(std::uint64_t memory_bytes, std::uint64_t staging_bytes);
 
   [[nodiscard]] PortChannel& channel() const { return *reinterpret_cast<PortChannel*>(control_.bytes().data()); }
@@ -22,7 +22,7 @@ class PortMemory {
   [[nodiscard]] std::span<std::byte> memory() const { return memory_.bytes(); }
   [[nodiscard]] const Fd& control_fd() const { return control_fd_; }
   [[nodiscard]] const Fd& memory_fd() const { return memory_fd_; }
-  // The bytes of a local address; empty where they do not lie within one of the two memories.
+  // Resolves a client's local address. Empty unless the range lies wholly within memory() or the staging area.
   [[nodiscard]] std::span<std::byte> local(std::uint64_t address, std::uint64_t bytes) const;
 
  private:

@@ -30,13 +30,13 @@ class PortThread final : public PortCarrier {
 
   std::expected<void, std::string> start();
 
-  // The CCM's side.
+  // Called from ccmd's main loop.
   bool give(const PortCommand& command) override;
   bool take(PortNews& into) override;
-  // Readable when there is news.
+  // Readable when take() has a result.
   [[nodiscard]] int update_fd() const { return update_event_.get(); }
   void acknowledge_updates() const;
-  // A copy, no older than a tenth of a second while something moves.
+  // Returns a snapshot, which is refreshed every 100 ms while there is traffic.
   [[nodiscard]] PortTraffic traffic(PortRef port) const override;
   [[nodiscard]] std::uint64_t turned_away(RailId rail) const override { return turned_away_.at(rail.value()); }
 

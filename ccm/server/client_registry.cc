@@ -51,7 +51,7 @@ bool send_packet(int socket, const ClientPacket& packet, std::span<const int> fd
   return ::sendmsg(socket, &message, MSG_NOSIGNAL | MSG_DONTWAIT) == static_cast<ssize_t>(sizeof copy);
 }
 
-// Read these before hapaird's block, because hapaird publishes the reason before it makes the request.
+// Read the poison fields before hapaird's status block: hapaird publishes its claim before it asks for poison.
 AgentPoisonState words_of(ClientBlock& block) {
   const auto word = [](std::uint64_t& shared) {
     return std::atomic_ref<std::uint64_t>(shared).load(std::memory_order_acquire);
@@ -159,7 +159,7 @@ void ClientRegistry::refuse(Connection& connection, ClientRefusal refusal) {
   close(connection, ClientState::gone);
 }
 
-// The partner fences a node whose hapaird is missing, but not one whose hapaird has left.
+// Marks a hapaird of another protocol version as `left`, because the partner would fence this node if it were missing.
 void ClientRegistry::refuse_version(Connection& connection, const ClientPacket& packet) {
   ClientRefusal ignored = ClientRefusal::none;
   const int place = name_in(packet.name) == kAgentClientName ? slot_for(packet.name, ignored) : -1;
@@ -190,7 +190,7 @@ int ClientRegistry::slot_for(const std::array<char, 24>& name, ClientRefusal& re
     }
     if (slot.state != ClientState::none && slot.state != ClientState::registered) {
       if (name_in(slot.name) == name_in(name)) return i;  // the slot of its previous registration
-      // Prefer the slot of a client that left. The partner may still need to see that another is gone.
+      // Reuse the slot of a client that left cleanly first: the partner may not yet have seen that another one died.
       if (ended < 0 ||
           (slot.state == ClientState::left && slots_[static_cast<std::size_t>(ended)].state == ClientState::gone)) {
         ended = i;
@@ -311,8 +311,8 @@ void ClientRegistry::close(Connection& connection, ClientState end) {
     ports_->ended(static_cast<std::uint8_t>(connection.slot));
     Slot& slot = slots_[static_cast<std::size_t>(connection.slot)];
     slot.state = end;
-    take_fed_until(slot);  // it may have cleared its deadline since the last heartbeat
-    // Also keep its final answer to a poison order, and drop its own request.
+    take_fed_until(slot);  // the client may have cleared its deadline since the last heartbeat
+    // Keep hapaird's final answer to the partner's poison order, and withdraw any order that hapaird gave.
     if (name_in(slot.name) == kAgentClientName && !slot.block.bytes().empty()) {
       const AgentPoisonState last = words_of(*reinterpret_cast<ClientBlock*>(slot.block.bytes().data()));
       agent_poison_state_ = {.asked = 0, .stopped = last.stopped, .cannot = last.cannot};
@@ -324,7 +324,7 @@ void ClientRegistry::close(Connection& connection, ClientState end) {
     slot.event.reset();
     connection.slot = -1;
   }
-  connection.socket.reset();  // which takes it out of the epoll set
+  connection.socket.reset();  // closing also removes the socket from the epoll set
 }
 
 void ClientRegistry::wake_clients(Instant now, Duration turn, bool news) {

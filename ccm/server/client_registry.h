@@ -30,7 +30,7 @@ class PhaseSetter {
   ~PhaseSetter() = default;
 };
 
-// Receives each client's watchdog deadline, repeatedly, as it is in the client's memory.
+// Receives each client's watchdog deadline at every heartbeat, whether or not it has changed.
 class FedUntilTaker {
  public:
   // For `until_ns`, see ccm/wire/watchdog_layout.h. Returns false if it could not be applied.
@@ -64,7 +64,7 @@ struct PortGrant {
   std::array<int, kMaxClientPorts> channel{};
 };
 
-// Handles a client's request for ports, at once or later through PortClients, and its disconnection.
+// Handles a client's port request and its disconnection. An accepted request is answered later through PortClients.
 class PortRequests {
  public:
   virtual ClientRefusal request(const PortRequest& request, PortLimits& limits) = 0;
@@ -87,7 +87,7 @@ class PortClients {
   ~PortClients() = default;
 };
 
-// hapaird's poison request and answer; all zero while it is not connected.
+// The numbers of hapaird's own poison order and of the orders that it answered. `asked` is 0 while it is disconnected.
 struct AgentPoisonState {
   std::uint64_t asked = 0;
   std::uint64_t stopped = 0;
@@ -99,22 +99,21 @@ class ClientRegistry final : public PortClients {
   ClientRegistry(Incarnation incarnation, Random& random, PhaseSetter& phases, PortRequests& ports,
                  FedUntilTaker& watchdog);
 
-  // Listens at `path`, replacing a socket that an earlier CCM left there, and adds its descriptors to `epoll` with
-  // themselves as data. Not real-time.
+  // Listens at `path`, replacing a socket that an earlier CCM left there, and adds its descriptors to `epoll`, each
+  // with its number in data.fd. Not real-time.
   std::expected<void, std::string> open(const std::string& path, int epoll);
 
   void on_reload_keys(std::function<ClientRefusal()> reload) { reload_keys_ = std::move(reload); }
-  // kTroubleAgentConfig, kTroubleAgentVersion or 0. It outlasts the client that caused it.
+  // kTroubleAgentConfig, kTroubleAgentVersion or 0. It stays set after hapaird disconnects.
   [[nodiscard]] std::uint8_t agent_trouble() const { return agent_trouble_; }
 
   // Returns true if `fd` belongs to this registry.
   bool handle(int fd, std::uint32_t events);
 
   [[nodiscard]] ObservationWriter& observations() { return *writer_; }
-  // Wakes clients that have new observations: all if there is `news`, otherwise those whose interval has passed,
-  // rounded to `turn`. Real-time.
+  // Wakes clients that have unread observations: all of them if `news` is set, otherwise those whose interval has
+  // passed. `turn` is ccmd's heartbeat interval, to which theirs are rounded. Real-time.
   void wake_clients(Instant now, Duration turn, bool news);
-  // PortClients
   void ports_made(std::uint8_t slot, std::uint64_t life, const PortGrant& grant) override;
   void ports_refused(std::uint8_t slot, std::uint64_t life, ClientRefusal refusal) override;
   void expel(std::uint8_t slot, std::uint64_t life) override;
@@ -122,13 +121,13 @@ class ClientRegistry final : public PortClients {
   void copy_to(StatusPageLayout& page);
   // Reads each client's watchdog deadline at each heartbeat. Real-time.
   void take_fed_until();
-  // As of the last copy of hapaird's block, so that the page already shows the basis of a request.
+  // Updated together with hapaird's block in the page, so that the page shows a claim before its poison order is sent.
   [[nodiscard]] const AgentPoisonState& agent_poison_state() const { return agent_poison_state_; }
 
  private:
   struct Connection {
     Fd socket;
-    int slot = -1;  // -1: has not said hello
+    int slot = -1;  // -1 until the client has registered
   };
   struct Slot {
     std::array<char, 24> name{};

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::uint64_t kLeastMemory = 4096;
 constexpr std::uint64_t kPage = 4096;
-constexpr std::uint64_t kMost = std::uint64_t{1} << 40U;  // beyond it sums could wrap
+constexpr std::uint64_t kMost = std::uint64_t{1} << 40U;  // limits requested sizes, so that their sums cannot overflow
 
 std::string port_text(std::string_view client, std::uint8_t index) {
   return "port " + std::to_string(index) + " of consumer " + std::string(client);
@@ -185,7 +185,7 @@ PortCommand PortBroker::command_of(const SessionCommand& command, std::span<cons
 bool PortBroker::turn(Instant now, std::span<const Rail> rails) {
   take_updates(now);
   flush();
-  if (waiting_.empty()) {  // otherwise the session repeats the command later
+  if (waiting_.empty()) {  // hold back new commands while the thread's queue is full
     for (const SessionCommand& command : session_.advance(now)) {
       log(command, rails);
       give(command_of(command, rails));

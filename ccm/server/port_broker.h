@@ -22,12 +22,11 @@ namespace hapair::ccm {
 
 class PortBroker final : public PortRequests {
  public:
-  // `most_bytes` limits all ports together. `carrier` is running. It, `journal` and `clients` must outlive this.
+  // `most_bytes` limits all ports together. `carrier` must be running. It, `journal` and `clients` must outlive this.
   PortBroker(const NodeName& node, const NodeName& partner, Incarnation own, std::uint64_t most_bytes,
              PortCarrier& carrier, Journal& journal = daemon_journal());
   void set_clients(PortClients& clients) { clients_ = &clients; }
 
-  // PortRequests
   ClientRefusal request(const PortRequest& request, PortLimits& limits) override;
   void ended(std::uint8_t slot) override;
 

@@ -18,7 +18,7 @@ Watchdog::Answer ConfiguredWatchdog::hold(Duration timeout, Duration pretimeout,
   if (watchdog_kind_at(path_) == WatchdogKind::container) {
     held_ = &container_;
   } else {
-    held_ = &linux_;  // it reports the error for any other kind of file
+    held_ = &linux_;  // LinuxWatchdog reports the error for any other kind of file
   }
   return held_->hold(timeout, pretimeout, decided);
 }

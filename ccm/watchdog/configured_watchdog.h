@@ -30,7 +30,7 @@ class ConfiguredWatchdog final : public Watchdog {
   Watchdog* held_ = &linux_;
 };
 
-// Empty if the path is neither kind.
+// Empty if the path is neither a character device nor a socket.
 std::optional<WatchdogKind> watchdog_kind_at(const std::string& path);
 
 }  // namespace hapair::ccm

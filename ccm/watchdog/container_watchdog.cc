@@ -23,7 +23,7 @@ std::unexpected<WatchdogFault> cannot_open(int error) {
 
 std::unexpected<WatchdogFault> no_watchdog() { return std::unexpected(WatchdogFault{WatchdogProblem::no_watchdog, 0}); }
 
-// Zero, or an errno.
+// Returns 0 or an errno.
 int send(const Fd& socket, const ContainerWatchdogPacket& packet) {
   const ssize_t sent = ::send(socket.get(), &packet, sizeof packet, MSG_DONTWAIT | MSG_NOSIGNAL);
   if (sent >= 0) return 0;

@@ -29,8 +29,8 @@ inline constexpr std::uint64_t kFedUntilMagic = 0x3254444546504148;  // "HAPFEDT
 
 class FedUntilRecord {
  public:
-  // Keeps the file's content if it is from this boot, whose clock the deadlines use, and otherwise clears it. A file of
-  // another version is refused, because its deadlines are unknown.
+  // Clears the file unless it is from this boot, because deadlines count from the boot. A file of another version is
+  // refused, because its deadlines are unknown.
   static std::expected<FedUntilRecord, std::string> open(const std::string& file, const BootId& boot_id);
 
   [[nodiscard]] FedUntilTable table() const;

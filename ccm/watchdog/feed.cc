@@ -10,7 +10,7 @@ constexpr int kFeedsPerTimeout = 4;
 
 bool is_free(const FedUntilEntry& entry) { return entry.until_ns == kSaysNothing; }
 
-// The time makes an entry valid, so it is written last.
+// A nonzero deadline marks the entry as in use, so write it after the name.
 void set_time(FedUntilEntry& entry, std::int64_t until_ns) {
   std::atomic_ref<std::int64_t>(entry.until_ns).store(until_ns, std::memory_order_release);
 }

@@ -1,4 +1,4 @@
-// Decides whether to feed the watchdog now. Pure.
+// Decides whether to feed the watchdog now. It does no I/O.
 //
 // ccmd's loop feeds it every quarter of its timeout, so a stalled loop stops feeding. Feeding also stops once any
 // client's deadline has passed. Only that client can resume it, by extending or clearing the deadline. The deadline of
@@ -27,10 +27,10 @@ enum class Feeding : std::uint8_t {
 
 class WatchdogFeed {
  public:
-  // `table` must outlive this, and may hold deadlines from an earlier ccmd. Every update is atomic if the process dies.
+  // `table` must outlive this, and may hold deadlines from an earlier ccmd. A crash never leaves a partial entry.
   explicit WatchdogFeed(FedUntilTable table) : table_(table) {}
 
-  // Sets the client's deadline; it may be repeated. Returns false if the table is full.
+  // Sets the client's deadline. Repeated calls are harmless. Returns false if the table is full.
   bool take(const ClientName& name, std::int64_t until_ns);
   // The deadline for that name, or kSaysNothing.
   [[nodiscard]] std::int64_t standing(const ClientName& name) const;

@@ -16,7 +16,7 @@ namespace {
 
 constexpr unsigned kMiscMajor = 10;  // /dev/watchdog: the first device under its old name
 constexpr std::string_view kSoftdog = "Software Watchdog";
-constexpr std::string_view kMagicClose = "V";  // the magic close of the API
+constexpr std::string_view kMagicClose = "V";  // written before close() to stop the watchdog
 
 int whole_seconds(Duration time) {
   return static_cast<int>(std::chrono::duration_cast<std::chrono::seconds>(time).count());

@@ -12,7 +12,7 @@ class LinuxWatchdog final : public Watchdog {
  public:
   explicit LinuxWatchdog(std::string device);
 
-  // A device answers at once.
+  // A device answers at once, so look() is never needed.
   Answer hold(Duration timeout, Duration pretimeout, Instant decided) override;
   Answer look() override { return std::unexpected(WatchdogFault{WatchdogProblem::cannot_open, EBADF}); }
   int feed(Instant decided) override;

@@ -11,7 +11,7 @@
 
 namespace hapair::ccm {
 
-// feed() has sent this feed, but the previous one is still unacknowledged.
+// Returned by feed() if it has sent this feed, but the previous one is still unacknowledged.
 inline constexpr int kFeedBeforeUnanswered = ETIMEDOUT;
 
 struct WatchdogFault {
@@ -34,17 +34,17 @@ class Watchdog {
   };
   // Empty while the answer is pending.
   using Answer = std::expected<std::optional<Held>, WatchdogFault>;
-  // Opens and starts the watchdog, or takes over a running one. Both feed it. A container's running watchdog counts
-  // from `decided`, and a device from the call.
+  // Opens and starts the watchdog, or takes over a running one. Either counts as a feed: at `decided` for a container's
+  // running watchdog, and at the time of the call for a device.
   virtual Answer hold(Duration timeout, Duration pretimeout, Instant decided) = 0;
   // Polls for a pending answer.
   virtual Answer look() = 0;
-  // Returns zero or an errno; with kFeedBeforeUnanswered it was still fed. It is fast, except that the kernel waits for
-  // the BMC of an IPMI watchdog.
+  // Returns 0 or an errno. With kFeedBeforeUnanswered, the feed was still sent. The call is fast, except that the
+  // kernel waits for the BMC of an IPMI watchdog.
   virtual int feed(Instant decided) = 0;
-  // Releases it, and stops it if possible.
+  // Closes the watchdog, and stops its timer if possible.
   virtual void stop() = 0;
-  // Releases it and leaves it running. The kernel feeds it once more.
+  // Closes the watchdog and leaves its timer running. The kernel feeds a device once more when it is closed.
   virtual void leave_running() = 0;
 
  protected:

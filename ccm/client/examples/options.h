@@ -11,7 +11,7 @@ struct Options {
   std::string name = "mirror";
   std::size_t record_bytes = std::size_t{64} * 1024;
   std::size_t slots = 64;
-  std::uint64_t records = 0;  // to send; 0: until ended
+  std::uint64_t records = 0;  // how many to send; 0: until interrupted
   double pause_ms = 0;        // between two records
   bool checksum = true;
   std::string acknowledged;  // sender: a file with the last mirrored record, valid after a crash

@@ -1,7 +1,7 @@
-/* ping_pong: two processes of one pair exchange messages, and each leaves a number in the other's memory, one-sidedly.
+/* ping_pong: two processes of one pair exchange messages, and each writes a number into the other's memory by RDMA.
  *
  * usage: ping_pong SOCKET ping|pong ROUNDS
- * Start it with "pong" beside one node's ccmd and with "ping" beside the other's. Exit status: 0 all rounds were made. */
+ * Start it with "pong" beside one node's ccmd and with "ping" beside the other's. Exits with 0 on success. */
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,13 +13,13 @@ enum { kPaceMs = 100, kPatienceMs = 10000, kMessage = 1, kNumber = 2 };
 
 struct player {
   hapair_client* client;
-  int ping; /* it begins */
+  int ping; /* nonzero on the side that sends first */
   unsigned long rounds;
   unsigned long made;
   int failed;
 };
 
-/* The number of the round goes into the partner's memory before the message that tells of it. */
+/* Writes the round's number into the partner's memory, then sends a message that announces it. */
 static void play(struct player* player) {
   const uint64_t number = player->made + 1;
   unsigned char* const staging = hapair_port_staging(player->client, 0, NULL);
@@ -47,7 +47,7 @@ static void on_completed(void* user, unsigned port, uint64_t id, int result) {
   struct player* const player = user;
   (void)port;
   (void)id;
-  /* The partner may be done, and gone, before the last of them is told. */
+  /* The partner may finish and exit before the last completion arrives, so ignore failures after the last round. */
   if (result != HAPAIR_DONE && player->made < player->rounds) player->failed = 1;
 }
 
@@ -70,13 +70,11 @@ static void on_received(void* user, unsigned port, const void* message, size_t b
 }
 
 static int run(struct player* player) {
-  const struct hapair_port_callbacks callbacks = {.partner_ready = on_ready,
-                                                  .partner_gone = on_gone,
-                                                  .completed = on_completed,
-                                                  .received = on_received};
+  const struct hapair_port_callbacks callbacks = {
+      .partner_ready = on_ready, .partner_gone = on_gone, .completed = on_completed, .received = on_received};
   int silent_ms = 0;
   int settled = 0;
-  /* Two beats more than the last round, so that its answer is on its way. */
+  /* Loop twice more after the last round, so that the final reply is sent. */
   while (!player->failed && settled < 3 && silent_ms < kPatienceMs) {
     struct pollfd waiting = {hapair_event_fd(player->client), POLLIN, 0};
     silent_ms = poll(&waiting, 1, kPaceMs) > 0 ? 0 : silent_ms + kPaceMs;

@@ -1,5 +1,5 @@
 // The receiver checks each record in its port memory and appends it to its log. It frees slots by writing into the
-// sender's memory. When the sender is gone, it also takes the records that arrived unannounced.
+// sender's memory. When the sender is gone, it also logs the records that were written but never announced.
 #include <fcntl.h>
 
 #include <cstdio>

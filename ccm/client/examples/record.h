@@ -22,7 +22,7 @@ struct RecordHeader {
   std::uint64_t sequence;
   std::uint32_t bytes;    // of the payload
   std::uint32_t payload;  // CRC32C of the payload; 0 if checksums are off
-  std::uint32_t crc;      // CRC32C of the header before this
+  std::uint32_t crc;      // CRC32C of the preceding header fields
   std::uint32_t zero;
 };
 static_assert(sizeof(RecordHeader) == 40);
@@ -47,7 +47,7 @@ struct RecordLayout {
   }
 };
 
-// Fills a slot; the payload's bytes follow from run and sequence.
+// Fills a slot with a header, and stamps `sequence` on every 4096 bytes of the payload.
 void make_record(std::span<std::byte> slot, std::uint64_t run, std::uint64_t sequence, bool checksum);
 // The slot's header, or empty if the record is torn, stale or missing.
 std::optional<RecordHeader> read_record(std::span<const std::byte> slot);

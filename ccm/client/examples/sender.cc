@@ -1,6 +1,6 @@
 // The sender: it writes each record into the receiver's memory, and counts it as mirrored when the write has completed.
-// A record stays in the sender's staging memory until the receiver has taken it out of its own, so that it can be
-// written again after a port moved or the receiver was replaced.
+// A record stays in the sender's staging memory until the receiver has consumed it, so that it can be written again
+// after a port moved or the receiver was replaced.
 #include <fcntl.h>
 #include <sys/mman.h>
 #include <sys/random.h>
@@ -14,7 +14,7 @@
 namespace hapair::mirror {
 namespace {
 
-constexpr std::uint64_t kNoteId = 0;  // records have their own numbers, from 1
+constexpr std::uint64_t kNoteId = 0;  // the operation ID of a Note; a record's ID is its number, from 1
 
 // Stores the last mirrored record in a file that stays valid if this process dies.
 class AcknowledgedFile {
@@ -79,7 +79,7 @@ class Sender final : public ccm::PortHandler {
       note_out_ = false;
       return;
     }
-    if (done.result != ccm::PortResult::done) return;  // it is written again when the port is back
+    if (done.result != ccm::PortResult::done) return;  // the record is resent when the port reconnects
     // Completions are in order, so all earlier records are done or have been written again.
     if (done.id == acknowledged_ + 1) {
       acknowledged_ = done.id;
@@ -89,7 +89,7 @@ class Sender final : public ccm::PortHandler {
   void received(std::size_t /*port*/, std::span<const std::byte> /*message*/) override {}
 
  private:
-  // The receiver writes it there by RDMA.
+  // The receiver writes its progress to the start of this port's memory by RDMA.
   [[nodiscard]] Progress* progress() { return reinterpret_cast<Progress*>(member_.port().memory().data()); }
   [[nodiscard]] bool all_posted() const { return options_.records != 0 && next_ > options_.records; }
   [[nodiscard]] bool complete() const { return options_.records != 0 && consumed_ >= options_.records; }
@@ -133,7 +133,7 @@ class Sender final : public ccm::PortHandler {
   bool turn() {
     const Duration patience = next_at_ > member_.now() ? next_at_ - member_.now() : Member::kBeatEvery;
     if (!member_.wait(std::min(patience, Member::kBeatEvery))) return false;
-    // Progress arrives by RDMA, unannounced; a message of the receiver wakes this process for it.
+    // The receiver's RDMA write of its progress raises no event, so a message follows to wake this process.
     while (member_.ports().dispatch(*this) > 0) {
     }
     check_progress();
@@ -166,10 +166,10 @@ class Sender final : public ccm::PortHandler {
   Member& member_;
   AcknowledgedFile file_;
   std::uint64_t run_ = 0;
-  std::uint64_t next_ = 1;          // to be written
+  std::uint64_t next_ = 1;          // the next record to write
   std::uint64_t made_ = 0;          // the newest record in staging memory
-  std::uint64_t acknowledged_ = 0;  // all up to this one are in the receiver's memory
-  std::uint64_t consumed_ = 0;      // all up to this one are consumed
+  std::uint64_t acknowledged_ = 0;  // all records up to this one are in the receiver's memory
+  std::uint64_t consumed_ = 0;      // the receiver has consumed all records up to this one
   std::uint64_t noted_ = 0;
   bool note_out_ = false;
   std::uint64_t rewritten_ = 0;

@@ -14,7 +14,7 @@ inline constexpr std::size_t kBlockBytes = 4096;
 
 struct BlockName {
   std::uint64_t run = 0;       // random for each start of the client
-  std::uint64_t sequence = 0;  // of the write, from 1
+  std::uint64_t sequence = 0;  // the write's number, from 1
   std::uint64_t slot = 0;      // the block's place on the LUN
   std::uint32_t pool = 0;      // a checksum of the pool's name
   bool operator==(const BlockName&) const = default;

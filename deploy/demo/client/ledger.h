@@ -30,12 +30,11 @@ static_assert(sizeof(LedgerLine) == 32);
 
 class Ledger {
  public:
-  // Creates the file, or replaces it.
   static std::expected<Ledger, std::string> create(const std::string& file, const LedgerHead& head);
 
   void add(const LedgerLine& line) { pending_.push_back(line); }
   [[nodiscard]] bool has_pending() const { return !pending_.empty(); }
-  // Writes what was added and makes it durable; returns how many lines that were.
+  // Writes and syncs the pending lines, and returns their number.
   std::expected<std::size_t, std::string> commit();
 
  private:

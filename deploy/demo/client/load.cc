@@ -68,7 +68,7 @@ void Load::issue(Instant now, bool stopping) {
 }
 
 void Load::on_done(Instant now, std::uint64_t sequence, bool ok) {
-  if (!ok) return;  // the session has failed; the write goes over the next one
+  if (!ok) return;  // the session has failed; the write is resent over the next session
   const auto at = std::ranges::find_if(under_way_, [&](const auto& write) { return write->sequence == sequence; });
   if (at == under_way_.end()) return;
   ledger_.add({sequence, (sequence - 1) % plan_.slots, ns_of((*at)->issued), ns_of(now)});

@@ -15,13 +15,13 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// Only a bound for the loop: everything urgent has a descriptor that wakes it.
+// The longest poll() in the loop. Urgent events wake it earlier through their descriptors.
 constexpr int kTurnMs = 20;
 // A longer gap in the loop means that this process was stopped.
 constexpr Duration kOwnAbsence = milliseconds(500);
 constexpr Duration kStartPatience = seconds(15);
 constexpr Duration kCommandPatience = seconds(5);
-// hapaird stops its pools in this time; their own time-outs are shorter.
+// How long hapaird may take to stop its pools. The resources' own timeouts are shorter.
 constexpr Duration kStopPatience = seconds(90);
 constexpr Duration kServicePatience = seconds(3);
 
@@ -123,7 +123,7 @@ bool Machine::plug_port_in() {
   port_ = spawn({"hapair-shm-port", "hold", "/dev/shm/hapair/" + spec_.node + ".port"}, {}, writing.get());
   writing.reset();
   if (port_ == 0) return false;
-  // It prints "held" once the lock is taken, and goes on holding it.
+  // hapair-shm-port prints "held" once it has the lock, and keeps the lock until it exits.
   std::array<char, 64> word{};
   return ::read(reading.get(), word.data(), word.size()) > 0;
 }

@@ -14,7 +14,7 @@
 
 namespace hapair::demo {
 
-// The exit status of PID 1 tells the power supply what to do.
+// The exit status of PID 1 tells the simulated power supply (main.cc) whether to power off or reboot.
 inline constexpr int kPowerOff = 0;
 inline constexpr int kReboot = 3;
 
@@ -30,9 +30,9 @@ class Machine {
   void turn();
   void take_signals();
   void reap();
-  // Runs the loop until `done`, the end of `patience`, or with `stop_ends_it` a shutdown request.
+  // Loops until `done` (returns true) or for at most `patience`. With `stop_ends_it`, a shutdown request also ends it.
   bool turn_until(const std::function<bool()>& done, Duration patience, bool stop_ends_it);
-  // Runs one command to its end; false where it failed or took longer than `patience`.
+  // Runs a command and waits for it. Returns false if it failed or took longer than `patience`.
   bool run_command(const std::vector<std::string>& argv, Duration patience);
   void reached(const std::string& word);
 
@@ -48,7 +48,7 @@ class Machine {
   Service ccmd_;
   Service tgtd_;
   Service hapaird_;
-  pid_t port_ = 0;     // holds this node's end of the shm interconnect; while it lives, the power is on
+  pid_t port_ = 0;     // holds this node's end of the shm rail, which shows that the node is powered on
   pid_t command_ = 0;  // the one command that run_command waits for
   int command_status_ = 0;
   bool stop_asked_ = false;

@@ -1,8 +1,8 @@
 // hapair-demo-init SPEC: one node of the demonstration, from power-on to power-off.
 //
-// The first process stays outside as the node's power supply, and its child is the node's PID 1. If the power supply is
-// killed or its standard input closes, PID 1 is killed, and with it the whole PID namespace. In a node with a watchdog,
-// hapair-node-init is PID 1 and runs this program again as its command.
+// The first process stays outside the node's namespaces as the node's power supply, and its child is the node's PID 1.
+// If the power supply is killed or its standard input closes, PID 1 is killed, and with it the whole PID namespace. In
+// a node with a watchdog, hapair-node-init is PID 1 and runs this program again as its command.
 //
 // It prints "PID N", the outside PID, once. The exit status is that of PID 1 (0 clean power-off, 3 reboot), 128 + the
 // signal that ended it, or 1 if the node could not be powered on.
@@ -35,7 +35,7 @@ using hapair::Fd;
 constexpr const char* kServices = "--services";
 constexpr const char* kPrograms = "/usr/local/sbin/";
 
-// The node's file system has neither file, so both are passed as open descriptors.
+// The spec and status files are outside the node's file system, so both are passed as open descriptors.
 int become_node_init(const hapair::demo::NodeSpec& spec, const Fd& spec_file, const Fd& status) {
   const std::string init = std::string(kPrograms) + "hapair-node-init";
   const std::string own = std::string(kPrograms) + "hapair-demo-init";

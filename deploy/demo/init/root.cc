@@ -60,7 +60,7 @@ class Steps {
   Outcome outcome_;
 };
 
-// Debian's merged /usr has links here; an older tree has folders.
+// Mirrors the host's /bin, /lib or the like: a symbolic link with a merged /usr, otherwise a bind mount.
 Outcome add_top_level(const std::string& root, const std::string& name) {
   struct stat st{};
   const std::string source = "/" + name;

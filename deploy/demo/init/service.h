@@ -28,15 +28,15 @@ class Service {
   };
   explicit Service(Plan plan) : plan_(std::move(plan)) {}
 
-  // Starts it, and keeps it running from now on. False: it could not be started now; `turn` tries again.
+  // Starts the service and keeps it running. Returns false if this attempt failed; turn() then retries.
   bool start(Instant now);
-  // SIGTERM; it is not started again.
+  // Sends SIGTERM and disables restarts.
   void stop();
   void kill_now();
 
-  // To be called when `pid` ended. True where it was this service's main process.
+  // Call when `pid` has exited. Returns true if it was this service's main process.
   bool ended(Instant now, pid_t pid, int wait_status);
-  // Reads its notifications and does what is due.
+  // Reads the service's notifications, restarts it when due, and enforces its watchdog.
   void turn(Instant now);
   // Excludes time during which this supervisor was stopped from the service's timeouts.
   void forgive(Duration missed);
@@ -60,7 +60,7 @@ class Service {
   std::optional<Instant> kill_at_;
 };
 
-// Starts `argv` with a clean signal state; 0 where that failed. `environment` is added to this process's own.
+// Starts `argv` with a clean signal mask. Returns its PID, or 0. `environment` is added to this process's own.
 pid_t spawn(const std::vector<std::string>& argv, const std::vector<std::string>& environment, int stdout_fd);
 
 // One line on the console: seconds since boot, then the text.

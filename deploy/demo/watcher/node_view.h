@@ -28,15 +28,15 @@ class NodeView {
  private:
   struct Disk {
     std::string superblock;  // a path under /sys/fs that exists while the file system is in use
-    // A detached loop device can be reused, which raises its diskseq. Before Linux 5.15, the new user's file system is
-    // attributed to this node.
+    // The loop device's diskseq file. Its value rises when the device is reused. Linux before 5.15 has no such file, so
+    // a later user's file system is attributed to this node.
     std::string sequence_file;
-    std::string sequence;  // while it is this node's
+    std::string sequence;  // the diskseq value when this node was powered on
     [[nodiscard]] std::string sequence_now() const;
     [[nodiscard]] bool mounted() const;
   };
   // Follows the node across a reboot: a new power file means new namespaces and loop devices. While there is no power
-  // file, the remains of the last boot are still watched.
+  // file, the previous boot's namespaces and devices are still watched.
   void follow_power();
   void open_address_socket(const std::string& netns);
   void look_at_addresses();
@@ -50,7 +50,7 @@ class NodeView {
   ino_t power_inode_ = 0;
   std::int64_t power_written_ns_ = 0;
   Fd addresses_;           // an rtnetlink socket in the node's network namespace
-  Fd pid_namespace_held_;  // so that no later namespace gets its number
+  Fd pid_namespace_held_;  // kept open, so that no later namespace reuses its inode number
   ino_t pid_namespace_ = 0;
   pid_t tgtd_ = 0;
   Instant next_search_;

@@ -1,4 +1,4 @@
-// Sums the time during which more than one node held resources of a pool. Pure.
+// Sums the time during which more than one node held resources of a pool.
 #pragma once
 
 #include <cstddef>
@@ -15,9 +15,9 @@ class Overlap {
   // fewer than two.
   void sample(Instant now, std::size_t owners);
 
-  // Up to `now`.
+  // The total time with two owners, up to `now`.
   [[nodiscard]] Duration two_owners(Instant now) const;
-  // Each interval's begin and end; the last one may still be open: then its end is the last sample.
+  // One period with two owners. While it lasts, `to` is the time of the last sample.
   struct Interval {
     Instant from;
     Instant to;
