@@ -25,7 +25,6 @@ int main(int argc, char** argv) {
   add_report(line);
   add_metrics(line);
   hapair::drills::add_commands(line);
-  // Each command with a file of its own is added by one line here.
   add_hidden(line);
   return line.run(argc, argv);
 }

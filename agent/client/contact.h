@@ -24,7 +24,7 @@ inline constexpr Duration kWaitLimit = std::chrono::seconds(2);  // for ccmd, an
 
 // Sends one request to this node's hapaird.
 std::expected<control::v1::Reply, Failure> ask(const Common& common, const control::v1::Request& request);
-// The same for the partner's hapaird, through this node's. See PartnerRequest in proto/control.proto.
+// Sends one request to the partner's hapaird, relayed by this node's. See PartnerRequest in proto/control.proto.
 std::expected<control::v1::Reply, Failure> ask_partner_daemon(const Common& common,
                                                               const control::v1::Request& request);
 

@@ -74,7 +74,7 @@ void ControlClient::send(control::v1::Request request) {
   while (sent < bytes.size()) {
     const ssize_t n = ::send(fd_.get(), bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
     if (n < 0 && errno == EINTR) continue;
-    // hapaird sends an error before it closes on a client.
+    // Ignore a failed send. If hapaird closed the connection, it sent an error first, which the next read returns.
     if (n < 0) break;
     sent += static_cast<std::size_t>(n);
   }

@@ -96,9 +96,9 @@ LeaseConfig read_lease(ConfigObject& root, ArbiterKind arbiter, Duration silence
 struct TimeRelation {
   std::string key;  // the full key of `value`
   Duration value{};
-  std::string limit_is;  // the arithmetic: "2 x ccm.pace_ms (2 x 10 = 20)"
+  std::string limit_is;  // how `limit` is derived: "2 x ccm.pace_ms (2 x 10 = 20)"
   Duration limit{};
-  std::string why;  // what would happen
+  std::string why;  // the consequence of a violation
 };
 
 void check_heartbeat(const AgentConfig& config, std::vector<TimeRelation>& out) {
@@ -137,7 +137,7 @@ void check_policy(const AgentConfig& config, std::vector<TimeRelation>& out) {
   }
 }
 
-// This assumes that the partner has the same bound.
+// Assumes that the partner has the same ccm.poison.bound_ms as this node.
 void check_poison(const AgentConfig& config, std::vector<TimeRelation>& out) {
   for (std::size_t i = 0; i < config.fencing.devices.size(); ++i) {
     const FenceDeviceConfig& device = config.fencing.devices[i];
@@ -189,8 +189,8 @@ void check_watchdog(ConfigObject& root, const AgentConfig& config) {
                                                          "reset a node that hangs. Set ccm.watchdog.device");
 }
 
-// A node that only lost its disks keeps running. It could take a pool back when a lease that it knows of expires,
-// although that proves nothing about the new owner.
+// With leases, every fence device must stop the partner. A node that only lost disk access keeps running. It could take
+// a pool back when an old lease expires, although that does not prove that the new owner has stopped.
 void check_fences_end_nodes(ConfigObject& root, const AgentConfig& config) {
   for (const FenceDeviceConfig& device : config.fencing.devices) {
     if (is_poison(device) || switches_power(device)) continue;
@@ -340,13 +340,13 @@ std::expected<AgentConfig, ccm::ConfigProblems> read_agent_config(ccm::Document 
   records.finish();
   config.pools = read_pools(root, config.pair, places);
   complete_scsi_fencing(root, config);
-  // Other programs read these two, so that an error there cannot stop a pool.
+  // hapaird ignores these two sections, so that an error in them cannot stop a pool.
   root.leave("dashboard");
   root.leave("drills");
   root.finish();
   check_times(config, problems);
   check_folders(root, config);
-  if (arbiter_known) check_permits(root, config);  // this depends on the arbiter
+  if (arbiter_known) check_permits(root, config);  // skipped if the arbiter is invalid
   check_pacemaker(root, config);
   check_container_promise(root, config);
   // Sort last, because problems name a device by its index in the file.

@@ -45,7 +45,7 @@ struct AgentConfig {
   AgentPlaces places;
   ccm::ConfigSource source;                        // for positions in later messages
   std::shared_ptr<const nlohmann::json> document;  // as it was written, for this node
-  bool shared_file = false;                        // it describes both nodes
+  bool shared_file = false;                        // the file describes both nodes
 
   [[nodiscard]] std::string control_socket() const { return pair.run_dir + "/hapair.sock"; }
   // The socket for Pacemaker's alert agent, which runs as hacluster.
@@ -56,8 +56,8 @@ std::expected<AgentConfig, ccm::ConfigProblems> load_agent_config(
     const std::string& file, const AgentPlaces& places = AgentPlaces::from_environment());
 std::expected<AgentConfig, ccm::ConfigProblems> read_agent_config(ccm::Document document, const AgentPlaces& places);
 
-// The mailbox disks that vote on ownership: the first one, or the first three. An even number would tolerate no more
-// failures.
+// The mailbox disks that vote on ownership: the first one, or the first three. Two disks tolerate no more failures than
+// one, and four no more than three.
 std::vector<std::string> deciding_disks(const ccm::PairConfig& pair);
 
 }  // namespace hapair::agent

@@ -28,7 +28,7 @@ class FieldHash {
   std::uint64_t value_ = 0xcbf29ce484222325ULL;
 };
 
-// Each node uses these names to report the other as down.
+// The nodes must agree on their Pacemaker names, because each uses them to report its partner as down.
 void hash_cluster_names(const AgentConfig& config, FieldHash& hash) {
   if (config.arbiter != ArbiterKind::pacemaker) return;
   std::map<std::string, std::string> others;  // by hapair's name; only those that differ

@@ -14,9 +14,9 @@ namespace hapair::agent {
 // cryptographic.
 std::uint64_t shared_config_hash(const AgentConfig& config);
 
-// The same for one pool. It is short, because it only says which pool differs.
+// Hashes one pool's name, home and resources. 16 bits suffice, because it only identifies which pool differs.
 std::uint16_t pool_digest(const PoolConfig& pool);
-// Of a set of names, in so many bits. Never 0.
+// Hashes a set of names into `bits` bits. Never 0.
 std::uint32_t names_digest(const std::set<std::string>& names, unsigned bits);
 // A hash of a resource's type and parameters.
 std::uint64_t definition_hash(const ResourceConfig& resource);

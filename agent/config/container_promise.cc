@@ -9,7 +9,7 @@
 namespace hapair::agent {
 namespace {
 
-// Agents of resource-agents, drbd-utils and ceph, whatever their provider.
+// Agents that set up kernel services. They come from resource-agents, drbd-utils and ceph; the provider is ignored.
 constexpr std::array<std::string_view, 21> kAgents{"clvm",
                                                    "crypt",
                                                    "controld",
@@ -31,14 +31,14 @@ constexpr std::array<std::string_view, 21> kAgents{"clvm",
                                                    "rbd.in",
                                                    "vdo-vol",
                                                    "ZFS"};
-// Without ".service" or an instance name.
+// Units that set up kernel services, without ".service" or an instance name.
 constexpr std::array<std::string_view, 9> kUnits{
     "drbd",   "iscsid",   "mdadm", "nfs-kernel-server", "nfs-server", "nvmet", "rtslib-fb-targetctl",
     "target", "targetcli"};
 
 bool is_among(std::string_view name, const auto& all) { return std::ranges::find(all, name) != all.end(); }
 
-// Only tgt runs in user space. Without the parameter, the agent chooses what is installed.
+// Of the iSCSI targets, only tgt runs in user space. Without `implementation`, the agent may choose a kernel target.
 bool is_process(const ResourceConfig& target) {
   return std::ranges::any_of(target.parameters, [](const auto& parameter) {
     return parameter.first == "implementation" && parameter.second == "tgt";

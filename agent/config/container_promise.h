@@ -9,12 +9,12 @@
 
 namespace hapair::agent {
 
-// The pool's resources that outlive the container's processes. It knows only common ones, so an empty list proves
-// nothing.
+// The pool's resources that outlive the container's processes. Only common types are recognized, so an empty list
+// proves nothing.
 std::vector<std::string> resources_in_the_kernel(const PoolConfig& pool);
 
-// Rejects the setting for a pool with such resources, unless its disks are reserved. The partner's preempt then stops
-// their writes.
+// Rejects container_covers_pools for a pool with such resources, unless its disks are reserved. The partner can then
+// block their writes by preempting the reservation.
 void check_container_promise(ccm::ConfigObject& root, const AgentConfig& config);
 
 }  // namespace hapair::agent

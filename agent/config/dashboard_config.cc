@@ -45,7 +45,7 @@ void read_users(ConfigObject& dashboard, DashboardConfig& config) {
   }
 }
 
-// Only a scheme, host and port, as httplib requires.
+// True for a URL with only a scheme, host and port, as httplib requires.
 bool is_page(const std::string& text) {
   const std::size_t scheme = text.starts_with("https://") ? 8 : text.starts_with("http://") ? 7 : 0;
   return scheme != 0 && text.size() > scheme && text.find_first_of("/?#@ ", scheme) == std::string::npos;

@@ -28,7 +28,7 @@ struct DrillProgram {
 };
 
 struct DrillConfig {
-  // a prefix that runs a command on the partner; the first word is an absolute path
+  // A command prefix, such as ssh, that runs a command on the partner. The first word is an absolute path.
   std::vector<std::string> partner_command;
   std::vector<std::string> allow;  // the faults that are allowed on this node
   Duration longest{};              // a fault is always undone after this long
@@ -38,7 +38,7 @@ struct DrillConfig {
 
 // Problems are added to `root`.
 DrillConfig read_drills(ccm::ConfigObject& root);
-// Reads only this key of the file.
+// Reads only the "drills" section of the file.
 std::expected<DrillConfig, ccm::ConfigProblems> load_drill_config(const std::string& file);
 
 }  // namespace hapair::agent

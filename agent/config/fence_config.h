@@ -17,7 +17,7 @@ std::optional<std::string> fence_option(const FenceDeviceConfig& device, std::st
 // The error for a name that no device has.
 std::string no_such_device(const FencingConfig& fencing, const std::string& name);
 
-// Before any device has been measured.
+// The fence timing for a split, from the configuration alone, without measured device times.
 SplitTimes split_times(const FencingConfig& fencing);
 
 }  // namespace hapair::agent

@@ -21,7 +21,7 @@ const FenceType& scsi_fence_type();
 const FenceType& poison_fence_type();
 const FenceType& ipmi_fence_type();
 
-// Both are in the order of FenceKind.
+// Both arrays are in the order of FenceKind.
 inline constexpr auto kFenceKindNames = std::to_array<std::string_view>({"agent", "scsi", "poison", "ipmi"});
 inline constexpr std::array kFenceTypes{agent_fence_type, scsi_fence_type, poison_fence_type, ipmi_fence_type};
 static_assert(kFenceKindNames.size() == kFenceTypes.size());

@@ -18,7 +18,7 @@ namespace {
 
 using ccm::ConfigObject;
 
-// Of the package fence-agents.
+// Agents of the fence-agents package that only block a switch port, and those that control a virtual machine.
 constexpr std::array<std::string_view, 4> kBlockAccess{"fence_brocade", "fence_cisco_mds", "fence_sanbox2",
                                                        "fence_ifmib"};
 constexpr std::array<std::string_view, 19> kHypervisors{

@@ -1,4 +1,4 @@
-// What the drivers share: options, and the calling convention of fence agents.
+// Code shared by the fence device types: their options, and the calling convention of fence agents.
 #pragma once
 
 #include <span>
@@ -19,7 +19,7 @@ ProcessSpec plain_fence_call(const FenceDeviceConfig& device, std::string progra
 ProcessSpec fence_agent_call(const FenceDeviceConfig& device, std::string_view action);
 PowerState fence_agent_state(const ProcessResult& status);
 
-// What the "off" of an agent with this name proves.
+// What it proves if the fence agent with this name reports "off".
 StatusMeaning proof_of_agent(std::string_view name);
 
 }  // namespace hapair::agent

@@ -49,7 +49,7 @@ class AgentType final : public FenceType {
     read_switch_options(object, around.pair, device);
   }
   [[nodiscard]] std::string target(const FenceDeviceConfig& device) const override {
-    // An agent that is given no outlet may choose it by the partner's name, unless it talks to a BMC.
+    // The target is known only for a BMC or an explicit outlet. Other agents may choose the outlet by the node's name.
     const bool bmc = std::ranges::any_of(std::array{"ipmi", "redfish", "ilo", "drac"},
                                          [&device](const char* word) { return device.program.contains(word); });
     const bool exact = bmc || fence_option(device, "plug") || fence_option(device, "port");

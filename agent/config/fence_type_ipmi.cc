@@ -77,7 +77,7 @@ class IpmiType final : public FenceType {
                                                                                 {"cipher", "-C"},
                                                                                 {"privlvl", "-L"}}};
     ProcessSpec spec = plain_fence_call(device, device.program, action);
-    spec.interrupt = true;  // it closes its session only then, and some BMCs have only four
+    spec.interrupt = true;  // ipmitool closes its session only on SIGINT, and some BMCs allow only four
     spec.argv.insert(spec.argv.end(), {"-I", "lanplus"});
     if (!device.home.empty()) spec.environment.push_back("HOME=" + device.home);
     for (const auto& [name, flag] : kFlags) {

@@ -1,4 +1,4 @@
-// An order to the partner's ccmd. It has no program and no status.
+// The poison fence device sends an order to the partner's ccmd. It runs no program and reports no power state.
 #include <chrono>
 
 #include "agent/config/fence_programs.h"

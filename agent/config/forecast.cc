@@ -25,7 +25,8 @@ std::string time_text(Duration time) {
   return ms < 10'000 ? fmt::format("{:.0f} ms", ms) : fmt::format("{:.0f} s", ms / 1000);
 }
 
-// Poison needs the partner's ccmd and a rail. The disks are not taken from a partner that has only lost a daemon.
+// Whether the partner's ccmd answers, which poison requires. "_alone" means that the partner has lost only a daemon;
+// its disks are then not preempted.
 enum class PartnersCcm : std::uint8_t { answers, gone, answers_alone, gone_alone };
 
 bool reaches(const FenceDeviceConfig& device, PartnersCcm ccm) {
@@ -33,7 +34,7 @@ bool reaches(const FenceDeviceConfig& device, PartnersCcm ccm) {
   return !is_poison(device) || ccm == PartnersCcm::answers || ccm == PartnersCcm::answers_alone;
 }
 
-// An outlet or a virtual machine. A BMC has no such option.
+// True if the device switches an outlet or a virtual machine. A BMC has no "plug" or "port" option.
 bool names_outlet(const FenceDeviceConfig& device) {
   return device.kind == FenceKind::agent && (fence_option(device, "plug") || fence_option(device, "port"));
 }
@@ -45,11 +46,11 @@ bool shows_life_on_disks(const AgentConfig& config) {
          });
 }
 
-// These moves are planned: by an operator, or at a shutdown.
+// Planned moves, by an operator or at a shutdown, can be negotiated over a mailbox disk.
 constexpr std::string_view kMovesOverTheDisk = "; hapair takeover and giveback still work through the disk";
 
-// "rails, then pdu-1 with pdu-2": devices of one level confirm together. Empty if none could confirm a fence in that
-// case.
+// Lists the devices that can fence in this case, such as "rails, then pdu-1 with pdu-2". "with" joins the devices of
+// one level. Empty if there are none.
 std::string device_names(const AgentConfig& config, PartnersCcm ccm = PartnersCcm::gone) {
   std::string names;
   int level = 0;
@@ -78,7 +79,8 @@ Duration silence_timeout(const AgentConfig& config) { return std::max(config.tak
 
 bool wins_ties(const AgentConfig& config) { return config.pair.node.view() < config.pair.partner.view(); }
 
-// If both nodes have the same timings. With Corosync, quorum decides instead.
+// How much longer the loser of the tie-break waits before it fences in a split, if both nodes have the same timings.
+// Zero with Corosync, where quorum decides.
 Duration losers_delay(const AgentConfig& config) {
   const SplitTimes times = split_times(config.fencing);
   if (config.arbiter == ArbiterKind::corosync || times.acting == Duration{}) return {};
@@ -95,7 +97,7 @@ std::string wait_text(const AgentConfig& config, Duration wait) {
   return fmt::format("{} after the claim is committed to the mailbox disks", time_text(wait));
 }
 
-// The result of a verdict that allows a takeover. `known` is the first half of the sentence.
+// The forecast for a failure that allows a takeover. `known` starts the sentence, and says when the takeover begins.
 Forecast taken(const AgentConfig& config, FailureKind kind, std::string failure, const std::string& known,
                std::string_view command = "hapair takeover", PartnersCcm ccm = PartnersCcm::gone) {
   const std::string partner = config.pair.partner.text();
@@ -227,7 +229,6 @@ std::string_view served_then(const AgentConfig& config) {
                                    : "run hapair takeover on the partner, because takeover.automatic is false";
 }
 
-// For arbiter corosync.
 void add_quorum_lost(const AgentConfig& config, std::vector<Forecast>& all) {
   const std::string node = config.pair.node.text();
   const std::string partner = config.pair.partner.text();
@@ -260,7 +261,6 @@ void add_quorum_lost(const AgentConfig& config, std::vector<Forecast>& all) {
                  true});
 }
 
-// For arbiter mailbox.
 void add_mailbox_lost(const AgentConfig& config, std::vector<Forecast>& all) {
   const std::string node = config.pair.node.text();
   const std::string partner = config.pair.partner.text();
@@ -315,7 +315,7 @@ Forecast stalled(const AgentConfig& config) {
                PartnersCcm::answers);
 }
 
-// A fence by reservations only stops writes.
+// The forecast for a partner that was fenced by reservations, which only block its writes.
 std::optional<Forecast> storage_fenced(const AgentConfig& config) {
   const auto device = std::ranges::find_if(config.fencing.devices, preempts_disks);
   if (device == config.fencing.devices.end()) return std::nullopt;
@@ -364,7 +364,6 @@ std::string who_fences(const PacemakerConfig& pacemaker) {
       time_text(pacemaker.consensus));
 }
 
-// The forecast for arbiter pacemaker.
 std::vector<Forecast> under_pacemaker(const AgentConfig& config) {
   const std::string partner = config.pair.partner.text();
   const std::string known = time_text(silent_after(config));
@@ -419,7 +418,7 @@ void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
                      rounds * round + (rounds - 1) * config.fencing.retry});
   }
   if (wait) {
-    // Both run at once, and the first proof counts.
+    // Fencing and the wait for the lease run in parallel, and the first proof counts.
     steps.push_back({fmt::format("{}{}", devices.empty() ? "" : "or, without fencing: ",
                                  config.arbiter == ArbiterKind::corosync
                                      ? "Corosync forms a ring with quorum and without it"

@@ -16,7 +16,7 @@ heartbeat::WatchLimits watch_limits(const AgentConfig& config) {
   for (std::size_t i = 0; i < config.pair.rails.size(); ++i) limits.rail_names.at(i) = config.pair.rails[i].name.text();
   for (std::size_t i = 0; i < config.pair.networks.size(); ++i) {
     limits.network_paces.at(i) = config.pair.networks[i].pace;
-    // One interval until it is read, and another for the disk's latency.
+    // A heartbeat on a disk arrives late: one interval until it is read, and another for the disk's latency.
     if (!config.pair.networks[i].device.empty()) limits.network_lags.at(i) = 2 * config.pair.networks[i].pace;
     limits.network_names.at(i) = config.pair.networks[i].title();
   }
@@ -63,7 +63,7 @@ Tolerance tolerance(const AgentConfig& config) {
     at_most(lease - (config.arbiter == ArbiterKind::mailbox ? renewal_interval(lease) : lease / 2),
             "lease.duration_ms");
   }
-  // UDP heartbeats return at once. A rail waits for a TCP retransmission or a new connection.
+  // After an outage, UDP heartbeats resume at once. A rail waits for a TCP retransmission or a new connection.
   const bool udp =
       std::ranges::any_of(config.pair.networks, [](const auto& network) { return network.device.empty(); });
   const Duration resume = std::max<Duration>(silent_after(config), milliseconds(100));

@@ -15,9 +15,9 @@ Duration beats_end(const AgentConfig& config);
 // The time from a dead partner's last heartbeat to the verdict `unreachable`, if all timeouts are at their floors.
 Duration silent_after(const AgentConfig& config);
 
-// How long a claimant waits until the owner has stopped the pool or been reset. With mailbox disks it counts from the
-// decided claim. With Corosync (without a quorum device) it counts from having quorum without the partner. Empty if
-// there are no leases.
+// How long a claimant waits until the owner has stopped the pool or been reset. With mailbox disks, the wait starts
+// when the claim is committed. With Corosync (without a quorum device), it starts when this node has quorum without the
+// partner. Empty if there are no leases.
 std::optional<Duration> lease_wait(const AgentConfig& config);
 
 // The longest disturbances that cause no fence and stop no pool.

@@ -7,7 +7,7 @@
 
 namespace hapair::agent {
 
-// Below `ocf_root`. An agent of the provider `hapair` that is not there is taken from the running program's prefix.
+// Looks below `ocf_root`. For the provider `hapair`, falls back to the running program's installation prefix.
 std::string ocf_program(const std::string& ocf_root, const ResourceConfig& resource);
 
 }  // namespace hapair::agent

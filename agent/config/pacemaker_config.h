@@ -11,7 +11,7 @@ PacemakerConfig read_pacemaker(ccm::ConfigObject& root);
 // Call after the pair and its pools have been read.
 void check_pacemaker(ccm::ConfigObject& root, const AgentConfig& config);
 
-// What the cluster calls `node`, which is this one or its partner.
+// Pacemaker's name for `node`, which is this node or its partner.
 std::string name_in_cluster(const AgentConfig& config, const NodeName& node);
 
 }  // namespace hapair::agent

@@ -107,7 +107,7 @@ class Comparison {
   void networks() {
     const auto& [one, other] = std::pair(one_->pair.networks, other_->pair.networks);
     const std::size_t networks = without_disks(*one_);
-    // Report both, not only the first difference.
+    // Compare both counts before returning, so that both differences are reported.
     const bool of_networks = same_count("ccm.networks", networks, without_disks(*other_));
     const bool of_disks = same_count("ccm.mailbox_disks", one.size() - networks, other.size() - without_disks(*other_));
     if (!of_networks || !of_disks) return;
@@ -181,7 +181,7 @@ class Comparison {
     return names;
   }
 
-  // A check of one file assumes that the partner has the same bound. This uses the real one.
+  // Checks the poison timeout against the partner's real bound_ms. A check of one file can only assume that value.
   void poison(const AgentConfig& giver, const AgentConfig& taker) {
     for (std::size_t i = 0; i < giver.fencing.devices.size(); ++i) {
       const FenceDeviceConfig& device = giver.fencing.devices[i];
@@ -195,7 +195,7 @@ class Comparison {
     }
   }
 
-  // Each node publishes its lease time, and its partner waits for that.
+  // Different lease times are safe, because each node publishes its own and its partner waits for that long.
   void lease_time(const std::string& key, Duration one, Duration other) {
     if (one == other) return;
     found_.remarks.push_back(other_->source.remark(
@@ -226,7 +226,7 @@ class Comparison {
     }
   }
 
-  // If every link is cut, only the fence devices decide, and both could act at once.
+  // Warns about similar fence delays. Without an arbiter or a mailbox disk, both nodes could then fence in a split.
   void fences() {
     const bool decides = one_->arbiter == ArbiterKind::none && other_->arbiter == ArbiterKind::none;
     const bool disk = without_disks(*one_) < one_->pair.networks.size();

@@ -32,19 +32,19 @@ struct ResourceConfig {
   std::string unit;      // systemd only: "nfs-server.service"
   ParameterList parameters;
   std::vector<std::string> devices{};  // reservations only: whole disks
-  // Of a reservation without `devices`: the pool's storage, whose disks it follows. Each is "device:PATH", "lvm:GROUP",
-  // "zfs:POOL" or "md:ARRAY MDADM_CONF".
+  // For a reservation without `devices`: the pool's storage, whose underlying disks are reserved. Each item is
+  // "device:PATH", "lvm:GROUP", "zfs:POOL" or "md:ARRAY MDADM_CONF".
   std::vector<std::string> storage{};
-  Duration command_timeout{};      // of a reservation: of each SCSI command
-  int max_missing_disks = 0;       // of a reservation
-  std::vector<std::size_t> after;  // places in the pool's list; started after these and stopped before them
+  Duration command_timeout{};      // reservations only: for each SCSI command
+  int max_missing_disks = 0;       // reservations only
+  std::vector<std::size_t> after;  // indexes of the pool's resources that start before this one and stop after it
   Duration start_timeout{};
   Duration stop_timeout{};
   Duration monitor_timeout{};
   Duration monitor_interval{};  // from the start of one monitor to the next; zero: never
   OnFailure on_failure = OnFailure::restart;
   int restarts = 0;                     // for OnFailure::restart
-  std::array<bool, 3> timeout_given{};  // by ResourceAction; the agent's metadata may raise the others
+  std::array<bool, 3> timeout_given{};  // by ResourceAction; the agent's metadata may raise an unset timeout
   bool builtin_check = true;            // checks a file system's I/O, or an address's link
 
   // Empty if it is not set.
@@ -74,7 +74,7 @@ struct PoolConfig {
 enum class FenceAction : std::uint8_t {
   off,
   reboot,  // off, and on again after the round
-  cycle,   // the same, but a partner that was found off stays off
+  cycle,   // like reboot, but a partner that was found off stays off
 };
 std::string_view text_of(FenceAction action);
 
@@ -91,7 +91,7 @@ struct FenceDeviceConfig {
   int level = 0;
   std::size_t position = 0;  // in the configuration file
   std::string home{};        // ipmitool's home: a folder below run_dir
-  std::string address{};     // its option ip, in a form that the two nodes can compare
+  std::string address{};     // the "ip" option, normalized so that the nodes can compare it
 };
 
 struct FencingConfig {
@@ -126,7 +126,7 @@ struct PacemakerConfig {
   // `consensus`, without waiting for the token timeout.
   bool look_at_once = true;
   Duration consensus{};
-  bool request_fence = false;  // make Pacemaker fence it, even if it is still a Corosync member
+  bool request_fence = false;  // ask Pacemaker to fence a silent partner, even if it is still a Corosync member
   std::string node{};          // the cluster's names for this node and the partner; empty: hapair's
   std::string partner_node{};
   ParameterList resources{};    // the ID of each pool's storage-pair resource, if it is not the pool's name
@@ -159,16 +159,16 @@ struct TakeoverConfig {
   bool automatic = true;
   Duration hold{};                          // how long a verdict must last before it is acted on
   Duration agent_silent{};                  // how long the partner's hapaird may be missing before a takeover
-  Duration ccm_silent{};                    // the same for its ccmd
-  std::optional<Duration> storage_stalled;  // the same for stalled storage; empty: an operator decides
-  Duration reboot_silent{};                 // the same for a node that shut down cleanly and kept its pools
+  Duration ccm_silent{};                    // how long its ccmd may be missing
+  std::optional<Duration> storage_stalled;  // how long its storage may stall; empty: an operator decides
+  Duration reboot_silent{};                 // how long to wait for a partner that shut down and kept its pools
   Duration silence{};                       // how long a partner may be silent before it is fenced without proof
 };
 
 struct GivebackConfig {
   bool automatic = true;
   Duration stable{};  // how long the partner must be healthy before a giveback
-  Duration bound{};   // how long the partner has to take it, before this node takes it back
+  Duration bound{};   // how long the partner has to start the pool, before this node takes it back
   int limit = 0;      // the most automatic givebacks of a pool within `limit_within`; 0: no limit
   Duration limit_within{};
 };

@@ -1,8 +1,8 @@
 // Which changes a running hapaird can apply.
 //
 //   at once       alerts, fencing, takeover, giveback, shutdown and pools
-//   by a restart  everything else, including whether there is any fence device. Safety depends on these, often on both
-//                 nodes.
+//   by a restart  everything else, including adding the first or removing the last fence device. Safety depends on
+//                 these settings, often on both nodes.
 //
 // A file is applied wholly or not at all, so the active configuration is always one validated file.
 #pragma once

@@ -32,7 +32,7 @@ void check_time(ConfigObject& object, const ResourceConfig& resource, const char
                             "): the action would be killed before an unresponsive disk has timed out");
 }
 
-// Empty for what has no disk of its own.
+// Converts a usage to an item of ResourceConfig::storage. Empty if the usage involves no disk.
 std::string storage_item(const ResourceConfig& resource, const Usage& usage) {
   using Kind = Usage::Kind;
   if (usage.kind == Kind::device && usage.name.starts_with("/dev/")) return "device:" + usage.name;

@@ -14,11 +14,11 @@ inline constexpr std::string_view kReservationType = "scsi:reservation";
 // Reads the keys that are specific to this resource type.
 void read_reservation(ccm::ConfigObject& object, const AgentPlaces& places, ResourceConfig& into);
 
-// Gives each reservation without `devices` the storage of its pool.
+// Fills ResourceConfig::storage for a reservation without `devices`, from the pool's other resources.
 void follow_pool_storage(ccm::ConfigObject& pool, std::vector<ResourceConfig>& resources);
-// For hapair-reserve. Empty if the resource lists its disks.
+// The --follow arguments that name the pool's storage to hapair-reserve. Empty if the resource lists its disks.
 std::vector<std::string> follow_arguments(const PoolConfig& pool, const ResourceConfig& resource);
-// For an action of hapair-reserve on the disks of every pool.
+// The arguments that make hapair-reserve act on the disks of every pool.
 std::vector<std::string> arguments_for_all_disks(const AgentConfig& config);
 
 // Checks that no resource of the pool starts before its disks are reserved.

@@ -185,8 +185,8 @@ std::vector<ResourceConfig> read_resources(ConfigObject& pool, const AgentPlaces
   return resources;
 }
 
-// What this resource uses that two pools cannot share, because they can be on different nodes. Empty if nothing is
-// known.
+// Lists the known things that this resource uses exclusively. Pools cannot share them, because pools can be on
+// different nodes.
 std::vector<std::string> exclusive_of(const ResourceConfig& resource) {
   if (resource.kind == ResourceKind::systemd) return {"systemd unit " + resource.unit};
   if (resource.kind == ResourceKind::reservation) {

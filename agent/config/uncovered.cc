@@ -8,7 +8,7 @@
 namespace hapair::agent {
 namespace {
 
-// Empty for what is no failure of this pair, or is listed in another entry.
+// Empty if the failure needs no remedy here, or if another failure's entry already gives it.
 std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
   constexpr std::string_view kAutomatic = "add a fence device or leases, and set takeover.automatic to true";
   const bool manual = !config.takeover.automatic && config.arbiter != ArbiterKind::pacemaker;

@@ -1,4 +1,4 @@
-// The failures that would need an operator with this configuration, and what would cover each.
+// The failures that would need an operator with this configuration, and the remedy for each.
 #pragma once
 
 #include <string>

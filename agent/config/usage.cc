@@ -37,7 +37,7 @@ constexpr std::array<NamedBy, 10> kNamedBy{{
     {"nfs-server", "netns", UsageKind::network_namespace},
 }};
 
-// A link-local address names something else on each interface.
+// Appends the interface to a link-local address, which is unique only on that interface.
 std::string canonical_address(const std::string& text, const std::string& interface) {
   std::string plain = text.substr(0, text.find_first_of("/%"));
   const int family = plain.contains(':') ? AF_INET6 : AF_INET;
@@ -82,7 +82,7 @@ std::string file_system_device(const ResourceConfig& resource) {
   return device.starts_with('/') ? device : "";
 }
 
-// With lvmlockd, the nodes share the group.
+// With lvmlockd, the nodes share the volume group, so only single volumes can be exclusive.
 void add_volumes(const ResourceConfig& resource, std::vector<Usage>& usages) {
   const std::string group = resource.parameter("vgname");
   const std::string volume = resource.parameter("lvname");

@@ -1,4 +1,4 @@
-// What a resource uses that no other pool may use, by the name that the configuration gives it.
+// Something that a resource uses exclusively, such as a disk or an address, named as in the configuration.
 #pragma once
 
 #include <cstdint>
@@ -14,13 +14,13 @@ namespace hapair::agent {
 struct Usage {
   enum class Kind : std::uint8_t {
     device,          // a block device or a file that the pool writes to
-    reserved_disk,   // the same, under a SCSI reservation
-    mount_point,     // and the device that is mounted there
+    reserved_disk,   // a disk under a SCSI reservation
+    mount_point,     // includes the device that is mounted there
     active_volumes,  // "GROUP" or "GROUP/VOLUME", which a stop deactivates
     volume_group,    // the group's metadata
     zfs_pool,
     md_array,
-    directory,          // exported
+    directory,          // an exported directory
     address,            // an IP address in its canonical form
     network_namespace,  // "NAME" for its creator, "NAME/IP" for an address in it
   };
@@ -30,7 +30,7 @@ struct Usage {
   // "device:/dev/sdb"
   [[nodiscard]] std::string text() const;
   static std::optional<Usage> parse(std::string_view text);
-  // The kernel can show whether it is in use.
+  // True if the kernel can show whether this item is in use.
   [[nodiscard]] bool checkable() const { return kind <= Kind::md_array && kind != Kind::volume_group; }
   bool operator==(const Usage&) const = default;
 };
@@ -38,7 +38,8 @@ struct Usage {
 // Empty for an agent that hapair does not know.
 std::vector<Usage> usages_of(const ResourceConfig& resource);
 bool has_usages(const PoolConfig& pool);
-// Changes when the pool gains or loses a disk or an address. An unknown agent may use one through any parameter.
+// A hash that changes when the pool gains or loses a disk or an address. For an unknown agent, it covers all
+// parameters, because any of them may name one.
 std::uint16_t usage_digest(const PoolConfig& pool);
 
 }  // namespace hapair::agent

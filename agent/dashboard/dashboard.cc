@@ -46,7 +46,7 @@ LiveOptions completed(LiveOptions live, const std::string& socket, const std::st
   return live;
 }
 
-// A header is untrusted, and can be as long as a request.
+// Quotes and truncates a header value, which is untrusted and can be as long as a request.
 std::string shown(const std::string& text) {
   constexpr std::size_t kLongest = 80;
   return "\"" + text.substr(0, kLongest) + (text.size() > kLongest ? "...\"" : "\"");
@@ -253,7 +253,7 @@ Dashboard::Response Dashboard::admit_action(const httplib::Request& request, htt
   return Response::Unhandled;
 }
 
-// The user that the event log names after this program's own account.
+// Describes the web user for the event log, which otherwise shows only this program's account.
 std::string Dashboard::actor(const httplib::Request& request) {
   std::string who;
   if (const auto given = credentials_of(request.get_header_value("Authorization")); given && login_.needed()) {

@@ -1,5 +1,5 @@
-// The routes and access rules of one node's dashboard. It talks to hapaird only through the control socket, so HTTP
-// input never reaches the process that decides.
+// The routes and access rules of one node's dashboard. It talks to hapaird only through the control socket, so hapaird
+// never parses HTTP input.
 #pragma once
 
 #include <expected>
@@ -17,7 +17,7 @@ namespace hapair::dashboard {
 
 class Dashboard {
  public:
-  // `socket` is hapaird's.
+  // `socket` is the path of hapaird's control socket.
   static std::expected<std::unique_ptr<Dashboard>, std::string> open(agent::DashboardConfig config, std::string socket,
                                                                      WebLimits limits = {}, LiveOptions live = {});
   Dashboard(const Dashboard&) = delete;

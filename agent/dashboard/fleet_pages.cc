@@ -11,7 +11,7 @@ namespace {
 
 using cli::Json;
 
-constexpr Duration kWantedFor = std::chrono::seconds(15);  // after the last request
+constexpr Duration kWantedFor = std::chrono::seconds(15);  // polling continues this long after the last request
 constexpr std::size_t kMaxStatusBytes = std::size_t{1} << 20;
 constexpr std::size_t kMaxLoginBytes = 1024;
 

@@ -109,7 +109,7 @@ void Live::follow(Instant now) {
   ask(now);
 }
 
-// Repeated while hapaird is down, which shows the browsers that this program is alive.
+// Reports a lost hapaird. It repeats while hapaird is down, which shows the browsers that the dashboard is alive.
 void Live::lose(Instant now, const cli::Failure& failure) {
   agent_.reset();
   asked_at_.reset();
@@ -186,7 +186,7 @@ void Live::take_status(const control::v1::StatusReply& status) {
   update_pages();
 }
 
-// Without a fleet, ask again only after hapaird restarts, because only then can that setting change.
+// If corosync.fleet is off, stop polling it. The setting can change only when hapaird restarts.
 void Live::take_fleet(const control::v1::FleetReply& fleet, Instant now) {
   if (!fleet.on()) fleet_due_ = now + std::chrono::hours(24);
   note(kFleet, event_of("fleet", cli::line_of(cli::json_of(fleet))));
@@ -200,7 +200,7 @@ void Live::note(Seldom what, std::string event) {
 }
 
 void Live::sample(const control::v1::StatusReply& status) {
-  if (status.now_ns() < sampled_ns_) samples_.clear();  // another boot's clock
+  if (status.now_ns() < sampled_ns_) samples_.clear();  // the clock restarted at a reboot
   if (status.now_ns() < sampled_ns_ + kBetweenSamplesNs && !samples_.empty()) return;
   sampled_ns_ = status.now_ns();
   cli::Json trips = cli::Json::object();
@@ -277,7 +277,7 @@ void Live::take_new_pages() {
     page.rest = begin;
     pages_.push_back(std::move(page));
   }
-  news_ = true;  // the next broadcast updates them
+  news_ = true;  // poll soon, so that the new pages get a status
 }
 
 // When to poll hapaird, or to reconnect.

@@ -1,5 +1,5 @@
-// The thread that follows hapaird and updates all open pages. It uses one control connection and formats each update
-// once. It polls quickly while a page is open, at once after an event, and otherwise once a second for the plots.
+// The thread that follows hapaird and updates all open browser pages over one control connection. It formats each
+// update once. It polls quickly while a page is open, at once after an event, and otherwise once a second for plots.
 #pragma once
 
 #include <array>
@@ -22,7 +22,7 @@
 namespace hapair::dashboard {
 
 struct LiveOptions {
-  std::string socket{};    // hapaird's
+  std::string socket{};    // hapaird's control socket
   std::string greeting{};  // the JSON that a page gets first
   std::size_t most_pages = 256;
   // A page that does not read misses updates, and is disconnected after this many.
@@ -66,7 +66,7 @@ class Live {
   struct Page {
     Wire wire;
     std::string rest{};                             // the unsent part of an event
-    std::array<std::uint64_t, kSeldom> reported{};  // the version of each Seldom item that it has
+    std::array<std::uint64_t, kSeldom> reported{};  // the last version sent of each Seldom item
     unsigned missed = 0;
   };
 

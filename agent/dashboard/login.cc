@@ -28,7 +28,7 @@ Login::Result Login::check(std::string_view authorization, const std::string& so
     if (throttled_until_.contains(source)) return {Answer::busy, {}};
     if (const auto it = known_.find(mark); it != known_.end()) return {Answer::known, it->second};
     if (checking_) {
-      throttled_until_[source] = now + kAfterAWrongOne;  // it has learned that its guess is not in the cache
+      throttled_until_[source] = now + kAfterAWrongOne;  // this answer reveals that the guess is not cached
       return {Answer::busy, {}};
     }
     checking_ = true;

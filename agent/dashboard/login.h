@@ -1,8 +1,8 @@
 // Checks names and passwords against the configuration's Argon2 hashes. A check takes 0.1 s of a processor and 64 MiB,
 // so only one runs at a time, and a login that was right is then recognized by a keyed hash.
 //
-// After a wrong login, its source gets no answer to any login for a second, not even from the cache, where a guess
-// would cost nothing.
+// After a wrong login, all logins from that address are refused for a second. This includes cached logins, because a
+// guess against the cache would otherwise cost nothing.
 #pragma once
 
 #include <sodium.h>

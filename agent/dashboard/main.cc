@@ -82,7 +82,7 @@ int main(int argc, char** argv) {
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   if (hash) return hash_password();
 
-  // Before the first thread, which inherits both.
+  // Set the priority and the signal mask before any thread starts, so that all threads inherit them.
   ::setpriority(PRIO_PROCESS, 0, kNice);
   sigset_t ends;
   sigemptyset(&ends);

@@ -26,7 +26,7 @@ class BoundedPool final : public httplib::TaskQueue {
   explicit BoundedPool(const WebLimits& limits) : most_waiting_(limits.waiting) {
     for (std::size_t i = 0; i < limits.threads; ++i) threads_.emplace_back([this] { work(); });
   }
-  // Its result is void in cpp-httplib 0.11 and bool in 0.18.
+  // The return type of enqueue() is void in cpp-httplib 0.11 and bool in 0.18.
   using Accepted = decltype(std::declval<httplib::TaskQueue>().enqueue({}));
   Accepted enqueue(std::function<void()> task) override {
     take(std::move(task));
@@ -87,7 +87,7 @@ class Conversation final : public httplib::Stream {
 
   bool is_readable() const override { return true; }
   bool is_writable() const override { return true; }
-  // httplib reads the headers byte by byte.
+  // Buffers the input, because httplib reads the headers byte by byte.
   ssize_t read(char* into, std::size_t size) override {
     if (used_ == held_) {
       const std::size_t most = std::min(buffer_.size(), limits_->request_bytes - taken_);
@@ -151,7 +151,7 @@ WebServer::WebServer(WebLimits limits, TlsContext tls, TakeWire take_wire)
     : limits_(limits), tls_(std::move(tls)), take_wire_(std::move(take_wire)) {
   new_task_queue = [this] { return new BoundedPool(limits_); };
   set_payload_max_length(limits_.body_bytes);
-  // httplib's own options let a second program listen at the same port.
+  // Replace httplib's default socket options, which let a second program listen on the same port.
   set_socket_options([](socket_t socket) {
     const int on = 1;
     ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);

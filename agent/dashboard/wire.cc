@@ -158,7 +158,7 @@ void Wire::finish(Instant deadline) {
   ::shutdown(fd_.get(), SHUT_WR);
   std::array<char, 4096> ignored;
   std::size_t seen = 0;
-  // Reads below TLS, because the data is discarded.
+  // Read from the socket directly, without TLS, because the data is discarded.
   while (seen < kMostToDrain) {
     const ssize_t n = ::recv(fd_.get(), ignored.data(), ignored.size(), 0);
     if (n > 0) {

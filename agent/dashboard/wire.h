@@ -33,8 +33,8 @@ class Wire {
   // Returns 0 after a close, an error or the deadline.
   std::size_t read(std::span<char> into, Instant deadline);
   bool write(std::string_view bytes, Instant deadline);
-  // Writes without blocking, and returns the count; empty if the connection has ended. The next call must begin with
-  // the rest.
+  // Writes without blocking, and returns the byte count; empty if the connection has ended. The next call must begin
+  // with the unsent bytes.
   std::optional<std::size_t> write_some(std::string_view bytes);
   // Discards input. Returns false if the connection has ended.
   bool drain();
@@ -46,7 +46,7 @@ class Wire {
   [[nodiscard]] bool wants_to_write() const { return wants_ == Wants::writable; }
 
  private:
-  // what the last call was waiting for; `nothing`: the connection has ended
+  // What the last call was waiting for. `nothing` means that the connection has ended.
   enum class Wants { readable, writable, nothing };
   bool wait(Instant deadline) const;
   std::optional<std::size_t> read_some(std::span<char> into);

@@ -26,7 +26,7 @@ class Archive {
   [[nodiscard]] std::optional<std::string> page(const std::string& name) const;
   // Whether a newer release wrote the report, in a format that this one does not read.
   [[nodiscard]] bool is_newer(const std::string& name) const;
-  // Oldest first. What cannot be read is left out.
+  // Oldest first. Unreadable reports are omitted.
   [[nodiscard]] std::vector<cli::Json> all() const;
   [[nodiscard]] const std::string& folder() const { return folder_; }
 

@@ -182,7 +182,7 @@ constexpr std::array<Fault, agent::kDrillFaults.size()> kCatalogue{{
      .pools = Pools::taken},
 }};
 
-// The configuration is checked against the same names.
+// Checks that the catalogue matches kDrillFaults, which validates the configuration.
 constexpr bool same_names() {
   for (std::size_t i = 0; i < kCatalogue.size(); ++i) {
     if (kCatalogue.at(i).name != agent::kDrillFaults.at(i)) return false;

@@ -31,8 +31,8 @@ struct Fault {
   std::string_view verdicts;  // the expected partner state is one of these; empty if it stays alive
   Place place = Place::partner;
   Pools pools = Pools::stay;
-  Duration lasts{};  // until it is undone; zero means until this node serves the pools
-  // If false, this node needs an entry in drills.programs.
+  Duration lasts{};  // how long the fault lasts; zero: until this node serves the pools
+  // If false, the node with the fault needs an entry in drills.programs.
   bool built_in = true;
   bool felt = false;  // clients notice it although no pool moves
 };
@@ -44,7 +44,7 @@ const Fault* fault_named(std::string_view name);
 std::string nearest_fault(const std::string& name);
 
 bool expects(const Fault& fault, std::string_view verdict);
-// {partner} and {node} filled in.
+// Replaces {partner} and {node} with the names.
 std::string with_names(std::string_view text, std::string_view node, std::string_view partner);
 
 std::string_view text_of(Pools pools);

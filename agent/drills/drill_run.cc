@@ -45,10 +45,10 @@ using std::chrono::seconds;
 
 constexpr Duration kRecordsTimeout = seconds(30);  // to fetch all events of a drill
 constexpr Duration kUndoTimeout = seconds(60);     // a fence device may be slow
-// without a message from the partner's guardian, which sends one every 5 ms
+// The partner's guardian reports every 5 ms. It counts as gone after this much silence.
 constexpr Duration kGoneAfter = seconds(2);
 constexpr Duration kSettling = milliseconds(500);  // the probe runs this long before and after
-constexpr Duration kAfterUndo = seconds(5);        // the dead-man timer's margin over a normal undo
+constexpr Duration kAfterUndo = seconds(5);        // the guardian's time limit exceeds the planned duration by this
 constexpr int kClockSamples = 8;
 
 // A command line for this program with the same node options.
@@ -116,7 +116,7 @@ class Drill {
     if (problem_.empty()) follow();
     undo();
     wait_until_protected();
-    if (not_protected_.empty()) here_->send("well");  // otherwise its guardian keeps watching
+    if (not_protected_.empty()) here_->send("well");  // otherwise the guardian restores the pair
     pump_for(kSettling);
     return conclude();
   }
@@ -242,7 +242,7 @@ class Drill {
   }
 
   Ready start_guardians() {
-    // The partner's guardian gets a limit, and this side undoes the fault earlier.
+    // The guardian's time limit is only a fallback. Normally this command undoes the fault earlier.
     const Duration longest = fault_->pools == Pools::stay ? lasts_ + kAfterUndo : drills_.longest;
     const std::vector<std::string> words{"drill",   "inject",   std::string(fault_->name),
                                          "--drill", number_,    "--from",
@@ -307,7 +307,7 @@ class Drill {
       why_not_ = line.value("why", why_not_);
     }
   }
-  // Reads the partner's signs of life during a fault that may end it.
+  // Reads the guardian's periodic messages, which show until when the partner was running.
   void read_partner() {
     for (const Json& line : there_->take()) note_boot(line);
   }
@@ -323,7 +323,7 @@ class Drill {
     }
   }
 
-  // The passive node starts first, so that it reports everything.
+  // Starts the guardian that only watches before the one that injects the fault, so that it misses nothing.
   void make_fault() {
     const bool observer_does = fault_->place == Place::observer;
     LineSession& first = observer_does ? *there_ : *here_;
@@ -390,8 +390,8 @@ class Drill {
                     time_text(static_cast<double>(undone_ns_ - fault_ns_) / 1e6)));
   }
 
-  // `ticks`: the guardian reports continuously, so silence means that it is gone. The connection to a node without
-  // power may stay open for minutes.
+  // With `ticks`, the guardian reports continuously, so silence means that it is gone. That check is needed because the
+  // connection to a node without power may stay open for minutes.
   void undo_by(LineSession& guardian, bool ticks) {
     guardian.send("undo");
     const Instant until = clock_.now() + kUndoTimeout;
@@ -544,7 +544,7 @@ class Drill {
 }  // namespace
 
 Exit run(const Common& common, const RunOptions& options) {
-  std::signal(SIGPIPE, SIG_IGN);  // a guardian that has exited shows at the next read
+  std::signal(SIGPIPE, SIG_IGN);  // the next read detects a guardian that has exited
   const auto fault = find_fault(options.fault);
   if (!fault) return cli::complain(common, fault.error());
   auto setting = load(common);

@@ -1,5 +1,5 @@
-// `hapair drill run`: checks that the pair can survive the fault, causes it through guardians (guardian.h), measures,
-// undoes it, waits until the pair is protected again, and writes the report.
+// `hapair drill run`: checks that the pair can survive the fault, and injects it through helper processes (guardian.h).
+// It then measures the result, undoes the fault, waits until the pair is redundant, and writes a report.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ struct RunOptions {
   std::string length;              // how long the fault lasts, such as "10s"; empty for the catalogue's default
   std::string probe;               // empty for the configured one, or "none"
   std::string probe_at;            // a command prefix for `hapair drill probe`, such as "/usr/bin/ssh client"
-  std::string wait_limit = "10m";  // for the pair to be protected again
+  std::string wait_limit = "10m";  // how long to wait for the pair to recover
 };
 
 cli::Exit run(const cli::Common& common, const RunOptions& options);

@@ -21,7 +21,7 @@ std::string named(std::string_view text, const agent::AgentConfig& config) {
   return with_names(text, config.pair.node.view(), config.pair.partner.view());
 }
 
-// The time from the fault to its detection: with regular heartbeats, and at most.
+// The time from the fault to its detection: the usual time with regular heartbeats, and the maximum.
 std::pair<Duration, Duration> verdict_times(const Fault& fault, const agent::AgentConfig& config) {
   if (fault.name.starts_with("agent-")) {
     return {config.heartbeat.agent_floor + config.pair.pace, config.heartbeat.ceiling + 2 * config.pair.pace};

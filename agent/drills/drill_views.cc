@@ -21,14 +21,14 @@ using cli::Json;
 
 namespace {
 
-// Releases the lock at once, so that a drill can take it.
+// Checks that no other drill is running. Releases the lock at once, so that a drill can take it.
 Point no_other(const std::string& run_dir) {
   const auto lock = open_lock(run_dir);
   return {"no other drill is running", lock ? std::string() : lock.error()};
 }
 
-// Starts a guardian there without injecting. It reports whether the fault is allowed and possible, and whether another
-// drill is running.
+// Starts a guardian on the partner without injecting the fault. The guardian reports whether the fault is allowed and
+// possible, and whether another drill is running.
 Point would_make(const Fault& fault, const Setting& setting) {
   const std::string node = setting.config.pair.partner.text();
   Point point{fmt::format("{} allows {} and can inject it", node, fault.name), {}};

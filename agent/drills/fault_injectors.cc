@@ -233,9 +233,9 @@ class PowerInjector final : public FaultInjector {
     if (loss_ == Loss::none) return {};
     control::v1::Request request;
     request.mutable_fence_test()->set_power_off_follows(true);
-    std::ignore = cli::ask(common_, request);  // without it, the device only stays unmeasured
+    std::ignore = cli::ask(common_, request);  // if this fails, hapaird only misses a timing of the device
     if (Done done = power_.all("off"); !done || loss_ == Loss::off) return done;
-    std::this_thread::sleep_for(off_time_);  // a power supply bridges a shorter cut
+    std::this_thread::sleep_for(off_time_);  // a power supply would ride out a shorter cut
     return switch_on();
   }
   Done undo() override { return std::exchange(due_, false) ? switch_on() : Done{}; }
@@ -296,7 +296,7 @@ class MoveInjector final : public FaultInjector {
   bool due_ = false;
 };
 
-// The partner's side of a fault that the observer causes. It only reports that it is alive.
+// Does nothing, for the node that does not inject the fault itself.
 class NullInjector final : public FaultInjector {
  public:
   Done inject() override { return {}; }

@@ -33,10 +33,10 @@ struct InjectorContext {
   agent::DrillConfig drills;
 };
 
-// For the node that has the fault. The error says why it cannot cause it. Changes nothing.
+// For the node that has the fault. The error says why the fault cannot be injected there. Changes nothing.
 std::expected<std::unique_ptr<FaultInjector>, std::string> injector_on_partner(const Fault& fault,
                                                                                const InjectorContext& place);
-// For the observer: the faults that it causes itself, and switching the partner on after a fence.
+// For the node that runs the drill. It injects power loss and planned moves, and powers a fenced partner on again.
 std::expected<std::unique_ptr<FaultInjector>, std::string> injector_on_observer(const Fault& fault,
                                                                                 const InjectorContext& place);
 

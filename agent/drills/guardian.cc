@@ -71,7 +71,7 @@ class Guardian {
   }
 
  private:
-  // The drill command restores the pair and reports that. If it exits first, the guardian takes this over.
+  // Normally the drill command restores the pair and then sends "well". If it exits first, the guardian restores it.
   void watch_over() {
     bool well = false;
     std::array<char, 256> bytes{};
@@ -127,8 +127,8 @@ class Guardian {
       say({{"failed", problem_}});
       return end("failed");
     }
-    // Filling a large memory takes time, so the limit starts now. For a fault that moves pools it runs from the
-    // beginning.
+    // Injecting can be slow, for example filling a large memory, so restart the time limit now. For a fault that moves
+    // pools, the limit still counts from the start of the injection.
     if (fault_->pools == Pools::stay) until_ = clock_.now() + longest_;
     say({{"done_ns", ns_of(clock_.now())}});
   }

@@ -1,5 +1,5 @@
-// `hapair drill inject`, the guardian: causes one fault on this node for the observer, which it talks to over standard
-// input and output, and undoes it. It is the drill's dead-man timer.
+// `hapair drill inject` starts the guardian, a helper process that injects one fault and always undoes it. It talks to
+// the drill command on the observer (the node that runs the drill) over standard input and output.
 //
 // The guardian runs in its own session, so it outlives the command and the ssh connection. It undoes the fault on
 // request, at the time limit, or when standard input ends. In the last case, the guardian on the observer's node also
@@ -29,7 +29,7 @@ struct InjectOptions {
   std::string drill;  // its number
   std::string from;   // the node that runs the drill
   std::int64_t for_ms = 0;
-  bool observer = false;  // this is the observer's node: the fault is its partner's
+  bool observer = false;  // this node runs the drill, and its partner has the fault
   int lock_fd = -1;       // the node's drill lock, if the parent already holds it
 };
 

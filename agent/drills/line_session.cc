@@ -41,7 +41,7 @@ std::expected<LineSession, std::string> LineSession::start(const std::vector<std
 
 void LineSession::send(const std::string& line) {
   const std::string bytes = line + "\n";
-  // A process that has exited shows at the next read.
+  // Ignore errors; the next read detects a process that has exited.
   static_cast<void>(!::write(in_.get(), bytes.data(), bytes.size()));
 }
 

@@ -30,9 +30,9 @@ class LineSession {
   // Returns what has arrived, without waiting.
   std::vector<cli::Json> take();
   [[nodiscard]] bool over() const { return over_; }
-  // Its standard error, as one line.
+  // The last line of the child's standard error.
   [[nodiscard]] std::string complaint() const;
-  // Closes its input and waits for its end.
+  // Closes the child's input and waits for it to exit.
   void finish(Duration wait_limit);
 
  private:

@@ -113,8 +113,8 @@ class Measurement {
     phases_.push_back({{"name", std::move(name)}, {"node", node}, {"from_ms", ms(from_ns)}, {"to_ms", ms(to_ns)}});
   }
 
-  // When the evidence for a verdict was complete: the first sighting of a state, or for a silence its timeout rather
-  // than the last heartbeat.
+  // When the evidence for a verdict was complete. For `unreachable`, that is the last timeout. For other verdicts, it
+  // is the first observation.
   [[nodiscard]] std::optional<std::int64_t> evidence_of(const Entry& verdict) const {
     std::optional<std::int64_t> found;
     for (const Entry& entry : entries_) {
@@ -125,7 +125,7 @@ class Measurement {
     return found;
   }
 
-  // Healthy machines miss a few heartbeats now and then. That shows in the timeline, and fails no drill.
+  // Healthy machines miss a few heartbeats now and then. A silence under 1 s is shown, but does not fail the drill.
   [[nodiscard]] bool brief_silence(const Entry& verdict) const {
     constexpr std::int64_t kBriefNs = 1'000'000'000;
     const std::string word = verdict.field("verdict");
@@ -234,7 +234,7 @@ class Measurement {
                 {"kind", entry.kind()},
                 {"severity", entry.record->value("severity", std::string())},
                 {"text", entry.record->value("text", std::string())}};
-      // One observation may stand for two verdicts.
+      // Skip duplicates, because the same observation may be logged for two verdicts.
       if (out.empty() || out.back() != mark) out.push_back(std::move(mark));
     }
     return out;

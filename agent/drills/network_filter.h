@@ -14,7 +14,7 @@ enum class Cut : std::uint8_t {
   all_rails,
   first_network_in,  // incoming packets only
   everything,        // every rail and heartbeat network
-  some,              // 20 % of the incoming packets on each of them
+  some,              // 20 % of the incoming packets on every rail and heartbeat network
 };
 
 inline constexpr const char* kFilterTable = "inet hapair_drill";

@@ -3,7 +3,7 @@
 #include <poll.h>
 #include <sys/time.h>
 
-// It needs the headers above.
+// libnfs.h must come after the headers above.
 #include <nfsc/libnfs.h>
 
 #include <cerrno>
@@ -13,7 +13,7 @@
 namespace hapair::drills {
 namespace {
 
-// A lost SYN would be repeated only after a second.
+// A short timeout, because TCP would resend a lost SYN only after a second.
 constexpr int kNfsConnectMs = 50;
 constexpr int kNfsAnswerMs = 250;
 
@@ -41,7 +41,7 @@ std::string NfsRequests::wait_for_answer(int queued) {
   return *answer_;
 }
 
-// Version 3 keeps no state on the server, so the probe cannot prolong a grace period.
+// NFSv3 keeps no state on the server, so the probe cannot prolong a grace period.
 std::string NfsRequests::mount() {
   context_.reset(nfs_init_context());
   if (!context_) return "out of memory";

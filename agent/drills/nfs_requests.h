@@ -13,7 +13,7 @@ class NfsRequests {
  public:
   NfsRequests(std::string host, std::string path);
 
-  // One request, after a mount if needed. Empty, or why it failed; the next one then mounts again.
+  // Sends one request, after a mount if needed. Returns the error, or "". After an error, the next call mounts again.
   std::string once();
 
  private:
@@ -23,7 +23,7 @@ class NfsRequests {
 
   std::string host_;
   std::string path_;
-  std::optional<std::string> answer_;  // empty: success. Destroying the context still calls on_answer.
+  std::optional<std::string> answer_;  // "" means success. Must outlive context_, whose destructor calls on_answer.
   std::unique_ptr<nfs_context, void (*)(nfs_context*)> context_;
 };
 

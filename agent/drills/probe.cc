@@ -177,7 +177,7 @@ std::expected<ProbeTarget, std::string> parse_probe(const std::string& text) {
     const std::size_t slash = text.find('/', 6);
     if (slash == std::string::npos) return wrong(text);
     target.path = text.substr(slash);
-    // The server's port mapper knows the port, so one in the text is refused.
+    // Refuse an explicit port, because libnfs gets the port from the server's port mapper.
     const std::string host = text.substr(6, slash - 6);
     const bool has_port = host.contains(':') && !host.ends_with(']');
     return !has_port && split_host(host + ":2049", target) ? target : wrong(text);

@@ -95,7 +95,7 @@ void observe_pools(const agent::AgentConfig& config, const PairView& view, std::
   }
 }
 
-// If a drill used the last fence that the limit allows, a real failure would not be taken over.
+// Requires `least` remaining automatic fences. If a drill used the last one, a real failure would not be taken over.
 void check_fences(const Json& status, std::uint32_t least, std::vector<Point>& points) {
   const auto left = status.find("fences_left");
   if (left == status.end() || !left->is_number_unsigned()) return;
@@ -111,7 +111,7 @@ bool has_other_way(const agent::AgentConfig& config, bool disk) {
                              [disk](const auto& network) { return !disk || !network.device.empty(); });
 }
 
-// hapaird counts restarts from the pool's start, and fails the pool over after the last.
+// The drill must leave one restart unused. hapaird counts restarts since the pool started, and then fails it over.
 void check_restarts(const agent::AgentConfig& config, const Json& there, std::vector<Point>& points) {
   const auto partner = config.pair.partner.view();
   const auto pool =

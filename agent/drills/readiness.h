@@ -28,7 +28,7 @@ std::vector<Point> protection(const agent::AgentConfig& config, const PairView& 
 // protection(), and this fault's own requirements.
 std::vector<Point> readiness(const Fault& fault, const agent::AgentConfig& config, const PairView& view);
 
-// What is missing, a sentence each.
+// Returns a sentence for each requirement that is not met.
 std::vector<std::string> missing_of(const std::vector<Point>& points);
 
 }  // namespace hapair::drills

@@ -1,8 +1,8 @@
 // Restores the pair after a drill, on the observer: switches a fenced partner on, and gives back pools that do not
 // return automatically.
 //
-// It takes each step once, logs it, and respects the operator's inhibitions. It switches nothing on during a fence: an
-// "on" between the "off" of two outlets would confirm the fence of a server that never stopped.
+// Recovery takes each step once, logs it, and respects the operator's inhibitions. It never powers on during a fence:
+// an "on" between the "off" of two outlets would confirm the fence of a server that never stopped.
 #pragma once
 
 #include <cstdint>
@@ -22,15 +22,15 @@ namespace hapair::drills {
 
 // True if hapaird's status shows a claim, so that a fence may be in progress.
 bool may_be_fencing(const cli::Json& status);
-// How long a hapaird that does not answer may still have a fence under way.
+// If hapaird does not answer, assume for this long that it may still be fencing.
 inline constexpr Duration kSilenceTimeout = std::chrono::seconds(15);
 
 class Recovery {
  public:
   using Notify = std::function<void(const std::string&)>;
 
-  // Handles what has happened after `since`. `owes_power`: the drill switched the partner off, and may not have
-  // switched it on.
+  // Considers only fences after `since`. `owes_power` means that the drill powered the partner off, and may not have
+  // powered it on again.
   Recovery(const cli::Common& common, const agent::AgentConfig& config, Instant since, bool owes_power, Notify tell);
   // Checks the pair and takes the next step. Returns true if the partner is alive and has its pools, or an operator has
   // intervened. Safe to repeat.

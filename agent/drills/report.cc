@@ -84,7 +84,7 @@ void judge_client(Json& drill, const Json& expected, const Json& figures) {
              : "the service did not recover");
 }
 
-// The drill's own figure, or else the largest of its pools'.
+// Returns the largest value of `key` among the drill's figures and those of its pools.
 std::optional<double> figure(const Json& drill, const char* key) {
   const Json& figures = drill.at("measured").at("figures");
   auto latest = number(figures, key);
@@ -122,7 +122,7 @@ void judge_against_earlier(Json& drill, const std::vector<Json>& earlier) {
       drill["earlier"]["outage_most_ms"] = before.back();
     }
     if (before.size() < kEnoughEarlier) continue;
-    // Flag a time that has doubled.
+    // Fail if the time exceeds both twice the median and the median plus 100 ms.
     check(drill, one.check, *now <= std::max(2 * median, median + 100),
           fmt::format("{} {}; in {} earlier drills {} to {}, median {}", one.words, time_text(*now), before.size(),
                       time_text(before.front()), time_text(before.back()), time_text(median)));

@@ -1,4 +1,4 @@
-// The page must print well: no script, no external file, both colour schemes, and nothing that needs a pointer.
+// The report must print well. It uses no script, external file or mouse interaction, and has light and dark colors.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -70,7 +70,7 @@ constexpr double kWidth = 992;
 constexpr double kRow = 22;
 constexpr double kTop = 26;
 
-// 1, 2 or 5 times a power of ten: at most nine of them in `span`.
+// The grid step: 1, 2 or 5 times a power of ten, such that at most nine steps fit in `span`.
 double step_for(double span) {
   double step = std::pow(10, std::floor(std::log10(span / 9)));
   for (const double factor : {1.0, 2.0, 5.0, 10.0}) {
@@ -102,7 +102,7 @@ class Drawing {
       const bool zero = line == 0;
       out += fmt::format("<line class=\"{}\" x1=\"{:.1f}\" x2=\"{:.1f}\" y1=\"{}\" y2=\"{:.0f}\"/>",
                          zero ? "zero" : "grid", x(at), x(at), kTop - 6, height - 6);
-      // A label in the middle of the last line would be cut off.
+      // Right-align a label near the right edge, where a centered one would be cut off.
       out += fmt::format("<text class=\"dim\" text-anchor=\"{}\" x=\"{:.1f}\" y=\"12\">{}</text>\n",
                          x(at) > kWidth - 24 ? "end" : "middle", x(at) > kWidth - 24 ? kWidth + 6 : x(at),
                          zero ? "fault" : axis_text(at, step));
@@ -222,7 +222,7 @@ std::string drawing_of(const Json& drill, double from, double to, bool whole) {
 // The uncertainty is never zero, because even two readings of one clock differ.
 std::string within(std::optional<double> uncertain_ms) { return time_text(std::max(0.1, uncertain_ms.value_or(0))); }
 
-// When the first effects of the fault had ended.
+// The time by which the fault was detected, the pools were served and the service answered; at least 50 ms.
 double failover_end(const Json& measured) {
   const Json& figures = measured.at("figures");
   double end = std::max({50.0, number(figures, "verdict_ms").value_or(0), number(figures, "answering_ms").value_or(0)});

@@ -9,7 +9,7 @@
 namespace hapair::drills {
 
 agent::ProcessResult run_to_end(agent::ProcessSpec spec);
-// A service's PATH, and English messages.
+// The PATH of a system service, and a locale with English messages.
 const std::vector<std::string>& usual_environment();
 // Searches a service's PATH. Empty if the program is not found.
 std::string program_named(const std::string& name);

@@ -184,7 +184,7 @@ class DiskInjector final : public FaultInjector {
     if (::fstatvfs(file_.get(), &whole) != 0) return std::unexpected(errno_text(path_));
     const auto most = static_cast<off_t>(whole.f_blocks * whole.f_frsize);
     off_t at = 0;
-    // As much as there is, in ever smaller steps.
+    // Allocate all free space, halving the step whenever it no longer fits.
     for (off_t step = off_t{1} << 30; step >= 4096 && at < most;) {
       if (::fallocate(file_.get(), 0, at, step) == 0) {
         at += step;
@@ -256,7 +256,7 @@ std::expected<std::unique_ptr<FaultInjector>, std::string> disk_injector(const s
   if (::stat(folder.c_str(), &own) != 0 || ::stat((folder + "/..").c_str(), &above) != 0) {
     return std::unexpected(errno_text(folder));
   }
-  // A subvolume shares its space with others, and ZFS reserves none.
+  // Refuse btrfs and ZFS: their subvolumes share free space with others, and ZFS does not preallocate.
   struct statfs kind{};
   constexpr std::array<std::uint32_t, 2> kSharing{0x9123683e, 0x2fc12fc1};  // btrfs, ZFS
   const bool shares = ::statfs(folder.c_str(), &kind) != 0 ||

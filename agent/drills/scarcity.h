@@ -19,7 +19,7 @@ std::unique_ptr<FaultInjector> memory_injector();
 std::expected<std::unique_ptr<FaultInjector>, std::string> disk_injector(const std::string& folder);
 // Sets the clock an hour ahead. Undoes only the remaining offset, because NTP may have corrected it.
 std::unique_ptr<FaultInjector> clock_injector();
-// A consumer of the local ccmd reports no I/O progress, with this limit. No real I/O is delayed.
+// Registers a consumer with the local ccmd that reports stalled I/O, with this stall timeout. No real I/O is delayed.
 inline constexpr Duration kStallLimit = std::chrono::seconds(1);
 std::unique_ptr<FaultInjector> stall_injector(const std::string& ccm_socket);
 

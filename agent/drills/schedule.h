@@ -21,7 +21,6 @@ struct Units {
   std::string service;
   std::string timer;
 };
-// `program`: hapair's path.
 Units units_of(const ScheduleOptions& options, const std::string& program, const std::string& config,
                const std::string& pair);
 

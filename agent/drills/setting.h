@@ -26,7 +26,7 @@ std::expected<const Fault*, cli::Failure> find_fault(const std::string& name);
 
 // The command that runs `words` on the partner.
 std::vector<std::string> on_partner(const agent::DrillConfig& drills, std::vector<std::string> words);
-// hapaird's status; null where it does not answer, and `silence` says why.
+// Returns hapaird's status. If it does not answer, returns null and sets `silence` to the reason.
 cli::Json status_here(const cli::Common& common, std::string& silence);
 PairView observe_pair(const cli::Common& common, const agent::DrillConfig& drills);
 

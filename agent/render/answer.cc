@@ -22,7 +22,7 @@ Style style_of_terminal() {
 void print(const std::string& text) {
   std::string safe;
   std::size_t done = 0;
-  // Only colours pass.
+  // Let color sequences through, and escape all other control sequences.
   for (std::size_t at = text.find("\x1b["); at != std::string::npos; at = text.find("\x1b[", at + 1)) {
     const std::size_t end = text.find_first_not_of("0123456789;", at + 2);
     if (end == std::string::npos || text[end] != 'm' || !style_of_terminal().colour) continue;

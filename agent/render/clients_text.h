@@ -1,4 +1,4 @@
-// `hapair clients`: who is registered with the CCMs of both nodes, as far as this node's CCM and agent know. Pure.
+// `hapair clients`: the consumers that are registered with ccmd on both nodes, as seen from this node. Pure.
 #pragma once
 
 #include <array>
@@ -16,7 +16,7 @@ namespace hapair::cli {
 
 struct PortRow {
   std::uint32_t index = 0;
-  std::string state;  // local: as in `hapair rails`; the partner's: open or closed to this node
+  std::string state;  // local: as in `hapair rails`; on the partner: "open" or "closed" to this node
   std::string rail;   // empty: none
   std::uint64_t memory_bytes = 0;
 };
@@ -26,7 +26,7 @@ struct ClientRow {
   std::string state;          // registered, gone, left
   std::uint32_t pace_us = 0;  // 0: it sends no heartbeats
   std::uint64_t beat = 0;
-  std::optional<bool> beats;  // empty: none was due between the two samples
+  std::optional<bool> beats;  // whether its heartbeat advanced; empty: none was due between the samples
   std::uint64_t completed = 0;
   std::uint32_t outstanding = 0;
   std::uint32_t stall_limit_ms = 0;  // 0: it reports no progress
@@ -41,15 +41,15 @@ struct ClientRow {
 struct NodeClients {
   std::string node;  // empty: unknown, because hapaird does not answer
   bool partner = false;
-  std::string problem;  // why nothing is known; otherwise empty
+  std::string problem;  // why the node's clients are unknown; otherwise empty
   std::vector<ClientRow> clients;
 };
 
 // One sample of a node's clients.
 using ClientSlots = std::array<ccm::ClientSlotLayout, ccm::kMaxClients>;
 
-// Compares two samples, taken `apart`, to see whose heartbeat advances. It omits `self`, and read-only clients that
-// have left.
+// Compares two samples, taken `apart` from each other, to see whose heartbeat advances. Omits the client named `self`,
+// and read-only clients that have left.
 std::vector<ClientRow> client_rows(const ClientSlots& before, const ClientSlots& after, Duration apart,
                                    std::string_view self);
 void add_own_ports(const ccm::CcmSelfLayout& ccm, std::vector<ClientRow>& clients);

@@ -7,7 +7,7 @@
 namespace hapair::cli {
 namespace {
 
-// From an interconnect's microseconds to a disk's tenths of a second.
+// Uses microseconds below 1 ms (rails), and milliseconds above (disks).
 std::string short_time_text(std::uint64_t ns) {
   constexpr std::uint64_t kMs = 1'000'000;
   const auto value = static_cast<double>(ns);

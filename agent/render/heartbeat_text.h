@@ -10,7 +10,7 @@
 
 namespace hapair::cli {
 
-// "round trip 12.3 us (mean 12.0 us)"; empty before the first.
+// Returns "round trip 12.3 us (mean 12.0 us)"; empty if none has been measured yet.
 std::string round_trip_text(std::uint64_t last_ns, std::uint64_t mean_ns);
 std::string suspicion_text(const control::v1::PartnerStatus& partner);
 // Describes each current timeout and what sets it.

@@ -12,11 +12,11 @@ namespace hapair::cli {
 
 using Json = nlohmann::ordered_json;
 
-// Such a field becomes an object.
+// True for a list of NamedCount, which is printed as a JSON object that maps names to counts.
 bool lists_named_counts(const google::protobuf::FieldDescriptor& field);
-// A message without a value is null.
+// An unset message field or optional field becomes null.
 Json json_of(const google::protobuf::Message& message);
-// As in state_dir/records.jsonl: fields are an object.
+// Uses the format of state_dir/records.jsonl, in which the event's fields are a JSON object.
 Json json_of(const control::v1::RecordEntry& record);
 // One line, with its newline.
 std::string line_of(const Json& json);

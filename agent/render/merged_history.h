@@ -15,15 +15,15 @@ struct NodeEvent {
   control::v1::RecordEntry record;
 };
 
-// Converts the partner's times to this node's wall clock. The partner answered between the two given times, so an
-// offset within that range is not corrected.
+// Converts the partner's event times to this node's wall clock. The partner answered between the two given times, so
+// its clock is corrected only by as much as its answer's timestamp lies outside that range.
 void align_clock(control::v1::RecordsReply& partner, std::int64_t asked_wall_us, std::int64_t answered_wall_us);
 
-// By time, and in each node's own order.
+// Merges the events by wall time, and keeps the order of each node's own events.
 std::vector<NodeEvent> merge_events(const control::v1::RecordsReply& own, const control::v1::RecordsReply& partner);
 std::string node_event_line(const NodeEvent& event, std::size_t node_columns, const Style& style);
 
-// The partner's decisions that began while this node's was under way, and concern its pools or the nodes.
+// The events of the partner's decisions that overlap `decision` in time, and concern its pools or a node's state.
 control::v1::RecordsReply related_events(const std::vector<const control::v1::RecordEntry*>& decision,
                                          const control::v1::RecordsReply& partner);
 

@@ -20,7 +20,7 @@ using agent::PoolState;
 using agent::Transition;
 using control::v1::RecordEntry;
 
-// How far a pool has got toward being served here; 0: not at all.
+// Ranks the states on the way to serving a pool here; 0 for all other states.
 int progress(PoolState state) {
   switch (state) {
     case PoolState::asking:
@@ -73,7 +73,7 @@ bool is_known(const Transition& row, const std::string& arbiter) {
   return !cluster || decided_by(row.event) != By::operator_;
 }
 
-// `by` selects whose decision it must be; empty: anyone's.
+// The transitions from `from` that lead closer to serving. If `by` is set, only those that this actor triggers.
 std::vector<Transition> ways_on(PoolState from, const std::string& arbiter, std::optional<By> by) {
   std::vector<Transition> ways;
   for (const Transition& row : agent::transitions()) {
@@ -83,13 +83,13 @@ std::vector<Transition> ways_on(PoolState from, const std::string& arbiter, std:
   return ways;
 }
 
-// Not a refusal: the partner has the pool, or it is no longer wanted here.
+// True for events that end a takeover normally: the partner has the pool, or the pool is no longer wanted here.
 bool is_an_end(std::string_view event) {
   return event == text_of(PoolEvent::partner_holds) || event == text_of(PoolEvent::shutdown) ||
          event == text_of(PoolEvent::cluster_demote);
 }
 
-// Among refused commands, only a takeover has alternatives for the operator.
+// Lists the operator's alternatives after a refused takeover command. Other refused commands have none.
 void add_refused(const RecordEntry& record, const std::string& arbiter, std::vector<Precondition>& all) {
   constexpr std::string_view kState = "state.";
   if (field_of(record, "command") != "takeover") return;
@@ -104,7 +104,7 @@ void add_refused(const RecordEntry& record, const std::string& arbiter, std::vec
 
 std::vector<Precondition> otherwise(const std::vector<const RecordEntry*>& records, const std::string& arbiter) {
   std::vector<Precondition> all;
-  // The state from which each pool turned back, unless it was served in the end.
+  // For each pool, the state in which its takeover was abandoned; empty if it was served in the end.
   std::map<std::string, std::optional<PoolState>> turned;
   std::string verdict;
   for (const RecordEntry* record : records) {

@@ -13,7 +13,7 @@ namespace hapair::cli {
 
 struct Precondition {
   std::string pool;   // empty: any of the partner's pools
-  std::string state;  // in which it stayed, or from which it turned back
+  std::string state;  // the state in which the pool stayed, or in which its takeover was abandoned
   std::vector<agent::Transition> ways;
 };
 

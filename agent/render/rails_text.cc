@@ -104,7 +104,7 @@ std::string session_text(const ccm::CcmSelfLayout& self) {
   return {};
 }
 
-// "beats every 10 ms cost 1.9 % of a core"
+// Describes the heartbeat's CPU cost: "heartbeats every 10 ms use 1.9 % of a core".
 std::string cost_text(const ccm::CcmSelfLayout& self) {
   const std::string beats = fmt::format("heartbeats every {:g} ms", self.pace_us / 1000.0);
   if (self.beat_cost_ppm == 0) return beats + "; their CPU cost is measured a few seconds after ccmd starts";

@@ -72,7 +72,7 @@ struct ClusterShare {
   }
 };
 
-// Since when the partner had not been alive at `at_ns`, within that boot; `at_ns` if it was alive.
+// When the partner stopped being alive, looking back from `at_ns` in the same boot. Returns `at_ns` if it was alive.
 std::int64_t not_alive_since(const RecordsReply& records, const std::string& boot, std::int64_t at_ns) {
   std::int64_t since_ns = at_ns;
   for (int i = records.records_size() - 1; i >= 0; --i) {

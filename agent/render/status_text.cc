@@ -83,7 +83,7 @@ std::string head(const StatusReply& status, const Style& style) {
   return out + "\n";
 }
 
-// Empty if hapaird is of the first release.
+// Empty for a hapaird of the first release, which reports no build.
 std::string versions(const StatusReply& status, const Style& style) {
   if (status.build().empty()) return "";
   const std::string own = status.version() + "+" + status.build();
@@ -134,7 +134,7 @@ std::string clocks(const StatusReply& status, const Style& style) {
   return text.empty() ? text : line("  clocks", text + "failure detection is not affected", style);
 }
 
-// Whether this refusal name is one that is normal on any network or disk.
+// True if this reason for rejecting input is normal on any network or disk.
 template <class Refusal, std::size_t Kinds>
 bool harmless(std::string_view word) {
   for (std::size_t kind = 0; kind < Kinds; ++kind) {
@@ -144,7 +144,7 @@ bool harmless(std::string_view word) {
   return false;
 }
 
-// Rejected input from a network or disk: "; refused: 4 forged; harmless: 12 reordered". Unacknowledged first heartbeats
+// Summarizes a link's rejected input: "; rejected: 4 forged; harmless: 12 reordered". Unacknowledged first heartbeats
 // are omitted, because every start has them.
 std::string odd_input(const control::v1::NetworkStatus& network) {
   std::vector<std::string> refused;
@@ -249,7 +249,7 @@ std::string partner(const StatusReply& status, const Style& style) {
   const std::string output_text = comma_list(
       {with("phase", partner.phase()), with("hapaird", partner.agent()), with("state", partner.node_state())});
   const std::string verdict = toned(partner.verdict(), tone, style) + since;
-  // The last known values, if nothing authenticated arrives any more.
+  // Without current authenticated pages, the partner's values are labeled as last known.
   const bool stale = std::ranges::count(kVerdictsWithoutPages, partner.verdict()) > 0 && !output_text.empty();
   std::string out =
       line(status.partner(), comma_list({verdict, stale ? std::string() : output_text, suspicion}), style);
@@ -289,7 +289,7 @@ std::string inhibitions(const StatusReply& status, const Style& style) {
   return out;
 }
 
-// Shown only if it differs from the file.
+// Reports a rejected or failed reload; otherwise empty.
 std::string configuration(const StatusReply& status, const Style& style) {
   const auto& configuration = status.configuration();
   if (configuration.refused().empty()) return "";
@@ -408,7 +408,7 @@ std::string resources(const PoolStatus& pool, const std::string& partner, const 
   return out;
 }
 
-// Follows the time that the pool has been in its state.
+// The lease's state, to be appended to the pool's "FOR" column.
 std::string lease_text(const PoolStatus& pool, std::int64_t now_ns) {
   if (pool.has_expiry_ns()) return ", the partner's lease expires in " + duration_text(pool.expiry_ns() - now_ns);
   if (!pool.leased()) return "";

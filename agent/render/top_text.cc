@@ -99,7 +99,7 @@ std::string record_line(const RecordEntry& record, const Style& style) {
   const Tone tone = record.severity() == agent::Severity::error     ? Tone::bad
                     : record.severity() == agent::Severity::warning ? Tone::caution
                                                                     : Tone::plain;
-  // Add a word too, for those who see no color.
+  // Name the severity too, for terminals without color.
   const std::string severity = tone == Tone::plain ? "" : record.severity() + ": ";
   std::string text = record.text();
   std::ranges::replace_if(text, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');

@@ -11,8 +11,8 @@ namespace hapair::cli {
 
 struct TopView {
   control::v1::StatusReply status;    // hapaird's last answer
-  control::v1::RecordsReply records;  // the newest ones
-  std::string problem;                // why it is out of date; otherwise empty
+  control::v1::RecordsReply records;  // the newest events
+  std::string problem;                // why this view is out of date; otherwise empty
 };
 
 // At most `rows` lines, within the style's width. The newest events fill the remaining space.

@@ -8,7 +8,7 @@
 namespace hapair::cli {
 namespace {
 
-// Until when it is fed, and what happens then.
+// Describes how long ccmd will keep feeding the watchdog.
 std::string feeding(const WatchdogSummary& watchdog, std::int64_t now_ns, const Style& style) {
   if (watchdog.fed_until_ns == 0) return "fed while ccmd runs";
   if (watchdog.fed_until_ns > now_ns) {

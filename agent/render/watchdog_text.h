@@ -10,15 +10,15 @@
 
 namespace hapair::cli {
 
-// The fields that hapaird's status and ccmd's share.
+// The watchdog fields that both hapaird and ccmd report.
 struct WatchdogSummary {
   std::string device;
-  std::string state;  // absent, armed, unfit; none or empty: none is configured
+  std::string state;  // "absent", "armed" or "unfit"; "none" or empty if no watchdog is configured
   std::string problem;
   std::uint64_t timeout_ms = 0;
   std::int64_t fed_until_ns = 0;  // 0: no client has a deadline
   std::string fed_for;
-  bool container = false;  // it ends the container that is the node; false: it resets the machine
+  bool container = false;  // true: it kills the node's container; false: it resets the machine
 };
 
 std::string watchdog_text(const WatchdogSummary& watchdog, std::int64_t now_ns, const Style& style);

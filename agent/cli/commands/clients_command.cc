@@ -12,7 +12,7 @@ namespace hapair::cli {
 namespace {
 
 constexpr std::string_view kName = "hapair-clients";
-// Three heartbeats of hapaird at 100 ms, and a margin for a late read.
+// The time between two samples: three heartbeats of hapaird at 100 ms, and a margin for a late read.
 constexpr Duration kApart = std::chrono::milliseconds(350);
 constexpr useconds_t kClientsPollUs = 5'000;
 

@@ -1,5 +1,4 @@
-// Defines the commands' names, options and help. They are implemented in commands.h, cluster_commands.h and
-// mailbox_commands.h.
+// Functions that add commands, with their options and help, to the command line.
 #pragma once
 
 #include "agent/cli/parser/command_line.h"

@@ -9,7 +9,6 @@ namespace {
 
 constexpr const char* kWait = "wait for the operation to finish, and fail if it does not succeed";
 
-// Runs a command that disables something.
 Exit forbid(const Common& common, InhibitOptions inhibited, const std::string& what) {
   inhibited.what = what;
   if (!inhibited.reason.empty()) return inhibit(common, inhibited);

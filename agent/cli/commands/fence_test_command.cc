@@ -29,7 +29,7 @@ DeviceResults test_without_daemon(const Common& common, const std::string& name)
   return results;
 }
 
-// The daemon's device timeouts bound the wait.
+// Polls without a time limit, because hapaird's device timeouts end every test.
 DeviceResults test_devices(const Common& common, const std::string& name) {
   control::v1::Request request;
   request.mutable_fence_test()->set_device(name);

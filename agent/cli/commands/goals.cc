@@ -100,7 +100,7 @@ Judgement judge_stopped(const StatusReply& status, const std::string& pool) {
   }
   if (found->has_partner_state())
     return is_idle(found->partner_state()) ? Judgement({true, pool + " is stopped on both nodes"}) : std::nullopt;
-  // An earlier hapaird does not say.
+  // An older hapaird does not report whether the pool may run on the partner.
   const bool certain = found->has_may_run_on_partner() && !found->may_run_on_partner();
   return Outcome{certain, fmt::format("{} is stopped here, but {} is {} and {}", pool, status.partner(),
                                       status.partner_status().verdict(),

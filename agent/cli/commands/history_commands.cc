@@ -20,7 +20,7 @@ using control::v1::RecordsRequest;
 
 constexpr std::uint32_t kEventsShown = 50;
 
-// `since` is applied here, because the partner's clock may differ.
+// Filters by time on this node, after converting the partner's times, because its clock may differ.
 std::expected<RecordsReply, Failure> partner_events(const Common& common, const RecordsRequest& filter) {
   control::v1::Request request;
   *request.mutable_records() = filter;

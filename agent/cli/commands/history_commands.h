@@ -9,7 +9,7 @@
 namespace hapair::cli {
 
 struct EventsOptions {
-  std::uint32_t last = 0;  // 0: the default, or all with a `since`
+  std::uint32_t last = 0;  // 0: the default count, or no limit if `since` or `decision` is set
   std::string since;       // "30s", "10m", "2h", "1d" ago
   std::uint64_t decision = 0;
   std::string pool;

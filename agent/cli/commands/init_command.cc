@@ -1,4 +1,4 @@
-// `hapair init`: the two nodes' configurations and their key, from flags and a few questions.
+// `hapair init`: creates both nodes' configurations and their key from flags and a few questions.
 
 #include <fcntl.h>
 #include <fmt/core.h>
@@ -59,8 +59,7 @@ class Dialog {
   void say(const std::string& text) const {
     if (asks_) std::fprintf(stderr, "%s\n", text.c_str());
   }
-  // `take` parses an answer, and an empty answer means `usual`. Without an answer it returns empty, and failure() says
-  // why.
+  // `take` parses an answer, and `usual` is the default. Returns empty if the input ends; failure() says why.
   template <class Take>
   auto ask(const std::string& question, const std::string& usual, const Take& take)
       -> std::optional<typename decltype(take(std::string()))::value_type> {
@@ -187,7 +186,7 @@ void plan_fences(const InitOptions& options, const NodeSurvey& survey, Dialog& d
   if (node) plan.against_node = *node;
 }
 
-// A number from the list, or a path.
+// Accepts a disk's number in the printed list, or a path.
 Taken<std::string> take_disk(const std::string& text, const std::vector<FoundDisk>& disks) {
   const bool number = !text.empty() && text.size() < 4 && text.find_first_not_of("0123456789") == std::string::npos;
   if (!number || disks.empty()) return take_path(text);
@@ -223,7 +222,7 @@ void plan_mailboxes(const InitOptions& options, const NodeSurvey& survey, Dialog
   if (path && !path->empty()) plan.mailboxes.push_back(*path);
 }
 
-// Empty for "none".
+// Returns no pool if the answer is "none".
 Taken<std::optional<PlannedPool>> take_storage(const std::string& text, const NodeSurvey& survey,
                                                const PairPlan& plan) {
   if (text == kNoneAnswer && !plan.pools.empty()) return std::nullopt;

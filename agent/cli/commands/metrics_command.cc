@@ -7,7 +7,7 @@
 namespace hapair::cli {
 namespace {
 
-// It also prints a result if hapaird is down, because a collector would keep the last values.
+// Prints metrics even if hapaird is down, because a collector would otherwise keep the last values.
 Exit show_metrics(const Common& common) {
   control::v1::Request request;
   request.mutable_status();

@@ -76,7 +76,7 @@ Wait wait_for_move(DecisionWatch::Goal goal) {
     auto outcome = follow_decision(common, decision, watch);
     if (!outcome || !outcome->succeeded || goal == DecisionWatch::Goal::served_here) return outcome;
     return poll_until(common, [&](const control::v1::StatusReply& status) {
-      // The first release does not report the pool's state on the partner.
+      // A hapaird of the first release reports neither health nor the pool's state on the partner.
       return status.has_health() ? judge_served(status, watch.pools(), status.partner()) : *outcome;
     });
   };

@@ -12,7 +12,7 @@
 namespace hapair::cli {
 
 using Ask = std::function<std::expected<control::v1::Reply, Failure>(const Common&, const control::v1::Request&)>;
-// Gets the command's decision, which may be 0.
+// Waits for a command's outcome. `decision` is the number that hapaird assigned, or 0 if there is none.
 using Wait = std::function<std::expected<Outcome, Failure>(const Common&, std::uint64_t decision)>;
 using Judge = std::function<Judgement(const control::v1::StatusReply&)>;
 

@@ -1,4 +1,4 @@
-// `hapair prepare`: gives this node the modules and settings that its pools need.
+// `hapair prepare`: sets up the kernel modules and settings that the pools need on this node.
 #include <fcntl.h>
 #include <unistd.h>
 

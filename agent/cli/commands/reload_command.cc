@@ -1,4 +1,3 @@
-// `hapair reload`.
 #include "agent/cli/commands/reload_command.h"
 
 #include <unistd.h>

@@ -34,7 +34,7 @@ Request resource_request(const std::string& action, const ResourceOptions& optio
   return request;
 }
 
-// A failed stop is followed by a start, so only the events tell a restart from that.
+// hapaird also starts a resource after a failed stop, so the status alone cannot show success. Check the events too.
 Judgement judge_restart(const StatusReply& status, const control::v1::RecordsReply& events,
                         const ResourceOptions& options) {
   bool started = false;
@@ -56,7 +56,7 @@ std::expected<Outcome, Failure> wait_for_restart(const Common& common, std::uint
                                                  const ResourceOptions& options, const Ask& asker) {
   Request request;
   request.mutable_records()->set_decision(decision);
-  // A status counts only with events from before it (the start) and after it (any failure).
+  // Trust a status only if the events read before it show the start, and those read after it show no failure.
   control::v1::RecordsReply earlier;
   return poll_until(
       common,
@@ -78,7 +78,7 @@ Exit restart_resource(const Common& common, const ResourceOptions& options) {
   auto reply = asker(common, resource_request("resource-restart", options));
   if (!reply) return complain(common, reply.error());
   const std::uint64_t decision = reply->command().decision();
-  if (remote) reply->mutable_command()->set_decision(0);  // it is the partner's number
+  if (remote) reply->mutable_command()->set_decision(0);  // `hapair why` on this node would not find it
   const Wait wait = [&](const Common& same, std::uint64_t) { return wait_for_restart(same, decision, options, asker); };
   return report_command(common, reply->command(), options.wait ? wait : Wait());
 }

@@ -49,8 +49,8 @@ std::expected<StatusReply, Failure> wait_for_status(const Common& common, const 
   return std::unexpected(Failure{Exit::failed, "timed out waiting until " + what + "; see hapair status"});
 }
 
-// One daemon at a time, so that the partner never misses both for long. A hapaird of the first release has no handler
-// for SIGUSR2 and just ends, which leaves its pools running too.
+// Restarts one daemon at a time, so that the partner never misses both for long. A hapaird of the first release does
+// not handle SIGUSR2 and is killed by it, which also leaves its pools running.
 std::expected<void, Failure> restart_daemons(const Common& common) {
   if (!systemctl({"is-active", "--quiet", "hapaird.service"})) return systemctl({"try-restart", "ccmd.service"});
   const auto before = wait_for_status(common, "no pool is moving", no_pool_moves);

@@ -34,7 +34,7 @@ class Screen {
   // Uses one write, to avoid flicker.
   void draw(const std::vector<std::string>& lines);
 
-  enum class Event : std::uint8_t { time_passed, resized, end };  // end: q, Ctrl-C, a signal, the terminal is gone
+  enum class Event : std::uint8_t { time_passed, resized, end };  // end: q, Ctrl-C, a signal, or a lost terminal
   Event wait(Duration length);
 
  private:

@@ -58,7 +58,7 @@ std::expected<Json, Failure> ask_partner(Words command, const Words& arguments, 
   return std::unexpected(Failure{Exit::failed, "on the partner: " + agent::printable_line(why)});
 }
 
-// The key of an interrupted rotation, or a new one.
+// Returns the key of an interrupted rotation, or else a new random key.
 std::expected<ccm::Key, Failure> next_key(const LocalKeys& local, Json partner) {
   const Json own = local.describe();
   if (partner["pair"] != own["pair"] || partner["node"] != local.pair().partner.text()) {
@@ -91,7 +91,7 @@ Exit print_keys(const Common& common, const LocalKeys& local) {
   return Exit::ok;
 }
 
-// A heartbeat signed with the old key may still be on its way, or on a mailbox disk. It would count as forged.
+// A heartbeat signed with the old key may still be in transit or on a mailbox disk, and would fail authentication.
 void wait_for_old_heartbeats(const ccm::PairConfig& pair) {
   Duration longest = pair.pace;
   for (const auto& network : pair.networks) longest = std::max(longest, network.pace);

@@ -17,9 +17,9 @@ class LocalKeys {
 
   [[nodiscard]] const ccm::PairConfig& pair() const { return pair_; }
   [[nodiscard]] const ccm::PairKeys& keys() const { return keys_; }
-  // As "hapair key status --json" prints it. It has fingerprints only.
+  // The output of "hapair key status --json". It contains fingerprints, but no keys.
   [[nodiscard]] Json describe() const;
-  // Writes the file, then makes ccmd read it. Changes nothing unless ccmd runs and supports that.
+  // Writes the key file and makes ccmd reload it. Changes nothing if ccmd is down or too old to reload keys.
   [[nodiscard]] std::expected<void, Failure> take(RotationStep step, const ccm::Key& next);
 
  private:

@@ -82,7 +82,7 @@ std::expected<Chosen, Exit> choose(const Common& common, const std::vector<std::
   return chosen;
 }
 
-// What is wrong with the disk, and what to do; empty where nothing is.
+// Describes the disk's problem and its remedy; empty if there is no problem.
 std::string trouble_of(const ccm::NetworkConfig& disk, const MailboxObservation& observed) {
   if (observed.not_ours) {
     return disk.device + ": " + std::string(text_of(*observed.not_ours)) +

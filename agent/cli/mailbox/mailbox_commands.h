@@ -14,7 +14,7 @@ namespace hapair::cli {
 Exit init_mailbox(const Common& common, const std::string& device, bool overwrite);
 // Shows each disk's pair, heartbeats and ownership decisions. Fails if a disk is unreadable or not this pair's.
 Exit show_mailboxes(const Common& common, const std::vector<std::string>& devices);
-// Checks whether each can be a mailbox disk.
+// Checks that each device is usable as a mailbox disk.
 Exit check_mailboxes(const Common& common, const std::vector<std::string>& devices);
 
 }  // namespace hapair::cli

@@ -20,7 +20,7 @@ namespace {
 
 std::unexpected<std::string> failed(const std::string& text) { return std::unexpected(text); }
 
-// A block device that is mounted, or in use by device mapper or software RAID, is not opened.
+// Opens the device exclusively. Fails if it is mounted, or in use by device mapper or software RAID.
 std::expected<Fd, std::string> open_alone(const std::string& device) {
   struct stat st{};
   if (::stat(device.c_str(), &st) != 0) {
@@ -48,7 +48,7 @@ std::expected<void, std::string> write_area(const Fd& disk, const std::string& d
   return std::unexpected(errno_text(device + " cannot be written"));
 }
 
-// Bypasses the page cache, which would hide the other node's writes.
+// True if a node is writing heartbeats to the disk. Bypasses the page cache, which would hide the partner's writes.
 std::expected<bool, std::string> beats_move(const std::string& device) {
   constexpr useconds_t kStepUs = 100'000;
   constexpr int kSteps = 25;

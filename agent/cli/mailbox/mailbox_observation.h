@@ -15,12 +15,12 @@
 
 namespace hapair::cli {
 
-// One node's block.
+// The state of one node's heartbeat block.
 struct BlockObservation {
   enum class State : std::uint8_t {
     blank,        // never written
     beats,        // its heartbeat advanced
-    stands,       // it did not
+    stands,       // its heartbeat did not advance
     garbage,      // not a heartbeat of that node
     version,      // an unsupported version
     forged,       // its MAC is wrong
@@ -29,7 +29,7 @@ struct BlockObservation {
   NodeName node;
   State state = State::blank;
   std::optional<ccm::BeatView> last;  // set for `beats` and `stands`
-  std::uint64_t moved_by = 0;         // heartbeats, within one incarnation
+  std::uint64_t moved_by = 0;         // heartbeats counted within one incarnation
 
   void take(std::span<const std::byte> block, const ccm::DiskPair& of, std::uint8_t network, const ccm::LinkKeys& keys);
 };
@@ -39,7 +39,7 @@ struct MailboxObservation {
   std::optional<ccm::DiskError> not_ours;
   int error = 0;                           // errno
   std::array<BlockObservation, 2> blocks;  // this node's, the partner's
-  std::vector<Duration> reads;             // how long each took, the shortest first
+  std::vector<Duration> reads;             // the duration of each read, shortest first
   Duration span{};                         // from the first read of both blocks to the last
 
   [[nodiscard]] bool whole() const { return error == 0 && !not_ours; }
@@ -50,9 +50,9 @@ struct MailboxObservation {
 MailboxObservation observe_mailbox(const std::string& device, const ccm::DiskPair& of, std::uint8_t network,
                                    const ccm::LinkKeys& keys, Duration wait_limit);
 
-// Problems of the device itself.
+// Checks the device's type, size, sector size and write access, but not its contents.
 std::vector<std::string> problems_of_device(const std::string& device);
-// True for a kernel name, which depends on the order in which disks appear.
+// True for a name such as /dev/sdb, which depends on the order in which the kernel finds the disks.
 bool name_may_move(std::string_view device);
 bool same_disk(const std::string& one, const std::string& other);
 

@@ -28,7 +28,7 @@ ccm::OwnershipDecision decided_of(const PoolOnDisk& pool) {
   return newest;
 }
 
-// A ballot that may still be decided.
+// True if the slot holds a ballot for an ownership change that is not decided yet.
 bool under_way(const OwnershipSlot& slot, const ccm::OwnershipDecision& decided) {
   return slot.instance > decided.instance && slot.ballot > 0;
 }

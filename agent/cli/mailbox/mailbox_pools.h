@@ -19,7 +19,7 @@ struct SlotOnDisk {
 };
 struct PoolOnDisk {
   PoolName pool;
-  std::array<SlotOnDisk, 2> slots;  // the lower node's, the upper's
+  std::array<SlotOnDisk, 2> slots;  // indexed by PairSide: lower, then upper
 };
 struct PoolsOnDisk {
   int error = 0;  // errno

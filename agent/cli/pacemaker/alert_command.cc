@@ -11,7 +11,7 @@
 namespace hapair::cli {
 namespace {
 
-// Pacemaker ends an alert agent after 30 s, and has others to call meanwhile.
+// Pacemaker kills an alert agent after 30 s, and may have other alerts waiting.
 constexpr Duration kAlertTimeout = std::chrono::seconds(3);
 
 std::optional<std::string> variable(const std::string& name) {
@@ -31,7 +31,7 @@ std::expected<std::string, Failure> alert_socket(const Common& common) {
   return *run_dir + "/alerts.sock";
 }
 
-// hapaird may still run, with a socket path that only the configuration gives.
+// The error for a user who cannot read the configuration. hapaird may be running with a non-default socket path.
 Failure not_at_the_usual_place(const Common& common, const std::string& socket) {
   return {
       Exit::not_running,

@@ -37,7 +37,7 @@ using control::v1::StatusReply;
 constexpr useconds_t kPollInterval = 20'000;
 constexpr std::uint32_t kOutlivesWaitS = 3;
 constexpr useconds_t kRestartPollInterval = 100'000;
-constexpr Duration kRestartTimeout = std::chrono::seconds(8);  // for a hang, its watchdog and the start
+constexpr Duration kRestartTimeout = std::chrono::seconds(8);  // time for systemd to detect a hang and restart hapaird
 
 // OCF Resource Agent API 1.1.
 namespace ocf {
@@ -71,7 +71,7 @@ std::expected<void, Failure> order(const Common& common, const ClusterOptions& o
   request.mutable_cluster()->set_pool(options.pool);
   request.mutable_cluster()->set_promote(promoted);
   request.mutable_cluster()->set_above(options.above);
-  // The wait withdraws the request. The expiry covers a waiter that was killed.
+  // promote() withdraws the request if it times out. The request also expires, in case this process is killed.
   if (promoted) request.mutable_cluster()->set_seconds(options.timeout_s + kOutlivesWaitS);
   const auto reply = ask(common, request);
   if (!reply) return std::unexpected(Failure{reply.error().exit, "refused: " + reply.error().text});
@@ -93,13 +93,13 @@ bool at_rest(const PoolStatus& pool) {
          pool.state() == agent::PoolState::unsettled;
 }
 
-// A demotion is complete only when the record shows it too, so that a restarted hapaird resumes nothing.
+// A demotion is complete only when the ownership record shows it, so that a restarted hapaird cannot resume the pool.
 Progress demotion(const PoolStatus& pool) {
   if (pool.state() == agent::PoolState::failed) return Progress::impossible;
   return at_rest(pool) && !pool.may_be_held() ? Progress::done : Progress::under_way;
 }
 
-// Wait for a pool in transition, because its state is unknown.
+// The monitor waits while a pool is in transition, because it cannot yet report the pool as running or stopped.
 Progress settling(const PoolStatus& pool) {
   const bool known = at_rest(pool) || pool.state() == agent::PoolState::serving ||
                      pool.state() == agent::PoolState::failed || pool.state() == agent::PoolState::asking ||
@@ -142,7 +142,7 @@ std::expected<PoolStatus, Failure> await(const Common& common, const ClusterOpti
 // Describes a lost rail, mailbox disk or ccmd. The pool is then served with less redundancy than configured.
 std::string degraded(const StatusReply& status) {
   if (!status.ccm().running()) return "ccmd is not running on this node";
-  // A partner that is alive without a rail is heard over other links.
+  // A disconnected link counts as a fault only while the partner is known to be running.
   const std::string& verdict = status.partner_status().verdict();
   const bool partner_there = verdict == heartbeat::Verdict::alive || verdict == heartbeat::Verdict::interconnect_lost ||
                              verdict == heartbeat::Verdict::storage_stalled;
@@ -162,7 +162,7 @@ std::string degraded(const StatusReply& status) {
   return {};
 }
 
-// The nodes use their cluster names to report a failed node.
+// Returns an error if Pacemaker and hapair name this node differently: the wrong node could be reported as failed.
 std::string misnamed(const StatusReply& status, const std::string& node) {
   const std::string& known = status.node_in_cluster();
   // Pacemaker ignores case.
@@ -174,12 +174,12 @@ std::string misnamed(const StatusReply& status, const std::string& node) {
       node, known, status.partner());
 }
 
-// Reads the ownership record while hapaird is down. Empty if that does not show the answer.
+// Whether the pool may be running, by the ownership record, for use while hapaird is down. Empty if unknown.
 std::optional<bool> may_run_by_record(const Common& common, const std::string& pool) {
   const auto config = agent::load_agent_config(common.config, agent::AgentPlaces::from_environment());
   if (!config) return std::nullopt;
   const std::string path = config->state_dir + "/state";
-  // Use lstat: a link into an unmounted disk does not mean that nothing was ever served here.
+  // Use lstat, so that a symbolic link to an unmounted disk is not mistaken for a missing record.
   struct stat st{};
   if (::lstat(path.c_str(), &st) != 0) return errno == ENOENT ? std::optional(false) : std::nullopt;
   std::ifstream in(path, std::ios::binary);
@@ -194,8 +194,8 @@ std::optional<bool> may_run_by_record(const Common& common, const std::string& p
 
 Instant end_of(const ClusterOptions& options) { return SystemClock().now() + std::chrono::seconds(options.timeout_s); }
 
-// systemd restarts a dead or hung hapaird within moments, and it resumes its pools. Until then they are neither stopped
-// nor failed. Returns true to ask again.
+// systemd quickly restarts a dead or hung hapaird, which then resumes its pools. Until then, the pools must not be
+// reported as stopped or failed. Returns true if the caller should retry.
 bool comes_again(const Common& common, const ClusterOptions& options, const Failure& failure, Instant end) {
   if (failure.exit != Exit::not_running || SystemClock().now() >= end) return false;
   if (!options.started && !may_run_by_record(common, options.pool).value_or(false)) return false;

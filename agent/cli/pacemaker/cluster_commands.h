@@ -12,20 +12,19 @@ namespace hapair::cli {
 struct ClusterOptions {
   std::string pool;
   std::uint32_t timeout_s = 0;
-  std::uint64_t above = 0;  // promote: an epoch
+  std::uint64_t above = 0;  // promote, epoch: the pool's highest epoch stored in the cluster
   std::string node;         // monitor: this node's name in the cluster; empty: not checked
   bool started = false;     // monitor: the instance was started here, so a missing hapaird is expected back
 };
 
-// Gets hapaird's status.
 std::expected<control::v1::StatusReply, Failure> status_of(const Common& common);
 
 // promote prints the new epoch. Both wait for success, failure or the timeout, and withdraw an unfulfilled request.
 Exit promote(const Common& common, const ClusterOptions& options);
 Exit demote(const Common& common, const ClusterOptions& options);
 
-// Prints the epoch that the cluster must store before it promotes the pool here. This node will claim no higher one, so
-// the next promotion on either node knows about an interrupted one.
+// Prints the epoch that the cluster must store before it promotes the pool here. This node claims no higher epoch, so
+// the next promotion on either node exceeds it, even if this promotion is interrupted.
 Exit epoch_to_keep(const Common& common, const ClusterOptions& options);
 
 // Exits like an OCF monitor (OCF Resource Agent API 1.1, "Exit status codes"):
@@ -50,7 +49,7 @@ Exit fence_partner(const Common& common, const std::string& node, std::uint32_t 
 Exit partner_power(const Common& common, const std::string& node);
 // FenceAgentAPI "list": the only node that can be fenced from here.
 Exit list_partner(const Common& common);
-// FenceAgentAPI "monitor": whether an order could be sent now.
+// FenceAgentAPI "monitor": succeeds if a reset order could be sent to the partner now.
 Exit fence_monitor(const Common& common);
 
 }  // namespace hapair::cli

@@ -99,7 +99,7 @@ Exit partner_power(const Common& common, const std::string& node) {
 Exit list_partner(const Common& common) {
   const auto status = status_of(common);
   if (!status) return complain(common, status.error());
-  if (status->partner_in_cluster().empty()) return fence_monitor(common);  // it reports the reason
+  if (status->partner_in_cluster().empty()) return fence_monitor(common);  // prints the reason
   if (common.json) {
     print_json({{"nodes", Json::array({status->partner_in_cluster()})}});
   } else {

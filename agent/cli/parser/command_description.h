@@ -11,8 +11,8 @@ struct Ending {
   std::string when;
 };
 
-// A value's placeholder also selects its completion: POOL a pool's name, PARTNER the other node, FILE and DEVICE a
-// path, and a|b one of those words. Others have no completion.
+// A value's placeholder also selects its shell completion: POOL completes a pool name, PARTNER the partner's name, FILE
+// and DEVICE a path, and a|b one of those words. Other placeholders have no completion.
 struct OptionDescription {
   std::vector<std::string> names;  // "-f", "--follow"; a positional argument has one name, without dashes
   std::string value;               // the placeholder; empty for a flag

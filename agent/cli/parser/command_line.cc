@@ -45,7 +45,7 @@ std::string usage_sentence(arguments::Command chosen, const arguments::UsageErro
   const auto& rest = error.unparsed;
   std::string what = error.message;
   if (known.empty()) {
-    // It has no subcommands. CLI11's own message lists the extra arguments in reverse.
+    // The command has no subcommands. Replace CLI11's message, which lists the extra arguments in reverse.
     if (error.caused_by_unparsed) what = "unexpected argument: " + joined(rest, " ") + likely_option(chosen, rest);
   } else if (!rest.empty() && !rest.front().starts_with('-')) {
     const std::string nearest = ccm::nearest_word(rest.front(), known);

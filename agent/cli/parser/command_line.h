@@ -21,7 +21,7 @@ struct Help {
   std::string what;     // its summary in the list of commands
   std::string example;  // a whole command line, as an operator would type it
   std::vector<Ending> endings = usual_endings();
-  bool json = true;        // it has --json
+  bool json = true;        // the command accepts --json
   std::string notes = {};  // an extra paragraph
 };
 
@@ -45,7 +45,7 @@ class CommandLine {
   [[nodiscard]] const Common& common() const { return common_; }
   [[nodiscard]] CommandDescription words() const { return words_of(parser_.root(), ""); }
 
-  // The program's exit status.
+  // Runs the chosen command and returns the program's exit status.
   int run(int argc, char** argv);
 
  private:

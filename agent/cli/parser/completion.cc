@@ -9,7 +9,7 @@
 namespace hapair::cli {
 namespace {
 
-// In single quotes, for either shell.
+// Quotes the text for both bash and zsh.
 std::string in_quotes(std::string_view text) {
   std::string out = "'";
   for (const char c : text) out += c == '\'' ? std::string("'\\''") : std::string(1, c);
@@ -20,7 +20,7 @@ std::string last_word(const std::string& name) { return name.substr(name.rfind('
 
 // ---- bash ---------------------------------------------------------------------------------------------------------
 
-// "--json --last:NUMBER": each option, and what its value is.
+// Lists each option with its value's placeholder: "--json --last:NUMBER".
 std::string bash_options(const std::vector<OptionDescription>& options) {
   std::string out;
   for (const OptionDescription& option : options) {

@@ -15,7 +15,7 @@ namespace {
 using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 
-// Its comment in the file, as one line.
+// Returns a message's or field's comment from the .proto file, as one line.
 template <class Described>
 std::string comment_of(const Described& described) {
   google::protobuf::SourceLocation location;

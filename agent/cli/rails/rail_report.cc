@@ -19,7 +19,7 @@ using ccm::HandshakeState;
 constexpr std::array kHandshakeSteps{"read the partner's status", "write a hello into its memory",
                                      "read its proof of the key", "confirm the session"};
 
-// Keyed by the part of the error that names the call.
+// Remedies, keyed by a substring of the error. The last entry matches any error.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kDeviceRemedies{{
     {"rdma_create_event_channel",
      "Load the adapter's RDMA driver and rdma_ucm, and install ibverbs-providers. ibv_devinfo must list the device"},

@@ -1,4 +1,4 @@
-// Turns what was measured on a rail into the verdict of `hapair rails test`. Pure.
+// Builds the result of `hapair rails test` from a rail's measurements. Pure.
 #pragma once
 
 #include <cstdint>

@@ -23,7 +23,7 @@ namespace {
 constexpr Duration kRailWatch = std::chrono::seconds(3);
 constexpr useconds_t kRailPollUs = 5'000;
 
-// The probe needs what selects this node's section and the RDMA library's own settings.
+// The probe needs the variables that select this node's configuration section and that configure the RDMA library.
 std::vector<std::string> inherited_environment() {
   std::vector<std::string> environment;
   for (char** entry = environ; *entry != nullptr; ++entry) environment.emplace_back(*entry);

@@ -7,8 +7,8 @@
 
 namespace hapair::cli {
 
-// Replaces secret values, and returns them. Everything that an alert agent or a listed program is given counts as
-// secret, because its meaning is unknown.
+// Replaces secret values, and returns the originals. All options of alert agents and all arguments of configured
+// programs count as secret, because their meaning is unknown.
 std::vector<std::string> redact(nlohmann::json& config);
 // Removes those values from other text, such as an agent's error output.
 std::string without_secrets(std::string text, const std::vector<std::string>& secrets);

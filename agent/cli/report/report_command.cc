@@ -54,7 +54,7 @@ void add_daemon_files(const Common& common, const std::string& prefix, const dec
   for (const auto& record : events.records().records()) files[prefix + "events.jsonl"] += line_of(cli::json_of(record));
 }
 
-// Returns the secrets. The partner's section and the active configuration may have others than this node's file.
+// Returns the redacted secrets, including those of the partner's section and of the active configuration.
 std::vector<std::string> add_configuration(const Common& common, ReportFiles& files) {
   const auto document = ccm::load_document(common.config);
   const std::string accepted =
@@ -67,7 +67,7 @@ std::vector<std::string> add_configuration(const Common& common, ReportFiles& fi
   }
   std::vector<std::string> secrets = redact(all);
   files["configuration.json"] = all.dump(2) + "\n";
-  // Messages about an invalid file quote it.
+  // Include the check's output only for a valid file, because error messages could quote secrets.
   if (agent::load_agent_config(common.config)) {
     std::error_code ignored;
     files["check.txt"] = output_of({std::filesystem::read_symlink("/proc/self/exe", ignored), "check", common.config});

@@ -27,7 +27,7 @@
 namespace hapair::cli {
 namespace {
 
-// Judges by the file, or by its path if the container is not running yet.
+// Inspects the watchdog's device file. If that does not exist yet, infers the kind from its path.
 std::optional<ccm::WatchdogKind> watchdog_kind_of(const agent::AgentConfig& config) {
   if (!config.pair.watchdog) return std::nullopt;
   if (const auto found = ccm::watchdog_kind_at(config.pair.watchdog->device)) return found;
@@ -40,7 +40,7 @@ std::string watchdog_limits_text(const agent::AgentConfig& config, const std::st
   return container_watchdog_text(watchdog.device, watchdog.container_covers_pools ? file : "", style);
 }
 
-// With the kernel's boot ID, a restarted container would look as if it had never ended.
+// A container must not use the host's boot ID, or the partner could not detect that the container has restarted.
 void check_boot_id(const agent::AgentConfig& config, std::vector<std::string>& problems) {
   if (watchdog_kind_of(config) != ccm::WatchdogKind::container || config.pair.boot_id_file != ccm::kKernelsBootId)
     return;

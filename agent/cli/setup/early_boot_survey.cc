@@ -58,7 +58,8 @@ std::vector<std::string> drivers_of(const std::filesystem::path& device) {
 }
 
 void add_rdma_driver(const std::filesystem::path& rdma_device, ccm::EarlyBootConfig& config) {
-  // Only soft-RoCE has a parent, and only soft-iWARP is an RNIC without firmware. rdma-ndd overwrites node_desc.
+  // Only soft-RoCE has a parent, and only soft-iWARP is an RNIC without firmware. node_desc cannot identify them,
+  // because rdma-ndd overwrites it.
   if (!attribute_in(rdma_device / "parent").empty()) config.soft_rdma = "rxe";
   if (attribute_in(rdma_device / "node_type").ends_with("RNIC") && attribute_in(rdma_device / "fw_ver").empty())
     config.soft_rdma = "siw";

@@ -10,7 +10,7 @@
 
 namespace hapair::cli {
 
-// The port that a VLAN or an InfiniBand partition is on. Any other interface is its own port.
+// Returns the physical interface below a VLAN or an InfiniBand partition; otherwise `interface` itself.
 std::string port_of(const std::filesystem::path& root, const std::string& interface);
 
 // `rdma_device` is empty if there is none. The error says why the rail cannot start in an initramfs: "bond0 is a bond".

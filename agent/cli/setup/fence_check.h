@@ -14,7 +14,7 @@ namespace hapair::cli {
 // Contacts no device.
 CheckFindings check_fence_devices(const agent::AgentConfig& config);
 
-// One status query, without a daemon.
+// Queries the device's power state once, without hapaird.
 control::v1::FenceDeviceStatus query_fence_device(const agent::FenceDeviceConfig& device);
 
 }  // namespace hapair::cli

@@ -40,7 +40,7 @@ std::string first_word_of(const fs::path& file) {
   return word;
 }
 
-// Keyed by network interface.
+// Maps each network interface to its RDMA device.
 std::map<std::string, std::string> rdma_devices(const fs::path& sys) {
   std::map<std::string, std::string> devices;
   const fs::path all = sys / "class/infiniband";
@@ -121,7 +121,7 @@ std::set<std::string> mounted_devices(const fs::path& proc) {
   return numbers;
 }
 
-// Ranks a disk's by-id name; smaller is better. Empty if the name shows that the disk is local.
+// Prefixes of /dev/disk/by-id names: those that mark a local disk, and the usable ones in order of preference.
 constexpr std::array<std::string_view, 3> kLocal{"ata-", "usb-", "nvme-"};
 constexpr std::array<std::string_view, 4> kNames{"dm-uuid-mpath-", "wwn-", "scsi-", "virtio-"};
 
@@ -185,7 +185,7 @@ std::vector<std::string> fence_agents_of(const fs::path& root) {
   return agents;
 }
 
-// softdog fails with the kernel. Its identity is "Software Watchdog".
+// Skips softdog, whose identity is "Software Watchdog", because it cannot reset a hung kernel.
 std::string hardware_watchdog_of(const fs::path& root) {
   const fs::path all = root / "sys/class/watchdog";
   for (const std::string& name : names_in(all)) {

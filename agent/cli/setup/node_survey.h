@@ -15,7 +15,7 @@ struct FoundInterface {
   std::string address;  // the first one, IPv4 before IPv6; never a link-local one
   std::string rdma;     // the RDMA device on it; empty: none
   bool default_route = false;
-  std::expected<ccm::EarlyBootConfig, std::string> early_boot{};  // or why a rail on it starts later
+  std::expected<ccm::EarlyBootConfig, std::string> early_boot{};  // the error says why early boot is impossible
   int prefix_length = 0;
 };
 
@@ -27,7 +27,7 @@ struct FoundDisk {
 };
 
 struct NodeSurvey {
-  std::string host;  // its name, up to the first dot
+  std::string host;  // the host name, up to the first dot
   std::vector<FoundInterface> interfaces;
   std::vector<FoundDisk> disks;
   std::vector<std::string> fence_agents;

@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t kFingerprintGroups = 4;  // groups of four digits; enough to tell two keys apart
 
-// The partner's file is often checked beside a copy of its key.
+// Prefers a key file in the configuration's folder, because the partner's file is often copied here with its key.
 std::string key_beside(const agent::AgentConfig& config) {
   const std::filesystem::path named = config.pair.key_file;
   const auto beside = std::filesystem::path(config.source.file()).parent_path() / named.filename();

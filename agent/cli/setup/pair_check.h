@@ -1,4 +1,4 @@
-// `hapair check` of both nodes' files, and what it says of keys.
+// `hapair check` of both nodes' files, and the checks of the pair's key.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace hapair::cli {
 
-// Checks each file as far as one node can, and then whether the two match.
+// Validates each file without inspecting devices or programs, and then checks that the two match.
 Exit check_pair(const Common& common, const std::string& one, const std::string& other);
 
 // For a file that describes both nodes: checks the partner's section, and compares the two.
@@ -22,7 +22,7 @@ std::string key_fingerprint(const std::string& key_file);
 std::string key_fingerprint(const ccm::Key& key);
 // Why the key is unusable, if it is.
 std::vector<std::string> key_problems(const agent::AgentConfig& config);
-// The same for a file that has other errors, so that one run reports everything.
+// Like key_problems(), for a file that failed validation, so that one run reports all errors.
 std::vector<std::string> key_problems_of_refused(const std::string& file);
 
 }  // namespace hapair::cli

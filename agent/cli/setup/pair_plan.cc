@@ -35,7 +35,7 @@ bool is_rail(const PairPlan& plan, const PlannedLink& link) {
   return fit(link);
 }
 
-// Only this node's hardware is known.
+// The partner's file gets only a hint, because init knows only this node's hardware.
 std::string early_boot_text(const PlannedLink& link, Side side) {
   if (side == Side::partner) {
     return link.early_boot.empty()
@@ -50,7 +50,7 @@ std::string early_boot_text(const PlannedLink& link, Side side) {
 
 std::string links_text(const PairPlan& plan, Side side, bool rails) {
   std::vector<std::string> lines;
-  // A rail gets UDP heartbeats too, as far as the other links and the mailbox disks leave room.
+  // Each rail also carries UDP heartbeats, unless the other links and the mailbox disks use up kMaxNetworks.
   const auto others = std::ranges::count_if(plan.links, [&](const PlannedLink& link) { return !is_rail(plan, link); });
   auto room = static_cast<std::ptrdiff_t>(ccm::kMaxNetworks) - others - std::ssize(plan.mailboxes);
   for (const PlannedLink& link : plan.links) {

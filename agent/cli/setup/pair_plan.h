@@ -11,8 +11,8 @@
 
 namespace hapair::cli {
 
-// A link between the nodes. It becomes a rail if it has an RDMA device or lacks the default route, and otherwise a
-// heartbeat network. If that leaves no rail, the first link becomes one.
+// A link between the nodes. Links with an RDMA device become rails; if there are none, links without the default route
+// do, or else the first link. The others become heartbeat networks.
 struct PlannedLink {
   std::string name;
   std::string address;  // of this node
@@ -20,7 +20,7 @@ struct PlannedLink {
   bool rdma = false;
   bool default_route = false;
   std::string early_boot{};    // this node's, as JSON; empty: none
-  std::string starts_later{};  // why it has none; may be empty
+  std::string starts_later{};  // why early boot is impossible; may be empty
   bool heartbeats_only = false;
 };
 
@@ -37,7 +37,7 @@ struct PlannedPool {
   std::string device;
   std::string directory;
   std::string file_system;
-  std::string address;  // that clients use; empty: none
+  std::string address;  // the service address; empty: none
   std::string prefix_length;
   PoolService service = PoolService::none;
   std::string lvm;      // "GROUP/VOLUME", in place of a device
@@ -56,7 +56,7 @@ struct PairPlan {
   std::string key_file;
   std::vector<PlannedLink> links;
   std::vector<std::string> mailboxes;
-  std::optional<PlannedFence> against_partner;  // both or neither
+  std::optional<PlannedFence> against_partner;  // both nodes have a fence device, or neither has
   std::optional<PlannedFence> against_node;
   std::vector<PlannedPool> pools;
   // See protection_plan.h.
@@ -66,7 +66,7 @@ struct PairPlan {
 };
 
 enum class Side : std::uint8_t { node, partner };
-// The text of its hapair.json, with comments.
+// Returns the hapair.json of one node, with comments.
 std::string configuration_of(const PairPlan& plan, Side side);
 
 // The parsed value of a question or flag. The error is "found ...; allowed: ...".

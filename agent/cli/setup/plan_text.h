@@ -13,7 +13,7 @@ std::string not_allowed(std::string_view found, std::string_view allowed);
 // Leaves out empty parts.
 std::vector<std::string> parts_of(std::string_view text, char at);
 std::string comma_lines(const std::vector<std::string>& lines);
-// "192.0.2.0/24"
+// Returns a subnet such as "192.0.2.0/24".
 std::string subnet_of(const std::string& address, int prefix_length);
 
 }  // namespace hapair::cli

@@ -12,7 +12,7 @@ namespace {
 
 using Checked = std::expected<void, std::string>;
 
-// The agents pass these names to commands without quotes.
+// Allows only shell-safe characters, because the resource agents pass these names to commands without quotes.
 bool is_volume_path(std::string_view text, std::size_t least_parts, std::size_t most_parts) {
   const std::vector<std::string> parts = parts_of(text, '/');
   const auto plain = [](const std::string& part) {

@@ -13,7 +13,7 @@
 namespace hapair::cli {
 namespace {
 
-// Names with their JSON values.
+// Parameter names with their JSON values.
 using RecipeParameters = std::vector<std::pair<std::string_view, std::string>>;
 
 // Empty values are left out.
@@ -26,7 +26,7 @@ std::string resource_text(std::string_view name, std::string_view type, const Re
                      all);
 }
 
-// Clients tell disks apart by this, so it must be the same on both nodes and differ between pairs.
+// Clients identify the exported disk by this UUID, so it must be the same on both nodes and differ between pairs.
 std::string uuid_of(const PairPlan& plan, const PlannedPool& pool) {
   const std::string source =
       fmt::format("{} {} {} {} {}{}{}", plan.pair, pool.home, pool.name, pool.address, pool.device, pool.lvm, pool.zfs);
@@ -113,12 +113,12 @@ std::vector<std::string> iscsi_resources(const PairPlan& plan, const PlannedPool
           address_resource(pool)};
 }
 
-// The port comes last: the kernel listens only on an address that it has.
+// The NVMe port starts last, because the kernel can listen only on an address that is already configured.
 std::vector<std::string> nvme_resources(const PairPlan& plan, const PlannedPool& pool) {
   const std::string nqn = in_json(target_of(plan, pool));
   std::string serial = uuid_of(plan, pool);
   std::erase(serial, '-');
-  // Far above the numbers that people give their own ports.
+  // Use a high port ID, to avoid the IDs of manually configured ports.
   const auto port_id = 7480 + (&pool - plan.pools.data());
   return {
       resource_text("subsystem", "ocf:heartbeat:nvmet-subsystem",
@@ -145,7 +145,7 @@ std::vector<std::string> service_resources(const PairPlan& plan, const PlannedPo
       break;
   }
   if (pool.address.empty()) return {};
-  return {address_resource(pool, "ocf:heartbeat:IPaddr2")};  // which a node of the first release can run too
+  return {address_resource(pool, "ocf:heartbeat:IPaddr2")};  // the first release has no "address" type
 }
 
 std::string shell_quoted(const std::string& text) {

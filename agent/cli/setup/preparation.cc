@@ -80,7 +80,7 @@ void plan_modules(const std::set<std::string>& modules, Steps& steps) {
   if (!modules.empty()) plan_file("load the modules at boot", "/etc/modules-load.d/hapair.conf", list, steps);
 }
 
-// Returns this node's system ID, as it will be.
+// Returns the LVM system ID that this node will have after the steps have run.
 std::string plan_system_id(Steps& steps) {
   const std::string source = answer_of({"lvm", "lvmconfig", "global/system_id_source"}).value_or("");
   if (!source.empty() && !source.ends_with("\"none\"")) {
@@ -98,7 +98,7 @@ std::string plan_system_id(Steps& steps) {
   return names.nodename;
 }
 
-// A group that has a system ID may be in service, so it is only deactivated here if that ID is another node's.
+// Deactivates the group here, unless it has this node's system ID: then it may be in service.
 void plan_volume_group(const std::string& group, const std::string& own_id, Steps& steps) {
   const auto owner = answer_of({"lvm", "vgs", "--foreign", "--noheadings", "-o", "systemid", "--", group});
   if (!owner || *owner == own_id) return;
@@ -117,7 +117,7 @@ void plan_volume_group(const std::string& group, const std::string& own_id, Step
                    .urgent = true});
 }
 
-// `hapair check` has its own warning for these.
+// These steps are not marked urgent, because `hapair check` has its own warning for volatile caches.
 void plan_write_caches(const agent::AgentConfig& config, Steps& steps) {
   const agent::ToolReports reports = ask_tools(agent::zfs_queries(config.pools));
   for (const agent::VolatileCache& cache : agent::find_volatile_caches(config.pools, reports)) {
@@ -128,7 +128,7 @@ void plan_write_caches(const agent::AgentConfig& config, Steps& steps) {
   }
 }
 
-// The agent imports a pool without a cache file, so one that has a cache file was imported by hand.
+// The ZFS resource agent imports a ZFS pool without a cache file. So a pool with a cache file was imported manually.
 void plan_zfs_pool(const std::string& pool, Steps& steps) {
   if (::access("/sys/module/zfs", F_OK) != 0) return;
   if (answer_of({"zpool", "get", "-H", "-o", "value", "cachefile", "--", pool}).value_or("none") == "none") return;
@@ -138,7 +138,7 @@ void plan_zfs_pool(const std::string& pool, Steps& steps) {
                    .urgent = true});
 }
 
-// ZFS gives a whole disk the partitions 1 and 9. A node that was running then has not seen them, and finds no pool.
+// ZFS creates partitions 1 and 9 on a whole disk. The other node cannot import the pool until it rereads the table.
 void plan_zfs_partitions(Steps& steps) {
   namespace fs = std::filesystem;
   std::error_code ignored;

@@ -8,17 +8,17 @@
 
 namespace hapair::cli {
 
-// Either a command or a file.
+// A step either runs a command or writes a file.
 struct PreparationStep {
   std::string what;
   std::vector<std::string> command{};  // its program is a name in PATH
   std::string file{};
   std::string content{};
-  std::string remedy{};  // if it fails
+  std::string remedy{};  // shown if the step fails
   bool urgent = false;   // without it, the pool cannot start, or could be used by both nodes
 };
 
-// Changes nothing. Each step is left out once it is done.
+// Returns the steps that are still needed. Changes nothing.
 std::vector<PreparationStep> pending_preparation(const agent::AgentConfig& config);
 
 }  // namespace hapair::cli

@@ -57,7 +57,7 @@ std::optional<agent::StatusMeaning> fence_proof(const PairPlan& plan) {
   const auto proof = [](const PlannedFence& fence) {
     return agent::proof_of_agent(fence.agent.substr(fence.agent.rfind('/') + 1));
   };
-  return std::max(proof(*plan.against_partner), proof(*plan.against_node));  // the weaker one
+  return std::max(proof(*plan.against_partner), proof(*plan.against_node));  // the weaker proof
 }
 
 void plan_reservations(const ProtectionProbes& probes, PairPlan& plan, Choices& choices) {
@@ -71,8 +71,8 @@ void plan_reservations(const ProtectionProbes& probes, PairPlan& plan, Choices& 
   }
 }
 
-// The disks and leases cannot both prove a takeover. Without a power switch, only leases end a node whose hapaird
-// hangs.
+// Chooses between fencing by disk reservations and leases, which cannot be combined. Prefers leases if there is no
+// power switch, because only their watchdog can then stop a node whose hapaird hangs.
 void plan_proof(const NodeSurvey& survey, bool leases_wanted, PairPlan& plan, Choices& choices) {
   const std::optional<agent::StatusMeaning> proof = fence_proof(plan);
   const bool reserved = std::ranges::all_of(plan.pools, &PlannedPool::reserved);
@@ -84,7 +84,7 @@ void plan_proof(const NodeSurvey& survey, bool leases_wanted, PairPlan& plan, Ch
     choices.emplace_back(proof ? "The disks fence a node whose power switch does not answer."
                                : "The disks fence a silent node.");
   } else if (leases_possible && !proof) {
-    plan.watchdog = "/dev/watchdog0";  // nothing else could prove a takeover; hapair check says what is missing
+    plan.watchdog = "/dev/watchdog0";  // the only possible proof; hapair check warns that the device is missing
   } else if (leases_possible) {
     choices.emplace_back("There are no leases, because this node has no hardware watchdog.");
   }

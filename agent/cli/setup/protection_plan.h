@@ -17,7 +17,7 @@ inline constexpr std::array<std::string_view, 4> kProtections{"reservations", "l
                                                               "power-on"};
 
 struct ProtectionProbes {
-  // Why the disks below an item of ResourceConfig::storage cannot be reserved; empty if they can.
+  // Returns why the disks of a ResourceConfig::storage item cannot be reserved; empty if they can.
   std::function<std::string(const std::string& storage)> reservations;
   std::function<std::vector<std::string>(const std::string& host)> addresses_of;
 };

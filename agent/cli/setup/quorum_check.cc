@@ -9,7 +9,7 @@
 namespace hapair::cli {
 namespace {
 
-constexpr Duration kQuorumTimeout = std::chrono::seconds(5);  // hapaird's own is three
+constexpr Duration kQuorumTimeout = std::chrono::seconds(5);  // longer than hapaird's 3 s
 
 }  // namespace
 

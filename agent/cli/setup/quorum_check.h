@@ -13,7 +13,7 @@
 namespace hapair::cli {
 
 struct QuorumFound {
-  std::string problem;  // why it is unusable for leases; otherwise empty
+  std::string problem;  // why Corosync cannot grant leases; empty if it can
   std::string trouble;
   std::string text;
   Duration slack{};
@@ -24,7 +24,7 @@ using QuorumCheck = std::optional<std::expected<QuorumFound, std::string>>;
 // Runs hapaird for the query, because loading Corosync's libraries would slow down every call of hapair. Waits some
 // seconds for a hung Corosync.
 QuorumCheck check_quorum(const agent::AgentConfig& config);
-// Why there would be no leases now; empty: there would be.
+// Why leases are unavailable now; empty if they are available.
 std::string quorum_warning(const QuorumCheck& look);
 std::string quorum_text(const QuorumCheck& look, const Style& style);
 Json quorum_json(const QuorumCheck& look);

@@ -22,11 +22,11 @@ namespace {
 using agent::ResourceAction;
 using agent::ResourceConfig;
 
-// Their validate-all only reads, and does not need the pool to be running here.
+// Agents whose validate-all action changes nothing, and does not need the pool to be running here.
 constexpr std::array<std::string_view, 4> kValidatedAgents{"ocf:heartbeat:IPaddr2", "ocf:heartbeat:Filesystem",
                                                            "ocf:heartbeat:iSCSITarget", "ocf:heartbeat:portblock"};
 constexpr int kMaxValidations = 32;
-// Each controls something that a node has only once.
+// Agents that control a node-wide service, which only one pool may use.
 constexpr std::array<std::string_view, 2> kNodeWideAgents{"ocf:heartbeat:nfsserver", "ocf:heartbeat:lvmlockd"};
 
 using Remedy = std::pair<std::string_view, std::string_view>;
@@ -99,7 +99,7 @@ class ResourceChecker {
       validate(pool, resource);
   }
 
-  // The advice is generous, so only a small fraction of it is implausible. That is usually a value meant as seconds.
+  // Agents advise generous timeouts, so warn only below 1/20 of the advice. Such a value was usually meant as seconds.
   void check_timeouts(const ResourceConfig& resource, const agent::AdvisedTimeouts& advice) {
     constexpr int kImplausibleShare = 20;
     const std::array given{resource.start_timeout, resource.stop_timeout, resource.monitor_timeout};
@@ -112,7 +112,7 @@ class ResourceChecker {
     }
   }
 
-  // The answer depends on this node's current state, so it is only a warning.
+  // A failed validate-all is only a warning, because the result depends on this node's current state.
   void validate(const agent::PoolConfig& pool, const ResourceConfig& resource) {
     if (::geteuid() != 0) return;
     agent::ProcessSpec call = agent::call_of(pool, resource, ResourceAction::monitor, Duration{}, places_);
@@ -141,7 +141,7 @@ class ResourceChecker {
   const agent::AgentConfig& config_;
   agent::ResourcePlaces places_;
   CheckFindings found_;
-  std::string key_;  // of the resource that is being checked
+  std::string key_;  // the configuration key of the current resource
   std::map<std::string, Metadata> metadata_;
   std::map<std::string, PoolName> node_wide_;  // by type: the first pool that uses it
   int validations_ = 0;

@@ -31,7 +31,7 @@ constexpr std::array<StackProgram, 7> kStackPrograms{{
     {"ZFS", "", "zpool", "zfsutils-linux"},
 }};
 
-// By agent: the parameter that names something that only one pool can have.
+// For each agent, the parameter whose value must differ between pools.
 const std::map<std::string_view, const char*> kPoolWideNames{
     {"iSCSITarget", "iqn"}, {"nvmet-subsystem", "nqn"}, {"nvmet-port", "port_id"}};
 
@@ -86,7 +86,7 @@ class StackChecker {
                                      first.view())));
   }
 
-  // Without `implementation`, the agent prefers tgt, which accepts any name. LIO's rule is that of rtslib.
+  // Applies LIO's naming rule, from rtslib. Without `implementation`, the agent prefers tgt, which accepts any name.
   void check_iqn(const agent::ResourceConfig& resource) {
     const std::string implementation = resource.parameter("implementation");
     const std::string iqn = resource.parameter("iqn");
@@ -98,7 +98,7 @@ class StackChecker {
                                       "underscores, such as iqn.2026-01.org.example:pool-a"));
   }
 
-  // The name becomes a folder in configfs. Linux accepts other forms, but not every host does.
+  // The NQN becomes a folder name in configfs. Linux accepts non-standard NQNs, but some NVMe hosts do not.
   void check_nqn(const std::string& nqn) {
     constexpr std::size_t kLongestNqn = 223;
     if (nqn.size() > kLongestNqn || nqn.find_first_of("/ ") != nqn.npos) {
@@ -109,7 +109,8 @@ class StackChecker {
     }
   }
 
-  // One node can serve all pools. The agent numbers several directories upward from the given fsid.
+  // Each fsid must be unique across pools, because one node may serve them all. For several directories, the exportfs
+  // agent counts upward from the given fsid.
   void check_fsids(const agent::ResourceConfig& resource) {
     const std::string given = resource.parameter("fsid") == "root" ? "0" : resource.parameter("fsid");
     std::uint64_t number = 0;
@@ -129,7 +130,7 @@ class StackChecker {
 
   const agent::AgentConfig& config_;
   CheckFindings found_;
-  std::string key_;                                                // of the resource that is being checked
+  std::string key_;                                                // the configuration key of the current resource
   std::map<std::string, std::string> exports_;                     // by fsid: the first directory
   std::map<std::pair<std::string, std::string>, PoolName> users_;  // by agent and name: the first pool
   std::set<std::string> warned_;

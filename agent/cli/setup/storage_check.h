@@ -1,4 +1,4 @@
-// The part of `hapair check` that looks at what the pools' names lead to: conflicts, and caches that can lose writes.
+// The storage checks of `hapair check`: devices that conflict, and write caches that can lose data.
 #pragma once
 
 #include <vector>
