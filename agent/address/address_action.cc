@@ -54,7 +54,7 @@ int prefix_length_of(const AddressBytes& mask) {
   return length;
 }
 
-// A switch or a client can miss the first round. Nothing is sent once the address has left.
+// Repeats the announcement, because a switch or a client can miss the first. Stops when the address is removed.
 void announce_in_background(const AddressBytes& bytes, const LinkLayer& link) {
   const IpAddress address = ip_of(bytes);
   ConnectionLists lists =
@@ -72,8 +72,8 @@ void announce_in_background(const AddressBytes& bytes, const LinkLayer& link) {
   ::_exit(0);
 }
 
-// The node's own addresses on that interface and in that subnet. Another pool's service address comes and goes, and
-// as a secondary address it is listed later.
+// The node's addresses on `interface` in `subnet`. Its permanent address comes first, because the kernel lists
+// secondary addresses, such as another pool's service address, later.
 std::vector<AddressBytes> addresses_in(const Interface* interface, const Subnet* subnet) {
   std::vector<AddressBytes> found;
   if (interface == nullptr) return found;
@@ -130,7 +130,7 @@ Done stop_address(nl_sock* socket, const AddressBytes& bytes, const std::vector<
       if (address != bytes) continue;
       const auto link = link_named(socket, interface.name);
       if (!link) return std::unexpected(link.error());
-      // Otherwise the first address of a subnet would take the others with it.
+      // Without this setting, removing a subnet's primary address also removes its secondary addresses.
       if (bytes.size() == sizeof(in_addr))
         std::ofstream("/proc/sys/net/ipv4/conf/" + interface.name + "/promote_secondaries") << "1\n";
       if (Done removed = change_address(socket, false, bytes, prefix_length_of(mask), link->index); !removed)
@@ -141,7 +141,7 @@ Done stop_address(nl_sock* socket, const AddressBytes& bytes, const std::vector<
   return {};
 }
 
-// `ip netns delete` only removes the name. The address is then out of reach, but still answers.
+// `ip netns delete` removes only the name. hapair can then no longer remove the address, which still answers.
 std::expected<int, std::string> without_namespace(const AddressOrder& order, const NamespaceLink& link) {
   const auto node = open_route_socket();
   if (!node) return std::unexpected(node.error());

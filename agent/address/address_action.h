@@ -8,8 +8,8 @@ namespace hapair::agent {
 struct AddressOrder {
   std::string action;  // start, stop or monitor
   std::string ip;
-  std::string prefix_length;  // empty: that of the interface's subnet
-  std::string interface;      // empty: the one that has the address's subnet
+  std::string prefix_length;  // empty: use the prefix length of the interface's subnet
+  std::string interface;      // empty: use the interface whose subnet contains the address
   std::string netns;          // empty: the node's own network namespace
 };
 

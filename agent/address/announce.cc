@@ -39,7 +39,7 @@ SocketAddress socket_address(const IpAddress& address, int interface) {
   return result;
 }
 
-// Invalid unless the address is on this node.
+// Returns an invalid descriptor unless the address is on this node.
 Fd raw_socket(const IpAddress& address, int interface, int protocol) {
   const SocketAddress source = socket_address(address, interface);
   Fd socket(::socket(source.storage.ss_family, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, protocol));
@@ -58,7 +58,7 @@ void send_arp(const AddressBytes& address, const LinkLayer& link) {
       arphdr{htons(link.type), htons(ETHERTYPE_IP), length, sizeof(in_addr), htons(ARPOP_REQUEST)});
   AddressBytes packet(header.begin(), header.end());
   for (const AddressBytes& field : {link.address, address, AddressBytes(length), address}) append(packet, field);
-  // An InfiniBand address is longer than sll_addr.
+  // Use a sockaddr_storage, because an InfiniBand address does not fit in sll_addr.
   const sockaddr_ll head{AF_PACKET, htons(ETHERTYPE_ARP), link.index, 0, 0, length, {}};
   SocketAddress to{.length = sizeof(sockaddr_storage)};
   std::memcpy(&to.storage, &head, sizeof head);
@@ -84,7 +84,7 @@ void send_advertisement(const IpAddress& address, const LinkLayer& link) {
   ::sendto(socket.get(), packet.data(), packet.size(), 0, to.get(), to.length);
 }
 
-// RFC 9293, 3.1. The pseudo-headers of both IP versions add up to the same terms.
+// RFC 9293, 3.1. The IPv4 and IPv6 pseudo-headers contribute the same fields to the sum.
 std::uint16_t tcp_checksum_be(const Connection& connection, const tcphdr& header) {
   AddressBytes bytes = short_form(connection.server);
   append(bytes, short_form(connection.client));

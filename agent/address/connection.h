@@ -29,11 +29,11 @@ struct Connection {
 };
 static_assert(sizeof(Connection) == 36);
 
-inline constexpr std::size_t kMaxConnections = 100'000;  // of a node; further ones are not tracked
+inline constexpr std::size_t kMaxConnections = 100'000;  // per node; further ones are not tracked
 
 using ConnectionLists = std::map<IpAddress, std::vector<Connection>>;  // by service address
 
-// Each list follows an entry that has only its service address.
+// In the encoding, each list starts with a heading: a Connection in which only `server` is set.
 std::string encode_connections(const ConnectionLists& lists);
 std::optional<ConnectionLists> decode_connections(std::string_view bytes);
 

@@ -15,7 +15,7 @@
 
 namespace hapair::agent {
 
-// By network namespace; the node's own has no name.
+// The key is the network namespace's name, which is empty for the node's own namespace.
 using ServiceAddresses = std::map<std::string, std::set<IpAddress>>;
 
 class ConnectionPoll {

@@ -20,7 +20,7 @@ namespace {
 
 using Link = std::unique_ptr<rtnl_link, decltype(&rtnl_link_put)>;
 
-// An interface name has room for only eight digits, so an IPv6 address is folded.
+// Eight hexadecimal digits for an interface name. An IPv6 address does not fit, so it is hashed.
 std::string digits_of(const AddressBytes& address) {
   std::uint32_t value = 0;
   for (const std::uint8_t byte : address) value = value * (address.size() == sizeof(in_addr) ? 256 : 16777619) + byte;
@@ -44,7 +44,7 @@ int add_route(nl_sock* socket, nl_addr* destination, int interface, nl_addr* gat
   return rtnl_route_add(socket, route.get(), NLM_F_REPLACE);
 }
 
-// The kernel refuses a gateway outside the address's subnet, which would be of no use here.
+// Ignores errors. The kernel refuses a gateway outside the address's subnet, and such a route is not needed.
 NetlinkResult copy_gateway_routes(nl_sock* node, nl_sock* inside, int family, int from, int to) {
   nl_cache* routes = nullptr;
   if (auto listed = checked(rtnl_route_alloc_cache(node, family, 0, &routes), "list the routes"); !listed)
@@ -71,7 +71,7 @@ NamespaceLink::NamespaceLink(std::string netns, AddressBytes address)
       name_("service" + digits_of(address_)),
       local_name_("hapair" + digits_of(address_)) {}
 
-// Both ends have one link address and no ARP, so that they reach addresses on each other's other interfaces.
+// Both ends share a MAC address and use no ARP, so that each reaches addresses on any interface of the other side.
 NetlinkResult NamespaceLink::create_local_pair(nl_sock* node, int netns) const {
   constexpr std::array<std::uint8_t, 6> kLinkAddress{0x02, 'h', 'a', 'p', 'a', 'i'};
   const NetlinkAddress link_address(nl_addr_build(AF_LLC, kLinkAddress.data(), kLinkAddress.size()), nl_addr_put);
@@ -105,7 +105,7 @@ NetlinkResult NamespaceLink::create_client_link(nl_sock* node, int netns, int pa
   return checked(result, "create an IPVLAN or MACVLAN interface, which needs an Ethernet interface");
 }
 
-// In the thread's current namespace. The interface gets no address from a router.
+// Call from within the interface's namespace. Router advertisements are ignored, so it gets no automatic address.
 NetlinkResult NamespaceLink::bring_up(nl_sock* socket, const std::string& name) const {
   const std::string settings = "/proc/sys/net/ipv6/conf/" + name;
   std::ofstream(settings + "/accept_ra") << "0\n";

@@ -1,7 +1,7 @@
 // Connects a network namespace to the client network, for one service address.
 //
 // An IPVLAN interface carries the clients' traffic. It cannot reach the node that hosts it, so a veth pair carries the
-// node's own.
+// node's own traffic.
 #pragma once
 
 #include <string>
@@ -17,9 +17,9 @@ class NamespaceLink {
 
   // The interface for the address, inside the namespace.
   [[nodiscard]] const std::string& name() const { return name_; }
-  // `node` is a socket in the node's namespace, and `inside` one in the other.
+  // `node` is a socket in the node's namespace, and `inside` is a socket in `netns`.
   [[nodiscard]] NetlinkResult create(nl_sock* node, nl_sock* inside, int parent) const;
-  // Needs the address. Copies the parent's gateway routes, and adds those between the node and the namespace.
+  // Call after adding the address. Copies the parent's gateway routes, and adds routes between node and namespace.
   [[nodiscard]] NetlinkResult add_routes(nl_sock* node, nl_sock* inside, int parent,
                                          const std::vector<AddressBytes>& node_addresses) const;
   [[nodiscard]] NetlinkResult remove(nl_sock* inside) const;
@@ -34,7 +34,7 @@ class NamespaceLink {
   std::string netns_;
   AddressBytes address_;
   std::string name_;
-  std::string local_name_;  // of both ends of the veth pair
+  std::string local_name_;  // the name of both ends of the veth pair
 };
 
 }  // namespace hapair::agent

@@ -1,4 +1,4 @@
-// What the address actions need from libnl.
+// Wrappers around libnl for the address actions.
 #pragma once
 
 #include <netlink/addr.h>
@@ -18,7 +18,7 @@ using NetlinkAddress = std::unique_ptr<nl_addr, decltype(&nl_addr_put)>;
 
 // `what` completes "cannot ...".
 NetlinkResult checked(int result, const std::string& what);
-// It belongs to the calling thread's current network namespace.
+// The socket belongs to the calling thread's current network namespace.
 std::expected<RouteSocket, std::string> open_route_socket();
 std::expected<LinkLayer, std::string> link_named(nl_sock* socket, const std::string& name);
 NetlinkAddress netlink_address(const AddressBytes& bytes);

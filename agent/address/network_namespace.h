@@ -7,7 +7,7 @@
 
 namespace hapair::agent {
 
-// Invalid if it does not exist.
+// Returns an invalid descriptor if the namespace does not exist.
 Fd open_namespace(const std::string& name);
 
 class NamespaceVisit {

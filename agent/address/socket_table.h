@@ -10,8 +10,8 @@ namespace hapair::agent {
 
 // The connections to these addresses, in a stable order. Nothing if the kernel does not answer.
 std::optional<ConnectionLists> list_connections(const std::set<IpAddress>& addresses);
-// Closes the sockets of an address that was removed. When it returns, they would answer its clients with stale
-// sequence numbers. A kernel without CONFIG_INET_DIAG_DESTROY keeps them until they time out.
+// Closes the sockets of a removed address. Otherwise they would answer clients with stale sequence numbers when the
+// address moves back here. A kernel without CONFIG_INET_DIAG_DESTROY keeps them until they time out.
 void drop_connections(const IpAddress& address);
 
 }  // namespace hapair::agent

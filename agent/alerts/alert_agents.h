@@ -1,7 +1,7 @@
 // Calls the configured alert agents, which have Pacemaker's interface. Each agent runs one process at a time, so it
-// gets its alerts in order, and at most one call of each runs. They start when the loop is idle, one per iteration, and
-// a hung file system does not block the loop. Alerts beyond kAlertsWaiting are dropped. An agent's failure is logged
-// once, until it succeeds again. Running agents end with hapaird.
+// gets its alerts in order. Calls start when the loop is idle, one per iteration, and a hung file system does not block
+// the loop. Alerts beyond kAlertsWaiting are dropped. After an agent's failure is logged, further failures are not
+// logged until it succeeds again. Running agents are killed when hapaird exits.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +33,7 @@ class AlertAgents {
 
   // Only queues the alert.
   void send(const ClusterAlert& alert);
-  // Nothing waits, and no agent runs.
+  // No alert is queued, and no agent is running.
   [[nodiscard]] bool idle() const;
 
  private:

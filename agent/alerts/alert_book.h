@@ -45,7 +45,7 @@ class AlertBook {
  public:
   struct Answer {
     std::vector<Record> records;  // without a decision number; empty: it is not logged
-    std::string output_text;      // what was done with it, for the reply
+    std::string output_text;      // the reply to the sender: logged, or why not
   };
   struct Counts {
     std::uint64_t recorded = 0;

@@ -45,7 +45,6 @@ class Checker {
   std::string error;
 };
 
-// Validates an alert from any source.
 std::expected<ClusterAlert, std::string> checked(ClusterAlert alert, Checker checker = {}) {
   const bool acts = alert.kind == Kind::fencing || alert.kind == Kind::resource;
   checker.name("CRM_alert_node", alert.node, true);

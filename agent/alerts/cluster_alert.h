@@ -25,7 +25,8 @@ struct ClusterAlert {
   std::string resource{};  // resource alerts: the ID, with ":N" for a clone instance
   // For fencing, 0 or a Pacemaker error code. For a resource, the OCF exit code.
   std::optional<std::int64_t> rc{};
-  std::optional<std::int64_t> target_rc{};    // this and the next three are for resource alerts. The expected exit code
+  // The expected exit code; this field and the next three are for resource alerts only.
+  std::optional<std::int64_t> target_rc{};
   std::optional<std::int64_t> status{};       // 0 completed, 1 cancelled, 2 timed out, ...
   std::optional<std::int64_t> interval_ms{};  // 0 unless the action recurs
   std::optional<std::int64_t> exec_time_ms{};

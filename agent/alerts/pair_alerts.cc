@@ -51,8 +51,8 @@ std::string timestamp_of(std::int64_t wall_us) {
   return fmt::format("{}.{:06}", text.data(), wall_us % 1'000'000);
 }
 
-// True if the pool no longer runs here. A stopped pool that may start again is probed first. After a failure, only that
-// probe shows what runs.
+// True if this state change shows that the pool no longer runs here. A change to `probing` counts only after
+// `stopping`, because after a failure it is unknown what runs until the probe has finished.
 bool comes_to_rest(std::string_view from, std::string_view to) {
   if (to == text_of(PoolState::probing)) return from == text_of(PoolState::stopping);
   static constexpr std::array kMayRun{PoolState::starting, PoolState::serving, PoolState::stopping,
@@ -89,7 +89,7 @@ std::optional<ClusterAlert> PairAlerts::take(const Record& record) {
   return std::nullopt;
 }
 
-// Other verdicts show that it is alive, or say nothing about that.
+// Only the verdicts below cause an alert. The others do not show that the partner is lost.
 std::optional<ClusterAlert> PairAlerts::take_verdict(const Record& record) {
   const std::string verdict = field_of(record, "verdict");
   const bool lost = verdict == heartbeat::Verdict::unreachable || verdict == heartbeat::Verdict::hung ||
@@ -106,7 +106,7 @@ ClusterAlert PairAlerts::take_fence(const Record& record) const {
   const auto action = actions_.find(device);
   ClusterAlert alert{.kind = Kind::fencing,
                      .node = partner_.text(),
-                     .task = action == actions_.end() ? "off" : action->second,  // confirmed by an operator
+                     .task = action == actions_.end() ? "off" : action->second,  // no device: an operator confirmed
                      .desc = "",
                      .resource = "",
                      .rc = confirmed ? kOk : kFenceFailed};

@@ -35,7 +35,7 @@ class PairAlerts {
   NodeName partner_;
   std::map<std::string, std::string> actions_;  // by fence device
   bool lost_ = false;
-  // Whether each pool was last reported as running. An earlier hapaird may have reported a missing one.
+  // Whether each pool was last reported as running. A pool that is absent may have been reported before a restart.
   std::map<PoolName, bool> runs_;
 };
 

@@ -69,7 +69,7 @@ int ControlConnection::on_deadline(sd_event_source*, std::uint64_t, void* contex
 
 ControlConnection::Disposition ControlConnection::read_all() {
   std::array<char, 65536> bytes;
-  // Bounded, so that a flooding client cannot monopolize the loop.
+  // Limit the reads, so that a flooding client cannot monopolize the loop.
   for (int i = 0; i < 4; ++i) {
     const ssize_t n = ::recv(fd_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT);
     if (n > 0) {

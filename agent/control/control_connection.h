@@ -62,7 +62,7 @@ class ControlConnection {
   OnEnd on_end_;
   control::FrameReader input_{control::kMaxRequestBytes};
   std::string output_;
-  bool closing_ = false;     // nothing more is read
+  bool closing_ = false;     // no more input is read
   bool overrun_ = false;     // a follower has fallen too far behind
   bool more_waits_ = false;  // complete requests wait for the next iteration
   bool peer_done_ = false;   // the peer will send nothing more

@@ -37,7 +37,7 @@ using control::v1::Error;
 using control::v1::Reply;
 using control::v1::Request;
 
-constexpr std::size_t kMaxTextBytes = 4000;  // the limit for one string in an event
+constexpr std::size_t kMaxTextBytes = 4000;
 constexpr std::size_t kMaxOnBehalfBytes = 128;
 
 Reply reply_now() {
@@ -231,7 +231,7 @@ void ControlServer::turn_away(const Fd& fd, bool alerts_only) {
                         : "hapaird already has " + std::to_string(kMaxControlClients) +
                               " control clients; stop one that follows events, or try again");
   const std::string bytes = control::framed(reply);
-  // Best effort: a new socket has room for this.
+  // Best effort: a new socket's buffer has room for the reply.
   [[maybe_unused]] const ssize_t n = ::send(fd.get(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 

@@ -50,10 +50,11 @@ class ControlHandler {
   virtual CommandReply cluster_alert(const ClusterAlert& alert) = 0;
   virtual CommandReply reload(const std::string& by) = 0;
   virtual CommandReply plan_reload() { return {}; }
-  // The request has passed the permission check. Never blocks.
+  // Relays a request to the partner. The permission check has already passed. Never blocks.
   virtual control::v1::PartnerReply ask_partner(const control::v1::PartnerRequest& /*request*/) { return {}; }
-  // Starts the queries; status() has the results.
+  // Announces a drill's power-off, so that its duration is measured.
   virtual void expect_power_off() {}
+  // Starts the fence device's status queries; status() has the results.
   virtual CommandReply test_fence(const std::string& /*device*/) { return {}; }
   // Logs a drill's progress. It must not affect any decision.
   virtual CommandReply drill(const DrillNote& note) = 0;
@@ -85,7 +86,7 @@ class ControlServer {
 
   // Sends the event to following clients.
   void publish(const LoggedRecord& record);
-  // For a request that the partner's hapaird has permitted and passed on.
+  // Answers a request that the partner's hapaird has authorized and relayed.
   control::v1::Reply answer_partner(const control::v1::Request& request);
   [[nodiscard]] control::v1::ControlCounters counters() const;
   // Why the view group has no access; empty if it has, or does not exist.
@@ -127,7 +128,6 @@ class ControlServer {
   control::v1::ControlCounters counters_;
 };
 
-// Conversion and filtering of events for the socket.
 control::v1::RecordEntry entry_of(const LoggedRecord& record);
 bool matches(const control::v1::RecordsRequest& filter, const LoggedRecord& record);
 control::v1::RecordsReply records_matching(control::v1::RecordsRequest filter, const RecordLog& log,

@@ -11,7 +11,6 @@
 namespace hapair::agent {
 namespace {
 
-// A cmap connection, closed on destruction.
 class Map {
  public:
   Map() : error_(cmap_initialize(&handle_)) {}

@@ -12,7 +12,7 @@ namespace hapair::agent {
 
 class CorosyncMap {
  public:
-  // Removes the keys of an earlier run. An error ends the connection.
+  // Connects, and removes the keys of an earlier run. After any error, open a new connection.
   static std::expected<std::unique_ptr<CorosyncMap>, std::string> open();
   CorosyncMap(const CorosyncMap&) = delete;
   CorosyncMap& operator=(const CorosyncMap&) = delete;
@@ -20,7 +20,7 @@ class CorosyncMap {
 
   // Writes only the keys that have changed.
   std::expected<void, std::string> write(const MonitorKeys& keys);
-  // For a clean exit, so that nobody reads stale values.
+  // Call at a clean exit, so that nobody reads stale values.
   void remove_all();
 
  private:

@@ -12,7 +12,7 @@ namespace hapair::agent {
 
 class CorosyncVotes {
  public:
-  // An error ends the connection.
+  // After any error, open a new connection.
   static std::expected<std::unique_ptr<CorosyncVotes>, std::string> open();
   CorosyncVotes(const CorosyncVotes&) = delete;
   CorosyncVotes& operator=(const CorosyncVotes&) = delete;

@@ -29,7 +29,6 @@ constexpr int kEventsARound = 500;
 
 }  // namespace
 
-// The state of the thread, including what it shares with the event loop.
 struct Fleet::Shared {
   std::string group_name;
   Fd wake;  // eventfd, from the loop to the thread
@@ -51,7 +50,7 @@ struct Fleet::Shared {
   std::unique_ptr<CorosyncMap> map;
   std::optional<FleetReport> sent;
   Instant next_send;
-  Instant heard_self;      // this node's own message came back
+  Instant heard_self;      // when this node's own message last came back
   bool newcomers = false;  // a new member has not received this node's report
   Duration backoff = kFirstBackoff;
   Instant next_join;
@@ -179,7 +178,6 @@ void Fleet::Shared::leave() {
   end_call();
 }
 
-// Waits for work or for the next deadline.
 void Fleet::Shared::wait() {
   const Instant until = group ? next_send : next_join;
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - clock.now()).count();

@@ -1,6 +1,6 @@
 // Publishes this node's state in a Corosync process group, and collects that of the other nodes. All calls to Corosync
-// run on one thread, because they can block for ever. The event loop exchanges the report and the table with it under a
-// lock that is never held during such a call.
+// run on one thread, because they can block for ever. The event loop exchanges the report and the table with that
+// thread under a lock that is never held during such a call.
 //
 // The table is only displayed; no decision uses it (fleet_message.h).
 #pragma once
@@ -25,7 +25,7 @@ inline constexpr Duration kCorosyncTimeout = std::chrono::seconds(15);
 
 struct FleetView {
   bool connected = false;
-  Instant since;             // of the current connection state
+  Instant since;             // when `connected` last changed
   std::string problem;       // why it is not connected
   std::string keys_problem;  // why the monitoring keys (monitor_keys.h) are not written; empty if they are
   std::size_t members = 0;   // processes in the group
@@ -35,7 +35,7 @@ struct FleetView {
 
 class Fleet {
  public:
-  // False if the build lacks libcpg or libcmap. Nothing connects then.
+  // False if the build lacks libcpg or libcmap, in which case a Fleet never connects.
   static bool is_built();
 
   explicit Fleet(const std::string& group);

@@ -76,7 +76,7 @@ struct FleetReport {
 };
 struct FleetUpdate {
   FleetReport report;
-  Duration age{};  // how old the report was when it was sent
+  Duration age{};
 };
 
 enum class FleetRefusal : std::uint8_t {
@@ -90,7 +90,6 @@ std::string_view text_of(FleetRefusal refusal);
 
 // Truncates strings that are too long.
 std::vector<std::byte> encode_fleet_message(const FleetUpdate& news);
-// The input is untrusted.
 std::expected<FleetUpdate, FleetRefusal> decode_fleet_message(std::span<const std::byte> bytes);
 
 }  // namespace hapair::agent

@@ -26,14 +26,14 @@ struct FleetRow {
   FleetMember from;
   FleetReport report;
   Instant as_of;                      // when the report was made
-  std::optional<Instant> lost_since;  // it left the group, or this node did
+  std::optional<Instant> lost_since;  // when that member or this node left the group
   bool conflict = false;              // another member has the same pair and node name
   bool operator==(const FleetRow&) const = default;
 };
 
 // How long a lost node stays in the table.
 inline constexpr Duration kFleetForget = std::chrono::hours(24);
-// A member with an older report is flagged, because its hapaird has stalled.
+// A member whose report is older than this is flagged, because its hapaird has stalled.
 inline constexpr Duration kFleetStale = std::chrono::seconds(15);
 inline constexpr std::size_t kMaxFleetRows = 512;
 
@@ -46,7 +46,7 @@ class FleetTable {
   void tick(Instant now);
 
   [[nodiscard]] std::size_t member_count() const { return members_.size(); }
-  // By pair, then node.
+  // Sorted by pair, then by node.
   [[nodiscard]] const std::vector<FleetRow>& rows() const { return rows_; }
   // Counts of rejected messages, indexed by FleetRefusal.
   [[nodiscard]] const std::array<std::uint64_t, kFleetRefusals>& refused() const { return refused_; }

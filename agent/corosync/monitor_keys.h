@@ -19,7 +19,7 @@ inline constexpr const char* kMonitorPrefix = "hapair.";
 using MonitorValue = std::variant<std::string, std::uint64_t>;
 using MonitorKeys = std::map<std::string, MonitorValue>;
 
-// An owner that is not known is "unknown".
+// An unknown owner is published as "unknown".
 MonitorKeys monitor_keys(const FleetReport& report);
 
 }  // namespace hapair::agent

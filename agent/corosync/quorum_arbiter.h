@@ -22,7 +22,7 @@ class QuorumArbiter {
   struct Events {
     // Called from the event loop, and from inside watchdog_changed() and poll_watch().
     std::function<void(const Event&)> step;
-    // The problem with Corosync has changed. The text is empty if there is none.
+    // Called when the problem with Corosync changes. The text is empty if there is none.
     std::function<void(const std::string&)> trouble;
   };
   // `run_id` identifies this run of hapaird.

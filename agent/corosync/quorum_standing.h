@@ -33,7 +33,7 @@ struct QuorumNode {
 struct QuorumDevice {
   std::string model;
   std::string algorithm;  // for model net; the default is ffsplit
-  std::string host;       // corosync-qnetd's host. Different hosts would give two votes.
+  std::string host;       // corosync-qnetd's host; nodes that name different hosts could each get a vote
   std::uint32_t votes = 0;
   Duration timeout = std::chrono::seconds(10);
 };
@@ -54,11 +54,11 @@ struct QuorumVotes {
   std::uint32_t quorum = 0;  // the votes needed
   std::uint32_t total = 0;   // the votes present
   std::uint32_t device_votes = 0;
-  bool device_votes_now = false;  // it is alive, and casts its vote
+  bool device_votes_now = false;  // the quorum device is alive and votes for this node
 };
 
 struct QuorumSides {
-  std::string self;  // the same in hapair's configuration and in the nodelist
+  std::string self;  // the node's name, the same in hapair's configuration and in the nodelist
   std::string partner;
   Duration lease{};
 };
@@ -69,13 +69,13 @@ std::optional<std::uint32_t> node_id_of(const QuorumConfiguration& configuration
 std::string no_leases_on(const QuorumConfiguration& configuration, const QuorumVotes& votes, const QuorumSides& sides);
 // All configured votes, including the device's.
 std::uint32_t configured_votes(const QuorumConfiguration& configuration, const QuorumVotes& votes);
-// QuorumCheck::slack.
+// How long a node may still count the quorum device's vote after the vote has moved (QuorumCheck::slack).
 Duration vote_slack(const QuorumConfiguration& configuration, const QuorumVotes& votes);
 // A lease must be longer than this.
 Duration shortest_lease(const QuorumConfiguration& configuration);
 // The input of quorum_digest(). It is equal on nodes with the same voting configuration.
 std::string what_decides(const QuorumConfiguration& configuration, const QuorumSides& sides);
-// A problem that does not disable leases but keeps them from helping; empty if there is none.
+// A problem that leaves leases enabled but would make them fail in a takeover; empty if there is none.
 std::string quorum_trouble(const QuorumConfiguration& configuration, const QuorumVotes& votes);
 // "quorate, 2 of 3 votes, with the quorum device's"
 std::string votes_text(const QuorumConfiguration& configuration, const QuorumVotes& votes);

@@ -29,7 +29,7 @@ constexpr Duration kLastBackoff = std::chrono::seconds(2);
 constexpr Duration kSendAgain = std::chrono::milliseconds(50);
 constexpr Duration kReadAgain = std::chrono::seconds(5);
 constexpr Duration kExitTimeout = std::chrono::milliseconds(500);
-// Corosync drops a message that it accepted just as it began to form a ring.
+// The timeout for a message. Corosync drops a message that it accepted just as it began to form a ring.
 constexpr Duration kLost = std::chrono::seconds(1);
 // A call that takes longer is reported. See corosync_group.h.
 constexpr Duration kHangs = std::chrono::seconds(2);
@@ -55,11 +55,10 @@ void count_down(const Fd& event) {
 
 }  // namespace
 
-// The state of the thread, including what it shares with the event loop.
 struct QuorumWatch::Shared {
   QuorumWatchSettings settings;
-  Fd wake;  // eventfds: from the loop to the thread
-  Fd news;  // and back
+  Fd wake;  // eventfd, from the loop to the thread
+  Fd news;  // eventfd, from the thread to the loop
 
   std::mutex mutex;  // guards what follows
   std::condition_variable ended_changed;
@@ -76,8 +75,8 @@ struct QuorumWatch::Shared {
   QuorumConfiguration configuration;
   Instant read_again;
   RingCheck ring{kLost};
-  std::uint64_t standing = 0;  // QuorumCheck::standing
-  std::uint64_t losses = 0;    // the losses of `votes` that `standing` already reflects
+  std::uint64_t standing = 0;  // QuorumCheck::standing; incremented whenever quorum may have been interrupted
+  std::uint64_t losses = 0;    // votes->losses() when `standing` was last updated from it
   // The votes that the current check read before its last message.
   std::optional<QuorumVotes> found;
   std::uint64_t found_status = 0;
@@ -189,7 +188,7 @@ std::expected<void, std::string> QuorumWatch::Shared::ask_votes() {
   if (const auto done = count_losses(); !done) return done;
   auto asked_now = votes->votes();
   if (!asked_now) return std::unexpected(asked_now.error());
-  // The configuration has changed since it was read.
+  // More votes are present than configured, so the configuration has changed since it was read.
   if (asked_now->total > configured_votes(configuration, *asked_now)) {
     read_again = Instant();
     if (const auto read = read_configuration(); !read) return read;
@@ -221,7 +220,7 @@ std::expected<void, std::string> QuorumWatch::Shared::complete() {
   reported.problem = problem;
   reported.trouble = quorum_trouble(configuration, counted);
   reported.text = votes_text(configuration, counted) + ", in ring " + name;
-  // If the event loop misses this result, the next one must still show the interruption.
+  // Record the loss of quorum, so that the next result shows it even if the event loop misses this one.
   if (!reported.look->quorate) ++standing;
   count_up(news);
   return {};
@@ -255,7 +254,6 @@ std::expected<void, std::string> QuorumWatch::Shared::go_on() {
   return send();
 }
 
-// Waits for work or for the next deadline.
 void QuorumWatch::Shared::wait() {
   const Instant now = clock.now();
   Instant until = group ? read_again : next_join;

@@ -22,9 +22,9 @@ struct QuorumWatchSettings {
 };
 
 struct QuorumUpdate {
-  std::optional<QuorumCheck> look;  // completed since the last call
+  std::optional<QuorumCheck> look;  // set if a check has completed since the last call
   std::uint64_t digest = 0;         // quorum_digest(); 0 if unknown, or if leases are disabled
-  std::string problem;              // no_leases_on()
+  std::string problem;              // the result of no_leases_on()
   bool connected = false;
   // Why checks do not complete, or another problem. Empty if none is known. A lost connection is reported until a check
   // completes.
@@ -34,7 +34,7 @@ struct QuorumUpdate {
 
 class QuorumWatch {
  public:
-  // False if the build lacks one of Corosync's libraries. There are no results then.
+  // False if the build lacks one of Corosync's libraries, in which case no check ever completes.
   static bool is_built();
 
   explicit QuorumWatch(const QuorumWatchSettings& settings);
@@ -53,7 +53,7 @@ class QuorumWatch {
 
 // A single check, for validating a configuration. It waits a limited time for a hung Corosync.
 struct QuorumPreview {
-  std::string problem;  // no_leases_on()
+  std::string problem;  // the result of no_leases_on()
   std::string trouble;
   std::string text;
   Duration slack{};

@@ -4,8 +4,8 @@
 // Corosync reports a new ring in order with the messages (cpg_model_initialize(3), CPG_MODEL_V1), but only after all of
 // its services have agreed on it. A queued message may be delivered in the new ring before that. Corosync accepts no
 // new message meanwhile. Therefore:
-//   1. When it accepted the third message, no newer ring had begun. So the first two were delivered in the ring that it
-//      reported last.
+//   1. When Corosync accepted the third message, no newer ring had begun. So the first two were delivered in the ring
+//      that it reported last.
 //   2. A message is sent and returns while this node has the token. Between the first and the second, the token passed
 //      through every member. One message alone proves nothing, because a paused machine may find an old token waiting.
 //   3. What votequorum reports between the second and the third is about that ring too.
@@ -32,7 +32,7 @@ class RingCheck {
   // The check restarts if a message does not return within `wait_limit`.
   explicit RingCheck(Duration wait_limit) : wait_limit_(wait_limit) {}
 
-  // Corosync has reported a ring, new or not. A check in progress restarts.
+  // Call when Corosync reports a ring, even an unchanged one. A check in progress restarts.
   void entered(RingId ring, std::vector<std::uint32_t> members);
   void disconnected();
   // Starts a check, unless one is in progress.
@@ -40,10 +40,10 @@ class RingCheck {
 
   // The number of the message to send, if any.
   [[nodiscard]] std::optional<std::uint64_t> to_send() const;
-  void sending(Instant now);  // call just before sending it
-  void refused();             // Corosync did not accept it
+  void sending(Instant now);  // call just before sending the message
+  void refused();             // Corosync did not accept the message
   enum class Came : std::uint8_t { nothing, second, third };
-  // A message of this process has returned. After the second, query votequorum. The third completes the check.
+  // Call when one of the messages returns. After the second, query votequorum. The third completes the check.
   Came came(std::uint64_t number);
   void tick(Instant now);
   void restart();

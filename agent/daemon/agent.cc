@@ -27,7 +27,7 @@ namespace hapair::agent {
 
 namespace {
 
-// Includes everything that is configured, so that counts start at zero.
+// Lists every configured fence device and pool, so that their counts start at zero.
 control::v1::Tally begin_tally(const AgentConfig& config, const RecordLog& log, const Clock& clock) {
   control::v1::Tally tally;
   tally.set_started_wall_us(clock.wall_us());
@@ -110,8 +110,8 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
                                          .sync_events = [this] { return log_->sync(); }});
 }
 
-// Read the latest observations first, because a claim or renewal may concern a partner that was just seen. That read
-// also updates the watchdog's state, which is older in `event`.
+// Read ccmd's latest observations first, because a claim or renewal may concern a partner that was just seen. Skip that
+// for LeasePreconditions: the read could report a newer watchdog state, which `event` would then overwrite.
 void Agent::step_for_lease(const Event& event) {
   if (!std::holds_alternative<LeasePreconditions>(event)) link_.look();
   step(event);
@@ -123,7 +123,7 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
       loop_, with_witness(state_file_in(config_.state_dir), config_.pair.run_dir),
       StateIdentity{config_.pair.pair, config_.pair.node},
       [this](const StateWriter::Answer& answer) {
-        link_.look();  // a durable claim may start a fence at once
+        link_.look();  // read the latest heartbeats, because a durable claim may start a fence at once
         if (answer.error.empty()) {
           step(Durable{answer.generation});
         } else {
@@ -174,8 +174,8 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   return {};
 }
 
-// Handles actions that were running when an earlier hapaird was killed. Ended ones are only logged. One that hangs in
-// the kernel may still change its resource.
+// Handles actions that were running when an earlier hapaird was killed. Those that could be killed are only logged. An
+// action that hangs in the kernel may still change its resource.
 void Agent::take_leftovers() {
   for (const Leftover& leftover : leftovers_) {
     if (leftover.ended) {
@@ -274,7 +274,7 @@ void Agent::discard_record() {
   }
 }
 
-// The event log gets a moment to reach the disk.
+// Resets this node after one second, so that the event log can reach the disk.
 void Agent::reset_node() {
   log_->sync();
   reset_ = call_at(
@@ -342,14 +342,14 @@ bool Agent::leaves_pools_running() const {
   return restarting_;
 }
 
-// Running programs depend on their settings and on their indexes in the lists.
+// The activity that delays a reload or restart; empty if there is none. Running programs depend on the active settings.
 std::string Agent::why_not_now() const {
   if (std::string moves = engine_.under_way(); !moves.empty()) return moves;
   if (!fencing_->at_rest()) return "a fence device is in use";
   return vetoes_.idle() ? "" : "a veto check is running";
 }
 
-// In place, because the services refer to the configuration. Everything else is the same in both.
+// Updates config_ in place, because the services hold references to it. The fields that are not copied are unchanged.
 void Agent::take_settings(AgentConfig next, const ConfigChange& change) {
   const auto concerns = [&change](std::string_view what) {
     return std::ranges::any_of(change.at_once, [what](const std::string& key) { return key.starts_with(what); });
@@ -433,7 +433,7 @@ void Agent::compare_fence_targets() {
 
 void Agent::partner_heard(bool heard, const std::string& channel) { step(PartnerHeard{heard, channel}); }
 
-// A preempted node must not preempt. It may again once the partner has reported that it has the pool.
+// A node whose disks were preempted must not preempt its partner. Lift that ban once the partner owns the pool.
 void Agent::forget_reservations() const {
   for (PoolIndex pool = 0; pool < config_.pools.size(); ++pool) {
     if (engine_.pool_report(pool).state != PoolState::elsewhere) continue;
@@ -455,7 +455,7 @@ void Agent::poison_over(const ccm::PoisonOrder& order) { step(PoisonOver{order})
 
 void Agent::came_late() { sample_self(); }
 
-// Call before any assessment, so that it uses timeouts that suit the local load.
+// Samples this node's load. Call before assessing the partner, so that the timeouts suit that load.
 void Agent::sample_self() {
   constexpr Duration kEvery = std::chrono::seconds(1);
   const Instant now = clock_->now();

@@ -51,7 +51,7 @@ struct AgentParts {
   std::shared_ptr<const Fd> lock;  // the lock on state_dir
 };
 
-// The folder that lists running programs. Like them, it is gone after a reboot.
+// The folder of the ActionLedger, which lists running programs. It does not survive a reboot.
 std::string ledger_folder(const AgentConfig& config);
 
 class Agent final : public PartnerLinkListener, public ControlHandler {
@@ -65,7 +65,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   std::expected<void, std::string> start(const CurrentState& current, const StartNotes& notes);
   // For the service manager's stop: hands over as configured, then ends the loop.
   void shut_down(bool stays_stopped);
-  // Ends the loop as soon as nothing is under way, and leaves the pools running for the next hapaird.
+  // Ends the loop as soon as no pool is moving, and leaves the pools running for the next hapaird.
   void restart();
   // The loop has ended for a reload, and this process must run hapaird again.
   [[nodiscard]] bool restarts_in_place() const { return restarts_in_place_ && !stopping_; }
@@ -142,7 +142,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   Vetoes vetoes_;
   PartnerLink link_;
   SignService signs_;
-  std::optional<FenceService> fencing_;  // made last, because it may log
+  std::optional<FenceService> fencing_;  // constructed last, because its constructor may log
   ClusterReporter cluster_;
   ClusterFence cluster_fence_;
   ArbiterService arbiter_;

@@ -61,7 +61,7 @@ void AlertService::send(const LoggedRecord& logged) {
 }
 
 void AlertService::open_agents() {
-  // Remove earlier, idle ones now. The current one may be the caller, so it is removed at a later reload.
+  // Remove the entries that are idle. A busy one finishes its alerts, and is removed at a later reload.
   std::erase_if(alert_agents_, [](const auto& before) { return before->idle(); });
   alert_agents_.push_back(std::make_unique<AlertAgents>(
       loop_, runner_, config_.alerts, std::string("hapair-") + version(),

@@ -36,8 +36,8 @@ class AlertService {
   const AgentConfig& config_;
   LogEvent log_event_;
   AlertBook alert_book_;
-  PairAlerts pair_alerts_;  // selects the events for alert agents
-  // The last one is active. Earlier ones finish the alerts that they had before a reload.
+  PairAlerts pair_alerts_;
+  // The last entry is active. Earlier entries finish the alerts that were queued before a reload.
   std::vector<std::unique_ptr<AlertAgents>> alert_agents_;
 };
 

@@ -39,7 +39,7 @@ void ArbiterService::check_quorum() {
 void ArbiterService::watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) {
   if (mailbox_) return mailbox_->watchdog_changed(standing, fed_until);
   if (quorum_) return quorum_->watchdog_changed(standing, fed_until);
-  // The engine ends a deadline that an earlier hapaird set, and can use the watchdog to reset this node.
+  // Without leases the engine still uses the watchdog, to clear an earlier hapaird's deadline or to reset this node.
   step_(LeasePreconditions{
       .watchdog = standing.armed, .bound = standing.bound, .fed_until = fed_until, .mailbox = 0, .problem = {}});
 }

@@ -7,11 +7,11 @@ namespace {
 
 constexpr std::uint64_t kUs = 1'000;
 constexpr std::uint64_t kMs = 1'000 * kUs;
-// From a few microseconds for an RNIC to two intervals of a mailbox disk.
+// The buckets range from a few microseconds for an RDMA adapter to two intervals of a mailbox disk.
 constexpr std::array<std::uint64_t, 15> kRoundTripBounds{5 * kUs,   10 * kUs,  25 * kUs,  50 * kUs,   100 * kUs,
                                                          250 * kUs, 500 * kUs, 1 * kMs,   2500 * kUs, 5 * kMs,
                                                          10 * kMs,  25 * kMs,  100 * kMs, 250 * kMs,  1'000 * kMs};
-// Finest around the usual intervals (10, 20 and 100 ms) and a timeout floor of 30 ms.
+// The buckets are finest around the usual intervals (10, 20 and 100 ms) and a minimum timeout of 30 ms.
 constexpr std::array<std::uint64_t, 14> kIntervalBounds{5 * kMs,   8 * kMs,   11 * kMs,    15 * kMs,   19 * kMs,
                                                         21 * kMs,  30 * kMs,  50 * kMs,    90 * kMs,   110 * kMs,
                                                         200 * kMs, 500 * kMs, 1'000 * kMs, 5'000 * kMs};

@@ -24,7 +24,7 @@ class BeatTimes {
   // Call after ccmd was unavailable, so that the gap does not count as an interval.
   void reset_intervals();
 
-  // By their numbers, as in ObservationLayout::channel.
+  // `number` is as in ObservationLayout::channel.
   [[nodiscard]] const Channel& rail(std::size_t number) const { return rails_.at(number); }
   [[nodiscard]] const Channel& network(std::size_t number) const { return networks_.at(number); }
 

@@ -14,10 +14,10 @@ bool boots(const heartbeat::Assessment& assessment) {
 
 }  // namespace
 
-// Reporting success also keeps the cluster's next fence device from disturbing its boot.
+// If so, the fence succeeds without a reset. That also keeps the cluster's next device from interrupting the boot.
 bool ClusterFence::partner_runs_ccm_alone() {
   link_.look();
-  if (engine_.configuration_differs()) return false;  // one of the two files may name a third node as this partner
+  if (engine_.configuration_differs()) return false;  // the nodes may disagree about who the partner is
   const auto& sighting = link_.watch().sighting();
   return boots(link_.watch().assessment()) && sighting && ccm::ccm_alone(sighting->phase);
 }

@@ -1,5 +1,5 @@
-// Keeps the last known client connections of each `address` resource, on whichever node it ran, for its next start.
-// Nothing waits for them: without a list, clients only reconnect later.
+// Keeps the last known client connections of each `address` resource, from either node, so that its next start can
+// prompt those clients to reconnect. A start never waits for the list; without one, clients just reconnect later.
 #pragma once
 
 #include <functional>
@@ -16,7 +16,7 @@ namespace hapair::agent {
 
 class ConnectionMirror {
  public:
-  // Called after each poll, with the lists if the partner needs them. Returns true if it has sent them.
+  // Called after each poll, with the encoded lists if the partner needs them. Returns true if they were sent.
   using Send = std::function<bool(std::optional<std::string>)>;
 
   ConnectionMirror(sd_event* loop, Send send) : loop_(loop), send_(std::move(send)) {}

@@ -1,4 +1,3 @@
-// Extracts the engine's part of the configuration.
 #pragma once
 
 #include <cstdint>

@@ -83,7 +83,7 @@ bool FenceService::partner_stays_off() const {
          proof_of_power_off(monitor_.states(), std::max(presence().since, fencer_.switched_on_at())) != nullptr;
 }
 
-// All devices of one level must work. Poison needs a partner that still runs.
+// A level can fence only if all of its devices work. A poison device does not count, because it needs a live partner.
 std::uint16_t FenceService::faults() const {
   std::uint16_t faults = 0;
   std::map<int, bool> level_broken;

@@ -28,7 +28,7 @@ class FenceService {
   void abandon_round() { fencer_.abandon(); }
   void query_power() { monitor_.query_power(); }
   void restore_power();
-  // After config.fencing has changed. Only while at_rest().
+  // Call after config.fencing has changed, and only while at_rest().
   void reconfigure() { monitor_.configure(config_->fencing.devices); }
   CommandReply test(const std::string& device);
   void partner_changed();
@@ -36,7 +36,7 @@ class FenceService {
   void expect_power_off() { monitor_.expect_power_off(); }
 
   [[nodiscard]] bool at_rest() const { return fencer_.at_rest(); }
-  // A level of power devices last read off, and hapair is not about to switch it on.
+  // True if one level of power devices last read "off", and hapair is not about to switch the partner on.
   [[nodiscard]] bool partner_stays_off() const;
   // Bits of NodeFaults::node.
   [[nodiscard]] std::uint16_t faults() const;

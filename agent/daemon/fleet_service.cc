@@ -77,7 +77,7 @@ control::v1::FleetReply FleetService::describe() {
   reply.set_keys_problem(view.keys_problem);
   reply.set_members(static_cast<std::uint32_t>(view.members));
   for (const FleetRow& row : view.rows) describe_row(row, *reply.add_nodes());
-  // While this node is disconnected, only the reason needs attention.
+  // While this node is disconnected every row is lost, so report only the connection problem.
   if (view.connected) {
     for (std::string& sentence : fleet_attention(view.rows, now)) reply.add_attention(std::move(sentence));
   }

@@ -1,4 +1,4 @@
-// Reports this node to the fleet, and builds the answer to `hapair fleet`.
+// Publishes this node's state to the other pairs in the Corosync cluster, and builds the reply to `hapair fleet`.
 #pragma once
 
 #include <memory>
@@ -25,7 +25,7 @@ class FleetService {
   const Clock& clock_;
   const AgentConfig& config_;
   const Engine& engine_;
-  std::unique_ptr<Fleet> fleet_;  // if configured
+  std::unique_ptr<Fleet> fleet_;  // null unless corosync.fleet is set
 };
 
 }  // namespace hapair::agent

@@ -84,7 +84,7 @@ int run(AgentConfig config, const StartNotes& notes) {
     complain(lock.error());
     return kExitRunning;
   }
-  // Heartbeats must stay on time however many agents run, because the partner and systemd watch them. This needs root.
+  // Raise the priority, so that busy agents cannot delay the heartbeats to the partner and systemd. This needs root.
   ::setpriority(PRIO_PROCESS, 0, kNice);
   // Block signals before the first thread starts. A thread that received SIGTERM would end the process.
   sigset_t signals;

@@ -20,18 +20,18 @@ constexpr Duration kWaitLimit = std::chrono::milliseconds(500);
 // Counting heartbeats instead of time excludes any stall of hapaird itself.
 constexpr int kSilentTicks = 20;
 constexpr Duration kSilentFor = std::chrono::seconds(1);
-constexpr int kLateShare = 4;  // without news from ccmd, the heartbeat follows this fraction of an interval later
+constexpr int kLateShare = 4;  // if ccmd does not wake hapaird, the heartbeat is sent 1/4 of an interval late
 constexpr Duration kSlowestBeat = std::chrono::milliseconds(100);
 
-// Three heartbeats fit in their timeout, if both nodes are configured alike. More would only add wakeups, and changes
-// from the partner do not wait for a heartbeat.
+// Sends three heartbeats per timeout, assuming that the partner has the same timeout. More would only add wakeups,
+// because the partner's changes are delivered without waiting for a heartbeat.
 Duration beat_pace_of(const heartbeat::WatchLimits& limits) {
   const Duration wanted = std::min(limits.agent_floor / 3, kSlowestBeat);
   return std::max(wanted / limits.pace, Duration::rep{1}) * limits.pace;
 }
 
-// The partner's hapaird counts as heard for as long as it can take to notice that heartbeats on the slowest disk have
-// stopped.
+// How long the partner's hapaird counts as heard: the longest time needed to notice that a mailbox disk's heartbeats
+// have stopped.
 Duration heard_for(const heartbeat::WatchLimits& limits) {
   Duration longest{};
   for (std::size_t i = 0; i < limits.network_lags.size(); ++i) {
@@ -86,7 +86,7 @@ void PartnerLink::beat_with_ccm() {
   call_again_at(tick_, next_tick_);
 }
 
-// A delay below the timeout floor is allowed for in the assessment.
+// A delay below the minimum timeout is not reported at once, because the assessment tolerates it.
 void PartnerLink::note_late(Duration late) {
   latest_ = std::max(latest_, late);
   if (late >= limits_.floor) listener_->came_late();
@@ -181,11 +181,11 @@ void PartnerLink::look() {
 
 void PartnerLink::drain() {
   client_->acknowledge_events();
-  poll_poison();  // before any later observation
+  poll_poison();  // deliver a poison order before any observation that followed it
   bool oldest = true;
   while (client_ && client_->next(scratch_)) {
     note_late(std::chrono::microseconds(scratch_.late_us));
-    // Routine observations are queued until the heartbeat is due.
+    // ccmd queues routine observations for up to one interval, so only the excess counts as a delay.
     if (std::exchange(oldest, false)) note_late(clock_->now() - instant_of_ns(scratch_.when_ns) - beat_pace_);
     ticks_without_data_ = 0;
     if (reported_lost_) {
@@ -223,7 +223,7 @@ void PartnerLink::take_page(const ccm::ObservationLayout& raw, const ccm::Status
   if (blocks_.take_page(reading, page.agent)) listener_->partner_published(page.agent, page.boot_id, {}, false);
 }
 
-// Its heartbeat has already been received and assessed.
+// The heartbeat that came with this notice has already been received and assessed.
 void PartnerLink::take_notice(const ccm::ObservationLayout& raw) {
   const auto bytes = std::as_bytes(std::span(raw.page));
   const auto beat = ccm::parse_beat(bytes.first(ccm::kBeatBytes));
@@ -238,7 +238,7 @@ void PartnerLink::take_notice(const ccm::ObservationLayout& raw) {
     notice_channel_ = "mailbox " + limits_.network_names.at(raw.channel);
   }
   if (fate != NoticeOutcome::handed_on) return update_heard(reading.until);
-  // Send both in one event, so that neither is acted on alone.
+  // Send the status and `heard` in one event, so that the engine does not act on either alone.
   reported_heard_ = blocks_.agent_heard(reading.until, rails_silent());
   listener_->partner_published(notice.agent, beat->boot_id, notice_channel_, reported_heard_);
 }
@@ -280,7 +280,7 @@ void PartnerLink::give_feed() {
 
 void PartnerLink::poll_watchdog() {
   const auto standing = client_->watchdog();
-  if (!standing) return;  // ccmd is writing it
+  if (!standing) return;  // ccmd is updating the shared memory
   const std::optional<Instant> fed_until = client_->fed_until_taken();
   if (standing->armed == reported_watchdog_.armed && standing->bound == reported_watchdog_.bound &&
       fed_until == reported_fed_until_) {
@@ -291,22 +291,20 @@ void PartnerLink::poll_watchdog() {
   listener_->watchdog_changed(reported_watchdog_, reported_fed_until_);
 }
 
-// ---- poison -------------------------------------------------------------------------------------------------------
-
 void PartnerLink::poll_poison() {
   const auto self = client_ ? client_->self() : std::nullopt;
-  if (!self) return;  // ccmd is writing it
+  if (!self) return;  // ccmd is updating the shared memory
   const ccm::PoisonSelfLayout& reported = self->poison;
   const auto state = static_cast<ccm::PoisonState>(reported.state);
   const bool stands =
       state == ccm::PoisonState::accepted || state == ccm::PoisonState::resetting || state == ccm::PoisonState::cannot;
-  // This also applies to an order that an earlier hapaird answered.
+  // Record the order's time even if an earlier hapaird has already answered it.
   if (reported.number != 0) blocks_.poisoned_at(instant_of_ns(reported.accepted_at_ns));
-  if (state == ccm::PoisonState::none) end_poison();  // that order, or a later one that this hapaird never saw
+  if (state == ccm::PoisonState::none) end_poison();  // no order is in force any more
   if (stands && reported.number != poison_known_) {
     poison_known_ = reported.number;
     poison_order_ = {Incarnation(reported.from_incarnation), reported.serial};
-    // the engine forgets the partner's block with the order, so send the next one even if it is unchanged
+    // The engine discards the partner's status on a poison order, so deliver the next one even if it is unchanged.
     blocks_.forget_delivered();
     listener_->poisoned(poison_order_);
   }

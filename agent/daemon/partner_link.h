@@ -21,25 +21,25 @@ namespace hapair::agent {
 
 class PartnerLinkListener {
  public:
-  // ccmd has accepted the partner's order to stop every pool, and it has not been obeyed yet. No block that was read
-  // before the order is delivered after this.
+  // ccmd has accepted the partner's order to stop every pool, and it has not been obeyed yet. No partner status that
+  // was read before the order is delivered after this call.
   virtual void poisoned(const ccm::PoisonOrder& order) = 0;
   // The order was withdrawn before it was obeyed.
   virtual void poison_over(const ccm::PoisonOrder& order) = 0;
   virtual void partner_assessed(const heartbeat::Assessment& assessment) = 0;
-  // The partner's authenticated block has changed. `channel` is "mailbox disk shared", or empty for a rail. `heard`
-  // replaces a separate call of partner_heard().
+  // The authenticated status of the partner's hapaird has changed. `channel` is, for example, "mailbox disk shared", or
+  // empty for a rail. `heard` is as in partner_heard(), which is not called separately.
   virtual void partner_published(const ccm::AgentBlockLayout& block, const BootId& boot_id, const std::string& channel,
                                  bool heard) = 0;
-  // Called when it changes whether the partner's hapaird is heard over mailbox disks while the rails are silent.
+  // Called when `heard` changes: whether the partner's hapaird is heard on a mailbox disk while the rails are silent.
   virtual void partner_heard(bool heard, const std::string& channel) = 0;
-  // An authenticated page, before its verdict and block. Called when the partner's boot ID or phase changes, and for
-  // every page while partner_sighting_wanted().
+  // Reports an authenticated page, before the verdict and status that follow from it. Called when the partner's boot ID
+  // or phase changes, and for every page while partner_sighting_wanted().
   virtual void partner_seen(const heartbeat::Sighting& sighting) = 0;
   [[nodiscard]] virtual bool partner_sighting_wanted() const = 0;
   // hapaird or ccmd ran too late. Called before the observations from that time are assessed.
   virtual void came_late() = 0;
-  // The watchdog's state has changed, or the deadline that ccmd has applied.
+  // The watchdog's state, or the deadline that ccmd has applied to it, has changed.
   virtual void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) = 0;
   // The local ccmd has connected or disconnected. `why` is empty for a connection.
   virtual void own_ccm_changed(bool there, const std::string& why) = 0;
@@ -58,9 +58,9 @@ class PartnerLink final : public Poisoner {
 
   void start();
   void publish(const ccm::AgentBlockLayout& block);
-  // Tells the partner, also after a restart of the CCM.
+  // Tells the partner whether hapaird refused its configuration file. It is sent again after ccmd restarts.
   void set_refused_config(bool refused);
-  // Empty while there is no CCM.
+  // Empty while ccmd is not connected.
   [[nodiscard]] std::string ccm_version() const;
   // The phase is sent again after ccmd restarts. A refused one is returned as an error and not repeated.
   std::expected<void, ccm::ClientError> set_phase(ccm::BootPhase phase);
@@ -68,7 +68,7 @@ class PartnerLink final : public Poisoner {
   void feed(const std::optional<Instant>& until);
   // Reads queued observations. Call it before a decision.
   void look();
-  // Answers the order that the listener received last, and ignores any other.
+  // Does nothing unless `order` is the last one that the listener received.
   void answer_poison(const ccm::PoisonOrder& order, bool obeyed);
   // Poisoner
   bool poison(OnUpdate on_update) override;
@@ -120,17 +120,17 @@ class PartnerLink final : public Poisoner {
   bool refused_config_ = false;
   std::optional<ccm::BootPhase> phase_;
   bool feed_given_ = false;                    // feed() was called
-  std::optional<Instant> feed_;                // its argument
+  std::optional<Instant> feed_;                // the last argument of feed()
   ccm::WatchdogStanding reported_watchdog_{};  // as last sent to the listener
   std::optional<Instant> reported_fed_until_;
   std::optional<heartbeat::Sighting> reported_sighting_;
   std::uint64_t poison_known_ = 0;  // ccmd's number for the last order sent to the listener
-  ccm::PoisonOrder poison_order_;   // that order
-  std::uint64_t poison_asked_ = 0;  // this hapaird's own order; 0: none
+  ccm::PoisonOrder poison_order_;   // the order with that number
+  std::uint64_t poison_asked_ = 0;  // the number of this hapaird's order to the partner; 0: none
   OnUpdate on_poison_update_;
   ccm::PoisonProgress reported_poison_ = ccm::PoisonProgress::none;
   PartnerBlocks blocks_;
-  std::string notice_channel_;  // of the last accepted notice
+  std::string notice_channel_;  // the disk that carried the last accepted notice
   bool reported_heard_ = false;
   int ticks_without_data_ = 0;
   Duration latest_{};

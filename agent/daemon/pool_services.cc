@@ -75,7 +75,7 @@ void PoolServices::resources_replaced(const std::vector<PoolConfig>& before) {
   storage_.resources_replaced();
 }
 
-// The first release accepted these, so they do not keep a pool from starting.
+// Invalid parameters cause only a warning, because the first release of hapair accepted them.
 void PoolServices::warn_of_parameters() {
   constexpr std::size_t kMaxWarnings = 100;
   for (const PoolConfig& pool : config_.pools) {

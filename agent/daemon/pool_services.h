@@ -26,10 +26,10 @@ namespace hapair::agent {
 
 class PoolServices {
  public:
-  // None is called from inside the constructor.
+  // None of these is called from inside the constructor.
   struct Outputs {
     std::function<void(const Event&)> step;
-    std::function<void()> timeouts_changed;  // in the configuration
+    std::function<void()> timeouts_changed;  // the agents' metadata may have raised timeouts in the configuration
     LogEvent log_event;
     ConnectionMirror::Send send_connections;
     ConflictGuard::MayRunOnPartner may_run_on_partner;
@@ -39,9 +39,9 @@ class PoolServices {
   PoolServices(sd_event* loop, const Clock& clock, ProcessRunner& runner, AgentConfig& config, Outputs outputs);
 
   void start();
-  // After the pools in the configuration were replaced.
+  // Call after the configuration's pools have been replaced.
   void reconfigure(bool pools_changed);
-  // After their lists of resources were exchanged for those in `before`.
+  // Call after the pools' resource lists have been replaced. `before` has the previous lists.
   void resources_replaced(const std::vector<PoolConfig>& before);
   // `interval`: see call_of().
   void run(const RunResource& command, Duration interval);

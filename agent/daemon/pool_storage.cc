@@ -49,7 +49,7 @@ void PoolStorage::resources_replaced() {
   surveyed_at_ = Instant::min();
 }
 
-// LVM is asked again only until it answers, because its programs read every disk.
+// The LVM query is repeated only if it failed, because LVM's programs read every disk.
 void PoolStorage::poll() {
   if (clock_.now() < surveyed_at_ + kSurveyInterval || !survey_.idle()) return;
   surveyed_at_ = clock_.now();
@@ -70,7 +70,8 @@ void PoolStorage::log_once(Severity severity, const std::string& kind, const std
   if (reported_.size() < kMaxStorageEvents && reported_.insert(text).second) outputs_.log_event(severity, kind, text);
 }
 
-// A reserved disk may carry maps or an array that the pool does not stop, so it stands in only for unknown storage.
+// Reserved disks are checked only if the pool has no other checkable storage, because they may carry device mapper maps
+// or an array that the pool does not stop.
 std::vector<Usage> PoolStorage::usages_to_check(PoolIndex pool) {
   std::vector<Usage> usages;
   for (const ResourceConfig& resource : config_.pools[pool].resources) {
@@ -90,7 +91,7 @@ void PoolStorage::check(const CheckStorage& command, const std::vector<PoolConfi
   std::vector<std::string> items;
   for (const Usage& usage : usages_to_check(command.pool)) {
     const std::set<std::string> recorded = records_.devices(name, usage);
-    // The check must not look into the pool's own file systems for a file.
+    // Pass a device by name only if it is a block device. Looking up a file would access the pool's own file systems.
     const bool by_name = usage.kind != Usage::Kind::device || resolver.device_of(usage);
     Locations locations = command.for_reload ? resolver.locations_of(usage) : Locations();
     for (const std::string& id : command.for_reload ? recorded : std::set<std::string>()) {
@@ -108,7 +109,7 @@ void PoolStorage::check(const CheckStorage& command, const std::vector<PoolConfi
 
 std::optional<ActionResult> PoolStorage::before_action(ResourceId id, ResourceAction action) {
   const PoolConfig& pool = config_.pools[id.pool];
-  // The check's exclusive open could make a mount fail, and its result would erase the new record.
+  // Cancel the check: its exclusive open could make a mount fail, and its result would erase the new usage record.
   if (action == ResourceAction::start) checker_.cancel(pool.name);
   std::optional<ActionResult> refusal = guard_.intercept(clock_.now(), id, action);
   if (!refusal && action == ResourceAction::start && !usages_of(pool.resources[id.resource]).empty()) {

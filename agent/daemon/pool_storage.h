@@ -33,20 +33,20 @@ class PoolStorage {
   // The references outlive this.
   PoolStorage(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config, Outputs outputs);
 
-  // Before the first probe. `held` has the pools that may be running from before.
+  // Call before the first probe. `held` lists the pools that an earlier hapaird may have left running.
   void start(const std::vector<PoolName>& held);
   void resources_replaced();
   // Called every second.
   void poll();
 
-  // `next` has the pools of the reload that is under way, if the check is for it.
+  // If the check is for a reload, `next` has the pools of the new configuration.
   void check(const CheckStorage& command, const std::vector<PoolConfig>& next);
-  // Returns the result of an action that must not run.
+  // If the action must not run, returns the result to report in its place.
   std::optional<ActionResult> before_action(ResourceId id, ResourceAction action);
   [[nodiscard]] ParameterList corrections(ResourceId id, ResourceAction action);
   void after_action(ResourceId id, ResourceAction action, const ActionResult& result);
 
-  // For a reload.
+  // For a reload: the conflicts in the new configuration, and the storage that it moves between pools.
   [[nodiscard]] std::vector<Conflict> conflicts_in(const AgentConfig& next) const;
   [[nodiscard]] std::vector<ChangePools::Move> moves_in(const AgentConfig& next) const;
 

@@ -10,7 +10,7 @@ namespace hapair::agent {
 
 // One line for each step; empty if at most settings change.
 std::vector<std::string> reload_steps(const AgentConfig& active, const AgentConfig& next);
-// The engine is built for one list of pools and their homes.
+// True if the list of pools or their homes change. A running engine cannot adapt to that.
 bool needs_new_engine(const AgentConfig& active, const AgentConfig& next);
 
 }  // namespace hapair::agent

@@ -15,7 +15,7 @@
 namespace hapair::agent {
 namespace {
 
-// As many as an operator reads at once.
+// Joins the first few lines, and says how many more there are.
 std::string some_of(const std::vector<std::string>& lines, std::string_view others = "") {
   constexpr std::size_t kShown = 4;
   std::string text;
@@ -102,7 +102,8 @@ CommandReply Reloader::reload(const std::string& by) {
   pending_ = std::move(*pending);
   const std::string steps = some_of(pending_->steps);
   log(Severity::notice, "reloading", fmt::format("{} began a reload of {}: {}", by, config_.source.file(), steps), by);
-  std::ignore = reload_marker(config_).save(*config_.document);  // without it, the next hapaird finishes the reload
+  // If saving fails, the next hapaird resumes an interrupted reload.
+  std::ignore = reload_marker(config_).save(*config_.document);
   EngineConfig next = engine_config(pending_->next);
   hooks_.step(ChangePools{std::move(next.pools), next.shared_config_hash, pools_.storage().moves_in(pending_->next)});
   return {.accepted = true, .text = "applying: " + steps};
@@ -113,7 +114,7 @@ void Reloader::check_storage(const CheckStorage& command) {
   pools_.storage().check(command, {});
 }
 
-// The next hapaird must know the resources that may be running.
+// Also saves the configuration, because a restarted hapaird must know which resources may be running.
 void Reloader::swap_resources() {
   swap_resources_of(config_, pending_->next);
   pools_.resources_replaced(pending_->next.pools);

@@ -47,13 +47,13 @@ class Reloader {
 
  private:
   struct Pending {
-    AgentConfig next;  // after a swap, it has the previous resources
+    AgentConfig next;  // after swap_resources(), this holds the previous resources
     ConfigChange change;
     std::string by;
     std::vector<std::string> steps;
     bool restarts = false;
     bool swapped = false;
-    std::optional<std::string> outcome{};  // the engine's problem
+    std::optional<std::string> outcome{};  // set when the engine has finished: its error, or empty
   };
 
   [[nodiscard]] std::expected<Pending, std::string> prepare(const std::string& by) const;
@@ -71,7 +71,7 @@ class Reloader {
   Hooks hooks_;
   std::optional<Pending> pending_;
   EventSource finishing_;
-  bool due_ = false;  // hapaird started with the previous pools
+  bool due_ = false;  // a reload is due, because hapaird started with the previous pools
   bool restarting_ = false;
   std::int64_t read_wall_us_;
   std::string refused_;

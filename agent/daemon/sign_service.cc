@@ -55,7 +55,7 @@ ProcessSpec SignService::call(const char* action) const {
 
 void SignService::give() {
   giving_ = runner_.run(call("pulse"), [this](const ProcessResult& result) {
-    const auto ended = std::move(giving_);  // owns this callback
+    const auto ended = std::move(giving_);  // keeps this callback alive until it returns
     step_(sign_in(result));
   });
 }
@@ -63,7 +63,7 @@ void SignService::give() {
 void SignService::read() {
   reading_ = runner_.run(call("listen"), [this](const ProcessResult& result) {
     const auto ended = std::move(reading_);
-    link_.look();  // the reading may start a fence
+    link_.look();  // read the latest heartbeats, because this result may start a fence
     poll_mailbox();
     step_(reading_in(result));
   });

@@ -1,4 +1,4 @@
-// Gives and reads signs of life on the reserved disks, and tells the engine whether the mailbox disks work.
+// Gives and reads signs of life on reserved disks (life_signs.h), and tells the engine whether mailbox disks work.
 #pragma once
 
 #include <functional>

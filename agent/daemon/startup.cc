@@ -34,7 +34,7 @@ std::optional<AgentConfig> load_previous_config(const std::string& file) {
 void announce_refusal(const std::string& file) {
   ccm::PairConfig pair;
   pair.run_dir = ccm::run_dir_named_in(file);
-  // A trial run with some other file must not speak for this node.
+  // Announce nothing if hapaird was only tried out with a file that is not this node's configuration.
   if (!ccm::AcceptedConfig("ccmd", file, pair.run_dir).exists() && file != kDefaultConfigFile) return;
   const auto announce_as = [&pair](std::string_view name) {
     auto client = ccm::Client::connect(pair.ccm_socket(), name, Duration{}, std::chrono::seconds(1));
@@ -44,7 +44,8 @@ void announce_refusal(const std::string& file) {
     client->leave();
     return self ? static_cast<ccm::BootPhase>(self->phase) : ccm::BootPhase::unknown;
   };
-  // The partner leaves the pools with a hapaird that has left. If none can be running here, it should take them.
+  // The partner does not take pools from a hapaird that exited on purpose. So exit under hapaird's real name only if
+  // pools may be running here; otherwise the partner should take them.
   if (!ccm::before_storage(announce_as("hapaird-refused"))) announce_as(ccm::kAgentClientName);
 }
 

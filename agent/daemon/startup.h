@@ -16,8 +16,8 @@ inline constexpr const char* kDefaultConfigFile = "/etc/hapair/hapair.json";
 // Also checks the key and the boot ID. The error lists the problems.
 std::expected<AgentConfig, std::vector<std::string>> load_usable_config(const std::string& file);
 
-// For a refused file: what the previous hapaird ran with, if that one left its pools running unexpectedly or for a
-// restart.
+// The fallback for a refused file: the previous hapaird's configuration. It exists only if that hapaird crashed, or
+// left its pools running on purpose.
 std::optional<AgentConfig> load_previous_config(const std::string& file);
 
 // Tells the partner through ccmd that hapaird refused its file and stays down, so that this node is not fenced.
@@ -28,10 +28,10 @@ struct StartNotes {
   bool previous_pools = false;          // see with_previous_pools()
 };
 
-// If the previous hapaird may have left resources running that the file no longer describes: the file's settings with
-// that hapaird's pools. A reload then makes the change.
+// The previous hapaird may have left resources running that the file no longer describes. If so, returns the file's
+// settings with the previous pools, and a reload then applies the change. Otherwise returns nothing.
 std::optional<AgentConfig> with_previous_pools(const AgentConfig& config);
-// It exists while a reload changes the pools.
+// A marker file that exists while a reload changes the pools.
 ccm::AcceptedConfig reload_marker(const AgentConfig& config);
 
 }  // namespace hapair::agent

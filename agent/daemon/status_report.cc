@@ -29,7 +29,6 @@ std::string agent_state_text(const ccm::StatusView& page, bool silent) {
   return {};
 }
 
-// For a rail or a network.
 template <class Channel, class Status>
 void describe_round_trips(const Channel& channel, Status& out) {
   out.set_round_trip_ns(channel.round_trip_ns);

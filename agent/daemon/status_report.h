@@ -1,4 +1,4 @@
-// Each fills its part of the answer to `hapair status`.
+// Each function fills its part of the reply to `hapair status`.
 #pragma once
 
 #include <string>

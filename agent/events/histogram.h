@@ -1,4 +1,3 @@
-// Histograms of durations.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +10,7 @@ namespace hapair::agent {
 
 // `bounds_ns` is ascending.
 control::v1::Histogram empty_histogram(std::span<const std::uint64_t> bounds_ns);
-// Below zero counts as zero.
+// A negative duration counts as zero.
 void observe(Duration took, control::v1::Histogram& histogram);
 
 }  // namespace hapair::agent

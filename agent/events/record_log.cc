@@ -80,7 +80,7 @@ RecordLog::RecordLog(std::string state_dir, std::uint64_t file_bytes, const Cloc
       file_bytes_(file_bytes),
       clock_(&clock),
       boot_id_(boot_id),
-      // No hapaird logs one event per microsecond, so the next one starts with higher numbers.
+      // Number the events from the wall clock in microseconds, so that a later hapaird starts with higher numbers.
       last_number_(static_cast<std::uint64_t>(clock.wall_us())),
       sink_(std::move(sink)) {}
 

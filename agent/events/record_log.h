@@ -53,12 +53,11 @@ class RecordLog {
                                                                      std::unique_ptr<RecordSink> sink);
   RecordLog(const RecordLog&) = delete;
   RecordLog& operator=(const RecordLog&) = delete;
-  // Writes the queued events.
   ~RecordLog();
 
   // Never blocks, because a thread does the writing. The result is valid until the next append.
   const LoggedRecord& append(Record record);
-  // Never blocks. Returns a test for whether the disk has been asked to keep everything appended so far.
+  // Starts a sync and never blocks. The returned function tells whether the sync of all events so far has been done.
   std::function<bool()> sync();
 
   // The newest events, within kRecordsInMemory and kAlertsInMemory, oldest first.
@@ -83,7 +82,7 @@ class RecordLog {
   const Clock* clock_;
   BootId boot_id_;
   std::deque<LoggedRecord> memory_;
-  std::size_t alerts_ = 0;  // in memory_
+  std::size_t alerts_ = 0;  // the number of alerts in memory_
   std::uint64_t last_decision_ = 0;
   std::uint64_t last_number_;
   std::uint64_t unreadable_lines_ = 0;

@@ -15,7 +15,7 @@ using control::v1::RecordEntry;
 using control::v1::Tally;
 
 constexpr std::uint64_t kMs = 1'000'000;
-// From an instant transition to the check of a large file system.
+// The buckets range from an instant transition to the check of a large file system.
 constexpr std::array<std::uint64_t, 15> kStepBounds{
     1 * kMs,     5 * kMs,     10 * kMs,    25 * kMs,     50 * kMs,     100 * kMs,    250 * kMs,    500 * kMs,
     1'000 * kMs, 2'500 * kMs, 5'000 * kMs, 10'000 * kMs, 30'000 * kMs, 60'000 * kMs, 120'000 * kMs};
@@ -29,7 +29,7 @@ std::string_view field_of(const RecordEntry& record, std::string_view name) {
   return {};
 }
 
-// The states on the way to serving a pool, which `hapair why` shows as steps.
+// The states that a pool passes through before it is served, which `hapair why` shows as steps.
 bool is_step(std::string_view state) {
   static constexpr std::array kSteps{PoolState::asking,  PoolState::requesting, PoolState::claiming,
                                      PoolState::fencing, PoolState::acquiring,  PoolState::starting};
@@ -65,7 +65,7 @@ control::v1::FenceTally& fence_in(Tally& tally, std::string_view device) {
   return added;
 }
 
-// A decision's first event gives its trigger, but a verdict's evidence is logged before the verdict.
+// Counts a decision by its first event. If that is evidence, the trigger is a verdict, which is logged after it.
 void count_decision(const RecordEntry& record, Tally& tally) {
   if (record.decision() <= tally.last_decision()) return;
   tally.set_last_decision(record.decision());

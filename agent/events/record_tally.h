@@ -17,13 +17,13 @@ namespace hapair::agent {
 inline constexpr std::array<std::string_view, 6> kRefusalKinds{"command-refused", "vetoed",         "fence-limit",
                                                                "giveback-limit",  "needs-operator", "held-back"};
 
-// Counts the event after `tally.last_record`, except for step times. A follower of the events can continue a tally this
-// way. The tally lists every fence device, so any other confirmer is an operator.
+// Counts the event that follows `tally.last_record`, except for step times. A client that follows the events can keep a
+// tally current this way. A fence by a device that the tally does not list is counted as an operator's confirmation.
 void count_record(const control::v1::RecordEntry& record, control::v1::Tally& tally);
 // Notes each pool's last failover. It is the only figure that survives a restart of hapaird.
 void note_failover(const control::v1::RecordEntry& record, control::v1::Tally& tally);
 
-// Measures each step on a pool's way to being served here. It needs every event since hapaird started.
+// Measures each step of a takeover by this node. It needs every event since hapaird started.
 class StepTimes {
  public:
   void follow(const control::v1::RecordEntry& record, control::v1::Tally& tally);

@@ -15,7 +15,7 @@ struct LoggedRecord {
   Record record;
   std::int64_t wall_us = 0;  // microseconds since 1970, for display
   BootId boot_id{};          // the boot whose clock `record.when` uses; unknown if an older version wrote it
-  std::uint64_t number = 0;  // RecordEntry.number (control.proto); not in the line
+  std::uint64_t number = 0;  // RecordEntry.number (control.proto); not in the JSON line
   bool operator==(const LoggedRecord& other) const { return json_line() == other.json_line(); }
 
   // {"when_ns","wall_us","boot_id","severity","kind","pool","decision","text","fields":{}} without a line end. Valid

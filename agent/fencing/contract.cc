@@ -15,7 +15,7 @@ namespace {
 
 constexpr Duration kMsgwaitMargin = std::chrono::seconds(10);
 
-// Agents accept both spellings.
+// Fence agents accept both '-' and '_' in option names.
 std::string with_underscores(std::string name) {
   std::ranges::replace(name, '-', '_');
   return name;
@@ -65,7 +65,7 @@ FenceContract agent_contract(const FenceDeviceConfig& device, std::string_view m
   const auto is = [&](const std::string& name) {
     return device.program.ends_with("/" + name) || name == agent.attribute("name").value();
   };
-  // A wrapper has another file name.
+  // Also use the name in the metadata, because a wrapper script has a different file name.
   const StatusMeaning by_file = proof_of(device);
   FenceContract contract{.status = by_file != StatusMeaning::power ? by_file
                                                                    : proof_of_agent(agent.attribute("name").value())};

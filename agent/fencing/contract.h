@@ -14,7 +14,7 @@ namespace hapair::agent {
 
 struct FenceFinding {
   bool error = false;  // hapair check fails; the daemon still starts
-  std::string key;     // below the device, such as "options.pasword"
+  std::string key;     // the key within the device's configuration, such as "options.pasword"
   std::string text;
 };
 

@@ -1,4 +1,3 @@
-// A fence device as the control protocol shows it.
 #pragma once
 
 #include <string>

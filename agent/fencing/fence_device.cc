@@ -51,7 +51,7 @@ void FenceDevice::update_plan() {
 
 void FenceDevice::run(ProcessSpec spec, std::function<void(const ProcessResult&)> next) {
   running_ = context_.runner->run(std::move(spec), [this, next = std::move(next)](const ProcessResult& result) {
-    const auto ended = std::move(running_);  // owns this callback
+    const auto ended = std::move(running_);  // keeps this callback alive until it returns
     next(result);
     if (query_wanted_) query();
   });

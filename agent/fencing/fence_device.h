@@ -1,4 +1,5 @@
-// One fence device: reads its contract, runs its status queries one at a time, and knows its health. Switches nothing.
+// One fence device: reads its contract (contract.h), runs status queries one at a time, and tracks its health. It never
+// switches the power.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +18,7 @@ namespace hapair::agent {
 enum class DeviceHealth : std::uint8_t {
   unknown,  // no query has finished
   ok,
-  unmonitored,  // type poison
+  unmonitored,  // a poison device, which has no status to query
   unverified,
   untrusted,
   failed,  // the last query failed
@@ -34,7 +35,7 @@ class FenceDevice {
     const Clock* clock;
     Duration settle{};  // see DeviceTrust
     std::function<Presence()> partner = [] { return Presence{}; };
-    // After each reading. `recovered`: it reads on, and the query before it failed.
+    // Called after each status query. `recovered` is true if the device reads "on" and the previous query failed.
     std::function<void(bool recovered)> on_reading = [](bool) {};
   };
 
@@ -46,9 +47,9 @@ class FenceDevice {
   void inspect();
   // Starts a status query now, or after the call in flight.
   void query();
-  // A fence round has reserved the device.
+  // Cancels the status query, because a fence round has reserved the device.
   void end_query();
-  // For the calls of a fence round.
+  // A fence round uses these three to run the device's program itself.
   [[nodiscard]] ProcessSpec call(std::string_view action) const;
   void begin_reading();
   void take_reading(const ProcessResult& status);
@@ -78,8 +79,8 @@ class FenceDevice {
   std::optional<FenceFinding> short_timeout_;
   bool inspected_ = false;
   bool query_wanted_ = false;
-  bool answered_ = false;       // in time, at least once
-  bool uses_fallback_ = false;  // FenceType::fallback()
+  bool answered_ = false;       // the device has answered in time at least once
+  bool uses_fallback_ = false;  // calls use the settings from FenceType::fallback()
 };
 
 }  // namespace hapair::agent

@@ -104,7 +104,7 @@ std::optional<Instant> FenceMonitor::due_at(const Entry& entry, const Presence& 
   const auto& reading = device.reading();
   if (!reading) return *entry.tested_at + kVerifyInterval;
   const bool healthy = device.health() == DeviceHealth::ok;
-  // The partner has appeared since a reading that could not verify the device.
+  // Query again soon if the partner is alive now but was not at the last query, which thus could not verify the device.
   const bool outdated = partner.alive && !reading->partner_alive && (!healthy || reading->state == PowerState::off);
   return reading->ended + (outdated ? kVerifyInterval : healthy ? kHealthyInterval : kUnhealthyInterval);
 }
@@ -132,7 +132,7 @@ void FenceMonitor::turn() {
   if (power_asked_) answer_power(now);
 }
 
-// Both nodes must count with the same turns, so these change only while the partner can learn of it.
+// Both nodes must use the same turn length, so it changes only while the partner can read this node's status.
 void FenceMonitor::announce_turn(const Presence& partner) {
   const Duration acting = split_times(states_).acting;
   if (announced_turn_ == acting || (announced_turn_ && !reads_status(partner))) return;
@@ -140,7 +140,7 @@ void FenceMonitor::announce_turn(const Presence& partner) {
   hooks_.step(FenceTurnMeasured{acting});
 }
 
-// Logs each problem once, and its end.
+// Logs a problem when it appears, changes or ends.
 void FenceMonitor::report_health(Entry& entry) const {
   const DeviceHealth health = entry.device->health();
   if (health == DeviceHealth::unknown) return;
@@ -150,7 +150,7 @@ void FenceMonitor::report_health(Entry& entry) const {
   if (std::exchange(entry.reported, problem) != problem) hooks_.health_changed(*entry.device);
 }
 
-// As soon as one level proves it, so that an unreachable device of another level causes no delay.
+// Answers as soon as one level reads "off", so that an unreachable device of another level causes no delay.
 void FenceMonitor::answer_power(Instant now) {
   const DeviceState* const proof = proof_of_power_off(states_, *power_asked_);
   const auto pending = [this](const Entry& entry) {

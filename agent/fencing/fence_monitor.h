@@ -27,15 +27,15 @@ class FenceMonitor {
   FenceMonitor(sd_event* loop, ProcessRunner& runner, const Clock& clock, TrustStore& store, Duration settle,
                Hooks hooks);
 
-  // Replaces the devices. Not while a fence round uses one.
+  // Replaces the devices. Must not be called while a fence round uses one.
   void configure(const std::vector<FenceDeviceConfig>& devices);
   // Tests the named device, or all if the name is empty, and from then on periodically. False: there is no such device.
   bool test(std::string_view name = {});
-  // Answered once, from the loop, with PowerQueried. Only queries that begin after this call count.
+  // Queries the partner's power. The answer is one PowerQueried, from the loop, based on queries begun after this call.
   void query_power();
-  // Refuses the devices that the partner also names.
+  // Marks a device as unusable if the partner names the same target for fencing this node.
   void compare_targets(const FenceTargets& partner);
-  // A drill is about to switch the first level of power devices off, which measures them.
+  // Call before a drill switches the first level of power devices off, so that the time to power off is measured.
   void expect_power_off();
   // The partner's presence changed, or a fence round took or released a device.
   void wake();
@@ -46,7 +46,7 @@ class FenceMonitor {
   [[nodiscard]] FenceDevice& device(std::size_t index) const { return *devices_[index].device; }
   // A query or its comparison with the heartbeats is still pending.
   [[nodiscard]] bool testing(std::size_t index) const;
-  // The level that read off in the last answer.
+  // The level that read "off" in the last successful query_power().
   [[nodiscard]] int proven_level() const { return proven_level_; }
 
  private:

@@ -60,7 +60,7 @@ void Fencer::resume_power_on(PowerOnRecord& record, OnStep on_step) {
   finish_step();
 }
 
-// The callbacks may call any member, and those only add outputs.
+// A callback may call any member. Such a nested call only queues outputs, which this loop then handles.
 void Fencer::carry_out() {
   if (std::exchange(carrying_out_, true)) return;
   while (std::optional<FenceOutput> output = rounds_.take()) {
@@ -95,7 +95,7 @@ void Fencer::run(const RunCall& call) {
   spec.timeout = call.timeout;
   if (call.action == DeviceAction::status) device.begin_reading();
   running_ = runner_->run(std::move(spec), [this, &device, action = call.action](const ProcessResult& result) {
-    const auto ended = std::move(running_);  // owns this callback
+    const auto ended = std::move(running_);  // keeps this callback alive until it returns
     if (action == DeviceAction::status) device.take_reading(result);
     const CallResult outcome = result_of(device.config(), action, result);
     if (action == DeviceAction::on && outcome.exit_code == 0) switched_on_at_ = clock_->now();

@@ -23,26 +23,26 @@ class Fencer {
  public:
   using OnStep = std::function<void(const FenceStep&)>;
   using Done = std::function<void(FenceReport)>;
-  // Begins to sync the event log, and returns a test for whether that is done.
+  // Starts a sync of the event log, and returns a function that tells whether it has finished.
   using SyncEvents = std::function<std::function<bool()>()>;
 
   // All arguments must outlive this.
   Fencer(ProcessRunner& runner, sd_event* loop, const Clock& clock, const FencingConfig& config, Poisoner& poisoner,
          FenceMonitor& monitor, SyncEvents sync_events = {});
 
-  // Only while idle. `on_step` and `done` are called from the loop, never from inside a member; `done` once, and it may
-  // call fence(). `on_step` may be called after it, until the next fence().
+  // Call only while idle. Both callbacks run from the loop, never from inside a member. `done` is called once, and may
+  // call fence(). `on_step` may still be called after `done`, until the next fence().
   void fence(const NodeName& target, OnStep on_step, Done done, StartFence how = {});
   // See FenceRounds. These may be called from `on_step`.
   void abandon();
   void cancel(bool withdraw_poison);
   void restore(int level, OnStep on_step);
   void undo_incomplete_levels();
-  // Switches on what `record` lists, and keeps it current from then on. It outlives this.
+  // Switches on the devices that `record` lists, and then keeps `record` up to date. `record` must outlive this.
   void resume_power_on(PowerOnRecord& record, OnStep on_step);
 
   [[nodiscard]] bool idle() const { return rounds_.idle(); }
-  // And nothing is to be switched on again, so the configuration may change.
+  // True if idle and no device is waiting to be switched on, so the configuration may change.
   [[nodiscard]] bool at_rest() const { return rounds_.at_rest() && !running_; }
   // When the last power-on ended.
   [[nodiscard]] Instant switched_on_at() const { return switched_on_at_; }
@@ -67,7 +67,7 @@ class Fencer {
   PowerOnRecord* record_ = nullptr;
   SyncEvents sync_events_;
   FenceRounds rounds_;
-  OnStep on_step_;  // of the last round
+  OnStep on_step_;  // from the last round
   Done done_;
   std::optional<Sync> sync_;
   std::unique_ptr<RunningProcess> running_;

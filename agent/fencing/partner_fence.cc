@@ -36,7 +36,7 @@ bool PartnerFence::become(State state, std::string reason) {
 }
 
 bool PartnerFence::find_over() {
-  // The partner obeyed the order. The reason must not depend on how far its boot has got.
+  // The partner accepted the order, so report an ordinary reboot, however far its boot has progressed.
   if (state_ == State::taken) return hear({.progress = ccm::PoisonProgress::rebooted});
   return under_way() &&
          become(State::done, "no reset is needed: " + partner_.text() + " has rebooted and runs only its early ccmd");

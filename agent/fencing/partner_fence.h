@@ -5,8 +5,8 @@
 // authenticated page then showed a new boot ID. An acknowledgement alone proves nothing, and neither does silence. A
 // reboot before the order was accepted may not be the one that the cluster wants.
 //
-// The other proof is a boot in which only the partner's ccmd has run. Whatever the cluster wants stopped ran in an
-// earlier one.
+// The other proof is that only ccmd has run in the partner's current boot. Whatever the cluster wants stopped must
+// then have run in an earlier boot.
 #pragma once
 
 #include <cstdint>
@@ -23,15 +23,15 @@ class PartnerFence {
  public:
   enum class State : std::uint8_t {
     none,
-    ordered,  // its ccmd has not answered yet
-    taken,    // it is resetting; waits for a new boot ID
+    ordered,  // the partner's ccmd has not answered yet
+    taken,    // the partner is resetting; waiting for its new boot ID
     done,
     failed,  // see reason()
   };
 
   explicit PartnerFence(const NodeName& partner) : partner_(partner) {}
 
-  // Replaces a fence in progress. It is given up at `until`.
+  // Replaces any fence in progress. The new fence fails at `until`.
   void begin(Instant until);
   // Call when the partner is seen in its initramfs or crash kernel. Returns true if that completes the fence.
   bool find_over();

@@ -13,7 +13,7 @@ PowerOnRecord::PowerOnRecord(const std::string& run_dir) : path_(run_dir + "/pow
   for (std::string name; std::getline(file, name);) names_.push_back(name);
 }
 
-// If the write fails, an outdated record is removed, so that no later start switches on what an operator switched off.
+// If the write fails, remove the outdated file, so that a later hapaird does not undo an operator's power-off.
 void PowerOnRecord::set(const std::vector<std::string>& names) {
   if (names == names_) return;
   names_ = names;

@@ -8,7 +8,7 @@
 //             ignores them.
 //   4         CRC32C of everything before it
 //
-// Losing the file is safe: every device is then unverified until it is read for a live partner.
+// Losing the file is safe: every device is then unverified until it reads "on" while the partner is alive.
 #pragma once
 
 #include <expected>

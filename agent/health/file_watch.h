@@ -10,7 +10,7 @@ namespace hapair::agent {
 
 class FileWatch {
  public:
-  // `key_fingerprint` is of the storage key in use.
+  // `key_fingerprint` identifies the storage key in use.
   explicit FileWatch(std::string key_fingerprint) : key_fingerprint_(std::move(key_fingerprint)) {}
 
   // Reads the files only if they or `active` have changed.

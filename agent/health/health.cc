@@ -22,11 +22,11 @@ namespace {
 using control::v1::PoolStatus;
 using control::v1::StatusReply;
 
-// One node as the one that would take over. The partner's is known only as far as it publishes it.
+// A node's ability to take over. For the partner, only what it publishes is known.
 struct Taker {
   struct Pool {
     bool served_by_other = false;
-    bool lease = false;  // it may take the pool when the other node's lease expires
+    bool lease = false;  // it may take the pool over when the owner's lease expires
     std::string obstacle{};
   };
   std::string name;
@@ -75,7 +75,7 @@ Taker own_taker(const StatusReply& status, const HealthFacts& facts) {
 }
 
 Taker partner_taker(const StatusReply& status, const PartnerView& view) {
-  // The first release does not say whether it has devices.
+  // The first release of hapair does not publish whether it has fence devices, so assume that it does.
   Taker taker{.name = status.partner(), .faults = view.faults, .has_devices = view.fences_on_request || !view.extended};
   taker.policy_obstacle = view.node_state == NodeState::offline ? "it is offline"
                           : view.evacuating                     ? "it is about to be reset"
@@ -105,7 +105,7 @@ class Findings {
   void alarm(const char* check, const std::string& node, const std::string& text) {
     add("critical", check, node, text);
   }
-  // `node` could not take over; empty: neither could.
+  // Records that `node` could not take over. An empty name means that neither node could.
   void block(const char* check, const std::string& node, const std::string& text) {
     alarm(check, node, text);
     blocked_.insert(node);
@@ -188,7 +188,7 @@ void check_storage(const StatusReply& status, const HealthFacts& facts, Findings
     findings.block("conflict", "", conflict);
   for (const std::string& cache : facts.volatile_caches | std::views::take(kShown))
     findings.warn("write-cache", status.node(), cache);
-  // Only the node that has a volume active may be able to tell.
+  // Include the partner's findings, because some are visible only on the node that has the volume active.
   const unsigned theirs =
       status.partner_status().verdict() == heartbeat::Verdict::alive && facts.partner ? facts.partner->faults : 0;
   if ((theirs & NodeFaults::kConflict) != 0 && facts.conflicts.empty())
@@ -227,7 +227,7 @@ void check_service(const StatusReply& status, const PoolStatus& pool, Findings& 
       findings.alarm("stray", status.node(),
                      fmt::format("{}/{} runs on {} without hapair; stop it", name, resource.name(), status.node()));
   }
-  // An operator stops a pool in order to work on its storage.
+  // Use of a stopped pool's storage is only a warning, because operators stop a pool to work on its storage.
   const auto in_use = pool.stopped() ? &Findings::warn : &Findings::alarm;
   if (!pool.storage_holder().empty() && pool.state() != PoolState::failed && pool.state() != PoolState::stopping)
     (findings.*in_use)(

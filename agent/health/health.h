@@ -12,13 +12,13 @@
 namespace hapair::agent {
 
 struct HealthFacts {
-  NodeFaults faults{};         // of this node
+  NodeFaults faults{};         // this node's faults
   std::string file_problem{};  // for NodeFaults::kFileInvalid
   bool automatic_takeover = true;
   std::optional<PartnerView> partner{};
   std::vector<std::string> conflicts{};
   std::vector<std::string> volatile_caches{};
-  bool partner_stays_off = false;  // its power reads off, and hapair will not switch it on
+  bool partner_stays_off = false;  // the partner's power reads "off", and hapair will not switch it on
 };
 
 control::v1::Health assess_health(const control::v1::StatusReply& status, const HealthFacts& facts);

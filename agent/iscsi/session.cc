@@ -61,7 +61,7 @@ struct Session::Impl {
     reason = why + (error != nullptr && *error != '\0' ? std::string(": ") + error : std::string());
   }
 
-  // libiscsi does not know about this deadline, so its last error would be an older one.
+  // Omits libiscsi's last error, which is unrelated because libiscsi does not know about this deadline.
   void fail_by_deadline(const std::string& why) {
     if (state == State::failed) return;
     state = State::failed;

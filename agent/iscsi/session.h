@@ -14,7 +14,6 @@
 
 namespace hapair::iscsi {
 
-// The session's timeouts.
 struct Timeouts {
   // TCP repeats a SYN only after a second. Reconnecting sooner finds a moved address faster.
   Duration connect = std::chrono::milliseconds(20);
@@ -49,8 +48,8 @@ class Session {
   // Handles socket events, and fails the session if its login or oldest operation has timed out.
   void service(Instant now, short revents);
 
-  // Both only while ready. The buffer must live until `done` or the end of the session. With `durable`, a write has
-  // FUA, so the target acknowledges it once it is on disk.
+  // Call these only while ready. The buffer must live until `done` or the end of the session. With `durable`, a write
+  // has FUA, so the target acknowledges it once it is on disk.
   void write(Instant now, std::uint64_t tag, std::uint64_t at_byte, std::span<std::byte> data, bool durable);
   void read(Instant now, std::uint64_t tag, std::uint64_t at_byte, std::span<std::byte> into);
 

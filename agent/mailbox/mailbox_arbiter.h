@@ -45,11 +45,11 @@ class MailboxArbiter {
   std::function<const std::optional<ccm::OwnershipDecision>&(PoolIndex)> mine_;
   ccm::SystemRandom random_;
   LeasePreconditions preconditions_;  // as last sent to the engine
-  std::size_t pools_;                 // the number of pools
+  std::size_t pools_;
   std::unique_ptr<OwnershipDisks> disks_;
 };
 
-// How long one request may take before its disk counts as silent, so that several fit into a lease.
+// How long a request may take before its disk counts as silent. Several such deadlines fit into one lease.
 Duration disk_deadline(const AgentConfig& config);
 
 }  // namespace hapair::agent

@@ -30,7 +30,6 @@ SlotObservation observation_of(const std::expected<ccm::OwnershipSlot, ccm::Slot
 
 }  // namespace
 
-// The state that the loop and the thread share, and the thread's own.
 struct OwnershipDisk::Shared {
   struct Done {
     DiskAnswer answer;
@@ -47,7 +46,7 @@ struct OwnershipDisk::Shared {
   std::condition_variable changed;
   std::deque<DiskJob> waiting;
   std::deque<Done> done;
-  bool working = false;  // busy with a job that is in neither list
+  bool working = false;  // the thread has a job that is in neither `waiting` nor `done`
   bool end = false;
 
   // Used only by the thread.
@@ -144,7 +143,7 @@ OwnershipDisk::Shared::Done OwnershipDisk::Shared::carry_out(const DiskJob& job)
   return {answer, refused, area, false};
 }
 
-// With the mutex held.
+// Call with the mutex held.
 void OwnershipDisk::Shared::tell(const Done& one) {
   done.push_back(one);
   const std::uint64_t count = 1;
@@ -152,7 +151,7 @@ void OwnershipDisk::Shared::tell(const Done& one) {
   [[maybe_unused]] const ssize_t n = ::write(answered.get(), &count, sizeof count);
 }
 
-// With the mutex held.
+// Call with the mutex held.
 void OwnershipDisk::Shared::report_silent(const DiskJob& job) {
   tell({{.job = job, .error = ETIMEDOUT, .began = {}, .observed = {}}, std::nullopt, std::nullopt, true});
 }
@@ -271,7 +270,7 @@ void OwnershipDisk::note_slots(const DiskAnswer& answer) {
   if (answer.error == 0 && answer.job.kind != DiskJob::Kind::write) sights_.at(answer.job.pool) = answer.observed;
 }
 
-// The first pool of which a slot is in that state.
+// The first pool that has a slot in `state`.
 std::optional<PoolName> OwnershipDisk::pool_with(SlotObservation::State state) const {
   for (PoolIndex i = 0; i < sights_.size(); ++i) {
     const std::optional<DiskObservation>& observed = sights_[i];

@@ -32,7 +32,7 @@ struct OwnershipDiskSettings {
   ccm::Key key;         // for the slots' MACs
   Duration deadline{};  // after this long without an answer, the disk counts as silent until it answers
   // The node's lock (lock_state_dir). It is held while a request may be in the kernel, even if the process is exiting.
-  // So a write of this run never lands during the next (agent/core/arbiter/ownership_ballot.h).
+  // So a write by this hapaird never completes while the next one runs (agent/core/arbiter/ownership_ballot.h).
   std::shared_ptr<const Fd> lock;
 };
 
@@ -40,12 +40,12 @@ struct DiskJob {
   enum class Kind : std::uint8_t { write, read, look };  // a `look` is a read outside any ballot
   Kind kind = Kind::look;
   PoolIndex pool = 0;
-  std::uint64_t round = 0;    // the ballot's
+  std::uint64_t round = 0;    // the ballot's round number
   ccm::OwnershipSlot slot{};  // what is to be written
 };
 struct DiskAnswer {
   DiskJob job;
-  int error = 0;  // errno; ETIMEDOUT: silent; ENOTUNIQ: not this pair's, nothing was written
+  int error = 0;  // errno; ETIMEDOUT: no answer; ENOTUNIQ: not this pair's disk, nothing was written
   Instant began;  // for a read: taken before the first request to the disk
   DiskObservation observed;
 };
@@ -53,7 +53,7 @@ struct DiskAnswer {
 class OwnershipDisk {
  public:
   using OnAnswer = std::function<void(const DiskAnswer&)>;
-  // The disk is opened by the thread, and again a second after each error. `on_answer` is called from the loop.
+  // The thread opens the disk, and reopens it a second after each error. `on_answer` is called from the loop.
   OwnershipDisk(sd_event* loop, const OwnershipDiskSettings& settings, OnAnswer on_answer);
   ~OwnershipDisk();  // does not wait for a hung disk
   OwnershipDisk(const OwnershipDisk&) = delete;
@@ -65,7 +65,7 @@ class OwnershipDisk {
 
   // Why the disk is unusable, with the remedy; otherwise empty.
   [[nodiscard]] std::string trouble() const;
-  // The area's ID at the last read of its header; empty before the first.
+  // The mailbox area's ID, from the last read of the disk's header; empty before the first read.
   [[nodiscard]] const std::optional<ccm::DiskAreaId>& area() const { return area_; }
 
  private:
@@ -82,12 +82,12 @@ class OwnershipDisk {
   OnAnswer on_answer_;
   std::shared_ptr<Shared> shared_;  // shared with the thread, which may outlive this while it is blocked
   std::deque<DiskJob> out_;         // unanswered jobs
-  bool silent_ = false;             // until the blocked request ends
-  int error_ = 0;                   // of the disk's last answer
+  bool silent_ = false;             // the disk missed its deadline; set until the blocked request ends
+  int error_ = 0;                   // the errno of the disk's last answer
   std::optional<ccm::DiskError> refused_;
   std::optional<ccm::DiskAreaId> area_;
   bool recreated_ = false;                              // the area ID has changed, so both nodes' slots are gone
-  std::vector<std::optional<DiskObservation>> sights_;  // the newest of each pool
+  std::vector<std::optional<DiskObservation>> sights_;  // the latest read of each pool's slots
   EventSource answers_;
   EventSource timer_;
 };

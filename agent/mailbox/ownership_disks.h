@@ -41,14 +41,14 @@ class OwnershipDisks {
   // Called from the loop, never from within a call to this object.
   struct Events {
     std::function<void(PoolIndex, const BallotOutcome&)> outcome;
-    std::function<void(PoolIndex)> seen;  // a disk's slots of the pool were read: newest_read() may be newer
+    std::function<void(PoolIndex)> seen;  // the pool's slots were read, so newest_read() may have changed
   };
   OwnershipDisks(sd_event* loop, const OwnershipDisksSettings& settings, Events events);
   OwnershipDisks(const OwnershipDisks&) = delete;
   OwnershipDisks& operator=(const OwnershipDisks&) = delete;
   ~OwnershipDisks();
 
-  // See OwnershipBallot::begin(). Not while busy().
+  // See OwnershipBallot::begin(). Must not be called while busy().
   void begin(PoolIndex pool, const std::optional<Proposal>& proposal);
   [[nodiscard]] bool busy(PoolIndex pool) const;
   // Reads the pool's slots on each disk that has no such read pending.

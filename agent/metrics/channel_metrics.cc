@@ -1,4 +1,3 @@
-// Metrics of ccmd: its rails, heartbeat networks, mailbox disks and watchdog.
 #include "agent/metrics/metrics.h"
 #include "ccm/wire/beat_datagram.h"
 #include "ccm/wire/names.h"

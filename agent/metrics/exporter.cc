@@ -12,7 +12,7 @@ constexpr Metric kUp{"hapair_up", "Whether hapaird answers on its control socket
 
 void Exporter::take(const control::v1::StatusReply& status) { status_ = status; }
 
-// Event numbers jump when hapaird restarts. The new hapaird's events then wait for the next status.
+// Event numbers jump when hapaird restarts. The new hapaird's events are then ignored until the next status.
 void Exporter::take(const control::v1::RecordEntry& record) {
   if (!status_ || record.number() != status_->tally().last_record() + 1) return;
   agent::count_record(record, *status_->mutable_tally());

@@ -14,7 +14,7 @@ class Exporter {
   void take(const control::v1::StatusReply& status);
   // Counts an event that is newer than the last status. Calls are optional, and duplicates are ignored.
   void take(const control::v1::RecordEntry& record);
-  // hapaird does not answer, so its last values are no longer shown.
+  // Call when hapaird does not answer, so that its last values are no longer shown.
   void lose() { status_.reset(); }
 
   // In Prometheus text format. Without a status, it only reports that hapaird is down.

@@ -1,4 +1,3 @@
-// Metrics of this node, its view of the partner, and its decisions.
 #include <algorithm>
 
 #include "agent/config/pool_config.h"

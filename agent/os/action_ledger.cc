@@ -21,7 +21,7 @@ constexpr std::size_t kMaxEntryBytes = 4096;
 constexpr unsigned kRepollUs = 5'000;
 
 void append(const Fd& fd, const std::string& line) {
-  // After a short write the entry has no group, and all processes with the token are searched.
+  // If this write fails, the entry lacks its group, and end_leftovers() searches all processes for the token.
   [[maybe_unused]] const ssize_t n = ::write(fd.get(), line.data(), line.size());
 }
 
@@ -40,7 +40,7 @@ std::vector<std::string> names_in(const std::string& path) {
   return names;
 }
 
-// The program's live processes. If its group is known, only those in it, so that a daemon which it started survives.
+// The program's live processes. If its group is known, only that group counts, so that daemons that it started survive.
 std::vector<ProcessEntry> processes_of(const std::string& token, int group) {
   std::vector<ProcessEntry> out;
   if (group != 0 && !group_exists(group)) return out;

@@ -25,7 +25,7 @@ class ActionLedger {
   std::string begin(const std::string& what);
   // Records the program's process group.
   void runs(const std::string& token, int group) const;
-  // The program has finished. What it left running on purpose must not be ended.
+  // Call when the program has finished, so that a later hapaird does not kill daemons that it left running on purpose.
   void ended(const std::string& token) const;
 
   // The program's environment entry.
@@ -35,7 +35,7 @@ class ActionLedger {
   [[nodiscard]] std::string path_of(const std::string& token) const { return folder_ + "/" + token; }
 
   std::string folder_;
-  std::string prefix_;  // from a monotonic clock, so unique within a boot
+  std::string prefix_;  // the start of each token; from a monotonic clock, so unique within a boot
   std::uint64_t next_ = 1;
 };
 
@@ -45,7 +45,7 @@ struct Leftover {
   int group = 0;
   bool ended = false;  // false: it hangs in the kernel despite SIGKILL
 };
-// Kills them all, and waits at most `wait_limit`. Call before starting any program.
+// Kills all programs in the ledger, and waits at most `wait_limit`. Call before starting any program.
 std::vector<Leftover> end_leftovers(const std::string& folder, Duration wait_limit);
 
 }  // namespace hapair::agent

@@ -17,7 +17,7 @@ class Capture {
  private:
   std::size_t half_;
   std::string head_;
-  std::string tail_;  // up to twice `half_`, so that it is seldom moved
+  std::string tail_;  // grows to twice `half_`, so that it is seldom trimmed
   std::size_t left_out_ = 0;
 };
 

@@ -16,13 +16,13 @@ struct EventSourceDisable {
 // Destruction disables the source, so its handler never runs afterwards.
 using EventSource = std::unique_ptr<sd_event_source, EventSourceDisable>;
 
-// These fail only without memory or for an invalid argument, and then HAPAIR_CHECK aborts.
+// These functions abort if memory runs out or an argument is invalid.
 EventSource watch_fd(sd_event* loop, int fd, std::uint32_t events, sd_event_io_handler_t handler, void* context);
 // Runs `handler` once, in the loop's next iteration.
 EventSource call_soon(sd_event* loop, sd_event_handler_t handler, void* context);
 // Runs `handler` once, at `when` or as soon after as the loop can.
 EventSource call_at(sd_event* loop, Instant when, sd_event_time_handler_t handler, void* context);
-// Reschedules such a source for `when`, whether or not it has run.
+// Reschedules a source from call_at(), whether or not it has run.
 void call_again_at(const EventSource& source, Instant when);
 
 }  // namespace hapair::agent

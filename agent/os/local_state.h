@@ -24,7 +24,7 @@ std::optional<ProcessorTicks> parse_processor_ticks(std::string_view text);
 // The offset of the wall clock from CLOCK_BOOTTIME.
 Duration wall_ahead(const Clock& clock);
 
-// The caller fills in `latest`.
+// The caller must fill in LocalSample::latest.
 heartbeat::LocalSample sample_local_state(const Clock& clock);
 
 }  // namespace hapair::agent

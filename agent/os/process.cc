@@ -32,7 +32,7 @@ std::expected<Pipe, int> make_pipe() {
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return std::unexpected(errno);
   Pipe pipe{Fd(ends[0]), Fd(ends[1])};
-  // Only our end: the child's programs expect ordinary blocking descriptors.
+  // Only the read end is non-blocking, because the child expects ordinary blocking descriptors.
   if (::fcntl(pipe.read_end.get(), F_SETFL, O_NONBLOCK) != 0) return std::unexpected(errno);
   return pipe;
 }
@@ -88,7 +88,7 @@ std::expected<Spawned, int> spawn_with_pipes(const ProcessSpec& spec) {
   return spawned;
 }
 
-// Only for a child that has not been reaped, whose group ID cannot have been reused.
+// Call only before the child is reaped, because its group ID may be reused afterwards.
 void signal_group(int pid, int signal) { ::kill(-pid, signal); }
 
 // The polling interval for a killed process group, which has no descriptor to wait on.
@@ -162,7 +162,7 @@ class SystemProcess final : public RunningProcess {
     Capture capture{kCaptureBytes};
   };
 
-  // True while there may be more to read at once.
+  // Returns true if more data may be available without waiting.
   static bool read_some(Stream& stream) {
     std::array<char, 65536> bytes;
     const ssize_t n = ::read(stream.fd.get(), bytes.data(), bytes.size());
@@ -188,7 +188,7 @@ class SystemProcess final : public RunningProcess {
 
   static int on_ended(sd_event_source*, int, std::uint32_t, void* context) {
     auto* self = static_cast<SystemProcess*>(context);
-    // While the child is not reaped, its group's number is still its own.
+    // Kill the rest of a timed-out group before reaping the child, while the group ID cannot have been reused.
     if (self->stage_ != Stage::running) signal_group(self->pid_, SIGKILL);
     siginfo_t info{};
     if (::waitid(P_PIDFD, static_cast<id_t>(self->pidfd_.get()), &info, WEXITED | WNOHANG) != 0 || info.si_pid == 0) {
@@ -209,7 +209,7 @@ class SystemProcess final : public RunningProcess {
     return 0;
   }
 
-  // Its members were killed, but one that is inside a system call ends only after that.
+  // The group's processes were killed, but one that is inside a system call exits only when the call returns.
   void wait_for_group() {
     const Instant now = runner_->clock_->now();
     if (!group_exists(group_)) {
@@ -290,7 +290,7 @@ class SystemProcess final : public RunningProcess {
   std::string token_;  // its ledger entry; an abandoned program's entry stays, because its end was not seen
   Stage stage_ = Stage::running;
   int pid_ = 0;    // 0: none, or reaped
-  int group_ = 0;  // set while the leader has been reaped and the rest of its group is awaited
+  int group_ = 0;  // the process group that is still awaited after its leader has been reaped
   Instant give_up_at_;
   Fd pidfd_;
   Stream out_;

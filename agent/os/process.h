@@ -40,7 +40,7 @@ struct ProcessSpec {
   // The program may be on a hung file system, so a shell executes it and the loop never blocks. If it cannot be
   // started, the shell exits with 126 or 127.
   bool may_hang = false;
-  // Send SIGINT instead of SIGTERM, and instead of SIGKILL if the program is abandoned. The program must then exit.
+  // Send SIGINT in place of SIGTERM at the timeout, and of SIGKILL on destruction. The program must then exit.
   bool interrupt = false;
 };
 
@@ -70,7 +70,7 @@ class RunningProcess {
   virtual ~RunningProcess() = default;
   RunningProcess(const RunningProcess&) = delete;
   RunningProcess& operator=(const RunningProcess&) = delete;
-  // Brings its timeout forward.
+  // Shortens the timeout, so that it expires within `time` from now.
   virtual void end_within(Duration time) = 0;
 
  protected:
@@ -91,8 +91,8 @@ class ProcessRunner {
 
 class SystemProcessRunner final : public ProcessRunner {
  public:
-  // `loop` and `clock` must outlive this, and this every RunningProcess. Running programs are recorded in
-  // `ledger_folder`.
+  // `loop` and `clock` must outlive the runner, and the runner must outlive every RunningProcess. Running programs are
+  // recorded in `ledger_folder`.
   SystemProcessRunner(sd_event* loop, const Clock& clock, std::string ledger_folder = "");
   SystemProcessRunner(const SystemProcessRunner&) = delete;
   SystemProcessRunner& operator=(const SystemProcessRunner&) = delete;

@@ -22,7 +22,7 @@ struct CloseFolder {
   void operator()(DIR* folder) const { ::closedir(folder); }
 };
 
-// 0 where the process is gone, or only its zombie is left.
+// The process's group; 0 if the process is gone or is a zombie.
 int living_group_of(const std::string& pid) {
   const auto stat = read_file("/proc/" + pid + "/stat", kMaxStatBytes);
   if (!stat) return 0;

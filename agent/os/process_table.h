@@ -1,5 +1,5 @@
-// Reads this node's processes from /proc. It finds those without a descriptor: the rest of a group, or what an earlier
-// hapaird left.
+// Reads this node's processes from /proc. This finds processes for which hapaird has no pidfd: the other members of a
+// child's group, and those that an earlier hapaird left.
 #pragma once
 
 #include <string>

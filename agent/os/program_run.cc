@@ -14,7 +14,7 @@
 
 namespace hapair::cli {
 
-// One that hangs in the kernel is left behind: waiting for its end would hang this program too.
+// A child that hangs in the kernel is left behind, because waiting for it would hang this program too.
 std::expected<Ran, std::string> run_program(const std::vector<std::string>& words, Output output, Duration wait_limit) {
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return std::unexpected(errno_text("pipe"));

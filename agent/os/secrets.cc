@@ -72,7 +72,7 @@ std::vector<std::string> secrets_in_command(const std::vector<std::string>& argv
 }
 
 ProcessResult without_secrets(ProcessResult result, std::vector<std::string> secrets) {
-  // One value may be part of another.
+  // Hide the longest first, because one secret may contain another.
   std::ranges::sort(secrets, std::greater{}, &std::string::size);
   for (const std::string& secret : secrets) {
     if (secret.empty()) continue;

@@ -65,7 +65,7 @@ std::expected<pid_t, int> spawn(const SpawnSpec& spec) {
   posix_spawn_file_actions_destroy(&files);
   posix_spawnattr_destroy(&attributes);
   if (error != 0) return std::unexpected(error);
-  // It keeps a raised priority until its exec, because the caller is blocked until then.
+  // Lower the child's priority only after its exec, because the caller is blocked until then.
   if (spec.isolated && ::getpriority(PRIO_PROCESS, 0) < 0) ::setpriority(PRIO_PGRP, static_cast<id_t>(pid), 0);
   return pid;
 }

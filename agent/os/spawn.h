@@ -13,12 +13,12 @@ namespace hapair::agent {
 struct SpawnSpec {
   std::vector<std::string> argv;                          // argv[0] is the program's absolute path
   std::optional<std::vector<std::string>> environment{};  // empty: inherit this process's
-  // Its standard descriptors; -1 is /dev/null.
+  // The child's standard descriptors; -1 is /dev/null.
   int in = -1;
   int out = -1;
   int err = -1;
-  int keep_open = -1;  // one more descriptor, under the same number; not with `isolated`
-  // It gets its own session, no other descriptors, default signals and ordinary scheduling.
+  int keep_open = -1;  // an extra descriptor that the child inherits; ignored with `isolated`
+  // The child gets its own session, no other descriptors, default signals and ordinary scheduling.
   bool isolated = false;
 };
 

@@ -41,7 +41,7 @@ void ClusterReporter::looked(const std::string& output_text, Duration took) {
   const std::optional<ClusterNotice> word = std::exchange(word_, std::nullopt);
   done_(ClusterReported{
       .word = ClusterNotice::look, .done = output_text.empty(), .output_text = output_text, .took = took});
-  if (word && !word_) say(*word);  // unless the callback made a newer request
+  if (word && !word_) say(*word);  // skip it if the callback made a newer request
 }
 
 void ClusterReporter::say(ClusterNotice word) {

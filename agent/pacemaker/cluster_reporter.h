@@ -17,8 +17,8 @@ namespace hapair::agent {
 class ClusterReporter {
  public:
   using Done = std::function<void(const ClusterReported&)>;
-  // The pointers in `parts` must outlive this. `done` is called for the membership check, if configured, and then for
-  // any further request unless a later one has replaced it.
+  // The pointers in `parts` must outlive this. `done` is called for the membership check, if configured, and again for
+  // the stonith_admin request unless a later request has replaced it.
   ClusterReporter(const MembershipCheck::Parts& parts, const NodeName& partner, Done done,
                   MembershipCheck::Trouble trouble);
   // Call when hapaird starts.
@@ -41,7 +41,7 @@ class ClusterReporter {
   MembershipCheck look_;
   std::optional<ClusterNotice> word_;  // to be sent after the membership check
   std::unique_ptr<RunningProcess> running_;
-  ClusterNotice said_ = ClusterNotice::look;  // the request of the running program
+  ClusterNotice said_ = ClusterNotice::look;  // the request that running_ is sending
 };
 
 }  // namespace hapair::agent

@@ -12,7 +12,7 @@ namespace hapair::agent {
 namespace {
 
 constexpr std::string_view kConsensus = "totem.consensus";
-constexpr std::string_view kInForce = "runtime.config.totem.consensus";  // present even if the other is not set
+constexpr std::string_view kInForce = "runtime.config.totem.consensus";  // present even if kConsensus is not set
 constexpr std::string_view kNote = "hapair-look.consensus";
 constexpr unsigned kTries = 10;
 constexpr Duration kLongestAnswer = std::chrono::seconds(3);  // for each query; Corosync answers from memory
@@ -79,8 +79,8 @@ void MembershipCheck::look() {
     return;
   }
   wanted_ = true;
-  if (running_ != nullptr || looks_) return;  // this is called again when it ends
-  wanted_ = takes_up_ = false;                // a check also finds a leftover setting
+  if (running_ != nullptr || looks_) return;  // end() takes care of the request
+  wanted_ = takes_up_ = false;                // a check also finds a timeout that was left lowered
   looks_ = true;
   timer_.reset();
   ask({}, &MembershipCheck::found);
@@ -100,7 +100,7 @@ void MembershipCheck::found(const ProcessResult& result) {
   const auto to = space == std::string_view::npos ? std::nullopt : number_of(note.substr(space + 1));
   if (before && to) lowered_ = Lowered{*before, *to};
   if (std::exchange(takes_up_, false)) {
-    // A hung Corosync may still have the lowered value. One that is not running does not.
+    // Retry if Corosync hangs, because it may still have the lowered timeout. A stopped Corosync has lost it.
     if (result.end == ProcessResult::End::timed_out && ++tries_ < kTries) {
       takes_up_ = true;
       return put_back_later();
@@ -119,7 +119,7 @@ void MembershipCheck::found(const ProcessResult& result) {
 }
 
 void MembershipCheck::noted(const ProcessResult& result) {
-  if (!exited_cleanly(result)) {  // do not lower what cannot be restored
+  if (!exited_cleanly(result)) {  // without the note, a restarted hapaird could not restore the timeout
     lowered_.reset();
     trouble_(not_lowered(result));
     return gather();

@@ -3,9 +3,9 @@
 // `totem.consensus` are dropped. That timeout is lowered for the check and restored afterwards. A needless check costs
 // only a new ring, but it does drop a member that is stalled for longer than the lowered timeout.
 //
-// Meanwhile both values are stored in Corosync as `hapair-look.consensus` ("BEFORE LOWERED" in ms; BEFORE is 0 if it
-// was unset). A restarted hapaird finds them there, and they vanish with Corosync. The timeout is restored only if it
-// still has the lowered value.
+// Meanwhile the cmap key `hapair-look.consensus` holds the original and the lowered timeout, in ms (the original is 0
+// if it was unset). A restarted hapaird finds them there, and they vanish with Corosync. The timeout is restored only
+// if it still has the lowered value.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -73,7 +73,7 @@ class MembershipCheck {
   EventSource timer_;
   bool looks_ = false;     // a check is in progress
   bool wanted_ = false;    // a check starts when the running program ends
-  bool takes_up_ = false;  // only searching for a leftover setting
+  bool takes_up_ = false;  // only checking whether an earlier hapaird left the timeout lowered
   Instant began_;
   std::optional<Instant> checked_at_;
   EventSource refused_;

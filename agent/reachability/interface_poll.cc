@@ -21,7 +21,7 @@
 namespace hapair::agent {
 namespace {
 
-// Receives a message for each change of a link or an address. Invalid if the kernel refuses.
+// A socket that receives a message for each change of a link or an address. Invalid if the kernel refuses.
 Fd subscribe_to_changes() {
   Fd socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_ROUTE));
   const sockaddr_nl groups{AF_NETLINK, 0, 0, RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR};

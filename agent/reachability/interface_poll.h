@@ -1,5 +1,5 @@
-// Reads this node's network interfaces when they change. That has its own thread, because the kernel answers only when
-// no driver holds its lock, and a failing adapter can hold it for seconds.
+// Reads this node's network interfaces when they change. It uses a separate thread, because the kernel answers only
+// when no driver holds the netlink lock, and a failing adapter can hold that for seconds.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -35,7 +35,7 @@ class InterfacePoll {
 
   Changed changed_;
   Fd news_;  // eventfd, from the thread to the loop
-  Fd stop_;  // eventfd, the other way
+  Fd stop_;  // eventfd, from the loop to the thread
   EventSource source_;
 
   std::mutex mutex_;  // guards what follows

@@ -12,7 +12,7 @@ constexpr Duration kPingTimeout = std::chrono::seconds(10);
 
 }  // namespace
 
-// With a deadline, ping keeps sending until it has one reply.
+// With a deadline (-w), ping keeps sending until it has one reply.
 Pinger::Pinger(sd_event* loop, const Clock& clock, ProcessRunner& runner, const std::string& program,
                const std::string& target, std::function<void()> changed)
     : clock_(&clock),

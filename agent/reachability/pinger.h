@@ -1,4 +1,4 @@
-// Pings one address, again and again.
+// Pings one address repeatedly.
 #pragma once
 
 #include <systemd/sd-event.h>

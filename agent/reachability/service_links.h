@@ -24,7 +24,7 @@ struct Interface {
   bool has_link = false;
   std::set<Subnet> subnets{};
   std::set<std::pair<AddressBytes, AddressBytes>> addresses{};  // with their masks
-  std::vector<AddressBytes> in_order{};                         // as the kernel lists them, so primary ones come first
+  std::vector<AddressBytes> in_order{};  // the addresses in the kernel's order, so primary ones come first
   bool operator==(const Interface&) const = default;
 };
 
@@ -33,7 +33,7 @@ AddressBytes parse_address(const std::string& text);
 bool contains(const Subnet& subnet, const AddressBytes& address);
 // The interface that has this address, or null.
 const Interface* holder_of(const AddressBytes& address, const std::vector<Interface>& interfaces);
-// The subnet with the longest prefix that contains it, and of those one whose interface has a link. Null if none does.
+// The subnet with the longest prefix that contains the address, preferring an interface with a link. Null if none.
 std::pair<const Interface*, const Subnet*> subnet_of(const AddressBytes& address,
                                                      const std::vector<Interface>& interfaces);
 
@@ -41,9 +41,9 @@ class ServiceLinks {
  public:
   explicit ServiceLinks(const PoolConfig& pool);
 
-  // The pool's interfaces that are missing or have no link. An address that never had one is listed itself.
+  // The pool's interfaces that are missing or have no link. For an address with no known interface, names its subnet.
   std::set<std::string> down(const std::vector<Interface>& interfaces);
-  // Every address was down at the last call of down().
+  // True if every address was down at the last call of down().
   [[nodiscard]] bool all_down() const;
   // The resources whose addresses were on this node at the previous call, and are not now.
   std::vector<std::string> vanished(const std::vector<Interface>& interfaces);
@@ -52,7 +52,7 @@ class ServiceLinks {
   struct Address {
     AddressBytes bytes;
     bool configured = false;
-    std::string interface;  // or the last one that had its subnet, which it may lose with its link
+    std::string interface;  // as configured, or else the last one that had the address's subnet
     std::string resource;
     std::string text;
     bool present = false;

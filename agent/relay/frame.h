@@ -36,7 +36,6 @@ struct RelayRunIds {
 };
 
 std::string seal_frame(const RelayFrame& frame, RelayRunIds run_ids, const ccm::Key& key);
-// The input is untrusted.
 std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds run_ids, const ccm::LinkKeys& keys);
 
 }  // namespace hapair::agent

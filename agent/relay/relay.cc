@@ -88,7 +88,7 @@ std::expected<void, std::string> Relay::open_port() {
   return {};
 }
 
-// The key file is read each time, because a rotation does not involve hapaird.
+// The key file is read each time, because hapaird is not told when the key is rotated.
 std::expected<void, std::string> Relay::send(RelayFrame::Kind kind, std::uint64_t ticket, std::string payload) {
   const auto keys = ccm::load_keys(pair_.key_file);
   if (!keys) return std::unexpected(keys.error());
@@ -106,7 +106,7 @@ void Relay::on_frame(const std::string& bytes) {
     hooks_.connections(frame->payload);
   } else if (frame->kind == RelayFrame::Kind::request) {
     control::v1::Request request;
-    // Without a reply, the partner's request times out.
+    // If the reply cannot be sent, the partner's request times out.
     if (request.ParseFromString(frame->payload))
       std::ignore = send(RelayFrame::Kind::reply, frame->ticket, hooks_.answer(request).SerializeAsString());
   } else if (const auto ticket = tickets_.find(frame->ticket); ticket != tickets_.end()) {
@@ -118,7 +118,7 @@ void Relay::on_frame(const std::string& bytes) {
 void Relay::tidy() {
   const Instant now = clock_.now();
   const auto lost = [now](const auto& ticket) { return now >= ticket.second.deadline && !ticket.second.reply; };
-  // A command that was reported as unanswered must not be sent later.
+  // Drop the port and its queue, because a command that was reported as unanswered must not be sent later.
   if (std::ranges::any_of(tickets_, lost)) port_.reset();
   std::erase_if(tickets_, [now](const auto& ticket) { return now >= ticket.second.deadline; });
   if (wanted_until_ && now >= *wanted_until_) {
@@ -126,7 +126,7 @@ void Relay::tidy() {
     hooks_.wanted_changed();
   }
   if (partner_wants_) {
-    std::ignore = open_port();  // tried again in the next round
+    std::ignore = open_port();  // retried at the next tidy()
   } else if (!wanted_until_) {
     port_.reset();
   }

@@ -25,17 +25,17 @@ class Relay {
   struct Hooks {
     std::function<control::v1::Reply(const control::v1::Request&)> answer;
     std::function<void()> wanted_changed;
-    std::function<void(std::string_view)> connections;  // the partner has sent them
+    std::function<void(std::string_view)> connections;  // receives the partner's list of client connections
   };
 
   // The references must outlive this. `run_id` identifies this run of hapaird.
   Relay(sd_event* loop, const Clock& clock, const ccm::PairConfig& pair, std::uint64_t run_id, Hooks hooks);
 
-  // Starts a request or reports its outcome, once.
+  // Starts a request, or polls it if the request has a ticket. Each reply is returned only once.
   control::v1::PartnerReply ask(const control::v1::PartnerRequest& request);
-  // Returns false if they were not sent, because the port is busy or down. Each call keeps the port open for a while.
+  // Returns false if nothing was sent, as when the port is busy or down. Each call keeps the port open for a minute.
   bool send_connections(std::optional<std::string> encoded);
-  // From the partner's authenticated status.
+  // Call with the values from the partner's authenticated status.
   void on_partner_status(std::uint64_t run_id, bool wants_relay);
   [[nodiscard]] bool wanted() const { return wanted_until_.has_value(); }
 

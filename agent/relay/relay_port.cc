@@ -11,7 +11,7 @@ namespace hapair::agent {
 namespace {
 
 constexpr Duration kCcmTimeout = std::chrono::milliseconds(100);
-// The first byte of each message.
+// Flags in the first byte of each message.
 constexpr char kFirstPiece = 1;
 constexpr char kLastPiece = 2;
 
@@ -49,7 +49,7 @@ void RelayPort::send(std::string frame) {
   pump();
 }
 
-// A frame that was sent in part is sent again whole.
+// A partly sent frame is sent again from its start.
 void RelayPort::restart() {
   sent_bytes_ = 0;
   incoming_.clear();

@@ -43,7 +43,7 @@ class RelayPort final : public ccm::PortHandler {
   OnFrame on_frame_;
   EventSource events_;
   std::deque<std::string> outgoing_;
-  std::size_t sent_bytes_ = 0;  // of the first of them
+  std::size_t sent_bytes_ = 0;  // how much of outgoing_.front() has been sent
   std::string incoming_;
 };
 

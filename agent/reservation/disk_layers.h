@@ -1,4 +1,4 @@
-// How partitions and multipath maps lead to the disk that takes a reservation. It reads only sysfs.
+// Maps partitions and multipath paths to the disk that can be reserved. It reads only sysfs.
 #pragma once
 
 #include <optional>
@@ -9,16 +9,16 @@
 
 namespace hapair::agent {
 
-// Or a multipath map of such disks.
+// Also true for a multipath map of SCSI disks.
 bool is_scsi_disk(const BlockDevice& device);
-// Nothing unless the device is one of its paths.
+// The multipath map that has this device as a path, if any.
 std::optional<BlockDevice> multipath_map_of(const BlockDevice& device);
-// Nothing unless the device is a partition, of a disk or of a multipath map.
+// The disk or multipath map that has this device as a partition, if any.
 std::optional<BlockDevice> partitioned_disk(const BlockDevice& device);
 std::vector<BlockDevice> partitions_of(const BlockDevice& disk);
 // The small, unused partition that ZFS adds to a whole disk.
 bool is_zfs_filler(const BlockDevice& partition);
-// A name that no other disk gets after this one is removed, if udev has made one.
+// A name in /dev/disk/by-id, which no other disk gets after this one is removed. Falls back to display_name().
 std::string lasting_name(const BlockDevice& disk);
 
 }  // namespace hapair::agent

@@ -73,7 +73,7 @@ std::vector<std::string> HeldRecord::devices_of(const std::string& title) const 
   return lines_of(read_file(path_of(title), kMaxBytes).value_or(""));
 }
 
-// The wall clock may have been set back since.
+// Uses the absolute difference, because the wall clock may have been set back since the write.
 Duration HeldRecord::age_of(const std::string& title) const {
   std::error_code error;
   const auto written = std::filesystem::last_write_time(path_of(title), error);

@@ -23,12 +23,12 @@ class HeldRecord {
   // `title` is "pool-a/disks".
   std::expected<void, std::string> write(const std::string& title, const std::vector<std::string>& devices) const;
   void remove(const std::string& title) const;
-  // The disks of all titles.
+  // The disks of all resources.
   [[nodiscard]] std::expected<std::vector<std::string>, std::string> devices() const;
   [[nodiscard]] std::expected<std::vector<std::vector<std::string>>, std::string> all() const;
   // Empty if there is no record.
   [[nodiscard]] std::vector<std::string> devices_of(const std::string& title) const;
-  // Since it was written.
+  // The time since the record was written.
   [[nodiscard]] Duration age_of(const std::string& title) const;
 
  private:

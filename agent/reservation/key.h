@@ -22,13 +22,13 @@ std::string text_of(ReservationKey key);
 enum class KeyOwner : std::uint8_t {
   own,          // this node, in this boot
   own_earlier,  // this node, in an earlier boot
-  partner,      // in any boot
+  partner,      // the partner, in any boot
   foreign,      // neither node of this pair
 };
 
 struct PairNames {
   PairName pair;
-  NodeName node;  // this one
+  NodeName node;  // this node
   NodeName partner;
 };
 
@@ -38,14 +38,14 @@ class Keyring {
 
   [[nodiscard]] ReservationKey own() const { return own_; }
   [[nodiscard]] KeyOwner owner_of(ReservationKey key) const;
-  // For messages: "beta's key 0x...", "the key 0x... of nobody in pair lab".
+  // Describes the key and its owner for messages: "beta's key 0x...".
   [[nodiscard]] std::string title_of(ReservationKey key) const;
   [[nodiscard]] const PairNames& names() const { return names_; }
 
  private:
   PairNames names_;
   ReservationKey own_;
-  std::uint64_t partner_node_ = 0;  // bits 63..24 of its keys
+  std::uint64_t partner_node_ = 0;  // bits 63..24 of the partner's keys
 };
 
 }  // namespace hapair::agent

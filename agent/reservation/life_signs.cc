@@ -10,7 +10,7 @@
 namespace hapair::agent {
 namespace {
 
-// A persistent registration is a write to the disk's own storage, so few disks get one. Two allow for a failed disk.
+// A sign of life writes to the disk's persistent storage, so only two disks get it. Two allow for one failed disk.
 constexpr int kDisksPerPool = 2;
 
 bool partner_holds(const DiskReservations& disk_state, const Keyring& keys) {

@@ -8,13 +8,13 @@
 
 namespace hapair::agent {
 
-// For the disks of each pool that this node holds. It never undoes a preemption. The codes are kReserveDone if a
-// counter of every pool has moved, kReserveNotHeld without pools, kReservePreempted, and kReserveFailed.
+// Raises the counters of each pool that this node holds, without ever undoing a preemption. Returns kReserveDone if a
+// counter of every pool has moved, kReserveNotHeld if there are no pools, or else kReservePreempted or kReserveFailed.
 ReserveAnswer give_sign(std::vector<Disks>& pools, const Keyring& keys);
 
-// For the disks that this node does not hold. `message` is the sum of the counters of those that the partner has
-// reserved, or empty if it has none. The codes are kReserveDone if every disk answered, kReserveDegraded if some did,
-// and kReserveFailed.
+// Reads disks that this node does not hold. `message` is the sum of the counters of the disks that the partner has
+// reserved, or empty if there are none. Returns kReserveDone if every disk answered, kReserveDegraded if some did, and
+// otherwise kReserveFailed.
 ReserveAnswer read_signs(Disks& disks, const Keyring& keys);
 
 }  // namespace hapair::agent

@@ -80,7 +80,7 @@ ReserveAnswer fence(PoolReservations& reservations, const std::string& /*title*/
   return {kReserveUsage, "action \"" + action + "\" is unknown; use off or status"};
 }
 
-// It needs no key, because it runs before the pair has one.
+// The probe needs no key, because it runs before the pair has one.
 ReserveAnswer probe(const Arguments& given) {
   const PoolDisks found = find_pool_disks(given.follow, kSearchTimeout);
   if (!found.gap.empty()) return {kReserveFailed, found.gap};
@@ -90,7 +90,7 @@ ReserveAnswer probe(const Arguments& given) {
     if (!disk_state) return {kReserveFailed, disk_state.error().text};
     if (!disk_state->keys.empty())
       return {kReserveFailed, name + " already has a registration (sg_persist --read-keys)"};
-    // tgt is such a target. It also forgets a registration at each login, and cannot abort commands.
+    // tgt fails this test. It also forgets a registration at each login, and cannot abort commands.
     const auto persists = disk.persists();
     if (!persists) return {kReserveFailed, persists.error().text};
     if (!*persists) return {kReserveFailed, name + " does not keep reservations through a power loss"};
@@ -103,7 +103,7 @@ ReserveAnswer run(const Arguments& given, const Order& order) {
   if (!ccm::start_crypto()) return {kReserveFailed, "cannot get random data; nothing was done"};
   const auto keys = keyring_of(given);
   if (!keys) return {kReserveFailed, keys.error()};
-  // A monitor must end in time even if the search does not.
+  // A monitor gets a shorter limit for the disk search, so that it finishes within its own timeout.
   const Duration wait_limit = given.register_paths ? kMonitorSearchTimeout : kSearchTimeout;
   PoolReservations reservations(
       {.open =

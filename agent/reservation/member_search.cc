@@ -36,7 +36,7 @@ Answer ask(std::vector<std::string> message, Duration wait_limit) {
   return std::unexpected(program + " failed or is not installed");
 }
 
-// Only what could be reserved is read, so that a client's data on an exported volume is not taken for a member.
+// Scans only SCSI disks and their partitions, so that a client's data on an exported volume is not taken for a member.
 std::expected<std::vector<Signature>, std::string> scan(Duration wait_limit) {
   std::vector<std::string> message{"blkid", "--cache-file", "/dev/null", "--output", "export"};
   const std::size_t options = message.size();
@@ -54,8 +54,8 @@ void add_device(const std::string& path, Members& members) {
   if (auto device = BlockDevice::at(path)) members.devices.push_back(std::move(*device));
 }
 
-// ZFS partitions a whole disk, and only the node that ran `zpool add` or `zpool replace` notices. The kernel refuses
-// this for a disk that is in use.
+// Rereads partition tables, because only the node that ran `zpool add` or `zpool replace` sees the partitions that ZFS
+// created. The kernel refuses the reread for a disk that is in use.
 bool read_new_partitions(const std::vector<Signature>& signatures) {
   bool any = false;
   for (const Signature& signature : signatures) {
@@ -70,7 +70,7 @@ bool read_new_partitions(const std::vector<Signature>& signatures) {
 struct LabelledPool {
   Members members{};
   bool destroyed = false;
-  bool lacks_vdev = false;  // or one was removed from the pool, which leaves no label
+  bool lacks_vdev = false;  // a top-level vdev has no label: it is missing, or was removed from the pool
 };
 
 // One label describes all disks of its top-level vdev.

@@ -1,5 +1,5 @@
 // Finds the block devices that hold a volume group, a ZFS pool or an md array, whether it is active on this node or
-// not. It runs those tools, which read the disks and may wait for them. Nothing is written to a disk.
+// not. It runs LVM, ZFS and mdadm tools, which read the disks and may block. Nothing is written to a disk.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ namespace hapair::agent {
 
 struct Members {
   std::vector<BlockDevice> devices{};
-  std::string gap{};  // why the partner may write to a member that is not listed; empty if it cannot
+  std::string gap{};  // why the list may lack a disk that the partner can write to; empty if it is complete
 };
 
 // `wait_limit` applies to each program.

@@ -1,4 +1,4 @@
-// Suspends a multipath device, so that it queues all I/O. A file in run_dir tells a later process that hapair did it.
+// Suspends a multipath device, so that it queues all I/O. A marker in run_dir tells later processes that hapair did so.
 #pragma once
 
 #include <sys/types.h>

@@ -58,7 +58,7 @@ ReserveAnswer take_all(Disks& disks, const Keyring& keys, const ReserveRules& ru
   return {kReserveDone, notes};
 }
 
-// Empty if this node still holds all that it has reserved.
+// Describes the disks in `held` that this node has lost. Empty if no more than max_missing are lost.
 std::string lost_of(Disks& held, const Keyring& keys, const ReserveRules& rules) {
   std::string lost;
   std::size_t missing = 0;

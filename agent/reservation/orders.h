@@ -13,11 +13,11 @@ namespace hapair::agent {
 inline constexpr int kReserveDone = 0;
 inline constexpr int kReserveFailed = 1;      // fence: no disk was changed
 inline constexpr int kReserveUnclear = 3;     // fence: some disks may have been changed
-inline constexpr int kReservePreempted = 4;   // of a sign of life
-inline constexpr int kReserveNotHeld = 7;     // monitor
+inline constexpr int kReservePreempted = 4;   // pulse: the partner has preempted this node
+inline constexpr int kReserveNotHeld = 7;     // monitor: this node does not hold the disks
 inline constexpr int kReserveDegraded = 190;  // monitor: held, but with a problem
 inline constexpr int kFenceStatusOff = 2;
-// Not 2, which a fence's status uses for "off".
+// The usage error is not 2, because a fence's status uses 2 for "off".
 inline constexpr int kReserveUsage = 64;
 
 struct ReserveAnswer {
@@ -28,13 +28,13 @@ struct ReserveAnswer {
 struct ReserveRules {
   std::size_t max_missing = 0;  // how many disks may be missing
   bool preempt = true;          // false if the partner may serve the pool
-  bool register_paths = false;  // for a monitor
-  // The disks were found below the pool's storage. One that cannot be reserved counts as missing, and one that the
-  // partner has taken means that all are lost.
+  bool register_paths = false;  // monitor: also register multipath paths that have returned
+  // True if the disks were discovered from the pool's storage, not listed. A disk that cannot be reserved then counts
+  // as missing, and if the partner has taken one disk, all count as lost.
   bool follows = false;
 };
 
-// If one disk is refused, none is changed. A missing disk is not reserved before the next start.
+// If the initial check refuses any disk, no disk is changed. A missing disk stays unreserved until the next start.
 ReserveAnswer start_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules = {});
 struct StopAnswer {
   ReserveAnswer answer;

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::uint8_t kPersistentReserveIn = 0x5e;
 constexpr std::uint8_t kPersistentReserveOut = 0x5f;
-constexpr std::size_t kHeaderBytes = 8;  // generation, then how many bytes follow
+constexpr std::size_t kHeaderBytes = 8;  // the generation, then the length of the rest
 constexpr std::size_t kKeyBytes = 8;
 constexpr std::size_t kReservationBytes = 16;
 constexpr std::uint8_t kIllegalRequest = 5;

@@ -24,7 +24,6 @@ struct Reservation {
   bool operator==(const Reservation&) const = default;
 };
 
-// A disk's registrations and reservation.
 struct DiskReservations {
   std::vector<ReservationKey> keys;  // one for each registered path of any node
   std::optional<Reservation> reservation;
@@ -52,22 +51,21 @@ using CommandBlock = std::array<std::uint8_t, 10>;
 using ReserveOutParameters = std::array<std::uint8_t, 24>;
 CommandBlock command_block(ReserveInAction action, std::uint16_t allocation_bytes);
 CommandBlock command_block(const ReserveOut& command);
-// `through_power_loss`: registrations outlive a loss of the disk's power.
+// If `through_power_loss` is set, registrations survive a loss of the disk's power.
 ReserveOutParameters parameters_of(const ReserveOut& command, bool through_power_loss);
 
 // The errors do not name the disk.
 std::expected<std::vector<ReservationKey>, std::string> parse_keys(std::span<const std::uint8_t> answer);
-// Of an answer that parse_keys() has accepted.
+// `answer` must have been accepted by parse_keys().
 std::uint32_t parse_generation(std::span<const std::uint8_t> answer);
 std::expected<std::optional<Reservation>, std::string> parse_reservation(std::span<const std::uint8_t> answer);
 
 struct ReserveCapabilities {
   bool through_power_loss = false;
-  bool registrants_only = true;  // write-exclusive, registrants only; false only if the disk reports that it lacks it
+  bool registrants_only = true;  // false only if the disk reports that it lacks kWriteExclusiveRegistrantsOnly
 };
 std::expected<ReserveCapabilities, std::string> parse_capabilities(std::span<const std::uint8_t> answer);
 
-// SCSI sense data.
 struct Sense {
   std::uint8_t key = 0;
   std::uint8_t code = 0;

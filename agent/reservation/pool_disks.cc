@@ -84,7 +84,7 @@ class DiskCollector {
 
 }  // namespace
 
-// A device that does not exist is a volume or array that the pool has yet to start, or else the pool cannot start here.
+// A missing device is skipped. Either the pool has yet to activate it, or the pool cannot start on this node anyway.
 PoolDisks find_pool_disks(const std::vector<std::string>& storage, Duration wait_limit) {
   DiskCollector collector(storage);
   for (const std::string& item : storage) {

@@ -12,9 +12,9 @@
 namespace hapair::agent {
 namespace {
 
-// A search reads every disk of the node.
+// Monitors search for new disks at most this often, because a search reads every disk of the node.
 constexpr Duration kSearchInterval = std::chrono::seconds(25);
-// The status that confirms a fence uses the fence's own search.
+// A status query this soon after a fence reuses the fence's list of disks.
 constexpr Duration kStatusAfterFence = std::chrono::seconds(2);
 
 bool contains(const PoolReservations::Names& names, const std::string& name) {
@@ -42,7 +42,7 @@ Disks PoolReservations::open(const Names& names) const {
   return disks;
 }
 
-// At least one disk must be held. Whether a pool can do without the others is for ZFS, LVM or md to say.
+// At least one disk must be held. ZFS, LVM or md decides whether a pool can run without its other discovered disks.
 ReserveRules PoolReservations::rules_for(const Names& names) const {
   ReserveRules rules = rules_;
   rules.follows = !subject_.followed.empty();
@@ -59,7 +59,7 @@ ReserveAnswer PoolReservations::start(const std::string& title) {
   const PoolDisks found =
       subject_.followed.empty() ? PoolDisks{subject_.listed} : hardware_.find(subject_.followed.begin()->second);
   if (found.disks.empty()) return {kReserveFailed, "there is no disk to reserve: " + found.gap};
-  // Before the first disk is touched: a start that is killed half-way counts as one.
+  // Record the disks before touching any, so that they are known even if this start is killed half-way.
   if (const auto written = held_.write(title, found.disks); !written) return {kReserveFailed, written.error()};
   Disks disks = open(found.disks);
   const ReserveAnswer answer = start_reservation(disks, keys_, rules_for(found.disks));
@@ -111,7 +111,7 @@ std::string PoolReservations::follow_changes(const std::string& title, Names hel
   });
   for (const auto& result : results) trouble = both_sentences(trouble, result ? "" : result.error());
   if (!trouble.empty()) return trouble;
-  // The same disk may have had another name.
+  // Compare devices, not names, because a disk may have been recorded under another name.
   const auto is_gone = [&found](const std::string& name) {
     return std::ranges::none_of(found.disks, [&name](const std::string& each) { return same_device(each, name); });
   };
@@ -153,7 +153,7 @@ std::expected<PoolReservations::Sides, std::string> PoolReservations::sides(Dura
     PoolDisks found{seen_.devices_of(title)};
     if (found.disks.empty() || seen_.age_of(title) >= max_age) {
       found = hardware_.find(storage);
-      (void)seen_.write(title, found.gap.empty() ? found.disks : Names());  // without it, the next call searches again
+      (void)seen_.write(title, found.gap.empty() ? found.disks : Names());  // on failure, search again next time
     }
     std::ranges::copy(found.disks, std::back_inserter(sides.others));
     if (!found.gap.empty()) sides.gap = both_sentences(sides.gap, std::string(title).append(": ").append(found.gap));
@@ -161,7 +161,7 @@ std::expected<PoolReservations::Sides, std::string> PoolReservations::sides(Dura
   return sides;
 }
 
-// With half of a mirror each, both nodes would take over.
+// Fails unless all partner disks are known. Otherwise each node could take half of a mirror, and both would serve.
 ReserveAnswer PoolReservations::fence() {
   const auto found = sides(Duration{});
   if (!found || !found->gap.empty()) return {kReserveFailed, found ? found->gap : found.error()};

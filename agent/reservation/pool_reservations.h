@@ -32,7 +32,7 @@ class PoolReservations {
 
   ReserveAnswer start(const std::string& title);
   ReserveAnswer stop(const std::string& title);
-  // With rules.register_paths, it also follows changes of the pool's storage.
+  // With rules.register_paths, also updates the reservations when disks join or leave the pool's storage.
   ReserveAnswer monitor(const std::string& title);
   ReserveAnswer check();
   ReserveAnswer fence();
@@ -45,14 +45,14 @@ class PoolReservations {
   struct Sides {
     Names held{};
     Names others{};
-    std::string gap{};  // in `others`
+    std::string gap{};  // why `others` may be incomplete
   };
 
   [[nodiscard]] Disks open(const Names& names) const;
   [[nodiscard]] ReserveRules rules_for(const Names& names) const;
   [[nodiscard]] Names own_disks(const std::string& title) const;
   std::string follow_changes(const std::string& title, Names held);
-  // A complete search that is younger than `max_age` is not repeated.
+  // Splits the disks into this node's and the partner's. Reuses a complete search that is younger than `max_age`.
   std::expected<Sides, std::string> sides(Duration max_age);
 
   Hardware hardware_;

@@ -13,12 +13,12 @@ namespace hapair::agent {
 struct DiskProblem {
   enum class Kind : std::uint8_t {
     absent,    // this node has no such disk
-    conflict,  // RESERVATION CONFLICT: not registered, or not under that key, or another holds it
+    conflict,  // RESERVATION CONFLICT: this path is not registered with that key, or another holds the disk
     silent,    // no answer
     wrong,     // the disk or its answer is unsuitable
   };
   Kind kind = Kind::wrong;
-  std::string text;  // a sentence that begins with the disk or path
+  std::string text;  // a sentence that begins with the name of the disk or path
 };
 
 class ReservableDisk {
@@ -27,18 +27,17 @@ class ReservableDisk {
   ReservableDisk(const ReservableDisk&) = delete;
   ReservableDisk& operator=(const ReservableDisk&) = delete;
 
-  // As configured.
   [[nodiscard]] virtual const std::string& name() const = 0;
-  // At least one. Each is registered separately, and some may not answer.
+  // The number of paths, at least one. Each is registered separately, and some may not answer.
   [[nodiscard]] virtual std::size_t paths() const = 0;
-  // Through the first path that answers.
+  // Reads through the first path that answers.
   virtual std::expected<DiskReservations, DiskProblem> read() = 0;
   virtual std::expected<void, DiskProblem> send(std::size_t path, const ReserveOut& command) = 0;
-  // Holds back this node's reads and writes, but not the commands above. It outlasts this process.
+  // Suspends this node's reads and writes, but not reservation commands. The pause outlasts this process.
   virtual std::expected<void, DiskProblem> set_paused(bool paused) = 0;
-  // By set_paused(), possibly in an earlier process.
+  // True if set_paused() has paused the disk, possibly in an earlier process.
   [[nodiscard]] virtual bool paused() const = 0;
-  // It refuses writes on this node, whoever holds it.
+  // True if the device is read-only on this node, regardless of reservations.
   [[nodiscard]] virtual bool read_only() const { return false; }
 
  protected:

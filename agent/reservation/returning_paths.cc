@@ -15,13 +15,13 @@ std::string register_returned_paths(ReservableDisk& disk, const Keyring& keys) {
     return {};
   std::vector<std::size_t> returned;
   for (std::size_t path = 0; path < disk.paths(); ++path) {
-    // This changes nothing on a registered path, and is refused on any other.
+    // Test the path: this command changes nothing on a registered path, and is refused on any other.
     const auto sent = disk.send(path, {ReserveOutAction::change_key, keys.own(), keys.own()});
     if (!sent && sent.error().kind == DiskProblem::Kind::conflict) returned.push_back(path);
   }
   if (returned.empty()) return {};
   if (const auto paused = disk.set_paused(true); !paused) return paused.error().text;
-  // A path that fails here is found by the next monitor.
+  // If a registration fails, the next monitor retries it.
   for (const std::size_t path : returned) (void)disk.send(path, {ReserveOutAction::register_key, {}, keys.own()});
   return end_pause(disk, keys);
 }

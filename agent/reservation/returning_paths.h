@@ -14,7 +14,7 @@ namespace hapair::agent {
 
 // Both return what went wrong; empty if nothing did.
 std::string register_returned_paths(ReservableDisk& disk, const Keyring& keys);
-// Ends a pause, also one of a process that was killed, as soon as that is safe.
+// Ends a pause as soon as that is safe, even if a killed process began it.
 std::string end_pause(ReservableDisk& disk, const Keyring& keys);
 
 }  // namespace hapair::agent

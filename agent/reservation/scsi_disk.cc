@@ -144,7 +144,7 @@ std::expected<std::size_t, DiskProblem> ScsiDisk::transfer(const Path& path, con
       const auto sense = parse_sense(std::span(sense_bytes).first(std::min<std::size_t>(header.sb_len_wr, 64)));
       if (!sense) return problem(Kind::wrong, "rejected the command without sense data");
       last = meaning_of(*sense);
-      if (sense->key == kSenseUnitAttention) continue;  // the next read shows what changed
+      if (sense->key == kSenseUnitAttention) continue;  // retry; a later read shows what has changed
       if (sense->key == kSenseAbortedCommand) {
         ::usleep(kBusyUs);
         continue;

@@ -28,12 +28,12 @@ class ScsiDisk final : public ReservableDisk {
   [[nodiscard]] bool paused() const override { return pause_ && pause_->active(); }
   [[nodiscard]] bool read_only() const override { return read_only_; }
 
-  // Whether it keeps reservations through a loss of its power.
+  // Whether the disk keeps reservations through a loss of power.
   std::expected<bool, DiskProblem> persists();
 
  private:
   struct Path {
-    std::string title;  // the disk's name, with the path's where there are several
+    std::string title;  // the disk's name, plus the path's name for a multipath disk
     Fd fd;
     std::optional<DiskProblem> problem;  // why it is not open
   };

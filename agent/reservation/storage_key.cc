@@ -17,7 +17,7 @@ std::expected<ccm::Key, std::string> storage_key(const std::string& key_file, co
   const auto keys = ccm::load_keys(key_file);
   if (!keys) return std::unexpected(keys.error());
   if (holds || reserving) {
-    // Without the copy, key_file is read again the next time.
+    // If the copy cannot be written, key_file is read again the next time.
     (void)replace_file(copy, ccm::encode_key_file({keys->storage, keys->storage, {}}), Durability::until_reboot);
   }
   return keys->storage;

@@ -9,7 +9,7 @@
 
 namespace hapair::agent {
 
-// `reserving`: disks are about to be reserved with the result.
+// Set `reserving` if disks are about to be reserved with the returned key.
 std::expected<ccm::Key, std::string> storage_key(const std::string& key_file, const std::string& run_dir,
                                                  bool reserving);
 

@@ -8,7 +8,7 @@
 namespace hapair::agent {
 namespace {
 
-// The partner may register between a read and the next command, but not repeatedly.
+// The limit on retries. The partner may register between a read and the next command, but does not do so repeatedly.
 constexpr int kRounds = 8;
 
 void append(std::string& text, const std::string& sentence) {
@@ -22,7 +22,7 @@ bool held_by(const DiskReservations& disk_state, ReservationKey key) {
 }
 
 struct Registered {
-  std::optional<std::size_t> path;  // the first on which it succeeded
+  std::optional<std::size_t> path;  // the first path that was registered
   std::string missing;              // the errors on the other paths
 };
 

@@ -24,7 +24,7 @@ struct TakingStep {
   ReservationKey subject;
   std::string why;
 };
-// For a node that is registered already.
+// The next step towards holding the disk. This node must already be registered.
 TakingStep next_step(const std::string& disk, const DiskReservations& disk_state, const Keyring& keys);
 
 // Why this pair must not touch the disk; empty if it may.
@@ -49,10 +49,10 @@ struct DiskStatus {
 DiskStatus inspect_disk(ReservableDisk& disk, const Keyring& keys);
 
 struct GivenUp {
-  bool was_held = false;  // until now
+  bool was_held = false;  // this node held the disk before the release
   std::string message;    // set if the release could not be sent
 };
-// Never fails. If a disk does not answer, the partner preempts what remains.
+// Releases the disk, and never fails. If the disk does not answer, the partner preempts the remaining registrations.
 GivenUp give_up(ReservableDisk& disk, const Keyring& keys);
 
 }  // namespace hapair::agent

@@ -70,14 +70,14 @@ std::vector<Signature> signatures_in(const std::string& output) {
   return signatures;
 }
 
-// Each vdev begins with its type, and a disk's own keys follow before the next one begins.
+// In the output, each vdev starts with its "type" line, and its other keys follow before the next vdev.
 std::optional<ZfsLabel> zfs_label_in(const std::string& output) {
   std::optional<ZfsLabel> label;
   bool is_leaf = false;
   std::string guid;
   for (const auto& [name, value] : pairs_in(output, ':')) {
     if (name == "version") {
-      if (label) break;  // the disk's copies of the label differ
+      if (label) break;  // zdb prints another copy if the copies differ; use the first
       label.emplace();
     }
     if (!label) continue;

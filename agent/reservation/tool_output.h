@@ -10,10 +10,10 @@
 
 namespace hapair::agent {
 
-// Of `lvm pvs -o vg_name,pv_name`. A missing one is "[unknown]".
+// Parses `lvm pvs -o vg_name,pv_name`. A missing physical volume is listed as "[unknown]".
 std::vector<std::string> physical_volumes_in(const std::string& output, std::string_view group);
 
-// Of `zpool list -HPv`, without cache devices and unused spares, which hold no data.
+// Parses `zpool list -HPv`. Skips cache devices and unused spares, which hold no data.
 std::vector<std::string> vdev_paths_in(const std::string& output);
 
 struct Signature {
@@ -24,7 +24,7 @@ struct Signature {
   std::string member_uuid{};
   std::string partition_table{};
 };
-// Of `blkid -o export`.
+// Parses `blkid -o export`.
 std::vector<Signature> signatures_in(const std::string& output);
 
 struct ZfsLabel {
@@ -33,14 +33,14 @@ struct ZfsLabel {
   std::size_t top_level_vdevs = 0;  // of the whole pool
   std::set<std::string> leaves{};   // the GUIDs of the disks in service in this disk's top-level vdev
 };
-// Of `zdb -l`. Nothing if there is no label.
+// Parses `zdb -l`. Returns nothing if there is no label.
 std::optional<ZfsLabel> zfs_label_in(const std::string& output);
 
 // The UUID that mdadm.conf gives an array, as plain_uuid(). Empty if it gives none.
 std::string array_uuid_in(const std::string& configuration, std::string_view array);
 // Only the digits, because mdadm and blkid group them differently.
 std::string plain_uuid(std::string_view uuid);
-// Of `mdadm --examine` for several members: every member that one of them lists as active is among them.
+// Parses `mdadm --examine` for several disks. True if they include every member that any of them lists as active.
 bool lists_all_members(const std::string& output);
 
 }  // namespace hapair::agent

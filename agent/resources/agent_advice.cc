@@ -11,9 +11,9 @@
 namespace hapair::agent {
 namespace {
 
-constexpr Duration kLongestAdvice = std::chrono::hours(1);  // as for a configured timeout
+constexpr Duration kLongestAdvice = std::chrono::hours(1);  // the same limit as for a configured timeout
 
-// "40", "40s", "2m".
+// Parses a time such as "40", "40s" or "2m"; zero if it is invalid.
 Duration advised_time(std::string_view text) {
   using namespace std::chrono_literals;
   static const std::map<std::string_view, Duration> kUnits{

@@ -22,13 +22,13 @@ AdvisedTimeouts parse_advice(const std::string& metadata);
 
 class AgentAdvice {
  public:
-  // Asks each kind of agent once, one after the other. `changed` is called from the loop after each useful answer.
+  // Queries each agent type's metadata once, one at a time. `changed` is called from the loop after each useful answer.
   AgentAdvice(ProcessRunner& runner, const std::vector<PoolConfig>& pools, const ResourcePlaces& places,
               std::function<void()> changed);
 
-  // Also asks the kinds that are new in `pools`.
+  // Queries the agent types in `pools` that have not been queried yet.
   void learn(const std::vector<PoolConfig>& pools, const ResourcePlaces& places);
-  // Empty until its agent has answered.
+  // Empty until the resource's agent has returned its metadata.
   [[nodiscard]] std::vector<ParameterProblem> problems_of(const ResourceConfig& resource) const;
   // Raises the timeouts that the configuration does not set.
   void apply(std::vector<PoolConfig>& pools) const;

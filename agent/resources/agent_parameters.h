@@ -18,7 +18,7 @@ struct AgentParameters {
 std::optional<AgentParameters> parse_parameters(const std::string& metadata);
 
 struct ParameterProblem {
-  std::string key;  // below the resource: "parameters.optons"
+  std::string key;  // the key within the resource's configuration: "parameters.optons"
   std::string text;
 };
 std::vector<ParameterProblem> parameter_problems(const ResourceConfig& resource, const AgentParameters& agent);

@@ -51,18 +51,18 @@ std::optional<Mount> mount_of(const Fd& fd) {
   return std::nullopt;
 }
 
-// A remount makes the mount read-only too. After an error, the kernel changes only the superblock.
+// Detects a switch to read-only after an error. That changes only the superblock; a remount also changes the mount.
 bool forced_read_only(const Fd& fd, const Mount& mount) {
   const bool super_read_only = mount.super_options.starts_with("ro") || mount.super_options.contains(",emergency_ro");
   if (!mount.options.starts_with("rw") || !super_read_only) return false;
-  // It may have been remounted through another mount point. ext4 tells the difference.
+  // A remount through another mount point looks the same. On ext4, fsync fails only after an error.
   return mount.type == "btrfs" || (::fsync(fd.get()) != 0 && (errno == EROFS || errno == EIO));
 }
 
-// An idle file system answers from its cache although its disk is gone.
+// Reads the device directly, because an idle file system answers from its cache even if its disk is gone.
 std::expected<void, std::string> read_device(const std::string& device, dev_t number) {
   struct stat st{};
-  // A file system with several disks has a number of its own, and may survive the loss of one.
+  // Skip a file system that has its own device number. It may have several disks, and survive the loss of one.
   if (::stat(device.c_str(), &st) != 0 || !S_ISBLK(st.st_mode) || st.st_rdev != number) return {};
   constexpr std::size_t kBlockBytes = 4096;
   alignas(kBlockBytes) std::array<char, kBlockBytes> block{};

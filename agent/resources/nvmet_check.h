@@ -10,10 +10,10 @@
 
 namespace hapair::agent {
 
-// Empty for other resources. It is a process, because configfs can block.
+// Empty unless the resource is an nvmet namespace or port. The check is a separate process, because configfs can block.
 std::optional<ProcessSpec> nvmet_check_call(const ResourceConfig& resource,
                                             const std::string& configfs = "/sys/kernel/config/nvmet");
-// `done` has succeeded, and `check` came after it.
+// Combines the successful action `done` with the result of the check that followed it.
 ActionResult after_nvmet_check(const ResourceConfig& resource, ActionResult done, const ProcessResult& check);
 
 }  // namespace hapair::agent

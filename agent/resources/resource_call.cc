@@ -248,13 +248,13 @@ ProcessSpec io_check_call(const std::string& directory, Duration timeout, const 
 }
 
 ActionResult meaning_of(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result) {
-  // Agents print the commands that failed, with their passwords. The output of other kinds is parsed.
+  // Redact OCF agents' output, because they print failed commands with passwords. Other output is parsed, so leave it.
   const ProcessResult safe =
       resource.kind == ResourceKind::ocf ? without_secrets(result, secrets_among(resource.parameters)) : result;
   ActionResult out = meaning_without_output(resource, action, safe);
   if (out.outcome != ActionOutcome::failed && out.outcome != ActionOutcome::timed_out) return out;
   out.output = last_lines(safe.err);
-  // A single line is in the reason already.
+  // Omit output of a single line, which the reason already contains.
   if (out.output == printable_line(last_line(safe.err))) out.output.clear();
   return out;
 }

@@ -21,7 +21,8 @@ struct ResourcePlaces {
   std::string daemon_program{};  // hapaird; empty: file systems are not checked
   std::string reserve_program;
   std::vector<std::string> reserve_identity;  // the arguments of every call: --pair, --node and so on
-  std::function<std::string(const ResourceConfig&)> connections_to{};  // an address, encoded for its start
+  // An address's encoded client connections, for its start.
+  std::function<std::string(const ResourceConfig&)> connections_to{};
 };
 
 // "pool-a/fs": the name of its actions in the ledger.
@@ -35,7 +36,7 @@ ProcessSpec metadata_call(const ResourceConfig& resource, const ResourcePlaces& 
 ProcessSpec io_check_call(const std::string& directory, Duration timeout, const ResourcePlaces& places);
 
 ActionResult meaning_of(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result);
-// `monitored` has succeeded, and `check` came after it.
+// Combines a successful monitor with the result of the I/O check that followed it.
 ActionResult after_io_check(ActionResult monitored, const ProcessResult& check);
 
 }  // namespace hapair::agent

@@ -26,8 +26,8 @@ void Resources::run(ResourceId id, ResourceAction action, Duration interval, boo
                     const ParameterList& corrections) {
   HAPAIR_CHECK(id.pool < pools_->size() && id.resource < (*pools_)[id.pool].resources.size(), "a configured resource");
   HAPAIR_CHECK(idle(id), "one action a resource at a time");
-  // systemd-tmpfiles usually creates it, and agents give misleading errors without it. If this fails, the agent reports
-  // it.
+  // systemd-tmpfiles usually creates this folder, and agents give misleading errors without it. If mkdir fails, the
+  // agent reports the problem.
   ::mkdir(places_.scratch_dir.c_str(), 0755);
   running_[id] = {.action = action, .recurring = interval > Duration::zero()};
   const ResourceConfig& resource = config_of(id);
@@ -105,8 +105,8 @@ void Resources::launch(ResourceId id) {
   if (action.hurried) action.process->end_within(kHurriedMonitor);
 }
 
-// While hapaird's own stop job is queued, systemd makes the stop of a unit that is ordered before it wait for hapaird's
-// end. The stop is then queued as usual, so that it propagates, and freed of its ordering.
+// While systemd is stopping hapaird, an ordinary stop of a pool's unit would wait until hapaird has exited. In that
+// case, queue the stop as usual so that it reaches dependent units, then repeat it with the ordering ignored.
 void Resources::stop_unit(ResourceId id) {
   const auto systemctl = [this, id](const std::vector<std::string>& words, Next next) {
     enqueue(id, systemctl_call(words, config_of(id).stop_timeout, places_), std::move(next));

@@ -29,23 +29,23 @@ class Resources {
   Resources(sd_event* loop, ProcessRunner& runner, const std::vector<PoolConfig>& pools, ResourcePlaces places,
             Done done);
 
-  // Only while the resource is idle. `interval`: see call_of(). `partner_may_serve`: see RunResource. `corrections`
-  // replace an OCF agent's parameters.
+  // Call only while the resource is idle. `interval`: see call_of(). `partner_may_serve`: see RunResource.
+  // `corrections` override an OCF agent's parameters.
   void run(ResourceId id, ResourceAction action, Duration interval = Duration::zero(), bool partner_may_serve = false,
            const ParameterList& corrections = {});
   // Answers the action with this result, and runs nothing.
   void skip(ResourceId id, ResourceAction action, ActionResult result);
-  // Gives the resource's monitor one more second.
+  // Limits the resource's current monitor to one more second.
   void hurry(ResourceId id);
   [[nodiscard]] bool idle(ResourceId id) const { return !running_.contains(id); }
   [[nodiscard]] std::size_t running() const { return running_.size(); }
-  // Kills the resource's action. No result follows, and its state is unknown.
+  // Kills the resource's action. No result follows, and the resource's state is unknown.
   void abandon(ResourceId id);
   // Notes a process group of an earlier action that will not end. While it exists, the resource is never reported as
   // stopped, because a hung mount can still succeed when the disk recovers.
   void left_behind(ResourceId id, int group) { left_behind_[id].push_back(group); }
 
-  // After the pool's list of resources was replaced, while none of them had an action under way.
+  // Call after the pool's resource list has been replaced. None of its resources may have an action in progress.
   void renumber(PoolIndex pool, const std::vector<ResourceConfig>& before);
 
  private:

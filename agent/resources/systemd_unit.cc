@@ -11,15 +11,15 @@
 namespace hapair::agent {
 namespace {
 
-constexpr int kUnitNotLoaded = 5;  // what stop answers; systemctl(1), "Exit status"
+constexpr int kUnitNotLoaded = 5;  // the exit status of `systemctl stop`; see systemctl(1)
 
 std::string with_error(const std::string& sentence, const ProcessResult& result) {
   const std::string error = printable_line(last_line(result.err));
   return error.empty() ? sentence : sentence + ": " + error;
 }
 
-// The control group of a stopped unit, which systemd keeps while processes that it gave up on remain. Empty if there
-// are none, or the unit leaves them running on purpose.
+// The control group of a stopped unit, which systemd keeps while it has processes that could not be killed. Empty if
+// there are none, or the unit leaves them running on purpose.
 std::string lasting_group(const std::string& output) {
   const std::string mode = property_in(output, "KillMode");
   return mode == "process" || mode == "none" ? "" : property_in(output, "ControlGroup");
@@ -54,7 +54,7 @@ ProcessSpec unit_call(const ResourceConfig& unit, ResourceAction action, Duratio
                       const ResourcePlaces& places) {
   if (action != ResourceAction::monitor)
     return systemctl_call({std::string(text_of(action)), "--", unit.unit}, timeout, places);
-  // Not is-active: that answers "inactive" for a unit that does not exist.
+  // Do not use is-active, because it answers "inactive" for a unit that does not exist.
   return systemctl_call({"show",
                          "--property=LoadState,ActiveState,ControlGroup,KillMode,Type,RemainAfterExit,Result,Where,"
                          "ConditionResult,ConditionTimestampMonotonic,ExecStop,ExecStopPost",

@@ -19,13 +19,13 @@ namespace hapair::agent {
 ProcessSpec systemctl_call(const std::vector<std::string>& words, Duration timeout, const ResourcePlaces& places);
 ProcessSpec unit_call(const ResourceConfig& unit, ResourceAction action, Duration timeout,
                       const ResourcePlaces& places);
-// `result` is of a systemctl that has exited.
+// Call only if systemctl has exited normally.
 ActionResult unit_meaning(const ResourceConfig& unit, ResourceAction action, const ProcessResult& result);
 
 // The value of `name` in the output of systemctl show.
 std::string property_in(const std::string& output, std::string_view name);
 
-// `monitor` came after a start or stop that systemctl reported as successful.
+// These verify a start or stop that systemctl reported as successful, using the `monitor` that followed it.
 ActionResult after_start(const ResourceConfig& unit, ActionResult started, const ProcessResult& monitor);
 ActionResult after_stop(const ResourceConfig& unit, ActionResult stopped, const ProcessResult& monitor);
 

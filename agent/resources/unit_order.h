@@ -1,5 +1,5 @@
-// Orders hapair-pools.target, and so hapaird, after the pools' systemd units. At a shutdown systemd then leaves it to
-// hapaird to stop them. The target is in between so that a restart of hapaird does not wait for a unit's job.
+// Orders hapair-pools.target, and so hapaird, after the pools' systemd units. At a shutdown, systemd then lets hapaird
+// stop them. Ordering the target instead of hapaird itself keeps a restart of hapaird from waiting for a unit's job.
 #pragma once
 
 #include <expected>

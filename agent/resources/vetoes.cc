@@ -29,7 +29,7 @@ void Vetoes::ask(PoolIndex pool) {
   if (!rounds_.at(pool).running) soon_ = call_soon(loop_, on_soon, this);
 }
 
-// Answers for each pool whose programs are all still hung.
+// Reports the result for each pool for which no program was started, because all are still hung.
 int Vetoes::on_soon(sd_event_source*, void* context) {
   auto* self = static_cast<Vetoes*>(context);
   self->soon_.reset();

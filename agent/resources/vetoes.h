@@ -26,7 +26,7 @@ class Vetoes {
   Vetoes(sd_event* loop, ProcessRunner& runner, const std::vector<PoolConfig>& pools, const NodeName& node,
          const NodeName& partner, Done done);
 
-  // Only for a pool that has vetoes and no round in progress.
+  // Call only for a pool that has veto programs, none of which is running.
   void ask(PoolIndex pool);
   [[nodiscard]] bool idle() const { return rounds_.empty(); }
 

@@ -21,7 +21,7 @@ constexpr std::uint64_t kLowSpaceBytes = std::uint64_t{2} << 20;
 
 bool is_out_of_space(int error) { return error == ENOSPC || error == EDQUOT; }
 
-// With bytes that no file system can compress. A file that has contents is left as it is.
+// Fills the file with random bytes, which no file system can compress. A file that is not empty is left alone.
 void allocate(const std::string& path, std::size_t bytes) {
   struct stat st{};
   if (::lstat(path.c_str(), &st) == 0 && st.st_size > 0) return;
@@ -38,7 +38,7 @@ class DiskStateFile final : public StateFile {
 
   std::expected<void, std::string> replace(std::span<const std::byte> bytes) override {
     untouched_ = true;
-    // Until the last exchange is durable, a power failure could make the file that is overwritten the current one.
+    // Make the last swap durable first. Otherwise a power failure could undo it, and expose the half-written file.
     if (!names_durable_) {
       if (auto synced = sync_folder(dir_); !synced) return synced;
     }
@@ -80,7 +80,7 @@ class DiskStateFile final : public StateFile {
     struct stat st{};
     const bool regular = ::lstat(path_.c_str(), &st) == 0 && S_ISREG(st.st_mode) && st.st_nlink == 1;
     if (regular && ::renameat2(AT_FDCWD, next_.c_str(), AT_FDCWD, path_.c_str(), RENAME_EXCHANGE) == 0) return true;
-    // The first version, or a file system that cannot exchange.
+    // Rename instead if this is the first version, or the file system cannot swap files.
     return ::rename(next_.c_str(), path_.c_str()) == 0;
   }
 

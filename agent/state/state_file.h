@@ -1,7 +1,7 @@
 // A small file that is replaced as a whole, durably, also on a full disk.
 //
-// The next version is written into NAME.new, which then changes places with NAME. Both keep their blocks, so a write
-// allocates nothing. A copy-on-write file system needs space all the same, and gets it from NAME.reserve.
+// The next version is written into NAME.new, which is then swapped with NAME. Both keep their blocks, so a write
+// allocates nothing. A copy-on-write file system still needs space, which is freed by deleting NAME.reserve.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +27,7 @@ class StateFile {
   virtual std::expected<void, std::string> replace(std::span<const std::byte> bytes) = 0;
   // The last replace() failed before it changed the file.
   [[nodiscard]] virtual bool untouched() const { return false; }
-  // Also sets aside the space for later writes, if that is missing.
+  // Checks the disk, and preallocates the space for later writes if that is missing.
   virtual DiskHealth inspect() { return DiskHealth::fine; }
 
  protected:

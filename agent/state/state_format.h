@@ -31,11 +31,11 @@ inline constexpr std::uint32_t kStateVersion = 7;
 // The lowest version that can hold the record is written, so that earlier releases can usually read the file.
 inline constexpr std::uint32_t kVersionWithoutNotes = 6;
 inline constexpr std::uint32_t kVersionWithoutDirectives = 5;
-// It had no partner_boot. After an upgrade, a takeover needs a fence or a release until the partner has been seen.
+// Version 1 lacks partner_boot. After an upgrade, a takeover needs a fence or a release until the partner is seen.
 inline constexpr std::uint32_t kOldestStateVersion = 1;
 inline constexpr std::uint32_t kFirstVersionWithOrders = 3;
 inline constexpr std::uint32_t kFirstVersionWithLeases = 4;       // earlier versions read as having no leases
-inline constexpr std::uint32_t kFirstVersionWithEarlierBoot = 5;  // earlier versions read as having it set
+inline constexpr std::uint32_t kFirstVersionWithEarlierBoot = 5;  // earlier versions: set unless the pool is held
 
 struct StateHeaderLayout {
   std::uint64_t magic;
@@ -56,7 +56,7 @@ static_assert(offsetof(StateHeaderLayout, boot_id) == 88);
 
 struct StatePoolLayout {
   std::array<char, ccm::kNameBytes> pool;
-  std::array<char, ccm::kNameBytes> owner;  // all zero: nobody yet
+  std::array<char, ccm::kNameBytes> owner;  // all zero: no owner yet
   std::uint64_t epoch;
   std::uint64_t claim;
   std::uint8_t released;      // 0 or 1
@@ -85,7 +85,7 @@ struct StateInhibitionLayout {
   std::int64_t since_ms;  // wall-clock times count from 1970
   std::int64_t until_ms;
   std::int64_t length_ms;  // 0: no end
-  std::int64_t ends_ns;    // CLOCK_BOOTTIME in the boot of the header
+  std::int64_t ends_ns;    // CLOCK_BOOTTIME, in the boot that the header names
   std::uint8_t on;         // 0 or 1
   std::array<std::uint8_t, 7> zero;
   std::array<char, kByBytes> by;  // strings are padded with zeros
@@ -101,7 +101,7 @@ struct StateOrdersLayout {
   std::uint32_t fence_count;
   std::uint32_t zero;
   std::array<std::int64_t, kFencesKept> fences_ms;
-  std::array<std::int64_t, kFencesKept> fences_ns;  // CLOCK_BOOTTIME in the boot of the header
+  std::array<std::int64_t, kFencesKept> fences_ns;  // CLOCK_BOOTTIME, in the boot that the header names
 };
 static_assert(sizeof(StateOrdersLayout) == 1096);
 static_assert(offsetof(StateOrdersLayout, fence_count) == 832);
@@ -110,33 +110,32 @@ static_assert(offsetof(StateOrdersLayout, fences_ms) == 840);
 struct StateDirectivesLayout {
   std::uint32_t own_standby;
   std::uint32_t partner_standby;
-  std::array<std::uint32_t, ccm::kMaxPools> pools;  // in the order of the entries
+  std::array<std::uint32_t, ccm::kMaxPools> pools;  // in the order of the pool entries
   bool operator==(const StateDirectivesLayout&) const = default;
 };
 static_assert(sizeof(StateDirectivesLayout) == 72);
 
 struct StatePoolNotesLayout {
-  std::uint8_t unsynced;  // Settings
-  std::uint8_t resets;    // these three are the ResetRecord
+  std::uint8_t unsynced;  // PoolDurable::unsynced
+  std::uint8_t resets;    // this field and the next two hold the ResetRecord
   std::uint8_t served;
   std::uint8_t requested;
   std::uint16_t agreed_usage;
   bool operator==(const StatePoolNotesLayout&) const = default;
 };
-using StateNotesLayout = std::array<StatePoolNotesLayout, ccm::kMaxPools>;  // in the order of the entries
+using StateNotesLayout = std::array<StatePoolNotesLayout, ccm::kMaxPools>;  // in the order of the pool entries
 static_assert(sizeof(StateNotesLayout) == 96);
 
 inline constexpr std::size_t kMaxStateBytes = sizeof(StateHeaderLayout) + ccm::kMaxPools * sizeof(StatePoolLayout) +
                                               sizeof(StateOrdersLayout) + sizeof(StateDirectivesLayout) +
                                               sizeof(StateNotesLayout);
 
-// The owner of a state file.
 struct StateIdentity {
   PairName pair;
   NodeName node;
 };
 
-// At most kMaxPools pools.
+// `state` may have at most kMaxPools pools.
 std::vector<std::byte> encode_state(const StateIdentity& identity, const DurableState& state);
 // The bytes are untrusted. The error is a phrase that says what is wrong with them.
 std::expected<DurableState, std::string> decode_state(const StateIdentity& identity, std::span<const std::byte> bytes);

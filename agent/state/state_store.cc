@@ -92,7 +92,7 @@ std::expected<Fd, std::string> lock_state_dir(const std::string& state_dir, cons
 std::expected<std::optional<DurableState>, StateProblem> load_state(const std::string& state_dir,
                                                                     const StateIdentity& identity) {
   const std::string path = state_path(state_dir);
-  // Use lstat: a link into an unmounted disk is not a first start.
+  // Use lstat, so that a dangling link into an unmounted disk is not mistaken for a first start.
   struct stat st{};
   if (::lstat(path.c_str(), &st) != 0 && errno == ENOENT) return std::nullopt;
   const auto content = read_file(path, kMaxKeptBytes);

@@ -51,7 +51,7 @@ class StateWriter {
   // The result for all states up to `generation`. Delivered from the loop, in order.
   struct Answer {
     std::uint64_t generation = 0;
-    std::string error;       // empty: they are durable
+    std::string error;       // empty: the states are durable
     bool untouched = false;  // after an error: the previous state is certainly still in place
   };
   using OnAnswer = std::function<void(const Answer&)>;
@@ -65,7 +65,7 @@ class StateWriter {
   // Writes any pending state, and waits for the disk.
   ~StateWriter();
 
-  // Never blocks. Generations rise.
+  // Never blocks. `generation` must increase with each call.
   void write(std::uint64_t generation, const DurableState& state);
   void write_bytes(std::uint64_t generation, std::vector<std::byte> bytes);
 

@@ -23,7 +23,7 @@ bool write_plainly(const std::string& path, std::span<const std::byte> bytes, in
   return fd.valid() && write_all(fd, bytes, path);
 }
 
-// If this fails, the older copy and the attempts since still describe the disk.
+// A failure is harmless, because the older copy and state.attempts together still describe what is on the disk.
 void save_copy(const std::string& run_dir, std::span<const std::byte> bytes) {
   const std::string fresh = copy_path(run_dir) + ".new";
   if (write_plainly(fresh, bytes, O_TRUNC) && std::rename(fresh.c_str(), copy_path(run_dir).c_str()) == 0)
@@ -36,7 +36,7 @@ class WitnessedStateFile final : public StateFile {
       : file_(std::move(file)), run_dir_(std::move(run_dir)) {}
 
   std::expected<void, std::string> replace(std::span<const std::byte> bytes) override {
-    // A failed write is repeated every second.
+    // Record each attempt only once, because a failed write is repeated every second.
     if (const std::string line = attempt_line(bytes); std::exchange(last_attempt_, line) != line)
       write_plainly(attempts_path(run_dir_), std::as_bytes(std::span(line)), O_APPEND);
     auto written = file_->replace(bytes);

@@ -12,14 +12,14 @@ namespace hapair::agent {
 
 class BlockDevice {
  public:
-  // Of a text that begins with "MAJOR:MINOR".
+  // Parses the "MAJOR:MINOR" at the start of `text`.
   static dev_t number_in(std::string_view text);
   static std::optional<BlockDevice> with_number(dev_t number);
   // Follows links. Nothing if the path is not a block device.
   static std::optional<BlockDevice> at(const std::string& path);
   // Nothing if that device is gone, even if another one has its number now.
   static std::optional<BlockDevice> with_id(std::string_view id);
-  // With the partitions.
+  // All block devices, including partitions.
   static std::vector<BlockDevice> all();
 
   // "8:16:5": the device number, and the disk's sequence number, which the kernel does not reuse.
@@ -30,9 +30,9 @@ class BlockDevice {
   [[nodiscard]] std::string display_name() const;
   // Without trailing white space; empty if there is no such attribute.
   [[nodiscard]] std::string attribute(std::string_view name) const;
-  // Of a partition.
+  // The disk that contains this partition; nothing if this is not a partition.
   [[nodiscard]] std::optional<BlockDevice> whole_disk() const;
-  // The device mapper and md devices directly above and below it.
+  // holders() are the device mapper and md devices built directly on this device. members() are the devices under it.
   [[nodiscard]] std::vector<BlockDevice> holders() const;
   [[nodiscard]] std::vector<BlockDevice> members() const;
   // "GROUP/VOLUME" for a logical volume; otherwise empty.

@@ -7,7 +7,7 @@
 namespace hapair::agent {
 namespace {
 
-// A start may follow the activation of its device at once. Only a very large pool reuses a search that is this recent.
+// A start searches for conflicts again, as its device may be new. Only a very large pool reuses a search this recent.
 constexpr Duration kReusedSearch = std::chrono::seconds(1);
 constexpr std::size_t kLargePoolResources = 50;
 

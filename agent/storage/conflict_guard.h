@@ -1,5 +1,5 @@
-// Keeps a configuration that has conflicts from doing harm. `hapair check` and a reload refuse one, but earlier
-// releases accepted it, and a link can change later.
+// Keeps storage conflicts (conflicts.h) from doing harm. `hapair check` and a reload refuse them, but earlier releases
+// accepted them, and a symbolic link can change later. "Earlier" and "later" pools refer to the configuration's order.
 //
 //  - No resource starts on a mailbox disk.
 //  - Of two pools that need the same disk or address, the later one never starts that resource. The earlier one starts
@@ -31,9 +31,9 @@ class ConflictGuard {
   // Must be called when the pools change.
   void refresh(Instant now);
   void refresh_if_older(Instant now, Duration age);
-  // The result of an action that must not run; nothing if it may.
+  // If the action must not run, returns the result to report in its place.
   std::optional<ActionResult> intercept(Instant now, ResourceId id, ResourceAction action);
-  // What this usage leads to on this node belongs to a mailbox disk or to another pool.
+  // True if, on this node, `usage` resolves to something that belongs to a mailbox disk or to another pool.
   bool is_foreign(PoolIndex pool, const Usage& usage);
   [[nodiscard]] const std::vector<Conflict>& conflicts() const { return conflicts_; }
 

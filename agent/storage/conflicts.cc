@@ -61,7 +61,7 @@ std::vector<Conflict> find_conflicts(const AgentConfig& config, const MemberDisk
   for (std::size_t i = 0; i < users.size(); ++i) {
     for (const std::string& location : users[i].locations) at[location].try_emplace(pool_of(users[i]), i);
   }
-  std::map<std::pair<std::size_t, std::size_t>, bool> pairs;  // to: node-local
+  std::map<std::pair<std::size_t, std::size_t>, bool> pairs;  // the value is true if the conflict is node-local
   for (std::size_t i = 0; i < users.size(); ++i) {
     for (std::string location : users[i].locations) {
       for (; location.contains('/'); location.erase(location.rfind('/'))) {
@@ -87,7 +87,7 @@ std::vector<Conflict> find_conflicts(const AgentConfig& config, const MemberDisk
 Locations pair_wide_locations(const PoolConfig& pool, Resolver& resolver) {
   Locations locations;
   for (const ResourceConfig& resource : pool.resources) {
-    // An agent without parameters tells its instances apart by their names, which include the pool's.
+    // Skip an OCF resource without parameters. Its agent tells instances apart by name, which includes the pool's name.
     if (resource.kind != ResourceKind::ocf || !resource.parameters.empty())
       locations.insert(fmt::format("resource/{:x}", definition_hash(resource)));
     for (const Usage& usage : usages_of(resource)) locations.merge(resolver.locations_of(usage));

@@ -18,13 +18,13 @@ struct Conflict {
     std::optional<ResourceId> resource;  // nothing for a mailbox disk
     Usage usage;
   };
-  User earlier;             // in the configuration; a mailbox disk is before all pools
+  User earlier;             // the first of the two in the configuration; mailbox disks come before all pools
   User later;               // always a resource
-  bool node_local = false;  // it matters only while one node has both pools
+  bool node_local = false;  // the conflict matters only while one node has both pools
   std::string text;         // a sentence with the remedy
 };
 
-// In the order of the configuration.
+// Returns the conflicts in the order of the configuration.
 std::vector<Conflict> find_conflicts(const AgentConfig& config, const MemberDisks& members = {});
 
 // Everything that `pool` uses and that only one node may have, including the definitions of its resources.

@@ -5,7 +5,7 @@
 namespace hapair::agent {
 namespace {
 
-// The agent uses the name as a regular expression.
+// The agent uses the device's name as a regular expression, in which '.' matches any character.
 bool agent_would_match(std::string_view name, std::string_view text) {
   return !std::ranges::search(text, name, [](char found, char wanted) {
             return wanted == '.' || found == wanted;
@@ -26,7 +26,8 @@ bool has_lookalike(const MountEntry& own, const std::vector<PoolConfig>& pools, 
          });
 }
 
-// A container may still have the old path mounted. Mounting the new one would give the disk two writers on one node.
+// Finds a recorded path to the same disk, which a container may still have mounted. Mounting through a different path
+// would give the disk two writers on one node.
 std::optional<BlockDevice> earlier_path(const BlockDevice& named, const std::set<std::string>& recorded,
                                         Resolver& resolver) {
   for (const std::string& id : recorded) {

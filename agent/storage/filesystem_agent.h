@@ -1,7 +1,7 @@
 // Corrects the parameters of ocf:heartbeat:Filesystem for two faults of that agent in Debian 12 and 13.
 //
 //  - Debian 13's agent compares the mounted device with the one that `device` leads to now. If a link has moved to
-//    another path of the disk, a monitor fails, and a stop succeeds without unmounting. It is given the mounted device.
+//    another path of the disk, a monitor fails, and a stop does not unmount. So hapair passes the mounted device.
 //  - A stop also unmounts everything whose line in the mount table matches the device's name, such as /dev/sdb10 for
 //    /dev/sdb1, and kills its users. The agent skips that search for a bind mount, so hapair passes options=bind.
 #pragma once

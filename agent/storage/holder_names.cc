@@ -55,12 +55,12 @@ std::string process_title(const std::string& pid) {
 
 struct OpenFile {
   std::string pid;
-  std::string link;  // in /proc
-  dev_t device = 0;  // if it is a block device
+  std::string link;  // the descriptor's link in /proc
+  dev_t device = 0;  // set if the file is a block device
   dev_t file_system = 0;
 };
 
-// Asks no network file system, because that could hang.
+// Uses cached attributes only, because querying a network file system could hang.
 std::optional<OpenFile> find_open_file(const std::function<bool(const OpenFile&)>& matches) {
   for (const std::string& pid : entries_of("/proc")) {
     std::vector<std::string> names = entries_of("/proc/" + pid + "/fd");
@@ -77,13 +77,13 @@ std::optional<OpenFile> find_open_file(const std::function<bool(const OpenFile&)
   return std::nullopt;
 }
 
-// The link's mode is that of the open file.
+// The permissions of a link in /proc/PID/fd show the mode in which the file was opened.
 bool is_open_for_writing(const OpenFile& file) {
   struct stat st{};
   return ::lstat(file.link.c_str(), &st) == 0 && (st.st_mode & S_IWUSR) != 0;
 }
 
-// Each kernel user, with the path that it was given.
+// Describes each nvmet namespace, LIO backstore and writable loop device, and maps it to its backing path.
 std::map<std::string, std::string> kernel_users() {
   std::map<std::string, std::string> users;
   for (const std::string& folder : matches_of("/sys/kernel/config/nvmet/subsystems/*/namespaces/*")) {

@@ -9,9 +9,9 @@
 
 namespace hapair::agent {
 
-// In the mount namespace of any process.
+// Searches the mount namespaces of all processes.
 std::optional<std::string> mounted_anywhere(const BlockDevice& device);
-// For a device that refuses an exclusive open.
+// Call for a device that refuses an exclusive open.
 std::string name_exclusive_holder(const BlockDevice& device);
 // Processes, loop devices, nvmet and LIO's fileio can write to a device without claiming it. Readers do not count.
 std::optional<std::string> find_unclaiming_writer(const std::vector<BlockDevice>& devices);

@@ -27,12 +27,12 @@ bool is_assembled_array(const BlockDevice& device) {
   return !state.empty() && state != "clear" && state != "inactive";
 }
 
-// A multipath map, a partition map or a plain volume writes only for whoever opens it. These write on their own.
+// True for devices that write even if nobody has them open. Multipath maps, partition maps and plain volumes do not.
 bool writes_unopened(const BlockDevice& device) {
   if (is_assembled_array(device)) return !device.attribute("md/array_state").starts_with("read");
   const std::string volume = device.volume_name();
   const std::string group = volume.substr(0, volume.find('/') + 1);
-  // Thin pools, RAID volumes, caches and snapshots stand on hidden volumes of their group.
+  // Thin pools, RAID volumes, caches and snapshots are built on hidden volumes of their group.
   return !volume.empty() && std::ranges::any_of(device.members(), [&group](const BlockDevice& member) {
     return member.volume_name().starts_with(group);
   });
@@ -97,7 +97,7 @@ class HolderSearch {
     return std::nullopt;
   }
 
-  // It is a wanted device or another path to one. `or_above`: or it lies on one.
+  // True for a wanted device or another path to one. With `or_above`, also true for a device that is built on one.
   bool is_wanted(const BlockDevice& device, bool or_above) {
     for (std::string location : resolver_.locations_of(device)) {
       if (wanted_.contains(location)) return true;
@@ -109,7 +109,7 @@ class HolderSearch {
     return false;
   }
 
-  // An exclusive open would fail because of a map, which is checked in its place.
+  // True if a device mapper or md device would make an exclusive open fail. That upper device is checked instead.
   [[nodiscard]] bool is_claimed_by_map(const BlockDevice& device) const {
     const std::optional<BlockDevice> disk = device.whole_disk();
     if (!device.holders().empty() || (disk && !disk->holders().empty())) return true;
@@ -121,7 +121,7 @@ class HolderSearch {
 
   Resolver resolver_;
   Locations wanted_;
-  std::vector<BlockDevice> related_;  // the wanted devices, their other paths, and all that lies on them
+  std::vector<BlockDevice> related_;  // the wanted devices, their other paths, and all that is built on them
 };
 
 }  // namespace

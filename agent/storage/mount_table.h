@@ -10,7 +10,7 @@
 namespace hapair::agent {
 
 struct MountEntry {
-  std::string number;  // "8:16"; Btrfs and ZFS have numbers of their own
+  std::string number;  // "8:16"; Btrfs and ZFS report a virtual device number
   std::string point;
   std::string type;
   std::string source;
@@ -18,7 +18,7 @@ struct MountEntry {
   [[nodiscard]] std::optional<BlockDevice> device() const;
 };
 
-// Oldest first. `process` is a name in /proc.
+// Lists the mounts, oldest first. `process` is a PID or "self".
 std::vector<MountEntry> read_mount_table(const std::string& process = "self");
 
 }  // namespace hapair::agent

@@ -12,14 +12,14 @@ namespace {
 
 constexpr int kMaxLinks = 40;
 
-// udev's "NAME-part2" is a part of NAME.
+// Turns udev's "NAME-part2" into "NAME/part2", so that the disk's location contains the partition's.
 std::string with_partition_split(std::string path) {
   const std::size_t at = path.rfind("-part");
   if (at != std::string::npos && path.find_first_not_of("0123456789", at + 5) == std::string::npos) path[at] = '/';
   return path;
 }
 
-// What a name says about a volume that need not be active. Empty for other names.
+// The location of an LVM or ZFS volume, from its path alone, so it need not be active. Empty for other paths.
 std::string volume_location(const std::string& path) {
   constexpr std::string_view kDev = "/dev/";
   if (!path.starts_with(kDev)) return {};
@@ -30,7 +30,7 @@ std::string volume_location(const std::string& path) {
   return "lvm/" + (first == "mapper" ? volume_of_map(rest.substr(first.size() + 1)) : rest);
 }
 
-// Some bridges and emulators give all their disks one identifier, so only these forms count, and only with the size.
+// Some bridges and emulators give all their disks the same WWID. So only these forms are used, combined with the size.
 std::string disk_identity(const BlockDevice& disk) {
   constexpr std::array<std::string_view, 4> kUniqueForms{"naa.", "eui.", "uuid.", "nvme."};
   std::string wwid = disk.attribute("wwid");

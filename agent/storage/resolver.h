@@ -5,8 +5,8 @@
 //   disk/ID/lvm/GROUP/VOLUME    a logical volume, once for each of its disks, and also as lvm/GROUP/VOLUME
 //   zfs/POOL/VOLUME, path/srv/a, address/192.0.2.1, netns/NAME
 //
-// Two things overlap if a location of one contains a location of the other. A Resolver caches what it reads, so it is
-// made for one question. It opens no device and does not look into a file system that may hang.
+// Two things overlap if a location of one contains a location of the other. A Resolver caches what it reads, so create
+// a new one for each task. It opens no device and does not look into a file system that may hang.
 #pragma once
 
 #include <map>
@@ -27,7 +27,7 @@ using Locations = std::set<std::string>;
 // The disks of volume groups and ZFS pools, by the group's or pool's location. The kernel does not show all of them.
 using MemberDisks = std::map<std::string, Locations>;
 
-// Also if they are equal.
+// Also true if the two locations are equal.
 bool contains_location(std::string_view outer, std::string_view inner);
 bool overlap(const Locations& one, const Locations& other);
 
@@ -38,11 +38,11 @@ class Resolver {
 
   Locations locations_of(const Usage& usage);
   const Locations& locations_of(const BlockDevice& device);
-  // The block device that a device's name leads to, or that is mounted at a mount point and nowhere before.
+  // The block device that `usage` names. For a mount point: its device, unless that was first mounted elsewhere.
   std::optional<BlockDevice> device_of(const Usage& usage);
   // The uppermost mount at exactly this directory.
   const MountEntry* mount_at(const std::string& directory);
-  // The mount that has this file or directory.
+  // The mount that contains this file or directory.
   const MountEntry* mount_of(const std::string& path);
   const std::vector<MountEntry>& mounts();
   const std::vector<BlockDevice>& devices();

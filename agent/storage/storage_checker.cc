@@ -29,7 +29,7 @@ StorageChecker::StorageChecker(sd_event* loop, ProcessRunner& runner, std::strin
 void StorageChecker::check(const PoolName& pool, const std::vector<std::string>& items, Done done) {
   cancel(pool);
   Check& check = checks_[pool.text()] = {this, pool.text(), std::move(done)};
-  // More checks would only hang too.
+  // While an earlier check hangs in the kernel, a new one would hang too.
   if (const int group = blocked_[check.pool]; group != 0 && group_exists(group)) check.holder = kCheckHangs;
   if (items.empty() || !check.holder.empty()) {
     check.answer = call_soon(

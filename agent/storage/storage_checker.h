@@ -17,15 +17,15 @@ namespace hapair::agent {
 
 class StorageChecker {
  public:
-  // `holder` is empty if the storage is free. A check that cannot tell counts as a holder.
+  // `holder` is empty if the storage is free. If the check fails, `holder` gives the reason, so it counts as in use.
   using Done = std::function<void(std::string holder)>;
 
   // `loop` and `runner` outlive this.
   StorageChecker(sd_event* loop, ProcessRunner& runner, std::string daemon_program);
 
-  // See find_holder() for `items`. It replaces the pool's check that is under way. `done` is called from the loop.
+  // Replaces any running check of the pool. See find_holder() for `items`. `done` is called from the loop.
   void check(const PoolName& pool, const std::vector<std::string>& items, Done done);
-  // The check is not answered.
+  // The check's `done` is not called.
   void cancel(const PoolName& pool) { checks_.erase(pool.text()); }
 
  private:
@@ -33,7 +33,7 @@ class StorageChecker {
     StorageChecker* owner = nullptr;
     std::string pool;
     Done done;
-    std::string holder{};  // of a check that needs no process
+    std::string holder{};  // the result, if the check needs no process
     EventSource answer{};
     std::unique_ptr<RunningProcess> process{};
   };

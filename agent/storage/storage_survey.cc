@@ -10,7 +10,7 @@ StorageSurvey::StorageSurvey(ProcessRunner& runner, std::function<void()> on_rep
     : runner_(runner), on_reports_(std::move(on_reports)) {}
 
 void StorageSurvey::ask(const std::vector<ToolQuery>& queries) {
-  // More queries would only hang too.
+  // While an earlier query hangs in the kernel, a new one would hang too.
   if (blocked_group_ != 0 && group_exists(blocked_group_)) return;
   waiting_.insert(waiting_.end(), queries.begin(), queries.end());
   if (idle() && !waiting_.empty()) run_next();

@@ -17,7 +17,7 @@ class StorageSurvey {
   StorageSurvey(ProcessRunner& runner, std::function<void()> on_reports);
 
   void ask(const std::vector<ToolQuery>& queries);
-  // Drops what a pool that is no longer imported here reported about its caches.
+  // Clears the ZFS sync settings, so that none remain for a ZFS pool that is no longer imported here.
   void forget_zfs_settings();
   [[nodiscard]] bool idle() const { return !process_; }
   [[nodiscard]] const ToolReports& reports() const { return reports_; }
@@ -30,7 +30,7 @@ class StorageSurvey {
   ToolReports reports_;
   std::deque<ToolQuery> waiting_;
   std::unique_ptr<RunningProcess> process_;
-  int blocked_group_ = 0;  // of a query that hangs in the kernel
+  int blocked_group_ = 0;  // the process group of a query that hangs in the kernel
 };
 
 }  // namespace hapair::agent

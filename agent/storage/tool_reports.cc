@@ -22,7 +22,7 @@ std::vector<ReportRow> rows_in(const std::string& output, char separator) {
   return rows;
 }
 
-// The names of disks can change, so they are resolved at once.
+// Resolves the path now, because the names of disks can change.
 void add_member(const std::string& path, Locations& disks, Resolver& resolver) {
   const std::optional<BlockDevice> device = path.starts_with("/dev/") ? BlockDevice::at(path) : std::nullopt;
   if (!device) return;

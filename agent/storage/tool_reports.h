@@ -16,7 +16,7 @@ namespace hapair::agent {
 struct ToolReports {
   MemberDisks members;
   std::set<std::string> thin_volumes;           // "GROUP/VOLUME"
-  std::map<std::string, std::string> zfs_sync;  // the property, by dataset or volume
+  std::map<std::string, std::string> zfs_sync;  // the value of the ZFS property `sync`, by dataset or volume
   std::set<std::string> unanswered;             // "lvm/" and "zfs/POOL", if the last query of their caches failed
 };
 
@@ -25,13 +25,13 @@ struct ToolQuery {
   Kind kind = Kind::lvm_disks;
   std::string zfs_pool{};
 
-  // It changes nothing and takes no LVM lock.
+  // The query changes nothing and takes no LVM lock.
   [[nodiscard]] ProcessSpec call() const;
   // A query that failed leaves the earlier answers as they are.
   void take(const ProcessResult& result, ToolReports& reports) const;
 };
 
-// ZFS knows only the pools that are imported on this node.
+// The queries for these pools' storage. ZFS queries cover only the ZFS pools that are imported on this node.
 std::vector<ToolQuery> lvm_queries(const std::vector<PoolConfig>& pools);
 std::vector<ToolQuery> zfs_queries(const std::vector<PoolConfig>& pools);
 

@@ -30,7 +30,7 @@ UsageRecords::Entries& UsageRecords::entries_of(const PoolName& pool) {
   return known->second;
 }
 
-// If this fails, only a restart of hapaird loses the record, and the next monitors make it again.
+// A failed write matters only if hapaird restarts, and the next monitors then rebuild the record.
 void UsageRecords::save(const PoolName& pool) {
   ::mkdir(folder_.c_str(), S_IRWXU);
   std::ostringstream file;

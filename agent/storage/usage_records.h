@@ -1,5 +1,5 @@
-// Remembers what each pool has started on this node, and which devices its names led to, until the kernel shows that
-// the pool's storage is free. A link can move to another device meanwhile. The records outlast hapaird, but not a boot.
+// Remembers the storage that each pool has started on this node, and the devices that its names resolved to, because a
+// symbolic link can move. An entry stays until the storage is free. It survives a restart of hapaird, but not a reboot.
 //
 //   run_dir/storage/POOL    a line for each usage: its device IDs with commas or "-", a space, and the escaped usage
 #pragma once
@@ -19,16 +19,16 @@ class UsageRecords {
  public:
   explicit UsageRecords(std::string folder) : folder_(std::move(folder)) {}
 
-  // Records the resource's usages, with the devices that they lead to now.
+  // Records the resource's usages, with the devices that they resolve to now.
   void add(const PoolName& pool, const ResourceConfig& resource, Resolver& resolver);
-  // For a pool that an earlier release has started. Does nothing if the pool has a record.
+  // Creates the record for a pool that an earlier release started. Does nothing if the pool has a record.
   void adopt(const PoolConfig& pool, Resolver& resolver);
   void clear(const PoolName& pool);
-  // Forgets what the pool no longer has.
+  // Removes the entries for storage that the pool's configuration no longer has.
   void prune(const PoolConfig& pool);
 
   bool has(const PoolName& pool, const Usage& usage);
-  // As BlockDevice::id().
+  // The recorded devices, as BlockDevice::id() strings.
   std::set<std::string> devices(const PoolName& pool, const Usage& usage);
 
  private:

@@ -10,7 +10,7 @@ namespace hapair::agent {
 namespace {
 
 struct CacheFinding {
-  std::string cause;  // with the remedy
+  std::string cause;  // includes the remedy
   std::vector<std::string> command{};
   bool certain = true;
 };
@@ -77,7 +77,7 @@ class CacheSearch {
   MaybeCache of_tgt(const ResourceConfig& lun) {
     const std::string path = lun.parameter("path");
     const std::string type = lun.parameter("tgt_bstype");
-    if (!type.empty() && type != "rdwr" && type != "aio") return std::nullopt;  // it has no local storage
+    if (!type.empty() && type != "rdwr" && type != "aio") return std::nullopt;  // no local storage
     if (tgt_flushes_each_write(lun)) return of_flushed(path);
     if (is_device(path) && (type == "aio" || has_item(lun.parameter("tgt_bsoflags"), ':', "direct")))
       return of_device(path);
@@ -89,7 +89,7 @@ class CacheSearch {
     return CacheFinding{"LIO's fileio writes to the page cache; export a block device with liot_bstype block"};
   }
 
-  // For a target that flushes only when its client does.
+  // Checks the device behind a target that flushes only when its client does.
   MaybeCache of_device(const std::string& path) {
     for (const std::string& location : resolver_.locations_of(Usage{Usage::Kind::device, path})) {
       const std::string name = location.substr(location.find('/') + 1);
@@ -104,7 +104,7 @@ class CacheSearch {
     return std::nullopt;
   }
 
-  // For a server that flushes before it acknowledges.
+  // Checks the storage behind a server that flushes before it acknowledges a write.
   MaybeCache of_flushed(const std::string& path) {
     constexpr std::string_view kVolumes = "/dev/zvol/";
     const MountEntry* mount = resolver_.mount_of(path);
