@@ -56,7 +56,9 @@ void expect_no_harm(World& world, std::size_t from) {
 void split_of_healthy_nodes(World& world, NodeIndex /*node*/, int percent) {
   const std::size_t from = world.told().size();
   set_links(world, false);
+  world.slow_down_mailbox(!has_reservations(world) && percent % 2 == 0);
   world.advance(seconds(10 + percent));
+  world.slow_down_mailbox(false);
   expect_no_harm(world, from);
 }
 

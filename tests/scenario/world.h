@@ -202,7 +202,7 @@ class World {
   [[nodiscard]] bool corosync_withholds(NodeIndex node) const;
   // What the node's block of beats holds now is kept, and from then on read in place of what it writes.
   void record_block(NodeIndex node, std::size_t disk);
-  void slow_down_mailbox() { mailbox_slow_ = true; }
+  void slow_down_mailbox(bool slow = true) { mailbox_slow_ = slow; }
   void replay_block(NodeIndex node, std::size_t disk);
   // Where the world has one.
   PacemakerModel* pacemaker() { return pacemaker_ ? &*pacemaker_ : nullptr; }
