@@ -55,14 +55,14 @@ void PoisonKeeper::take_orders(Instant now, std::span<Rail> rails) {
 
 void PoisonKeeper::carry_out(Instant now) {
   switch (taker_.advance(now)) {
-    case PoisonTaker::FaultInjector::none:
+    case PoisonTaker::Action::none:
       return;
-    case PoisonTaker::FaultInjector::reset_by_sysrq:
+    case PoisonTaker::Action::reset_by_sysrq:
       say(0, "ccmd: " + partner_.text() + " sent a poison order; resetting this node by sysrq" +
                  std::string(why_reset(taker_.resets())));
       taker_.sysrq_failed(sysrq_->reset());
       [[fallthrough]];
-    case PoisonTaker::FaultInjector::starve_watchdog:
+    case PoisonTaker::Action::starve_watchdog:
       taker_.starved(now, watchdog_->starve());
       return;
   }

@@ -53,34 +53,34 @@ void PoisonTaker::set_agent_state(std::uint64_t stopped, std::uint64_t cannot) {
   agent_cannot_ = cannot == number_;
 }
 
-PoisonTaker::FaultInjector PoisonTaker::advance(Instant now) {
+PoisonTaker::Action PoisonTaker::advance(Instant now) {
   switch (state_) {
     case PoisonState::none:
     case PoisonState::stopped:
     case PoisonState::cannot:
-      return FaultInjector::none;
+      return Action::none;
     case PoisonState::accepted:
-      return agent_cannot_ || now >= bound_at_ ? reset() : FaultInjector::none;
+      return agent_cannot_ || now >= bound_at_ ? reset() : Action::none;
     case PoisonState::resetting:
       if (reset_by_ && now >= *reset_by_) fail(PoisonReason::watchdog_failed, 0);
-      return FaultInjector::none;
+      return Action::none;
   }
-  return FaultInjector::none;
+  return Action::none;
 }
 
-PoisonTaker::FaultInjector PoisonTaker::reset() {
+PoisonTaker::Action PoisonTaker::reset() {
   switch (settings_.reset) {
     case PoisonReset::none:
       fail(PoisonReason::no_reset, 0);
-      return FaultInjector::none;
+      return Action::none;
     case PoisonReset::watchdog:
       state_ = PoisonState::resetting;
-      return FaultInjector::starve_watchdog;
+      return Action::starve_watchdog;
     case PoisonReset::sysrq:
       state_ = PoisonState::resetting;
-      return FaultInjector::reset_by_sysrq;
+      return Action::reset_by_sysrq;
   }
-  return FaultInjector::none;
+  return Action::none;
 }
 
 void PoisonTaker::starved(Instant now, std::optional<Duration> resets_within) {

@@ -56,13 +56,13 @@ class PoisonTaker {
   // hapaird's latest report: the number() of the order that it obeyed, and of the one that it cannot obey.
   void set_agent_state(std::uint64_t stopped, std::uint64_t cannot);
 
-  enum class FaultInjector : std::uint8_t {
+  enum class Action : std::uint8_t {
     none,
     starve_watchdog,  // never feed the watchdog again
     reset_by_sysrq,
   };
   // Call at each heartbeat. Carry the result out at once, and report it with starved() or sysrq_failed().
-  FaultInjector advance(Instant now);
+  Action advance(Instant now);
   // `resets_within` is empty if no watchdog is held.
   void starved(Instant now, std::optional<Duration> resets_within);
   void sysrq_failed(int error);
@@ -80,7 +80,7 @@ class PoisonTaker {
 
  private:
   void lapse();
-  FaultInjector reset();
+  Action reset();
   void fail(PoisonReason reason, int error);
 
   PoisonSettings settings_;

@@ -29,9 +29,9 @@ void World::poison_turn(NodeIndex index, bool sees_partner) {
   const bool keys = rails_ || (!node.wrong_key && !nodes_[1 - index].wrong_key);
   if (const auto write = own.poison_giver.advance(now_, keys && own.session.value() != 0)) give_poison(index, *write);
   switch (own.poison_taker.advance(now_)) {
-    case ccm::PoisonTaker::FaultInjector::none:
+    case ccm::PoisonTaker::Action::none:
       return;
-    case ccm::PoisonTaker::FaultInjector::starve_watchdog:
+    case ccm::PoisonTaker::Action::starve_watchdog:
       node.starved = true;
       own.poison_taker.starved(now_, 2 * kWatchdogTime + seconds(1));
       // The device itself, where the mailbox disks have given the world none (world_mailbox.cc).
@@ -39,7 +39,7 @@ void World::poison_turn(NodeIndex index, bool sees_partner) {
       return schedule(kWatchdogTime, Scope::world, index, [this, index, life = node.power_life] {
         if (nodes_[index].power_life == life) reset_by(index, "the watchdog");
       });
-    case ccm::PoisonTaker::FaultInjector::reset_by_sysrq:
+    case ccm::PoisonTaker::Action::reset_by_sysrq:
       return reset_by(index, "sysrq");
   }
 }

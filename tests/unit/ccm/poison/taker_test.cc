@@ -8,7 +8,7 @@ namespace hapair::ccm {
 namespace {
 
 using std::chrono::seconds;
-using FaultInjector = PoisonTaker::FaultInjector;
+using Action = PoisonTaker::Action;
 
 constexpr Duration kBound = seconds(5);
 constexpr Duration kTold = std::chrono::milliseconds(100);
@@ -28,7 +28,7 @@ class APoisonTaker : public ::testing::Test {
 TEST_F(APoisonTaker, SaysNothingBeforeAnOrder) {
   start(PoisonReset::watchdog);
   EXPECT_EQ(taker_->answer(), PoisonAnswerLayout{});
-  EXPECT_EQ(taker_->advance(now_ + seconds(1000)), FaultInjector::none);
+  EXPECT_EQ(taker_->advance(now_ + seconds(1000)), Action::none);
   taker_->set_agent_state(0, 0);
   EXPECT_EQ(taker_->state(), PoisonState::none);
 }
@@ -43,7 +43,7 @@ TEST_F(APoisonTaker, AnswersStoppedForTheOrderThatTheAgentObeyed) {
   taker_->set_agent_state(taker_->number(), 0);
   EXPECT_EQ(taker_->state(), PoisonState::stopped);
   EXPECT_FALSE(taker_->stands()) << "an agent that comes later is not told of it";
-  EXPECT_EQ(taker_->advance(now_ + seconds(1000)), FaultInjector::none);
+  EXPECT_EQ(taker_->advance(now_ + seconds(1000)), Action::none);
 }
 
 TEST_F(APoisonTaker, WhatWasSaidOfAnEarlierOrderIsNoAnswerToTheNext) {
@@ -60,12 +60,12 @@ TEST_F(APoisonTaker, WhatWasSaidOfAnEarlierOrderIsNoAnswerToTheNext) {
 TEST_F(APoisonTaker, StarvesTheWatchdogOnceWhereNobodyObeysWithinTheBound) {
   start(PoisonReset::watchdog);
   take(1);
-  EXPECT_EQ(taker_->advance(now_ + kBound - Duration(1)), FaultInjector::none);
-  EXPECT_EQ(taker_->advance(now_ + kBound), FaultInjector::starve_watchdog);
+  EXPECT_EQ(taker_->advance(now_ + kBound - Duration(1)), Action::none);
+  EXPECT_EQ(taker_->advance(now_ + kBound), Action::starve_watchdog);
   taker_->starved(now_ + kBound, seconds(7));
   EXPECT_EQ(taker_->state(), PoisonState::resetting);
-  EXPECT_EQ(taker_->advance(now_ + kBound + seconds(6)), FaultInjector::none);
-  EXPECT_EQ(taker_->advance(now_ + kBound + seconds(7)), FaultInjector::none);
+  EXPECT_EQ(taker_->advance(now_ + kBound + seconds(6)), Action::none);
+  EXPECT_EQ(taker_->advance(now_ + kBound + seconds(7)), Action::none);
   EXPECT_EQ(taker_->state(), PoisonState::cannot) << "a watchdog that does not reset is told, and not trusted";
   EXPECT_EQ(reason(), PoisonReason::watchdog_failed);
 }
@@ -74,19 +74,19 @@ TEST_F(APoisonTaker, DoesNotWaitForTheBoundWhereTheAgentSaysThatItCannot) {
   start(PoisonReset::sysrq);
   take(1);
   taker_->set_agent_state(0, taker_->number());
-  EXPECT_EQ(taker_->advance(now_), FaultInjector::reset_by_sysrq);
+  EXPECT_EQ(taker_->advance(now_), Action::reset_by_sysrq);
 }
 
 TEST_F(APoisonTaker, StarvesTheWatchdogWhereSysrqFailsAndSaysThatBothDid) {
   start(PoisonReset::sysrq);
   take(1);
-  ASSERT_EQ(taker_->advance(now_ + kBound), FaultInjector::reset_by_sysrq);
+  ASSERT_EQ(taker_->advance(now_ + kBound), Action::reset_by_sysrq);
   taker_->sysrq_failed(EACCES);
   taker_->starved(now_ + kBound, seconds(7));
   EXPECT_EQ(taker_->state(), PoisonState::resetting);
   start(PoisonReset::sysrq);
   take(1);
-  ASSERT_EQ(taker_->advance(now_ + kBound), FaultInjector::reset_by_sysrq);
+  ASSERT_EQ(taker_->advance(now_ + kBound), Action::reset_by_sysrq);
   taker_->sysrq_failed(EACCES);
   taker_->starved(now_ + kBound, std::nullopt);
   EXPECT_EQ(taker_->state(), PoisonState::cannot);
@@ -97,12 +97,12 @@ TEST_F(APoisonTaker, StarvesTheWatchdogWhereSysrqFailsAndSaysThatBothDid) {
 TEST_F(APoisonTaker, CannotWithoutAReset) {
   start(PoisonReset::none);
   take(1);
-  EXPECT_EQ(taker_->advance(now_ + kBound), FaultInjector::none);
+  EXPECT_EQ(taker_->advance(now_ + kBound), Action::none);
   EXPECT_EQ(taker_->state(), PoisonState::cannot);
   EXPECT_EQ(reason(), PoisonReason::no_reset);
   start(PoisonReset::watchdog);
   take(1);
-  ASSERT_EQ(taker_->advance(now_ + kBound), FaultInjector::starve_watchdog);
+  ASSERT_EQ(taker_->advance(now_ + kBound), Action::starve_watchdog);
   taker_->starved(now_ + kBound, std::nullopt);
   EXPECT_EQ(reason(), PoisonReason::no_watchdog);
   // An operator stops what runs: that is true, and said.
@@ -116,7 +116,7 @@ TEST_F(APoisonTaker, OrdersThatFollowEachOtherDoNotKeepANodeAlive) {
   now_ += kBound - seconds(1);
   take(2);
   EXPECT_EQ(taker_->number(), 2U);
-  EXPECT_EQ(taker_->advance(now_ + seconds(1)), FaultInjector::starve_watchdog);
+  EXPECT_EQ(taker_->advance(now_ + seconds(1)), Action::starve_watchdog);
   take(3);
   EXPECT_EQ(taker_->state(), PoisonState::resetting);
 }
@@ -128,7 +128,7 @@ TEST_F(APoisonTaker, AnOrderAfterOneThatCouldNotBeObeyedHasItsOwnTime) {
   now_ += 2 * kBound;
   take(2);
   EXPECT_EQ(taker_->state(), PoisonState::accepted);
-  EXPECT_EQ(taker_->advance(now_ + kBound - Duration(1)), FaultInjector::none);
+  EXPECT_EQ(taker_->advance(now_ + kBound - Duration(1)), Action::none);
   EXPECT_EQ(taker_->state(), PoisonState::accepted);
 }
 
@@ -139,7 +139,7 @@ TEST_F(APoisonTaker, AnOrderThatIsWithdrawnEndsAndNobodyIsReset) {
   EXPECT_EQ(taker_->state(), PoisonState::none);
   EXPECT_FALSE(taker_->stands());
   EXPECT_EQ(taker_->answer().serial, 1U) << "so that the giver sees that it is known";
-  EXPECT_EQ(taker_->advance(now_ + 10 * kBound), FaultInjector::none);
+  EXPECT_EQ(taker_->advance(now_ + 10 * kBound), Action::none);
   taker_->set_agent_state(taker_->number(), 0);
   EXPECT_EQ(taker_->state(), PoisonState::none) << "what is not waited for is not answered";
 }
@@ -157,7 +157,7 @@ TEST_F(APoisonTaker, AnOrderThatCouldNotBeObeyedEndsWithItsWithdrawal) {
 TEST_F(APoisonTaker, AResetThatIsUnderWayIsNotCalledBack) {
   start(PoisonReset::watchdog);
   take(1);
-  ASSERT_EQ(taker_->advance(now_ + kBound), FaultInjector::starve_watchdog);
+  ASSERT_EQ(taker_->advance(now_ + kBound), Action::starve_watchdog);
   taker_->starved(now_ + kBound, seconds(7));
   withdraw(1);
   EXPECT_EQ(taker_->state(), PoisonState::resetting);
@@ -184,17 +184,17 @@ TEST_F(APoisonTaker, AnOrderEndsWithTheCcmThatGaveIt) {
   EXPECT_TRUE(taker_->stands());
   taker_->sees_giver(Incarnation(8));
   EXPECT_FALSE(taker_->stands());
-  EXPECT_EQ(taker_->advance(now_ + 10 * kBound), FaultInjector::none);
+  EXPECT_EQ(taker_->advance(now_ + 10 * kBound), Action::none);
 }
 
 TEST_F(APoisonTaker, ResetsTheNodeAsOrderedOnceThatItHasTheOrderCouldBeRead) {
   start(PoisonReset::watchdog);
   take_reset(1);
   EXPECT_EQ(taker_->state(), PoisonState::accepted);
-  EXPECT_EQ(taker_->advance(now_ + kTold - Duration(1)), FaultInjector::none);
+  EXPECT_EQ(taker_->advance(now_ + kTold - Duration(1)), Action::none);
   taker_->set_agent_state(taker_->number(), 0);
   EXPECT_EQ(taker_->state(), PoisonState::accepted) << "pools that have stopped are not what was ordered";
-  EXPECT_EQ(taker_->advance(now_ + kTold), FaultInjector::starve_watchdog);
+  EXPECT_EQ(taker_->advance(now_ + kTold), Action::starve_watchdog);
   taker_->starved(now_ + kTold, seconds(7));
   taker_->set_agent_state(taker_->number(), 0);
   EXPECT_EQ(taker_->state(), PoisonState::resetting);
@@ -204,17 +204,17 @@ TEST_F(APoisonTaker, AnOrderToResetDoesNotWaitForAnEarlierOneToStopPools) {
   start(PoisonReset::sysrq);
   take(1);
   take_reset(2);
-  EXPECT_EQ(taker_->advance(now_ + kTold), FaultInjector::reset_by_sysrq);
+  EXPECT_EQ(taker_->advance(now_ + kTold), Action::reset_by_sysrq);
 }
 
 TEST_F(APoisonTaker, AnOrderToResetCanBeWithdrawnAndRefused) {
   start(PoisonReset::none);
   take_reset(1);
   withdraw(1);
-  EXPECT_EQ(taker_->advance(now_ + kTold), FaultInjector::none);
+  EXPECT_EQ(taker_->advance(now_ + kTold), Action::none);
   EXPECT_EQ(taker_->state(), PoisonState::none);
   take_reset(2);
-  EXPECT_EQ(taker_->advance(now_ + kTold), FaultInjector::none);
+  EXPECT_EQ(taker_->advance(now_ + kTold), Action::none);
   EXPECT_EQ(taker_->state(), PoisonState::cannot);
   EXPECT_EQ(reason(), PoisonReason::no_reset);
   taker_->set_agent_state(taker_->number(), 0);
@@ -224,7 +224,7 @@ TEST_F(APoisonTaker, AnOrderToResetCanBeWithdrawnAndRefused) {
 TEST_F(APoisonTaker, AResetThatIsUnderWayNeverAnswersStoppedWhenItsOrderIsWithdrawn) {
   start(PoisonReset::watchdog);
   take_reset(1);
-  ASSERT_EQ(taker_->advance(now_ + kTold), FaultInjector::starve_watchdog);
+  ASSERT_EQ(taker_->advance(now_ + kTold), Action::starve_watchdog);
   taker_->starved(now_ + kTold, seconds(7));
   withdraw(1);
   taker_->set_agent_state(taker_->number(), 0);
