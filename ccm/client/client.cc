@@ -295,6 +295,8 @@ std::expected<Ports, ClientError> Client::request_ports(const PortsRequest& requ
   packet.staging_bytes = whole_pages(request.staging_bytes);
   packet.rights = (request.partner_reads ? kPartnerReads : 0U) | (request.partner_writes ? kPartnerWrites : 0U);
   if (auto sent = send(state_->socket.get(), packet); !sent) return std::unexpected(sent.error());
+  const SystemClock clock;
+  const Instant deadline = clock.now() + patience;
   auto made = receive(state_->socket.get(), patience);
   if (!made) return std::unexpected(made.error());
   if (made->packet.message == static_cast<std::uint32_t>(ClientMessage::refuse)) {
@@ -310,7 +312,7 @@ std::expected<Ports, ClientError> Client::request_ports(const PortsRequest& requ
   ports.kick_ = std::move(made->fds[0]);
   ports.wake_ = std::move(made->fds[1]);
   for (std::uint32_t i = 0; i < request.ports; ++i) {
-    auto one = receive(state_->socket.get(), patience);
+    auto one = receive(state_->socket.get(), std::max(deadline - clock.now(), Duration::zero()));
     if (!one) return std::unexpected(one.error());
     if (one->packet.message != static_cast<std::uint32_t>(ClientMessage::port) || one->fd_count != 2 ||
         one->packet.port != i) {

@@ -113,8 +113,9 @@ hapair_client* hapair_client_open(const char* socket, const char* name, unsigned
     result(tell(client.error(), error, error_bytes));
     return nullptr;
   }
-  result(HAPAIR_OK);
-  return new (std::nothrow) hapair_client{std::move(*client), std::nullopt};
+  auto* opened = new (std::nothrow) hapair_client{std::move(*client), std::nullopt};
+  result(opened != nullptr ? HAPAIR_OK : tell({.text = "out of memory"}, error, error_bytes));
+  return opened;
 }
 
 void hapair_client_close(hapair_client* client) {
