@@ -116,7 +116,7 @@ class Drill {
     if (problem_.empty()) follow();
     undo();
     wait_until_protected();
-    if (not_protected_.empty()) here_->send("well");  // otherwise the guardian restores the pair
+    if (not_protected_.empty()) here_->send("well");  // otherwise `hapair drill inject` restores the pair
     pump_for(kSettling);
     return conclude();
   }
@@ -544,7 +544,7 @@ class Drill {
 }  // namespace
 
 Exit run(const Common& common, const RunOptions& options) {
-  std::signal(SIGPIPE, SIG_IGN);  // the next read detects a guardian that has exited
+  std::signal(SIGPIPE, SIG_IGN);  // the next read detects that `hapair drill inject` has exited
   const auto fault = find_fault(options.fault);
   if (!fault) return cli::complain(common, fault.error());
   auto setting = load(common);

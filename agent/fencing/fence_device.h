@@ -54,7 +54,8 @@ class FenceDevice {
   void begin_reading();
   void take_reading(const ProcessResult& status);
 
-  [[nodiscard]] const FenceDeviceConfig& config() const { return config_; }  // with timeouts fitted to the contract
+  // The timeouts are adjusted to the fence agent's metadata.
+  [[nodiscard]] const FenceDeviceConfig& config() const { return config_; }
   [[nodiscard]] const FenceContract& contract() const { return contract_; }
   [[nodiscard]] DeviceState& state() { return state_; }
   [[nodiscard]] const DeviceState& state() const { return state_; }

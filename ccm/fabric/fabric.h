@@ -75,7 +75,7 @@ class Fabric {
 
   // Collects the events up to `now`. Returns how many it stored in `into`.
   virtual std::size_t poll(Instant now, std::span<FabricEvent> into) = 0;
-  // Becomes readable when poll() has something; -1 where the fabric completes within post and poll alone.
+  // A descriptor that becomes readable when poll() has a completion; -1 if the fabric never needs to be waited for.
   [[nodiscard]] virtual int poll_fd() const = 0;
   // Applies to the current connection; a new one starts with `everything`. A fabric may ignore it.
   virtual void wake_for(Wakes /*what*/) {}

@@ -18,7 +18,7 @@ std::string_view text_of(PowerState state);
 // What a device's "off" proves.
 enum class StatusMeaning : std::uint8_t {
   power,        // the partner has no power
-  machine,      // a virtual machine does not run there now; it may be suspended, or run on another host
+  machine,      // the virtual machine is not running on this hypervisor; it may be suspended, or on another
   access,       // a switch port is disabled: the partner may keep running
   message,      // fence_sbd: a poison pill is on the disk, and may not have been read yet
   reservation,  // this node holds the disks

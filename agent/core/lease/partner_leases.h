@@ -1,5 +1,5 @@
-// The partner's leases. An *armed* record lets this node take the pool when the lease has expired
-// (agent/core/arbiter/lease.h).
+// The partner's leases. Once this node has stored that the partner serves a pool under a lease, the pool is *armed*:
+// this node may take it when that lease has expired (agent/core/arbiter/lease.h).
 #pragma once
 
 #include "agent/core/arbiter/lease.h"
@@ -30,7 +30,7 @@ class PartnerLeases {
   [[nodiscard]] bool can_agree() const { return partner_.healthy() && same_arbiter(); }
   // True if arm() needs only the arbiter's confirmation of the owner.
   [[nodiscard]] bool may_arm(PoolIndex pool) const;
-  // True if the partner's lease can prove a takeover. No status is needed: it may have died before hapaird started.
+  // True if the lease's expiry would allow a takeover, even of a partner that died before this hapaird started.
   [[nodiscard]] bool expiry_possible(PoolIndex pool) const;
 
  private:
