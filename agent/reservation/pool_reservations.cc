@@ -16,6 +16,8 @@ namespace {
 constexpr Duration kSearchInterval = std::chrono::seconds(25);
 // A status query this soon after a fence reuses the fence's list of disks.
 constexpr Duration kStatusAfterFence = std::chrono::seconds(2);
+// A partner that holds no disk causes a search at most this often during a silence.
+constexpr Duration kSearchWhileSilent = std::chrono::seconds(5);
 
 bool contains(const PoolReservations::Names& names, const std::string& name) {
   return std::ranges::count(names, name) > 0;
@@ -189,8 +191,14 @@ ReserveAnswer PoolReservations::pulse() {
   return give_sign(pools, keys_);
 }
 
+// If the partner holds none of the remembered disks, it may have replaced them.
 ReserveAnswer PoolReservations::listen() {
-  const auto found = sides(Duration::max());
+  const ReserveAnswer answer = read_partner_signs(Duration::max());
+  return answer.message.empty() && !subject_.followed.empty() ? read_partner_signs(kSearchWhileSilent) : answer;
+}
+
+ReserveAnswer PoolReservations::read_partner_signs(Duration max_age) {
+  const auto found = sides(max_age);
   if (!found || (found->others.empty() && !found->gap.empty())) return {kReserveFailed, ""};
   Disks others = open(found->others);
   const ReserveAnswer answer = read_signs(others, keys_);

@@ -54,6 +54,7 @@ class PoolReservations {
   std::string follow_changes(const std::string& title, Names held);
   // Splits the disks into this node's and the partner's. Reuses a complete search that is younger than `max_age`.
   std::expected<Sides, std::string> sides(Duration max_age);
+  ReserveAnswer read_partner_signs(Duration max_age);
 
   Hardware hardware_;
   Subject subject_;

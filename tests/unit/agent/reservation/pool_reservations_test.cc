@@ -126,6 +126,16 @@ TEST_F(FollowedPool, TheCountChangesOnlyWithASign) {
   EXPECT_EQ(on(beta_).listen().code, kReserveFailed);
 }
 
+TEST_F(FollowedPool, SignsAreReadFromDisksThatReplacedTheRememberedOnes) {
+  on(alpha_).start(kTitle);
+  EXPECT_NE(on(beta_).listen().message, "");
+  alpha_.found.disks = beta_.found.disks = {"new"};
+  monitor_later(alpha_);
+  const auto remembered = folder_ / "beta/partner-disks/tank+disks";
+  std::filesystem::last_write_time(remembered, std::filesystem::last_write_time(remembered) - std::chrono::seconds(10));
+  EXPECT_NE(on(beta_).listen().message, "");
+}
+
 TEST_F(FollowedPool, ACounterThatStandsStillFailsTheTest) {
   on(alpha_).start(kTitle);
   for (auto& [name, disk] : disks_) disk.counts = false;
