@@ -149,8 +149,9 @@ class Machine:
             return
         if self.pid() is None:
             raise MachineError(f"{self.node} is off (lab fault {self.node} power-on starts it)")
-        self.control = socket.socket(socket.AF_UNIX)
-        self.control.connect(self.path("control"))
+        control = socket.socket(socket.AF_UNIX)
+        control.connect(self.path("control"))
+        self.control = control
 
     def send(self, command):
         """Without waiting for what comes of it. busybox runs its own ip and tc unless told the path."""
