@@ -46,7 +46,7 @@ enum {
  * the same name is the counterpart. `pace_ms`: how often hapair_beat() will be called. Returns NULL on failure. */
 hapair_client* hapair_client_open(const char* socket, const char* name, unsigned pace_ms, unsigned patience_ms,
                                   int* why, char* error, size_t error_bytes);
-/* Unregisters and unmaps the ports' memory. The partner's client is told that this one left. Accepts NULL. */
+/* Unregisters, unmaps the ports' memory, and notifies the partner's client. Accepts NULL. */
 void hapair_client_close(hapair_client* client);
 void hapair_beat(hapair_client* client);
 /* Reports I/O progress. If work is outstanding and `completed` does not change for `stall_limit_ms`, the partner
