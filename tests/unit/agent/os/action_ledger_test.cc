@@ -52,6 +52,9 @@ class AnActionLedger : public testing::Test {
       while (running != nullptr) sd_event_run(loop.get(), UINT64_MAX);
     }
     ASSERT_TRUE(loop_.run_until([&] { return !test::content_of(folder_ / until).empty(); }));
+    // The program may get this far before the agent has added the second line, which holds its group.
+    ASSERT_TRUE(loop_.run_until(
+        [&] { return std::ranges::count(test::content_of(actions() + "/" + entries().at(0)), '\n') == 2; }));
     ASSERT_EQ(::kill(agent, SIGKILL), 0);
     ASSERT_EQ(::waitpid(agent, nullptr, 0), agent);
   }
