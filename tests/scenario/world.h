@@ -346,6 +346,9 @@ class World {
     std::uint64_t standing = 0;  // QuorumCheck::standing
     Instant formed;              // nothing is delivered in that ring before
     Instant votes_until;         // that it does not have any more, of the device
+    // Since when every check has shown quorum without the partner, with the same `checked_standing`.
+    std::optional<Instant> checked_alone_since;
+    std::uint64_t checked_standing = 0;
   };
   // Of a CCM at one disk.
   struct DiskBeats {
@@ -584,6 +587,8 @@ class World {
   // world_quorum.cc
   void check_quorum(NodeIndex node);
   void complete_look(NodeIndex node, Instant began, std::uint64_t life);
+  void note_quorum_check(NodeIndex node, const agent::QuorumCheck& check);
+  void verify_quorum_wait(NodeIndex node, const agent::Record& record);
   void follow_corosync();
   void form_rings();
   void give_vote();

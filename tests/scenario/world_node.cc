@@ -336,6 +336,7 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
   Node& node = nodes_[index];
   for (agent::Record& record : output.records) {
     taken_blindly_ |= record.kind == "taken-alone";  // it cannot know its partner's epoch either
+    verify_quorum_wait(index, record);
     told_.push_back({index, std::move(record)});
   }
   if (output.reply) reply_ = std::move(output.reply);

@@ -2,6 +2,7 @@
 // agents.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "tests/scenario/world_rails.h"
@@ -135,6 +136,8 @@ void World::answer_poison(NodeIndex index, const agent::AnswerPoison& answer) {
   Agent& own = *node.agent;
   // Of a CCM that is no more it is nobody's.
   if (!node.ccm || own.poison_ccm != node.ccm->incarnation || node.ccm->poison_taker.newest() != answer.order) return;
+  if (answer.obeyed && node.disk && std::ranges::any_of(node.disk->pools, &agent::PoolDurable::held))
+    violation(fmt::format("{} confirms a poison order while its record still holds a pool", name(index)));
   (answer.obeyed ? own.poison_stopped : own.poison_cannot) = own.poison_known;
 }
 

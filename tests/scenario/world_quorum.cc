@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "tests/scenario/world.h"
 
@@ -143,9 +144,30 @@ void World::complete_look(NodeIndex index, Instant began, std::uint64_t life) {
         asker.told_ground->mailbox = agent::quorum_digest("the world's");
         step(index, *asker.told_ground);
       }
+      note_quorum_check(index, look);
       step(index, agent::QuorumSeen{look});
     });
   });
+}
+
+void World::note_quorum_check(NodeIndex index, const agent::QuorumCheck& check) {
+  Corosync& own = corosync_.at(index);
+  const bool changed = std::exchange(own.checked_standing, check.standing) != check.standing;
+  if (!check.quorate || check.partner_member) {
+    own.checked_alone_since.reset();
+  } else if (changed || !own.checked_alone_since) {
+    own.checked_alone_since = now_;
+  }
+}
+
+// Checks P4 of quorum_lease.h. A wait that is too short leads to two owners only in very few schedules.
+void World::verify_quorum_wait(NodeIndex index, const agent::Record& record) {
+  const bool expired = record.kind == "permit" && record.fields.front().second == "expired";
+  if (!options_.corosync || !expired) return;
+  const std::optional<Instant>& since = corosync_.at(index).checked_alone_since;
+  const auto pool = std::ranges::find(nodes_[index].disk->pools, record.pool, &agent::PoolDurable::pool);
+  if (!since || now_ - *since < 2 * options_.device_slack + pool->lease_over)
+    violation(fmt::format("{} takes {} before it has had quorum for the whole wait", name(index), record.pool.view()));
 }
 
 }  // namespace hapair::world
