@@ -16,7 +16,7 @@ void FenceHistory::record(Instant now, const FenceReport& report) {
   if (!partner_.proven_down()) taken_.clear();
   proof_ = report;
   proven_at_ = now;
-  proven_boot_ = partner_.sighting() ? partner_.sighting()->boot_id : BootId();
+  proven_boot_ = partner_.sighting() ? partner_.sighting()->boot_id : partner_.status().boot_id();
 }
 
 // The pools may already have been served twice, which cannot be undone. But the device is not used automatically again

@@ -46,8 +46,8 @@ bool PartnerBlocks::take_page(const BlockReading& reading, const ccm::AgentBlock
 
 std::optional<NoticeOutcome> PartnerBlocks::refusal(const BlockReading& reading, bool rails_silent) const {
   if (!rails_silent) return NoticeOutcome::rails_deliver;
-  if (!page_ || page_->boot_id != reading.boot_id) return NoticeOutcome::no_page;
-  if (reading.from <= page_->until) return NoticeOutcome::before_page;
+  if (!page_ && reading.from <= first_notice_at_) return NoticeOutcome::no_page;
+  if (page_ && reading.from <= page_->until) return NoticeOutcome::before_page;
   if (reading.from <= poisoned_at_) return NoticeOutcome::before_poison;
   if (!notice_) return std::nullopt;
   const bool in_order = reading.incarnation == notice_->incarnation ? reading.ccm_beat > notice_->ccm_beat
@@ -58,6 +58,7 @@ std::optional<NoticeOutcome> PartnerBlocks::refusal(const BlockReading& reading,
 
 NoticeOutcome PartnerBlocks::take_notice(const BlockReading& reading, const AgentBeat& agent,
                                          const ccm::AgentBlockLayout& block, bool rails_silent) {
+  if (!first_notice_at_) first_notice_at_ = reading.until;
   NoticeOutcome fate = NoticeOutcome::nothing_new;
   if (const auto refused = refusal(reading, rails_silent)) {
     fate = *refused;
@@ -76,7 +77,7 @@ NoticeOutcome PartnerBlocks::take_notice(const BlockReading& reading, const Agen
 }
 
 bool PartnerBlocks::agent_heard(Instant now, bool rails_silent) const {
-  const bool since_page = agent_moved_ && page_ && *agent_moved_ > page_->until;
+  const bool since_page = agent_moved_ && (!page_ || *agent_moved_ > page_->until);
   return rails_silent && since_page && now - *agent_moved_ <= heard_for_;
 }
 

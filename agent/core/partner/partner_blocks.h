@@ -14,7 +14,8 @@
 //
 // Proof, by the order of two readings. Within one incarnation of the partner's ccmd, the heartbeat counter orders them.
 //   1. A notice after a page counts only if its `from` is after the page's `until`, and only while the rails are
-//      silent. That refuses a slow disk read that began earlier.
+//      silent. That refuses a slow disk read that began earlier. If this hapaird has read no page, the first notice
+//      takes the page's place, because it arrived after every page that an earlier hapaird read.
 //   2. A notice after a notice counts only with a higher counter in the same incarnation, or if its `from` is after the
 //      other's `until`. This holds across several disks.
 //   3. A page after a notice counts unless it has a lower counter in the same incarnation, or is from another
@@ -23,8 +24,8 @@
 //      too, and orders the runs.
 //   5. After a poison order, a reading counts only if its `from` is after the local ccmd accepted the order.
 //
-// Not covered: a reboot. Notices count only for a boot ID that a page has shown, so the proof of a reboot, and what
-// Publisher needs after one, come from pages alone.
+// A notice may come from a boot that no page has shown. Publisher records that boot ID before it consents to a start,
+// as it does for a page. The proof of a reboot needs the boot phase, and comes from pages alone.
 #pragma once
 
 #include <array>
@@ -59,7 +60,7 @@ enum class NoticeOutcome : std::uint8_t {
   handed_on,
   nothing_new,    // the engine already has this block
   rails_deliver,  // the rails are not silent
-  no_page,        // this hapaird has read no page with that boot ID
+  no_page,        // this hapaird has read no page, and the notice may predate its start
   before_page,    // the notice may predate the last page that was read
   before_poison,  // the notice may predate the partner's poison order
   out_of_order,   // the notice may predate the last accepted notice
@@ -96,7 +97,8 @@ class PartnerBlocks {
   Duration heard_for_;
   std::optional<BlockReading> page_;    // the newest authenticated page
   std::optional<BlockReading> notice_;  // the last accepted notice
-  AgentBeat agent_;                     // from notice_
+  std::optional<Instant> first_notice_at_;
+  AgentBeat agent_;  // from notice_
   std::optional<Instant> agent_moved_;
   Instant poisoned_at_ = Instant::min();
   std::uint64_t delivered_serial_ = 0;

@@ -121,8 +121,20 @@ void PartnerTracker::on_heard(bool heard, const std::string& channel) {
 }
 
 PartnerStatus::News PartnerTracker::on_block(const PartnerBlock& block) {
-  if (!block.channel.empty()) on_heard(block.heard, block.channel);
+  if (!block.channel.empty()) {
+    on_heard(block.heard, block.channel);
+    follow_boot(block.boot_id);
+  }
   return status_.take(block);
+}
+
+// A mailbox disk may show a boot that no rail has shown. What is known about the earlier boot no longer applies.
+void PartnerTracker::follow_boot(const BootId& boot_id) {
+  if (sighting_ && sighting_->boot_id != boot_id) sighting_.reset();
+  if (status_.boot_id() == boot_id) return;
+  went_down_ = went_down_with_pools_ = false;
+  status_.on_boot_seen(boot_id);
+  status_.on_signs_of_life(false);
 }
 
 void PartnerTracker::compare_configuration(Instant now, bool restarted) {

@@ -120,6 +120,7 @@ class PartnerTracker {
 
  private:
   void log_hung_consumer(Instant now, const std::string& before);
+  void follow_boot(const BootId& boot_id);
   void note_going_down(heartbeat::Verdict before);
 
   const EngineConfig& config_;

@@ -70,11 +70,18 @@ TEST_F(Blocks, ANoticeThatMayBeOlderThanTheLastPageDoesNotCount) {
   EXPECT_EQ(notice(reading(42, 900, 15), 7), NoticeOutcome::handed_on);
 }
 
-TEST_F(Blocks, ANoticeOfALifeOfTheKernelThatNoPageShowedDoesNotCount) {
+TEST_F(Blocks, WithoutAPageANoticeCountsIfItWasMadeAfterTheFirstArrived) {
   EXPECT_EQ(notice(reading(50, 90, 20), 1), NoticeOutcome::no_page);
+  EXPECT_EQ(notice(reading(90, 140, 25), 1), NoticeOutcome::no_page);
+  EXPECT_EQ(notice(reading(100, 190, 30), 1), NoticeOutcome::handed_on);
+  EXPECT_EQ(notice(reading(150, 240, 35), 1), NoticeOutcome::nothing_new);
+  EXPECT_TRUE(blocks_.agent_heard(at(240), true));
+}
+
+TEST_F(Blocks, ANoticeFromABootThatNoPageShowedCounts) {
   blocks_.take_page(reading(0, 1, 10), block(1));
   boot_ = BootId{{2}};
-  EXPECT_EQ(notice(reading(50, 90, 20, 2), 1), NoticeOutcome::no_page);
+  EXPECT_EQ(notice(reading(50, 90, 20, 2), 1, 10), NoticeOutcome::handed_on);
 }
 
 TEST_F(Blocks, NoticesOfOneLifeOfTheCcmAreInTheOrderOfItsBeats) {
