@@ -52,12 +52,12 @@ void set_option(const Fd& socket, int level, int name, int value) {
 
 void append(AddressBytes& packet, const AddressBytes& more) { std::ranges::copy(more, std::back_inserter(packet)); }
 
-void send_arp(const AddressBytes& address, const LinkLayer& link) {
+void send_arp(const AddressBytes& sender, const AddressBytes& target, const LinkLayer& link) {
   const auto length = static_cast<std::uint8_t>(link.address.size());
   const auto header = std::bit_cast<std::array<std::uint8_t, sizeof(arphdr)>>(
       arphdr{htons(link.type), htons(ETHERTYPE_IP), length, sizeof(in_addr), htons(ARPOP_REQUEST)});
   AddressBytes packet(header.begin(), header.end());
-  for (const AddressBytes& field : {link.address, address, AddressBytes(length), address}) append(packet, field);
+  for (const AddressBytes& field : {link.address, sender, AddressBytes(length), target}) append(packet, field);
   // Use a sockaddr_storage, because an InfiniBand address does not fit in sll_addr.
   const sockaddr_ll head{AF_PACKET, htons(ETHERTYPE_ARP), link.index, 0, 0, length, {}};
   SocketAddress to{.length = sizeof(sockaddr_storage)};
@@ -67,21 +67,38 @@ void send_arp(const AddressBytes& address, const LinkLayer& link) {
   ::sendto(socket.get(), packet.data(), packet.size(), 0, to.get(), to.length);
 }
 
+AddressBytes discovery_packet(AddressBytes packet, const IpAddress& target, std::uint8_t option,
+                              const LinkLayer& link) {
+  append(packet, short_form(target));
+  // The option is a multiple of 8 bytes, and InfiniBand pads it in front (RFC 4391).
+  const std::size_t units = (2 + link.address.size() + 7) / 8;
+  append(packet, {option, static_cast<std::uint8_t>(units)});
+  append(packet, AddressBytes(units * 8 - 2 - link.address.size()));
+  append(packet, link.address);
+  return packet;
+}
+
+void send_multicast(const Fd& socket, const AddressBytes& packet, const IpAddress& group, const LinkLayer& link) {
+  set_option(socket, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, 255);
+  set_option(socket, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, 0);
+  const SocketAddress to = socket_address(group, link.index);
+  ::sendto(socket.get(), packet.data(), packet.size(), 0, to.get(), to.length);
+}
+
 void send_advertisement(const IpAddress& address, const LinkLayer& link) {
   constexpr IpAddress kAllNodes{0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
   constexpr std::uint8_t kOverride = 0x20;
-  AddressBytes packet{ND_NEIGHBOR_ADVERT, 0, 0, 0, kOverride, 0, 0, 0};
-  append(packet, short_form(address));
-  // The option is a multiple of 8 bytes, and InfiniBand pads it in front (RFC 4391).
-  const std::size_t units = (2 + link.address.size() + 7) / 8;
-  append(packet, {ND_OPT_TARGET_LINKADDR, static_cast<std::uint8_t>(units)});
-  append(packet, AddressBytes(units * 8 - 2 - link.address.size()));
-  append(packet, link.address);
-  const Fd socket = raw_socket(address, link.index, IPPROTO_ICMPV6);
-  set_option(socket, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, 255);
-  set_option(socket, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, 0);
-  const SocketAddress to = socket_address(kAllNodes, link.index);
-  ::sendto(socket.get(), packet.data(), packet.size(), 0, to.get(), to.length);
+  send_multicast(
+      raw_socket(address, link.index, IPPROTO_ICMPV6),
+      discovery_packet({ND_NEIGHBOR_ADVERT, 0, 0, 0, kOverride, 0, 0, 0}, address, ND_OPT_TARGET_LINKADDR, link),
+      kAllNodes, link);
+}
+
+void send_solicitation(const IpAddress& address, const LinkLayer& link) {
+  const IpAddress group{0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xff, address[13], address[14], address[15]};
+  send_multicast(Fd(::socket(AF_INET6, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMPV6)),
+                 discovery_packet({ND_NEIGHBOR_SOLICIT, 0, 0, 0, 0, 0, 0, 0}, address, ND_OPT_SOURCE_LINKADDR, link),
+                 group, link);
 }
 
 // RFC 9293, 3.1. The IPv4 and IPv6 pseudo-headers contribute the same fields to the sum.
@@ -100,8 +117,16 @@ std::uint16_t tcp_checksum_be(const Connection& connection, const tcphdr& header
 
 void announce(const IpAddress& address, const LinkLayer& link) {
   if (link.address.empty() || link.broadcast.size() != link.address.size()) return;
-  if (const AddressBytes bytes = short_form(address); bytes.size() == sizeof(in_addr)) return send_arp(bytes, link);
+  if (const AddressBytes bytes = short_form(address); bytes.size() == sizeof(in_addr))
+    return send_arp(bytes, bytes, link);
   send_advertisement(address, link);
+}
+
+void solicit(const IpAddress& address, const LinkLayer& link) {
+  if (link.address.empty() || link.broadcast.size() != link.address.size()) return;
+  if (const AddressBytes bytes = short_form(address); bytes.size() == sizeof(in_addr))
+    return send_arp(AddressBytes(sizeof(in_addr)), bytes, link);
+  send_solicitation(address, link);
 }
 
 void tickle(const IpAddress& address, const LinkLayer& link, std::span<const Connection> connections) {

@@ -1,5 +1,6 @@
 #include "agent/address/connection.h"
 
+#include <arpa/inet.h>
 #include <algorithm>
 #include <cstring>
 
@@ -42,6 +43,13 @@ std::optional<ConnectionLists> decode_connections(std::string_view bytes) {
     if (connection.server_port_be != 0) list.push_back(connection);
   }
   return lists;
+}
+
+std::string address_text(const IpAddress& address) {
+  const AddressBytes bytes = short_form(address);
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  ::inet_ntop(bytes.size() == sizeof(in_addr) ? AF_INET : AF_INET6, bytes.data(), text.data(), text.size());
+  return text.data();
 }
 
 }  // namespace hapair::agent

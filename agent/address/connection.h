@@ -18,6 +18,7 @@ using IpAddress = std::array<std::uint8_t, 16>;  // IPv4 is mapped: ::ffff:a.b.c
 
 IpAddress ip_of(const AddressBytes& bytes);
 AddressBytes short_form(const IpAddress& address);  // 4 bytes for IPv4
+std::string address_text(const IpAddress& address);
 
 // Wire format, in network byte order.
 struct Connection {

@@ -1,17 +1,12 @@
 #include "agent/address/connection_poll.h"
 
-#include <sys/epoll.h>
-#include <sys/eventfd.h>
-
 #include <algorithm>
 #include <ctime>
 #include <utility>
 
 #include "agent/address/network_namespace.h"
 #include "agent/address/socket_table.h"
-#include "agent/os/worker_thread.h"
 #include "agent/reachability/interface_poll.h"
-#include "ccm/base/check.h"
 
 namespace hapair::agent {
 namespace {
@@ -39,50 +34,13 @@ ConnectionLists local_connections(const std::set<IpAddress>& addresses) {
 
 }  // namespace
 
-ConnectionPoll::ConnectionPoll(sd_event* loop, ServiceAddresses addresses, Polled polled)
-    : addresses_(std::move(addresses)), polled_(std::move(polled)), news_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  HAPAIR_CHECK(news_.valid(), "an eventfd at the start of the daemon");
-  source_ = watch_fd(
-      loop, news_.get(), EPOLLIN,
-      [](sd_event_source*, int, std::uint32_t, void* self) {
-        static_cast<ConnectionPoll*>(self)->take_updates();
-        return 0;
-      },
-      this);
-  thread_ = start_worker([this] { work(); });
-}
-
-ConnectionPoll::~ConnectionPoll() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
+ConnectionPoll::Round poll_connections(const ServiceAddresses& addresses) {
+  const Duration began = thread_cpu_time();
+  ConnectionLists lists;
+  for (const auto& [netns, wanted] : addresses) {
+    if (const NamespaceVisit visit(netns); visit.entered()) lists.merge(local_connections(wanted));
   }
-  stop_asked_.notify_one();
-  thread_.join();
-}
-
-void ConnectionPoll::work() {
-  while (true) {
-    const Duration began = thread_cpu_time();
-    ConnectionLists lists;
-    for (const auto& [netns, addresses] : addresses_) {
-      if (const NamespaceVisit visit(netns); visit.entered()) lists.merge(local_connections(addresses));
-    }
-    const Duration pause = std::max<Duration>(std::chrono::seconds(1), 100 * (thread_cpu_time() - began));
-    std::unique_lock lock(mutex_);
-    latest_ = std::move(lists);
-    ::eventfd_write(news_.get(), 1);
-    if (stop_asked_.wait_for(lock, pause, [this] { return stopping_; })) return;
-  }
-}
-
-void ConnectionPoll::take_updates() {
-  std::unique_lock lock(mutex_);
-  eventfd_t count = 0;
-  ::eventfd_read(news_.get(), &count);
-  ConnectionLists lists = std::exchange(latest_, {});
-  lock.unlock();
-  polled_(std::move(lists));
+  return {std::move(lists), std::max<Duration>(std::chrono::seconds(1), 100 * (thread_cpu_time() - began))};
 }
 
 }  // namespace hapair::agent

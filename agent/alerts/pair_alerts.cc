@@ -79,6 +79,9 @@ std::optional<ClusterAlert> PairAlerts::take(const Record& record) {
   if (record.kind == event_kind::kResourceFailed || record.kind == event_kind::kResourceRestarting)
     return take_resource(record);
   if (record.kind == event_kind::kResourceUnusable) return take_resource(record);
+  if (record.kind == event_kind::kHealthChanged)
+    return ClusterAlert{
+        .kind = Kind::attribute, .node = self_.text(), .task = field_of(record, "level"), .desc = record.text};
   if (record.kind == event_kind::kResourceStray) {
     // As Pacemaker reports a probe that finds a resource running where it should be stopped.
     ClusterAlert alert = resource_alert(record.pool.text() + "/" + field_of(record, "resource"), "monitor", kOk);
@@ -176,7 +179,10 @@ std::vector<std::string> alert_environment(const ClusterAlert& alert, const Aler
   set("CRM_alert_timestamp_usec", fmt::format("{:06}", alert.wall_us % 1'000'000));
   set("CRM_alert_node", alert.node);
   set("CRM_alert_desc", alert.desc);
-  if (alert.kind != Kind::node) {
+  if (alert.kind == Kind::attribute) {
+    set("CRM_alert_attribute_name", "hapair-health");
+    set("CRM_alert_attribute_value", alert.task);
+  } else if (alert.kind != Kind::node) {
     set("CRM_alert_task", alert.task);
     set("CRM_alert_rc", number_of(alert.rc));
   }

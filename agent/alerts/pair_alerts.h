@@ -4,6 +4,7 @@
 //   fencing   a fence of the partner was confirmed or failed; the task is the device's action
 //   resource  a pool started here, stopped after that, or could not be stopped; or one of its resources ("pool-a/fs")
 //             failed or was restarted
+//   attribute the health has changed; the task is the new level
 #pragma once
 
 #include <map>

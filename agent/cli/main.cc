@@ -25,6 +25,14 @@ int main(int argc, char** argv) {
   add_report(line);
   add_metrics(line);
   hapair::drills::add_commands(line);
+  line.add_help();
+  line.set_heading("Watch the pair",
+                   {"health", "status", "rails", "clients", "top", "fleet", "why", "events", "metrics"});
+  line.set_heading("Move and hold pools",
+                   {"takeover", "giveback", "maintenance", "disable", "enable", "pool", "resource", "standby"});
+  line.set_heading("Test and recover", {"confirm-down", "reset-state", "fence", "report", "drill"});
+  line.set_heading("Set up and change", {"mailbox", "check", "init", "prepare", "reload", "restart", "key"});
+  line.set_heading("Other commands", {"fsm", "phase", "cluster", "version", "help"});
   add_hidden(line);
   return line.run(argc, argv);
 }

@@ -52,6 +52,7 @@ std::expected<control::v1::Reply, Failure> ask_partner_daemon(const Common& comm
   auto client = connect(common);
   if (!client) return std::unexpected(client.error());
   Request outer;
+  outer.set_on_behalf(request.on_behalf());
   *outer.mutable_partner()->mutable_request() = request;
   for (;; ::usleep(10'000)) {
     const auto reply = client->ask(outer);

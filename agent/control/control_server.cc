@@ -274,6 +274,7 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
     case Request::kStatus:
       *reply.mutable_status() = handler_->status();
       *reply.mutable_status()->mutable_control() = counters();
+      if (request.status().clients()) handler_->add_clients(*reply.mutable_status());
       break;
     case Request::kFleet:
       *reply.mutable_fleet() = handler_->fleet();
@@ -407,6 +408,8 @@ void ControlServer::operate(const control::v1::OperationRequest& request, const 
   run({.kind = *kind,
        .by = by,
        .ignore_vetoes = request.ignore_vetoes(),
+       .reason = printable_line(request.reason(), kReasonBytes - 4),
+       .length = request.seconds() == 0 ? std::nullopt : std::optional(std::chrono::seconds(request.seconds())),
        .node = printable_line(request.node(), 64),
        .resource = printable_line(request.resource(), 64)},
       pools, reply);

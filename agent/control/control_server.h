@@ -41,6 +41,7 @@ struct DrillNote {
 class ControlHandler {
  public:
   virtual control::v1::StatusReply status() = 0;
+  virtual void add_clients(control::v1::StatusReply& /*status*/) {}
   virtual control::v1::FleetReply fleet() = 0;
   virtual control::v1::RailsReply rails() { return {}; }
   virtual CommandReply command(const OperatorCommand& command) = 0;

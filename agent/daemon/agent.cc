@@ -15,8 +15,8 @@
 #include "agent/core/model/event_kinds.h"
 #include "agent/daemon/engine_config.h"
 #include "agent/daemon/partner_problem.h"
+#include "agent/daemon/service_summary.h"
 #include "agent/daemon/status_report.h"
-#include "agent/health/health.h"
 #include "agent/os/local_state.h"
 #include "agent/reservation/held_record.h"
 #include "ccm/base/overloaded.h"
@@ -83,7 +83,7 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
                std::bind_front(&Agent::step_for_lease, this), std::bind_front(&Agent::log_event, this)),
       fleet_(clock, config_, engine_),
       alerts_(loop, clock, runner_, config_, std::bind_front(&Agent::log_event, this)),
-      health_(config_.heartbeat.floor),
+      load_(config_.heartbeat.floor),
       reloader_(loop, clock, config_, pools_, ccm::fingerprint_of(parts.pair_key),
                 {.step = [this](const Event& event) { step(event); },
                  .log = [this](Record record) { log(std::move(record)); },
@@ -102,12 +102,24 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
                     engine_.republish();
                     step(Tick{});
                   },
-              .connections = [this](std::string_view encoded) { pools_.connections().take_from_partner(encoded); }}),
-      files_(ccm::fingerprint_of(parts.pair_key)) {
+              .connections = [this](std::string_view encoded) { pools_.connections().take_from_partner(encoded); },
+              .report =
+                  [this](const control::v1::NodeReport& report) {
+                    holds_.take_from_partner(report);
+                    health_->take_report(report);
+                  }}),
+      holds_(loop, clock, config_, boot_id_,
+             {std::bind_front(&Agent::command, this), std::bind_front(&Agent::log_event, this)}) {
   fencing_.emplace(loop, clock, runner_, config_, link_,
                    FenceService::Outputs{.step = [this](const Event& event) { step(event); },
                                          .log = [this](Record record) { log(std::move(record)); },
                                          .sync_events = [this] { return log_->sync(); }});
+  health_.emplace(loop, clock, runner_, HealthService::Sources{config_, engine_, link_, pools_, *fencing_, holds_},
+                  ccm::fingerprint_of(parts.pair_key),
+                  HealthService::Outputs{.step = [this](const Event& event) { step(event); },
+                                         .log = [this](Record record) { log(std::move(record)); },
+                                         .log_event = std::bind_front(&Agent::log_event, this),
+                                         .send_report = std::bind_front(&Relay::send_report, &relay_)});
 }
 
 // Read ccmd's latest observations first, because a claim or renewal may concern a partner that was just seen. Skip that
@@ -170,7 +182,8 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   pools_.start();
   fencing_->test({});
   reloader_.start(notes);
-  update_faults();
+  holds_.start();
+  health_->configure();
   return {};
 }
 
@@ -261,6 +274,7 @@ void Agent::run(const Command& command) {
 void Agent::on_disk_health(DiskHealth health) {
   if (health == DiskHealth::unwritable && !engine_.record_unwritable()) step(StateDiskSuspect{});
   const bool full = health == DiskHealth::full;
+  health_->set_state_disk_full(full);
   if (std::exchange(state_disk_full_, full) || !full) return;
   log_event(Severity::warning, "state-disk-full",
             fmt::format(
@@ -375,26 +389,7 @@ void Agent::take_settings(AgentConfig next, const ConfigChange& change) {
       log_event(Severity::warning, "program-missing", sentence);
   }
   fencing_->test({});
-  update_faults();
-}
-
-void Agent::update_faults() {
-  files_.look(config_);
-  NodeFaults faults{static_cast<std::uint16_t>(files_.faults() | fencing_->faults()), pools_missing_disks(config_)};
-  if (state_disk_full_) faults.node |= NodeFaults::kStateDiskFull;
-  for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
-    for (std::size_t r = 0; r < engine_.sequence(i).plan().size(); ++r) {
-      if (engine_.sequence(i).status(r).stray) faults.node |= NodeFaults::kStrayResource;
-    }
-  }
-  if (!pools_.storage().conflicts().empty()) faults.node |= NodeFaults::kConflict;
-  if (!pools_.storage().volatile_caches().empty()) faults.node |= NodeFaults::kVolatileCache;
-  if (engine_.fences_left(clock_->now()) == 0U) faults.node |= NodeFaults::kFenceLimit;
-  const auto self = link_.own_ccm();
-  if (config_.pair.watchdog && self &&
-      static_cast<ccm::WatchdogState>(self->watchdog.state) != ccm::WatchdogState::armed)
-    faults.node |= NodeFaults::kWatchdog;
-  if (std::exchange(faults_, faults) != faults) step(FaultsSeen{faults});
+  health_->configure();
 }
 
 control::v1::PartnerReply Agent::ask_partner(const control::v1::PartnerRequest& request) {
@@ -461,7 +456,7 @@ void Agent::sample_self() {
   const Instant now = clock_->now();
   heartbeat::LocalSample sample = sample_local_state(*clock_);
   sample.latest = link_.take_latest();
-  if (const auto strain = health_.take(sample)) {
+  if (const auto strain = load_.take(sample)) {
     link_.widen(strain->factor);
     step(LocalStrained{*strain});
   }
@@ -474,7 +469,9 @@ void Agent::sample_self() {
   if (next_self_sample_) {
     pools_.storage().poll();
     signs_.poll_mailbox();
-    update_faults();
+    const control::v1::StatusReply status = status_without_health();
+    holds_.poll(status);
+    health_->poll(status);
     bool settled = true;
     for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
       const PoolReport report = engine_.pool_report(i);
@@ -535,12 +532,12 @@ void Agent::log(Record record) {
   alerts_.send(kept);
 }
 
-control::v1::StatusReply Agent::status() {
+control::v1::StatusReply Agent::status_without_health() {
   control::v1::StatusReply reply;
   const Instant now = clock_->now();
   describe_node(engine_, config_, now, reply);
   describe_ccm(link_, config_, ccm_problem_, now, reply);
-  describe_local_health(health_.strain(), clocks_, reply);
+  describe_local_health(load_.strain(), clocks_, reply);
   describe_partner(engine_, link_, config_, reply);
   describe_pools(engine_, config_.pools, pools_.connections(), reply);
   fencing_->describe(reply);
@@ -553,13 +550,18 @@ control::v1::StatusReply Agent::status() {
   if (reply.has_last_fence() && fenced_at_) reply.mutable_last_fence()->set_when_ns(ns_of(*fenced_at_));
   if (server_) *reply.mutable_control() = server_->counters();
   *reply.mutable_tally() = tally_;
-  HealthFacts facts{faults_, files_.problem(), config_.takeover.automatic, engine_.partner()};
-  for (const Conflict& conflict : pools_.storage().conflicts()) facts.conflicts.push_back(conflict.text);
-  for (const VolatileCache& cache : pools_.storage().volatile_caches()) facts.volatile_caches.push_back(cache.text);
-  facts.partner_stays_off = fencing_->partner_stays_off();
-  *reply.mutable_health() = assess_health(reply, facts);
+  return reply;
+}
+
+control::v1::StatusReply Agent::status() {
+  control::v1::StatusReply reply = status_without_health();
+  *reply.mutable_health() = health_->assess(reply);
   describe_uncovered(config_, reply);
   return reply;
+}
+
+void Agent::add_clients(control::v1::StatusReply& status) {
+  describe_clients(config_.pools, pools_.connections(), *status.mutable_health());
 }
 
 control::v1::RailsReply Agent::rails() {
@@ -572,7 +574,10 @@ CommandReply Agent::command(const OperatorCommand& command) {
   link_.look();  // an operator's confirmation must not count if the partner has just been seen
   reply_.reset();
   step(command);
-  return reply_.value_or(CommandReply{});
+  const CommandReply reply = reply_.value_or(CommandReply{});
+  if (reply.accepted) holds_.on_command(command);
+  if (reply.accepted && command.kind == OperatorCommand::Kind::cleanup_resource) health_->recheck();
+  return reply;
 }
 
 }  // namespace hapair::agent

@@ -18,13 +18,14 @@
 #include "agent/daemon/cluster_fence.h"
 #include "agent/daemon/fence_service.h"
 #include "agent/daemon/fleet_service.h"
+#include "agent/daemon/health_service.h"
+#include "agent/daemon/hold_service.h"
 #include "agent/daemon/partner_link.h"
 #include "agent/daemon/pool_services.h"
 #include "agent/daemon/reloader.h"
 #include "agent/daemon/sign_service.h"
 #include "agent/events/record_log.h"
 #include "agent/events/record_tally.h"
-#include "agent/health/file_watch.h"
 #include "agent/os/action_ledger.h"
 #include "agent/os/event_source.h"
 #include "agent/os/process.h"
@@ -88,6 +89,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
 
   // ControlHandler
   control::v1::StatusReply status() override;
+  void add_clients(control::v1::StatusReply& status) override;
   control::v1::FleetReply fleet() override { return fleet_.describe(); }
   control::v1::RailsReply rails() override;
   CommandReply command(const OperatorCommand& command) override;
@@ -120,7 +122,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void log(Record record);
   [[nodiscard]] std::string why_not_now() const;
   void take_settings(AgentConfig next, const ConfigChange& change);
-  void update_faults();
+  [[nodiscard]] control::v1::StatusReply status_without_health();
   void arm_wakeup();
   void take_leftovers();
   void sample_self();
@@ -153,7 +155,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   AlertService alerts_;
   EventSource wakeup_;
   EventSource reset_;
-  heartbeat::LocalHealth health_;
+  heartbeat::LocalHealth load_;
   heartbeat::ClockWatch clocks_;
   EventSource next_self_sample_;
   std::optional<CommandReply> reply_;
@@ -166,8 +168,8 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   bool restarts_in_place_ = false;
   Reloader reloader_;
   Relay relay_;
-  FileWatch files_;
-  NodeFaults faults_;  // as last sent to the engine
+  HoldService holds_;
+  std::optional<HealthService> health_;  // constructed after fencing_
 };
 
 }  // namespace hapair::agent

@@ -20,8 +20,12 @@ void ConnectionMirror::configure(const std::vector<PoolConfig>& pools) {
     }
   }
   std::erase_if(known_, [this](const auto& list) { return !addresses_.contains(list.first); });
+  std::erase_if(hosts_, [this](const auto& list) { return !addresses_.contains(list.first); });
   poll_.reset();
-  if (!addresses_.empty()) poll_.emplace(loop_, by_namespace, std::bind_front(&ConnectionMirror::on_polled, this));
+  if (addresses_.empty()) return;
+  poll_.emplace(
+      loop_, [by_namespace](const std::stop_token&) { return poll_connections(by_namespace); },
+      std::bind_front(&ConnectionMirror::on_polled, this));
 }
 
 void ConnectionMirror::take_from_partner(std::string_view encoded) {
@@ -38,6 +42,15 @@ std::size_t ConnectionMirror::count(const ResourceConfig& resource) const {
   return list == known_.end() ? 0 : list->second.size();
 }
 
+std::vector<const std::set<IpAddress>*> ConnectionMirror::hosts_of(const PoolConfig& pool) const {
+  std::vector<const std::set<IpAddress>*> lists;
+  for (const ResourceConfig& resource : pool.resources) {
+    const auto hosts = resource.kind == ResourceKind::address ? hosts_.find(service_address(resource)) : hosts_.end();
+    if (hosts != hosts_.end()) lists.push_back(&hosts->second);
+  }
+  return lists;
+}
+
 // Unchanged lists are repeated, because the partner may have restarted or missed them.
 void ConnectionMirror::on_polled(ConnectionLists lists) {
   constexpr int kRepeatPolls = 5;
@@ -50,7 +63,10 @@ void ConnectionMirror::on_polled(ConnectionLists lists) {
 
 void ConnectionMirror::remember(const ConnectionLists& lists) {
   for (const auto& [address, list] : lists) {
-    if (addresses_.contains(address)) known_[address] = list;
+    if (!addresses_.contains(address) || (known_.contains(address) && known_[address] == list)) continue;
+    known_[address] = list;
+    std::set<IpAddress>& hosts = hosts_[address] = {};
+    for (const Connection& connection : list) hosts.insert(connection.client);
   }
 }
 

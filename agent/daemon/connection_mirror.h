@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include <map>
 #include "agent/address/connection_poll.h"
 #include "agent/config/pool_config.h"
 
@@ -25,6 +26,8 @@ class ConnectionMirror {
   void take_from_partner(std::string_view encoded);
   [[nodiscard]] std::string connections_to(const ResourceConfig& address) const;
   [[nodiscard]] std::size_t count(const ResourceConfig& resource) const;
+  // The client hosts of each of the pool's addresses whose connections are known.
+  [[nodiscard]] std::vector<const std::set<IpAddress>*> hosts_of(const PoolConfig& pool) const;
 
  private:
   void on_polled(ConnectionLists lists);
@@ -34,6 +37,7 @@ class ConnectionMirror {
   Send send_;
   std::set<IpAddress> addresses_;
   ConnectionLists known_;
+  std::map<IpAddress, std::set<IpAddress>> hosts_;  // the clients in known_
   ConnectionLists sent_;
   int polls_since_sent_ = 0;
   std::optional<ConnectionPoll> poll_;

@@ -21,6 +21,7 @@
 #include "agent/corosync/quorum_watch.h"
 #include "agent/daemon/agent.h"
 #include "agent/daemon/startup.h"
+#include "agent/readiness/need_check.h"
 #include "agent/resources/io_check.h"
 #include "agent/storage/holders.h"
 #include "ccm/arguments/arguments.h"
@@ -186,12 +187,17 @@ int main(int argc, char** argv) {
   app.add_option("--check-storage", storage,
                  "check that nothing on this node can write to this storage, then exit (used before a release)")
       .type_name("KIND:NAME ...");
+  std::vector<std::string> needs;
+  app.add_option("--check-readiness", needs,
+                 "print what this node lacks of these needs, then exit (used by the health checks)")
+      .type_name("KIND:NAME:DETAIL ...");
   parser.version(hapair::version_line("hapaird"));
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   if (!address.empty()) {
     address.resize(5);
     return hapair::agent::run_address_action({address[0], address[1], address[2], address[3], address[4]});
   }
+  if (!needs.empty()) return hapair::agent::print_readiness_gaps(needs);
   if (!storage.empty()) {
     const auto holder = hapair::agent::find_holder(storage);
     if (holder) std::fprintf(stderr, "%s\n", hapair::escaped(*holder).c_str());

@@ -1,6 +1,7 @@
 # Includes of httplib.h see what the library was built with: its classes have the same members then.
 hapair_library(hapair_agent_dashboard FRONT_END UNITY HEADERS protobuf json
-  SOURCES access.cc dashboard.cc decisions.cc drill_list.cc fleet_pages.cc live.cc local_user.cc login.cc page.cc web_server.cc wire.cc
+  SOURCES access.cc dashboard.cc decisions.cc drill_list.cc fleet_pages.cc live.cc local_user.cc login.cc
+          operations.cc page.cc web_server.cc wire.cc
   LINKS hapair_ccm_version hapair_agent_metrics hapair_arguments nlohmann_json::nlohmann_json
   PUBLIC_LINKS PkgConfig::HTTPLIB PkgConfig::OPENSSL PkgConfig::SODIUM Threads::Threads hapair_agent_client
                hapair_agent_config hapair_agent_drills hapair_agent_render hapair_ccm_base hapair_proto)

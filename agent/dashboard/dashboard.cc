@@ -10,6 +10,7 @@
 
 #include "agent/dashboard/access.h"
 #include "agent/dashboard/local_user.h"
+#include "agent/dashboard/operations.h"
 #include "agent/dashboard/page.h"
 #include "agent/metrics/exporter.h"
 #include "agent/render/json.h"
@@ -34,6 +35,13 @@ std::string random_token() {
 void refuse(httplib::Response& response, int status, const std::string& why) {
   response.status = status;
   response.set_content(cli::line_of({{"error", why}}), kJson);
+}
+
+void answer(httplib::Response& response, const control::v1::CommandReply& reply) {
+  response.status = reply.accepted() ? 200 : 409;
+  response.set_content(
+      cli::line_of({{"accepted", reply.accepted()}, {"reason", reply.reason()}, {"decision", reply.decision()}}),
+      kJson);
 }
 
 LiveOptions completed(LiveOptions live, const std::string& socket, const std::string& token,
@@ -173,6 +181,12 @@ void Dashboard::add_routes() {
   });
   server_.Post("/api/takeover", [this](const auto& request, auto& response) { act(request, response, true); });
   server_.Post("/api/giveback", [this](const auto& request, auto& response) { act(request, response, false); });
+  server_.Post("/api/operation", [this](const auto& request, auto& response) { operate(request, response); });
+  server_.Get("/api/events", [this](const auto&, auto& response) {
+    const auto events = recent_events(socket_);
+    if (!events) return refuse(response, 503, events.error().text);
+    response.set_content(cli::line_of(*events), kJson);
+  });
   server_.set_error_handler([](const auto&, httplib::Response& response) {
     if (response.body.empty()) refuse(response, response.status, "HTTP " + std::to_string(response.status));
   });
@@ -274,11 +288,16 @@ void Dashboard::act(const httplib::Request& request, httplib::Response& response
   for (const std::string& pool : asked.pools) *pools.Add() = pool;
   const auto reply = client->ask(std::move(order));
   if (!reply) return refuse(response, 503, reply.error().text);
-  response.status = reply->command().accepted() ? 200 : 409;
-  response.set_content(cli::line_of({{"accepted", reply->command().accepted()},
-                                     {"reason", reply->command().reason()},
-                                     {"decision", reply->command().decision()}}),
-                       kJson);
+  answer(response, reply->command());
+}
+
+void Dashboard::operate(const httplib::Request& request, httplib::Response& response) {
+  auto order = operation_asked(request.body);
+  if (!order) return refuse(response, 400, order.error());
+  order->set_on_behalf(actor(request));
+  const auto reply = run_operation(socket_, *order);
+  if (!reply) return refuse(response, 503, reply.error().text);
+  answer(response, *reply);
 }
 
 // What `hapair metrics` prints, including whether hapaird answers.

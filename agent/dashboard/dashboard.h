@@ -39,6 +39,7 @@ class Dashboard {
   Response admit_user(const httplib::Request& request, httplib::Response& response);
   Response admit_action(const httplib::Request& request, httplib::Response& response);
   void act(const httplib::Request& request, httplib::Response& response, bool takeover);
+  void operate(const httplib::Request& request, httplib::Response& response);
   std::string rails();
   std::string metrics();
   [[nodiscard]] std::string actor(const httplib::Request& request);

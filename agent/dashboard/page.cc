@@ -20,6 +20,8 @@ HAPAIR_EMBED("hapair_page_js",
              HAPAIR_FILE("/js/decisions.js")
              HAPAIR_FILE("/js/drills.js")
              HAPAIR_FILE("/js/fleet.js")
+             HAPAIR_FILE("/js/events.js")
+             HAPAIR_FILE("/js/operations.js")
              HAPAIR_FILE("/js/actions.js")
              HAPAIR_FILE("/js/stream.js"));
 // clang-format on

@@ -23,9 +23,9 @@
 #include "agent/drills/network_filter.h"
 #include "agent/drills/partner_power.h"
 #include "agent/drills/recovery.h"
-#include "agent/drills/run_to_end.h"
 #include "agent/drills/scarcity.h"
 #include "agent/drills/setting.h"
+#include "agent/os/run_to_end.h"
 #include "agent/resources/resource_call.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/unix_socket.h"
@@ -44,10 +44,10 @@ constexpr Duration kProgramTimeout = std::chrono::seconds(30);
 
 Done run_argv(std::vector<std::string> words, std::string input = "") {
   const std::string program = words.front();
-  const ProcessResult result = run_to_end({.argv = std::move(words),
-                                           .environment = usual_environment(),
-                                           .input = std::move(input),
-                                           .timeout = kProgramTimeout});
+  const ProcessResult result = agent::run_to_end({.argv = std::move(words),
+                                                  .environment = agent::usual_environment(),
+                                                  .input = std::move(input),
+                                                  .timeout = kProgramTimeout});
   if (result.end == ProcessResult::End::exited && result.code == 0) return {};
   return std::unexpected(fmt::format("{}: {}", program, agent::objection_of(result, program)));
 }
@@ -123,7 +123,7 @@ class CallInjector final : public FaultInjector {
  public:
   explicit CallInjector(ProcessSpec spec) : spec_(std::move(spec)) {}
   Done inject() override {
-    const ProcessResult result = run_to_end(spec_);
+    const ProcessResult result = agent::run_to_end(spec_);
     if (result.end == ProcessResult::End::exited && result.code == 0) return {};
     return std::unexpected(agent::objection_of(result, spec_.argv.front()));
   }
@@ -158,7 +158,7 @@ std::expected<std::unique_ptr<FaultInjector>, std::string> reboot_injector() {
     return std::make_unique<CommandInjector>(
         std::vector<std::string>{"/usr/bin/systemctl", "--no-ask-password", "reboot"});
   }
-  const std::string reboot = program_named("reboot");
+  const std::string reboot = agent::program_named("reboot");
   if (reboot.empty()) return std::unexpected(std::string("this node has neither systemd nor a reboot command"));
   return std::make_unique<CommandInjector>(std::vector<std::string>{reboot});
 }
@@ -205,7 +205,7 @@ std::expected<std::unique_ptr<FaultInjector>, std::string> filter_injector(const
                                                 : Cut::some;
   const auto rules = filter_rules(pair, cut);
   if (!rules) return std::unexpected(rules.error());
-  const std::string nft = program_named("nft");
+  const std::string nft = agent::program_named("nft");
   if (nft.empty() && !rules->empty()) {
     return std::unexpected(std::string("nft is not installed (Debian package nftables)"));
   }

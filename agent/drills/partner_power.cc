@@ -7,8 +7,8 @@
 #include <thread>
 #include <utility>
 
-#include "agent/drills/run_to_end.h"
 #include "agent/fencing/fence_call.h"
+#include "agent/os/run_to_end.h"
 
 namespace hapair::drills {
 namespace {
@@ -19,11 +19,11 @@ using agent::ProcessResult;
 constexpr Duration kAgainAfter = std::chrono::seconds(2);
 
 ProcessResult ask_device(const FenceDeviceConfig& device, std::string_view action) {
-  return agent::redacted(device, run_to_end(agent::fence_call(device, action)));
+  return agent::redacted(device, agent::run_to_end(agent::fence_call(device, action)));
 }
 
 bool reads_on(const FenceDeviceConfig& device) {
-  return agent::power_state_of(device, run_to_end(agent::fence_call(device, "status"))) == agent::PowerState::on;
+  return agent::power_state_of(device, agent::run_to_end(agent::fence_call(device, "status"))) == agent::PowerState::on;
 }
 
 bool succeeded(const ProcessResult& result) { return result.end == ProcessResult::End::exited && result.code == 0; }

@@ -16,7 +16,7 @@
 
 #include "agent/drills/iscsi_reads.h"
 #include "agent/drills/nfs_requests.h"
-#include "agent/drills/run_to_end.h"
+#include "agent/os/run_to_end.h"
 #include "agent/render/answer.h"
 #include "ccm/base/fd.h"
 
@@ -91,8 +91,8 @@ std::string served(const ProbeTarget& target, const Fd& fd, Instant until) {
 
 std::string ended_well(const std::vector<std::string>& words) {
   using End = agent::ProcessResult::End;
-  const auto result =
-      run_to_end({.argv = words, .environment = usual_environment(), .input = "", .timeout = kCommandTimeout});
+  const auto result = agent::run_to_end(
+      {.argv = words, .environment = agent::usual_environment(), .input = "", .timeout = kCommandTimeout});
   if (result.end != End::exited) return "the command did not finish";
   return result.code == 0 ? std::string() : fmt::format("the command exited with status {}", result.code);
 }

@@ -7,8 +7,8 @@
 
 #include "agent/config/agent_config.h"
 #include "agent/drills/catalogue.h"
-#include "agent/drills/run_to_end.h"
 #include "agent/drills/setting.h"
+#include "agent/os/run_to_end.h"
 #include "agent/render/answer.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/join.h"
@@ -24,10 +24,10 @@ constexpr Duration kSystemctlTimeout = std::chrono::seconds(30);
 
 std::expected<void, std::string> run_systemd(std::vector<std::string> words) {
   const std::string program = words.front();
-  const auto result = run_to_end({.argv = std::move(words),
-                                  .environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
-                                  .input = "",
-                                  .timeout = kSystemctlTimeout});
+  const auto result = agent::run_to_end({.argv = std::move(words),
+                                         .environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
+                                         .input = "",
+                                         .timeout = kSystemctlTimeout});
   if (result.end == agent::ProcessResult::End::exited && result.code == 0) return {};
   return std::unexpected(agent::objection_of(result, program));
 }

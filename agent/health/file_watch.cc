@@ -2,9 +2,7 @@
 
 #include <fmt/core.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
-#include <algorithm>
 #include <utility>
 
 #include "agent/config/reload_rules.h"
@@ -17,22 +15,6 @@ std::string signature_of(const std::string& file) {
   struct stat st{};
   if (::stat(file.c_str(), &st) != 0) return "missing;";
   return fmt::format("{} {} {} {};", st.st_ino, st.st_size, st.st_ctim.tv_sec, st.st_ctim.tv_nsec);
-}
-
-bool is_missing(const std::string& device) {
-  return device.starts_with("/dev/") && ::access(device.c_str(), F_OK) != 0;
-}
-
-bool misses_disk(const PoolConfig& pool) {
-  return std::ranges::any_of(pool.resources, [&pool](const ResourceConfig& resource) {
-    if (resource.kind == ResourceKind::reservation)
-      return std::ranges::count_if(resource.devices, is_missing) > resource.max_missing_disks;
-    const bool first = std::ranges::all_of(resource.after, [&pool](std::size_t before) {
-      return pool.resources[before].kind == ResourceKind::reservation;
-    });
-    const bool on_disk = resource.type == "ocf:heartbeat:Filesystem" || resource.type == "ocf:hapair:block-device";
-    return first && on_disk && is_missing(resource.parameter("device"));
-  });
 }
 
 }  // namespace
@@ -53,13 +35,8 @@ void FileWatch::look(const AgentConfig& active) {
   if (keys && keys->other) faults_ |= NodeFaults::kKeyRotation;
   if (!written) return;
   const ConfigChange change = change_between(active, *written);
+  needs_restart_ = !change.by_restart.empty();
   if (!change.at_once.empty() || !change.by_restart.empty()) faults_ |= NodeFaults::kFileNotLoaded;
-}
-
-std::uint16_t pools_missing_disks(const AgentConfig& config) {
-  unsigned pools = 0;
-  for (std::size_t i = 0; i < config.pools.size(); ++i) pools |= misses_disk(config.pools[i]) ? 1U << i : 0;
-  return static_cast<std::uint16_t>(pools);
 }
 
 }  // namespace hapair::agent

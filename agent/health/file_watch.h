@@ -18,6 +18,8 @@ class FileWatch {
   // Bits of NodeFaults::node.
   [[nodiscard]] std::uint16_t faults() const { return faults_; }
   [[nodiscard]] const std::string& problem() const { return problem_; }
+  // The file has a change that a reload cannot apply.
+  [[nodiscard]] bool needs_restart() const { return needs_restart_; }
 
  private:
   std::string key_fingerprint_;
@@ -25,9 +27,7 @@ class FileWatch {
   std::shared_ptr<const nlohmann::json> compared_with_;
   std::uint16_t faults_ = 0;
   std::string problem_;
+  bool needs_restart_ = false;
 };
-
-// A bit for each pool that needs a device which does not exist. Only devices that no resource creates are checked.
-std::uint16_t pools_missing_disks(const AgentConfig& config);
 
 }  // namespace hapair::agent

@@ -25,6 +25,10 @@ constexpr Metric kOperator{"hapair_operator_needed", "Whether hapair status show
 constexpr Metric kHealth{"hapair_health", "The result of hapair health: 0 ok, 1 warning, 2 critical."};
 constexpr Metric kPossible{"hapair_takeover_possible",
                            "Whether the node in the label taker could take over from its partner now."};
+constexpr Metric kPlanned{"hapair_health_planned", "Whether only an operator's holds cause the current health level."};
+constexpr Metric kHeld{"hapair_takeover_held",
+                       "Whether only an operator's holds keep the node in the label taker from taking over."};
+constexpr Metric kPartnerStandby{"hapair_partner_standby", "Whether the partner is in standby."};
 constexpr Metric kStandby{"hapair_standby", "Whether this node is in standby."};
 constexpr Metric kDiffers{"hapair_configuration_differs", "Whether the two nodes have different configurations."};
 constexpr Metric kArbiterTroubles{"hapair_arbiter_troubles",
@@ -88,8 +92,12 @@ void show_health(const control::v1::StatusReply& status, Exposition& page) {
   if (!status.has_health()) return;
   const std::string& level = status.health().level();
   page.add(kHealth, {}, level == agent::HealthLevel::ok ? 0 : level == agent::HealthLevel::warning ? 1 : 2);
-  for (const auto& direction : status.health().directions())
+  for (const auto& direction : status.health().directions()) {
     page.add(kPossible, {{"taker", direction.to()}}, direction.possible() ? 1 : 0);
+    page.add(kHeld, {{"taker", direction.to()}}, direction.planned() ? 1 : 0);
+  }
+  page.add(kPlanned, {}, status.health().planned() ? 1 : 0);
+  page.add(kPartnerStandby, {}, std::ranges::count(status.standby(), status.partner()) > 0 ? 1 : 0);
   page.add(kStandby, {}, std::ranges::count(status.standby(), status.node()) > 0 ? 1 : 0);
 }
 

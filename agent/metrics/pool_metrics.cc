@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "agent/config/pool_config.h"
+#include "agent/core/model/service_state.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/ownership/permit.h"
 #include "agent/core/pool/pool_sequence.h"
@@ -15,6 +16,9 @@ using control::v1::StatusReply;
 using prometheus::MetricType;
 
 constexpr Metric kPoolState{"hapair_pool_state", "The pool's state on this node, as in hapair status."};
+constexpr Metric kServiceState{"hapair_pool_service_state",
+                               "The pool's state for its clients, on whichever node it runs."};
+constexpr Metric kPoolClients{"hapair_pool_clients", "Hosts that are connected to the pool; absent if unknown."};
 constexpr Metric kOwner{"hapair_pool_owner", "The pool's owner, as known to this node."};
 constexpr Metric kAway{"hapair_pool_away_from_home",
                        "Whether this node serves a pool whose home is the partner, and which is not pinned here."};
@@ -65,6 +69,11 @@ void show_resources(const PoolStatus& pool, Exposition& page) {
 }  // namespace
 
 void show_pools(const StatusReply& status, Exposition& page) {
+  for (const control::v1::PoolSummary& pool : status.health().pools()) {
+    page.add_states(kServiceState, {{"pool", pool.name()}}, "state", label_values(agent::ServiceState::unknown),
+                    pool.state());
+    if (pool.has_clients()) page.add(kPoolClients, {{"pool", pool.name()}}, pool.clients());
+  }
   for (const PoolStatus& pool : status.pools()) {
     const Labels of_pool{{"pool", pool.name()}};
     const bool serving = pool.state() == text_of(agent::PoolState::serving);

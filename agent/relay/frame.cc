@@ -50,7 +50,7 @@ std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds run_ids
   std::memcpy(&header, bytes.data(), sizeof header);
   const auto kind = static_cast<RelayFrame::Kind>(header.kind);
   const bool known = header.magic == kRelayMagic && header.version == kRelayVersion &&
-                     kind >= RelayFrame::Kind::request && kind <= RelayFrame::Kind::connections;
+                     kind >= RelayFrame::Kind::request && kind <= RelayFrame::Kind::report;
   if (!known || header.payload_bytes != bytes.size() - kRelayOverheadBytes) return std::nullopt;
   return RelayFrame{kind, header.sequence, header.ticket, std::string(signed_bytes.substr(sizeof header))};
 }

@@ -20,7 +20,7 @@ inline constexpr std::size_t kMaxRelayPayloadBytes = std::size_t{8} << 20U;
 inline constexpr std::size_t kRelayOverheadBytes = 64;
 
 struct RelayFrame {
-  enum class Kind : std::uint16_t { request = 1, reply = 2, connections = 3 };
+  enum class Kind : std::uint16_t { request = 1, reply = 2, connections = 3, report = 4 };
   Kind kind = Kind::request;
   std::uint64_t sequence = 0;
   std::uint64_t ticket = 0;

@@ -74,6 +74,10 @@ bool Relay::send_connections(std::optional<std::string> encoded) {
          send(RelayFrame::Kind::connections, 0, std::move(*encoded));
 }
 
+bool Relay::send_report(const control::v1::NodeReport& report) {
+  return want_port(2 * kReplyTimeout) && port_->idle() && send(RelayFrame::Kind::report, 0, report.SerializeAsString());
+}
+
 void Relay::on_partner_status(std::uint64_t run_id, bool wants_relay) {
   if (std::exchange(partner_run_id_, run_id) != run_id) partner_sequence_ = 0;
   if (std::exchange(partner_wants_, wants_relay) != wants_relay) call_again_at(timer_, clock_.now());
@@ -104,6 +108,8 @@ void Relay::on_frame(const std::string& bytes) {
   partner_sequence_ = frame->sequence;
   if (frame->kind == RelayFrame::Kind::connections) {
     hooks_.connections(frame->payload);
+  } else if (frame->kind == RelayFrame::Kind::report) {
+    if (control::v1::NodeReport report; report.ParseFromString(frame->payload)) hooks_.report(report);
   } else if (frame->kind == RelayFrame::Kind::request) {
     control::v1::Request request;
     // If the reply cannot be sent, the partner's request times out.

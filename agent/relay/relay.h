@@ -1,6 +1,6 @@
 // Passes control requests between the two hapairds over a CCM port. No decision depends on it.
 //
-// The port exists only while it is needed, so a pair without `address` resources normally uses none of ccmd's ports. A
+// The port exists only while it is needed, so a healthy pair without `address` resources uses none of ccmd's ports. A
 // node that has a request says so in its status (NodeField::relay_wanted), and the partner then opens its end.
 #pragma once
 
@@ -26,6 +26,7 @@ class Relay {
     std::function<control::v1::Reply(const control::v1::Request&)> answer;
     std::function<void()> wanted_changed;
     std::function<void(std::string_view)> connections;  // receives the partner's list of client connections
+    std::function<void(const control::v1::NodeReport&)> report;
   };
 
   // The references must outlive this. `run_id` identifies this run of hapaird.
@@ -35,6 +36,7 @@ class Relay {
   control::v1::PartnerReply ask(const control::v1::PartnerRequest& request);
   // Returns false if nothing was sent, as when the port is busy or down. Each call keeps the port open for a minute.
   bool send_connections(std::optional<std::string> encoded);
+  bool send_report(const control::v1::NodeReport& report);
   // Call with the values from the partner's authenticated status.
   void on_partner_status(std::uint64_t run_id, bool wants_relay);
   [[nodiscard]] bool wanted() const { return wanted_until_.has_value(); }

@@ -16,18 +16,32 @@ int health_code(const control::v1::Health& health) {
                                                           : 3;
 }
 
-std::string health_text(const control::v1::Health& health, const Style& style) {
+std::string verdict_text(const control::v1::Health& health, const Style& style) {
   constexpr std::array<std::pair<const char*, Tone>, 4> kLevels{
       {{"OK", Tone::good}, {"WARNING", Tone::caution}, {"CRITICAL", Tone::bad}, {"UNKNOWN", Tone::bad}}};
-  constexpr std::size_t kIndent = 12;
   const auto& [word, tone] = kLevels.at(static_cast<std::size_t>(health_code(health)));
-  std::string out = fmt::format("HEALTH {}: {}\n", toned(word, tone, style), health.summary());
-  for (const auto& finding : health.findings()) {
+  return fmt::format("HEALTH {}: {}\n", toned(word, tone, style), health.summary());
+}
+
+// A next step is not wrapped, so that its command can be copied.
+std::string findings_text(const google::protobuf::RepeatedPtrField<control::v1::HealthFinding>& findings,
+                          const Style& style) {
+  constexpr std::size_t kIndent = 12;
+  std::string out;
+  for (int i = 0; i < findings.size(); ++i) {
+    const control::v1::HealthFinding& finding = findings[i];
     out += toned(padded("  " + finding.level(), kIndent),
                  finding.level() == agent::HealthLevel::critical ? Tone::bad : Tone::caution, style) +
            wrapped(finding.text(), kIndent, style.width) + "\n";
+    const bool shared = i + 1 < findings.size() && findings[i + 1].next_step() == finding.next_step();
+    if (!shared && !finding.next_step().empty())
+      out += std::string(kIndent, ' ') + "Next: " + finding.next_step() + "\n";
   }
   return out;
+}
+
+std::string health_text(const control::v1::Health& health, const Style& style) {
+  return verdict_text(health, style) + findings_text(health.findings(), style);
 }
 
 std::string uncovered_text(const control::v1::Health& health, const Style& style) {

@@ -26,9 +26,9 @@ Tone tone_of(const RecordEntry& record) {
 }
 
 bool worth_asking_about(const RecordEntry& record) {
-  static constexpr std::array<std::string_view, 10> kActs{
-      "pool-state",   "pool-serving",   "command",         "command-refused", "fence-started",
-      "fence-failed", "needs-operator", "fence-confirmed", "resource-failed", "shutdown"};
+  static constexpr std::array<std::string_view, 11> kActs{
+      "resource-restarting", "pool-state",     "pool-serving",    "command",         "command-refused", "fence-started",
+      "fence-failed",        "needs-operator", "fence-confirmed", "resource-failed", "shutdown"};
   if (record.kind() == event_kind::kVerdict) return field_of(record, "verdict") != heartbeat::Verdict::alive;
   return std::ranges::find(kActs, record.kind()) != kActs.end();
 }
@@ -136,6 +136,16 @@ std::vector<std::uint64_t> decisions_in(const RecordsReply& records) {
     if (std::ranges::find(out, record.decision()) == out.end()) out.push_back(record.decision());
   }
   return out;
+}
+
+std::uint64_t default_decision(const RecordsReply& records) {
+  const std::vector<std::uint64_t> decisions = decisions_in(records);
+  const auto acted = std::ranges::find_if(decisions, [&records](std::uint64_t decision) {
+    return std::ranges::none_of(records.records(), [decision](const RecordEntry& record) {
+      return record.decision() == decision && record.kind() == "command-refused";
+    });
+  });
+  return acted != decisions.end() ? *acted : decisions.empty() ? 0 : decisions.front();
 }
 
 std::vector<const RecordEntry*> records_of(const RecordsReply& records, std::uint64_t decision) {

@@ -20,6 +20,8 @@ std::string field_of(const control::v1::RecordEntry& record, std::string_view na
 // The significant decisions, newest first: those that moved a pool, answered an operator, fenced, or found the partner
 // not alive.
 std::vector<std::uint64_t> decisions_in(const control::v1::RecordsReply& records);
+// The newest of those that is not a refused command, if there is one; 0 if there are none.
+std::uint64_t default_decision(const control::v1::RecordsReply& records);
 
 // A decision's events in time order, merged with Pacemaker's events about the pair's nodes and the decision's pools.
 // Pacemaker's are included

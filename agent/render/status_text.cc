@@ -49,7 +49,7 @@ bool runs_on_partner(const PoolStatus& pool) {
 std::string state_text(const PoolStatus& pool) {
   const bool idle = pool.state() == agent::PoolState::unsettled ||
                     (pool.state() == agent::PoolState::elsewhere && !runs_on_partner(pool));
-  return pool.stopped() && idle ? "stopped" : pool.state();
+  return pool.stopped() && idle && !pool.may_run_on_partner() ? "stopped" : pool.state();
 }
 
 Tone tone_of_pool(const PoolStatus& pool) {

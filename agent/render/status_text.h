@@ -1,4 +1,4 @@
-// The text of `hapair status`.
+// The text of `hapair status --verbose`.
 #pragma once
 
 #include <string>

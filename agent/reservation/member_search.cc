@@ -11,6 +11,7 @@
 #include <map>
 #include <set>
 
+#include <array>
 #include "agent/os/program_run.h"
 #include "agent/reservation/disk_layers.h"
 #include "agent/reservation/tool_output.h"
@@ -36,13 +37,20 @@ Answer ask(std::vector<std::string> message, Duration wait_limit) {
   return std::unexpected(program + " failed or is not installed");
 }
 
-// Scans only SCSI disks and their partitions, so that a client's data on an exported volume is not taken for a member.
-std::expected<std::vector<Signature>, std::string> scan(Duration wait_limit) {
+bool is_other_disk(const BlockDevice& disk) {
+  return std::ranges::any_of(std::array{"nvme", "vd", "xvd", "pmem", "loop"},
+                             [&disk](const char* prefix) { return disk.kernel_name().starts_with(prefix); }) &&
+         disk.attribute("size") != "0";
+}
+
+// Scans only disks and their partitions, so that a client's data on an exported volume is not taken for a member.
+std::expected<std::vector<Signature>, std::string> scan(Duration wait_limit, DiskScope scope) {
   std::vector<std::string> message{"blkid", "--cache-file", "/dev/null", "--output", "export"};
   const std::size_t options = message.size();
   for (const BlockDevice& device : BlockDevice::all()) {
     const BlockDevice disk = partitioned_disk(device).value_or(device);
-    if (is_scsi_disk(disk) && !multipath_map_of(disk)) message.push_back(device.display_name());
+    if ((is_scsi_disk(disk) || (scope == DiskScope::all && is_other_disk(disk))) && !multipath_map_of(disk))
+      message.push_back(device.display_name());
   }
   if (message.size() == options) return {};
   const Answer output = ask(message, wait_limit);
@@ -132,7 +140,7 @@ Members members_of_volume_group(const std::string& group, Duration wait_limit) {
   return members;
 }
 
-Members members_of_zfs_pool(const std::string& pool, Duration wait_limit) {
+Members members_of_zfs_pool(const std::string& pool, Duration wait_limit, DiskScope scope) {
   if (::access(("/proc/spl/kstat/zfs/" + pool).c_str(), F_OK) == 0) {
     const Answer output = ask({"zpool", "list", "-H", "-P", "-v", "-o", "name", "--", pool}, wait_limit);
     if (!output) return {.gap = output.error()};
@@ -140,22 +148,23 @@ Members members_of_zfs_pool(const std::string& pool, Duration wait_limit) {
     for (const std::string& path : vdev_paths_in(*output)) add_device(path, members);
     return members;
   }
-  auto signatures = scan(wait_limit);
+  auto signatures = scan(wait_limit, scope);
   if (!signatures) return {.gap = signatures.error()};
   LabelledPool found = find_by_labels(pool, *signatures, wait_limit);
   if ((found.members.gap.empty() && !found.lacks_vdev) || !read_new_partitions(*signatures)) return found.members;
-  signatures = scan(wait_limit);
+  signatures = scan(wait_limit, scope);
   return signatures ? find_by_labels(pool, *signatures, wait_limit).members : Members{.gap = signatures.error()};
 }
 
-Members members_of_array(const std::string& array, const std::string& configuration, Duration wait_limit) {
+Members members_of_array(const std::string& array, const std::string& configuration, Duration wait_limit,
+                         DiskScope scope) {
   if (const auto device = BlockDevice::at(array)) {
     const std::string state = device->attribute("md/array_state");
     if (state != "inactive" && state != "clear") return {.devices = device->members()};
   }
   const std::string uuid = array_uuid_in(read_file(configuration, kLargestMdadmConfBytes).value_or(""), array);
   if (uuid.empty()) return {.gap = configuration + " has no ARRAY line with a UUID for " + array};
-  const auto signatures = scan(wait_limit);
+  const auto signatures = scan(wait_limit, scope);
   if (!signatures) return {.gap = signatures.error()};
   Members members;
   std::vector<std::string> examine{"mdadm", "--examine"};

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include <cstdint>
 #include "agent/storage/block_device.h"
 #include "ccm/base/time.h"
 
@@ -15,10 +16,13 @@ struct Members {
   std::string gap{};  // why the list may lack a disk that the partner can write to; empty if it is complete
 };
 
+enum class DiskScope : std::uint8_t { scsi, all };
+
 // `wait_limit` applies to each program.
 Members members_of_volume_group(const std::string& group, Duration wait_limit);
-Members members_of_zfs_pool(const std::string& pool, Duration wait_limit);
+Members members_of_zfs_pool(const std::string& pool, Duration wait_limit, DiskScope scope = DiskScope::scsi);
 // `configuration` is the mdadm.conf that has the array's UUID.
-Members members_of_array(const std::string& array, const std::string& configuration, Duration wait_limit);
+Members members_of_array(const std::string& array, const std::string& configuration, Duration wait_limit,
+                         DiskScope scope = DiskScope::scsi);
 
 }  // namespace hapair::agent

@@ -57,6 +57,8 @@ Command Command::add_subcommand(const std::string& name, const std::string& desc
 void Command::require_subcommand() { app_->require_subcommand(1); }
 void Command::share_options() { app_->fallthrough(); }
 void Command::hide() { app_->group(""); }
+
+void Command::set_heading(const std::string& heading) { app_->group(heading); }
 void Command::footer(const std::string& text) { app_->footer(text); }
 void Command::on_chosen(std::function<void()> callback) { app_->callback(std::move(callback)); }
 bool Command::chosen() const { return app_->parsed(); }

@@ -72,6 +72,8 @@ class Command {
   // Subcommands added afterwards also accept this command's options.
   void share_options();
   void hide();
+  // The heading under which the help lists this subcommand.
+  void set_heading(const std::string& heading);
   void footer(const std::string& text);
   void on_chosen(std::function<void()> callback);
 

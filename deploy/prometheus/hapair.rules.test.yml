@@ -64,6 +64,8 @@ tests:
       - {alertname: HapairPoolAwayFromHome, eval_time: 90m}
       - {alertname: HapairPartnerNotProtected, eval_time: 90m}
       - {alertname: HapairCannotFailOver, eval_time: 90m}
+      - {alertname: HapairHoldForgotten, eval_time: 90m}
+      - {alertname: HapairPoolRecovering, eval_time: 90m}
       - {alertname: HapairRailLost, eval_time: 90m}
       - {alertname: HapairRailOneWay, eval_time: 90m}
       - {alertname: HapairNetworkLost, eval_time: 90m}
@@ -485,6 +487,40 @@ tests:
             exp_annotations:
               summary: beta of tank could not take over
               description: 'If its partner failed now, a pool would stay unserved. For the reasons, run: hapair health'
+
+  - name: 'A node in standby pages nobody, even while it reboots, but a forgotten standby is reported.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_takeover_possible{pair="tank", node="alpha", taker="beta"}', values: '0x300'}
+      - {series: 'hapair_takeover_held{pair="tank", node="alpha", taker="beta"}', values: '1x10 0x20 1x270'}
+      - {series: 'hapair_partner_standby{pair="tank", node="alpha"}', values: '1x300'}
+      - {series: 'hapair_partner_verdict{pair="tank", node="alpha", verdict="alive"}', values: '1x10 0x20 1x270'}
+    alert_rule_test:
+      - {alertname: HapairCannotFailOver, eval_time: 9m}
+      - {alertname: HapairCannotFailOver, eval_time: 25m}
+      - {alertname: HapairPartnerNotProtected, eval_time: 25m}
+      - {alertname: HapairHoldForgotten, eval_time: 3h}
+      - alertname: HapairHoldForgotten
+        eval_time: 245m
+        exp_alerts:
+          - exp_labels: {severity: warning, pair: tank}
+            exp_annotations:
+              summary: a hold has restricted failover in tank for four hours
+              description: 'To see who set it and how to end it, run: hapair status'
+
+  - name: 'A restart that takes more than a minute is an outage.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_pool_service_state{pair="tank", node="alpha", pool="pool-a", state="recovering"}', values: '0 1x10'}
+    alert_rule_test:
+      - {alertname: HapairPoolRecovering, eval_time: 1m}
+      - alertname: HapairPoolRecovering
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, pair: tank, pool: pool-a}
+            exp_annotations:
+              summary: pool-a of tank has been recovering for a minute
+              description: 'A resource is being restarted, and clients wait for it. Run: hapair pool status pool-a'
 
   - name: 'A pool that an operator stopped is no outage.'
     interval: 1m

@@ -40,6 +40,13 @@ groups:
             No responding hapaird of {{ $labels.pair }} reports serving {{ $labels.pool }}. It may still be running on a node whose hapaird
             is down. Run on both nodes: hapair status; hapair why
 
+      - alert: HapairPoolRecovering
+        expr: max by (pair, pool) (hapair_pool_service_state{state="recovering"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.pool }} of {{ $labels.pair }} has been recovering for a minute'
+          description: 'A resource is being restarted, and clients wait for it. Run: hapair pool status {{ $labels.pool }}'
       - alert: HapairPoolFailed
         expr: hapair_pool_state{state="failed"} == 1 or on (instance, pair, node, pool) hapair_pool_failed_here == 1
         for: 1m
@@ -70,7 +77,7 @@ groups:
             Run: hapair status. To move it, run: hapair giveback {{ $labels.pool }}
 
       - alert: HapairPartnerNotProtected
-        expr: hapair_partner_verdict{verdict="alive"} == 0
+        expr: hapair_partner_verdict{verdict="alive"} == 0 unless on (instance, pair, node) hapair_partner_standby == 1
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -80,13 +87,22 @@ groups:
             status; hapair rails
 
       - alert: HapairCannotFailOver
-        expr: min by (pair, taker) (hapair_takeover_possible) == 0
+        expr: >-
+          min by (pair, taker) (hapair_takeover_possible unless hapair_takeover_held == 1) == 0
+          unless on (pair) (hapair_partner_standby == 1 and on (instance, pair, node) hapair_partner_verdict{verdict="alive"} == 0)
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.taker }} of {{ $labels.pair }} could not take over'
           description: 'If its partner failed now, a pool would stay unserved. For the reasons, run: hapair health'
 
+      - alert: HapairHoldForgotten
+        expr: max by (pair) (hapair_takeover_held or hapair_partner_standby) == 1
+        for: 4h
+        labels: {severity: warning}
+        annotations:
+          summary: 'a hold has restricted failover in {{ $labels.pair }} for four hours'
+          description: 'To see who set it and how to end it, run: hapair status'
       - alert: HapairRailLost
         expr: >-
           sum without (state) (hapair_rail_state{state=~"connected|one-way"}) == 0

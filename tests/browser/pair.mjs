@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { openBrowser } from "./browser.mjs";
 import { startDemonstration } from "./demonstration.mjs";
+import { operate, showManyPools } from "./operations.mjs";
 
 const [root, build, screenshots] = process.argv.slice(2);
 const PATIENCE_MS = 60000;
@@ -31,27 +32,6 @@ async function compare(page, status) {
   assert.deepEqual(lasting(shown), lasting(status));
 }
 
-// A second page gets the live status, edited to show a pool that could start on neither node.
-async function checkFailedPool(healthy) {
-  const page = await healthy.context().newPage();
-  await page.addInitScript(() => {
-    const listen = globalThis.EventSource.prototype.addEventListener;
-    globalThis.EventSource.prototype.addEventListener = function (kind, handler) {
-      listen.call(this, kind, kind !== "status" ? handler : (event) => {
-        const status = JSON.parse(event.data);
-        status.state = status.partner_status.node_state = "failed";
-        Object.assign(status.pools[1], { state: "released", failed_here: true, partner_state: "elsewhere" });
-        handler({ data: JSON.stringify(status) });
-      });
-    };
-  });
-  await page.goto(healthy.url());
-  await see(page, /pool.b failed on beta/);
-  const color = (node) => card(page, node).locator(".word").first().evaluate((word) => globalThis.getComputedStyle(word).color);
-  assert.equal(await color("alpha"), await color("beta"), "two failed nodes have the same color");
-  await page.close();
-}
-
 async function play(demonstration, browser) {
   const page = await browser.open(demonstration.pages.beta);
   const victims = await browser.open(demonstration.pages.alpha);
@@ -61,16 +41,12 @@ async function play(demonstration, browser) {
   await compare(page, await demonstration.status("beta"));
   await browser.everyLook(page, "well");
   say("all is well on the page, as in hapair status --json");
-  await checkFailedPool(page);
-
-  await demonstration.run("beta", ["hapair", "pool", "maintenance", "pool-a", "on"]);
-  await see(page, "The pair is not protected");
-  await page.locator("#todo", { hasText: "pool-a is in maintenance" }).waitFor();
-  await demonstration.run("beta", ["hapair", "pool", "maintenance", "pool-a", "off", "--wait"]);
+  await operate(demonstration, browser, page);
+  say("each operation works from the page");
 
   // So that the pool waits for the operator's hand.
   await demonstration.run("beta", ["hapair", "disable", "giveback", "--reason", "an operator gives it back on the page"]);
-  await page.locator("#todo", { hasText: "automatic giveback is disabled" }).waitFor();
+  await page.locator("#holds", { hasText: "automatic giveback is disabled" }).waitFor();
   const off = demonstration.cutPower("alpha", "beta");
   // alpha is powered on again automatically, so watch both pages before anything slow.
   await Promise.all([see(page, "alpha is unreachable"), see(victims, "hapaird on alpha does not answer")]);
@@ -94,8 +70,10 @@ async function play(demonstration, browser) {
   say(`its why has ${await steps.count()} steps on the page`);
 
   const back = pool(page, "beta", "pool-a").getByRole("button", { name: "Give back to alpha" });
-  await see(page, "away from home");
-  await see(victims, "away from home");
+  for (const each of [page, victims]) {
+    await see(each, "The pair is healthy");
+    await each.locator("#detail", { hasText: "Away from home: pool-a" }).waitFor();
+  }
   await back.click();
   await page.locator("#confirm-yes").waitFor();
   await browser.shoot(page, "confirm");
@@ -127,6 +105,7 @@ async function play(demonstration, browser) {
   await drill.scrollIntoViewIfNeeded();
   await browser.everyLook(page, "drills");
   say("a drill is listed, and its report opens");
+  await showManyPools(demonstration, browser, page);
 }
 
 const demonstration = await startDemonstration(root, build);

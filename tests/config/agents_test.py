@@ -52,7 +52,7 @@ class Check(unittest.TestCase):
 
 class Agents(Check):
     def test_an_absent_disk_is_only_a_warning(self):
-        self.assertRegex(self.check(0), "ok, with warnings .*a disk of tank does not exist.* hapair fence test")
+        self.assertRegex(self.check(0), "ok, with warnings .*tank cannot start on this node: the disk /dev/disk/by-id/tank does not exist.* hapair fence test")
 
     def test_misspelled_and_missing_parameters(self):
         self.assertRegex(self.check(EX_CONFIG, ('"options": "ro"', '"optons": "ro"')),
@@ -80,7 +80,7 @@ class Agents(Check):
         self.assertIn("LIO rejects", target(EX_CONFIG, "iSCSITarget", implementation="lio-t", iqn=short))
         target(0, "iSCSITarget", implementation="tgt", iqn=short)
         said = target(0, "iSCSITarget", implementation="lio-t", iqn="iqn.2026-01.org.example:tank")
-        self.assertEqual("install the package targetcli-fb" in said, not shutil.which("targetcli"))
+        self.assertEqual("apt install targetcli-fb" in said, not shutil.which("targetcli"))
         self.assertIn("no slash", target(EX_CONFIG, "nvmet-subsystem", nqn="nqn.2026-01.org.example:a/b"))
         said = target(0, "nvmet-subsystem", nqn="tank")
         self.assertIn("use the form nqn.", said)

@@ -92,7 +92,7 @@ class Commands(unittest.TestCase):
     def setUp(self):
         self.files = NodeFiles(BUILD_FOLDER)
         self.addCleanup(self.files.remove)
-        listed = self.files.run("--help").stdout.partition("Subcommands:")[2].partition("Example:")[0]
+        listed = self.files.run("--help").stdout.partition("Watch the pair:")[2].partition("Example:")[0]
         self.commands = set(re.findall(r"^  ([a-z-]+)", listed, re.MULTILINE))
 
     def test_the_page_has_each_one_and_no_other(self):

@@ -91,7 +91,7 @@ class Reload(unittest.TestCase):
         for each in said:
             self.assertIn(each, after["configuration"]["refused"])
         self.assertTrue(self.events("reload-refused"))
-        shown = " ".join(self.hapair("status").stdout.split())
+        shown = " ".join(self.hapair("status", "--verbose").stdout.split())
         self.assertIn(f"{self.config} was rejected at ", shown)
         self.assertIn(said[0], shown[shown.index("is still active: "):])
 

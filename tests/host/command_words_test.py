@@ -36,7 +36,8 @@ def hapair(*arguments):
 def commands():
     """Every command with those below it, as the help lists them."""
     def below(*above):
-        listed = hapair(*above, "--help").stdout.partition("Subcommands:\n")[2].partition("\n\n")[0]
+        listed = hapair(*above, "--help").stdout.partition("Options:\n")[2].partition("\n\n")[2]
+        listed = "".join(re.findall(r"^(?!Example|Exit status)[A-Z][a-z ]+:\n((?:  .*\n)+)", listed, re.MULTILINE))
         return [(*above, name) for name in re.findall(r"^  ([a-z-]+) ", listed, re.MULTILINE)]
     top = below()
     return top + [command for group in top for command in below(*group)]
@@ -116,6 +117,12 @@ class TheHelp(unittest.TestCase):
                 "PATH": f"{BUILD_FOLDER}/agent/cli:/usr/bin:/bin", "HAPAIR_CONFIG": "/nonexistent/hapair.json"})
             self.assertNotEqual(tried.returncode, 2, f"{example}: {tried.stderr}")
 
+    def test_has_a_heading_for_each_command_and_a_command_of_its_own(self):
+        self.assertNotIn("Subcommands:", hapair("--help").stdout)
+        for command in ((), ("pool", "move")):
+            self.assertEqual(hapair("help", *command).stdout, hapair(*command, "--help").stdout)
+        self.assertEqual(hapair("help", "pool", "mvoe").returncode, 2)
+
     def test_names_the_schema_of_each_answer(self):
         schemas = os.listdir(os.path.join(words_folder(), "schema"))
         for command in commands():
@@ -163,7 +170,7 @@ class TheManual(unittest.TestCase):
         page = self.render(os.path.join(words_folder(), "hapair.1"))
         for command in commands():
             shown = hapair(*command, "--help").stdout
-            if "Subcommands:" in shown:
+            if "Subcommands:" in shown or not command:
                 continue
             self.assertRegex(page, rf"\n +hapair {' '.join(command)}\b")
             for option in re.findall(r"^  (?:-[a-z],)?(--[a-z-]+)", shown, re.MULTILINE):

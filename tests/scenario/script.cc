@@ -257,6 +257,8 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"free-disks", [](World& w, NodeIndex n) { w.free_disks(n); }},
       {"wipe-record", [](World& w, NodeIndex n) { w.wipe_record(n); }},
       {"carrier-lost", [](World& w, NodeIndex n) { w.set_carrier(n, false); }},
+      {"unready", [](World& w, NodeIndex n) { w.set_unready(n, true); }},
+      {"ready", [](World& w, NodeIndex n) { w.set_unready(n, false); }},
       {"carrier-back", [](World& w, NodeIndex n) { w.set_carrier(n, true); }},
       {"wrong-key", [](World& w, NodeIndex n) { w.set_wrong_key(n, true); }},
       {"corosync-stop", [](World& w, NodeIndex n) { w.set_corosync(n, false); }},

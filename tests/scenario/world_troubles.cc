@@ -25,6 +25,12 @@ void World::set_carrier(NodeIndex node, bool up) {
   if (nodes_[node].agent) tell_carrier(node);
 }
 
+void World::set_unready(NodeIndex node, bool unready) {
+  if (unready) fault();
+  const agent::NodeFaults faults{.unready = static_cast<std::uint16_t>(unready ? (1U << pools()) - 1 : 0)};
+  schedule(Duration{}, Scope::agent, node, [this, node, faults] { step(node, agent::FaultsSeen{faults}); });
+}
+
 void World::tell_carrier(NodeIndex node) {
   schedule(Duration{}, Scope::agent, node, [this, node] {
     const bool up = nodes_[node].carrier;

@@ -6,19 +6,19 @@
 #include <optional>
 
 #include "agent/cli/commands/outcome.h"
-#include "agent/client/length.h"
 #include "agent/render/answer.h"
 #include "agent/render/fleet_text.h"
 #include "agent/render/json.h"
 #include "agent/render/rails_text.h"
 #include "agent/render/status_text.h"
+#include "agent/render/summary_text.h"
 #include "ccm/client/client.h"
 #include "ccm/version/version.h"
 
 namespace hapair::cli {
 using control::v1::Request;
 
-Exit show_status(const Common& common) {
+Exit show_status(const Common& common, bool verbose) {
   Request request;
   request.mutable_status();
   const auto reply = ask(common, request);
@@ -26,7 +26,8 @@ Exit show_status(const Common& common) {
   if (common.json) {
     print_json(json_of(reply->status()));
   } else {
-    print(status_text(reply->status(), style_of_terminal()));
+    const bool summarized = !reply->status().health().nodes().empty();  // an older hapaird sends no summary
+    print((verbose || !summarized ? status_text : summary_text)(reply->status(), style_of_terminal()));
   }
   return Exit::ok;
 }
@@ -65,18 +66,10 @@ Exit inhibit(const Common& common, const InhibitOptions& options) {
   Request request;
   auto& inhibit = *request.mutable_inhibit();
   inhibit.set_what(options.what);
-  inhibit.set_reason(options.reason);
-  if (!options.length.empty()) {
-    constexpr std::int64_t kSecondUs = 1'000'000;
-    constexpr std::int64_t kMostSeconds = 3650LL * 86400;
-    const auto length_us = parse_length_us(options.length);
-    if (!length_us || *length_us < kSecondUs || *length_us / kSecondUs > kMostSeconds) {
-      return complain(common, {Exit::usage, "--for: found \"" + options.length +
-                                                "\"; allowed: a number with s, m, h or d, such as 30m, 2h, 1d, at most "
-                                                "3650d"});
-    }
-    inhibit.set_seconds(static_cast<std::uint32_t>(*length_us / kSecondUs));
-  }
+  inhibit.set_reason(options.hold.reason);
+  const auto seconds = options.hold.seconds();
+  if (!seconds) return complain(common, seconds.error());
+  inhibit.set_seconds(*seconds);
   return run_command(common, request);
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/cli/commands/hold_options.h"
 #include "agent/client/contact.h"
 
 namespace hapair::cli {
@@ -18,15 +19,14 @@ struct MoveOptions {
   bool wait = false;
 };
 
-Exit show_status(const Common& common);
+Exit show_status(const Common& common, bool verbose);
 Exit show_fleet(const Common& common);  // also works without a fleet, and says so
 Exit take_over(const Common& common, const MoveOptions& options);
 Exit give_back(const Common& common, const MoveOptions& options);
 // The options for disabling takeover or giveback, or for starting maintenance.
 struct InhibitOptions {
   std::string what;
-  std::string reason;
-  std::string length;  // "30m", "2h"; empty: no time limit
+  HoldOptions hold;
 };
 Exit inhibit(const Common& common, const InhibitOptions& options);
 Exit allow(const Common& common, const std::string& what);

@@ -11,7 +11,7 @@ constexpr const char* kWait = "wait for the operation to finish, and fail if it 
 
 Exit forbid(const Common& common, InhibitOptions inhibited, const std::string& what) {
   inhibited.what = what;
-  if (!inhibited.reason.empty()) return inhibit(common, inhibited);
+  if (!inhibited.hold.reason.empty()) return inhibit(common, inhibited);
   return complain(common, {Exit::usage, "--reason TEXT is required; the reason is shown in hapair status"});
 }
 
@@ -25,10 +25,7 @@ bool names_one(const Common& common, const std::string& what) {
 
 void add_inhibiting(CommandLine& line) {
   const auto given = std::make_shared<InhibitOptions>();
-  const auto with_reason = [given](arguments::Command command) {
-    command.add_option("--reason", given->reason, "the reason, shown in hapair status (required)").type_name("TEXT");
-    command.add_option("--for", given->length, "time limit, such as 30m, 2h or 1d (default: none)").type_name("TIME");
-  };
+  const auto with_reason = [given](arguments::Command command) { given->hold.add_to(command, true); };
   arguments::Command maintenance =
       line.add_group("maintenance", {.what = "suspend or resume automatic failover and resource monitoring",
                                      .example = "hapair maintenance on --reason \"new controller\" --for 2h"});
@@ -69,7 +66,7 @@ void add_acting(CommandLine& line) {
       .type_name("POOL");
   takeover.add_flag("--force", move->force, "fence the partner, even if it is healthy");
   takeover.add_flag("--ignore-vetoes", move->ignore_vetoes,
-                    "override the partner's veto checks and a configuration mismatch");
+                    "override the partner's veto checks, a configuration mismatch and this node's readiness checks");
   takeover.add_flag("--wait", move->wait, kWait);
   arguments::Command giveback =
       line.add("giveback", {.what = "move pools to the partner", .example = "hapair giveback --wait"},
@@ -77,7 +74,7 @@ void add_acting(CommandLine& line) {
   giveback.add_option("pools", move->pools, "the pools to move (default: the partner's pools that are served here)")
       .type_name("POOL");
   giveback.add_flag("--ignore-vetoes,--force", move->ignore_vetoes,
-                    "override the pool's veto checks and a configuration mismatch");
+                    "override the pool's veto checks, a configuration mismatch and the partner's readiness checks");
   giveback.add_flag("--wait", move->wait, kWait);
 
   const auto partner = std::make_shared<std::string>();

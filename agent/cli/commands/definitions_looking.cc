@@ -17,7 +17,7 @@ void add_records(CommandLine& line) {
   arguments::Command why =
       line.add("why", {.what = "explain a decision as a timeline of both nodes' actions", .example = "hapair why 12"},
                [&line, decision] { return show_why(line.common(), *decision); });
-  why.add_option("decision", *decision, "the decision number (default: the latest significant one)")
+  why.add_option("decision", *decision, "the decision number (default: the latest that was not a refused command)")
       .type_name("NUMBER");
 
   const auto events = std::make_shared<EventsOptions>();
@@ -45,8 +45,8 @@ void add_rails(CommandLine& line) {
   line.add("rails",
            {.what = "show each link's state, round-trip times and errors, or test the rails",
             .example = "hapair rails test",
-            .notes = "The test checks each rail's device, handshake and latency for three seconds, and names a remedy\n"
-                     "for each failure. It changes nothing, and exits with 1 if a rail fails."},
+            .notes = "The test checks each rail's device, handshake, latency and MTU for three seconds, and names a\n"
+                     "remedy for each failure. It changes nothing, and exits with 1 if a rail fails."},
            [&line, action] { return run_rails(line.common(), *action); })
       .add_option("action", *action, "run the acceptance test")
       .type_name("test");
@@ -67,8 +67,10 @@ Exit show_fsm(const Common& common, const std::string& format) {
 }  // namespace
 
 void add_status_commands(CommandLine& line) {
-  line.add("status", {.what = "show the state of this node, its partner and the pools", .example = "hapair status"},
-           [&line] { return show_status(line.common()); });
+  const auto verbose = std::make_shared<bool>(false);
+  line.add("status", {.what = "show the health, the nodes, the pools and what to do", .example = "hapair status"},
+           [&line, verbose] { return show_status(line.common(), *verbose); })
+      .add_flag("--verbose,-v", *verbose, "show this node's view in full, with links, timeouts and counters");
   add_rails(line);
   line.add("clients",
            {.what = "show the local CCM consumers on both nodes, with heartbeats, I/O and ports",

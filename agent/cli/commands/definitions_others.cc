@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include <algorithm>
 #include "agent/cli/commands/commands.h"
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/mailbox/mailbox_commands.h"
@@ -84,9 +85,12 @@ Exit generate(const CommandLine& line, const std::string& folder, const std::str
   std::map<std::string, std::string> files{{"hapair.bash", bash_completion(line.words())},
                                            {"_hapair", zsh_completion(line.words())},
                                            {"hapair.1", manual_page(line.words(), version())}};
-  for (const auto& [name, message] : {std::pair("status", "StatusReply"), std::pair("fleet", "FleetReply"),
-                                      std::pair("health", "Health"), std::pair("rails", "Rails")}) {
-    const auto schema = message_schema(proto, message, fmt::format("hapair {} --json", name));
+  for (const auto& [name, message] :
+       {std::pair("status", "StatusReply"), std::pair("fleet", "FleetReply"), std::pair("health", "Health"),
+        std::pair("rails", "Rails"), std::pair("pool-list", "PoolList"), std::pair("pool-status", "PoolDetails")}) {
+    std::string command = name;
+    std::ranges::replace(command, '-', ' ');
+    const auto schema = message_schema(proto, message, fmt::format("hapair {} --json", command));
     if (!schema) return complain(line.common(), {Exit::failed, schema.error()});
     files[fmt::format("schema/{}.schema.json", name)] = schema->dump(2) + "\n";
   }

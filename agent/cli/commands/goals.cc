@@ -115,6 +115,11 @@ Judgement judge_standby(const StatusReply& status, const std::string& node, bool
   for (const PoolStatus& pool : status.pools()) {
     if (on && pool.configuration_differs() && server_of(status, pool) == node)
       return Outcome{false, pool.name() + " stays on " + node + ", because the nodes configure it differently"};
+    for (const auto& finding : status.health().findings()) {
+      if (on && server_of(status, pool) == node && finding.pool() == pool.name() && finding.check() == "pool" &&
+          finding.node() != node && finding.effect() == "blocks")
+        return Outcome{false, pool.name() + " stays on " + node + ", because " + finding.text()};
+    }
     const bool left_alone = pool.maintenance() && (!on || server_of(status, pool) != node);
     const bool stopped =
         pool.stopped() && is_idle(pool.state()) && (!pool.has_partner_state() || is_idle(pool.partner_state()));

@@ -75,7 +75,7 @@ Exit show_why(const Common& common, std::uint64_t decision) {
   if (!reply) return complain(common, reply.error());
   const RecordsReply& records = reply->records();
   const auto decisions = decisions_in(records);
-  if (decision == 0 && !decisions.empty()) decision = decisions.front();
+  if (decision == 0) decision = default_decision(records);
   const auto chosen = records_of(records, decision);
   if (chosen.empty()) {
     const std::string which = decision == 0 ? "the event log has no decisions yet"

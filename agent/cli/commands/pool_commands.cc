@@ -2,7 +2,10 @@
 #include <memory>
 
 #include "agent/cli/commands/definitions.h"
+#include "agent/cli/commands/hold_options.h"
 #include "agent/cli/commands/outcome.h"
+#include "agent/cli/commands/pool_views.h"
+#include "agent/render/answer.h"
 
 namespace hapair::cli {
 namespace {
@@ -15,21 +18,32 @@ struct OperationOptions {
   std::string mode;
   bool ignore_vetoes = false;
   bool wait = false;
+  HoldOptions hold;
 };
 
-control::v1::Request operation(const std::string& action, const OperationOptions& options) {
+Exit run_operation(const Common& common, const std::string& action, const OperationOptions& options, const Wait& wait) {
+  const auto seconds = options.hold.seconds();
+  if (!seconds) return complain(common, seconds.error());
+  if (*seconds != 0 || !options.hold.reason.empty()) {
+    if (action.ends_with("-off")) return complain(common, {Exit::usage, "--reason and --for apply only to \"on\""});
+    // An older hapaird would ignore both, and keep the hold forever.
+    if (const OptionalStatus status = optional_status(common); status && status->health().nodes().empty())
+      return complain(common, {Exit::failed, "this hapaird is too old for --reason and --for; run: hapair restart"});
+  }
   control::v1::Request request;
   control::v1::OperationRequest& what = *request.mutable_operation();
   what.set_action(action);
   what.set_pool(options.pool);
   what.set_node(options.node);
   what.set_ignore_vetoes(options.ignore_vetoes);
-  return request;
+  what.set_reason(options.hold.reason);
+  what.set_seconds(*seconds);
+  return run_command(common, request, options.wait ? wait : Wait());
 }
 
 Exit operate(const Common& common, const std::string& action, const OperationOptions& options, const Judge& judge) {
   const Wait wait = [&judge](const Common& same, std::uint64_t) { return poll_until(same, judge); };
-  return run_command(common, operation(action, options), options.wait ? wait : Wait());
+  return run_operation(common, action, options, wait);
 }
 
 Exit move_pool(const Common& common, const OperationOptions& options) {
@@ -45,7 +59,7 @@ Exit move_pool(const Common& common, const OperationOptions& options) {
     return poll_until(same,
                       [&options](const StatusReply& now) { return judge_served(now, {options.pool}, options.node); });
   };
-  return run_command(common, operation("pool-move", options), options.wait ? wait : Wait());
+  return run_operation(common, "pool-move", options, wait);
 }
 
 void add_wait(arguments::Command command, OperationOptions& options) {
@@ -57,7 +71,9 @@ void add_wait(arguments::Command command, OperationOptions& options) {
 void add_pool(CommandLine& line) {
   const auto given = std::make_shared<OperationOptions>();
   const arguments::Command group = line.add_group(
-      "pool", {.what = "stop, start or pin a pool, from either node", .example = "hapair pool stop pool-a --wait"});
+      "pool",
+      {.what = "show, stop, start or pin the pools, from either node", .example = "hapair pool stop pool-a --wait"});
+  add_pool_views(line, group);
   const auto add = [&](const std::string& name, Help help, std::function<Exit()> run) {
     arguments::Command command = line.add(name, std::move(help), std::move(run), group);
     command.add_option("pool", given->pool, "the pool's name").type_name("POOL").required();
@@ -65,11 +81,12 @@ void add_pool(CommandLine& line) {
     return command;
   };
   const Judge stored = [given](const StatusReply& status) { return judge_stored(status, given->pool); };
-  add("stop", {.what = "stop a pool, and keep it stopped on both nodes", .example = "hapair pool stop pool-a --wait"},
+  given->hold.add_to(add(
+      "stop", {.what = "stop a pool, and keep it stopped on both nodes", .example = "hapair pool stop pool-a --wait"},
       [&line, given] {
         return operate(line.common(), "pool-stop", *given,
                        [&](const StatusReply& status) { return judge_stopped(status, given->pool); });
-      });
+      }));
   add("start", {.what = "start a pool that was stopped", .example = "hapair pool start pool-a --wait"}, [&line, given] {
     return operate(line.common(), "pool-start", *given,
                    [&](const StatusReply& status) { return judge_served(status, {given->pool}, ""); });
@@ -80,14 +97,18 @@ void add_pool(CommandLine& line) {
                                  .notes = "The pool still fails over if that node fails, and is given back to it."},
                                 [&line, given] { return move_pool(line.common(), *given); });
   move.add_option("node", given->node, "the node that is to serve it").type_name("NODE").required();
-  move.add_flag("--ignore-vetoes", given->ignore_vetoes, "override veto checks and a configuration mismatch");
+  move.add_flag("--ignore-vetoes", given->ignore_vetoes,
+                "override veto checks, a configuration mismatch and readiness checks");
+  given->hold.add_to(move);
   add("clear", {.what = "let a moved pool return to its home node", .example = "hapair pool clear pool-a"},
       [&line, given, stored] { return operate(line.common(), "pool-clear", *given, stored); });
-  add("maintenance",
-      {.what = "stop or resume monitoring, moving and taking over one pool",
-       .example = "hapair pool maintenance pool-a on"},
-      [&line, given, stored] { return operate(line.common(), "pool-maintenance-" + given->mode, *given, stored); })
-      .add_option("mode", given->mode, "on or off")
+  arguments::Command maintenance =
+      add("maintenance",
+          {.what = "stop or resume monitoring, moving and taking over one pool",
+           .example = "hapair pool maintenance pool-a on"},
+          [&line, given, stored] { return operate(line.common(), "pool-maintenance-" + given->mode, *given, stored); });
+  given->hold.add_to(maintenance);
+  maintenance.add_option("mode", given->mode, "on or off")
       .type_name("on|off")
       .required()
       .check([](const std::string& mode) { return mode == "on" || mode == "off" ? "" : "allowed: on, off"; });
@@ -109,6 +130,7 @@ void add_standby(CommandLine& line) {
          .example = "hapair standby " + name + " --wait"},
         [&line, given, name, judge] { return operate(line.common(), "standby-" + name, *given, judge); }, group);
     command.add_option("node", given->node, "the node (default: this one)").type_name("NODE");
+    if (on) given->hold.add_to(command);
     add_wait(command, *given);
   }
 }

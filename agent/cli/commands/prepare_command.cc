@@ -9,8 +9,8 @@
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/setup/preparation.h"
 #include "agent/cli/setup/stack_check.h"
-#include "agent/drills/run_to_end.h"
 #include "agent/os/printable.h"
+#include "agent/os/run_to_end.h"
 #include "agent/render/answer.h"
 #include "ccm/base/replace_file.h"
 
@@ -26,10 +26,10 @@ std::expected<void, std::string> replace_settings(const std::string& file, const
 std::expected<void, std::string> carry_out(const PreparationStep& step) {
   if (step.command.empty()) return replace_settings(step.file, step.content);
   std::vector<std::string> command = step.command;
-  command.front() = drills::program_named(step.command.front());
+  command.front() = agent::program_named(step.command.front());
   if (command.front().empty()) return std::unexpected(step.command.front() + " is not installed");
-  const agent::ProcessResult result = drills::run_to_end(
-      {.argv = command, .environment = drills::usual_environment(), .input = "", .timeout = std::chrono::minutes(2)});
+  const agent::ProcessResult result = agent::run_to_end(
+      {.argv = command, .environment = agent::usual_environment(), .input = "", .timeout = std::chrono::minutes(2)});
   if (result.end == agent::ProcessResult::End::exited && result.code == 0) return {};
   return std::unexpected(agent::objection_of(result, step.command.front()));
 }

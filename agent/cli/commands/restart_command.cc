@@ -11,8 +11,8 @@
 #include "agent/cli/setup/pair_check.h"
 #include "agent/config/agent_config.h"
 #include "agent/core/model/transitions.h"
-#include "agent/drills/run_to_end.h"
 #include "agent/os/printable.h"
+#include "agent/os/run_to_end.h"
 #include "agent/render/answer.h"
 #include "ccm/base/enum_text.h"
 #include "heartbeat/verdict.h"
@@ -26,8 +26,8 @@ constexpr Duration kRestartTimeout = std::chrono::minutes(2);
 
 std::expected<void, Failure> systemctl(std::vector<std::string> words) {
   words.insert(words.begin(), "/usr/bin/systemctl");
-  const agent::ProcessResult ran = drills::run_to_end(
-      {.argv = words, .environment = drills::usual_environment(), .input = {}, .timeout = kRestartTimeout});
+  const agent::ProcessResult ran = agent::run_to_end(
+      {.argv = words, .environment = agent::usual_environment(), .input = {}, .timeout = kRestartTimeout});
   if (ran.end == agent::ProcessResult::End::exited && ran.code == 0) return {};
   return std::unexpected(
       Failure{Exit::failed, "systemctl " + words[1] + " failed: " + agent::printable_line(ran.reason + ran.err)});

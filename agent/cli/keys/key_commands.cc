@@ -15,8 +15,8 @@
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/keys/local_keys.h"
 #include "agent/config/drill_config.h"
-#include "agent/drills/run_to_end.h"
 #include "agent/os/printable.h"
+#include "agent/os/run_to_end.h"
 #include "agent/render/answer.h"
 #include "ccm/config/early_boot_note.h"
 
@@ -34,7 +34,7 @@ Words partner_command(const Common& common, const std::string& via, const NodeNa
     words = drills->partner_command;
   }
   if (words.empty()) words = {"ssh", "-o", "BatchMode=yes", "root@" + partner.text()};
-  if (const std::string found = drills::program_named(words.front()); !words.front().contains('/') && !found.empty()) {
+  if (const std::string found = agent::program_named(words.front()); !words.front().contains('/') && !found.empty()) {
     words.front() = found;
   }
   return words;
@@ -47,7 +47,7 @@ std::expected<Json, Failure> ask_partner(Words command, const Words& arguments, 
   command.emplace_back("--json");
   Words environment;
   for (char** variable = environ; *variable != nullptr; ++variable) environment.emplace_back(*variable);
-  const agent::ProcessResult ran = drills::run_to_end(
+  const agent::ProcessResult ran = agent::run_to_end(
       {.argv = command, .environment = std::move(environment), .input = input, .timeout = kPartnerKeyTimeout});
   Json answer = Json::parse(ran.out, nullptr, false);
   if (answer.is_object() && answer.contains("fingerprint")) return answer;

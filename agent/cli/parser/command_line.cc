@@ -3,6 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include <cstdio>
+#include <memory>
+#include <tuple>
+#include "ccm/base/escape.h"
 #include "ccm/base/join.h"
 #include "ccm/config/document.h"
 #include "ccm/version/version.h"
@@ -107,6 +111,45 @@ arguments::Command CommandLine::add_group(const std::string& name, Help help) {
   arguments::Command group = add_below(parser_.root(), name, std::move(help));
   group.require_subcommand();
   return group;
+}
+
+void CommandLine::set_heading(const std::string& heading, const std::vector<std::string>& commands) {
+  for (arguments::Command command : parser_.root().visible_subcommands()) {
+    if (std::ranges::count(commands, command.name()) > 0) command.set_heading(heading);
+  }
+}
+
+void CommandLine::add_help() {
+  const auto words = std::make_shared<std::vector<std::string>>();
+  const auto show = [this, words] {
+    const std::vector<std::string> asked = *words;  // the parser clears its variables
+    std::vector<const char*> argv{"hapair"};
+    arguments::Command command = parser_.root();
+    bool known = true;
+    for (const std::string& word : asked) {
+      argv.push_back(word.c_str());
+      const std::vector<arguments::Command> below = command.visible_subcommands();
+      const auto found = std::ranges::find(below, word, &arguments::Command::name);
+      known = found != below.end();
+      if (!known) break;
+      command = *found;
+    }
+    if (!known) {
+      std::fprintf(stderr, "hapair: unknown command \"%s\"\nSee: hapair help\n", escaped(joined(asked, " ")).c_str());
+      return Exit::usage;
+    }
+    argv.push_back("--help");
+    std::ignore = parser_.parse(static_cast<int>(argv.size()), argv.data());
+    return Exit::ok;
+  };
+  add("help",
+      {.what = "list the commands, or explain one",
+       .example = "hapair help pool move",
+       .endings = {{0, "success"}, {2, "usage error"}},
+       .json = false},
+      show)
+      .add_option("command", *words, "the command (default: list all)")
+      .type_name("COMMAND");
 }
 
 arguments::Command CommandLine::add_hidden(const std::string& name, std::function<Exit()> run) {

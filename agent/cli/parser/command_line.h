@@ -37,6 +37,9 @@ class CommandLine {
                          std::optional<arguments::Command> above = {});
   // A command that only has subcommands.
   arguments::Command add_group(const std::string& name, Help help);
+  // Lists these top-level commands under one heading in the help.
+  void set_heading(const std::string& heading, const std::vector<std::string>& commands);
+  void add_help();
   // An internal command, which the help omits.
   arguments::Command add_hidden(const std::string& name, std::function<Exit()> run);
 

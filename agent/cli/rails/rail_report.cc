@@ -132,6 +132,8 @@ std::string latency_line(const Json& round_trip) {
 Json rail_report(RailFindings findings) {
   Json problems = Json::array();
   add_device_problems(findings, problems);
+  if (const auto& loss = findings.frame_loss)
+    problems.push_back(rail_problem("the link " + agent::frame_loss_text(*loss), agent::frame_loss_remedy(*loss)));
   if (findings.traffic) {
     add_traffic_problems(*findings.traffic, problems);
   } else {

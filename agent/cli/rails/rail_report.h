@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/reachability/frame_probe.h"
 #include "agent/render/json.h"
 #include "ccm/wire/names.h"
 
@@ -28,6 +29,7 @@ struct RailFindings {
   bool port_mapper_runs = false;
   std::optional<RailTraffic> traffic{};  // empty: ccmd does not run this rail
   std::string early_boot{};
+  std::optional<agent::FrameLoss> frame_loss{};
 };
 
 // See deploy/schema/rails-test.schema.json.

@@ -11,8 +11,8 @@
 #include "agent/cli/setup/early_boot_survey.h"
 #include "agent/cli/setup/node_survey.h"
 #include "agent/config/agent_config.h"
-#include "agent/drills/run_to_end.h"
 #include "agent/os/printable.h"
+#include "agent/os/run_to_end.h"
 #include "agent/render/answer.h"
 #include "ccm/base/join.h"
 #include "ccm/client/client.h"
@@ -32,7 +32,7 @@ std::vector<std::string> inherited_environment() {
 
 void add_device_facts(const Common& common, std::vector<RailFindings>& rails) {
   if (std::ranges::find(rails, "verbs", &RailFindings::fabric) == rails.end()) return;
-  const agent::ProcessResult probe = drills::run_to_end(
+  const agent::ProcessResult probe = agent::run_to_end(
       {.argv = {agent::AgentPlaces::from_environment().ccm_program, "--config", common.config, "--probe-rails"},
        .environment = inherited_environment(),
        .input = {},
@@ -99,7 +99,8 @@ std::vector<RailFindings> configured_rails(const ccm::PairConfig& pair) {
   for (const ccm::RailConfig& rail : pair.rails) {
     rails.push_back({.name = rail.name.text(),
                      .fabric = kFabrics.at(static_cast<std::size_t>(rail.fabric)),
-                     .early_boot = early_boot_advice(rail, survey)});
+                     .early_boot = early_boot_advice(rail, survey),
+                     .frame_loss = agent::probe_frames(rail.address, rail.partner_address)});
   }
   return rails;
 }

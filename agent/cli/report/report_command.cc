@@ -13,7 +13,7 @@
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/report/redaction.h"
 #include "agent/config/agent_config.h"
-#include "agent/drills/run_to_end.h"
+#include "agent/os/run_to_end.h"
 #include "agent/render/answer.h"
 #include "agent/render/json.h"
 #include "agent/render/status_text.h"
@@ -27,14 +27,14 @@ namespace {
 using ReportFiles = std::map<std::string, std::string>;
 
 agent::ProcessResult run_for_report(std::vector<std::string> argv) {
-  std::vector<std::string> environment = drills::usual_environment();
+  std::vector<std::string> environment = agent::usual_environment();
   for (const std::string name : {"OCF_ROOT", "HAPAIR_NODE"}) {
     if (const char* value = std::getenv(name.c_str())) environment.push_back(name + "=" + value);
   }
-  return drills::run_to_end({.argv = std::move(argv),
-                             .environment = std::move(environment),
-                             .input = {},
-                             .timeout = std::chrono::seconds(60)});
+  return agent::run_to_end({.argv = std::move(argv),
+                            .environment = std::move(environment),
+                            .input = {},
+                            .timeout = std::chrono::seconds(60)});
 }
 
 std::string output_of(std::vector<std::string> argv) {
@@ -103,7 +103,7 @@ std::expected<void, std::string> write_archive(const ReportFiles& files, const s
   std::string problem = !created.valid() ? errno_text(path) : written ? "" : "cannot write to " + folder;
   if (problem.empty()) {
     const agent::ProcessResult ran =
-        run_for_report({drills::program_named("tar"), "--force-local", "-czf", path, "-C", folder, "hapair-report"});
+        run_for_report({agent::program_named("tar"), "--force-local", "-czf", path, "-C", folder, "hapair-report"});
     if (ran.end != agent::ProcessResult::End::exited || ran.code != 0) problem = agent::objection_of(ran, "tar");
   }
   std::filesystem::remove_all(folder, ignored);

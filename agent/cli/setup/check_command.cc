@@ -10,6 +10,7 @@
 #include "agent/cli/setup/fence_check.h"
 #include "agent/cli/setup/pair_check.h"
 #include "agent/cli/setup/quorum_check.h"
+#include "agent/cli/setup/readiness_check.h"
 #include "agent/cli/setup/reservation_check.h"
 #include "agent/cli/setup/resource_check.h"
 #include "agent/cli/setup/stack_check.h"
@@ -18,7 +19,6 @@
 #include "agent/config/drill_config.h"
 #include "agent/config/programs_missing.h"
 #include "agent/config/stop_times.h"
-#include "agent/health/file_watch.h"
 #include "agent/render/answer.h"
 #include "agent/render/forecast_text.h"
 #include "agent/render/watchdog_text.h"
@@ -76,12 +76,6 @@ std::vector<std::string> warnings_of(const agent::AgentConfig& config, const Quo
                     "ccm.mailbox_disks. Prepare a new disk once for both nodes: hapair mailbox init {0}",
                     network.device, config.arbiter == agent::ArbiterKind::mailbox ? " or leases" : ""));
   }
-  const unsigned missing = agent::pools_missing_disks(config);
-  for (std::size_t i = 0; i < config.pools.size(); ++i) {
-    if ((missing >> i & 1U) != 0)
-      warnings.push_back(fmt::format("a disk of {} does not exist on this node, so the pool cannot start here now",
-                                     config.pools[i].name.view()));
-  }
   if (std::string quorums = quorum_warning(quorum); !quorums.empty()) warnings.push_back(std::move(quorums));
   std::ranges::move(agent::short_stop_bounds(config), std::back_inserter(warnings));
   return warnings;
@@ -123,8 +117,8 @@ Exit check(const Common& common, const std::string& file) {
     std::ranges::move(found.problems, std::back_inserter(problems));
     std::ranges::move(reservations.warnings, std::back_inserter(found.warnings));
     std::ranges::move(agent::programs_missing(*config), std::back_inserter(problems));
-    for (CheckFindings more :
-         {check_resources(*config), check_stacks(*config), check_storage(*config), compare_sections(*config)}) {
+    for (CheckFindings more : {check_resources(*config), check_readiness(*config), check_stacks(*config),
+                               check_storage(*config), compare_sections(*config)}) {
       std::ranges::move(more.problems, std::back_inserter(problems));
       std::ranges::move(more.warnings, std::back_inserter(found.warnings));
     }

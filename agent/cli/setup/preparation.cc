@@ -11,7 +11,8 @@
 
 #include "agent/cli/setup/plan_text.h"
 #include "agent/cli/setup/storage_check.h"
-#include "agent/drills/run_to_end.h"
+#include "agent/os/run_to_end.h"
+#include "agent/readiness/needs.h"
 #include "agent/storage/write_caches.h"
 #include "ccm/base/fd.h"
 
@@ -32,13 +33,8 @@ struct StackNeeds {
 
 void add_needs(const agent::ResourceConfig& resource, StackNeeds& needs) {
   if (resource.provider != "heartbeat") return;
-  if (resource.agent.starts_with("nvmet-")) needs.modules.insert("nvmet");
-  if (const std::string type = resource.parameter("type"); resource.agent == "nvmet-port")
-    needs.modules.insert(type == "rdma" ? "nvmet_rdma" : type == "fc" ? "nvmet_fc" : "nvmet_tcp");
-  if (resource.agent == "ZFS") {
-    needs.modules.insert("zfs");
-    needs.zfs_pools.insert(resource.parameter("pool"));
-  }
+  for (const std::string& module : agent::modules_for(resource)) needs.modules.insert(module);
+  if (resource.agent == "ZFS") needs.zfs_pools.insert(resource.parameter("pool"));
   if (resource.agent == "LVM-activate" && resource.parameter("vg_access_mode") == "system_id")
     needs.volume_groups.insert(resource.parameter("vgname"));
   if (resource.agent == "iSCSITarget" && resource.parameter("implementation") == "lio-t")
@@ -47,12 +43,12 @@ void add_needs(const agent::ResourceConfig& resource, StackNeeds& needs) {
 
 // Empty if the program is missing or fails.
 std::optional<std::string> answer_of(std::vector<std::string> command) {
-  command.front() = drills::program_named(command.front());
+  command.front() = agent::program_named(command.front());
   if (command.front().empty()) return std::nullopt;
-  agent::ProcessResult result = drills::run_to_end({.argv = std::move(command),
-                                                    .environment = drills::usual_environment(),
-                                                    .input = "",
-                                                    .timeout = std::chrono::seconds(30)});
+  agent::ProcessResult result = agent::run_to_end({.argv = std::move(command),
+                                                   .environment = agent::usual_environment(),
+                                                   .input = "",
+                                                   .timeout = std::chrono::seconds(30)});
   if (result.end != agent::ProcessResult::End::exited || result.code != 0) return std::nullopt;
   std::erase_if(result.out, [](char c) { return c == ' ' || c == '\n'; });
   return result.out;
@@ -179,7 +175,7 @@ std::vector<PreparationStep> pending_preparation(const agent::AgentConfig& confi
   }
   Steps steps;
   plan_modules(needs.modules, steps);
-  if (!needs.volume_groups.empty() && !drills::program_named("lvm").empty()) {
+  if (!needs.volume_groups.empty() && !agent::program_named("lvm").empty()) {
     const std::string own_id = plan_system_id(steps);
     for (const std::string& group : needs.volume_groups) plan_volume_group(group, own_id, steps);
   }

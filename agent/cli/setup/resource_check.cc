@@ -9,7 +9,7 @@
 #include <optional>
 #include <string_view>
 
-#include "agent/drills/run_to_end.h"
+#include "agent/os/run_to_end.h"
 #include "agent/os/secrets.h"
 #include "agent/resources/agent_advice.h"
 #include "agent/resources/agent_parameters.h"
@@ -71,7 +71,7 @@ class ResourceChecker {
 
   const Metadata& metadata_of(const ResourceConfig& resource) {
     if (const auto known = metadata_.find(resource.type); known != metadata_.end()) return known->second;
-    const std::string text = drills::run_to_end(agent::metadata_call(resource, places_)).out;
+    const std::string text = agent::run_to_end(agent::metadata_call(resource, places_)).out;
     return metadata_[resource.type] = {agent::parse_parameters(text), agent::parse_advice(text)};
   }
 
@@ -119,14 +119,14 @@ class ResourceChecker {
     call.argv.back() = "validate-all";
     call.timeout = std::chrono::seconds(20);
     const agent::ProcessResult result =
-        agent::without_secrets(drills::run_to_end(std::move(call)), agent::secrets_among(resource.parameters));
+        agent::without_secrets(agent::run_to_end(std::move(call)), agent::secrets_among(resource.parameters));
     if (result.end != agent::ProcessResult::End::exited || result.code != 0)
       warn("parameters", fmt::format("{} could not start on this node now: {}", resource.type,
                                      agent::objection_of(result, "validate-all")));
   }
 
   void check_unit(const ResourceConfig& resource) {
-    const agent::ProcessResult shown = drills::run_to_end(agent::systemctl_call(
+    const agent::ProcessResult shown = agent::run_to_end(agent::systemctl_call(
         {"show", "--property=LoadState,UnitFileState", "--", resource.unit}, std::chrono::seconds(20), places_));
     const std::string state = agent::property_in(shown.out, "LoadState");
     if (state.empty()) return warn("type", resource.unit + " was not checked, because systemd does not answer");

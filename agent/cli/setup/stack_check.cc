@@ -3,43 +3,21 @@
 #include <fmt/core.h>
 #include <fnmatch.h>
 
-#include <array>
 #include <charconv>
 #include <map>
 #include <set>
 #include <sstream>
 
 #include "agent/cli/setup/preparation.h"
-#include "agent/drills/run_to_end.h"
+#include "agent/os/run_to_end.h"
+#include "agent/readiness/needs.h"
 
 namespace hapair::cli {
 namespace {
 
-struct StackProgram {
-  std::string_view agent;
-  std::string_view implementation;  // empty: any
-  const char* program;
-  std::string_view package;
-};
-constexpr std::array<StackProgram, 7> kStackPrograms{{
-    {"nfs-server", "", "rpc.nfsd", "nfs-kernel-server"},
-    {"exportfs", "", "exportfs", "nfs-kernel-server"},
-    {"nfsserver", "", "rpc.nfsd", "nfs-kernel-server"},
-    {"iSCSITarget", "lio-t", "targetcli", "targetcli-fb"},
-    {"iSCSITarget", "tgt", "tgtadm", "tgt"},
-    {"LVM-activate", "", "lvm", "lvm2"},
-    {"ZFS", "", "zpool", "zfsutils-linux"},
-}};
-
 // For each agent, the parameter whose value must differ between pools.
 const std::map<std::string_view, const char*> kPoolWideNames{
     {"iSCSITarget", "iqn"}, {"nvmet-subsystem", "nqn"}, {"nvmet-port", "port_id"}};
-
-bool is_lacking(const StackProgram& need, const agent::ResourceConfig& resource) {
-  return need.agent == resource.agent &&
-         (need.implementation.empty() || need.implementation == resource.parameter("implementation")) &&
-         drills::program_named(need.program).empty();
-}
 
 bool has_form(const std::string& text, const char* pattern) { return ::fnmatch(pattern, text.c_str(), 0) == 0; }
 
@@ -50,7 +28,6 @@ class StackChecker {
   void check(const agent::PoolConfig& pool, const agent::ResourceConfig& resource, std::string key) {
     key_ = std::move(key);
     if (resource.provider != "heartbeat" && resource.provider != "hapair") return;
-    check_programs(resource);
     check_single_pool(pool, resource);
     if (resource.agent == "iSCSITarget") check_iqn(resource);
     if (resource.agent == "nvmet-subsystem") check_nqn(resource.parameter("nqn"));
@@ -62,17 +39,6 @@ class StackChecker {
  private:
   [[nodiscard]] std::string about(const std::string& parameter, const std::string& text) const {
     return config_.source.remark(key_ + "parameters." + parameter, text);
-  }
-
-  void warn_once(const std::string& text) {
-    if (warned_.insert(text).second) found_.warnings.push_back(config_.source.remark(key_ + "type", text));
-  }
-
-  void check_programs(const agent::ResourceConfig& resource) {
-    for (const StackProgram& need : kStackPrograms) {
-      if (is_lacking(need, resource))
-        warn_once(fmt::format("{} is missing on this node; install the package {}", need.program, need.package));
-    }
   }
 
   void check_single_pool(const agent::PoolConfig& pool, const agent::ResourceConfig& resource) {
@@ -90,7 +56,7 @@ class StackChecker {
   void check_iqn(const agent::ResourceConfig& resource) {
     const std::string implementation = resource.parameter("implementation");
     const std::string iqn = resource.parameter("iqn");
-    const bool lio = implementation.empty() ? drills::program_named("tgtadm").empty() : implementation == "lio-t";
+    const bool lio = implementation.empty() ? agent::program_named("tgtadm").empty() : implementation == "lio-t";
     const bool valid = has_form(iqn, "iqn.[0-9][0-9][0-9][0-9]-[01][0-9].*.*") && iqn.find_first_of(" _") == iqn.npos;
     if (lio && !valid && !iqn.empty() && !iqn.starts_with("eui.") && !iqn.starts_with("naa."))
       found_.problems.push_back(about("iqn",
@@ -133,7 +99,6 @@ class StackChecker {
   std::string key_;                                                // the configuration key of the current resource
   std::map<std::string, std::string> exports_;                     // by fsid: the first directory
   std::map<std::pair<std::string, std::string>, PoolName> users_;  // by agent and name: the first pool
-  std::set<std::string> warned_;
 };
 
 }  // namespace
@@ -154,10 +119,9 @@ CheckFindings check_stacks(const agent::AgentConfig& config) {
 std::set<std::string> missing_packages(const agent::AgentConfig& config) {
   std::set<std::string> packages;
   for (const agent::PoolConfig& pool : config.pools) {
-    for (const agent::ResourceConfig& resource : pool.resources) {
-      for (const StackProgram& need : kStackPrograms) {
-        if (is_lacking(need, resource)) packages.emplace(need.package);
-      }
+    for (const agent::Need& need : agent::needs_of(pool)) {
+      if (need.kind == agent::Need::Kind::program && agent::program_named(need.name).empty())
+        packages.insert(need.detail);
     }
   }
   return packages;

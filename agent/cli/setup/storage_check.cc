@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "agent/drills/run_to_end.h"
+#include "agent/os/run_to_end.h"
 #include "agent/storage/conflicts.h"
 #include "agent/storage/write_caches.h"
 
@@ -13,7 +13,7 @@ namespace hapair::cli {
 
 agent::ToolReports ask_tools(const std::vector<agent::ToolQuery>& queries) {
   agent::ToolReports reports;
-  for (const agent::ToolQuery& query : queries) query.take(drills::run_to_end(query.call()), reports);
+  for (const agent::ToolQuery& query : queries) query.take(agent::run_to_end(query.call()), reports);
   return reports;
 }
 

@@ -47,6 +47,7 @@ std::optional<msg::Obstacle> obstacle_to(const CommandCall& call, PoolIndex pool
       view.inhibitions.pinned_to(pool) == view.config.partner)
     return msg::Obstacle::pool_pinned;
   if (planned && !command.ignore_vetoes && view.partner.configuration_differs(pool)) return msg::Obstacle::pool_differs;
+  if (planned && !command.ignore_vetoes && view.publisher.unready(pool)) return msg::Obstacle::unready_here;
   return std::nullopt;
 }
 

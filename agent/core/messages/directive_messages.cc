@@ -57,6 +57,10 @@ std::string Obstructed::render(const Names& names) const {
       return fmt::format("the hapaird on {} is too old for this command; upgrade it first", names.partner);
     case Obstacle::reloading:
       return "a reload is in progress; try again when it has finished";
+    case Obstacle::unready_here:
+    case Obstacle::partner_unready:
+      return fmt::format("{} is not ready to serve {}; see hapair health, or override with --ignore-vetoes",
+                         obstacle == Obstacle::unready_here ? names.self : names.partner, names.pool);
   }
   return {};
 }
@@ -71,7 +75,7 @@ std::string NoSuchNode::render(const Names& names) const {
 }
 
 std::string NoSuchResource::render(const Names& names) const {
-  return fmt::format("{} has no resource {}; hapair status lists its resources", names.pool, typed);
+  return fmt::format("{0} has no resource {1}; hapair pool status {0} lists its resources", names.pool, typed);
 }
 
 Message ResourceCommandRun::render(const Names& names) const {

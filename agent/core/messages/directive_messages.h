@@ -35,6 +35,8 @@ enum class Obstacle : std::uint8_t {
   node_in_maintenance,
   partner_too_old,
   reloading,
+  unready_here,
+  partner_unready,
 };
 
 struct Obstructed {

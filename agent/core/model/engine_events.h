@@ -240,8 +240,8 @@ struct OperatorCommand {
   std::string by{};                              // who asked, for the log
   bool ignore_vetoes = false;                    // takeover, giveback: vetoes run, but are only logged
   Inhibited what = Inhibited::takeover;          // inhibit, allow
-  std::string reason{};                          // inhibit
-  std::optional<std::chrono::seconds> length{};  // inhibit: empty means unlimited. promote: when the request expires
+  std::string reason{};                          // inhibit, and the commands that set a hold
+  std::optional<std::chrono::seconds> length{};  // the same, and promote; empty means unlimited
   std::string partner{};                         // confirm_down: the name that was typed
   Epoch above{};                                 // promote: the highest epoch that the cluster has seen
   std::string node{};                            // move_pool, standby: as typed; empty: this node

@@ -14,6 +14,7 @@ inline constexpr const char* kPacemakerNode = "pacemaker-node";
 inline constexpr const char* kPacemakerResource = "pacemaker-resource";
 inline constexpr const char* kPermit = "permit";
 inline constexpr const char* kPoolServing = "pool-serving";
+inline constexpr const char* kHealthChanged = "health-changed";
 inline constexpr const char* kPoolState = "pool-state";
 inline constexpr const char* kResourceFailed = "resource-failed";
 inline constexpr const char* kResourceRecovered = "resource-recovered";

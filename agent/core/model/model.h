@@ -63,9 +63,12 @@ struct NodeFaults {
   static constexpr std::uint16_t kStrayResource = 256;
   static constexpr std::uint16_t kConflict = 512;  // two pools, or a pool and a mailbox disk, overlap
   static constexpr std::uint16_t kVolatileCache = 1024;
+  static constexpr std::uint16_t kUnchecked = 2048;     // the first readiness checks have not finished
+  static constexpr std::uint16_t kOtherWarning = 4096;  // see NodeReport in proto/control.proto
+  static constexpr std::uint16_t kOtherCritical = 8192;
 
   std::uint16_t node = 0;
-  std::uint16_t missing_disks = 0;  // a bit for each pool, in the publisher's order
+  std::uint16_t unready = 0;  // a bit for each pool that cannot start here, in the publisher's order
   bool operator==(const NodeFaults&) const = default;
 };
 

@@ -75,7 +75,7 @@ void read_pool_fields(const ccm::AgentBlockLayout& block, std::size_t entry, Par
   pool.digest = block.pools[entry].digest;
   pool.usage_digest = half & ((1U << kUsageDigestBits) - 1);
   if (pool.usage_digest != 0) pool.unsynced = static_cast<Settings>(half >> kUsageDigestBits);
-  pool.disk_missing = (node_word(block, NodeField::faults) >> (16 + entry) & 1U) != 0;
+  pool.unready = (node_word(block, NodeField::faults) >> (16 + entry) & 1U) != 0;
   pool.in_use = (mixed_words(block) >> entry & 1U) != 0;
 }
 
@@ -85,7 +85,7 @@ void write_node_fields(const PublishedView& view, ccm::AgentBlockLayout& block) 
   set_node_field(block, NodeField::fence_acting_ms, static_cast<std::uint32_t>(view.fence_timing.acting.count()));
   set_node_field(block, NodeField::own_standby, view.standby.own.bits);
   set_node_field(block, NodeField::partner_standby, view.standby.partner.bits);
-  set_node_field(block, NodeField::faults, std::uint32_t{view.faults.missing_disks} << 16U | view.faults.node);
+  set_node_field(block, NodeField::faults, std::uint32_t{view.faults.unready} << 16U | view.faults.node);
   std::uint64_t mixed = std::uint64_t{view.reloading ? 1U : 0U} << kReloadingAt;
   for (std::size_t i = 0; i < view.fence_targets.size(); ++i)
     mixed |= std::uint64_t{view.fence_targets.at(i)} << (kTargetsAt + i * kFenceTargetBits);

@@ -62,8 +62,8 @@ struct PartnerPool {
   std::optional<std::uint16_t> digest{};  // empty if the partner is older, or does not have the pool
   std::uint16_t usage_digest = 0;         // 0 in the same cases
   Settings unsynced = kAllSettings;
-  bool disk_missing = false;
-  bool in_use = false;  // in use on the partner, although hapair did not start it
+  bool unready = false;  // the partner lacks a disk or program that the pool needs
+  bool in_use = false;   // in use on the partner, although hapair did not start it
 };
 
 // True if the partner requests the pool.

@@ -137,7 +137,7 @@ std::optional<Instant> PlannedMoves::network_move_at(PoolIndex pool) const {
     return std::nullopt;
   }
   if (const PartnerPool& theirs = *view_.partner.pool(pool);
-      theirs.failed_there || theirs.state != PoolState::elsewhere)
+      theirs.failed_there || theirs.unready || theirs.state != PoolState::elsewhere)
     return std::nullopt;
   return std::max(*since + view_.config.policy.network_debounce, entries_[pool].network_move_from);
 }
@@ -191,7 +191,7 @@ std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
     return std::nullopt;
   }
   if (const PartnerPool& theirs = *view_.partner.pool(pool);
-      theirs.failed_there || theirs.state != PoolState::elsewhere)
+      theirs.failed_there || theirs.unready || theirs.state != PoolState::elsewhere)
     return std::nullopt;
   const auto reachable_since = network_.partner_no_worse_since(pool);
   if (!reachable_since) return std::nullopt;
@@ -230,6 +230,8 @@ std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool, bool i
   if (view_.partner.lacks(pool)) return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_not_on_partner});
   if (!ignore_vetoes && view_.partner.configuration_differs(pool))
     return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_differs});
+  if (!ignore_vetoes && view_.partner.pool(pool)->unready && machine.in(PoolState::serving))
+    return out_.render(pool, msg::Obstructed{msg::Obstacle::partner_unready});
   if (view_.partner.pool(pool)->failed_there) return out_.render(pool, msg::FailedOnPartner{});
   if (!network_.partner_no_worse_since(pool)) return out_.render(pool, msg::PartnerNetworkDown{});
   return std::nullopt;

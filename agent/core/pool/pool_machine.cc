@@ -311,7 +311,13 @@ std::optional<PoolEvent> PoolMachine::probe(Instant now) {
 }
 
 std::optional<PoolEvent> PoolMachine::on_action_done(Instant now, const ActionDone& done) {
-  return apply(now, sequence_.done(now, done.resource.resource, done.action, done.result));
+  const bool worked = in(PoolState::serving) && sequence_.steady();
+  const PoolSequence::Output output = sequence_.done(now, done.resource.resource, done.action, done.result);
+  const bool failed = std::ranges::any_of(output.notes, [](const ResourceNote& note) {
+    return note.kind == ResourceNote::Kind::restarting || note.kind == ResourceNote::Kind::failed;
+  });
+  if (worked && failed) open_decision(now, out_.new_decision());
+  return apply(now, output);
 }
 
 std::optional<PoolEvent> PoolMachine::apply(Instant now, const PoolSequence::Output& output) {

@@ -20,6 +20,14 @@ namespace {
 
 std::string_view name_of(const EngineState& view, PoolIndex pool) { return view.config.pools[pool].name.view(); }
 
+// `hapair takeover` cannot work without a working fence device.
+std::string manual_takeover(const EngineState& view, std::string_view pool) {
+  if (view.config.policy.fences && !view.fence.devices_broken())
+    return fmt::format("run here: hapair takeover {} (this fences it)", pool);
+  return fmt::format("verify that it is powered off, then run here: hapair confirm-down {}",
+                     view.config.partner.view());
+}
+
 NodeReason promotion_reason(const EngineState& view) {
   const std::string_view partner = view.config.partner.view();
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
@@ -61,8 +69,8 @@ NodeReason restraint_reason(const EngineState& view, PoolIndex pool) {
   const std::string_view partner = view.config.partner.view();
   const auto not_taken = [&](const std::string& why, std::string_view repair) -> NodeReason {
     return {fmt::format("{} is not taken over: {}", name_of(view, pool), why),
-            fmt::format("repair {}; if you know that {} is down, run here: hapair takeover {}", repair, partner,
-                        name_of(view, pool))};
+            fmt::format("repair {}; if you know that {} is down, {}", repair, partner,
+                        manual_takeover(view, name_of(view, pool)))};
   };
   switch (view.rules.restraint(pool)) {
     case FenceRules::Restraint::none:
@@ -70,8 +78,7 @@ NodeReason restraint_reason(const EngineState& view, PoolIndex pool) {
     case FenceRules::Restraint::never_heard:
       return {fmt::format("{} is not taken over: {} has not been heard, and is not proven to be off",
                           name_of(view, pool), partner),
-              fmt::format("if {} will stay down, run here: hapair takeover {} (this fences it)", partner,
-                          name_of(view, pool))};
+              fmt::format("if {} will stay down, {}", partner, manual_takeover(view, name_of(view, pool)))};
     case FenceRules::Restraint::no_clients:
       return not_taken(fmt::format("no client can reach this node, and {} may still serve them", partner),
                        "the client network");
@@ -164,7 +171,8 @@ NodeReason unserved_reason(const EngineState& view, PoolIndex pool) {
   if (view.partner.responds() || !view.partner.down_at() || view.may_take_automatically(pool)) return {};
   const std::string way = view.inhibitions.in_standby()
                               ? "run here: hapair standby off"
-                              : view.out.render(pool, msg::HowToTakeOver{view.rules.needs_confirmation(pool)});
+                              : view.out.render(pool, msg::HowToTakeOver{view.rules.needs_confirmation(pool) ||
+                                                                         view.fence.devices_broken()});
   return {fmt::format("{} is not taken over automatically, and {} is {}", name_of(view, pool), partner,
                       heartbeat::text_of(view.partner.verdict())),
           fmt::format("if {} will stay down, {}", partner, way)};
@@ -175,15 +183,18 @@ NodeReason contact_reason(const EngineState& view) {
   const NodeState state = node_state(view);
   if (state == NodeState::isolated && view.partner.verdict() == Verdict::unproven) {
     return {fmt::format("authentication of {} failed, so the pool owners cannot be determined", partner),
-            "compare key_file, pair, node names and versions on both nodes; \"rejected\" in hapair status shows what "
+            "compare key_file, pair, node names and versions on both nodes; \"rejected\" in hapair status --verbose "
+            "shows what "
             "differs"};
   }
-  if ((state == NodeState::isolated || state == NodeState::joining) && !view.partner.responds()) {
+  const bool undecided = any_in(view.pools, PoolState::probing, PoolState::unsettled, PoolState::asking);
+  if ((state == NodeState::isolated || state == NodeState::joining) && undecided && !view.partner.responds() &&
+      !view.partner.proven_down()) {
     const std::string_view first = view.inhibitions.in_standby() ? "hapair standby off; then " : "";
     return {
         fmt::format("waiting for {} (currently {}) to report which pools it serves", partner,
                     heartbeat::text_of(view.partner.verdict())),
-        view.config.policy.fences
+        view.config.policy.fences && !view.fence.devices_broken()
             ? fmt::format("if {} will stay down, run: {}hapair takeover", partner, first)
             : fmt::format("if {0} is powered off and will stay down, run: {1}hapair confirm-down {0}", partner, first)};
   }

@@ -43,13 +43,15 @@ std::string reason_of(const EngineState& view, PoolIndex index) {
   const PoolMachine& pool = view.pools[index];
   const PartnerPool* reported = view.partner.pool(index);
   if (view.inhibitions.stopped(index) && pool.in(PoolState::unsettled, PoolState::elsewhere) &&
-      (reported == nullptr || !may_run(*reported)))
+      (reported == nullptr || !may_run(*reported) || view.partner.proven_down()))
     return "stopped by an operator";
   if (pool.in(PoolState::asking) && reported != nullptr && reported->in_use)
     return fmt::format("{} has it in use without hapair", view.config.partner.view());
   if (!pool.in(PoolState::elsewhere) || pool.takeover_refused()) return pool.reason();
   const std::string_view partner = view.config.partner.view();
   const PartnerPool* theirs = view.partner.responds() ? view.partner.pool(index) : nullptr;
+  if (theirs == nullptr && view.partner.proven_down())
+    return fmt::format("{} is down, and it is not started here", partner);
   if (theirs == nullptr) {
     return fmt::format("not known to be served: no current report from {} ({})", partner,
                        heartbeat::text_of(view.partner.verdict()));

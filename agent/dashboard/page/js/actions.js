@@ -1,41 +1,72 @@
-// --- acting ---
+// --- choosing, confirming and sending an operation ---
 
-// What the button of a pool does; nothing while it moves.
-function moveOf(pool) {
-  if (pool.state === "elsewhere") return { path: "takeover", from: status.partner, to: status.node, label: `Take over on ${status.node}` };
-  if (pool.state === "serving" && pool.home === status.partner) {
-    return { path: "giveback", from: status.node, to: status.partner, label: `Give back to ${status.partner}` };
-  }
-  return null;
-}
-
-async function askToMove(name) {
-  const pool = status.pools.find((each) => each.name === name);
-  const move = pool && moveOf(pool);
-  if (!move) return;
-  const dialog = byId("confirm");
-  say(byId("confirm-title"), `${move.path === "takeover" ? "Take over" : "Give back"} ${name}?`);
-  const later = move.path === "takeover" && pool.home === status.partner ? ` Unless automatic giveback is disabled, it returns to ${move.from} shortly afterwards.` : "";
-  say(byId("confirm-text"), `${name} stops on ${move.from} and starts on ${move.to}. Its clients will see a short outage.${later}`);
-  say(byId("confirm-yes"), move.label);
+function closed(dialog) {
   dialog.returnValue = "";
   dialog.showModal();
-  await new Promise((done) => dialog.addEventListener("close", done, { once: true }));
-  if (dialog.returnValue !== "confirm") return;
+  return new Promise((done) => dialog.addEventListener("close", () => done(dialog.returnValue), { once: true }));
+}
+
+async function choose(title, operations) {
+  say(byId("menu-title"), title);
+  byId("menu-items").replaceChildren(...operations.map((each, i) => Object.assign(make("button", "", each.label), { value: String(i) })));
+  const chosen = await closed(byId("menu"));
+  if (chosen !== "") await confirmAndSend(operations[Number(chosen)]);
+}
+
+async function confirmAndSend(chosen) {
+  if (!chosen) return;
+  say(byId("confirm-title"), chosen.title);
+  say(byId("confirm-text"), chosen.text);
+  say(byId("confirm-yes"), chosen.label);
+  byId("confirm").querySelector("form").reset();
+  byId("confirm-hold").hidden = !chosen.hold;
+  byId("confirm-reason").required = Boolean(chosen.needsReason);
+  byId("confirm-resource-field").hidden = !chosen.resources;
+  byId("confirm-resource").replaceChildren(...(chosen.resources ?? []).map((name) => make("option", "", name)));
+  if (await closed(byId("confirm")) !== "confirm") return;
+  const body = { ...chosen.body };
+  if (chosen.hold) Object.assign(body, { reason: byId("confirm-reason").value, seconds: Number(byId("confirm-length").value) });
+  if (chosen.resources) body.resource = byId("confirm-resource").value;
+  await send(chosen, body);
+}
+
+function showAnswer(kind, text) {
   const answer = byId("answer");
-  try {
-    const response = await fetch(`api/${move.path}`, {
-      method: "POST", headers: { "Content-Type": "application/json", "X-Hapair-Token": greeting.token }, body: JSON.stringify({ pools: [name] }),
-    });
-    const reply = await response.json();
-    const accepted = response.ok && reply.accepted;
-    tone(answer, accepted ? "blue" : "bad");
-    say(answer, accepted ? `${move.label}: started, decision ${reply.decision}.` : `Refused: ${reply.reason || reply.error}`);
-    if (accepted) opensNext = reply.decision;
-  } catch (error) {
-    tone(answer, "bad");
-    say(answer, `No answer (${error.message}). Check the pool's state before you try again.`);
-  }
-  const text = answer.textContent;
+  tone(answer, kind);
+  say(answer, text);
   setTimeout(() => answer.textContent === text && say(answer, ""), 20000);
 }
+
+async function showFenceTest() {
+  showAnswer("blue", "The fence devices are being tested.");
+  let devices = [];
+  do {
+    await new Promise((done) => setTimeout(done, 250));
+    devices = (await (await fetch("api/status")).json()).fence_health;
+  } while (devices.some((device) => device.testing));
+  showAnswer(devices.some((device) => device.needs_repair) ? "bad" : "blue",
+    `Fence test: ${devices.map((device) => `${device.name} is ${device.health}${device.problem && ` (${device.problem})`}`).join("; ")}.`);
+}
+
+async function send(chosen, body) {
+  try {
+    const response = await fetch(`api/${chosen.path}`, {
+      method: "POST", headers: { "Content-Type": "application/json", "X-Hapair-Token": greeting.token }, body: JSON.stringify(body),
+    });
+    const reply = await response.json();
+    if (!response.ok || !reply.accepted) return showAnswer("bad", `Refused: ${reply.reason || reply.error}`);
+    if (body.action === "fence-test") return await showFenceTest();
+    showAnswer("blue", reply.decision ? `${chosen.label}: started, decision ${reply.decision}.` : `${chosen.label}: ${reply.reason}.`);
+    opensNext = reply.decision;
+    loadEvents();
+  } catch (error) {
+    showAnswer("bad", `No answer (${error.message}). Check the pool's state before you try again.`);
+  }
+}
+
+// Enter in the reason field would otherwise press the first button, which cancels.
+byId("confirm-reason").addEventListener("keydown", (event) => {
+  if (event.key !== "Enter") return;
+  event.preventDefault();
+  byId("confirm-yes").click();
+});

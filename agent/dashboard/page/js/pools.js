@@ -1,10 +1,29 @@
 // --- nodes and pools ---
 
-function createNode() {
+const poolNamed = (name) => status.pools.find((pool) => pool.name === name);
+
+function actionButton(classes, text, act) {
+  const button = make("button", classes, text);
+  button.type = "button";
+  button.addEventListener("click", act);
+  return button;
+}
+
+function menuButton(name, operations) {
+  const button = actionButton("more", "Actions", () => choose(name, operations()));
+  button.setAttribute("aria-label", `Actions for ${name}`);
+  return button;
+}
+
+// Pacemaker places the pools itself.
+const offersMenus = () => greeting.actions && status.arbiter !== "pacemaker";
+
+function createNode(node) {
   const phases = make("ol", "phases", ...PHASES.map(() => make("li")));
   phases.setAttribute("aria-hidden", "true");
   const word = make("span", "word", dot(), make("span", "state"));
-  return make("article", "card", make("div", "node-head", make("h2"), word, make("span", "dim")), phases, make("p", "phase"), make("ul", "pools"));
+  const head = make("div", "node-head", make("h2"), word, make("span", "dim"), menuButton(node.name, () => nodeOperations(node.name)));
+  return make("article", "card", head, phases, make("p", "phase"), make("ul", "pools"));
 }
 
 function showNode(card, node) {
@@ -12,6 +31,7 @@ function showNode(card, node) {
   tone(card, node.tone);
   say(card.querySelector(".state"), node.word);
   say(card.querySelector(".node-head .dim"), node.note);
+  card.querySelector(".node-head .more").hidden = !offersMenus();
   const reached = PHASES.indexOf(node.phase);
   card.querySelector(".phases").hidden = !node.booting;
   card.querySelectorAll(".phases li").forEach((li, i) => li.classList.toggle("reached", i <= reached));
@@ -21,17 +41,19 @@ function showNode(card, node) {
 }
 
 function createPool(pool) {
-  const button = make("button");
-  button.type = "button";
-  button.addEventListener("click", () => askToMove(pool.name));
+  const buttons = [actionButton("move", "", () => confirmAndSend(moveOf(poolNamed(pool.name)))), menuButton(pool.name, () => poolOperations(poolNamed(pool.name)))];
   const word = make("span", "word", dot(), make("span", "state"));
-  return make("li", "pool", make("div", "pool-head", make("h3", "", pool.name), word, button), make("p", "facts"), make("p", "reason"), make("ul", "resources"));
+  return make("li", "pool", make("div", "pool-head", make("h3", "", pool.name), word, ...buttons), make("p", "service"), make("p", "facts"), make("p", "reason"), make("ul", "resources"));
 }
 
 function showPool(li, pool) {
   tone(li, poolTone(pool));
   say(li.querySelector(".state"), poolWord(pool));
   li.querySelector(".word").classList.toggle("busy", !SETTLED.includes(pool.state) && pool.state !== "failed");
+  const summary = summaryOf(pool);
+  const service = [summary.service, ...summary.addresses, summary.clients !== null && `${summary.clients} ${summary.clients === 1 ? "client" : "clients"}`,
+    pool.pinned_to && `pinned to ${pool.pinned_to}`, pool.maintenance && "in maintenance"];
+  say(li.querySelector(".service"), service.filter(Boolean).join(" · "));
   const facts = [nodeOf(pool) === pool.home ? "at home" : `home is ${pool.home}`];
   if (pool.since_ns > 0) facts.push(`for ${duration(status.now_ns - pool.since_ns)}`);
   if (pool.giveback_due_ns !== null) facts.push(`giveback in ${duration(pool.giveback_due_ns - status.now_ns)}`);
@@ -39,8 +61,9 @@ function showPool(li, pool) {
   if (pool.expiry_ns !== null) facts.push(`the partner's lease expires in ${duration(pool.expiry_ns - status.now_ns)}`);
   facts.push(`epoch ${pool.epoch}`);
   say(li.querySelector(".facts"), facts.join(" · "));
-  say(li.querySelector(".reason"), poolTone(pool) === "good" ? "" : pool.reason);
-  const button = li.querySelector("button");
+  say(li.querySelector(".reason"), ["serving", "recovering", "stopped"].includes(summary.state) ? "" : pool.reason);
+  li.querySelector(".more").hidden = !offersMenus();
+  const button = li.querySelector(".move");
   const move = moveOf(pool);
   button.hidden = !greeting.actions || !move;
   if (move) say(button, move.label);
@@ -57,13 +80,13 @@ function showPool(li, pool) {
 function showNodes() {
   const partner = status.partner_status;
   const [word, partnerTone] = verdictOf(partner.verdict);
-  const reported = partnerTone === "good" && partner.node_state;
-  const nodes = [
-    { name: status.node, tone: nodeTone(status.state), word: status.state.replaceAll("-", " "), note: "this node", phase: status.ccm ? status.ccm.phase : "" },
-    {
-      name: status.partner, tone: reported ? nodeTone(reported) : partnerTone, word: reported ? reported.replaceAll("-", " ") : word,
-      note: "partner", phase: partner.phase, stale: UNSEEN.includes(partner.verdict), booting: partner.verdict === "rebooted",
-    },
-  ].sort((a, b) => (a.name < b.name ? -1 : 1)); // the same order on both nodes' pages
+  // hapaird sorts the nodes, so both nodes' pages have the same order.
+  const nodes = status.health.nodes.map(({ name, state }) => {
+    const own = { name, tone: nodeTone(state), word: state.replaceAll("-", " "), note: "this node", phase: status.ccm ? status.ccm.phase : "" };
+    if (name === status.node) return own;
+    const seen = partnerTone === "good" ? {} : { tone: partnerTone, word };
+    return { ...own, ...seen, note: "partner", phase: partner.phase, stale: UNSEEN.includes(partner.verdict), booting: partner.verdict === "rebooted" };
+  });
+  byId("nodes").classList.toggle("many", status.pools.length > MANY_POOLS);
   reconcile(byId("nodes"), nodes, (node) => node.name, createNode, showNode);
 }

@@ -7,6 +7,8 @@ const HISTORY_S = 120;
 const STALE_MS = 3000;
 const DRILLS_MS = 15000;
 const FLEET_MS = 3000;
+const EVENTS_MS = 5000;
+const MANY_POOLS = 6;
 const NS_PER_MS = 1e6;
 
 let greeting = { token: "", actions: false, fleet_pages: false, version: "" };

@@ -14,6 +14,7 @@ function showStatus(event) {
   const up = duration(status.now_ns - status.started_ns);
   say(byId("footer"), `hapaird ${status.version} on ${status.node}, up ${up}. In a terminal, use hapair status, hapair why, hapair rails.`);
   showNow(...headline(), troubles(), status.health);
+  showHolds();
   showNodes();
   showVerdict();
   reconcile(byId("channel-list"), status.ccm ? channelsOf(status.ccm) : [], (channel) => channel.key, createChannel, showChannel);
@@ -65,8 +66,10 @@ setInterval(() => {
 
 setInterval(loadDrills, DRILLS_MS);
 setInterval(loadFleet, FLEET_MS);
+setInterval(loadEvents, EVENTS_MS);
 document.addEventListener("visibilitychange", loadDrills);
 
 learnColours();
 listen();
 loadDrills();
+loadEvents();

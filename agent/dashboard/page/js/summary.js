@@ -3,26 +3,16 @@
 function troubles() {
   const out = [];
   const add = (kind, title, text) => text && out.push({ kind, title, text });
-  add("bad", "To do", status.to_do);
-  for (const finding of status.health?.findings ?? []) {
+  const { findings, holds, planned } = status.health;
+  if (!planned && !findings.some((finding) => finding.next_step === status.to_do)) add("bad", "To do", status.to_do);
+  for (const finding of findings.filter((each) => !holds.some((hold) => hold.release === each.next_step))) {
     const critical = finding.level === "critical";
-    add(critical ? "bad" : "wary", critical ? "Critical" : "Warning", finding.text);
-  }
-  for (const pool of status.pools) {
-    if (pool.state === "failed" || pool.failed_here) add("bad", pool.name, pool.reason);
+    add(critical ? "bad" : "wary", critical ? "Critical" : "Warning", finding.next_step ? `${finding.text}. Next: ${finding.next_step}` : finding.text);
   }
   const ccm = status.ccm || { running: false, problem: "", early_boot_problems: [], networks: [] };
   if (!ccm.running) add("bad", "Connection manager", ccm.problem);
-  const words = {
-    takeover: "automatic takeover is disabled", giveback: "automatic giveback is disabled",
-    maintenance: "maintenance is active", "partner-maintenance": "the partner is in maintenance, so automatic takeover is off",
-  };
-  for (const held of status.inhibitions) {
-    const until = held.left_ns === null ? "with no time limit" : `for another ${duration(held.left_ns)}`;
-    add("wary", "Disabled", `${words[held.what] || held.what} on ${status.node}, ${until} (${held.by}: ${held.reason})`);
-  }
   for (const device of status.fence_health) {
-    add(device.needs_repair ? "bad" : "wary", `Fence device ${device.name}`, device.problem && `${device.health}: ${device.problem}`);
+    if (!device.needs_repair) add("wary", `Fence device ${device.name}`, device.problem && `${device.health}: ${device.problem}`);
   }
   const fence = status.last_fence;
   if (fence && fence.result !== "confirmed") add("bad", "Last fence", `${fence.result} by ${fence.device}: ${fence.reason}`);
@@ -34,35 +24,30 @@ function troubles() {
   return out;
 }
 
+// The headline and its color come from hapaird's summary, so that the page cannot contradict `hapair health`.
 function headline() {
-  const [word, verdictTone] = verdictOf(status.partner_status.verdict);
-  const active = status.pools.filter((pool) => !isStopped(pool));
-  const moving = active.filter((pool) => movesOnPartner(pool) || (!SETTLED.includes(pool.state) && pool.state !== "failed"));
-  const unserved = active.filter((pool) => pool.state === "elsewhere" && !partnerServes(pool));
-  const failed = status.pools.filter((pool) => pool.state === "failed" || (pool.failed_here && ["released", "probing"].includes(pool.state)));
-  const served = [status.node, status.partner].sort().map((node) => {
-    const names = status.pools.filter((pool) => nodeOf(pool) === node && poolTone(pool) === "good").map((pool) => pool.name);
-    return names.length ? `${node} serves ${listed(names)}` : "";
+  const { level, planned, headline: text, nodes, pools } = status.health;
+  const served = nodes.map((node) => {
+    const names = pools.filter((pool) => pool.node === node.name && pool.state === "serving").map((pool) => pool.name);
+    return names.length ? `${node.name} serves ${names.length > 3 ? `${names.length} pools` : listed(names)}` : "";
   }).filter(Boolean);
-  const away = active.filter((pool) => SETTLED.includes(pool.state) && nodeOf(pool) !== (pool.pinned_to || pool.home));
-  const detail = served.length ? `${listed(served)}.` : "";
-  const partner = `${status.partner} ${word}`;
-  const taken = moving.filter((pool) => TAKING.includes(pool.state) && pool.home !== status.node);
-  if (failed.length) return ["bad", `${listed(failed.map((pool) => pool.name))} failed on ${status.node}`, detail];
-  if (moving.length) {
-    const steps = moving.map((pool) => `${pool.name}: ${poolWord(pool)}`).join("; ");
-    const names = (pools) => listed(pools.map((pool) => pool.name));
-    const what = taken.length ? `${status.node} is taking over ${names(taken)}` : `${names(moving)} ${moving.length > 1 ? "are" : "is"} in transition`;
-    return [verdictTone === "bad" ? "bad" : "wary", verdictTone === "good" ? what : `${partner}. ${what}`, `${steps}. ${detail}`];
-  }
-  if (verdictTone !== "good") return [verdictTone, partner, detail];
-  if (unserved.length) return ["bad", `No node serves ${listed(unserved.map((pool) => pool.name))}`, detail];
-  if (away.length) {
-    return ["wary", `Both nodes are healthy, but ${listed(away.map((pool) => pool.name))} ${away.length > 1 ? "are" : "is"} away from home`, detail];
-  }
-  if (status.health?.level === "critical") return ["bad", "The pair is not protected", detail];
-  if (status.health?.level === "warning") return ["wary", "The pair needs attention", detail];
-  return ["good", "The pair is healthy", detail];
+  const away = pools.filter((pool, i) => pool.state === "serving" && pool.node !== (status.pools[i].pinned_to || pool.home)).map((pool) => pool.name);
+  const detail = (served.length ? `${listed(served)}.` : "") + (away.length ? ` Away from home: ${away.length > 3 ? `${away.length} pools` : listed(away)}.` : "");
+  const value = level === "ok" ? "good" : level === "critical" && !planned ? "bad" : "wary";
+  return [value, text.replace(/^(the|an) /, (word) => word[0].toUpperCase() + word.slice(1)), detail];
+}
+
+function showHolds() {
+  reconcile(byId("holds"), status.health.holds, (hold) => `${hold.kind} ${hold.subject}`, () => make("li", "", make("b", "", "Hold:"), " ", make("span")), (li, hold) => {
+    const until = hold.left_ns === null ? "with no time limit" : `for another ${duration(hold.left_ns)}`;
+    tone(li, "wary");
+    say(li.lastChild, `${hold.text} ${until}${hold.reason && `: ${hold.reason}`}${hold.by && `, set by ${hold.by}`}`);
+  });
+  const uncovered = status.health.uncovered;
+  const details = byId("uncovered");
+  details.hidden = uncovered.length === 0;
+  say(details.firstElementChild, `${uncovered.length} ${uncovered.length === 1 ? "failure" : "failures"} would need an operator`);
+  reconcile(details.lastElementChild, uncovered, (each) => each.kind, () => make("li"), (li, each) => say(li, `${each.failure}; remedy: ${each.remedy}`));
 }
 
 function drawIcon(value) {
@@ -75,7 +60,7 @@ function showNow(value, head, detail, items, health) {
   tone(byId("now"), value);
   say(byId("headline"), head.replace(/(?<=\w)-(?=\w)/g, "\u2011")); // a name is not broken
   say(byId("detail"), detail);
-  say(byId("health"), health ? `Failover: ${health.summary}.` : "");
+  say(byId("health"), health ? `Failover: ${health.failover}.` : "");
   reconcile(byId("todo"), items, (item, i) => `${i} ${item.title}`, () => make("li", "", make("b"), " ", make("span")), (li, item) => {
     tone(li, item.kind);
     say(li.firstChild, `${item.title}:`);

@@ -36,35 +36,23 @@ const POOL_WORDS = {
   failed: "failed",
 };
 const HERE = ["claiming", "fencing", "acquiring", "starting", "serving", "stopping", "releasing", "failed"];
-const TAKING = ["claiming", "fencing", "acquiring", "starting"];
 const SETTLED = ["serving", "elsewhere"];
 
 function nodeTone(state) {
-  if (state === "serving" || state === "standby") return "good";
+  if (state === "serving" || state === "idle") return "good";
   return ["failed", "offline", "isolated"].includes(state) ? "bad" : "wary";
 }
-// Where a pool is shown: with its owner, or with who is taking it.
+const summaryOf = (pool) => status.health.pools.find((each) => each.name === pool.name);
+// Where a pool is shown: on the node that runs it or is taking it, or else with its last owner.
 function nodeOf(pool) {
-  if (HERE.includes(pool.state)) return status.node;
-  return pool.owner || pool.home;
+  return summaryOf(pool).node || (HERE.includes(pool.state) ? status.node : pool.owner || pool.home);
 }
-// A pool keeps running on a partner whose hapaird or links are down, although it cannot report that.
-function partnerServes(pool) {
-  if (pool.partner_state) return pool.partner_state === "serving";
-  return !["unreachable", "hung", "rebooted", "panicked", "unknown"].includes(status.partner_status.verdict);
-}
-const movesOnPartner = (pool) => pool.state === "elsewhere" && HERE.includes(pool.partner_state) && !["serving", "failed"].includes(pool.partner_state);
-const isStopped = (pool) => pool.stopped && [pool.state, pool.partner_state].every((state) => !state || ["unsettled", "elsewhere"].includes(state));
 function poolTone(pool) {
-  if (isStopped(pool)) return "wary";
-  if (pool.state === "failed" || pool.failed_here) return "bad";
-  if (movesOnPartner(pool)) return "wary";
-  if (pool.state === "elsewhere") return partnerServes(pool) ? "good" : "bad";
-  return pool.state === "serving" ? "good" : "wary";
+  return { serving: "good", moving: "wary", stopped: "wary" }[summaryOf(pool).state] || "bad";
 }
 function poolWord(pool) {
-  if (isStopped(pool)) return "stopped by an operator";
-  if (movesOnPartner(pool)) return POOL_WORDS[pool.partner_state];
-  if (pool.state === "elsewhere" && !partnerServes(pool)) return pool.partner_state ? "not served" : "not known to be served";
-  return POOL_WORDS[pool.state] || pool.state;
+  const { state, node } = summaryOf(pool);
+  if (state === "moving") return POOL_WORDS[node === status.node ? pool.state : pool.partner_state] || state;
+  if (HERE.includes(pool.state) && ["not-served", "unknown"].includes(state)) return POOL_WORDS[pool.state];
+  return { serving: "served", stopped: "stopped by an operator", "not-served": "not served", unknown: "not known to be served" }[state] || state;
 }

@@ -27,7 +27,7 @@ class PairHealth : public testing::Test {
 
   // The level, the first finding's check, and the nodes that could not take over.
   std::string answer() {
-    const control::v1::Health health = assess_health(status_, {.faults = faults_, .partner = beta_});
+    const control::v1::Health health = assess_health(status_, {.local = {.faults = faults_}, .partner = beta_});
     std::string text = health.level() + (health.findings().empty() ? "" : " " + health.findings(0).check());
     for (const auto& direction : health.directions()) text += direction.possible() ? "" : " " + direction.to();
     return text;
@@ -68,12 +68,13 @@ TEST_F(PairHealth, NeedsAWritableStateDisk) {
 }
 
 TEST_F(PairHealth, NeedsAStandbyThatCanStartThePool) {
-  beta_.pools[0].disk_missing = true;
+  beta_.pools[0].unready = true;
   EXPECT_EQ(answer(), "critical pool beta");
-  beta_.pools[0].disk_missing = false;
+  beta_.pools[0].unready = false;
   beta_.pools[0].network = NetworkFaults{.links_down = 1};
   EXPECT_EQ(answer(), "critical pool beta");
   pool().set_stopped(true);
+  pool().set_state("elsewhere");
   EXPECT_EQ(answer(), "warning pool");
 }
 

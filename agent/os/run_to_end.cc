@@ -1,4 +1,4 @@
-#include "agent/drills/run_to_end.h"
+#include "agent/os/run_to_end.h"
 
 #include <systemd/sd-event.h>
 #include <unistd.h>
@@ -10,18 +10,17 @@
 #include "ccm/base/check.h"
 #include "ccm/base/time.h"
 
-namespace hapair::drills {
+namespace hapair::agent {
 
-agent::ProcessResult run_to_end(agent::ProcessSpec spec) {
+ProcessResult run_to_end(ProcessSpec spec) {
   sd_event* made = nullptr;
   HAPAIR_CHECK(::sd_event_new(&made) >= 0, "an event loop is memory and a few descriptors");
   const std::unique_ptr<sd_event, decltype(&::sd_event_unref)> loop(made, &::sd_event_unref);
   const SystemClock clock;
-  std::optional<agent::ProcessResult> result;
+  std::optional<ProcessResult> result;
   {
-    agent::SystemProcessRunner runner(loop.get(), clock);
-    const auto running =
-        runner.run(std::move(spec), [&result](agent::ProcessResult ended) { result = std::move(ended); });
+    SystemProcessRunner runner(loop.get(), clock);
+    const auto running = runner.run(std::move(spec), [&result](ProcessResult ended) { result = std::move(ended); });
     while (!result) ::sd_event_run(loop.get(), UINT64_MAX);
   }
   return std::move(*result);
@@ -41,4 +40,4 @@ std::string program_named(const std::string& name) {
   return {};
 }
 
-}  // namespace hapair::drills
+}  // namespace hapair::agent

@@ -6,12 +6,12 @@
 
 #include "agent/os/process.h"
 
-namespace hapair::drills {
+namespace hapair::agent {
 
-agent::ProcessResult run_to_end(agent::ProcessSpec spec);
+ProcessResult run_to_end(ProcessSpec spec);
 // The PATH of a system service, and a locale with English messages.
 const std::vector<std::string>& usual_environment();
 // Searches a service's PATH. Empty if the program is not found.
 std::string program_named(const std::string& name);
 
-}  // namespace hapair::drills
+}  // namespace hapair::agent

@@ -1,0 +1,106 @@
+#include "agent/daemon/health_service.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+#include "agent/core/model/event_kinds.h"
+#include "agent/daemon/service_summary.h"
+#include "agent/health/health.h"
+#include "agent/health/hold_list.h"
+#include "agent/health/node_findings.h"
+#include "ccm/base/enum_text.h"
+
+namespace hapair::agent {
+
+HealthService::HealthService(sd_event* loop, const Clock& clock, ProcessRunner& runner, Sources sources,
+                             std::string key_fingerprint, Outputs outputs)
+    : clock_(clock),
+      sources_(sources),
+      outputs_(std::move(outputs)),
+      checks_(loop, clock, runner, sources.config, std::move(key_fingerprint),
+              {[this] { update_faults(); }, outputs_.log_event}),
+      reports_(outputs_.send_report) {}
+
+void HealthService::configure() {
+  checks_.configure();
+  update_faults();
+}
+
+void HealthService::update_faults() {
+  const auto& [config, engine, link, pools, fencing, holds] = sources_;
+  NodeFaults faults = checks_.faults();
+  faults.node = static_cast<std::uint16_t>(faults.node | fencing.faults() | extra_faults_);
+  if (state_disk_full_) faults.node |= NodeFaults::kStateDiskFull;
+  for (PoolIndex i = 0; i < config.pools.size(); ++i) {
+    if (engine.sequence(i).any_stray()) faults.node |= NodeFaults::kStrayResource;
+  }
+  if (!pools.storage().conflicts().empty()) faults.node |= NodeFaults::kConflict;
+  if (!pools.storage().volatile_caches().empty()) faults.node |= NodeFaults::kVolatileCache;
+  if (engine.fences_left(clock_.now()) == 0U) faults.node |= NodeFaults::kFenceLimit;
+  const auto self = link.own_ccm();
+  if (config.pair.watchdog && self &&
+      static_cast<ccm::WatchdogState>(self->watchdog.state) != ccm::WatchdogState::armed)
+    faults.node |= NodeFaults::kWatchdog;
+  if (std::exchange(faults_, faults) != faults) outputs_.step(FaultsSeen{faults});
+}
+
+void HealthService::poll(const control::v1::StatusReply& status) {
+  const Instant now = clock_.now();
+  checks_.poll();
+  update_faults();
+  control::v1::NodeReport report = own_report(status, local_facts());
+  if (std::exchange(extra_faults_, extra_faults(report)) != extra_faults(report)) update_faults();
+  for (control::v1::Hold& hold : own_holds(status, sources_.holds.notes())) *report.add_holds() = std::move(hold);
+  const std::optional<PartnerView>& partner = sources_.engine.partner();
+  if (heartbeat::answers(sources_.engine.assessment().verdict) && partner && partner->extended)
+    reports_.offer(now, report);
+  const control::v1::Health health = assess(status);
+  if (sources_.engine.assessment().verdict == heartbeat::Verdict::alive)
+    std::tie(last_, last_at_) = std::tie(health, now);
+  if (auto text = changes_.take(now, health))
+    outputs_.log(
+        {now, Severity::notice, event_kind::kHealthChanged, {}, 0, std::move(*text), {{"level", health.level()}}});
+}
+
+LocalFacts HealthService::local_facts() const {
+  LocalFacts facts = checks_.facts();
+  facts.faults = faults_;
+  for (const Conflict& conflict : sources_.pools.storage().conflicts()) facts.conflicts.push_back(conflict.text);
+  for (const VolatileCache& cache : sources_.pools.storage().volatile_caches())
+    facts.volatile_caches.push_back(cache.text);
+  return facts;
+}
+
+// Heartbeats time out within milliseconds, which also happens to a busy node. That is not a loss of health unless it
+// lasts, or something is started or stopped for it.
+bool HealthService::briefly_silent(const control::v1::StatusReply& status) const {
+  using heartbeat::Verdict;
+  constexpr Duration kBrief = std::chrono::seconds(1);
+  const heartbeat::Assessment& assessment = sources_.engine.assessment();
+  const Instant now = clock_.now();
+  const bool silent = assessment.verdict == Verdict::unreachable || assessment.verdict == Verdict::hung ||
+                      assessment.verdict == Verdict::interconnect_lost ||
+                      (assessment.verdict == Verdict::agent_hung && !assessment.agent_left);
+  return silent && now - assessment.since < kBrief && now - last_at_ < 4 * kBrief &&
+         std::ranges::equal(
+             status.pools(), last_.pools(),
+             [&status](const auto& pool, const auto& before) {
+               if (before.node() == status.node()) return pool.state() == PoolState::serving;
+               return pool.state() == PoolState::elsewhere || pool.state() == PoolState::claiming ||
+                      pool.state() == PoolState::fencing;
+             });
+}
+
+control::v1::Health HealthService::assess(const control::v1::StatusReply& status) const {
+  if (briefly_silent(status)) return last_;
+  const auto& [config, engine, link, pools, fencing, holds] = sources_;
+  return assess_health(status, {.local = local_facts(),
+                                .automatic_takeover = config.takeover.automatic,
+                                .partner = engine.partner(),
+                                .partner_stays_off = fencing.partner_stays_off(),
+                                .partner_report = reports_.partner_report(clock_.now()),
+                                .hold_notes = holds.notes(),
+                                .services = describe_services(config.pools, pools.connections())});
+}
+
+}  // namespace hapair::agent

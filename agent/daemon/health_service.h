@@ -1,0 +1,66 @@
+// Keeps the pair's health: collects this node's faults, exchanges reports with the partner, and logs changes.
+#pragma once
+
+#include <functional>
+#include "agent/core/engine.h"
+#include "agent/daemon/fence_service.h"
+#include "agent/daemon/hold_service.h"
+#include "agent/daemon/node_checks.h"
+#include "agent/daemon/partner_link.h"
+#include "agent/daemon/pool_services.h"
+#include "agent/daemon/report_exchange.h"
+#include "agent/health/health_changes.h"
+
+namespace hapair::agent {
+
+class HealthService {
+ public:
+  struct Sources {
+    const AgentConfig& config;
+    const Engine& engine;
+    const PartnerLink& link;
+    const PoolServices& pools;
+    const FenceService& fencing;
+    const HoldService& holds;
+  };
+  struct Outputs {
+    std::function<void(const Event&)> step;
+    std::function<void(Record)> log;
+    LogEvent log_event;
+    ReportExchange::Send send_report;
+  };
+
+  // The references outlive this.
+  HealthService(sd_event* loop, const Clock& clock, ProcessRunner& runner, Sources sources, std::string key_fingerprint,
+                Outputs outputs);
+
+  // Call at the start, and after each reload.
+  void configure();
+  void set_state_disk_full(bool full) { state_disk_full_ = full; }
+  void recheck() { checks_.hurry(); }
+  // Gives the engine this node's faults, if they have changed.
+  void update_faults();
+  // Call every second, with the status but for its health.
+  void poll(const control::v1::StatusReply& status);
+  void take_report(const control::v1::NodeReport& report) { reports_.take(clock_.now(), report); }
+
+  [[nodiscard]] control::v1::Health assess(const control::v1::StatusReply& status) const;
+
+ private:
+  [[nodiscard]] LocalFacts local_facts() const;
+  [[nodiscard]] bool briefly_silent(const control::v1::StatusReply& status) const;
+
+  const Clock& clock_;
+  Sources sources_;
+  Outputs outputs_;
+  NodeChecks checks_;
+  ReportExchange reports_;
+  HealthChanges changes_;
+  control::v1::Health last_;  // at the last poll with a live partner
+  Instant last_at_;
+  bool state_disk_full_ = false;
+  std::uint16_t extra_faults_ = 0;
+  NodeFaults faults_;  // as last sent to the engine
+};
+
+}  // namespace hapair::agent

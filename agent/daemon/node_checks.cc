@@ -1,0 +1,97 @@
+#include "agent/daemon/node_checks.h"
+
+#include <fmt/core.h>
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include "agent/reachability/frame_probe.h"
+
+namespace hapair::agent {
+namespace {
+
+struct ProbedLink {
+  std::string title;
+  std::string address;
+  std::string partner_address;
+};
+
+std::vector<ProbedLink> links_to_probe(const ccm::PairConfig& pair) {
+  std::vector<ProbedLink> links;
+  for (const ccm::RailConfig& rail : pair.rails)
+    links.push_back({"rail " + rail.name.text(), rail.address, rail.partner_address});
+  for (const ccm::NetworkConfig& network : pair.networks)
+    links.push_back({network.title(), network.address, network.partner_address});
+  std::erase_if(links, [](const ProbedLink& link) { return link.address.empty(); });
+  return links;
+}
+
+std::vector<LocalFacts::LossyLink> probe_links(const std::vector<ProbedLink>& links, const std::stop_token& stop) {
+  std::vector<LocalFacts::LossyLink> lossy;
+  for (const ProbedLink& link : links) {
+    if (const auto loss = probe_frames(link.address, link.partner_address, stop))
+      lossy.push_back({link.title, frame_loss_text(*loss), frame_loss_remedy(*loss)});
+  }
+  return lossy;
+}
+
+}  // namespace
+
+NodeChecks::NodeChecks(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config,
+                       std::string key_fingerprint, Outputs outputs)
+    : loop_(loop),
+      config_(config),
+      log_event_(std::move(outputs.log_event)),
+      files_(std::move(key_fingerprint)),
+      readiness_(clock, runner, "/proc/self/exe", std::move(outputs.readiness_changed)) {}
+
+void NodeChecks::configure() {
+  constexpr Duration kProbeInterval = std::chrono::seconds(10);
+  readiness_.configure(config_.pools);
+  if (auto links = links_to_probe(config_.pair); !link_poll_ && !links.empty()) {
+    link_poll_.emplace(
+        loop_,
+        [links = std::move(links), kProbeInterval](const std::stop_token& stop) {
+          return LinkPoll::Round{probe_links(links, stop), kProbeInterval};
+        },
+        [this](std::vector<LocalFacts::LossyLink> lossy) { lossy_links_ = std::move(lossy); });
+  }
+  auto guard = std::make_shared<AddressGuard>(config_.pools);
+  if (std::exchange(guarded_, guard->addresses()) == guard->addresses()) return;
+  conflict_poll_.reset();
+  conflicts_.clear();
+  if (guarded_.empty()) return;
+  conflict_poll_.emplace(
+      loop_, [guard](const std::stop_token&) { return guard->poll(); },
+      std::bind_front(&NodeChecks::on_conflicts, this));
+}
+
+void NodeChecks::on_conflicts(std::vector<AddressConflict> conflicts) {
+  for (const AddressConflict& each : conflicts) {
+    if (std::ranges::count(conflicts_, each.address, &AddressConflict::address) == 0)
+      log_event_(
+          Severity::error, "address-conflict",
+          fmt::format("the address {} of {} is also used by the host {}", each.address, each.pool, each.other_host));
+  }
+  for (const AddressConflict& each : conflicts_) {
+    if (std::ranges::count(conflicts, each.address, &AddressConflict::address) == 0)
+      log_event_(Severity::notice, "address-conflict", fmt::format("the conflict over {} has ended", each.address));
+  }
+  conflicts_ = std::move(conflicts);
+}
+
+NodeFaults NodeChecks::faults() {
+  files_.look(config_);
+  return {static_cast<std::uint16_t>(files_.faults() | (readiness_.all_checked() ? 0 : NodeFaults::kUnchecked)),
+          readiness_.unready()};
+}
+
+LocalFacts NodeChecks::facts() const {
+  LocalFacts facts{
+      .file_problem = files_.problem(), .file_needs_restart = files_.needs_restart(), .lossy_links = lossy_links_};
+  for (PoolIndex i = 0; i < config_.pools.size(); ++i) facts.gaps.push_back(readiness_.gaps(i));
+  for (const AddressConflict& each : conflicts_)
+    facts.taken_addresses.push_back({each.pool, each.address, each.other_host});
+  return facts;
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,51 @@
+// What health is derived from, beside the status. All of it is cached, so that an answer never waits.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+#include "agent/core/model/model.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/holds/hold_notes.h"
+#include "agent/readiness/need_check.h"
+#include "proto/control.pb.h"
+
+namespace hapair::agent {
+
+// The results of this node's background checks.
+struct LocalFacts {
+  struct LossyLink {
+    std::string title;  // "rail main"
+    std::string problem;
+    std::string remedy;
+  };
+  struct TakenAddress {
+    std::string pool;
+    std::string address;
+    std::string other_host;
+  };
+
+  NodeFaults faults{};
+  std::string file_problem{};       // for NodeFaults::kFileInvalid
+  bool file_needs_restart = false;  // for NodeFaults::kFileNotLoaded
+  std::vector<std::string> conflicts{};
+  std::vector<std::string> volatile_caches{};
+  std::vector<std::vector<ReadinessGap>> gaps{};  // by pool
+  std::vector<LossyLink> lossy_links{};
+  std::vector<TakenAddress> taken_addresses{};
+};
+
+struct HealthFacts {
+  LocalFacts local{};
+  bool automatic_takeover = true;
+  std::optional<PartnerView> partner{};
+  bool partner_stays_off = false;            // the partner's power reads "off", and hapair will not switch it on
+  control::v1::NodeReport partner_report{};  // empty unless it is recent
+  HoldNoteMap hold_notes{};
+  std::vector<control::v1::PoolSummary> services{};  // by pool: its service, addresses and clients
+};
+
+// True if `facts.partner` is current.
+bool partner_reports(const control::v1::StatusReply& status, const HealthFacts& facts);
+
+}  // namespace hapair::agent

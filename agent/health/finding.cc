@@ -1,0 +1,35 @@
+#include "agent/health/finding.h"
+
+#include <fmt/core.h>
+#include <algorithm>
+#include <utility>
+
+namespace hapair::agent {
+
+std::string_view text_of(Effect effect) {
+  return effect == Effect::blocks ? "blocks" : effect == Effect::endangers ? "endangers" : "";
+}
+
+void Findings::add(const control::v1::HealthFinding& finding) {
+  if (std::ranges::count(all_, finding.text(), &control::v1::HealthFinding::text) == 0) all_.push_back(finding);
+}
+
+void Findings::add(HealthLevel level, Effect effect, Finding finding) {
+  control::v1::HealthFinding made;
+  made.set_level(std::string(text_of(level)));
+  made.set_check(finding.check);
+  made.set_node(std::move(finding.node));
+  made.set_text(std::move(finding.text));
+  made.set_next_step(std::move(finding.next_step));
+  made.set_pool(std::move(finding.pool));
+  made.set_effect(std::string(text_of(effect)));
+  made.set_planned(finding.planned);
+  add(made);
+}
+
+std::string run_on(std::string_view node, std::string_view command, std::string_view before) {
+  return fmt::format("{}{}run{}{}: {}", before, before.empty() ? "" : ", then ", node.empty() ? "" : " on ", node,
+                     command);
+}
+
+}  // namespace hapair::agent

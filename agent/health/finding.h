@@ -1,0 +1,46 @@
+// Builds the findings of `hapair health`.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+#include "agent/core/model/health_level.h"
+#include "proto/control.pb.h"
+
+namespace hapair::agent {
+
+// What a finding means for a takeover by its node.
+enum class Effect : std::uint8_t { none, blocks, endangers };
+std::string_view text_of(Effect effect);
+
+struct Finding {
+  const char* check;
+  std::string node;  // empty: both
+  std::string text;
+  std::string next_step;
+  std::string pool{};
+  bool planned = false;
+};
+
+class Findings {
+ public:
+  void warn(Finding finding) { add(HealthLevel::warning, Effect::none, std::move(finding)); }
+  void alarm(Finding finding) { add(HealthLevel::critical, Effect::none, std::move(finding)); }
+  void block(Finding finding) { add(HealthLevel::critical, Effect::blocks, std::move(finding)); }
+  void endanger(Finding finding) { add(HealthLevel::critical, Effect::endangers, std::move(finding)); }
+  // A finding with the same text as an earlier one is dropped.
+  void add(const control::v1::HealthFinding& finding);
+
+  [[nodiscard]] const std::vector<control::v1::HealthFinding>& all() const { return all_; }
+
+ private:
+  void add(HealthLevel level, Effect effect, Finding finding);
+
+  std::vector<control::v1::HealthFinding> all_;
+};
+
+// A next step: "run on beta: hapair prepare". `before` is what to do first; it may be empty.
+std::string run_on(std::string_view node, std::string_view command, std::string_view before = {});
+
+}  // namespace hapair::agent

@@ -1,0 +1,103 @@
+#include "agent/health/link_checks.h"
+
+#include <fmt/core.h>
+#include <algorithm>
+#include <array>
+#include "ccm/base/enum_text.h"
+#include "ccm/wire/names.h"
+#include "ccm/wire/observation.h"
+#include "heartbeat/verdict.h"
+
+namespace hapair::agent {
+namespace {
+
+using control::v1::StatusReply;
+using heartbeat::Verdict;
+
+struct PartnerTrouble {
+  Verdict verdict;
+  const char* phrase;
+  bool cannot_take_over;  // otherwise it may
+  bool on_partner;        // where `command` runs
+  const char* before;
+  const char* command;
+};
+
+constexpr const char* kIfItLasts = "wait; if this lasts";
+constexpr auto kPartnerTroubles = std::to_array<PartnerTrouble>({
+    {Verdict::unknown, "is in an unknown state", false, false, kIfItLasts, "hapair rails test"},
+    {Verdict::alive, "is still starting", false, true, kIfItLasts, "systemctl status hapaird"},
+    {Verdict::unproven, "is not authenticated", false, false, "compare the keys and versions of both nodes",
+     "hapair key status"},
+    {Verdict::storage_stalled, "is up, but its storage is stalled", false, false, "", "hapair clients"},
+    {Verdict::agent_hung, "is up, but its hapaird does not respond", true, true, "", "systemctl restart hapaird"},
+    {Verdict::ccm_gone, "is up, but its ccmd is not running", true, true, "", "systemctl restart ccmd"},
+    {Verdict::ccm_restarted, "has restarted its ccmd", false, true, kIfItLasts, "systemctl restart hapaird"},
+    {Verdict::hung, "is hung", true, false, "", "hapair why"},
+    {Verdict::panicked, "had a kernel panic", true, false, "wait for its reboot; for the details", "hapair why"},
+    {Verdict::rebooted, "is booting", true, true, kIfItLasts, "systemctl start hapaird"},
+    {Verdict::leaving, "is shutting down, or its hapaird is stopped", true, true, "if it stays up",
+     "systemctl start hapaird"},
+    {Verdict::interconnect_lost, "is up, but no rail works", false, false, "repair the rail", "hapair rails test"},
+    {Verdict::unreachable, "is unreachable", true, false, "check its power and its links", "hapair why"},
+});
+
+const PartnerTrouble& trouble_of(const StatusReply& status) {
+  const auto* found = std::ranges::find_if(kPartnerTroubles, [&status](const PartnerTrouble& each) {
+    return status.partner_status().verdict() == each.verdict;
+  });
+  return found == kPartnerTroubles.end() ? kPartnerTroubles.front() : *found;
+}
+
+void check_partner(const StatusReply& status, const HealthFacts& facts, Findings& findings) {
+  const std::string& partner = status.partner();
+  if (const std::string& problem = status.partner_status().problem(); !problem.empty())
+    findings.warn({"partner", partner, partner + ": " + problem, run_on(partner, "hapair check")});
+  const std::string sentence = partner_sentence(status, facts);
+  if (!status.ccm().running())
+    return findings.block({"links", "", sentence, run_on(status.node(), "systemctl start ccmd")});
+  if (sentence.empty()) {
+    if (!facts.partner->extended)
+      findings.warn({"partner", partner,
+                     partner + " runs an older hapair, so its fence devices and disks are not checked",
+                     "upgrade hapair on " + partner});
+    return;
+  }
+  const PartnerTrouble& trouble = trouble_of(status);
+  Finding finding{trouble.verdict == Verdict::unproven ? "key" : "partner", trouble.cannot_take_over ? partner : "",
+                  sentence, run_on(trouble.on_partner ? partner : status.node(), trouble.command, trouble.before)};
+  if (trouble.verdict == Verdict::unreachable && facts.partner_stays_off) {
+    finding.text += ", and its power is off";
+    finding.next_step = "switch " + partner + " on";
+  }
+  trouble.cannot_take_over ? findings.block(std::move(finding)) : findings.endanger(std::move(finding));
+}
+
+}  // namespace
+
+std::string partner_sentence(const StatusReply& status, const HealthFacts& facts) {
+  if (!status.ccm().running()) return "ccmd is not running on " + status.node();
+  return partner_reports(status, facts) ? "" : status.partner() + " " + trouble_of(status).phrase;
+}
+
+void check_links(const StatusReply& status, const HealthFacts& facts, Findings& findings) {
+  check_partner(status, facts, findings);
+  const std::string& verdict = status.partner_status().verdict();
+  if (verdict != Verdict::alive && verdict != Verdict::interconnect_lost) return;
+  for (const auto& rail : status.ccm().rails()) {
+    if (rail.handshake() != ccm::HandshakeState::connected || rail.one_way())
+      findings.warn({"links", "",
+                     fmt::format("rail {} is {}", rail.name(), rail.one_way() ? "one-way" : "not connected"),
+                     run_on("", "hapair rails test", "check its cable, switch and firewall")});
+  }
+  for (const auto& network : status.ccm().networks()) {
+    if (network.state() == ccm::NetworkState::beats) continue;
+    findings.warn(
+        {"links", "",
+         fmt::format("{} {} is {}", network.is_disk() ? "mailbox disk" : "network", network.name(), network.state()),
+         network.is_disk() ? run_on("", "hapair mailbox check")
+                           : run_on("", "hapair rails", "check its cable, switch and firewall")});
+  }
+}
+
+}  // namespace hapair::agent

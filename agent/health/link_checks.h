@@ -1,0 +1,13 @@
+// The partner's state, and the links to it.
+#pragma once
+
+#include "agent/health/facts.h"
+#include "agent/health/finding.h"
+
+namespace hapair::agent {
+
+// "beta is unreachable"; empty if the partner is alive.
+std::string partner_sentence(const control::v1::StatusReply& status, const HealthFacts& facts);
+void check_links(const control::v1::StatusReply& status, const HealthFacts& facts, Findings& findings);
+
+}  // namespace hapair::agent

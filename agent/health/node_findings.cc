@@ -1,0 +1,313 @@
+#include "agent/health/node_findings.h"
+
+#include <fmt/core.h>
+#include <algorithm>
+#include <ranges>
+#include "agent/config/pool_config.h"
+#include "agent/core/model/transitions.h"
+#include "agent/core/pool/pool_sequence.h"
+#include "ccm/base/enum_text.h"
+
+namespace hapair::agent {
+namespace {
+
+using control::v1::HealthFinding;
+using control::v1::NodeReport;
+using control::v1::PoolStatus;
+using control::v1::ResourceStatus;
+using control::v1::StatusReply;
+
+constexpr std::size_t kMostOfOneKind = 10;
+
+std::string with_detail(const std::string& text, const std::string& detail) {
+  return detail.empty() ? text : text + ": " + detail;
+}
+
+struct FaultDetails {
+  std::string fence{};
+  std::string file{};
+  std::string refused_reload{};
+  bool needs_restart = false;
+  std::vector<std::string> conflicts{};
+  std::vector<std::string> caches{};
+};
+
+void check_faults(const std::string& node, unsigned faults, FaultDetails details, Findings& findings) {
+  const auto has = [faults](unsigned fault) { return (faults & fault) != 0; };
+  if (has(NodeFaults::kFenceDevice))
+    findings.warn({"fencing", node, with_detail("a fence device of " + node + " needs attention", details.fence),
+                   run_on(node, "hapair fence test", "repair the device")});
+  if (has(NodeFaults::kStateDiskFull))
+    findings.warn(
+        {"state-disk", node, "the state disk of " + node + " is full", "free some space in state_dir on " + node});
+  if (has(NodeFaults::kWatchdog))
+    findings.warn(
+        {"leases", node, "the watchdog of " + node + " is not armed", run_on(node, "hapair status --verbose")});
+  if (has(NodeFaults::kKeyRotation))
+    findings.warn({"key", node, "a key rotation is unfinished on " + node, run_on(node, "hapair key rotate")});
+  if (has(NodeFaults::kFileInvalid))
+    findings.warn(
+        {"configuration", node,
+         with_detail(node + " would not rejoin after a reboot, because its configuration or key file is invalid",
+                     details.file),
+         run_on(node, "hapair check", "correct the file")});
+  if (has(NodeFaults::kFileNotLoaded))
+    findings.warn(
+        {"configuration", node,
+         with_detail("the configuration file on " + node + " differs from the active one", details.refused_reload),
+         details.needs_restart ? run_on(node, "hapair restart")
+                               : run_on(node, "hapair reload", details.refused_reload.empty() ? "" : "correct that")});
+  if (has(NodeFaults::kUnchecked))
+    findings.warn({"readiness", node, node + " is still checking its disks and programs", "wait a moment"});
+  if (has(NodeFaults::kConflict) && details.conflicts.empty())
+    details.conflicts.push_back(node + " reports a disk, mount point or address with two users");
+  for (const std::string& conflict : details.conflicts | std::views::take(kMostOfOneKind))
+    findings.block({"conflict", "", conflict, run_on(node, "hapair check")});
+  if (has(NodeFaults::kVolatileCache) && details.caches.empty())
+    details.caches.push_back("a pool on " + node + " can lose acknowledged writes");
+  for (const std::string& cache : details.caches | std::views::take(kMostOfOneKind))
+    findings.warn({"write-cache", node, cache, run_on(node, "hapair check")});
+}
+
+std::string cleanup_command(const PoolStatus& pool, const ResourceStatus* resource = nullptr) {
+  if (resource == nullptr && !pool.resources().empty()) resource = &pool.resources(0);
+  return "hapair resource cleanup " + pool.name() + "/" + (resource == nullptr ? "" : resource->name());
+}
+
+// One node's problems with one pool.
+class PoolFindings {
+ public:
+  PoolFindings(const StatusReply& status, const PoolStatus& pool, bool own, Findings& findings)
+      : pool_(pool),
+        node_(own ? status.node() : status.partner()),
+        serves_((own ? pool.state() : pool.partner_state()) == PoolState::serving),
+        under_pacemaker_(status.arbiter() == ArbiterKind::pacemaker),
+        findings_(findings) {}
+
+  void unready(const std::string& why, std::string next_step) {
+    if (serves_ || pool_.stopped()) {
+      findings_.warn({"pool", node_, fmt::format("{} could not start {} again: {}", node_, pool_.name(), why),
+                      std::move(next_step), pool_.name()});
+    } else {
+      findings_.block({"pool", node_, fmt::format("{} cannot serve {}: {}", node_, pool_.name(), why),
+                       std::move(next_step), pool_.name()});
+    }
+  }
+
+  // It is tried again after a pause, so a takeover may work.
+  void failed(const std::string& why) {
+    if (pool_.stopped()) return;
+    findings_.endanger({"pool", node_, fmt::format("{} may be unable to serve {}: {}", node_, pool_.name(), why),
+                        retry("repair the cause (see hapair why on " + node_ + ")"), pool_.name()});
+  }
+
+  void unreachable(const std::string& why) {
+    if (pool_.stopped()) return;
+    findings_.block({"pool", node_,
+                     fmt::format("clients {} {} on {}: {}", serves_ ? "may not reach" : "would not reach", pool_.name(),
+                                 node_, why),
+                     "repair the client network of " + node_, pool_.name()});
+  }
+
+  // This is only a warning for a stopped pool, because operators stop a pool to work on its storage.
+  void in_use(const std::string& holder) {
+    Finding finding{"stray", node_,
+                    with_detail(fmt::format("{} is in use on {} without hapair", pool_.name(), node_), holder),
+                    "end that use on " + node_, pool_.name()};
+    pool_.stopped() ? findings_.warn(std::move(finding)) : findings_.alarm(std::move(finding));
+  }
+
+  [[nodiscard]] std::string retry(const std::string& before, const ResourceStatus* resource = nullptr) const {
+    return under_pacemaker_ ? run_on("", "crm_resource --cleanup", before)
+                            : run_on("", cleanup_command(pool_, resource), before);
+  }
+
+ private:
+  const PoolStatus& pool_;
+  std::string node_;
+  bool serves_;
+  bool under_pacemaker_;
+  Findings& findings_;
+};
+
+std::string remedy_of(const ReadinessGap& gap, const std::string& node) {
+  return gap.command.empty() ? "on " + node + ", " + gap.remedy : run_on(node, gap.command, gap.remedy);
+}
+
+void check_own_pool(const StatusReply& status, const PoolStatus& pool, const std::vector<ReadinessGap>& gaps,
+                    Findings& details, Findings& extras) {
+  const std::string& node = status.node();
+  PoolFindings found(status, pool, true, details);
+  for (const ReadinessGap& gap : gaps | std::views::take(kMostOfOneKind)) {
+    if (gap.blocks) {
+      found.unready(gap.text, remedy_of(gap, node));
+    } else {
+      extras.warn({"readiness", node, fmt::format("{} on {}: {}", pool.name(), node, gap.text), remedy_of(gap, node),
+                   pool.name()});
+    }
+  }
+  const auto unusable = std::ranges::find_if(pool.resources(), &ResourceStatus::unusable);
+  if (unusable != pool.resources().end()) {
+    found.unready(fmt::format("{} cannot run there: {}", unusable->name(), unusable->last_reason()),
+                  found.retry("install or correct it on " + node, &*unusable));
+  } else if (pool.failed_here()) {
+    found.failed("it failed there recently");
+  }
+  if (!pool.network_problem().empty()) found.unreachable(pool.network_problem());
+  if (!pool.storage_holder().empty() && pool.state() != PoolState::failed && pool.state() != PoolState::stopping)
+    found.in_use(pool.storage_holder());
+}
+
+void check_own_resources(const StatusReply& status, const PoolStatus& pool, Findings& details, Findings& extras) {
+  const std::string& node = status.node();
+  const auto first = [&pool](const auto& matches) {
+    const auto found = std::ranges::find_if(pool.resources(), matches);
+    return found == pool.resources().end() ? nullptr : &*found;
+  };
+  for (const auto& resource :
+       pool.resources() | std::views::filter(&ResourceStatus::stray) | std::views::take(kMostOfOneKind))
+    details.alarm({"stray", node, fmt::format("{}/{} runs on {} without hapair", pool.name(), resource.name(), node),
+                   "stop it on " + node});
+  const ResourceStatus* unprobed = first([](const ResourceStatus& each) {
+    return !each.unusable() &&
+           (each.last_result() == ActionOutcome::failed || each.last_result() == ActionOutcome::timed_out);
+  });
+  if (unprobed != nullptr && pool.state() == PoolState::elsewhere) {
+    extras.warn({"probe", node,
+                 fmt::format("the probe of {}/{} fails on {}: {}", pool.name(), unprobed->name(), node,
+                             unprobed->last_reason()),
+                 PoolFindings(status, pool, true, extras).retry("repair the cause", unprobed), pool.name()});
+  }
+  if (pool.state() != PoolState::serving) return;
+  const auto is_down = [](const ResourceStatus& each) { return each.state() != ResourceState::running; };
+  const ResourceStatus* failed = first([&](const ResourceStatus& each) {
+    return is_down(each) && (each.restarts() > 0 || each.state() == ResourceState::failed);
+  });
+  const ResourceStatus* down = failed != nullptr ? failed : first(is_down);
+  if (down == nullptr) return;
+  Finding finding{"recovery", node,
+                  fmt::format("{} is recovering on {}: {} {}", pool.name(), node, down->name(),
+                              failed != nullptr ? "failed, and is being restarted" : "is " + down->state()),
+                  run_on(node, "hapair why", "wait for the restart; if this lasts"), pool.name()};
+  failed != nullptr ? extras.alarm(std::move(finding)) : extras.warn(std::move(finding));
+}
+
+void check_own_network(const StatusReply& status, const LocalFacts& facts, Findings& extras) {
+  for (const auto& [pool, address, other_host] : facts.taken_addresses) {
+    extras.alarm({"address", status.node(),
+                  fmt::format("the address {} of {} is also used by the host {}", address, pool, other_host),
+                  "remove the address from that host; hapair then announces it again", pool});
+  }
+  const auto rails =
+      std::ranges::count_if(facts.lossy_links, [](const auto& link) { return link.title.starts_with("rail "); });
+  for (const auto& [title, problem, remedy] : facts.lossy_links) {
+    Finding finding{"frames", "", title + " " + problem, remedy};
+    const bool no_good_rail = title.starts_with("rail ") && rails >= status.ccm().rails_size();
+    no_good_rail ? extras.endanger(std::move(finding)) : extras.warn(std::move(finding));
+  }
+  for (const auto* troubles : {&status.mailbox_troubles(), &status.quorum_troubles()}) {
+    for (const std::string& trouble : *troubles) {
+      extras.warn({"leases", status.node(), trouble,
+                   run_on(status.node(),
+                          troubles == &status.quorum_troubles() ? "corosync-quorumtool" : "hapair mailbox check")});
+    }
+  }
+}
+
+Findings partner_flags(const StatusReply& status, const PartnerView& view) {
+  Findings findings;
+  const std::string& node = status.partner();
+  const std::string details = run_on(node, "hapair health");
+  check_faults(node, view.faults, {}, findings);
+  if ((view.faults & NodeFaults::kStrayResource) != 0)
+    findings.alarm({"stray", node, node + " runs a resource without hapair", details});
+  for (int i = 0; i < status.pools_size(); ++i) {
+    const PartnerPool& theirs = view.pools.at(static_cast<std::size_t>(i));
+    PoolFindings found(status, status.pools(i), false, findings);
+    if (view.extended && !theirs.digest)
+      found.unready("it is not configured there", run_on(node, "hapair reload", "add it to the configuration"));
+    if (theirs.unready) found.unready("a disk or program is missing", details);
+    if (theirs.failed_there) found.failed("it failed or cannot run there, or the state disk is unwritable");
+    if (theirs.network.value_or(NetworkFaults{}) != NetworkFaults{}) found.unreachable("the client network is down");
+    if (status.pools(i).in_use_on_partner()) found.in_use("");
+  }
+  return findings;
+}
+
+// An unwritable state disk is published as a failure of every pool.
+bool explains(const HealthFinding& detail, const HealthFinding& flag) {
+  return (detail.check() == flag.check() && detail.pool() == flag.pool()) ||
+         (flag.check() == "pool" && detail.check() == "state-disk" && detail.effect() == Effect::blocks);
+}
+
+void check_partner_node(const StatusReply& status, const HealthFacts& facts, Findings& findings) {
+  const auto add_all = [&findings](const auto& list, const auto& matches) {
+    for (const HealthFinding& each : list | std::views::filter(matches)) findings.add(each);
+    return std::ranges::any_of(list, matches);
+  };
+  const Findings flags = partner_flags(status, *facts.partner);
+  for (const HealthFinding& flag : flags.all()) {
+    if (!add_all(facts.partner_report.details(), [&flag](const HealthFinding& each) { return explains(each, flag); }))
+      findings.add(flag);
+  }
+  for (const HealthLevel level : {HealthLevel::critical, HealthLevel::warning}) {
+    const bool critical = level == HealthLevel::critical;
+    if ((facts.partner->faults & (critical ? NodeFaults::kOtherCritical : NodeFaults::kOtherWarning)) == 0 ||
+        add_all(facts.partner_report.extras(), [level](const HealthFinding& each) { return each.level() == level; }))
+      continue;
+    Finding finding{"partner", status.partner(),
+                    status.partner() + (critical ? " reports a problem" : " reports a warning"),
+                    run_on(status.partner(), "hapair health")};
+    critical ? findings.alarm(std::move(finding)) : findings.warn(std::move(finding));
+  }
+}
+
+}  // namespace
+
+NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
+  Findings details;
+  Findings extras;
+  const std::string& node = status.node();
+  const std::string& refused = status.configuration().refused();
+  if (status.configuration().partly_applied() && !refused.empty())
+    extras.warn({"configuration", node, "the last reload on " + node + " failed; " + refused,
+                 run_on(node, "hapair reload", "repair the cause")});
+  FaultDetails faults{.file = facts.file_problem,
+                      .refused_reload = refused.empty() ? "" : "the last reload was rejected: " + refused,
+                      .needs_restart = facts.file_needs_restart,
+                      .conflicts = facts.conflicts,
+                      .caches = facts.volatile_caches};
+  for (const auto& device : status.fence_health()) {
+    if (faults.fence.empty() && !device.problem().empty()) faults.fence = device.name() + ": " + device.problem();
+  }
+  if (status.state_disk() == "unwritable")
+    details.block({"state-disk", node, node + " cannot take over: its state disk is unwritable",
+                   "repair the disk that holds state_dir on " + node});
+  check_faults(node, facts.faults.node, std::move(faults), details);
+  for (std::size_t i = 0; const PoolStatus& pool : status.pools()) {
+    check_own_pool(status, pool, i < facts.gaps.size() ? facts.gaps[i] : std::vector<ReadinessGap>(), details, extras);
+    check_own_resources(status, pool, details, extras);
+    ++i;
+  }
+  check_own_network(status, facts, extras);
+  NodeReport report;
+  report.mutable_details()->Add(details.all().begin(), details.all().end());
+  report.mutable_extras()->Add(extras.all().begin(), extras.all().end());
+  return report;
+}
+
+std::uint16_t extra_faults(const NodeReport& report) {
+  std::uint16_t faults = 0;
+  for (const HealthFinding& finding : report.extras())
+    faults |= finding.level() == HealthLevel::critical ? NodeFaults::kOtherCritical : NodeFaults::kOtherWarning;
+  return faults;
+}
+
+void check_nodes(const StatusReply& status, const HealthFacts& facts, Findings& findings) {
+  const NodeReport own = own_report(status, facts.local);
+  for (const HealthFinding& finding : own.details()) findings.add(finding);
+  for (const HealthFinding& finding : own.extras()) findings.add(finding);
+  if (partner_reports(status, facts)) check_partner_node(status, facts, findings);
+}
+
+}  // namespace hapair::agent

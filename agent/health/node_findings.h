@@ -1,0 +1,17 @@
+// The problems of one node. The partner's come from the flags in its status page, which are always current, and get
+// their details from its NodeReport, which may be late or missing.
+#pragma once
+
+#include "agent/health/facts.h"
+#include "agent/health/finding.h"
+
+namespace hapair::agent {
+
+// This node's findings. The report has no holds.
+control::v1::NodeReport own_report(const control::v1::StatusReply& status, const LocalFacts& facts);
+// The bits of NodeFaults::node that tell the partner of the report's extras.
+std::uint16_t extra_faults(const control::v1::NodeReport& report);
+
+void check_nodes(const control::v1::StatusReply& status, const HealthFacts& facts, Findings& findings);
+
+}  // namespace hapair::agent

@@ -1,0 +1,126 @@
+#include "agent/health/service_checks.h"
+
+#include <fmt/core.h>
+#include <algorithm>
+#include <array>
+#include "agent/core/model/service_state.h"
+#include "agent/core/model/transitions.h"
+#include "ccm/base/enum_text.h"
+#include "ccm/base/join.h"
+
+namespace hapair::agent {
+namespace {
+
+using control::v1::PoolStatus;
+using control::v1::PoolSummary;
+using control::v1::StatusReply;
+
+struct Service {
+  ServiceState state;
+  std::string node{};
+};
+
+Service service_of(const StatusReply& status, const PoolStatus& pool, const Findings& findings) {
+  const auto node_in = [&](auto... states) -> std::string {
+    return ((pool.state() == states) || ...)           ? status.node()
+           : ((pool.partner_state() == states) || ...) ? status.partner()
+                                                       : "";
+  };
+  if (std::string node = node_in(PoolState::failed); !node.empty()) return {ServiceState::failed, std::move(node)};
+  if (std::string node = node_in(PoolState::serving); !node.empty()) {
+    const bool recovers = std::ranges::any_of(findings.all(), [&pool](const auto& finding) {
+      return finding.check() == "recovery" && finding.pool() == pool.name();
+    });
+    return {recovers ? ServiceState::recovering : ServiceState::serving, std::move(node)};
+  }
+  std::string moving = node_in(PoolState::acquiring, PoolState::starting, PoolState::stopping, PoolState::releasing);
+  if (!moving.empty() && (pool.stopped() || (!pool.failed_here() && !pool.failed_on_partner())))
+    return {ServiceState::moving, std::move(moving)};
+  if (pool.state() == PoolState::probing && pool.may_be_held()) return {ServiceState::unknown, status.node()};
+  if (pool.may_run_on_partner() && moving.empty())
+    return {ServiceState::unknown, pool.owner() == status.partner() ? status.partner() : ""};
+  return {pool.stopped() ? ServiceState::stopped : ServiceState::not_served};
+}
+
+void check_service(const StatusReply& status, const PoolStatus& pool, const Service& service, Findings& findings) {
+  const std::string& name = pool.name();
+  const std::string advice = status.to_do().empty() ? run_on(status.node(), "hapair why") : status.to_do();
+  const std::string start = run_on("", "hapair pool start " + name);
+  switch (service.state) {
+    case ServiceState::serving:
+    case ServiceState::recovering:
+      return;
+    case ServiceState::moving:
+      return findings.warn(
+          {"pool", "", name + (pool.stopped() ? " is stopping" : " is moving"), "wait a moment", name});
+    case ServiceState::stopped:
+      return findings.warn({"pool", "", name + " was stopped by an operator", start, name, true});
+    case ServiceState::failed:
+      return findings.alarm(
+          {"pool", service.node,
+           name + " failed to stop" + (pool.storage_holder().empty() ? "" : ": " + pool.storage_holder()),
+           service.node == status.node() ? advice : run_on(service.node, "hapair health"), name});
+    case ServiceState::not_served:
+      if (pool.maintenance()) return;
+      return findings.alarm({"pool", "", name + " is not served: " + pool.reason(), advice, name});
+    case ServiceState::unknown:
+      if (service.node == status.node())
+        return findings.warn({"pool", "", name + " is being probed", "wait a moment", name});
+      if (pool.stopped())
+        return findings.alarm({"pool", "",
+                               fmt::format("{} is stopped here, but {} may still serve it", name, status.partner()),
+                               run_on(status.partner(), "hapair pool stop " + name, "if it is up"), name});
+      return findings.alarm({"pool", "", fmt::format("it is unknown whether {} serves {}", status.partner(), name),
+                             status.to_do().empty() ? run_on(status.partner(), "hapair status", "if it is up") : advice,
+                             name});
+  }
+}
+
+}  // namespace
+
+void check_services(const StatusReply& status, const HealthFacts& facts, Findings& findings,
+                    control::v1::Health& health) {
+  for (std::size_t i = 0; const PoolStatus& pool : status.pools()) {
+    const std::string& name = pool.name();
+    const Service service = service_of(status, pool, findings);
+    PoolSummary& summary = *health.add_pools();
+    if (i < facts.services.size()) summary = facts.services[i++];
+    summary.set_name(name);
+    summary.set_home(pool.home());
+    summary.set_node(service.node);
+    summary.set_state(std::string(text_of(service.state)));
+    if (service.state != ServiceState::serving) summary.clear_clients();
+    check_service(status, pool, service, findings);
+    if (pool.maintenance() && !pool.stopped())
+      findings.block({"policy", "", name + " is in maintenance", run_on("", "hapair pool maintenance " + name + " off"),
+                      name, true});
+    if (pool.configuration_differs())
+      findings.warn({"configuration", "",
+                     name + " is configured differently on the two nodes, so planned moves are blocked",
+                     "give both nodes the same pools, and run hapair reload on each", name});
+  }
+  if (status.configuration_differs() && std::ranges::none_of(status.pools(), &PoolStatus::configuration_differs))
+    findings.warn({"configuration", "", "the two nodes' configurations differ",
+                   "copy the partner's file here, and give both files to hapair check"});
+}
+
+std::string service_sentence(const control::v1::Health& health) {
+  constexpr auto kPhrases =
+      std::to_array<std::pair<ServiceState, const char*>>({{ServiceState::not_served, "not served"},
+                                                           {ServiceState::failed, "unable to stop"},
+                                                           {ServiceState::recovering, "recovering"},
+                                                           {ServiceState::moving, "moving"}});
+  constexpr std::size_t kMostNamed = 3;
+  for (const auto& [state, phrase] : kPhrases) {
+    std::vector<std::string> names;
+    for (const PoolSummary& pool : health.pools()) {
+      if (pool.state() == state) names.push_back(pool.name());
+    }
+    if (names.empty()) continue;
+    return fmt::format("{} {} {}", names.size() > kMostNamed ? fmt::format("{} pools", names.size()) : joined(names),
+                       names.size() == 1 ? "is" : "are", phrase);
+  }
+  return {};
+}
+
+}  // namespace hapair::agent

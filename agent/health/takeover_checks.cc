@@ -1,0 +1,131 @@
+#include "agent/health/takeover_checks.h"
+
+#include <fmt/core.h>
+#include <algorithm>
+#include "agent/config/pool_config.h"
+#include "agent/core/model/inhibition.h"
+#include "agent/core/model/transitions.h"
+#include "ccm/base/enum_text.h"
+
+namespace hapair::agent {
+namespace {
+
+using control::v1::PoolStatus;
+using control::v1::StatusReply;
+
+// For the partner, only what it publishes is known.
+struct Taker {
+  std::string name;
+  bool offline = false;
+  bool evacuating = false;
+  bool manual = false;
+  bool configured_manual = false;
+  unsigned faults = 0;
+  bool has_devices = false;
+  std::vector<std::string> unleased{};  // the other node's pools that it cannot take when a lease expires
+};
+
+bool has_inhibition(const StatusReply& status, Inhibited what) {
+  return std::ranges::any_of(status.inhibitions(), [what](const auto& each) { return each.what() == what; });
+}
+
+Taker own_taker(const StatusReply& status, const HealthFacts& facts) {
+  Taker taker{.name = status.node(),
+              .offline = status.state() == NodeState::offline,
+              .manual = !facts.automatic_takeover || has_inhibition(status, Inhibited::takeover),
+              .configured_manual = !facts.automatic_takeover,
+              .faults = facts.local.faults.node,
+              .has_devices = !status.fence_devices().empty()};
+  for (const PoolStatus& pool : status.pools()) {
+    if (pool.partner_state() == PoolState::serving && !pool.armed()) taker.unleased.push_back(pool.name());
+  }
+  return taker;
+}
+
+Taker partner_taker(const StatusReply& status, const HealthFacts& facts) {
+  const PartnerView& view = *facts.partner;
+  // The first release of hapair does not publish whether it has fence devices, so assume that it does.
+  Taker taker{.name = status.partner(),
+              .offline = view.node_state == NodeState::offline,
+              .evacuating = view.evacuating,
+              .manual = view.no_takeover,
+              .configured_manual = !facts.automatic_takeover,
+              .faults = view.faults,
+              .has_devices = view.fences_on_request || !view.extended};
+  for (std::size_t i = 0; const PoolStatus& pool : status.pools()) {
+    if (!view.pools.at(i++).armed && pool.state() == PoolState::serving) taker.unleased.push_back(pool.name());
+  }
+  return taker;
+}
+
+void check_policy(const StatusReply& status, const Taker& taker, Findings& findings) {
+  const std::string& node = taker.name;
+  const auto block = [&](const std::string& why, std::string next_step, bool planned) {
+    findings.block({"policy", node, node + " does not take over: " + why, std::move(next_step), "", planned});
+  };
+  if (taker.offline) {
+    const bool own = node == status.node();
+    block(own ? "it is offline: " + status.reason() : "it is offline",
+          own ? status.to_do() : run_on(node, "hapair health"), false);
+  } else if (taker.evacuating) {
+    block("it is about to be reset", run_on(node, "hapair why"), false);
+  } else if (std::ranges::count(status.standby(), node) > 0) {
+    block("it is in standby", run_on("", "hapair standby off " + node), true);
+  }
+  if (!taker.manual || status.arbiter() == ArbiterKind::pacemaker) return;
+  block("automatic takeover is disabled",
+        taker.configured_manual ? run_on(node, "hapair reload", "set takeover.automatic to true")
+                                : run_on(node, "hapair enable takeover"),
+        true);
+}
+
+void check_proof(const StatusReply& status, const Taker& taker, Findings& findings) {
+  const std::string& node = taker.name;
+  std::string no_fence;
+  std::string repair;
+  if (!taker.has_devices) {
+    no_fence = "it has no fence device";
+    repair = run_on(node, "hapair reload", "add a device to fencing.devices");
+  } else if ((taker.faults & NodeFaults::kFenceLimit) != 0) {
+    no_fence = "it has reached fencing.limit";
+    repair = run_on(node, "hapair why", "wait until the limit's window has passed; to see the last fence");
+  } else if ((taker.faults & NodeFaults::kCannotFence) != 0) {
+    no_fence = "none of its fence devices can stop a dead node";
+    repair = run_on(node, "hapair fence test", "repair the device");
+  }
+  const bool mailbox = status.arbiter() == ArbiterKind::mailbox;
+  if (!mailbox && status.arbiter() != ArbiterKind::corosync) {
+    if (!no_fence.empty()) findings.block({"fencing", node, node + " cannot take over: " + no_fence, repair});
+    return;
+  }
+  const std::string inspect =
+      run_on(node, mailbox ? "hapair mailbox check" : "corosync-quorumtool", "wait a moment; if this lasts");
+  for (const std::string& pool : taker.unleased) {
+    if (no_fence.empty()) {
+      findings.warn({"leases", node, fmt::format("{} has no lease, so {} can take it over only by fencing", pool, node),
+                     inspect, pool});
+    } else {
+      findings.block({"leases", node,
+                      fmt::format("{} cannot take {} over: the pool has no lease, and {}", node, pool, no_fence),
+                      inspect, pool});
+    }
+  }
+}
+
+}  // namespace
+
+void check_takeovers(const StatusReply& status, const HealthFacts& facts, Findings& findings) {
+  for (const auto& [what, node] : {std::pair(Inhibited::maintenance, status.node()),
+                                   std::pair(Inhibited::partner_maintenance, status.partner())}) {
+    if (has_inhibition(status, what))
+      findings.block({"policy", "", node + " is in maintenance", run_on(node, "hapair maintenance off"), "", true});
+  }
+  std::vector<Taker> takers{own_taker(status, facts)};
+  if (partner_reports(status, facts)) takers.push_back(partner_taker(status, facts));
+  for (const Taker& taker : takers) {
+    check_policy(status, taker, findings);
+    if (status.arbiter() != ArbiterKind::pacemaker) check_proof(status, taker, findings);
+  }
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,11 @@
+// Whether each node is allowed to take over, and could prove that its partner has stopped.
+#pragma once
+
+#include "agent/health/facts.h"
+#include "agent/health/finding.h"
+
+namespace hapair::agent {
+
+void check_takeovers(const control::v1::StatusReply& status, const HealthFacts& facts, Findings& findings);
+
+}  // namespace hapair::agent
