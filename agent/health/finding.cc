@@ -32,4 +32,15 @@ std::string run_on(std::string_view node, std::string_view command, std::string_
                      command);
 }
 
+std::string with_detail(const std::string& text, const std::string& detail) {
+  return detail.empty() ? text : text + ": " + detail;
+}
+
+std::string failure_cause(const control::v1::PoolStatus& pool) {
+  for (const auto& resource : pool.resources()) {
+    if (!resource.last_reason().empty()) return resource.name() + ": " + resource.last_reason();
+  }
+  return {};
+}
+
 }  // namespace hapair::agent

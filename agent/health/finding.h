@@ -43,4 +43,10 @@ class Findings {
 // A next step: "run on beta: hapair prepare". `before` is what to do first; it may be empty.
 std::string run_on(std::string_view node, std::string_view command, std::string_view before = {});
 
+// "TEXT: DETAIL", or only the text if there is no detail.
+std::string with_detail(const std::string& text, const std::string& detail);
+
+// The first failed resource of the pool on this node, with its error. Empty if there is none.
+std::string failure_cause(const control::v1::PoolStatus& pool);
+
 }  // namespace hapair::agent

@@ -73,6 +73,14 @@ void check_partner(const StatusReply& status, const HealthFacts& facts, Findings
   trouble.cannot_take_over ? findings.block(std::move(finding)) : findings.endanger(std::move(finding));
 }
 
+std::string network_problem(const StatusReply& status, const control::v1::NetworkStatus& network) {
+  if (network.state() == ccm::NetworkState::unsent)
+    return fmt::format("carries no heartbeats from {}: {}", status.node(), network.send_error());
+  if (network.state() == ccm::NetworkState::one_way)
+    return fmt::format("is one-way: {} does not hear {}", status.partner(), status.node());
+  return "is " + network.state();
+}
+
 }  // namespace
 
 std::string partner_sentence(const StatusReply& status, const HealthFacts& facts) {
@@ -92,11 +100,11 @@ void check_links(const StatusReply& status, const HealthFacts& facts, Findings& 
   }
   for (const auto& network : status.ccm().networks()) {
     if (network.state() == ccm::NetworkState::beats) continue;
-    findings.warn(
-        {"links", "",
-         fmt::format("{} {} is {}", network.is_disk() ? "mailbox disk" : "network", network.name(), network.state()),
-         network.is_disk() ? run_on("", "hapair mailbox check")
-                           : run_on("", "hapair rails", "check its cable, switch and firewall")});
+    findings.warn({"links", "",
+                   fmt::format("{} {} {}", network.is_disk() ? "mailbox disk" : "network", network.name(),
+                               network_problem(status, network)),
+                   network.is_disk() ? run_on("", "hapair mailbox check")
+                                     : run_on("", "hapair rails", "check its cable, switch and firewall")});
   }
 }
 

@@ -19,10 +19,6 @@ using control::v1::StatusReply;
 
 constexpr std::size_t kMostOfOneKind = 10;
 
-std::string with_detail(const std::string& text, const std::string& detail) {
-  return detail.empty() ? text : text + ": " + detail;
-}
-
 struct FaultDetails {
   std::string fence{};
   std::string file{};
@@ -151,7 +147,7 @@ void check_own_pool(const StatusReply& status, const PoolStatus& pool, const std
     found.unready(fmt::format("{} cannot run there: {}", unusable->name(), unusable->last_reason()),
                   found.retry("install or correct it on " + node, &*unusable));
   } else if (pool.failed_here()) {
-    found.failed("it failed there recently");
+    found.failed(with_detail("it failed there recently", failure_cause(pool)));
   }
   if (!pool.network_problem().empty()) found.unreachable(pool.network_problem());
   if (!pool.storage_holder().empty() && pool.state() != PoolState::failed && pool.state() != PoolState::stopping)

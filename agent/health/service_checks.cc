@@ -56,10 +56,13 @@ void check_service(const StatusReply& status, const PoolStatus& pool, const Serv
     case ServiceState::stopped:
       return findings.warn({"pool", "", name + " was stopped by an operator", start, name, true});
     case ServiceState::failed:
-      return findings.alarm(
-          {"pool", service.node,
-           name + " failed to stop" + (pool.storage_holder().empty() ? "" : ": " + pool.storage_holder()),
-           service.node == status.node() ? advice : run_on(service.node, "hapair health"), name});
+      if (service.node != status.node())
+        return findings.alarm(
+            {"pool", service.node, name + " failed to stop", run_on(service.node, "hapair health"), name});
+      return findings.alarm({"pool", service.node,
+                             with_detail(name + " failed to stop",
+                                         pool.storage_holder().empty() ? failure_cause(pool) : pool.storage_holder()),
+                             advice, name});
     case ServiceState::not_served:
       if (pool.maintenance()) return;
       return findings.alarm({"pool", "", name + " is not served: " + pool.reason(), advice, name});

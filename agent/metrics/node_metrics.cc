@@ -20,7 +20,7 @@ using prometheus::MetricType;
 constexpr Metric kBuild{"hapair_build_info", "The version of the running hapaird."};
 constexpr Metric kPair{"hapair_pair_info", "The partner's name and the arbiter."};
 constexpr Metric kStarted{"hapair_start_time_seconds", "When hapaird started and its counters were reset."};
-constexpr Metric kState{"hapair_node_state", "The node's state, as in hapair status."};
+constexpr Metric kState{"hapair_node_state", "The node's state, as in hapair status -v."};
 constexpr Metric kOperator{"hapair_operator_needed", "Whether hapair status shows an action for the operator."};
 constexpr Metric kHealth{"hapair_health", "The result of hapair health: 0 ok, 1 warning, 2 critical."};
 constexpr Metric kPossible{"hapair_takeover_possible",

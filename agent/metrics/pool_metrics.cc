@@ -15,7 +15,7 @@ using control::v1::PoolStatus;
 using control::v1::StatusReply;
 using prometheus::MetricType;
 
-constexpr Metric kPoolState{"hapair_pool_state", "The pool's state on this node, as in hapair status."};
+constexpr Metric kPoolState{"hapair_pool_state", "The pool's state on this node, as in hapair status -v."};
 constexpr Metric kServiceState{"hapair_pool_service_state",
                                "The pool's state for its clients, on whichever node it runs."};
 constexpr Metric kPoolClients{"hapair_pool_clients", "Hosts that are connected to the pool; absent if unknown."};

@@ -425,7 +425,7 @@ tests:
                 alpha is overloaded (io)
               description: >-
                 For most of the last ten minutes it was suspended or short of CPU, memory or disk bandwidth. Its heartbeat timeouts are
-                extended, so it detects failures later. Run: hapair status
+                extended, so it detects failures later. Run: hapair status -v
 
   - name: 'The files of the two nodes differ.'
     interval: 1m

@@ -214,7 +214,7 @@ groups:
           summary: '{{ $labels.node }} is overloaded ({{ $labels.cause }})'
           description: >-
             For most of the last ten minutes it was suspended or short of CPU, memory or disk bandwidth. Its heartbeat timeouts are
-            extended, so it detects failures later. Run: hapair status
+            extended, so it detects failures later. Run: hapair status -v
 
       - alert: HapairConfigurationDiffers
         expr: hapair_configuration_differs == 1

@@ -35,7 +35,7 @@ if os.fork() == 0:
 
 class Output(HealthPair):
     def assert_sample(self, title, output):
-        sample = re.compile(rf"(?<=```console\n\$ {re.escape(title)}\n).*?(?=```)", re.DOTALL)
+        sample = re.compile(rf"(?<=```console\n\$ {re.escape(title)}\n)[^`]*(?=```\n)")
         if os.environ.get("UPDATE_DOCS"):
             MANUAL.write_text(sample.sub(lambda _: output, MANUAL.read_text(), count=1))
         self.assertEqual(sample.search(MANUAL.read_text())[0], output)

@@ -141,7 +141,7 @@ class Networks(unittest.TestCase):
         self.pair.networks["mgmt"].tell("there", "cut")
         self.wait_state("alpha", "mgmt", "one-way")
         self.wait_state("beta", "mgmt", "silent")
-        self.assertIn("does not hear this node", self.pair.hapair("alpha", "status").stdout)
+        self.assertIn("beta does not hear alpha", self.pair.hapair("alpha", "status").stdout)
         for node in NODES:
             self.assertEqual(self.new_verdicts(node), [])
 
@@ -174,7 +174,7 @@ class Networks(unittest.TestCase):
         for kind, datagrams in kinds.items():
             self.send_to_alpha(*datagrams)
             self.pair.wait_until(lambda k=kind, n=len(datagrams): self.refused(k) >= before[k] + n, f"{kind} is counted")
-        shown = self.pair.hapair("alpha", "status").stdout
+        shown = self.pair.hapair("alpha", "status", "-v").stdout
         for word in ("forged", "malformed", "truncated", "node beta of pair other"):
             self.assertIn(word, shown)
         for node in NODES:
@@ -296,7 +296,7 @@ class MailboxDisk(unittest.TestCase):
         self.pair.rails["one"].tell("both", "cut")
         for node in NODES:
             self.pair.wait_verdict(node, "interconnect-lost")
-        shown = self.pair.hapair("alpha", "status").stdout
+        shown = self.pair.hapair("alpha", "status", "-v").stdout
         self.assertIn("disk shared: the partner's heartbeats arrive here", shown)
         time.sleep(2)
         for node in NODES:

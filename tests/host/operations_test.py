@@ -240,7 +240,7 @@ class Reloads(Local):
         self.assertIn("the previous configuration is still active", self.run_on("alpha", "reload", 1))
         self.pair.wait("the old one runs again", lambda: self.running("alpha") == ["old", "one"])
         self.assertEqual([each["name"] for each in self.pair.pool("alpha")["resources"]], ["one", "old"])
-        self.assertIn("was rejected", self.run_on("alpha", "status"))
+        self.pair.wait("the status reports it", lambda: "was rejected" in self.run_on("alpha", "status"))
 
     def test_an_interrupted_reload_leaves_the_old_configuration_active(self):
         self.start(scripted("one"), scripted("old"))

@@ -68,7 +68,7 @@ class Restarts(Local):
         self.assert_never_stopped()
         version = "{version}+{build}".format(**json.loads(self.pair.hapair("alpha", "version", "--json").stdout))
         self.pair.wait_partner("beta", version=version)
-        self.assertIn(f"alpha {version}, beta {version}", self.pair.hapair("alpha", "status").stdout)
+        self.assertIn(f"alpha {version}, beta {version}", self.pair.hapair("alpha", "status", "-v").stdout)
 
     def test_a_restart_with_a_refused_file_uses_the_previous_configuration(self):
         self.start()

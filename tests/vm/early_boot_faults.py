@@ -56,7 +56,7 @@ def bad_boot(pair, lab, kind, expected, words=""):
     seen = [match for _, text in pair.looks(powered * 1000 + alpha_ms) if (match := PHASE.search(text))]
     log = "\n".join(text for _, text in beta.kernel_log() if re.search("hapair|ccmd", text))
     note = beta.run("cat /run/hapair/early-boot.json")[1]
-    status = beta.run("hapair status")[1]
+    status = beta.run("hapair status -v")[1]
     show(f"{kind}: alpha read " + ", ".join(f"{m[1]}{f' (trouble {m[3]})' if m[3] else ''}" for m in seen))
     show("  " + "\n  ".join(line for line in log.splitlines() if not line.startswith("session")))
     show("  hapair status: " + "; ".join(line.strip() for line in status.splitlines() if re.search("initramfs|early boot", line)))

@@ -172,7 +172,7 @@ def scenario(lab, built, preset, cases=CASES):
         pair.start(node)
     pair.wait_well()
     pair.wait(pair.under_leases, "both serve under leases")
-    show(pair.machines["beta"].must("hapair status").rstrip())
+    show(pair.machines["beta"].must("hapair status -v").rstrip())
     for case in cases:
         case(story)
     show(f"{len(story.problems)} surprises, {time.monotonic() - began:.0f} s")

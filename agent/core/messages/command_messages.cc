@@ -259,8 +259,9 @@ std::string MayHavePower::render(const Names& names) const {
 }
 
 std::string StrainHidesPartner::render(const Names& names) const {
-  return fmt::format("{} on this node may be hiding heartbeats from {}; wait until hapair status no longer reports it",
-                     strain, names.partner);
+  return fmt::format(
+      "{} on this node may be hiding heartbeats from {}; wait until hapair status -v no longer reports it", strain,
+      names.partner);
 }
 
 std::string SilenceTooShort::render(const Names& names) const {

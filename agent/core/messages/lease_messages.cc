@@ -27,7 +27,7 @@ std::string LeaseProblem::render(const Names& names) const {
     case LeaseCause::no_partner_status:
       return fmt::format("no status has been received from {}", names.partner);
     case LeaseCause::partner_without_leases:
-      return corosync ? fmt::format("{} does not use Corosync leases; check its arbiter and run hapair status there",
+      return corosync ? fmt::format("{} does not use Corosync leases; check its arbiter and run hapair status -v there",
                                     names.partner)
                       : fmt::format("{} does not use the mailbox disks; check its arbiter and disks", names.partner);
     case LeaseCause::arbiter_changed:

@@ -76,6 +76,10 @@ inline control::v1::StatusReply example_status() {
   control::v1::StatusReply status;
   status.mutable_health()->set_level("ok");
   status.mutable_health()->add_directions()->set_to("beta");
+  control::v1::PoolSummary& summary = *status.mutable_health()->add_pools();
+  summary.set_name("pool-a");
+  summary.set_state("serving");
+  summary.set_clients(2);
   status.set_pair("tank");
   status.set_node("alpha");
   status.set_partner("beta");
