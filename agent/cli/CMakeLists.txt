@@ -1,5 +1,9 @@
 hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
-  SOURCES commands/clients_command.cc commands/commands.cc commands/decision_watch.cc commands/definitions_acting.cc
+  SOURCES apply/apply_commands.cc apply/apply_order.cc apply/apply_report.cc apply/config_text.cc apply/initramfs.cc
+          apply/join_command.cc apply/node_files.cc apply/node_inspection.cc apply/node_messages.cc apply/node_steps.cc
+          apply/pair_apply.cc apply/pair_file.cc apply/pair_node.cc apply/partner_shell.cc apply/pool_edit_commands.cc
+          apply/settling.cc
+          commands/clients_command.cc commands/commands.cc commands/decision_watch.cc commands/definitions_acting.cc
           commands/definitions_cluster.cc commands/definitions_looking.cc commands/definitions_others.cc
           commands/drill_commands.cc commands/fence_test_command.cc commands/goals.cc commands/health_command.cc
           commands/history_commands.cc commands/hold_options.cc commands/pool_views.cc
@@ -13,7 +17,8 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           report/redaction.cc report/report_command.cc setup/check_command.cc setup/fence_check.cc
           setup/node_survey.cc setup/pair_check.cc setup/pair_plan.cc setup/quorum_check.cc setup/reservation_check.cc
           setup/plan_text.cc setup/pool_plan.cc setup/pool_recipe.cc setup/preparation.cc setup/resource_check.cc setup/stack_check.cc
-          setup/protection_plan.cc setup/readiness_check.cc setup/storage_check.cc
+          setup/protection_plan.cc setup/readiness_check.cc setup/storage_check.cc setup/network_managers.cc
+          setup/nfs_values.cc setup/option_list.cc setup/pair_questions.cc setup/value_check.cc
   LINKS hapair_ccm_version Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
         hapair_agent_readiness PkgConfig::SODIUM
         hapair_agent_os hapair_agent_resources hapair_agent_state hapair_agent_storage hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog

@@ -1,6 +1,7 @@
 // hapair: the command line.
 #include <csignal>
 
+#include "agent/cli/apply/apply_commands.h"
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/commands/drill_commands.h"
 
@@ -18,6 +19,8 @@ int main(int argc, char** argv) {
   add_cluster(line);
   add_others(line);
   add_init(line);
+  add_apply(line);
+  add_join(line);
   add_prepare(line);
   add_reload(line);
   add_restart(line);
@@ -31,7 +34,8 @@ int main(int argc, char** argv) {
   line.set_heading("Move and hold pools",
                    {"takeover", "giveback", "maintenance", "disable", "enable", "pool", "resource", "standby"});
   line.set_heading("Test and recover", {"confirm-down", "reset-state", "fence", "report", "drill"});
-  line.set_heading("Set up and change", {"mailbox", "check", "init", "prepare", "reload", "restart", "key"});
+  line.set_heading("Set up and change",
+                   {"mailbox", "check", "init", "apply", "join", "prepare", "reload", "restart", "key"});
   line.set_heading("Other commands", {"fsm", "phase", "cluster", "version", "help"});
   add_hidden(line);
   return line.run(argc, argv);

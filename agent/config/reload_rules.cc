@@ -11,14 +11,6 @@ namespace {
 
 using nlohmann::json;
 
-// A pool's index in the list determines its slots on the mailbox disks.
-bool moves_slots(const AgentConfig& in_force, const AgentConfig& next) {
-  for (std::size_t i = 0; i < std::min(in_force.pools.size(), next.pools.size()); ++i) {
-    if (in_force.pools[i].name != next.pools[i].name) return in_force.arbiter == ArbiterKind::mailbox;
-  }
-  return false;
-}
-
 // Lists the keys that differ, at the deepest common level. Adding a key with its default value counts as a change.
 void differences(const json& one, const json& other, const std::string& path, std::vector<std::string>& out) {
   if (one == other) return;
@@ -46,6 +38,14 @@ void differences(const json& one, const json& other, const std::string& path, st
 }
 
 }  // namespace
+
+// A pool's index in the list determines its slots on the mailbox disks.
+bool moves_slots(const AgentConfig& in_force, const AgentConfig& next) {
+  for (std::size_t i = 0; i < std::min(in_force.pools.size(), next.pools.size()); ++i) {
+    if (in_force.pools[i].name != next.pools[i].name) return in_force.arbiter == ArbiterKind::mailbox;
+  }
+  return false;
+}
 
 ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next) {
   std::vector<std::string> keys;

@@ -18,6 +18,8 @@ struct ConfigChange {
   std::vector<std::string> at_once;     // keys, sorted
   std::vector<std::string> by_restart;  // messages with the position, the key and what must be restarted
 };
+// True if a pool would get another pool's slots on the mailbox disks. Not even a restart may apply that.
+bool moves_slots(const AgentConfig& in_force, const AgentConfig& next);
 ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next);
 
 }  // namespace hapair::agent

@@ -90,6 +90,7 @@ std::uint16_t FenceService::faults() const {
   for (std::size_t i = 0; i < monitor_.size(); ++i) {
     const FenceDevice& device = monitor_.device(i);
     if (needs_repair(device.health())) faults |= NodeFaults::kFenceDevice;
+    if (device.health() == DeviceHealth::unknown) faults |= NodeFaults::kUnchecked;
     level_broken[device.config().level] |= needs_repair(device.health()) || is_poison(device.config());
   }
   if (std::ranges::all_of(level_broken, [](const auto& level) { return level.second; }))

@@ -26,11 +26,10 @@ void FileWatch::look(const AgentConfig& active) {
   compared_with_ = active.document;
   const auto written = load_agent_config(active.source.file(), active.places);
   const auto keys = ccm::load_keys(active.pair.key_file);
-  problem_ = !written ? written.error().lines().front()
-             : !keys  ? keys.error()
-             : ccm::fingerprint_of(keys->storage) != key_fingerprint_
-                 ? active.pair.key_file + " differs from the key in use"
-                 : "";
+  problem_ = !written                                                 ? written.error().lines().front()
+             : !keys                                                  ? keys.error()
+             : ccm::fingerprint_of(keys->storage) != key_fingerprint_ ? active.pair.key_file + kKeyReplaced
+                                                                      : "";
   faults_ = problem_.empty() ? 0 : NodeFaults::kFileInvalid;
   if (keys && keys->other) faults_ |= NodeFaults::kKeyRotation;
   if (!written) return;

@@ -8,6 +8,9 @@
 
 namespace hapair::agent {
 
+// The end of the problem for a valid key file that the daemons have not loaded.
+inline constexpr const char* kKeyReplaced = " differs from the key in use";
+
 class FileWatch {
  public:
   // `key_fingerprint` identifies the storage key in use.

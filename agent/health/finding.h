@@ -26,6 +26,7 @@ struct Finding {
 class Findings {
  public:
   void warn(Finding finding) { add(HealthLevel::warning, Effect::none, std::move(finding)); }
+  void doubt(Finding finding) { add(HealthLevel::warning, Effect::endangers, std::move(finding)); }
   void alarm(Finding finding) { add(HealthLevel::critical, Effect::none, std::move(finding)); }
   void block(Finding finding) { add(HealthLevel::critical, Effect::blocks, std::move(finding)); }
   void endanger(Finding finding) { add(HealthLevel::critical, Effect::endangers, std::move(finding)); }

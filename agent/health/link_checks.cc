@@ -27,8 +27,8 @@ constexpr const char* kIfItLasts = "wait; if this lasts";
 constexpr auto kPartnerTroubles = std::to_array<PartnerTrouble>({
     {Verdict::unknown, "is in an unknown state", false, false, kIfItLasts, "hapair rails test"},
     {Verdict::alive, "is still starting", false, true, kIfItLasts, "systemctl status hapaird"},
-    {Verdict::unproven, "is not authenticated", false, false, "compare the keys and versions of both nodes",
-     "hapair key status"},
+    {Verdict::unproven, "is not authenticated", false, false,
+     "give both nodes the same key and run hapair restart where it changed; to compare", "hapair key status"},
     {Verdict::storage_stalled, "is up, but its storage is stalled", false, false, "", "hapair clients"},
     {Verdict::agent_hung, "is up, but its hapaird does not respond", true, true, "", "systemctl restart hapaird"},
     {Verdict::ccm_gone, "is up, but its ccmd is not running", true, true, "", "systemctl restart ccmd"},

@@ -6,6 +6,7 @@
 #include "agent/config/pool_config.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/pool/pool_sequence.h"
+#include "agent/health/file_watch.h"
 #include "ccm/base/enum_text.h"
 
 namespace hapair::agent {
@@ -22,6 +23,7 @@ constexpr std::size_t kMostOfOneKind = 10;
 struct FaultDetails {
   std::string fence{};
   std::string file{};
+  bool key_replaced = false;
   std::string refused_reload{};
   bool needs_restart = false;
   std::vector<std::string> conflicts{};
@@ -41,7 +43,10 @@ void check_faults(const std::string& node, unsigned faults, FaultDetails details
         {"leases", node, "the watchdog of " + node + " is not armed", run_on(node, "hapair status --verbose")});
   if (has(NodeFaults::kKeyRotation))
     findings.warn({"key", node, "a key rotation is unfinished on " + node, run_on(node, "hapair key rotate")});
-  if (has(NodeFaults::kFileInvalid))
+  if (has(NodeFaults::kFileInvalid) && details.key_replaced)
+    findings.warn({"configuration", node, "on " + node + ", " + details.file,
+                   run_on(node, "hapair restart", "make sure that both nodes have this key")});
+  if (has(NodeFaults::kFileInvalid) && !details.key_replaced)
     findings.warn(
         {"configuration", node,
          with_detail(node + " would not rejoin after a reboot, because its configuration or key file is invalid",
@@ -54,7 +59,8 @@ void check_faults(const std::string& node, unsigned faults, FaultDetails details
          details.needs_restart ? run_on(node, "hapair restart")
                                : run_on(node, "hapair reload", details.refused_reload.empty() ? "" : "correct that")});
   if (has(NodeFaults::kUnchecked))
-    findings.warn({"readiness", node, node + " is still checking its disks and programs", "wait a moment"});
+    findings.doubt(
+        {"readiness", node, node + " is still checking its disks, programs and fence devices", "wait a moment"});
   if (has(NodeFaults::kConflict) && details.conflicts.empty())
     details.conflicts.push_back(node + " reports a disk, mount point or address with two users");
   for (const std::string& conflict : details.conflicts | std::views::take(kMostOfOneKind))
@@ -99,10 +105,8 @@ class PoolFindings {
 
   void unreachable(const std::string& why) {
     if (pool_.stopped()) return;
-    findings_.block({"pool", node_,
-                     fmt::format("clients {} {} on {}: {}", serves_ ? "may not reach" : "would not reach", pool_.name(),
-                                 node_, why),
-                     "repair the client network of " + node_, pool_.name()});
+    findings_.endanger({"pool", node_, fmt::format("clients may not reach {} on {}: {}", pool_.name(), node_, why),
+                        "repair the client network of " + node_, pool_.name()});
   }
 
   // This is only a warning for a stopped pool, because operators stop a pool to work on its storage.
@@ -269,6 +273,7 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
     extras.warn({"configuration", node, "the last reload on " + node + " failed; " + refused,
                  run_on(node, "hapair reload", "repair the cause")});
   FaultDetails faults{.file = facts.file_problem,
+                      .key_replaced = facts.file_problem.ends_with(kKeyReplaced),
                       .refused_reload = refused.empty() ? "" : "the last reload was rejected: " + refused,
                       .needs_restart = facts.file_needs_restart,
                       .conflicts = facts.conflicts,

@@ -19,7 +19,7 @@ struct Taker {
   bool offline = false;
   bool evacuating = false;
   bool manual = false;
-  bool configured_manual = false;
+  std::string enable_takeover{};  // the next step if `manual` is set
   unsigned faults = 0;
   bool has_devices = false;
   std::vector<std::string> unleased{};  // the other node's pools that it cannot take when a lease expires
@@ -29,11 +29,23 @@ bool has_inhibition(const StatusReply& status, Inhibited what) {
   return std::ranges::any_of(status.inhibitions(), [what](const auto& each) { return each.what() == what; });
 }
 
+std::string end_hold(const std::string& node) { return run_on(node, "hapair enable takeover"); }
+std::string set_automatic(const std::string& node) {
+  return run_on(node, "hapair reload", "set takeover.automatic to true");
+}
+
+// The partner's heartbeat does not tell a hold from its configuration. Its report lists the holds, if there is one.
+std::string enable_on_partner(const std::string& partner, const HealthFacts& facts) {
+  const auto& holds = facts.partner_report.holds();
+  if (std::ranges::count(holds, "no-takeover", &control::v1::Hold::kind) > 0) return end_hold(partner);
+  return facts.automatic_takeover ? run_on(partner, "hapair health") : set_automatic(partner);
+}
+
 Taker own_taker(const StatusReply& status, const HealthFacts& facts) {
   Taker taker{.name = status.node(),
               .offline = status.state() == NodeState::offline,
               .manual = !facts.automatic_takeover || has_inhibition(status, Inhibited::takeover),
-              .configured_manual = !facts.automatic_takeover,
+              .enable_takeover = facts.automatic_takeover ? end_hold(status.node()) : set_automatic(status.node()),
               .faults = facts.local.faults.node,
               .has_devices = !status.fence_devices().empty()};
   for (const PoolStatus& pool : status.pools()) {
@@ -49,7 +61,7 @@ Taker partner_taker(const StatusReply& status, const HealthFacts& facts) {
               .offline = view.node_state == NodeState::offline,
               .evacuating = view.evacuating,
               .manual = view.no_takeover,
-              .configured_manual = !facts.automatic_takeover,
+              .enable_takeover = enable_on_partner(status.partner(), facts),
               .faults = view.faults,
               .has_devices = view.fences_on_request || !view.extended};
   for (std::size_t i = 0; const PoolStatus& pool : status.pools()) {
@@ -73,10 +85,7 @@ void check_policy(const StatusReply& status, const Taker& taker, Findings& findi
     block("it is in standby", run_on("", "hapair standby off " + node), true);
   }
   if (!taker.manual || status.arbiter() == ArbiterKind::pacemaker) return;
-  block("automatic takeover is disabled",
-        taker.configured_manual ? run_on(node, "hapair reload", "set takeover.automatic to true")
-                                : run_on(node, "hapair enable takeover"),
-        true);
+  block("automatic takeover is disabled", taker.enable_takeover, true);
 }
 
 void check_proof(const StatusReply& status, const Taker& taker, Findings& findings) {

@@ -64,6 +64,13 @@ std::string fingerprint_of_file(const std::string& file) {
   return hexadecimal(mac_of(Key(), {std::as_bytes(std::span(*content))}));
 }
 
+std::string fingerprint_of_settings(const nlohmann::json& document) {
+  std::string text;
+  for (const char* key : {"pair", "node", "partner", "key_file", "run_dir", "boot_id_file", "ccm"})
+    text += (document.contains(key) ? document[key].dump() : "") + "\n";
+  return hexadecimal(mac_of(Key(), {std::as_bytes(std::span(text))}));
+}
+
 std::string fingerprint_of(const Key& key) { return hexadecimal(key.derive("fingerprint", {}).bytes()); }
 
 std::string fingerprint_of(const LinkKeys& keys) {

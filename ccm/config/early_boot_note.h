@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
 #include "ccm/wire/link_keys.h"
 #include "ccm/wire/mac.h"
 
@@ -27,6 +28,8 @@ std::optional<EarlyBootNote> read_early_boot_note(const std::string& run_dir);
 
 // A hexadecimal hash that allows comparison without revealing the content.
 std::string fingerprint_of_file(const std::string& file);
+// Covers only the keys that ccmd reads, so that a change of the pools leaves an initramfs current.
+std::string fingerprint_of_settings(const nlohmann::json& document);
 std::string fingerprint_of(const Key& key);
 // Covers all keys that ccmd uses. Outside a key rotation, it is the fingerprint of the current key.
 std::string fingerprint_of(const LinkKeys& keys);

@@ -344,9 +344,10 @@ std::expected<PairKeys, std::string> load_keys(const std::string& file) {
   forbid_core_dumps();
   struct stat st{};
   if (::stat(file.c_str(), &st) != 0) {
-    return std::unexpected(errno_text("key_file " + file) +
-                           "; allowed: a file of at least 32 random bytes, the same on " +
-                           "both nodes (create one: head -c 32 /dev/urandom > " + file + "; chmod 600 " + file + ")");
+    return std::unexpected(
+        errno_text("key_file " + file) +
+        "; allowed: the pair's key, which is the same on both nodes. Copy it from the partner with scp -p, "
+        "then run: hapair restart. Only for a new pair, hapair init creates one");
   }
   if (!S_ISREG(st.st_mode)) return std::unexpected("key_file " + file + ": found something that is not a regular file");
   if ((st.st_mode & 077) != 0) {

@@ -15,7 +15,8 @@ bool is_wide(std::string_view text) {
          (text.size() > 1 && (text[0] == 0) != (text[1] == 0));
 }
 
-// The offset after the string or comment that begins at `at`; `at` itself if none does.
+}  // namespace
+
 std::size_t end_of_text(std::string_view text, std::size_t at) {
   const std::string_view rest = text.substr(at);
   if (rest.starts_with('#') || rest.starts_with("//"))
@@ -25,8 +26,6 @@ std::size_t end_of_text(std::string_view text, std::size_t at) {
   for (++at; at < text.size() && text[at] != '"'; ++at) at += text[at] == '\\' ? 1U : 0U;
   return std::min(at + 1, text.size());
 }
-
-}  // namespace
 
 std::expected<std::string, TextProblem> plain_json(std::string text) {
   if (is_wide(text)) {

@@ -18,6 +18,9 @@ struct TextProblem {
   std::string sentence;
 };
 
+// The offset after the string or comment that begins at `at`; `at` itself if none does.
+std::size_t end_of_text(std::string_view text, std::size_t at);
+
 // Blanks out # comments and trailing commas. Syntax errors are left to the parser.
 std::expected<std::string, TextProblem> plain_json(std::string text);
 

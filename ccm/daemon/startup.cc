@@ -43,8 +43,9 @@ Startup load_startup(const Options& options, Random& random) {
   Startup startup;
   CcmIdentity& identity = startup.identity;
   startup.note.version = full_version();
-  startup.note.config = fingerprint_of_file(options.config);
   startup.note.problems = load_config(options.config, startup);
+  startup.note.config =
+      startup.document ? fingerprint_of_settings(*startup.document) : fingerprint_of_file(options.config);
   const auto problem = [&](const std::string& what) { startup.note.problems.push_back(options.config + ": " + what); };
 
   const AcceptedConfig accepted("ccmd", options.config,

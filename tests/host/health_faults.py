@@ -63,7 +63,7 @@ class Standby(Command):
 
 
 class TakeoverDisabled(Command):
-    command, text = "disable takeover --reason test", "{node} does not take over: automatic takeover is disabled"
+    command, text = "disable takeover --reason test", "Next: run on {node}: hapair enable takeover"
 
 
 class GivebackDisabled(Command):
@@ -123,6 +123,12 @@ class Hidden(Fault):
 
 class TargetProgramMissing(Hidden):
     program, text = "tgtadm", "{node} cannot serve {pool}: tgtadm is not installed"
+
+    def inject(self):
+        own = next(pool.name for pool in POOLS if pool.home == self.node)
+        self.hapair("pool", "move", own, self.other, "--wait")  # a running pool would fail without the program
+        super().inject()
+        self.hapair("pool", "clear", own)
 
 
 class IpmitoolMissing(Hidden):
@@ -218,7 +224,7 @@ class NotReloaded(Edit):
     reloads, level, text = False, "warning", "the configuration file on {node} differs from the active one"
 
     def change(self, configuration):
-        configuration["giveback"]["stable_ms"] = 2500
+        configuration["giveback"]["stable_ms"] = json.loads(self.file.read_text())["giveback"]["stable_ms"] + 100
 
 
 class InvalidFile(Edit):
@@ -228,24 +234,17 @@ class InvalidFile(Edit):
         configuration["unknown"] = 1
 
 
-class ManualTakeover(Edit):
-    text = "{node} does not take over: automatic takeover is disabled"
-
-    def change(self, configuration):
-        configuration.setdefault("takeover", {})["automatic"] = False
-
-
-class NoFenceDevice(Edit):
-    text = "{node} cannot take over: it has no fence device"
-
-    def change(self, configuration):
-        configuration["fencing"]["devices"] = []
-
-
 class EditAndReload(Edit):
     def repair(self):
         super().repair()
         self.hapair("reload")
+
+
+class ManualTakeover(EditAndReload):
+    text = "{node} does not take over: automatic takeover is disabled"
+
+    def change(self, configuration):
+        configuration.setdefault("takeover", {})["automatic"] = False
 
 
 class WrongBmcPort(EditAndReload):

@@ -28,6 +28,8 @@ class Truth(HealthPair):
 
     def follow_next_steps(self, fault):
         findings = self.health(fault.other)["findings"]
+        if any(finding["next_step"] == f"run on {fault.node}: hapair health" for finding in findings):
+            findings = self.health(fault.node)["findings"]
         self.assertTrue(all(finding["next_step"] for finding in findings), findings)
         steps = [re.fullmatch(r"(?:(.*), then )?run(?: on (\w+))?: (.*)|(.*)", step).groups()
                  for step in dict.fromkeys(finding["next_step"] for finding in findings)]
@@ -35,6 +37,8 @@ class Truth(HealthPair):
             fault.repair()
         for _, node, command, _ in steps:
             if command and not command.startswith("apt "):
+                if command == "hapair restart":  # these nodes have no systemd; apply_test.py runs this step
+                    continue
                 done = self.nodes[node or fault.other].execute("sh", "-c", command)
                 self.assertIn(done.returncode, (0, 1) if command.startswith(DIAGNOSES) else (0,), f"{command}: {done.stderr}")
         self.wait_ok()
@@ -48,6 +52,7 @@ class Truth(HealthPair):
             seen.append((health["summary"], [(pool["node"], pool["state"]) for pool in health["pools"]], health["directions"]))
             self.pair.pause(0.8)
             return seen[-5:] == [seen[-1]] * 5 and all(pool["state"] != "moving" for pool in health["pools"]) and not any(
+                "still checking" in finding["text"] for finding in health["findings"]) and not any(
                 pool["giveback_due_ns"] for pool in self.status(node)["pools"])
         self.wait(f"the health of {node} settles", steady)
         return self.health(node)

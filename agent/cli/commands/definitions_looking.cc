@@ -28,7 +28,7 @@ void add_records(CommandLine& line) {
   command.add_flag("--both", events->both, "merge the partner's events, if it is reachable");
   command.add_option("--last", events->last, "show at most this many of the newest events (default: 50)")
       .type_name("NUMBER");
-  command.add_option("--since", events->since, "show only events newer than this, such as 30s, 10m, 2h or 1d")
+  command.add_option("--since", events->since, "show only events newer than this, such as 30s, 10m, 2h, 1d or 14:30")
       .type_name("TIME");
   command.add_option("--decision", events->decision, "show only this decision's events").type_name("NUMBER");
   command.add_option("--pool", events->pool, "show only this pool's events").type_name("POOL");

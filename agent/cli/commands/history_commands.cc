@@ -109,12 +109,14 @@ Exit show_events(const Common& common, const EventsOptions& options) {
   filter.set_decision(options.decision);
   filter.set_pool(options.pool);
   if (!options.since.empty()) {
-    const auto ago_us = parse_length_us(options.since);
-    if (!ago_us) {
-      return complain(common, {Exit::usage, "--since: found \"" + options.since +
-                                                "\"; allowed: a number with s, m, h or d, such as 30s, 10m, 2h, 1d"});
+    const auto since_us = parse_since_us(options.since, SystemClock().wall_us());
+    if (!since_us) {
+      return complain(
+          common, {Exit::usage,
+                   "--since: found \"" + options.since +
+                       "\"; allowed: a number with s, m, h or d, such as 30s, 10m, 2h, 1d, or a time such as 14:30"});
     }
-    filter.set_since_wall_us(SystemClock().wall_us() - *ago_us);
+    filter.set_since_wall_us(*since_us);
   }
   auto client = connect(common);
   if (!client) return complain(common, client.error());

@@ -9,7 +9,11 @@ void HoldOptions::add_to(arguments::Command command, bool reason_required) {
       .add_option("--reason", reason,
                   std::string("the reason, shown in hapair status") + (reason_required ? " (required)" : ""))
       .type_name("TEXT");
-  command.add_option("--for", length, "time limit, such as 30m, 2h or 1d (default: none)").type_name("TIME");
+  command.add_option("--for", length, "time limit, such as 30m, 2h or 1d (default: none)")
+      .type_name("TIME")
+      .check([](const std::string& given) {
+        return given.empty() ? "found nothing; leave --for out for a hold without a time limit" : "";
+      });
 }
 
 std::expected<std::uint32_t, Failure> HoldOptions::seconds() const {

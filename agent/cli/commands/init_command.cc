@@ -10,19 +10,19 @@
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
-#include <iostream>
 #include <memory>
 #include <span>
 
+#include "agent/cli/apply/pair_apply.h"
 #include "agent/cli/commands/definitions.h"
-#include "agent/cli/setup/early_boot_survey.h"
 #include "agent/cli/setup/node_survey.h"
 #include "agent/cli/setup/pair_check.h"
 #include "agent/cli/setup/pair_plan.h"
-#include "agent/cli/setup/pool_plan.h"
+#include "agent/cli/setup/pair_questions.h"
 #include "agent/cli/setup/pool_recipe.h"
 #include "agent/cli/setup/protection_plan.h"
 #include "agent/cli/setup/stack_check.h"
+#include "agent/cli/setup/value_check.h"
 #include "agent/config/pair_comparison.h"
 #include "agent/os/secrets.h"
 #include "agent/render/answer.h"
@@ -34,285 +34,6 @@
 
 namespace hapair::cli {
 namespace {
-
-struct InitOptions {
-  std::string pair;
-  std::string node;
-  std::string partner;
-  std::vector<std::string> links;  // "10.11.0.1=10.11.0.2"
-  std::vector<std::string> mailboxes;
-  std::string fence;
-  std::string partner_fence;
-  std::vector<std::string> pools;
-  std::vector<std::string> without;
-  std::string folder = "/etc/hapair";
-  bool force = false;
-};
-
-// Prompts if a user can answer. After an invalid answer it shows the error and asks again.
-class Dialog {
- public:
-  explicit Dialog(bool asks) : asks_(asks) {}
-  [[nodiscard]] bool asks() const { return asks_; }
-  [[nodiscard]] const std::string& failure() const { return failure_; }
-
-  void say(const std::string& text) const {
-    if (asks_) std::fprintf(stderr, "%s\n", text.c_str());
-  }
-  // `take` parses an answer, and `usual` is the default. Returns empty if the input ends; failure() says why.
-  template <class Take>
-  auto ask(const std::string& question, const std::string& usual, const Take& take)
-      -> std::optional<typename decltype(take(std::string()))::value_type> {
-    while (failure_.empty()) {
-      std::fprintf(stderr, "%s%s: ", question.c_str(), usual.empty() ? "" : (" [" + usual + "]").c_str());
-      std::string line;
-      if (!std::getline(std::cin, line)) {
-        std::fputc('\n', stderr);
-        failure_ = "input ended before the last question; nothing was written";
-        break;
-      }
-      line.erase(0, line.find_first_not_of(" \t"));
-      line.erase(line.find_last_not_of(" \t\r") + 1);
-      auto taken = take(line.empty() ? usual : line);
-      if (taken) return *taken;
-      std::fprintf(stderr, "  %s\n", taken.error().c_str());
-    }
-    return std::nullopt;
-  }
-  // Uses the flag's value, or asks if it is missing.
-  template <class Take>
-  auto flag_or_ask(const char* flag, const std::string& given, const std::string& question, const std::string& usual,
-                   const Take& take) -> std::optional<typename decltype(take(std::string()))::value_type> {
-    if (given.empty() && asks_) return ask(question, usual, take);
-    auto taken = take(given.empty() ? usual : given);
-    if (taken) return *taken;
-    fail(fmt::format("{}: {}", flag, taken.error()));
-    return std::nullopt;
-  }
-  void fail(const std::string& why) {
-    if (failure_.empty()) failure_ = why;
-  }
-
- private:
-  bool asks_;
-  std::string failure_;
-};
-
-constexpr std::string_view kNoneAnswer = "none";
-bool is_none(const std::string& text) { return text.empty() || text == kNoneAnswer; }
-
-std::expected<void, std::string> take_link(const std::string& given, const NodeSurvey& survey, PairPlan& plan) {
-  const std::size_t equals = std::min(given.find('='), given.size());
-  const auto own = take_address(given.substr(0, equals));
-  const auto partner = take_address(given.substr(std::min(equals + 1, given.size())));
-  if (!own || !partner || *own == *partner)
-    return std::unexpected("found \"" + given + "\"; allowed: OWN_ADDRESS=PARTNER_ADDRESS, both numeric");
-  const auto found = std::ranges::find(survey.interfaces, *own, &FoundInterface::address);
-  PlannedLink link{"link" + std::to_string(plan.links.size() + 1), *own, *partner, false, false};
-  if (found != survey.interfaces.end()) {
-    link.name = found->name;
-    link.rdma = !found->rdma.empty();
-    link.default_route = found->default_route;
-    if (!found->early_boot) {
-      link.starts_later = found->early_boot.error();
-    } else if (found->default_route) {
-      // ifupdown skips the gateway of an interface that already has its address.
-      link.starts_later = found->name + " has the default route";
-    } else {
-      link.early_boot = early_boot_json(*found->early_boot, link.rdma);
-    }
-  }
-  plan.links.push_back(std::move(link));
-  return {};
-}
-
-void plan_links(const InitOptions& options, const NodeSurvey& survey, Dialog& dialog, PairPlan& plan) {
-  for (const std::string& given : options.links) {
-    if (const auto taken = take_link(given, survey, plan); !taken) dialog.fail("--link: " + taken.error());
-  }
-  if (options.links.empty() && dialog.asks()) {
-    dialog.say(fmt::format("\nEnter {}'s IP address on each network, or press Enter to skip it.", plan.partner));
-    for (const FoundInterface& interface : survey.interfaces) {
-      const std::string rdma = interface.rdma.empty() ? "" : ", RDMA device " + interface.rdma;
-      dialog.ask(fmt::format("  {} ({}{})", interface.name, interface.address, rdma), "",
-                 [&](const std::string& answer) -> Taken<bool> {
-                   if (is_none(answer)) return false;
-                   if (const auto taken = take_address(answer); !taken) return std::unexpected(taken.error());
-                   if (answer == interface.address)
-                     return std::unexpected("found this node's own address; allowed: " + plan.partner + "'s");
-                   if (const auto taken = take_link(interface.address + "=" + answer, survey, plan); !taken)
-                     return std::unexpected(taken.error());
-                   return true;
-                 });
-    }
-  }
-  constexpr std::size_t kMost = 4;
-  if (plan.links.empty()) dialog.fail("at least one link is required: --link OWN_ADDRESS=PARTNER_ADDRESS");
-  if (plan.links.size() > kMost)
-    dialog.fail(fmt::format("found {} links; allowed: at most {}", plan.links.size(), kMost));
-}
-
-void plan_fences(const InitOptions& options, const NodeSurvey& survey, Dialog& dialog, PairPlan& plan) {
-  const auto take = [](const std::string& text) -> Taken<std::optional<PlannedFence>> {
-    if (is_none(text)) return std::nullopt;
-    auto fence = take_fence(text);
-    if (!fence) return std::unexpected(fence.error());
-    return std::move(*fence);
-  };
-  if (options.fence.empty()) {
-    const std::string agents = joined(survey.fence_agents);
-    dialog.say(
-        fmt::format("\n"
-                    "How can each node be powered off? Enter \"ipmi\" or a fence agent, with options:\n"
-                    "  ipmi ip=10.0.0.12 username=hapair password_file=/etc/hapair/ipmi\n"
-                    "  fence_redfish ip=10.0.0.12 username=hapair password_script=/etc/hapair/bmc-password "
-                    "systems_uri=/redfish/v1/Systems/1\n"
-                    "Installed fence agents: {}.",
-                    agents.empty() ? "none (Debian: package fence-agents)" : agents));
-  }
-  const auto partner = dialog.flag_or_ask("--fence", options.fence, "  " + plan.partner + " is powered off by",
-                                          std::string(kNoneAnswer), take);
-  if (!partner) return;
-  plan.against_partner = *partner;
-  // Either both nodes can fence or neither can.
-  if (!*partner && !options.partner_fence.empty()) dialog.fail("--partner-fence needs --fence; give both or neither");
-  if (!*partner) return;
-  const auto node = dialog.flag_or_ask(
-      "--partner-fence", options.partner_fence, "  " + plan.node + " is powered off by", "",
-      [&take, &plan](const std::string& text) -> Taken<std::optional<PlannedFence>> {
-        if (!is_none(text)) return take(text);
-        return std::unexpected("found nothing; allowed: a fence device, because " + plan.partner + " has one too");
-      });
-  if (node) plan.against_node = *node;
-}
-
-// Accepts a disk's number in the printed list, or a path.
-Taken<std::string> take_disk(const std::string& text, const std::vector<FoundDisk>& disks) {
-  const bool number = !text.empty() && text.size() < 4 && text.find_first_not_of("0123456789") == std::string::npos;
-  if (!number || disks.empty()) return take_path(text);
-  const auto place = static_cast<std::size_t>(std::stoi(text));
-  if (place >= 1 && place <= disks.size()) return disks[place - 1].path;
-  return std::unexpected(fmt::format("found {}; allowed: a number from 1 to {}, or a path", text, disks.size()));
-}
-
-void list_disks(const NodeSurvey& survey, const Dialog& dialog) {
-  constexpr double kGiB = 1024.0 * 1024 * 1024;
-  dialog.say("\nDisks on this node (choose only ones that the partner can also reach):");
-  for (std::size_t i = 0; i < survey.disks.size(); ++i) {
-    const FoundDisk& disk = survey.disks[i];
-    dialog.say(fmt::format("  {}  {}  {:.1f} GiB{}{}", i + 1, disk.path, static_cast<double>(disk.bytes) / kGiB,
-                           disk.file_system.empty() ? "" : "  ", disk.file_system));
-  }
-  if (survey.disks.empty()) dialog.say("  none found; enter a path that is valid on both nodes");
-}
-
-void plan_mailboxes(const InitOptions& options, const NodeSurvey& survey, Dialog& dialog, PairPlan& plan) {
-  for (const std::string& given : options.mailboxes) {
-    const auto path = take_path(given);
-    if (!path) dialog.fail("--mailbox: " + path.error());
-    plan.mailboxes.push_back(path.value_or(""));
-  }
-  if (!options.mailboxes.empty() || !dialog.asks()) return;
-  const auto path =
-      dialog.ask("Mailbox disk: a shared partition of at least 160 KiB, for heartbeats if all networks fail",
-                 std::string(kNoneAnswer), [&survey](const std::string& text) -> Taken<std::string> {
-                   if (is_none(text)) return "";
-                   return take_disk(text, survey.disks);
-                 });
-  if (path && !path->empty()) plan.mailboxes.push_back(*path);
-}
-
-// Returns no pool if the answer is "none".
-Taken<std::optional<PlannedPool>> take_storage(const std::string& text, const NodeSurvey& survey,
-                                               const PairPlan& plan) {
-  if (text == kNoneAnswer && !plan.pools.empty()) return std::nullopt;
-  const bool lvm = text.starts_with("lvm=");
-  const bool zfs = text.starts_with("zfs=");
-  const auto taken = lvm ? take_lvm(text.substr(4)) : zfs ? take_zfs(text.substr(4)) : take_disk(text, survey.disks);
-  if (!taken) return std::unexpected(taken.error());
-  PlannedPool pool;
-  (lvm ? pool.lvm : zfs ? pool.zfs : pool.device) = *taken;
-  if (const auto free = check_storage_is_free(pool, plan); !free) return std::unexpected(free.error());
-  return pool;
-}
-
-void ask_file_system(const NodeSurvey& survey, Dialog& dialog, PlannedPool& pool) {
-  pool.directory =
-      dialog.ask("  Mount point", pool.zfs.empty() ? "/srv/" + pool.name : "/" + pool.zfs, take_path).value_or("");
-  if (!pool.zfs.empty()) return;
-  const auto known = std::ranges::find(survey.disks, pool.device, &FoundDisk::path);
-  const bool has_type = known != survey.disks.end() && !known->file_system.empty();
-  pool.file_system = dialog.ask("  File system type", has_type ? known->file_system : "xfs", take_name).value_or("");
-}
-
-void ask_pool(const std::string& home, const NodeSurvey& survey, Dialog& dialog, PairPlan& plan) {
-  const auto storage =
-      dialog.ask(fmt::format("Disk that {} normally serves", home), plan.pools.empty() ? "" : std::string(kNoneAnswer),
-                 [&](const std::string& text) { return take_storage(text, survey, plan); });
-  if (!storage || !*storage) return;
-  PlannedPool pool = **storage;
-  pool.home = home;
-  pool.name = dialog.ask("  Pool name", plan.pools.empty() ? "pool-a" : "pool-b", take_name).value_or("");
-  dialog.ask(
-      "  Service (nfs, iscsi or nvme)", std::string(kNoneAnswer), [&pool](const std::string& text) -> Taken<bool> {
-        const auto service = take_service(text);
-        if (!service) return std::unexpected(service.error());
-        pool.service = *service;
-        if (!pool.is_block() || pool.zfs.empty() || pool.zfs.contains('/')) return true;
-        return std::unexpected("found a service that needs a ZFS volume; allowed for a whole ZFS pool: nfs or none");
-      });
-  if (!pool.is_block()) ask_file_system(survey, dialog, pool);
-  dialog.ask("  Service address for its clients, such as 192.0.2.10/24",
-             pool.service == PoolService::none ? std::string(kNoneAnswer) : "",
-             [&pool](const std::string& text) -> Taken<bool> {
-               pool.address.clear();
-               auto taken = is_none(text) ? std::expected<void, std::string>() : take_service_address(text, pool);
-               if (taken) taken = check_service_address(pool);
-               if (!taken) return std::unexpected(taken.error());
-               return true;
-             });
-  plan.pools.push_back(std::move(pool));
-}
-
-void plan_pools(const InitOptions& options, const NodeSurvey& survey, Dialog& dialog, PairPlan& plan) {
-  for (const std::string& given : options.pools) {
-    auto pool = take_pool(given, plan);
-    if (!pool) return dialog.fail("--pool: " + pool.error());
-    plan.pools.push_back(std::move(*pool));
-  }
-  if (options.pools.empty() && dialog.asks()) {
-    dialog.say("\nEnter a disk's number or path, lvm=GROUP/VOLUME or zfs=POOL/DATASET. Nothing is formatted.");
-    ask_pool(plan.node, survey, dialog, plan);
-    if (!plan.pools.empty()) ask_pool(plan.partner, survey, dialog, plan);
-  }
-  if (plan.pools.empty())
-    dialog.fail("at least one pool is required: --pool name=pool-a,home=" + plan.node +
-                ",device=/dev/disk/by-id/...,directory=/srv/pool-a");
-}
-
-std::expected<PairPlan, std::string> plan_pair(const InitOptions& options, const NodeSurvey& survey, Dialog& dialog) {
-  const auto name = [](const std::string& text) { return take_name(text); };
-  PairPlan plan;
-  plan.key_file = options.folder + "/pair.key";
-  plan.pair = dialog.flag_or_ask("--pair", options.pair, "Pair name", "pair", name).value_or("");
-  plan.node = dialog.flag_or_ask("--node", options.node, "This node's name", survey.host, name).value_or("");
-  plan.partner = dialog
-                     .flag_or_ask("--partner", options.partner, "Partner's name", "",
-                                  [&](const std::string& text) -> Taken<std::string> {
-                                    if (text == plan.node)
-                                      return std::unexpected("found this node's name; allowed: the partner's name");
-                                    return take_name(text);
-                                  })
-                     .value_or("");
-  if (!dialog.failure().empty()) return std::unexpected(dialog.failure());
-  plan_links(options, survey, dialog, plan);
-  plan_fences(options, survey, dialog, plan);
-  if (dialog.asks() && (options.mailboxes.empty() || options.pools.empty())) list_disks(survey, dialog);
-  plan_mailboxes(options, survey, dialog, plan);
-  plan_pools(options, survey, dialog, plan);
-  if (!dialog.failure().empty()) return std::unexpected(dialog.failure());
-  return plan;
-}
 
 struct PlannedFile {
   std::string path;
@@ -381,7 +102,7 @@ std::vector<std::string> next_of(const PairPlan& plan) {
     next.emplace_back("hapair prepare                      # on both nodes");
   next.emplace_back("hapair check                        # on both nodes");
   next.emplace_back("systemctl enable --now ccmd hapaird # on both nodes");
-  if (std::ranges::any_of(plan.links, [](const PlannedLink& link) { return !link.early_boot.empty(); }))
+  if (std::ranges::any_of(plan.links, [](const PlannedLink& link) { return !link.early_boot.json.empty(); }))
     next.emplace_back("update-initramfs -u                 # optional, with hapair-initramfs: early boot");
   next.emplace_back("hapair status");
   return next;
@@ -412,11 +133,68 @@ std::vector<std::string> problems_of(const std::string& one, const std::string& 
   if (!first || !second) return problems;
   problems = agent::compare(*first, *second).problems;
   for (const agent::Conflict& conflict : agent::find_conflicts(*first)) problems.push_back(conflict.text);
-  std::ranges::move(check_stacks(*first).problems, std::back_inserter(problems));
+  for (CheckFindings found : {check_stacks(*first), check_values(*first), check_password_files(*first)})
+    std::ranges::move(found.problems, std::back_inserter(problems));
   return problems;
 }
 
-Exit initialise(const Common& common, const InitOptions& options) {
+// Scripts copy the files themselves, so the partner is contacted only on request or for the questions.
+std::expected<std::optional<NodeSurvey>, std::string> survey_partner(const Common& common, const InitOptions& options,
+                                                                     const PairPlan& plan, const Dialog& dialog) {
+  const bool has_questions =
+      options.links.empty() || options.pools.empty() || options.fence.empty() || dialog.has_asked();
+  const bool usual_place = common.config == kUsualConfig || !options.via.empty();
+  if (!options.apply && !(dialog.asks() && has_questions && usual_place)) return std::nullopt;
+  dialog.say("Contacting " + plan.partner + "...");
+  const PairNode partner(common, plan.partner, PartnerShell(common, options.via, plan.partner));
+  const auto identity = partner.identify();
+  if (identity && !identity->file_fingerprint.empty() && (identity->running || !options.force)) {
+    return std::unexpected(
+        fmt::format("{0} already has a configuration. To replace a server of its pair by this one, run on "
+                    "{0}: hapair join. For a new pair, stop its daemons and add --force",
+                    plan.partner));
+  }
+  auto survey = identity ? partner.survey() : std::unexpected(identity.error());
+  if (survey) return std::move(*survey);
+  if (options.apply) return std::unexpected(plan.partner + ": " + survey.error());
+  dialog.say(plan.partner + ": " + survey.error() + ". You will have to copy its files.");
+  return std::nullopt;
+}
+
+ProtectionProbes probes_for(const PairSurvey& survey) {
+  ProtectionProbes probes = system_probes();
+  if (!survey.partner) return probes;
+  std::vector<std::string> addresses;
+  for (const FoundInterface& interface : survey.partner->interfaces) addresses.push_back(interface.address);
+  probes.addresses_of = [addresses](const std::string&) { return addresses; };
+  return probes;
+}
+
+bool wants_apply(const InitOptions& options, const PairSurvey& survey, Dialog& dialog) {
+  if (options.apply || !survey.partner) return options.apply;
+  const auto take = [](const std::string& answer) -> Taken<bool> {
+    if (answer == "yes" || answer == "y" || answer == "no" || answer == "n") return answer.starts_with('y');
+    return std::unexpected("allowed: yes or no");
+  };
+  std::fflush(stdout);
+  return dialog.ask("\nSet up and start both nodes now", "yes", take).value_or(false);
+}
+
+// The partner is new or was to be replaced, so the file that was just written for it counts, and not one that it has.
+ApplyOutcome apply_new_pair(const Common& common, const InitOptions& options, const std::vector<PlannedFile>& files) {
+  const auto pair = contact_partner(common, options.via);
+  if (!pair) {
+    print_error("hapair: " + pair.error().text + "; then run: hapair apply");
+    return {pair.error().exit, {{"error", pair.error().text}}};
+  }
+  ApplyRequest request = merged_request(common, *pair, pair->text, files.back().content);
+  request.notes.clear();
+  request.replaces_server = options.force;
+  request.repeat_with = "run: hapair apply";
+  return apply_to_pair(common, *pair, request, {.via = options.via});
+}
+
+Exit initialise(Common common, const InitOptions& options) {
   if (!options.folder.starts_with('/'))
     return complain(common, {Exit::usage, "--dir: found \"" + options.folder + "\"; allowed: an absolute path"});
   const std::string own = options.folder + "/hapair.json";
@@ -432,10 +210,21 @@ Exit initialise(const Common& common, const InitOptions& options) {
   if (const std::string there = refuse_existing({own, options.folder + "/pair.key"}); !there.empty())
     return complain(common, {Exit::failed, there});
   Dialog dialog(::isatty(STDIN_FILENO) == 1);
-  const NodeSurvey survey = survey_node();
-  auto plan = plan_pair(options, survey, dialog);
+  common.config = own;
+  if (options.apply && optional_status(common))
+    return complain(common,
+                    {Exit::failed, "hapaird is running here; stop it first, or change the pair with hapair apply"});
+  PairSurvey survey{survey_node()};
+  auto plan = plan_names(options, survey.own.host, dialog);
   if (!plan) return complain(common, {Exit::usage, plan.error()});
-  const std::vector<std::string> protection = plan_protection(survey, system_probes(), options.without, *plan);
+  auto partner = survey_partner(common, options, *plan, dialog);
+  if (!partner) return complain(common, {Exit::failed, partner.error() + ". Nothing was written"});
+  survey.partner = std::move(*partner);
+  if (survey.partner) survey.own.bmc = own_bmc_address();
+  keep_common_hardware(survey);
+  if (const auto planned = plan_pair(options, survey, dialog, *plan); !planned)
+    return complain(common, {Exit::usage, planned.error()});
+  const std::vector<std::string> protection = plan_protection(survey.own, probes_for(survey), options.without, *plan);
   if (!ccm::start_crypto()) return complain(common, {Exit::failed, "cannot get random data for the key"});
   const std::vector<PlannedFile> files = files_of(*plan, options.folder);
   if (const std::string there = refuse_existing({files.back().path}); !there.empty())
@@ -449,23 +238,39 @@ Exit initialise(const Common& common, const InitOptions& options) {
   }
   const std::vector<std::string> problems = problems_of(own, files.back().path);
   const auto config = agent::load_agent_config(own);
-  if (common.json) {
-    print_json({{"written", {files[0].path, files[1].path, files[2].path}},
-                {"copy", copies_of(*plan, options.folder)},
-                {"next", next_of(*plan)},
-                {"connect", client_commands(*plan)},
-                {"protection", protection},
-                {"uncovered", config ? uncovered_json(*config) : Json::array()},
-                {"problems", problems}});
+  Json json{{"written", {files[0].path, files[1].path, files[2].path}},
+            {"copy", copies_of(*plan, options.folder)},
+            {"next", next_of(*plan)},
+            {"connect", client_commands(*plan)},
+            {"protection", protection},
+            {"uncovered", config ? uncovered_json(*config) : Json::array()},
+            {"problems", problems}};
+  const auto show = [&common](const std::string& title, const std::vector<std::string>& lines) {
+    if (!common.json && !lines.empty()) print(listed(title, lines));
+  };
+  show("Written:", written);
+  show("Protection (--without declines a part):", protection);
+  if (config && !common.json) print(uncovered_text(*config, style_of_terminal()));
+  Exit exit = problems.empty() ? Exit::ok : Exit::configuration;
+  if (problems.empty() && wants_apply(options, survey, dialog)) {
+    if (!common.json) print("\n");
+    ApplyOutcome outcome = apply_new_pair(common, options, files);
+    exit = outcome.exit;
+    json["apply"] = std::move(outcome.json);
+    json["copy"] = json["next"] = Json::array();
+  } else if (survey.partner) {
+    show("To set up and start both nodes:", {"hapair apply"});
   } else {
-    print(listed("Written:", written));
-    if (!protection.empty()) print(listed("Protection (--without declines a part):", protection));
-    if (config) print(uncovered_text(*config, style_of_terminal()));
-    print(listed("Copy to " + plan->partner + ":", copies_of(*plan, options.folder)) + listed("Then:", next_of(*plan)));
-    if (const auto commands = client_commands(*plan); !commands.empty()) print(listed("On a client:", commands));
-    if (!problems.empty()) print(listed("Correct these problems first (hapair check lists them too):", problems));
+    show("Copy to " + plan->partner + ":", copies_of(*plan, options.folder));
+    show("Then:", next_of(*plan));
+    show("Instead, if ssh reaches " + plan->partner + " as root:",
+         {"hapair apply   # here, for a new pair",
+          "hapair join    # on " + plan->partner + ", if it already serves this pair. Never replace its key."});
   }
-  return problems.empty() ? Exit::ok : Exit::configuration;
+  show("On a client:", client_commands(*plan));
+  show("Correct these problems first (hapair check lists them too):", problems);
+  if (common.json) print_json(json);
+  return exit;
 }
 
 }  // namespace
@@ -509,6 +314,8 @@ void add_init(CommandLine& line) {
       "PROTECTION")
       .one_of({kProtections.begin(), kProtections.end()});
   add("--dir", options->folder, "the folder to write to", "FILE").show_default();
+  init.add_flag("--apply", options->apply, "survey the partner through ssh, then set up and start both nodes");
+  add("--via", options->via, kViaHelp, "COMMAND");
   init.add_flag("--force", options->force, "replace existing files, keeping backups as FILE~");
 }
 

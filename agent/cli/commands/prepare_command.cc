@@ -1,38 +1,15 @@
 // `hapair prepare`: sets up the kernel modules and settings that the pools need on this node.
-#include <fcntl.h>
-#include <unistd.h>
 
-#include <filesystem>
-#include <fstream>
 #include <memory>
 
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/setup/preparation.h"
 #include "agent/cli/setup/stack_check.h"
 #include "agent/os/printable.h"
-#include "agent/os/run_to_end.h"
 #include "agent/render/answer.h"
-#include "ccm/base/replace_file.h"
 
 namespace hapair::cli {
 namespace {
-
-std::expected<void, std::string> replace_settings(const std::string& file, const std::string& content) {
-  std::error_code error;
-  std::filesystem::create_directories(std::filesystem::path(file).parent_path(), error);
-  return replace_file(file, content, Durability::on_disk, 0644);
-}
-
-std::expected<void, std::string> carry_out(const PreparationStep& step) {
-  if (step.command.empty()) return replace_settings(step.file, step.content);
-  std::vector<std::string> command = step.command;
-  command.front() = agent::program_named(step.command.front());
-  if (command.front().empty()) return std::unexpected(step.command.front() + " is not installed");
-  const agent::ProcessResult result = agent::run_to_end(
-      {.argv = command, .environment = agent::usual_environment(), .input = "", .timeout = std::chrono::minutes(2)});
-  if (result.end == agent::ProcessResult::End::exited && result.code == 0) return {};
-  return std::unexpected(agent::objection_of(result, step.command.front()));
-}
 
 Exit prepare_node(const Common& common, bool dry_run) {
   const auto config = agent::load_agent_config(common.config);
@@ -45,10 +22,8 @@ Exit prepare_node(const Common& common, bool dry_run) {
   std::vector<std::string> steps;
   if (!packages.empty()) steps.push_back("ask you to run: apt install" + packages);
   for (const PreparationStep& step : pending_preparation(*config)) {
-    if (const auto done = dry_run ? std::expected<void, std::string>() : carry_out(step); !done) {
-      const std::string remedy = step.remedy.empty() ? "" : "; " + step.remedy;
-      return complain(common, {Exit::failed, "cannot " + step.what + ": " + done.error() + remedy});
-    }
+    if (const auto done = dry_run ? std::expected<void, std::string>() : carry_out(step); !done)
+      return complain(common, {Exit::failed, done.error()});
     steps.push_back(step.what);
   }
   if (common.json) {

@@ -20,21 +20,8 @@ Exit report_reload(const Common& common, bool accepted, const std::string& reaso
 }
 
 Exit reload(const Common& common) {
-  control::v1::Request request;
-  request.mutable_reload();
-  const auto reply = ask(common, request);
-  if (!reply) return complain(common, reply.error());
-  const control::v1::CommandReply& answer = reply->command();
-  constexpr std::string_view kUnderWay = "applying: ";
-  if (!answer.accepted() || !answer.reason().starts_with(kUnderWay))
-    return report_reload(common, answer.accepted(), answer.reason());
-  const auto outcome = wait_for_reload(common);
-  if (!outcome) return complain(common, outcome.error());
-  if (outcome->refused().empty())
-    return report_reload(common, true, "applied: " + answer.reason().substr(kUnderWay.size()));
-  return report_reload(
-      common, false,
-      (outcome->partly_applied() ? "" : "the previous configuration is still active: ") + outcome->refused());
+  const auto outcome = request_reload(common);
+  return outcome ? report_reload(common, outcome->accepted, outcome->reason) : complain(common, outcome.error());
 }
 
 Exit show_reload_plan(const Common& common) {
@@ -69,6 +56,23 @@ std::expected<control::v1::ConfigurationStatus, Failure> wait_for_reload(const C
       return std::unexpected(Failure{
           Exit::not_running, "hapaird ended during the reload; hapair status shows the outcome once it runs again"});
   }
+}
+
+std::expected<ReloadOutcome, Failure> request_reload(const Common& common) {
+  control::v1::Request request;
+  request.mutable_reload();
+  const auto reply = ask(common, request);
+  if (!reply) return std::unexpected(reply.error());
+  const control::v1::CommandReply& answer = reply->command();
+  constexpr std::string_view kUnderWay = "applying: ";
+  if (!answer.accepted() || !answer.reason().starts_with(kUnderWay))
+    return ReloadOutcome{answer.accepted(), answer.reason()};
+  const auto outcome = wait_for_reload(common);
+  if (!outcome) return std::unexpected(outcome.error());
+  if (outcome->refused().empty()) return ReloadOutcome{true, "applied: " + answer.reason().substr(kUnderWay.size())};
+  return ReloadOutcome{
+      false, (outcome->partly_applied() ? "" : "the previous configuration is still active: ") + outcome->refused(),
+      outcome->partly_applied()};
 }
 
 void add_reload(CommandLine& line) {

@@ -8,6 +8,7 @@
 
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/commands/reload_command.h"
+#include "agent/cli/commands/restart_command.h"
 #include "agent/cli/setup/pair_check.h"
 #include "agent/config/agent_config.h"
 #include "agent/core/model/transitions.h"
@@ -23,15 +24,6 @@ namespace {
 using control::v1::StatusReply;
 
 constexpr Duration kRestartTimeout = std::chrono::minutes(2);
-
-std::expected<void, Failure> systemctl(std::vector<std::string> words) {
-  words.insert(words.begin(), "/usr/bin/systemctl");
-  const agent::ProcessResult ran = agent::run_to_end(
-      {.argv = words, .environment = agent::usual_environment(), .input = {}, .timeout = kRestartTimeout});
-  if (ran.end == agent::ProcessResult::End::exited && ran.code == 0) return {};
-  return std::unexpected(
-      Failure{Exit::failed, "systemctl " + words[1] + " failed: " + agent::printable_line(ran.reason + ran.err)});
-}
 
 bool no_pool_moves(const StatusReply& status) {
   constexpr std::array<std::string_view, 7> kMoving{"requesting", "claiming", "fencing",  "acquiring",
@@ -49,13 +41,24 @@ std::expected<StatusReply, Failure> wait_for_status(const Common& common, const 
   return std::unexpected(Failure{Exit::failed, "timed out waiting until " + what + "; see hapair status"});
 }
 
+}  // namespace
+
+std::expected<void, Failure> systemctl(std::vector<std::string> words) {
+  words.insert(words.begin(), "/usr/bin/systemctl");
+  const agent::ProcessResult ran = agent::run_to_end(
+      {.argv = words, .environment = agent::usual_environment(), .input = {}, .timeout = kRestartTimeout});
+  if (ran.end == agent::ProcessResult::End::exited && ran.code == 0) return {};
+  return std::unexpected(
+      Failure{Exit::failed, "systemctl " + words[1] + " failed: " + agent::printable_line(ran.reason + ran.err)});
+}
+
 // Restarts one daemon at a time, so that the partner never misses both for long. A hapaird of the first release does
 // not handle SIGUSR2 and is killed by it, which also leaves its pools running.
-std::expected<void, Failure> restart_daemons(const Common& common) {
+std::expected<void, Failure> restart_daemons(const Common& common, bool await_partner) {
   if (!systemctl({"is-active", "--quiet", "hapaird.service"})) return systemctl({"try-restart", "ccmd.service"});
   const auto before = wait_for_status(common, "no pool is moving", no_pool_moves);
   if (!before) return std::unexpected(before.error());
-  const bool paired = before->partner_status().verdict() == heartbeat::Verdict::alive;
+  const bool paired = await_partner && before->partner_status().verdict() == heartbeat::Verdict::alive;
   const auto recovered = [&](const StatusReply& status) {
     return status.ccm().running() == before->ccm().running() &&
            (!paired || status.partner_status().verdict() == heartbeat::Verdict::alive) &&
@@ -81,13 +84,15 @@ std::expected<void, Failure> restart_daemons(const Common& common) {
   return {};
 }
 
+namespace {
+
 Exit restart(const Common& common) {
   const auto config = agent::load_agent_config(common.config);
   const std::vector<std::string> problems = config ? key_problems(*config) : config.error().lines();
   if (!problems.empty()) {
     return complain(common, {Exit::configuration, problems.front() + ". Nothing was restarted; see hapair check"});
   }
-  if (const auto done = restart_daemons(common); !done) return complain(common, done.error());
+  if (const auto done = restart_daemons(common, true); !done) return complain(common, done.error());
   if (common.json) {
     print_json({{"restarted", true}});
   } else {

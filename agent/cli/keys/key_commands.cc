@@ -1,22 +1,18 @@
 // `hapair key`: shows and changes the pair's key.
 #include <fmt/core.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdio>
-#include <iterator>
 #include <memory>
 #include <span>
-#include <sstream>
 #include <thread>
 #include <utility>
 
+#include "agent/cli/apply/partner_shell.h"
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/keys/local_keys.h"
-#include "agent/config/drill_config.h"
 #include "agent/os/printable.h"
-#include "agent/os/run_to_end.h"
 #include "agent/render/answer.h"
 #include "ccm/config/early_boot_note.h"
 
@@ -27,34 +23,17 @@ using Words = std::vector<std::string>;
 
 constexpr Duration kPartnerKeyTimeout = std::chrono::seconds(60);
 
-Words partner_command(const Common& common, const std::string& via, const NodeName& partner) {
-  std::istringstream given(via);
-  Words words{std::istream_iterator<std::string>(given), {}};
-  if (const auto drills = agent::load_drill_config(common.config); words.empty() && drills) {
-    words = drills->partner_command;
-  }
-  if (words.empty()) words = {"ssh", "-o", "BatchMode=yes", "root@" + partner.text()};
-  if (const std::string found = agent::program_named(words.front()); !words.front().contains('/') && !found.empty()) {
-    words.front() = found;
-  }
-  return words;
-}
-
 // Runs "hapair key ..." on the partner. A key goes to its standard input, so that no process list shows it.
-std::expected<Json, Failure> ask_partner(Words command, const Words& arguments, const std::string& input = "") {
-  command.insert(command.end(), {"hapair", "key"});
-  command.insert(command.end(), arguments.begin(), arguments.end());
-  command.emplace_back("--json");
-  Words environment;
-  for (char** variable = environ; *variable != nullptr; ++variable) environment.emplace_back(*variable);
-  const agent::ProcessResult ran = agent::run_to_end(
-      {.argv = command, .environment = std::move(environment), .input = input, .timeout = kPartnerKeyTimeout});
+std::expected<Json, Failure> ask_partner(const PartnerShell& shell, Words arguments, const std::string& input = "") {
+  arguments.insert(arguments.begin(), "key");
+  arguments.emplace_back("--json");
+  const agent::ProcessResult ran = shell.run(arguments, input, kPartnerKeyTimeout);
   Json answer = Json::parse(ran.out, nullptr, false);
   if (answer.is_object() && answer.contains("fingerprint")) return answer;
   const std::string why = answer.is_object() && answer["error"].is_string()
                               ? answer["error"].get<std::string>()
                               : fmt::format("{} failed: {}{}. The partner needs hapair 0.2 or later; see also --via",
-                                            command.front(), ran.reason, ran.err);
+                                            shell.program(), ran.reason, ran.err);
   return std::unexpected(Failure{Exit::failed, "on the partner: " + agent::printable_line(why)});
 }
 
@@ -101,8 +80,8 @@ void wait_for_old_heartbeats(const ccm::PairConfig& pair) {
 Exit rotate_key(const Common& common, const std::string& via) {
   auto local = LocalKeys::open(common);
   if (!local) return complain(common, local.error());
-  const Words command = partner_command(common, via, local->pair().partner);
-  const auto partner = ask_partner(command, {"status"});
+  const PartnerShell shell(common, via, local->pair().partner.text());
+  const auto partner = ask_partner(shell, {"status"});
   if (!partner) return complain(common, partner.error());
   const auto next = next_key(*local, *partner);
   if (!next) return complain(common, next.error());
@@ -114,13 +93,13 @@ Exit rotate_key(const Common& common, const std::string& via) {
   for (const RotationStep step : kRotationSteps) {
     if (step == RotationStep::finish) wait_for_old_heartbeats(local->pair());
     if (const auto done = local->take(step, *next); !done) return interrupted(done.error());
-    if (const auto done = ask_partner(command, {"step", std::string(text_of(step))}, input); !done) {
+    if (const auto done = ask_partner(shell, {"step", std::string(text_of(step))}, input); !done) {
       return interrupted(done.error());
     }
   }
   if (!common.json) print("Both nodes use the new key. Update any backups of the key file.\n");
   if (!common.json && ccm::read_early_boot_note(local->pair().run_dir)) {
-    print("Rebuild the initramfs on both nodes: update-initramfs -u, or dracut --force\n");
+    print("To rebuild the initramfs on both nodes, run: hapair apply\n");
   }
   return print_keys(common, *local);
 }
@@ -162,7 +141,7 @@ void add_key(CommandLine& line) {
            .endings = endings,
            .notes = "Both keys are accepted during the change. If it is interrupted, run it again on either node."},
           [&line, via] { return rotate_key(line.common(), *via); }, key)
-      .add_option("--via", *via, "runs a command on the partner (default: drills.partner_command, or ssh root@PARTNER)")
+      .add_option("--via", *via, kViaHelp)
       .type_name("COMMAND");
   const auto step = std::make_shared<std::string>();
   line.add(

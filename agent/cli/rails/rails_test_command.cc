@@ -86,9 +86,11 @@ std::string early_boot_advice(const ccm::RailConfig& rail, const NodeSurvey& sur
   if (interface == survey.interfaces.end()) return "";
   if (!interface->early_boot)
     return "it starts later, with the system's network, because " + interface->early_boot.error();
-  if (rail.early_boot) return "configured";
+  const std::string first =
+      interface->early_boot_change.empty() ? "" : "; before the next boot, " + interface->early_boot_change;
+  if (rail.early_boot) return "configured" + first;
   return R"(not configured; to start it in the initramfs, add "early_boot": )" +
-         early_boot_json(*interface->early_boot, rail.fabric == ccm::FabricKind::verbs);
+         early_boot_json(*interface->early_boot, rail.fabric == ccm::FabricKind::verbs) + first;
 }
 
 std::vector<RailFindings> configured_rails(const ccm::PairConfig& pair) {

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "agent/cli/setup/fence_check.h"
+#include "agent/cli/setup/network_managers.h"
 #include "agent/cli/setup/pair_check.h"
 #include "agent/cli/setup/quorum_check.h"
 #include "agent/cli/setup/readiness_check.h"
@@ -15,6 +16,7 @@
 #include "agent/cli/setup/resource_check.h"
 #include "agent/cli/setup/stack_check.h"
 #include "agent/cli/setup/storage_check.h"
+#include "agent/cli/setup/value_check.h"
 #include "agent/config/dashboard_config.h"
 #include "agent/config/drill_config.h"
 #include "agent/config/programs_missing.h"
@@ -100,6 +102,26 @@ std::string reservations_text(const ReservationCheck& look) {
 
 }  // namespace
 
+NodeCheck check_node(const agent::AgentConfig& config, const std::vector<std::string>& expected_files) {
+  NodeCheck check;
+  auto& [problems, warnings] = check.found;
+  const auto id = ccm::load_boot_id(config.pair.boot_id_file);
+  if (!id) problems.push_back(config.source.place("boot_id_file") + ": " + id.error());
+  if (id && key_problems(config).empty()) check.reservations = inspect_reservations(config);
+  for (const std::string& problem : check.reservations.problems)
+    problems.push_back(config.source.file() + ": " + problem);
+  check_boot_id(config, problems);
+  for (CheckFindings more :
+       {check_fence_devices(config), CheckFindings{agent::programs_missing(config), check.reservations.warnings},
+        check_password_files(config, expected_files), check_values(config), check_resources(config),
+        check_readiness(config), check_stacks(config), check_storage(config), check_network_managers(config),
+        compare_sections(config)}) {
+    std::ranges::move(more.problems, std::back_inserter(problems));
+    std::ranges::move(more.warnings, std::back_inserter(warnings));
+  }
+  return check;
+}
+
 Exit check(const Common& common, const std::string& file) {
   std::vector<std::string> problems;
   ReservationCheck reservations;
@@ -108,20 +130,13 @@ Exit check(const Common& common, const std::string& file) {
   const auto config = agent::load_agent_config(file);
   if (config) {
     problems = key_problems(*config);
-    if (const auto id = ccm::load_boot_id(config->pair.boot_id_file); !id)
-      problems.push_back(config->source.place("boot_id_file") + ": " + id.error());
-    if (problems.empty()) reservations = inspect_reservations(*config);
-    for (std::string& problem : reservations.problems) problems.push_back(problem.insert(0, file + ": "));
-    check_boot_id(*config, problems);
-    found = check_fence_devices(*config);
+    NodeCheck node = check_node(*config);
+    reservations = std::move(node.reservations);
+    found = std::move(node.found);
     std::ranges::move(found.problems, std::back_inserter(problems));
-    std::ranges::move(reservations.warnings, std::back_inserter(found.warnings));
-    std::ranges::move(agent::programs_missing(*config), std::back_inserter(problems));
-    for (CheckFindings more : {check_resources(*config), check_readiness(*config), check_stacks(*config),
-                               check_storage(*config), compare_sections(*config)}) {
-      std::ranges::move(more.problems, std::back_inserter(problems));
-      std::ranges::move(more.warnings, std::back_inserter(found.warnings));
-    }
+    // The partner's file may be checked here on purpose, but the daemons must not load it.
+    if (std::string wrong = describes_partner(*config); !wrong.empty())
+      (file == common.config ? problems : found.warnings).push_back(std::move(wrong));
   } else {
     problems = config.error().lines();
     std::ranges::move(key_problems_of_refused(file), std::back_inserter(problems));

@@ -17,7 +17,13 @@
 #include <set>
 #include <string_view>
 
+#include <netdb.h>
+#include <sstream>
 #include "agent/cli/setup/early_boot_survey.h"
+#include "agent/cli/setup/network_managers.h"
+#include "agent/cli/setup/plan_text.h"
+#include "agent/os/run_to_end.h"
+#include "ccm/config/pair_config.h"
 
 namespace hapair::cli {
 namespace {
@@ -106,6 +112,7 @@ std::vector<FoundInterface> interfaces_of(const fs::path& root) {
       const std::uint8_t prefix_length = prefix_length_of(*each->ifa_netmask);
       found.push_back({name, address, device, default_routes.contains(name),
                        survey_early_boot(root, name, prefix_length, device), prefix_length});
+      found.back().early_boot_change = change_for_early_boot(root, name, address + "/" + std::to_string(prefix_length));
     }
   }
   return found;
@@ -197,6 +204,38 @@ std::string hardware_watchdog_of(const fs::path& root) {
 
 }  // namespace
 
+std::map<std::string, std::string> own_addresses() {
+  std::map<std::string, std::string> addresses;
+  ifaddrs* raw = nullptr;
+  if (::getifaddrs(&raw) != 0) return addresses;
+  const std::unique_ptr<ifaddrs, decltype(&::freeifaddrs)> all(raw, ::freeifaddrs);
+  for (const ifaddrs* each = all.get(); each != nullptr; each = each->ifa_next) {
+    std::array<char, NI_MAXHOST> text{};
+    if (each->ifa_addr != nullptr &&
+        ::getnameinfo(each->ifa_addr, sizeof(sockaddr_in6), text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) == 0)
+      addresses.try_emplace(normal_address(text.data()), each->ifa_name);
+  }
+  return addresses;
+}
+
+std::string own_bmc_address() {
+  const std::string program = agent::program_named("ipmitool");
+  if (program.empty()) return {};
+  std::istringstream lines(agent::run_to_end({.argv = {program, "lan", "print"},
+                                              .environment = agent::usual_environment(),
+                                              .input = "",
+                                              .timeout = std::chrono::seconds(20)})
+                               .out);
+  constexpr std::string_view kLabel = "IPAddress:";
+  for (std::string line; std::getline(lines, line);) {
+    std::erase(line, ' ');
+    if (line.starts_with(kLabel) && !line.ends_with(":0.0.0.0") &&
+        ccm::family_of(line.substr(kLabel.size())) == AF_INET)
+      return line.substr(kLabel.size());
+  }
+  return {};
+}
+
 NodeSurvey survey_node(const std::string& root) {
   const fs::path top = root.empty() ? "/" : root;
   NodeSurvey survey;
@@ -204,6 +243,7 @@ NodeSurvey survey_node(const std::string& root) {
   if (::gethostname(host.data(), host.size() - 1) == 0) survey.host = host.data();
   survey.host = survey.host.substr(0, survey.host.find('.'));
   survey.interfaces = interfaces_of(top);
+  survey.addresses = own_addresses();
   survey.disks = disks_of(top);
   survey.fence_agents = fence_agents_of(top);
   survey.watchdog = hardware_watchdog_of(top);

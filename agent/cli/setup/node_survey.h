@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include <map>
 #include "ccm/config/early_boot_config.h"
 
 namespace hapair::cli {
@@ -17,6 +18,7 @@ struct FoundInterface {
   bool default_route = false;
   std::expected<ccm::EarlyBootConfig, std::string> early_boot{};  // the error says why early boot is impossible
   int prefix_length = 0;
+  std::string early_boot_change{};  // what the system's network configuration needs first; may be empty
 };
 
 // A disk that is not in use here, and is not ATA, USB or NVMe, which are usually local.
@@ -31,8 +33,15 @@ struct NodeSurvey {
   std::vector<FoundInterface> interfaces;
   std::vector<FoundDisk> disks;
   std::vector<std::string> fence_agents;
-  std::string watchdog;  // a hardware watchdog's device; empty: there is none
+  std::string watchdog;                            // a hardware watchdog's device; empty: there is none
+  std::map<std::string, std::string> addresses{};  // as own_addresses() returns them
+  std::string bmc{};                               // the result of own_bmc_address(); survey_node() leaves it empty
 };
+
+// Maps every address of this machine to its interface.
+std::map<std::string, std::string> own_addresses();
+// Asks this machine's BMC through ipmitool. Empty if that fails.
+std::string own_bmc_address();
 
 // `root` is empty, except in tests.
 NodeSurvey survey_node(const std::string& root = "");

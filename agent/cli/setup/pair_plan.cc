@@ -1,6 +1,5 @@
 #include "agent/cli/setup/pair_plan.h"
 
-#include <arpa/inet.h>
 #include <fmt/core.h>
 #include <netinet/in.h>
 
@@ -8,23 +7,18 @@
 #include <array>
 #include <tuple>
 
+#include "agent/cli/setup/option_list.h"
 #include "agent/cli/setup/plan_text.h"
 #include "agent/cli/setup/pool_recipe.h"
 #include "agent/config/resource_config.h"
+#include "agent/os/printable.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/join.h"
+#include "ccm/config/pair_config.h"
 #include "ccm/wire/beat_datagram.h"
 
 namespace hapair::cli {
 namespace {
-
-int family_of(const std::string& address) {
-  std::array<unsigned char, sizeof(in6_addr)> bytes{};
-  for (const int family : {AF_INET, AF_INET6}) {
-    if (::inet_pton(family, address.c_str(), bytes.data()) == 1) return family;
-  }
-  return AF_UNSPEC;
-}
 
 bool is_rail(const PairPlan& plan, const PlannedLink& link) {
   const bool any_rdma = std::ranges::any_of(plan.links, &PlannedLink::rdma);
@@ -35,17 +29,25 @@ bool is_rail(const PairPlan& plan, const PlannedLink& link) {
   return fit(link);
 }
 
-// The partner's file gets only a hint, because init knows only this node's hardware.
+// Without a survey of the partner, its file gets only a hint.
 std::string early_boot_text(const PlannedLink& link, Side side) {
-  if (side == Side::partner) {
-    return link.early_boot.empty()
+  if (side == Side::partner && !link.partner_early_boot) {
+    return link.early_boot.json.empty()
                ? ""
                : "\n       // To start it in the initramfs, add the early_boot that hapair rails test prints\n      ";
   }
-  if (!link.early_boot.empty()) return ",\n       \"early_boot\": " + link.early_boot;
-  if (link.starts_later.empty()) return "";
-  return "\n       // It starts with the system's network, not in the initramfs, because " + link.starts_later +
-         "\n      ";
+  const PlannedEarlyBoot early =
+      side == Side::node ? link.early_boot : link.partner_early_boot.value_or(PlannedEarlyBoot{});
+  if (!early.json.empty()) return ",\n       \"early_boot\": " + early.json;
+  if (early.why_not.empty()) return "";
+  return "\n       // It starts with the system's network, not in the initramfs, because " +
+         agent::printable_line(early.why_not) + "\n      ";
+}
+
+// A zone names an interface of the node whose file has the address.
+std::string in_zone_of(const std::string& address, const std::string& own, const std::string& other) {
+  const std::string& zoned = own.contains('%') ? own : other;
+  return ccm::without_zone(address) + zoned.substr(std::min(zoned.find('%'), zoned.size()));
 }
 
 std::string links_text(const PairPlan& plan, Side side, bool rails) {
@@ -59,8 +61,8 @@ std::string links_text(const PairPlan& plan, Side side, bool rails) {
                                                   : std::tie(link.partner_address, link.address);
     const std::string fabric = rails ? fmt::format("\"fabric\": \"{}\", ", link.rdma ? "verbs" : "iwarp") : "";
     lines.push_back(fmt::format("      {{\"name\": {}, {}\"address\": {}, \"partner_address\": {}{}}}",
-                                in_json(link.name), fabric, in_json(own), in_json(other),
-                                rails ? early_boot_text(link, side) : ""));
+                                in_json(link.name), fabric, in_json(in_zone_of(own, own, other)),
+                                in_json(in_zone_of(other, own, other)), rails ? early_boot_text(link, side) : ""));
   }
   return comma_lines(lines);
 }
@@ -91,19 +93,16 @@ std::string ccm_text(const PairPlan& plan, Side side) {
     parts.push_back(
         "    // Resets this node if it cannot stop its pools in time. The partner relies on this.\n"
         "    \"watchdog\": {\"device\": " +
-        in_json(plan.watchdog) + ", \"timeout_ms\": 10000}");
+        in_json(side == Side::partner && !plan.partner_watchdog.empty() ? plan.partner_watchdog : plan.watchdog) +
+        ", \"timeout_ms\": 10000}");
   }
   return "  \"ccm\": {\n" + comma_lines(parts) + "\n  }";
 }
 
 std::string fence_text(const PlannedFence& fence, bool powers_on) {
-  std::vector<std::string> options;
-  options.reserve(fence.options.size());
-  for (const auto& [name, value] : fence.options) options.push_back(in_json(name) + ": " + in_json(value));
-  const std::string all = joined(options);
-  return fmt::format(R"(      {{"name": "power", "{}": {}, {}"options": {{{}}}}})",
+  return fmt::format(R"(      {{"name": "power", "{}": {}, {}"options": {}}})",
                      fence.agent == "ipmi" ? "type" : "agent", in_json(fence.agent),
-                     powers_on ? R"("action": "cycle", )" : "", all);
+                     powers_on ? R"("action": "cycle", )" : "", options_json(fence));
 }
 
 std::string fencing_text(const PairPlan& plan, const std::optional<PlannedFence>& fence) {
@@ -116,6 +115,12 @@ std::string fencing_text(const PairPlan& plan, const std::optional<PlannedFence>
 }
 
 }  // namespace
+
+std::string options_json(const PlannedFence& fence) {
+  std::string all;
+  for (const auto& [name, value] : fence.options) append_item(all, in_json(name) + ": " + in_json(value));
+  return "{" + all + "}";
+}
 
 std::string configuration_of(const PairPlan& plan, Side side) {
   const bool here = side == Side::node;
@@ -147,7 +152,7 @@ std::string configuration_of(const PairPlan& plan, Side side) {
   for (const PlannedPool& pool : plan.pools) pools.push_back(pool_text(plan, pool));
   parts.push_back("  // The same on both nodes, in the same order\n  \"pools\": [\n" + comma_lines(pools) + "\n  ]");
   return "// Created by hapair init. share/doc/hapair/hapair.example.json lists every key and its default.\n"
-         "// After a change, run hapair check and then hapair reload.\n"
+         "// After a change, run hapair apply.\n"
          "{\n" +
          comma_lines(parts) + "\n}\n";
 }
@@ -161,7 +166,7 @@ Taken<std::string> take_name(std::string_view text) {
 
 Taken<std::string> take_address(std::string_view text) {
   std::string address(text);
-  if (family_of(address) == AF_UNSPEC) return std::unexpected(not_allowed(text, "a numeric IPv4 or IPv6 address"));
+  if (ccm::family_of(address) == AF_UNSPEC) return std::unexpected(not_allowed(text, "a numeric IPv4 or IPv6 address"));
   return address;
 }
 
@@ -172,10 +177,12 @@ Taken<std::string> take_path(std::string_view text) {
 }
 
 Taken<PlannedFence> take_fence(std::string_view text) {
-  std::vector<std::string> words = parts_of(text, ' ');
-  if (words.empty())
+  text = without_blanks(text);
+  if (text.empty())
     return std::unexpected(not_allowed("", "an agent and its options: fence_ipmilan ip=10.0.0.12 lanplus=1"));
-  PlannedFence fence{words.front(), {}};
+  PlannedFence fence{std::string(text.substr(0, text.find_first_of(" \t,"))), {}};
+  if (fence.agent.contains('='))
+    return std::unexpected("found an option first; allowed: \"ipmi\" or a fence agent, then its options");
   const bool ipmi = fence.agent == "ipmi";
   const std::string program = ipmi                           ? "/usr/bin/ipmitool"
                               : fence.agent.starts_with('/') ? fence.agent
@@ -186,13 +193,9 @@ Taken<PlannedFence> take_fence(std::string_view text) {
                     "package {})",
                     fence.agent, program, why, ipmi ? "ipmitool" : "fence-agents"));
   }
-  words.erase(words.begin());
-  for (const std::string& word : words) {
-    const std::size_t equals = word.find('=');
-    if (equals == 0 || equals == std::string::npos)
-      return std::unexpected(not_allowed(word, "options as NAME=VALUE; see " + fence.agent + " --help"));
-    fence.options.emplace_back(word.substr(0, equals), word.substr(equals + 1));
-  }
+  auto options = split_fence_options(text.substr(fence.agent.size()));
+  if (!options) return std::unexpected(options.error() + "; see " + fence.agent + " --help");
+  fence.options = std::move(*options);
   const auto names_system = [](const auto& option) {
     return option.first == "systems_uri" || option.first == "systems-uri";
   };
@@ -207,10 +210,11 @@ std::expected<void, std::string> take_service_address(std::string_view text, Pla
   const auto address = take_address(text.substr(0, slash));
   const std::string length(text.substr(std::min(slash + 1, text.size())));
   const bool digits = length.find_first_not_of("0123456789") == std::string::npos && length.size() <= 3;
-  const int most = address && family_of(*address) == AF_INET6 ? 128 : 32;
+  const int most = address && ccm::family_of(*address) == AF_INET6 ? 128 : 32;
   const bool fits =
       slash == text.size() || (digits && !length.empty() && std::stoi(length) >= 1 && std::stoi(length) <= most);
-  if (!address || !fits) return std::unexpected(not_allowed(text, "an address with its prefix, such as 192.0.2.10/24"));
+  if (!address || !fits || address->contains('%'))
+    return std::unexpected(not_allowed(text, "an address with its prefix, such as 192.0.2.10/24"));
   into.address = *address;
   into.prefix_length = length;
   return {};

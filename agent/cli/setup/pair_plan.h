@@ -11,6 +11,11 @@
 
 namespace hapair::cli {
 
+struct PlannedEarlyBoot {
+  std::string json{};     // empty: none
+  std::string why_not{};  // may be empty
+};
+
 // A link between the nodes. Links with an RDMA device become rails; if there are none, links without the default route
 // do, or else the first link. The others become heartbeat networks.
 struct PlannedLink {
@@ -19,8 +24,8 @@ struct PlannedLink {
   std::string partner_address;
   bool rdma = false;
   bool default_route = false;
-  std::string early_boot{};    // this node's, as JSON; empty: none
-  std::string starts_later{};  // why early boot is impossible; may be empty
+  PlannedEarlyBoot early_boot{};
+  std::optional<PlannedEarlyBoot> partner_early_boot{};  // if the partner was surveyed
   bool heartbeats_only = false;
 };
 
@@ -28,6 +33,11 @@ struct PlannedFence {
   std::string agent;
   std::vector<std::pair<std::string, std::string>> options;
 };
+
+std::string options_json(const PlannedFence& fence);
+
+// A high ID, which avoids those of manually configured ports.
+inline constexpr int kFirstNvmePortId = 7480;
 
 enum class PoolService : std::uint8_t { none, nfs, iscsi, nvme };
 
@@ -45,6 +55,7 @@ struct PlannedPool {
   std::string clients;  // NFS hosts or iSCSI initiators, separated by spaces
   std::string target;   // the IQN or NQN; empty: a generated one
   bool reserved = false;
+  int nvme_port_id = 0;  // 0: derived from its place in the plan
 
   [[nodiscard]] bool is_block() const { return service == PoolService::iscsi || service == PoolService::nvme; }
 };
@@ -63,6 +74,7 @@ struct PairPlan {
   std::string watchdog{};  // for leases; empty: there are none
   bool fences_by_disks = false;
   bool powers_on = false;
+  std::string partner_watchdog{};  // empty: the same as `watchdog`
 };
 
 enum class Side : std::uint8_t { node, partner };

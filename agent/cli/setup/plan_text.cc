@@ -47,4 +47,26 @@ std::string subnet_of(const std::string& address, int prefix_length) {
   return fmt::format("{}/{}", ::inet_ntop(family, bytes.data(), text.data(), text.size()), prefix_length);
 }
 
+std::string broadcast_of(const std::string& address, int prefix_length) {
+  in_addr value{};
+  ::inet_pton(AF_INET, address.c_str(), &value);
+  value.s_addr |= htonl(static_cast<std::uint32_t>(0xffffffffULL >> prefix_length));
+  std::array<char, INET_ADDRSTRLEN> text{};
+  return ::inet_ntop(AF_INET, &value, text.data(), text.size());
+}
+
+std::string normal_address(const std::string& address) {
+  const std::string bare = address.substr(0, address.find('%'));
+  in6_addr value{};
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  return ::inet_pton(AF_INET6, bare.c_str(), &value) == 1 ? ::inet_ntop(AF_INET6, &value, text.data(), text.size())
+                                                          : bare;
+}
+
+std::string_view without_blanks(std::string_view text) {
+  constexpr std::string_view kBlanks = " \t\r\n";
+  text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
+  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
+}
+
 }  // namespace hapair::cli

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "agent/cli/setup/option_list.h"
 #include "agent/cli/setup/plan_text.h"
 #include "agent/cli/setup/pool_recipe.h"
 #include "agent/config/config_words.h"
@@ -27,14 +28,11 @@ Checked about_key(const std::string& key, const auto& taken) {
   return std::unexpected(key + ": " + taken.error());
 }
 
-Checked take_pool_key(const std::string& part, PlannedPool& pool) {
+Checked take_pool_key(const std::string& key, const std::string& value, PlannedPool& pool) {
   const std::map<std::string, std::string*, std::less<>> keys{
       {"name", &pool.name},          {"home", &pool.home}, {"device", &pool.device}, {"directory", &pool.directory},
       {"fstype", &pool.file_system}, {"lvm", &pool.lvm},   {"zfs", &pool.zfs},       {"clients", &pool.clients},
       {"target", &pool.target}};
-  const std::size_t equals = std::min(part.find('='), part.size());
-  const std::string key = part.substr(0, equals);
-  const std::string value = part.substr(std::min(equals + 1, part.size()));
   if (key == "ip") return about_key(key, take_service_address(value, pool));
   if (key == "service") {
     const auto service = take_service(value);
@@ -43,11 +41,11 @@ Checked take_pool_key(const std::string& part, PlannedPool& pool) {
   }
   const auto known = keys.find(key);
   if (known == keys.end() || value.empty()) {
-    return std::unexpected(not_allowed(part,
+    return std::unexpected(not_allowed(key.empty() ? value : key + "=" + value,
                                        "a comma-separated list of name=, home=, device=, lvm=, zfs=, directory=, "
                                        "fstype=, ip=, service=, clients=, target="));
   }
-  *known->second = value;
+  *known->second += (known->second->empty() ? "" : " ") + value;
   return {};
 }
 
@@ -126,9 +124,14 @@ Checked check_service_address(const PlannedPool& pool) {
 
 Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan) {
   PlannedPool pool;
-  for (const std::string& part : parts_of(text, ',')) {
-    if (const Checked taken = take_pool_key(part, pool); !taken) return std::unexpected(taken.error());
+  const auto options = split_pool_options(text);
+  if (!options) return std::unexpected(options.error());
+  for (const auto& [key, value] : *options) {
+    if (!key.empty() && key != "clients" && std::ranges::count(*options, key, &OptionList::value_type::first) > 1)
+      return std::unexpected(key + "= is given twice, but a pool has only one");
+    if (const Checked taken = take_pool_key(key, value, pool); !taken) return std::unexpected(taken.error());
   }
+  if (pool.service == PoolService::iscsi) std::ranges::replace(pool.clients, ',', ' ');
   if (const auto name = take_name(pool.name); !name) return std::unexpected("name: " + name.error());
   if (pool.home != plan.node && pool.home != plan.partner)
     return std::unexpected("home: " + not_allowed(pool.home, in_json(plan.node) + " or " + in_json(plan.partner)));

@@ -78,10 +78,10 @@ std::vector<std::string> storage_resources(const PlannedPool& pool) {
   return resources;
 }
 
-std::string address_resource(const PlannedPool& pool, std::string_view type = "address",
-                             const std::string& netns = "") {
+std::string address_resource(const PlannedPool& pool, const std::string& netns = "") {
   return resource_text(
-      "ip", type, {{"ip", in_json(pool.address)}, {"cidr_netmask", pool.prefix_length}, {"netns", in_json(netns)}});
+      "ip", "address",
+      {{"ip", in_json(pool.address)}, {"cidr_netmask", pool.prefix_length}, {"netns", in_json(netns)}});
 }
 
 std::vector<std::string> nfs_resources(const PlannedPool& pool) {
@@ -93,7 +93,7 @@ std::vector<std::string> nfs_resources(const PlannedPool& pool) {
                 in_json(pool.clients.empty() ? subnet_of(pool.address, std::stoi(pool.prefix_length)) : pool.clients)},
                {"ip", in_json(pool.address)},
                {"netns", in_json(netns)}}),
-          address_resource(pool, "address", netns)};
+          address_resource(pool, netns)};
 }
 
 // The address comes last: an initiator that logs in before the LUN exists fails its I/O.
@@ -118,8 +118,7 @@ std::vector<std::string> nvme_resources(const PairPlan& plan, const PlannedPool&
   const std::string nqn = in_json(target_of(plan, pool));
   std::string serial = uuid_of(plan, pool);
   std::erase(serial, '-');
-  // Use a high port ID, to avoid the IDs of manually configured ports.
-  const auto port_id = 7480 + (&pool - plan.pools.data());
+  const auto port_id = pool.nvme_port_id != 0 ? pool.nvme_port_id : kFirstNvmePortId + (&pool - plan.pools.data());
   return {
       resource_text("subsystem", "ocf:heartbeat:nvmet-subsystem",
                     {{"nqn", nqn}, {"serial", in_json(serial.substr(0, 16))}}),
@@ -145,7 +144,7 @@ std::vector<std::string> service_resources(const PairPlan& plan, const PlannedPo
       break;
   }
   if (pool.address.empty()) return {};
-  return {address_resource(pool, "ocf:heartbeat:IPaddr2")};  // the first release has no "address" type
+  return {address_resource(pool)};
 }
 
 std::string shell_quoted(const std::string& text) {

@@ -15,6 +15,7 @@
 #include "agent/readiness/needs.h"
 #include "agent/storage/write_caches.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/replace_file.h"
 
 namespace hapair::cli {
 namespace {
@@ -166,7 +167,28 @@ void plan_lio(const std::set<std::string>& targets, Steps& steps) {
     steps.push_back({.what = "reload systemd", .command = {"systemctl", "daemon-reload"}});
 }
 
+std::expected<void, std::string> run_preparation(const PreparationStep& step) {
+  if (step.command.empty()) {
+    std::error_code ignored;
+    std::filesystem::create_directories(std::filesystem::path(step.file).parent_path(), ignored);
+    return replace_file(step.file, step.content, Durability::on_disk, 0644);
+  }
+  std::vector<std::string> command = step.command;
+  command.front() = agent::program_named(step.command.front());
+  if (command.front().empty()) return std::unexpected(step.command.front() + " is not installed");
+  const agent::ProcessResult result = agent::run_to_end(
+      {.argv = command, .environment = agent::usual_environment(), .input = "", .timeout = std::chrono::minutes(2)});
+  if (result.end == agent::ProcessResult::End::exited && result.code == 0) return {};
+  return std::unexpected(agent::objection_of(result, step.command.front()));
+}
+
 }  // namespace
+
+std::expected<void, std::string> carry_out(const PreparationStep& step) {
+  const auto done = run_preparation(step);
+  if (done) return {};
+  return std::unexpected("cannot " + step.what + ": " + done.error() + (step.remedy.empty() ? "" : "; " + step.remedy));
+}
 
 std::vector<PreparationStep> pending_preparation(const agent::AgentConfig& config) {
   StackNeeds needs;

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include <expected>
 #include "agent/config/agent_config.h"
 
 namespace hapair::cli {
@@ -20,5 +21,8 @@ struct PreparationStep {
 
 // Returns the steps that are still needed. Changes nothing.
 std::vector<PreparationStep> pending_preparation(const agent::AgentConfig& config);
+
+// The error includes the step and its remedy.
+std::expected<void, std::string> carry_out(const PreparationStep& step);
 
 }  // namespace hapair::cli

@@ -10,6 +10,7 @@
 #include <optional>
 
 #include "agent/cli/setup/plan_text.h"
+#include "agent/cli/setup/pool_recipe.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/fence_programs.h"
 #include "agent/os/printable.h"
@@ -60,17 +61,6 @@ std::optional<agent::StatusMeaning> fence_proof(const PairPlan& plan) {
   return std::max(proof(*plan.against_partner), proof(*plan.against_node));  // the weaker proof
 }
 
-void plan_reservations(const ProtectionProbes& probes, PairPlan& plan, Choices& choices) {
-  for (PlannedPool& pool : plan.pools) {
-    const std::string why_not = probes.reservations(!pool.lvm.empty()   ? "lvm:" + container_of(pool.lvm)
-                                                    : !pool.zfs.empty() ? "zfs:" + container_of(pool.zfs)
-                                                                        : "device:" + pool.device);
-    pool.reserved = why_not.empty();
-    choices.push_back(pool.reserved ? fmt::format("The disks of {} are reserved for its owner.", pool.name)
-                                    : fmt::format("The disks of {} are not reserved: {}.", pool.name, why_not));
-  }
-}
-
 // Chooses between fencing by disk reservations and leases, which cannot be combined. Prefers leases if there is no
 // power switch, because only their watchdog can then stop a node whose hapaird hangs.
 void plan_proof(const NodeSurvey& survey, bool leases_wanted, PairPlan& plan, Choices& choices) {
@@ -86,7 +76,7 @@ void plan_proof(const NodeSurvey& survey, bool leases_wanted, PairPlan& plan, Ch
   } else if (leases_possible && !proof) {
     plan.watchdog = "/dev/watchdog0";  // the only possible proof; hapair check warns that the device is missing
   } else if (leases_possible) {
-    choices.emplace_back("There are no leases, because this node has no hardware watchdog.");
+    choices.emplace_back("There are no leases, because a node has no hardware watchdog.");
   }
   if (!plan.watchdog.empty())
     choices.push_back(fmt::format("Pools run under leases on the mailbox disk. Both nodes need {}.", plan.watchdog));
@@ -120,6 +110,17 @@ void plan_client_heartbeats(const NodeSurvey& survey, const ProtectionProbes& pr
 }
 
 }  // namespace
+
+void plan_reservations(const ProtectionProbes& probes, PairPlan& plan, Choices& choices) {
+  for (PlannedPool& pool : plan.pools) {
+    const std::string why_not = probes.reservations(!pool.lvm.empty()   ? "lvm:" + container_of(pool.lvm)
+                                                    : !pool.zfs.empty() ? "zfs:" + container_of(pool.zfs)
+                                                                        : "device:" + pool.device);
+    pool.reserved = why_not.empty();
+    choices.push_back(pool.reserved ? fmt::format("The disks of {} are reserved for its owner.", pool.name)
+                                    : fmt::format("The disks of {} are not reserved: {}.", pool.name, why_not));
+  }
+}
 
 ProtectionProbes system_probes() { return {probe_reservations, resolve_host}; }
 

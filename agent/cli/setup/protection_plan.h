@@ -23,6 +23,9 @@ struct ProtectionProbes {
 };
 ProtectionProbes system_probes();
 
+// Reserves the pools whose disks support it, and adds a sentence for each pool to `choices`.
+void plan_reservations(const ProtectionProbes& probes, PairPlan& plan, std::vector<std::string>& choices);
+
 // Returns a sentence for each choice.
 std::vector<std::string> plan_protection(const NodeSurvey& survey, const ProtectionProbes& probes,
                                          const std::vector<std::string>& declined, PairPlan& plan);

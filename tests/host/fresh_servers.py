@@ -1,0 +1,181 @@
+"""Two servers with hapair installed and nothing configured, each under its own systemd, with shared disks.
+
+A socket stands in for ssh. As with ssh, the words of a command pass through a shell on the other server."""
+
+import json
+import os
+import pickle
+import shutil
+import socketserver
+import subprocess
+import tempfile
+import threading
+import time
+import uuid
+from pathlib import Path
+
+import private_systemd
+
+SOURCE = Path(__file__).resolve().parents[2]
+NUMBERS = {"alpha": 1, "beta": 2}
+PATIENCE_S = 60
+PASSWORD = "two words;$(reboot)"
+
+REMOTE = """#!/usr/bin/python3
+import os, pickle, socket, sys
+with socket.socket(socket.AF_UNIX) as server:
+    server.connect(os.path.dirname(sys.argv[0]) + "/remote.sock")
+    server.sendall(pickle.dumps((socket.gethostname(), sys.argv[1:], sys.stdin.buffer.read())))
+    status, out, err = pickle.load(server.makefile("rb"))
+if status is None:
+    os.kill(os.getppid(), 9)
+    sys.exit(1)
+sys.stdout.buffer.write(b"Welcome to this server.\\n" + out)
+sys.stderr.buffer.write(err)
+sys.exit(status)
+"""
+
+# The file named by the option "ip" holds the power state.
+FENCE = """#!/bin/sh
+while read -r line; do case $line in action=*) action=${line#*=} ;; ip=*) state=$(dirname "$0")/bmc-${line#*=} ;; esac; done
+[ "$action" != metadata ] && [ -n "$action" ] || exit 1
+[ -e "$state" ] || exit 1
+[ "$action" != off ] || [ "$(cat "$state")" = off ] || { echo "$state" >>"$0.fenced"; exit 1; }
+[ "$action" != status ] || [ "$(cat "$state")" = on ] || exit 2
+"""
+
+
+def other(node):
+    return "beta" if node == "alpha" else "alpha"
+
+
+def wait_until(condition, what, details=str):
+    until = time.monotonic() + PATIENCE_S
+    while not condition():
+        if time.monotonic() > until:
+            raise AssertionError(f"timed out waiting until {what}\n{details()}")
+        time.sleep(0.2)
+
+
+class FreshServers:
+    def __init__(self, build_folder, add_cleanup):
+        self.build, self.add_cleanup = build_folder, add_cleanup
+        self.folder = Path(tempfile.mkdtemp(prefix="hapair-servers-"))
+        add_cleanup(shutil.rmtree, self.folder)
+        self.servers = {}
+        self.remote_commands = []
+        self.interrupt = lambda _moment: False  # asked "before" and "after" each remote command
+        self.reachable = lambda: True
+        for name, text in (("remote", REMOTE), ("fence_test", FENCE)):
+            (self.folder / name).write_text(text)
+            (self.folder / name).chmod(0o755)
+        self.via = ("--via", str(self.folder / "remote"))
+        self.serve_remote_commands()
+        for node in NUMBERS:
+            self.boot(node, bmc=f"10.0.0.1{NUMBERS[node]}")
+        self.connect()
+
+    def serve_remote_commands(self):
+        servers = self
+
+        class Handler(socketserver.StreamRequestHandler):
+            def handle(self):
+                self.wfile.write(pickle.dumps(servers.run_remote(*pickle.load(self.rfile))))
+        server = socketserver.ThreadingUnixStreamServer(str(self.folder / "remote.sock"), Handler)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.add_cleanup(lambda: (server.shutdown(), server.server_close()))
+
+    def run_remote(self, sender, words, data):
+        self.remote_commands.append(" ".join(words))
+        if not self.reachable():
+            return 255, b"", b"ssh: connect to host: No route to host\n"
+        if self.interrupt("before"):
+            return None, b"", b""
+        done = subprocess.run(self.command(other(sender), "sh", "-c", " ".join(words)), input=data, capture_output=True, check=False)
+        return None if self.interrupt("after") else done.returncode, done.stdout, done.stderr
+
+    def command(self, node, *words):
+        return ["nsenter", "--target", str(self.servers[node].leader), "--mount", "--pid", "--net", "--uts", "--ipc", "--cgroup",
+                "env", f"PATH={self.build}/agent/cli:/usr/sbin:/usr/bin", *words]
+
+    def run(self, node, *words, **options):
+        options.setdefault("input", "")
+        return subprocess.run(self.command(node, *words), capture_output=True, text=True, check=False, timeout=400, **options)
+
+    def shell(self, node, script, data=""):
+        done = self.run(node, "sh", "-ec", script, input=data)
+        if done.returncode != 0:
+            raise AssertionError(f"{node}: {script}: {done.stderr}")
+        return done.stdout
+
+    def boot(self, node, bmc):
+        server = self.servers[node] = private_systemd.PrivateSystemd()
+        self.add_cleanup(server.stop)
+        programs = {"/usr/sbin/ccmd": "ccm/daemon/ccmd", "/usr/sbin/hapaird": "agent/daemon/hapaird", "/usr/bin/hapair": "agent/cli/hapair"}
+        for unit in ("ccmd.service", "hapaird.service", "hapair-pools.target", "hapair-storage-stopping.service", "hapair-shutting-down.service"):
+            text = (SOURCE / "deploy/systemd" / unit).read_text().replace("ProtectHome=yes", "ProtectHome=no")
+            for installed, built in programs.items():
+                text = text.replace(installed, f"{self.build}/{built}")
+            server.unit(unit, text)
+        server.start()
+        (self.folder / f"bmc-{bmc}").write_text("on\n")
+        server.bmc = bmc
+        # systemctl enable looks for units in the usual folders. /usr/local comes first in the search for programs.
+        self.shell(node, f"""hostname {node}; ip link set lo up; rm -rf /etc/hapair /etc/network; cp {server.units}/*hapair* {server.units}/ccmd* /etc/systemd/system
+            echo {uuid.uuid4()} >/run/boot_id; mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
+            mount -t tmpfs tmpfs /usr/local/bin; printf '#!/bin/sh\\necho "IP Address Source : Static"; echo "IP Address : {bmc}"\\n' >/usr/local/bin/ipmitool
+            chmod +x /usr/local/bin/ipmitool""")
+
+    def connect(self, name="link"):
+        """Two cables. `name` is the prefix of the interface names on beta."""
+        for network in (0, 1):
+            names = {"alpha": f"link{network}", "beta": f"{name}{network}"}
+            self.run("alpha", "ip", "link", "del", names["alpha"])
+            subprocess.run(["ip", "link", "add", names["alpha"], "netns", str(self.servers["alpha"].leader), "type", "veth",
+                            "peer", "name", names["beta"], "netns", str(self.servers["beta"].leader)], check=True)
+            for node, number in NUMBERS.items():
+                self.shell(node, f"ip addr add 10.88.{network}.{number}/24 dev {names[node]}; ip link set {names[node]} up")
+
+    def destroy(self, node):
+        """The network namespace is kept, so that the survivor's interfaces lose only their link."""
+        server = self.servers[node]
+        namespace = os.open(f"/proc/{server.leader}/ns/net", os.O_RDONLY)
+        self.add_cleanup(os.close, namespace)
+        server.stop()
+        server.boot = None
+        (self.folder / f"bmc-{server.bmc}").write_text("off\n")
+        return namespace
+
+    def replace(self, node, namespace, bmc):
+        """A new server gets the cables of the destroyed one, under other interface names."""
+        self.boot(node, bmc)
+        enter = ["nsenter", f"--net=/proc/{os.getpid()}/fd/{namespace}"]
+        links = json.loads(subprocess.run([*enter, "ip", "-j", "link", "show", "type", "veth"], capture_output=True, check=True).stdout)
+        for link in links:
+            network = link["ifname"][-1]
+            subprocess.run([*enter, "ip", "link", "set", link["ifname"], "netns", str(self.servers[node].leader)], check=True)
+            self.shell(node, f"""ip link set {link['ifname']} name eno{network}; ip addr add 10.88.{network}.{NUMBERS[node]}/24 dev eno{network}
+                                 ip link set eno{network} up""")
+
+    def disk(self, name):
+        """A formatted disk that both servers see."""
+        image = self.folder / f"{name}.img"
+        subprocess.run(["mke2fs", "-q", "-t", "ext4", str(image), "16M"], check=True, capture_output=True)
+        device = subprocess.run(["losetup", "--find", "--show", str(image)], check=True, capture_output=True, text=True).stdout.strip()
+        # Detached while it is open, the device disappears with this process.
+        self.add_cleanup(os.close, os.open(device, os.O_RDONLY))
+        subprocess.run(["losetup", "--detach", device], check=True)
+        return device
+
+    def ask(self, node, *words):
+        done = self.run(node, "hapair", *words, "--json")
+        return json.loads(done.stdout) if done.stdout else {}
+
+    def events(self, node, kind):
+        lines = self.run(node, "hapair", "events", "--last", "5000", "--json").stdout.splitlines()
+        return [event for event in map(json.loads, lines) if event.get("kind") == kind]
+
+    def fenced(self):
+        """Requests to switch off a running server."""
+        record = self.folder / "fence_test.fenced"
+        return record.read_text().split() if record.exists() else []
