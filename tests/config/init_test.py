@@ -44,6 +44,65 @@ class Start(unittest.TestCase):
             return file.read()
 
 
+class AsTyped(Start):
+    POOL = "name=p,home=alpha,device=/dev/disk/by-id/wwn-1,"
+
+    def written(self, pool="directory=/srv/p", fence="ip=10.0.0.12", link="10.11.0.1=10.11.0.2"):
+        done = self.init("--force", "--pool", self.POOL + pool, "--fence", f"/bin/true {fence}", "--link", link,
+                         without=("--pool", "--fence", "--link"))
+        return done, self.read("hapair.json") if done.returncode == 0 else ""
+
+    def test_what_was_meant_is_written(self):
+        nfs = "directory=/srv/p,service=nfs,ip=192.0.2.10/24,"
+        for given, expected in (
+                ({"pool": " directory = /srv/p , fstype='ext4',"}, '"directory": "/srv/p", "fstype": "ext4"'),
+                ({"pool": 'directory="/srv/a,b"'}, '"/srv/a,b"'),
+                ({"pool": nfs + "clients=10.1.0.5,clients=10.1.0.6"}, '"10.1.0.5 10.1.0.6"'),
+                ({"pool": nfs + "clients=10.1.0.5, 10.1.0.6(ro,all_squash)"}, '"10.1.0.5,10.1.0.6(ro,all_squash)"'),
+                ({"fence": 'username=u password="two words"'}, '"password": "two words"'),
+                ({"fence": "password=it's\"x"}, '"password": "it\'s\\"x"'),
+                ({"fence": "ip=10.0.0.12, password=x, username=u"}, '{"ip": "10.0.0.12", "password": "x", "username": "u"}'),
+                ({"link": "fe80::1%eth1=fe80::2%eth2"}, '"address": "fe80::1%eth1", "partner_address": "fe80::2%eth1"')):
+            with self.subTest(given):
+                done, text = self.written(**given)
+                self.assertIn(expected, text, done.stdout + done.stderr)
+        self.assertIn('"address": "fe80::2%eth2", "partner_address": "fe80::1%eth2"', self.read("hapair.beta.json"))
+
+    def test_what_cannot_work_is_refused_with_its_cause(self):
+        nfs = "directory=/srv/p,service=nfs,ip=192.0.2.10/24,clients="
+        for given, cause in (
+                ({"pool": "directory=/srv/p,ip=192.0.2.10/24,ip=2001:db8::10/64"}, "ip= is given twice"),
+                ({"pool": "directory=/srv/p,fstype=etx4"}, 'no file system "etx4"'),
+                ({"pool": "directory=/"}, "the system needs this one"),
+                ({"pool": "directory=/srv/p,ip=192.0.2.0/24"}, "is the network address"),
+                ({"pool": "directory=/srv/p,ip=192.0.2.255/24"}, "is the broadcast address"),
+                ({"pool": "directory=/srv/p,ip=10.11.0.2/24"}, "is the link address of beta"),
+                ({"pool": "service=iscsi,ip=192.0.2.10/24,clients=10.1.0.0/24"}, "cannot select clients by address"),
+                ({"pool": nfs + "10.1.0.0/24 (ro)"}, "without a space"),
+                ({"pool": nfs + "10.1.0.0/24 -ro"}, "without a space"),
+                ({"pool": nfs + "10.1.0.5(no_root_sqash)"}, 'did you mean "no_root_squash"'),
+                ({"pool": nfs + "client.example.org"}, "cannot look up names"),
+                ({"fence": "password_file=/nonexistent"}, "/nonexistent does not exist"),
+                ({"fence": "password=hunter2 hunter2"}, "in quotes"),
+                ({"fence": "ip=10.0.0.12 password=hunter2, username=u"}, "ends with a comma"),
+                ({"fence": "ip=10.0.0.12,password=hunter2"}, "separate the options by spaces"),
+                ({"fence": "ip=10.0.0.12 ip=10.0.0.13"}, "ip= is given twice")):
+            with self.subTest(given):
+                done, _ = self.written(**given)
+                self.assertIn(done.returncode, (2, 78))
+                self.assertIn(cause, done.stdout + done.stderr)
+                self.assertNotIn("hunter2", done.stdout + done.stderr)
+
+    def test_nfs_options_must_say_whether_clients_may_write(self):
+        _, text = self.written(pool="directory=/srv/p,service=nfs,ip=192.0.2.10/24")
+        file = self.files.write("edited.json", text.replace('"clients":', '"options": "no_root_squash", "clients":'))
+        self.assertIn("add rw or ro", self.files.run("check", file).stderr)
+
+    def test_an_empty_time_limit_is_not_taken_for_none(self):
+        done = self.files.run("maintenance", "on", "--reason", "x", "--for", "")
+        self.assertEqual(done.returncode, 2, done.stderr)
+
+
 class Flags(Start):
     def test_flags_alone(self):
         done = self.init()

@@ -187,7 +187,7 @@ class Changes(Servers):
         self.set_up_pair()
         self.hapair("alpha", "pool", "add", self.pool("pool-b", "beta", 101))
         self.assertEqual(builds(), [1, 1])
-        self.edit("alpha", '"pair":', '"ccm": {"pace_ms": 20}, "pair":')
+        self.edit("alpha", '"pair":', '"ccm": {"pace_ms": 15}, "pair":')
         self.hapair("alpha", "apply")
         self.assertEqual(builds(), [2, 2])
         self.assert_applied("alpha")
@@ -235,7 +235,7 @@ class Replacement(Servers):
     def replace(self, node, bmc):
         survivor = other(node)
         cables = self.pair.destroy(node)
-        wait_until(lambda: self.pools(survivor) == {"pool-a": (survivor, "serving")}, f"{survivor} serves")
+        wait_until(lambda: self.pools(survivor) == {"pool-a": (survivor, "serving")}, f"{survivor} serves", self.details)
         self.pair.replace(node, cables, bmc)
 
     def test_each_server_in_turn(self):

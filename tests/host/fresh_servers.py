@@ -126,21 +126,20 @@ class FreshServers:
             mount -t tmpfs tmpfs /usr/local/bin; printf '#!/bin/sh\\necho "IP Address Source : Static"; echo "IP Address : {bmc}"\\n' >/usr/local/bin/ipmitool
             chmod +x /usr/local/bin/ipmitool""")
 
-    def connect(self, name="link"):
-        """Two cables. `name` is the prefix of the interface names on beta."""
+    def connect(self):
         for network in (0, 1):
-            names = {"alpha": f"link{network}", "beta": f"{name}{network}"}
-            self.run("alpha", "ip", "link", "del", names["alpha"])
-            subprocess.run(["ip", "link", "add", names["alpha"], "netns", str(self.servers["alpha"].leader), "type", "veth",
-                            "peer", "name", names["beta"], "netns", str(self.servers["beta"].leader)], check=True)
+            name = f"link{network}"
+            subprocess.run(["ip", "link", "add", name, "netns", str(self.servers["alpha"].leader), "type", "veth",
+                            "peer", "name", name, "netns", str(self.servers["beta"].leader)], check=True)
             for node, number in NUMBERS.items():
-                self.shell(node, f"ip addr add 10.88.{network}.{number}/24 dev {names[node]}; ip link set {names[node]} up")
+                self.shell(node, f"ip addr add 10.88.{network}.{number}/24 dev {name}; ip link set {name} up")
 
     def destroy(self, node):
-        """The network namespace is kept, so that the survivor's interfaces lose only their link."""
+        """The network namespace is kept, without addresses, so that the survivor keeps its interfaces."""
         server = self.servers[node]
         namespace = os.open(f"/proc/{server.leader}/ns/net", os.O_RDONLY)
         self.add_cleanup(os.close, namespace)
+        self.shell(node, "ip -4 addr flush scope global")
         server.stop()
         server.boot = None
         (self.folder / f"bmc-{server.bmc}").write_text("off\n")
@@ -149,6 +148,8 @@ class FreshServers:
     def replace(self, node, namespace, bmc):
         """A new server gets the cables of the destroyed one, under other interface names."""
         self.boot(node, bmc)
+        for image in self.folder.glob("*.img"):
+            self.attach(node, image.stem)
         enter = ["nsenter", f"--net=/proc/{os.getpid()}/fd/{namespace}"]
         links = json.loads(subprocess.run([*enter, "ip", "-j", "link", "show", "type", "veth"], capture_output=True, check=True).stdout)
         for link in links:
@@ -158,14 +159,19 @@ class FreshServers:
                                  ip link set eno{network} up""")
 
     def disk(self, name):
-        """A formatted disk that both servers see."""
-        image = self.folder / f"{name}.img"
-        subprocess.run(["mke2fs", "-q", "-t", "ext4", str(image), "16M"], check=True, capture_output=True)
-        device = subprocess.run(["losetup", "--find", "--show", str(image)], check=True, capture_output=True, text=True).stdout.strip()
+        """A formatted disk that both servers see. Each has its own loop device, because they share the kernel."""
+        subprocess.run(["mke2fs", "-q", "-t", "ext4", str(self.folder / f"{name}.img"), "16M"], check=True, capture_output=True)
+        for node in NUMBERS:
+            self.attach(node, name)
+        return f"/run/disks/{name}"
+
+    def attach(self, node, name):
+        attach = ["losetup", "--find", "--show", "--direct-io=on", str(self.folder / f"{name}.img")]
+        device = subprocess.run(attach, check=True, capture_output=True, text=True).stdout.strip()
         # Detached while it is open, the device disappears with this process.
         self.add_cleanup(os.close, os.open(device, os.O_RDONLY))
         subprocess.run(["losetup", "--detach", device], check=True)
-        return device
+        self.shell(node, f"mkdir -p /run/disks; ln -sf {device} /run/disks/{name}")
 
     def ask(self, node, *words):
         done = self.run(node, "hapair", *words, "--json")

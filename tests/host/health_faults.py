@@ -269,7 +269,7 @@ class PingTargetLost(EditAndReload):
 
 
 class KeyReplaced(Fault):
-    level, text = "warning", "pair.key differs from the key in use"
+    level, text = "warning", " key "  # the nodes can no longer exchange the details
 
     def __init__(self, test, node):
         super().__init__(test, node)

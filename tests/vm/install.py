@@ -1,4 +1,4 @@
-"""The Debian packages on two fresh machines, from installation to purge, under client load."""
+"""The Debian packages on two fresh servers, from installation to purge, under client load."""
 
 import json
 import re
@@ -8,16 +8,16 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import stack_lab
 from debian import Root
-from debian_machine import DebianMachine, add_lab, make_initramfs
+from debian_machine import add_lab, make_initramfs
 from early_boot import show
 from kernel import ROOT, Kernel, output, quietly
-from machine import NODES, MachineError
+from machine import MachineError
 
 # The machines have no network, so the root also gets what the packages depend on, and nothing more.
-BASE = "systemd systemd-sysv udev dbus initramfs-tools busybox zstd openssh-server".split()
-SERVICE_ADDRESS = "10.9.1.100"
-LOG = "/srv/pool/data/log"
+BASE = "systemd systemd-sysv udev dbus initramfs-tools busybox zstd openssh-server nfs-kernel-server python3".split()
+POOLS = {"files": ("beta", "10.9.1.100"), "homes": ("alpha", "10.9.1.101")}
 LONG_S = 600
 # The only change to what hapair init writes. At the default 10 ms, heartbeats take all of an emulated processor.
 SLOWER_HEARTBEATS = '"heartbeat": {"floor_ms": 300}, "ccm": {"pace_ms": 50,'
@@ -30,9 +30,12 @@ target_link_libraries(user hapair::ports)
 """
 
 
-class Server(DebianMachine):
-    def more_hardware(self):
-        return [*super().more_hardware(), "-drive", f"file={self.lab}/pool.img,format=raw,if=virtio,file.locking=off"]
+class Server(stack_lab.Server):
+    disks = tuple(POOLS)
+
+    def own_files(self):
+        return {f"{stack_lab.NETWORKS}/{port}.network": self.network_file("*", port).replace(
+            "[Network]", f"PermanentMACAddress=52:54:00:0{port}:00:0{self.number}\n[Network]") for port in range(2)}
 
     def hapair(self, words):
         status, shown = self.run(f"hapair {words} --json 2>/dev/null")
@@ -93,7 +96,9 @@ class Story:
         self.kernel = Kernel()
         self.alpha, self.beta = Server(lab.folder, "alpha"), Server(lab.folder, "beta")
         self.both = (self.alpha, self.beta)
-        lab.machines = dict(zip(NODES, self.both))
+        self.client = stack_lab.Client(lab.folder, "client")
+        self.loaded = []  # the pools that the client writes to
+        lab.machines = dict(zip(stack_lab.NAMES, (*self.both, self.client)))
 
     def on_both(self, work):
         with ThreadPoolExecutor() as pool:
@@ -106,14 +111,20 @@ class Story:
                 raise MachineError(f"timed out waiting until {what}")
             time.sleep(1)
 
-    def acknowledged(self):
-        return self.alpha.run("cat /root/acknowledged 2>/dev/null")[1].split()
+    def last_result(self, pool):
+        """The words of "ok COUNT SECONDS", "verified COUNT LOST" or "error TEXT"."""
+        words = self.client.run(f"tail -n 1 /root/load/{pool} 2>/dev/null")[1].split() or ["ok", "0"]
+        if words[0] == "error":
+            raise MachineError(f"the client of {pool} failed: {words}")
+        return words
 
-    def wait_served(self, server, client=True):
-        self.wait(f"{server.node} serves", lambda: server.status().get("pools", [{}])[0].get("state") == "serving")
-        if client:
-            before = len(self.acknowledged())
-            self.wait("the client writes", lambda: len(self.acknowledged()) > before + 3)
+    def wait_served(self, server=None):
+        """Each pool by `server`, or else at home."""
+        for pool in self.loaded:
+            owner = server or getattr(self, POOLS[pool][0])
+            self.wait(f"{owner.node} serves {pool}", lambda: pool in owner.serves())
+            before = int(self.last_result(pool)[1])
+            self.wait(f"the client writes to {pool}", lambda: int(self.last_result(pool)[1]) > before + 3)
 
     def prepare(self, packages):
         changelog = Path(ROOT, "build/packages/source/debian/changelog").read_text()
@@ -122,79 +133,107 @@ class Story:
         for package in packages:
             as_next_build(package, self.folder / "next", self.build)
         (self.folder / "content/data").mkdir(parents=True)
-        quietly("mke2fs", "-q", "-t", "ext4", "-d", str(self.folder / "content"), str(self.folder / "pool.img"), "32M")
+        (self.folder / "content/data").chmod(0o777)
+        for pool in POOLS:
+            quietly("mke2fs", "-q", "-t", "ext4", "-d", str(self.folder / "content"), str(self.folder / f"{pool}.img"), "64M")
         quietly("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(self.folder / "ssh"))
-        for server in self.both:
-            root = Root(server.path("root"), self.kernel, BASE + dependencies_of(packages))
-            add_lab(root, server)
-            root.install_modules("ext4", "virtio_blk")
-            for package in packages:
-                root.write(f"/root/first/{package.name}", package.read_bytes())
-            shutil.copytree(self.folder / "next", root.path("/root/next"))
-            shutil.move(root.path("/usr/bin/fence_lab"), root.path("/usr/sbin/fence_lab"))
-            shutil.copy(Path(ROOT, "tests/vm/guest/write_log"), root.path("/root"))
-            for link in range(2):
-                root.write(f"/etc/systemd/network/{link}.network",
-                           f"[Match]\nName=eth{link}\n[Network]\nAddress=10.9.{link}.{server.number}/24\n"
-                           "LinkLocalAddressing=no\n")
-            root.write("/etc/hosts", "127.0.0.1 localhost\n10.9.1.1 alpha\n10.9.1.2 beta\n")
-            root.write("/root/.ssh/id_ed25519", (self.folder / "ssh").read_bytes(), 0o600)
-            root.write("/root/.ssh/authorized_keys", (self.folder / "ssh.pub").read_bytes(), 0o600)
-            root.write("/root/.ssh/config", "StrictHostKeyChecking no\nLogLevel ERROR\n")
-            root.run("systemctl", "enable", "systemd-networkd")
-            root.write("/etc/initramfs-tools/conf.d/private", "UMASK=0077\n")
-            make_initramfs(root, server.path("initramfs"), "initramfs-tools")
-            root.make_disk(server.path("disk"))
-            shutil.rmtree(root.folder)
+        root = Root(str(self.folder / "root"), self.kernel, BASE + dependencies_of(packages))
+        add_lab(root, self.alpha)
+        root.install_modules("ext4", "virtio_blk", "nfsv4", "ipvlan", "veth", "bridge", "tcp_diag")
+        for package in packages:
+            root.write(f"/root/first/{package.name}", package.read_bytes())
+        shutil.copytree(self.folder / "next", root.path("/root/next"))
+        shutil.move(root.path("/usr/bin/fence_lab"), root.path("/usr/sbin/fence_lab"))
+        shutil.copy(Path(ROOT, "tests/vm/guest/fsync_load"), root.path("/root"))
+        root.write("/etc/hosts", "127.0.0.1 localhost\n10.9.0.1 alpha\n10.9.0.2 beta\n")
+        root.write("/etc/resolv.conf", "")
+        root.write("/root/.ssh/id_ed25519", (self.folder / "ssh").read_bytes(), 0o600)
+        root.write("/root/.ssh/authorized_keys", (self.folder / "ssh.pub").read_bytes(), 0o600)
+        root.write("/root/.ssh/config", "StrictHostKeyChecking no\nLogLevel ERROR\n")
+        root.run("systemctl", "enable", "systemd-networkd")
+        root.write("/etc/initramfs-tools/conf.d/private", "UMASK=0077\n")
+        make_initramfs(root, str(self.folder / "initramfs"), "initramfs-tools")
+        for machine in (*self.both, self.client):
+            root.write("/etc/hostname", f"{machine.node}\n")
+            for name, text in machine.own_files().items():
+                root.write(name, text)
+            root.make_disk(machine.path("disk"))
+        shutil.rmtree(root.folder)
+        quietly("cp", "--sparse=always", self.beta.path("disk"), self.beta.path("fresh"))
 
     def boot(self, *servers):
         # Not in a worker thread: a machine ends with the thread that started it.
         for server in servers:
-            server.boot(self.kernel)
+            server.boot(self.kernel, "../initramfs")
         for server in servers:
             server.wait_multi_user()
 
     def daemons(self, server):
         return server.run("systemctl is-active ccmd hapaird hapair-dashboard")[1].split()
 
+    def recipe(self, pool):
+        home, address = POOLS[pool]
+        return f"name={pool},home={home},device=/dev/disk/by-id/virtio-{pool},directory=/srv/{pool},fstype=ext4,ip={address}/24,service=nfs"
+
+    def load(self, pool):
+        self.client.must(f"mkdir /mnt/{pool} && mount -t nfs {POOLS[pool][1]}:/srv/{pool} /mnt/{pool} && "
+                         f"systemd-run /root/fsync_load {pool}=/mnt/{pool}/data/log", LONG_S)
+        self.loaded.append(pool)
+        self.wait_served()
+
     def install(self):
-        self.boot(*self.both)
+        self.boot(*self.both, self.client)
         self.on_both(lambda server: server.apt("install /root/first/*.deb"))
         self.alpha.must("systemctl start ccmd hapaird")
         expect(self.on_both(self.daemons) == [["inactive"] * 3] * 2, "nothing runs on a node without a configuration")
-        self.on_both(lambda server: server.must("mkdir /srv/pool"))
-        self.alpha.must(
-            "hapair init --node alpha --partner beta --link 10.9.0.1=10.9.0.2 "
-            "--fence fence_lab --partner-fence fence_lab "
-            f"--pool name=pool,home=beta,device=/dev/vdb,directory=/srv/pool,fstype=ext4,ip={SERVICE_ADDRESS}/24 && "
-            f"""sed -i 's/"ccm": *{{/{SLOWER_HEARTBEATS}/' /etc/hapair/hapair*.json && """
-            "grep -q floor_ms /etc/hapair/hapair.json && "
-            "scp -p /etc/hapair/pair.key beta:/etc/hapair && "
-            "scp -p /etc/hapair/hapair.beta.json beta:/etc/hapair/hapair.json")
-        for server in self.both:
-            server.send("systemctl reboot")
-        for server in self.both:
-            server.wait_off()
-        self.boot(*self.both)
-        self.alpha.must(f"systemd-run /root/write_log {SERVICE_ADDRESS} {LOG}")
-        self.wait_served(self.beta)
-        show("after hapair init and a reboot, beta serves the pool")
+        commands = [
+            f"hapair init --partner beta --link 10.9.0.1=10.9.0.2 --fence fence_lab --partner-fence fence_lab --pool {self.recipe('files')}",
+            f"""sed -i 's/"ccm": *{{/{SLOWER_HEARTBEATS}/' /etc/hapair/hapair*.json""",
+            "hapair apply"]
+        for command in commands:
+            show(f"alpha# {command}\n{self.alpha.must(command, LONG_S)}")
+        self.load("files")
+        show(f"after {len(commands)} commands on alpha, the client writes to the export")
+        expect(not self.alpha.hapair("apply")[0]["changed"], "a second apply changes nothing")
 
-    def take_over(self):
-        self.wait("the fence device is verified", lambda: self.alpha.status()["fence_health"][0]["health"] == "ok")
-        self.beta.power_off()
-        self.alpha.must("echo off >/tmp/partner-power")
-        self.wait_served(self.alpha)
-        expect([event["fields"]["permit"] for event in self.alpha.events("permit")] == ["fenced"],
-               "alpha took over on proof that beta is off")
+    def add_pool(self):
+        before = self.stops()
+        said = self.beta.must(f"hapair pool add {self.recipe('homes')}", LONG_S)
+        show(said)
+        self.load("homes")
+        expect("initramfs" not in said and self.stops() == before, "the new pool stopped nothing, and needed no new initramfs")
+
+    def fail(self, victim, survivor):
+        self.wait("the pair is ready", lambda: survivor.hapair("health")[0].get("level") == "ok")
+        victim.power_off()
+        survivor.must("echo off >/tmp/partner-power")
+        self.wait_served(survivor)
+        expect(survivor.events("permit")[-1]["fields"]["permit"] == "fenced", f"{survivor.node} took over on proof")
+
+    def fail_and_return(self, victim, survivor):
+        self.fail(victim, survivor)
+        survivor.must("echo on >/tmp/partner-power")
+        self.boot(victim)
+        self.wait_served()
+
+    def replace_beta(self):
+        self.fail(self.beta, self.alpha)
+        shutil.move(self.beta.path("fresh"), self.beta.path("disk"))
+        self.beta.naming = "net.ifnames=1"
         self.alpha.must("echo on >/tmp/partner-power")
         self.boot(self.beta)
-        self.wait_served(self.beta)
+        self.beta.apt("install /root/first/*.deb")
+        before = self.stops("homes")
+        show(self.alpha.must("hapair join", LONG_S))
+        self.wait_served()
+        expect(self.stops("homes") == before, "a fresh server joined with one command, and got its pool back")
+
+    def stops(self, pool=None):
+        return [event for server in self.both for event in server.events("resource-stopped") if pool in (None, event["pool"])]
 
     def disturbances(self):
         kinds = ("fence-started", "resource-stopped", "resource-started", "permit")
-        connections = self.alpha.must("wc -l /root/connections")
-        return [server.events(kind) for server in self.both for kind in kinds], connections
+        return [server.events(kind) for server in self.both for kind in kinds]
 
     def upgrade(self):
         for server, partner in (self.both, reversed(self.both)):
@@ -204,7 +243,7 @@ class Story:
             versions = {status["build"], status["ccm"]["version"], partner.status()["partner_status"]["version"]}
             expect(all(version.endswith("next") for version in versions),
                    f"{server.node} runs the new build: {versions}")
-            self.wait_served(self.beta)
+            self.wait_served()
 
     def rotate_key(self):
         before = self.alpha.hapair("key status")[0]["fingerprint"]
@@ -213,21 +252,22 @@ class Story:
         expect(len(after) == 1 and before not in after, "both nodes have the same new key")
         for server in self.both:
             self.wait("the nodes are connected", lambda: server.status()["partner_status"]["verdict"] == "alive")
-        self.wait_served(self.beta)
+        self.wait_served()
 
     def purge(self):
         self.beta.apt("purge 'hapair*' 'libhapair*'")
         self.wait_served(self.alpha)
         expect(self.alpha.events("permit")[-1]["fields"]["permit"] == "released", "beta handed its pool over")
-        self.alpha.must("touch /root/stop; sleep 2")
-        acknowledged = set(self.acknowledged())
-        lost = acknowledged - set(self.alpha.must(f"cat {LOG}").split())
-        expect(not lost, f"{len(acknowledged)} writes were acknowledged, and {len(lost)} are lost")
+        self.client.must("touch /root/stop")
+        for pool in POOLS:
+            self.wait("the client has read everything back", lambda: self.last_result(pool)[0] == "verified")
+            _, count, lost = self.last_result(pool)
+            expect(lost == "0", f"{pool}: {count} writes were acknowledged, and {lost} are lost")
         expect(not self.alpha.events("fence-started"), "alpha never had to switch beta off")
         self.alpha.apt("purge 'hapair*' 'libhapair*'")
         for server in self.both:
             server.must("test -s /etc/hapair/pair.key -a -s /var/lib/hapair/state -a ! -e /usr/sbin/hapaird")
-            expect("active" not in self.daemons(server) and server.run("mountpoint /srv/pool")[0] != 0,
+            expect("active" not in self.daemons(server) and server.run("mountpoint /srv/files")[0] != 0,
                    f"the purge stopped everything on {server.node}, and kept the key and the state")
 
 
@@ -239,11 +279,14 @@ def scenario(lab):
     story.prepare(packages)
     try:
         story.install()
-        story.take_over()
+        story.add_pool()
+        story.replace_beta()
+        story.fail_and_return(story.alpha, story.beta)
+        story.fail_and_return(story.beta, story.alpha)
         before = story.disturbances()
         story.upgrade()
         story.rotate_key()
-        expect(story.disturbances() == before, "the upgrade and the rotation fenced, stopped and disconnected nothing")
+        expect(story.disturbances() == before, "the upgrade and the rotation fenced and stopped nothing")
         expect(not story.beta.events("fence-started"), "beta never fenced alpha")
         story.purge()
     except MachineError:

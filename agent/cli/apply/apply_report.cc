@@ -19,9 +19,9 @@ ApplyReport::ApplyReport(const Common& common, std::array<std::string, 2> nodes,
             {"notes", Json::array()}, {"warnings", Json::array()}, {"problems", Json::array()},
             {"health", nullptr}} {}
 
-void ApplyReport::say(const std::string& line) const {
+void ApplyReport::say(const std::string& line, const std::string& indent) const {
   if (as_json_) return;
-  print(agent::printable_line(line) + "\n");
+  print(indent + agent::printable_line(line) + "\n");
   std::fflush(stdout);
 }
 
@@ -39,7 +39,7 @@ void ApplyReport::show_plan(const std::vector<std::string>& notes, const std::ar
     for (const std::string& what : step.what) {
       if (json_["steps"].empty()) say("Plan:");
       json_["steps"].push_back({{"node", nodes_.at(step.node)}, {"what", what}, {"done", false}});
-      say(fmt::format("  {}. {}: {}", json_["steps"].size(), nodes_.at(step.node), what));
+      say(fmt::format("{}. {}: {}", json_["steps"].size(), nodes_.at(step.node), what), "  ");
     }
   }
   if (json_["steps"].empty()) say("Both nodes already run this configuration.");

@@ -25,7 +25,7 @@ class ApplyReport {
   ApplyOutcome finish(const std::optional<control::v1::Health>& health, const std::string& trouble);
 
  private:
-  void say(const std::string& line) const;
+  void say(const std::string& line, const std::string& indent = "") const;
   ApplyOutcome end_with_error(Exit exit, const std::string& error);
 
   bool as_json_;
