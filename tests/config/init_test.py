@@ -47,6 +47,11 @@ class Start(unittest.TestCase):
 class AsTyped(Start):
     POOL = "name=p,home=alpha,device=/dev/disk/by-id/wwn-1,"
 
+    def setUp(self):
+        super().setUp()
+        for agent in ("heartbeat/iSCSITarget", "heartbeat/iSCSILogicalUnit", "hapair/nfs-server", "hapair/block-device"):
+            os.chmod(self.files.write(f"ocf/resource.d/{agent}", "#!/bin/sh\n"), 0o755)
+
     def written(self, pool="directory=/srv/p", fence="ip=10.0.0.12", link="10.11.0.1=10.11.0.2"):
         done = self.init("--force", "--pool", self.POOL + pool, "--fence", f"/bin/true {fence}", "--link", link,
                          without=("--pool", "--fence", "--link"))
@@ -81,7 +86,7 @@ class AsTyped(Start):
                 ({"pool": nfs + "10.1.0.0/24 (ro)"}, "without a space"),
                 ({"pool": nfs + "10.1.0.0/24 -ro"}, "without a space"),
                 ({"pool": nfs + "10.1.0.5(no_root_sqash)"}, 'did you mean "no_root_squash"'),
-                ({"pool": nfs + "client.example.org"}, "cannot look up names"),
+                ({"pool": nfs + "client.example.org"}, "cannot use DNS"),
                 ({"fence": "password_file=/nonexistent"}, "/nonexistent does not exist"),
                 ({"fence": "password=hunter2 hunter2"}, "in quotes"),
                 ({"fence": "ip=10.0.0.12 password=hunter2, username=u"}, "ends with a comma"),

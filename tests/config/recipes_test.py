@@ -59,13 +59,25 @@ class Init(WithAgents):
 
     def test_nfs_is_exported_to_the_subnet_from_its_own_namespace(self):
         told = self.init("zfs=tank/a,ip=192.0.2.200/27,service=nfs", "zfs=other,ip=fd00:0:0:1f::5/60,service=nfs",
-                         "lvm=vg/c,directory=/srv/it's,ip=192.0.2.9,service=nfs,clients=one two")
+                         "lvm=vg/c,directory=/srv/it's,ip=192.0.2.9,service=nfs,clients=localhost *")
         servers = [self.resources(pool)["nfs"] for pool in range(3)]
-        self.assertEqual([each["clients"] for each in servers], ["192.0.2.192/27", "fd00:0:0:10::/60", "one two"])
+        self.assertEqual([each["clients"] for each in servers], ["192.0.2.192/27", "fd00:0:0:10::/60", "localhost *"])
         self.assertEqual([each["netns"] for each in servers], [self.resources(i)["ip"]["netns"] for i in range(3)])
         self.assertEqual(told["connect"], ["mount -t nfs 192.0.2.200:/tank/a /mnt/Pool_0",
                                            "mount -t nfs '[fd00:0:0:1f::5]:/other' /mnt/Pool_1",
                                            r"mount -t nfs '192.0.2.9:/srv/it'\''s' /mnt/Pool_2"])
+
+    def test_the_nfs_agent_exports_to_each_client_with_its_own_options(self):
+        agent = (ROOT / "resource-agents/nfs-server").read_text()
+        function = agent[agent.index("export_directory() {"):agent.index("nfsdcld_listens() {")]
+        script = f'set -u; must() {{ echo "${{*:4}}"; }}; fail() {{ exit 6; }}; directory=/d options=rw clients=$1; {function} export_directory'
+        for clients, calls in (("10.1.0.5,10.1.0.6", ["rw -- 10.1.0.5:/d 10.1.0.6:/d"]),
+                               ("10.1.0.5, fd00::/60\n*", ["rw -- 10.1.0.5:/d [fd00::]/60:/d *:/d"]),
+                               ("10.1.0.5(ro,all_squash) 10.1.0.6", ["rw,ro,all_squash -- 10.1.0.5:/d", "rw -- 10.1.0.6:/d"]),
+                               ("10.1.0.0/24 (ro)", ["rw,ro -- 10.1.0.0/24:/d"]), ("10.1.0.0/24 -ro", ["rw,ro -- 10.1.0.0/24:/d"]),
+                               ("(ro) 10.1.0.5", []), ("10.1.0.5(ro", [])):
+            done = subprocess.run(["bash", "-c", script, "bash", clients], capture_output=True, text=True, check=False)
+            self.assertEqual((done.stdout.splitlines(), done.returncode), (calls, 0 if calls else 6), clients)
 
     def test_disks_of_two_pairs_have_different_identities(self):
         def identities(address):

@@ -1,5 +1,6 @@
 #include "agent/cli/setup/nfs_values.h"
 
+#include <fnmatch.h>
 #include <sys/socket.h>
 #include <algorithm>
 #include <vector>
@@ -28,25 +29,29 @@ std::string unknown_export_option(const std::string& options) {
   return {};
 }
 
-std::string nfs_host_problem(const std::string& host) {
+std::string nfs_host_problem(const std::string& host, const std::vector<std::string>& names) {
   const std::size_t slash = std::min(host.find('/'), host.size());
   const bool numeric = ccm::family_of(host.substr(0, slash)) != AF_UNSPEC &&
                        host.find_first_not_of("0123456789.", slash + 1) == std::string::npos && !host.ends_with('/');
-  if (host == "*" || numeric) return {};
-  return not_allowed(host,
-                     "addresses, networks such as 192.0.2.0/24, or *; the pool's NFS server cannot look up names");
+  const auto matches = [pattern = host.substr(host.starts_with('@') ? 1 : 0)](const std::string& name) {
+    return ::fnmatch(pattern.c_str(), name.c_str(), FNM_CASEFOLD) == 0;
+  };
+  if (host == "*" || numeric || std::ranges::any_of(names, matches)) return {};
+  return not_allowed(
+      host,
+      "addresses, networks such as 192.0.2.0/24, *, or names in /etc/hosts; the pool's NFS server cannot use DNS");
 }
 
 }  // namespace
 
-std::string nfs_clients_problem(const std::string& clients) {
+std::string nfs_clients_problem(const std::string& clients, const std::vector<std::string>& names) {
   constexpr const char* kSeparators = " ,\t\r\n";
   for (std::size_t at = clients.find_first_not_of(kSeparators); at != std::string::npos;
        at = clients.find_first_not_of(kSeparators, at)) {
     if (clients[at] == '(' || clients[at] == '-')
       return "options must directly follow their client, without a space, as in 192.0.2.0/24(ro)";
     const std::size_t end = std::min(clients.find_first_of(" ,\t\r\n(", at), clients.size());
-    if (std::string problem = nfs_host_problem(clients.substr(at, end - at)); !problem.empty()) return problem;
+    if (std::string problem = nfs_host_problem(clients.substr(at, end - at), names); !problem.empty()) return problem;
     at = end;
     if (end == clients.size() || clients[end] != '(') continue;
     at = clients.find(')', end);

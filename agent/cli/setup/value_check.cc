@@ -8,7 +8,9 @@
 #include <cerrno>
 #include <charconv>
 #include <filesystem>
+#include <fstream>
 #include <functional>
+#include <iterator>
 #include <set>
 #include "agent/cli/setup/nfs_values.h"
 #include "agent/cli/setup/node_survey.h"
@@ -51,7 +53,7 @@ std::string mount_point_problem(const std::string& directory) {
                                                      "/usr/", "/var/",  "/var/lib/", "/root/"};
   if (directory.ends_with(' ')) return "the path ends with a space; remove it";
   if (!directory.starts_with('/') ||
-      std::ranges::count(kSystem, std::filesystem::path(directory + "/").lexically_normal().string()) == 0)
+      std::ranges::count(kSystem, std::filesystem::path("/." + directory + "/").lexically_normal().string()) == 0)
     return {};
   return not_allowed(directory, "a folder of the pool's own, such as /srv/pool-a; the system needs this one");
 }
@@ -87,6 +89,15 @@ std::string initiators_problem(const agent::ResourceConfig& resource) {
   return {};
 }
 
+std::vector<std::string> local_names() {
+  std::vector<std::string> names;
+  for (const char* file : {"/etc/hosts", "/etc/netgroup"}) {
+    std::ifstream words(file);
+    names.insert(names.end(), std::istream_iterator<std::string>(words), {});
+  }
+  return names;
+}
+
 // Pairs of a parameter and its problem, which may be empty.
 std::vector<std::pair<const char*, std::string>> value_problems(const agent::AgentConfig& config,
                                                                 const agent::ResourceConfig& resource) {
@@ -97,7 +108,7 @@ std::vector<std::pair<const char*, std::string>> value_problems(const agent::Age
             {"directory", mount_point_problem(resource.parameter("directory"))}};
   if (resource.type == "ocf:heartbeat:iSCSITarget") return {{"allowed_initiators", initiators_problem(resource)}};
   if (resource.type == "ocf:hapair:nfs-server")
-    return {{"clients", nfs_clients_problem(resource.parameter("clients"))},
+    return {{"clients", nfs_clients_problem(resource.parameter("clients"), local_names())},
             {"options", nfs_options_problem(resource.parameter("options"))}};
   return {};
 }

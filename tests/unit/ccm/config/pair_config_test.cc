@@ -354,8 +354,8 @@ TEST_F(KeyFile, IsReadWholeWhereItIsInOrder) {
   EXPECT_FALSE(*first == *longer) << "every byte counts";
 }
 
-TEST_F(KeyFile, MissingIsSaidWithHowToMakeOne) {
-  EXPECT_THAT(error_of(folder_ / "none"), HasSubstr("head -c 32 /dev/urandom"));
+TEST_F(KeyFile, MissingIsToBeCopiedFromThePartner) {
+  EXPECT_THAT(error_of(folder_ / "none"), HasSubstr("Copy it from the partner"));
 }
 
 TEST_F(KeyFile, ReadableByOthersIsRefusedWithItsMode) {
