@@ -20,7 +20,7 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           setup/protection_plan.cc setup/readiness_check.cc setup/storage_check.cc setup/network_managers.cc
           setup/nfs_values.cc setup/option_list.cc setup/pair_questions.cc setup/value_check.cc
   LINKS hapair_ccm_version Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
-        hapair_agent_readiness PkgConfig::SODIUM
+        hapair_agent_health hapair_agent_readiness PkgConfig::SODIUM
         hapair_agent_os hapair_agent_resources hapair_agent_state hapair_agent_storage hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog
   PUBLIC_LINKS hapair_agent_client hapair_agent_config hapair_agent_reachability hapair_agent_render hapair_arguments hapair_ccm_base
                hapair_ccm_wire hapair_proto nlohmann_json::nlohmann_json)

@@ -76,6 +76,7 @@ std::vector<Hold> own_holds(const StatusReply& status, const HoldNoteMap& notes)
   for (const auto& inhibition : status.inhibitions()) {
     if (inhibition.what() == Inhibited::partner_maintenance) continue;
     Hold& hold = holds.emplace_back(local_hold(inhibition.what(), status.node()));
+    if (inhibition.reason() == kApplyHoldReason) hold.set_release(kFinishApply);
     hold.set_by(inhibition.by());
     hold.set_reason(inhibition.reason());
     hold.set_since_wall_us(inhibition.since_wall_us());
@@ -95,6 +96,10 @@ void list_holds(const StatusReply& status, const HealthFacts& facts, control::v1
   if (maintenance) holds.push_back(local_hold("maintenance", status.partner()));
   std::ranges::sort(holds, {}, [](const Hold& hold) { return std::tie(hold.subject(), hold.kind()); });
   health.mutable_holds()->Add(holds.begin(), holds.end());
+}
+
+bool held_by_apply(const StatusReply& status) {
+  return std::ranges::count(status.inhibitions(), kApplyHoldReason, &control::v1::InhibitionStatus::reason) > 0;
 }
 
 }  // namespace hapair::agent

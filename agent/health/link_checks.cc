@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include <array>
+#include "agent/health/hold_list.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/wire/names.h"
 #include "ccm/wire/observation.h"
@@ -63,6 +64,7 @@ void check_partner(const StatusReply& status, const HealthFacts& facts, Findings
                      "upgrade hapair on " + partner});
     return;
   }
+  if (held_by_apply(status)) return findings.endanger({"partner", "", sentence, kFinishApply});
   const PartnerTrouble& trouble = trouble_of(status);
   Finding finding{trouble.verdict == Verdict::unproven ? "key" : "partner", trouble.cannot_take_over ? partner : "",
                   sentence, run_on(trouble.on_partner ? partner : status.node(), trouble.command, trouble.before)};
@@ -85,7 +87,9 @@ std::string network_problem(const StatusReply& status, const control::v1::Networ
 
 std::string partner_sentence(const StatusReply& status, const HealthFacts& facts) {
   if (!status.ccm().running()) return "ccmd is not running on " + status.node();
-  return partner_reports(status, facts) ? "" : status.partner() + " " + trouble_of(status).phrase;
+  if (partner_reports(status, facts)) return {};
+  return status.partner() + " " +
+         (held_by_apply(status) ? "is out of reach while the links change" : trouble_of(status).phrase);
 }
 
 void check_links(const StatusReply& status, const HealthFacts& facts, Findings& findings) {

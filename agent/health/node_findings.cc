@@ -150,7 +150,7 @@ void check_own_pool(const StatusReply& status, const PoolStatus& pool, const std
   if (unusable != pool.resources().end()) {
     found.unready(fmt::format("{} cannot run there: {}", unusable->name(), unusable->last_reason()),
                   found.retry("install or correct it on " + node, &*unusable));
-  } else if (pool.failed_here()) {
+  } else if (pool.failed_here() && std::ranges::none_of(gaps, &ReadinessGap::blocks)) {
     found.failed(with_detail("it failed there recently", failure_cause(pool)));
   }
   if (!pool.network_problem().empty()) found.unreachable(pool.network_problem());

@@ -5,6 +5,7 @@
 #include <array>
 #include "agent/core/model/service_state.h"
 #include "agent/core/model/transitions.h"
+#include "agent/health/hold_list.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/base/join.h"
 
@@ -67,6 +68,9 @@ void check_service(const StatusReply& status, const PoolStatus& pool, const Serv
       if (pool.maintenance()) return;
       return findings.alarm({"pool", "", name + " is not served: " + pool.reason(), advice, name});
     case ServiceState::unknown:
+      if (held_by_apply(status) && service.node != status.node())
+        return findings.alarm({"pool", "", fmt::format("it is unknown whether {} serves {}", status.partner(), name),
+                               kFinishApply, name});
       if (service.node == status.node())
         return findings.warn({"pool", "", name + " is being probed", "wait a moment", name});
       if (pool.stopped())
@@ -103,8 +107,8 @@ void check_services(const StatusReply& status, const HealthFacts& facts, Finding
                      "give both nodes the same pools, and run hapair reload on each", name});
   }
   if (status.configuration_differs() && std::ranges::none_of(status.pools(), &PoolStatus::configuration_differs))
-    findings.warn({"configuration", "", "the two nodes' configurations differ",
-                   "copy the partner's file here, and give both files to hapair check"});
+    findings.doubt({"configuration", "", "the two nodes' configurations differ, for example in their lists of pools",
+                    run_on("", "hapair apply", "go to the node that has the right file")});
 }
 
 std::string service_sentence(const control::v1::Health& health) {

@@ -5,6 +5,7 @@
 #include "agent/config/pool_config.h"
 #include "agent/core/model/inhibition.h"
 #include "agent/core/model/transitions.h"
+#include "agent/health/hold_list.h"
 #include "ccm/base/enum_text.h"
 
 namespace hapair::agent {
@@ -34,9 +35,15 @@ std::string set_automatic(const std::string& node) {
   return run_on(node, "hapair reload", "set takeover.automatic to true");
 }
 
+std::string enable_here(const StatusReply& status, const HealthFacts& facts) {
+  if (held_by_apply(status)) return kFinishApply;
+  return facts.automatic_takeover ? end_hold(status.node()) : set_automatic(status.node());
+}
+
 // The partner's heartbeat does not tell a hold from its configuration. Its report lists the holds, if there is one.
 std::string enable_on_partner(const std::string& partner, const HealthFacts& facts) {
   const auto& holds = facts.partner_report.holds();
+  if (std::ranges::count(holds, kApplyHoldReason, &control::v1::Hold::reason) > 0) return kFinishApply;
   if (std::ranges::count(holds, "no-takeover", &control::v1::Hold::kind) > 0) return end_hold(partner);
   return facts.automatic_takeover ? run_on(partner, "hapair health") : set_automatic(partner);
 }
@@ -45,7 +52,7 @@ Taker own_taker(const StatusReply& status, const HealthFacts& facts) {
   Taker taker{.name = status.node(),
               .offline = status.state() == NodeState::offline,
               .manual = !facts.automatic_takeover || has_inhibition(status, Inhibited::takeover),
-              .enable_takeover = facts.automatic_takeover ? end_hold(status.node()) : set_automatic(status.node()),
+              .enable_takeover = enable_here(status, facts),
               .faults = facts.local.faults.node,
               .has_devices = !status.fence_devices().empty()};
   for (const PoolStatus& pool : status.pools()) {

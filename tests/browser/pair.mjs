@@ -86,7 +86,7 @@ async function play(demonstration, browser) {
   await pool(page, "alpha", "pool-a").waitFor({ timeout: PATIENCE_MS });
   await see(page, "The pair is healthy");
   await browser.shoot(page, "given-back");
-  await page.locator("#decision-list details").filter({ hasText: "giveback of pool-a completed" }).waitFor();
+  await page.locator("#decision-list details").filter({ hasText: "giveback of pool-a completed" }).first().waitFor();
   assert.equal(await page.locator(".phases:visible").count(), 0, "a boot progress bar on a node that is up");
   await compare(page, await demonstration.status("beta"));
   const events = await demonstration.run("beta", ["hapair", "events", "--last", "200"]);

@@ -7,6 +7,7 @@ import json
 import signal
 import sys
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 import command_line
 import private_systemd
@@ -26,7 +27,7 @@ class Servers(unittest.TestCase):
 
     def assert_harmless(self):
         self.assertEqual(self.pair.fenced(), [])
-        self.assertLessEqual(set(self.pair.remote_commands), {"hapair apply-step"})
+        self.assertEqual([each for each in self.pair.remote_commands if each != "hapair apply-step" and not each.startswith("hapair key ")], [])
         self.assertNotIn(PASSWORD, self.output)
 
     def hapair(self, node, *words, status=0):
@@ -190,6 +191,53 @@ class Changes(Servers):
         self.edit("alpha", '"pair":', '"ccm": {"pace_ms": 15}, "pair":')
         self.hapair("alpha", "apply")
         self.assertEqual(builds(), [2, 2])
+        self.assert_applied("alpha")
+
+
+class OlderFeatures(Servers):
+    def test_a_failed_link_change_never_invites_a_fence(self):
+        self.set_up_pair("alpha", home="beta")
+        for node, number in NUMBERS.items():
+            self.pair.shell(node, f"ip addr add 10.89.0.{number}/24 dev link0; ip addr add 10.89.1.{number}/24 dev link1")
+        self.edit("alpha", 'address": "10.88', 'address": "10.89')
+        self.pair.shell("alpha", "hapair disable takeover --reason mine --for 10min")
+        self.assertIn("with a time limit", self.hapair("alpha", "apply", status=1).stderr)
+        self.pair.shell("alpha", "hapair enable takeover")
+        self.pair.shell("beta", "ip rule add to 10.89.0.0/16 blackhole")
+        self.assertIn("takeover stays disabled", self.hapair("alpha", "apply", status=1).stderr)
+        for node in NUMBERS:
+            self.assertNotRegex(self.pair.run(node, "hapair", "status").stdout, r"run on \w+: (hapair enable takeover|systemctl)")
+        self.edit("alpha", 'address": "10.89', 'address": "10.88')
+        self.hapair("alpha", "apply")
+        self.assert_applied("beta")
+        self.assertEqual(self.stops("beta"), [])
+
+    def test_stopped_daemons_and_a_new_key(self):
+        self.set_up_pair()
+        self.pair.shell("beta", "systemctl stop ccmd")
+        self.hapair("alpha", "apply")
+        self.hapair("alpha", "key", "rotate")
+        self.hapair("alpha", "pool", "add", self.pool("pool-b", "beta", 101))
+        self.pair.shell("beta", "systemd-run --unit busy unshare -m --propagation private sleep 200; sleep 1; systemctl stop hapaird")
+        self.assertIn("beta has the new file, but runs its previous", self.hapair("alpha", "pool", "remove", "pool-b", status=1).stderr)
+        self.assertNotIn("each node can", self.pair.run("alpha", "hapair", "health").stdout)
+        self.pair.shell("beta", "systemctl stop busy")
+        wait_until(lambda: self.hapair("alpha", "pool", "remove", "pool-b", status=None).returncode == 0, "the pool is removed", self.details)
+        self.assert_applied("beta")
+
+    def test_holds_are_shown_on_both_nodes_and_not_dropped(self):
+        self.set_up_pair()
+        self.pair.shell("alpha", "hapair pool stop pool-a --reason fsck --wait")
+        wait_until(lambda: "fsck" in self.pair.run("beta", "hapair", "status").stdout, "beta shows the reason", self.details)
+        self.edit("alpha", '"name": "pool-a"', '"name": "pool-z"')
+        self.assertIn("is held stopped", self.hapair("alpha", "apply", status=1).stderr)
+
+    def test_one_of_two_simultaneous_changes_succeeds(self):
+        self.set_up_pair()
+        pools = {node: self.pool(f"pool-{node}", node, 100 + number) for node, number in NUMBERS.items()}
+        with ThreadPoolExecutor() as threads:
+            done = list(threads.map(lambda node: self.hapair(node, "pool", "add", pools[node], status=None), NUMBERS))
+        self.assertIn(0, [each.returncode for each in done], self.output)
         self.assert_applied("alpha")
 
 

@@ -121,7 +121,7 @@ class FreshServers:
         (self.folder / f"bmc-{bmc}").write_text("on\n")
         server.bmc = bmc
         # systemctl enable looks for units in the usual folders. /usr/local comes first in the search for programs.
-        self.shell(node, f"""hostname {node}; ip link set lo up; rm -rf /etc/hapair /etc/network; cp {server.units}/*hapair* {server.units}/ccmd* /etc/systemd/system
+        self.shell(node, f"""hostname {node}; mount --make-rshared /; ip link set lo up; rm -rf /etc/hapair /etc/network; cp {server.units}/*hapair* {server.units}/ccmd* /etc/systemd/system
             echo {uuid.uuid4()} >/run/boot_id; mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
             mount -t tmpfs tmpfs /usr/local/bin; printf '#!/bin/sh\\necho "IP Address Source : Static"; echo "IP Address : {bmc}"\\n' >/usr/local/bin/ipmitool
             chmod +x /usr/local/bin/ipmitool""")

@@ -9,7 +9,7 @@ namespace hapair::cli {
 void add_apply_options(arguments::Command command, ApplyOptions& options) {
   command.add_flag("--dry-run", options.dry_run, "check both nodes, print the plan and change nothing");
   command.add_flag("--force", options.force,
-                   "replace a file that was edited on the partner, and skip the readiness check");
+                   "override edits on the partner, holds of removed pools and the readiness check");
   command.add_option("--via", options.via, kViaHelp).type_name("COMMAND");
 }
 

@@ -56,7 +56,10 @@ std::vector<OrderedStep> order_steps(const std::array<NodePlan, 2>& plans, const
       steps.push_back({node, ApplyStep::hold, {"disable takeover while the links change"}});
   }
   for (const std::size_t node : order) {
-    add_install(node, plans.at(node), file, steps);
+    if (holds) add_install(node, plans.at(node), file, steps);
+  }
+  for (const std::size_t node : order) {
+    if (!holds) add_install(node, plans.at(node), file, steps);
     if (is_running(plans.at(node))) add_activation(node, plans.at(node), steps);
   }
   for (const std::size_t node : order) {

@@ -21,9 +21,10 @@ struct OrderedStep {
 };
 
 // 1. Both nodes are prepared and verified before either is changed.
-// 2. If links change, the nodes lose contact until both have restarted. Takeover is disabled on both meanwhile.
+// 2. If links change, the nodes lose contact until both have restarted. Takeover is disabled on both meanwhile,
+//    and both get their files first.
 // 3. Running nodes come before a node that starts. The one that serves the changed pools is first, because it is the
-//    one that can reject them. A node's file is replaced just before it is loaded.
+//    one that can reject them. Otherwise a node's file is replaced just before it is loaded.
 // 4. The initramfs is rebuilt last, because no pool waits for it.
 // `file` is the configuration's path. `verify` asks whether new and changed pools could start.
 std::vector<OrderedStep> order_steps(const std::array<NodePlan, 2>& plans, const std::string& file, bool verify);

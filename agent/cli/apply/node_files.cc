@@ -83,14 +83,14 @@ std::expected<void, std::string> install_file(const std::string& path, const std
 }
 
 // An interrupted run may have left a step running here, so this waits for a while.
-std::expected<Fd, std::string> lock_configuration(const Common& common) {
-  constexpr int kTries = 200;
+std::expected<Fd, std::string> lock_configuration(const Common& common, Duration wait_limit) {
+  const SystemClock clock;
   std::error_code ignored;
   const std::filesystem::path folder = std::filesystem::absolute(common.config, ignored).parent_path();
   std::filesystem::create_directories(folder, ignored);
   Fd lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!lock.valid()) return std::unexpected(errno_text(folder));
-  for (int tries = 0; tries < kTries; ++tries, ::usleep(100'000)) {
+  for (const Instant end = clock.now() + wait_limit; clock.now() < end; ::usleep(100'000)) {
     if (::flock(lock.get(), LOCK_EX | LOCK_NB) == 0) return lock;
   }
   return std::unexpected("another hapair apply is running on this node");

@@ -45,6 +45,6 @@ std::string key_file_fingerprint(const std::string& file);
 std::expected<void, std::string> install_file(const std::string& path, const std::string& content, unsigned mode);
 
 // Excludes other runs on this node for as long as the descriptor is open.
-std::expected<Fd, std::string> lock_configuration(const Common& common);
+std::expected<Fd, std::string> lock_configuration(const Common& common, Duration wait_limit);
 
 }  // namespace hapair::cli

@@ -15,6 +15,7 @@
 #include "agent/config/reload_rules.h"
 #include "agent/core/model/transitions.h"
 #include "agent/health/file_watch.h"
+#include "agent/health/hold_list.h"
 #include "agent/os/run_to_end.h"
 #include "agent/readiness/need_check.h"
 #include "ccm/base/enum_text.h"
@@ -48,6 +49,18 @@ void plan_pool_changes(const agent::AgentConfig& active, const agent::AgentConfi
   }
   for (const agent::PoolConfig& pool : next.pools) {
     if (pool_document(active, pool.name).is_null()) plan.changes.push_back("add " + pool.name.text());
+  }
+}
+
+// A hold belongs to a pool's name, so a renamed pool would lose it.
+void plan_holds(const agent::AgentConfig& active, const agent::AgentConfig& next,
+                const control::v1::StatusReply& status, NodePlan& plan) {
+  const bool adds =
+      std::ranges::any_of(next.pools, [&](const auto& pool) { return pool_document(active, pool.name).is_null(); });
+  for (const auto& pool : status.pools()) {
+    if (std::ranges::count(plan.removed_pools, pool.name()) == 0) continue;
+    if (pool.maintenance()) plan.ignored_hold = pool.name() + " is in maintenance, and would be stopped";
+    if (pool.stopped() && adds) plan.ignored_hold = pool.name() + " is held stopped, and would start under a new name";
   }
 }
 
@@ -158,13 +171,14 @@ void plan_activation(const Common& common, const agent::AgentConfig& next, NodeP
   }
   plan_key_changes(*active, next, plan);
   plan_pool_changes(*active, next, *status, plan);
+  plan_holds(*active, next, *status, plan);
   const agent::ConfigChange change = agent::change_between(*active, next);
   if (agent::moves_slots(*active, next)) plan.problems.push_back(change.by_restart.back());
   // An adopted ccmd may have no accepted copy. It then has the settings that hapaird started with.
   plan.links_change =
       in_ccmd ? ccmd_differs
               : ccm::fingerprint_of_settings(*active->document) != ccm::fingerprint_of_settings(*next.document);
-  plan.held = std::ranges::count(status->inhibitions(), kApplyHoldReason, &control::v1::InhibitionStatus::reason) > 0;
+  plan.held = agent::held_by_apply(*status);
   if (!change.at_once.empty()) plan.activation = Activation::reload;
   if (!change.by_restart.empty() || plan.links_change || uses_another_key(*status) || !status->ccm().running())
     plan.activation = Activation::restart;

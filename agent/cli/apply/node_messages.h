@@ -14,9 +14,6 @@
 namespace hapair::cli {
 
 inline constexpr int kApplyProtocol = 1;
-// The reason of the hold that disables takeover while the nodes' links differ.
-inline constexpr std::string_view kApplyHoldReason =
-    "hapair apply is changing the links; if it has ended, run it again";
 
 enum class ApplyStep : std::uint8_t {
   identify,   // answers NodeIdentity
@@ -51,12 +48,13 @@ struct Delivery {
   std::string key;                             // the key file; sent only to a node that lacks it
   std::map<std::string, std::string> secrets;  // password files by path; their content is sent likewise
   std::string file_fingerprint;                // as identified; another value means a concurrent edit
-  bool replaces_server = false;                // a stopped node's key and configuration may be replaced
-  bool links_change = false;                   // the partner may be out of reach after a restart
-  bool restore_if_rejected = false;            // this run has replaced the file
+  int lock_wait_s = 0;
+  bool replaces_server = false;      // a stopped node's key and configuration may be replaced
+  bool links_change = false;         // the partner may be out of reach after a restart
+  bool restore_if_rejected = false;  // this run has replaced the file
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Delivery, node, text, mode, key_fingerprint, key, secrets, file_fingerprint,
-                                   replaces_server, links_change, restore_if_rejected)
+                                   lock_wait_s, replaces_server, links_change, restore_if_rejected)
 
 enum class Activation : std::uint8_t { none, reload, restart, start };
 
@@ -74,6 +72,7 @@ struct NodePlan {
   Activation activation = Activation::none;
   std::vector<std::string> changes;  // for the running daemons
   std::vector<std::string> removed_pools;
+  std::string ignored_hold;  // how the change would override an operator's hold; may be empty
   std::vector<std::string> new_mailbox_disks;
   int changed_pools_served = 0;
   bool links_change = false;
@@ -82,7 +81,7 @@ struct NodePlan {
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodePlan, problems, warnings, preparation, writes_file, records_file, needs_key,
                                    needs_secrets, has_state, was_applied, edited, activation, changes, removed_pools,
-                                   new_mailbox_disks, changed_pools_served, links_change, held, initramfs)
+                                   ignored_hold, new_mailbox_disks, changed_pools_served, links_change, held, initramfs)
 
 nlohmann::json survey_to_json(const NodeSurvey& survey);
 // Throws nlohmann::json::exception for a malformed message.

@@ -13,6 +13,7 @@
 #include "agent/cli/commands/restart_command.h"
 #include "agent/cli/mailbox/mailbox_disk.h"
 #include "agent/cli/setup/preparation.h"
+#include "agent/health/hold_list.h"
 #include "ccm/base/join.h"
 #include "ccm/base/replace_file.h"
 #include "ccm/config/early_boot_note.h"
@@ -55,14 +56,19 @@ StepResult restore_previous_file(const Common& common) {
   return record_file(common);
 }
 
-StepResult start_daemons() {
+StepResult start_daemons(const Common& common) {
   if (auto done = systemctl({"enable", "ccmd.service", "hapaird.service", "hapair-storage-stopping.service",
                              "hapair-shutting-down.service"});
       !done)
     return as_step_result(done);
   // A ccmd that already runs may have other settings or another key.
   if (auto done = systemctl({"restart", "ccmd.service"}); !done) return as_step_result(done);
-  return as_step_result(systemctl({"start", "hapaird.service", "hapair-storage-stopping.service"}));
+  if (auto done = systemctl({"start", "hapaird.service", "hapair-storage-stopping.service"}); !done)
+    return as_step_result(done);
+  // If pools were left running, hapaird starts with their old settings, and then reloads.
+  const auto outcome = wait_for_reload(common);
+  if (!outcome) return std::unexpected(outcome.error().text);
+  return outcome->refused().empty() ? StepResult() : std::unexpected(outcome->refused());
 }
 
 StepResult activate_node(const Common& common, const Delivery& delivery, const agent::AgentConfig& config) {
@@ -72,7 +78,7 @@ StepResult activate_node(const Common& common, const Delivery& delivery, const a
   plan_activation(common, config, plan);
   if (!plan.problems.empty()) return std::unexpected(plan.problems.front());
   if (plan.activation == Activation::none) return {};
-  if (plan.activation == Activation::start) return start_daemons();
+  if (plan.activation == Activation::start) return start_daemons(common);
   if (plan.activation == Activation::restart) return as_step_result(restart_daemons(common, !delivery.links_change));
   const auto outcome = request_reload(common);
   if (!outcome) return std::unexpected(outcome.error().text);
@@ -87,11 +93,15 @@ StepResult set_takeover_hold(const Common& common, bool hold) {
   if (!status) return std::unexpected(status.error());
   const auto found = std::ranges::find(status->inhibitions(), "takeover", &control::v1::InhibitionStatus::what);
   const bool disabled = found != status->inhibitions().end();
+  if (hold && disabled && found->has_left_ns())
+    return std::unexpected(
+        "it is disabled with a time limit, which could expire while the nodes have no contact; run "
+        "there: hapair enable takeover");
   control::v1::Request request;
   if (hold && !disabled) {
     request.mutable_inhibit()->set_what("takeover");
-    request.mutable_inhibit()->set_reason(std::string(kApplyHoldReason));
-  } else if (!hold && disabled && found->reason() == kApplyHoldReason) {
+    request.mutable_inhibit()->set_reason(std::string(agent::kApplyHoldReason));
+  } else if (!hold && disabled && found->reason() == agent::kApplyHoldReason) {
     request.mutable_allow()->set_what("takeover");
   } else {
     return {};
@@ -144,9 +154,11 @@ std::expected<nlohmann::json, std::string> answer_request(const Common& common, 
   if (request.at("protocol") != kApplyProtocol)
     return std::unexpected("unknown request; install the same version of hapair on both nodes");
   const auto step = request.at("step").get<ApplyStep>();
-  const auto lock = step > ApplyStep::plan ? lock_configuration(common) : Fd();
+  const auto delivery = request.at("delivery").get<Delivery>();
+  const auto lock =
+      step > ApplyStep::plan ? lock_configuration(common, std::chrono::seconds(delivery.lock_wait_s)) : Fd();
   if (!lock) return std::unexpected(lock.error());
-  return run_step(common, step, request.at("delivery").get<Delivery>());
+  return run_step(common, step, delivery);
 } catch (const nlohmann::json::exception&) {
   return std::unexpected("the request is incomplete; this command is only for hapair apply");
 }

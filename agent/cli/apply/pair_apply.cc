@@ -32,7 +32,7 @@ class PairApply {
         report_(common, {nodes_[0].name(), nodes_[1].name()}, options.dry_run, request.repeat_with) {}
 
   ApplyOutcome run() {
-    const auto lock = options_.dry_run ? Fd() : lock_configuration(common_);
+    const auto lock = options_.dry_run ? Fd() : lock_configuration(common_, std::chrono::seconds(20));
     if (!lock) return report_.refuse(Exit::failed, {lock.error()});
     if (const auto problems = plan_both(); !problems.empty()) return report_.refuse(Exit::configuration, problems);
     if (const std::string conflict = find_conflict(); !conflict.empty())
@@ -74,6 +74,8 @@ class PairApply {
       delivery.mode = file.st_mode & (new_password ? 0600U : 0666U);
       delivery.key_fingerprint = key_file_fingerprint(key_file);
       delivery.file_fingerprint = (node == kOwnNode ? pair_.own : pair_.theirs).file_fingerprint;
+      // Runs on both nodes at once wait for each other's lock, so one of them gives up first.
+      delivery.lock_wait_s = nodes_[kOwnNode].name() < nodes_[kPartnerNode].name() ? 30 : 10;
       delivery.replaces_server = request_.replaces_server;
       for (const std::string& path :
            node == kOwnNode ? std::vector<std::string>() : password_files(*partner.config())) {
@@ -95,6 +97,9 @@ class PairApply {
     if (theirs.needs_key && theirs.activation == Activation::start && own.has_state && !request_.replaces_server)
       return partner + " lacks the key, so it seems to be a new server; run: hapair join";
     if (options_.force || request_.replaces_server) return {};
+    for (const NodePlan& plan : plans_) {
+      if (!plan.ignored_hold.empty()) return plan.ignored_hold + "; end that hold, or add --force";
+    }
     const std::string remedy =
         fmt::format("; run hapair apply on {} to keep its file, or add --force to replace it", partner);
     if (theirs.edited)

@@ -60,7 +60,7 @@ std::expected<void, Failure> restart_daemons(const Common& common, bool await_pa
   if (!before) return std::unexpected(before.error());
   const bool paired = await_partner && before->partner_status().verdict() == heartbeat::Verdict::alive;
   const auto recovered = [&](const StatusReply& status) {
-    return status.ccm().running() == before->ccm().running() &&
+    return (status.ccm().running() || !before->ccm().running()) &&
            (!paired || status.partner_status().verdict() == heartbeat::Verdict::alive) &&
            std::ranges::none_of(status.pools(),
                                 [](const auto& pool) { return pool.state() == agent::PoolState::probing; });
@@ -72,7 +72,7 @@ std::expected<void, Failure> restart_daemons(const Common& common, bool await_pa
   if (!restarted) return std::unexpected(restarted.error());
   if (auto done = systemctl({"restart", "ccmd.service"}); !done) return done;
   const auto after = wait_for_status(common, "ccmd is back", [&](const StatusReply& status) {
-    return status.ccm().running() && status.ccm().incarnation() != before->ccm().incarnation() &&
+    return status.ccm().running() && status.ccm().incarnation() != restarted->ccm().incarnation() &&
            (!paired || status.partner_status().verdict() == heartbeat::Verdict::alive);
   });
   if (!after) return std::unexpected(after.error());

@@ -28,7 +28,9 @@ std::expected<Json, Failure> ask_partner(const PartnerShell& shell, Words argume
   arguments.insert(arguments.begin(), "key");
   arguments.emplace_back("--json");
   const agent::ProcessResult ran = shell.run(arguments, input, kPartnerKeyTimeout);
-  Json answer = Json::parse(ran.out, nullptr, false);
+  // The remote shell may print a greeting first.
+  const std::size_t line = ran.out.rfind("\n{");
+  Json answer = Json::parse(ran.out.substr(line == std::string::npos ? 0 : line), nullptr, false);
   if (answer.is_object() && answer.contains("fingerprint")) return answer;
   const std::string why = answer.is_object() && answer["error"].is_string()
                               ? answer["error"].get<std::string>()

@@ -5,7 +5,7 @@ let loadingEvents = false;
 function showEvent(li, event) {
   const when = new Date(event.wall_us / 1000);
   tone(li, { error: "bad", warning: "wary" }[event.severity] || "none");
-  say(li.children[0], when.toLocaleTimeString());
+  say(li.children[0], when.toLocaleTimeString([], { hour12: false }));
   li.children[0].dateTime = when.toISOString();
   say(li.children[1], event.node);
   say(li.children[2], event.text);

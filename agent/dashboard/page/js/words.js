@@ -1,7 +1,7 @@
 // --- words and tones ---
 
 const VERDICTS = {
-  alive: ["is healthy", "good"],
+  alive: ["is responding", "good"],
   unknown: ["is in an unknown state", "wary"],
   unproven: ["answers, but is not authenticated", "wary"],
   "storage-stalled": ["is up, but its storage is stalled", "bad"],
