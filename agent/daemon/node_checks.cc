@@ -17,6 +17,7 @@ struct ProbedLink {
 
 std::vector<ProbedLink> links_to_probe(const ccm::PairConfig& pair) {
   std::vector<ProbedLink> links;
+  links.reserve(pair.rails.size() + pair.networks.size());
   for (const ccm::RailConfig& rail : pair.rails)
     links.push_back({"rail " + rail.name.text(), rail.address, rail.partner_address});
   for (const ccm::NetworkConfig& network : pair.networks)

@@ -201,7 +201,7 @@ void check_own_network(const StatusReply& status, const LocalFacts& facts, Findi
   const auto rails =
       std::ranges::count_if(facts.lossy_links, [](const auto& link) { return link.title.starts_with("rail "); });
   for (const auto& [title, problem, remedy] : facts.lossy_links) {
-    Finding finding{"frames", "", title + " " + problem, remedy};
+    Finding finding{"frames", "", fmt::format("{} {}", title, problem), remedy};
     const bool no_good_rail = title.starts_with("rail ") && rails >= status.ccm().rails_size();
     no_good_rail ? extras.endanger(std::move(finding)) : extras.warn(std::move(finding));
   }

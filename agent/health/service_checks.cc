@@ -37,7 +37,8 @@ Service service_of(const StatusReply& status, const PoolStatus& pool, const Find
   std::string moving = node_in(PoolState::acquiring, PoolState::starting, PoolState::stopping, PoolState::releasing);
   if (!moving.empty() && (pool.stopped() || (!pool.failed_here() && !pool.failed_on_partner())))
     return {ServiceState::moving, std::move(moving)};
-  if (pool.state() == PoolState::probing && pool.may_be_held()) return {ServiceState::unknown, status.node()};
+  if (pool.state() == PoolState::probing && pool.may_be_held() && !pool.failed_here())
+    return {ServiceState::unknown, status.node()};
   if (pool.may_run_on_partner() && moving.empty())
     return {ServiceState::unknown, pool.owner() == status.partner() ? status.partner() : ""};
   return {pool.stopped() ? ServiceState::stopped : ServiceState::not_served};

@@ -52,7 +52,8 @@ class Check(unittest.TestCase):
 
 class Agents(Check):
     def test_an_absent_disk_is_only_a_warning(self):
-        self.assertRegex(self.check(0), "ok, with warnings .*tank cannot start on this node: the disk /dev/disk/by-id/tank does not exist.* hapair fence test")
+        self.assertRegex(self.check(0), "ok, with warnings .*tank cannot start on this node: "
+                                        "the disk /dev/disk/by-id/tank does not exist.* hapair fence test")
 
     def test_misspelled_and_missing_parameters(self):
         self.assertRegex(self.check(EX_CONFIG, ('"options": "ro"', '"optons": "ro"')),

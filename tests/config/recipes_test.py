@@ -70,12 +70,14 @@ class Init(WithAgents):
     def test_the_nfs_agent_exports_to_each_client_with_its_own_options(self):
         agent = (ROOT / "resource-agents/nfs-server").read_text()
         function = agent[agent.index("export_directory() {"):agent.index("nfsdcld_listens() {")]
-        script = f'set -u; must() {{ echo "${{*:4}}"; }}; fail() {{ exit 6; }}; MISCONFIGURED=6 directory=/d options=rw clients=$1; {function} export_directory'
-        for clients, calls in (("10.1.0.5,10.1.0.6", ["rw -- 10.1.0.5:/d 10.1.0.6:/d"]),
-                               ("10.1.0.5, fd00::/60\n*", ["rw -- 10.1.0.5:/d [fd00::]/60:/d *:/d"]),
-                               ("10.1.0.5(ro,all_squash) 10.1.0.6", ["rw,ro,all_squash -- 10.1.0.5:/d", "rw -- 10.1.0.6:/d"]),
-                               ("10.1.0.0/24 (ro)", ["rw,ro -- 10.1.0.0/24:/d"]), ("10.1.0.0/24 -ro", ["rw,ro -- 10.1.0.0/24:/d"]),
-                               ("(ro) 10.1.0.5", []), ("10.1.0.5(ro", [])):
+        script = ('set -u; must() { echo "${*:4}"; }; fail() { exit 6; }; MISCONFIGURED=6 directory=/d options=rw; '
+                  f"clients=$1; {function} export_directory")
+        for clients, calls in (("10.1.0.5,10.1.0.6", ["rw -- 10.1.0.5:/d 10.1.0.6:/d"]), ("10.1.0.5, fd00::/60\n*", [
+                "rw -- 10.1.0.5:/d [fd00::]/60:/d *:/d"
+        ]), ("10.1.0.5(ro,all_squash) 10.1.0.6", ["rw,ro,all_squash -- 10.1.0.5:/d", "rw -- 10.1.0.6:/d"
+                                                  ]), ("10.1.0.0/24 (ro)", ["rw,ro -- 10.1.0.0/24:/d"]),
+                               ("10.1.0.0/24 -ro", ["rw,ro -- 10.1.0.0/24:/d"]), ("(ro) 10.1.0.5", []), ("10.1.0.5(ro",
+                                                                                                         [])):
             done = subprocess.run(["bash", "-c", script, "bash", clients], capture_output=True, text=True, check=False)
             self.assertEqual((done.stdout.splitlines(), done.returncode), (calls, 0 if calls else 6), clients)
 

@@ -27,7 +27,10 @@ class Servers(unittest.TestCase):
 
     def assert_harmless(self):
         self.assertEqual(self.pair.fenced(), [])
-        self.assertEqual([each for each in self.pair.remote_commands if each != "hapair apply-step" and not each.startswith("hapair key ")], [])
+        self.assertEqual([
+            each
+            for each in self.pair.remote_commands if each != "hapair apply-step" and not each.startswith("hapair key ")
+        ], [])
         self.assertNotIn(PASSWORD, self.output)
 
     def hapair(self, node, *words, status=0):
@@ -38,12 +41,17 @@ class Servers(unittest.TestCase):
         return done
 
     def pool(self, name, home, number):
-        return f"name={name},home={home},device={self.pair.disk(name)},directory=/var/lib/{name},fstype=ext4,ip=10.88.1.{number}/24"
+        storage = f"device={self.pair.disk(name)},directory=/var/lib/{name},fstype=ext4"
+        return f"name={name},home={home},{storage},ip=10.88.1.{number}/24"
 
     def init_words(self, node, home=None):
         fence = f'{self.pair.folder}/fence_test password="{PASSWORD}" ip=10.0.0.1'
-        return ["init", "--partner", other(node), "--fence", fence + str(NUMBERS[other(node)]), "--partner-fence", fence + str(NUMBERS[node]),
-                "--pool", self.pool("pool-a", home or node, 100), "--without", "reservations"]
+        return [
+            "init", "--partner",
+            other(node), "--fence", fence + str(NUMBERS[other(node)]), "--partner-fence", fence + str(NUMBERS[node]),
+            "--pool",
+            self.pool("pool-a", home or node, 100), "--without", "reservations"
+        ]
 
     def set_up_pair(self, node="alpha", home=None):
         done = self.hapair(node, *self.init_words(node, home), "--apply")
@@ -73,7 +81,8 @@ class Servers(unittest.TestCase):
         return {pool["name"]: (pool["node"], pool["state"]) for pool in self.pair.ask(node, "health").get("pools", [])}
 
     def details(self):
-        return "".join(self.pair.run(node, "sh", "-c", "hapair status; hapair events --last 15").stdout for node in NUMBERS)
+        return "".join(
+            self.pair.run(node, "sh", "-c", "hapair status; hapair events --last 15").stdout for node in NUMBERS)
 
     def wait_ok(self):
         for node in NUMBERS:
@@ -124,8 +133,12 @@ class Changes(Servers):
         self.hapair("beta", "pool", "add", pool)
         self.assertEqual(self.pools("alpha")["pool-b"], ("beta", "serving"))
         self.assertIn("already run", self.hapair("alpha", "pool", "add", pool).stdout)
-        self.assertIn("other settings", self.hapair("alpha", "pool", "add", pool.replace(".101", ".102"), status=1).stderr)
-        self.assertIn("could not start", self.hapair("alpha", "pool", "add", "name=c,home=beta,device=/dev/none,directory=/var/lib/c", status=1).stderr)
+        self.assertIn("other settings",
+                      self.hapair("alpha", "pool", "add", pool.replace(".101", ".102"), status=1).stderr)
+        self.assertIn(
+            "could not start",
+            self.hapair("alpha", "pool", "add", "name=c,home=beta,device=/dev/none,directory=/var/lib/c",
+                        status=1).stderr)
         self.pair.shell("beta", "echo data >/var/lib/pool-b/file")
         self.hapair("alpha", "pool", "remove", "pool-b")
         self.assertEqual(self.text("beta"), before)
@@ -144,7 +157,9 @@ class Changes(Servers):
         before = self.text("alpha")
         self.edit("alpha", '"fstype": "ext4"', '"fstype": "ext4", "options": "nonsense"')
         failed = self.hapair("alpha", "apply", status=1).stderr
-        self.assertIn("alpha has the new file, but runs its previous configuration, and beta runs its previous configuration", failed)
+        self.assertIn(
+            "alpha has the new file, but runs its previous configuration, and beta runs its previous configuration",
+            failed)
         self.assertEqual(self.text("beta"), before)
         self.edit("alpha", "nonsense", "noatime")
         self.pair.reachable = lambda: False
@@ -170,18 +185,22 @@ class Changes(Servers):
     def test_a_copied_key_takes_effect_as_health_says(self):
         self.set_up_pair()
         key = self.pair.shell("beta", "base64 /etc/hapair/pair.key")
-        self.pair.shell("beta", "hapair disable takeover --reason test; systemctl stop hapaird ccmd; head -c 32 /dev/urandom >/etc/hapair/pair.key")
+        self.pair.shell("beta", "hapair disable takeover --reason test; systemctl stop hapaird ccmd")
+        self.pair.shell("beta", "head -c 32 /dev/urandom >/etc/hapair/pair.key")
         self.assertIn("is another key", self.hapair("alpha", "apply", status=78).stderr)
         self.pair.shell("beta", "systemctl start ccmd hapaird; base64 -d >/etc/hapair/pair.key", key)
-        wait_until(lambda: "run on beta: hapair restart" in self.pair.run("beta", "hapair", "health").stdout, "health names the fix")
+        wait_until(lambda: "run on beta: hapair restart" in self.pair.run("beta", "hapair", "health").stdout,
+                   "health names the fix")
         self.pair.shell("beta", "hapair restart; hapair enable takeover")
         self.wait_ok()
 
     def test_the_initramfs_is_rebuilt_for_ccmd_s_settings_only(self):
         for node in NUMBERS:
-            self.pair.shell(node, """mkdir /run/upper /run/work; mount -t overlay -o lowerdir=/usr/share,upperdir=/run/upper,workdir=/run/work none /usr/share
+            self.pair.shell(node, """mkdir /run/upper /run/work
+                mount -t overlay -o lowerdir=/usr/share,upperdir=/run/upper,workdir=/run/work none /usr/share
                 mkdir -p /usr/share/initramfs-tools/hooks; touch /usr/share/initramfs-tools/hooks/hapair
-                printf '#!/bin/sh\\necho >>/run/built\\n' >/usr/local/bin/update-initramfs; chmod +x /usr/local/bin/update-initramfs""")
+                printf '#!/bin/sh\\necho >>/run/built\\n' >/usr/local/bin/update-initramfs
+                chmod +x /usr/local/bin/update-initramfs""")
 
         def builds():
             return [self.pair.shell(node, "cat /run/built").count("\n") for node in NUMBERS]
@@ -198,7 +217,8 @@ class OlderFeatures(Servers):
     def test_a_failed_link_change_never_invites_a_fence(self):
         self.set_up_pair("alpha", home="beta")
         for node, number in NUMBERS.items():
-            self.pair.shell(node, f"ip addr add 10.89.0.{number}/24 dev link0; ip addr add 10.89.1.{number}/24 dev link1")
+            self.pair.shell(node,
+                            f"ip addr add 10.89.0.{number}/24 dev link0; ip addr add 10.89.1.{number}/24 dev link1")
         self.edit("alpha", 'address": "10.88', 'address": "10.89')
         self.pair.shell("alpha", "hapair disable takeover --reason mine --for 10min")
         self.assertIn("with a time limit", self.hapair("alpha", "apply", status=1).stderr)
@@ -206,7 +226,8 @@ class OlderFeatures(Servers):
         self.pair.shell("beta", "ip rule add to 10.89.0.0/16 blackhole")
         self.assertIn("takeover stays disabled", self.hapair("alpha", "apply", status=1).stderr)
         for node in NUMBERS:
-            self.assertNotRegex(self.pair.run(node, "hapair", "status").stdout, r"run on \w+: (hapair enable takeover|systemctl)")
+            self.assertNotRegex(
+                self.pair.run(node, "hapair", "status").stdout, r"run on \w+: (hapair enable takeover|systemctl)")
         self.edit("alpha", 'address": "10.89', 'address": "10.88')
         self.hapair("alpha", "apply")
         self.assert_applied("beta")
@@ -218,17 +239,22 @@ class OlderFeatures(Servers):
         self.hapair("alpha", "apply")
         self.hapair("alpha", "key", "rotate")
         self.hapair("alpha", "pool", "add", self.pool("pool-b", "beta", 101))
-        self.pair.shell("beta", "systemd-run --unit busy unshare -m --propagation private sleep 200; sleep 1; systemctl stop hapaird")
-        self.assertIn("beta has the new file, but runs its previous", self.hapair("alpha", "pool", "remove", "pool-b", status=1).stderr)
+        self.pair.shell(
+            "beta",
+            "systemd-run --unit busy unshare -m --propagation private sleep 200; sleep 1; systemctl stop hapaird")
+        self.assertIn("beta has the new file, but runs its previous",
+                      self.hapair("alpha", "pool", "remove", "pool-b", status=1).stderr)
         self.assertNotIn("each node can", self.pair.run("alpha", "hapair", "health").stdout)
         self.pair.shell("beta", "systemctl stop busy")
-        wait_until(lambda: self.hapair("alpha", "pool", "remove", "pool-b", status=None).returncode == 0, "the pool is removed", self.details)
+        wait_until(lambda: self.hapair("alpha", "pool", "remove", "pool-b", status=None).returncode == 0,
+                   "the pool is removed", self.details)
         self.assert_applied("beta")
 
     def test_holds_are_shown_on_both_nodes_and_not_dropped(self):
         self.set_up_pair()
         self.pair.shell("alpha", "hapair pool stop pool-a --reason fsck --wait")
-        wait_until(lambda: "fsck" in self.pair.run("beta", "hapair", "status").stdout, "beta shows the reason", self.details)
+        wait_until(lambda: "fsck" in self.pair.run("beta", "hapair", "status").stdout, "beta shows the reason",
+                   self.details)
         self.edit("alpha", '"name": "pool-a"', '"name": "pool-z"')
         self.assertIn("is held stopped", self.hapair("alpha", "apply", status=1).stderr)
 
@@ -245,7 +271,7 @@ class Interruptions(Servers):
     def test_the_first_apply(self):
         self.pair.shell("alpha", "mkdir /etc/hapair; cat >/run/password", PASSWORD)
         self.pair.run("alpha", "cp", "/run/password", PASSWORD_FILE)
-        words = [word.replace(f'{self.pair.folder}/fence_test password="{PASSWORD}"', f'{self.pair.folder}/fence_test password_file="{PASSWORD_FILE}"')
+        words = [word.replace(f'password="{PASSWORD}"', f'password_file="{PASSWORD_FILE}"')
                  for word in self.init_words("alpha")]
         self.assertEqual(self.pair.run("alpha", "hapair", *words, "--link", "10.88.0.1=10.88.0.2").returncode, 0)
         self.assertGreater(self.interrupt_everywhere("alpha", "apply"), 5)
@@ -255,7 +281,8 @@ class Interruptions(Servers):
     def test_a_change_of_all_link_addresses(self):
         self.set_up_pair("alpha", home="beta")
         for node, number in NUMBERS.items():
-            self.pair.shell(node, f"ip addr add 10.89.0.{number}/24 dev link0; ip addr add 10.89.1.{number}/24 dev link1")
+            self.pair.shell(node,
+                            f"ip addr add 10.89.0.{number}/24 dev link0; ip addr add 10.89.1.{number}/24 dev link1")
         for limit in itertools.count(2):
             old, new = ("10.88", "10.89") if limit % 2 == 0 else ("10.89", "10.88")
             self.edit("alpha", f'address": "{old}', f'address": "{new}')
@@ -283,7 +310,8 @@ class Replacement(Servers):
     def replace(self, node, bmc):
         survivor = other(node)
         cables = self.pair.destroy(node)
-        wait_until(lambda: self.pools(survivor) == {"pool-a": (survivor, "serving")}, f"{survivor} serves", self.details)
+        wait_until(lambda: self.pools(survivor) == {"pool-a": (survivor, "serving")}, f"{survivor} serves",
+                   self.details)
         self.pair.replace(node, cables, bmc)
 
     def test_each_server_in_turn(self):
@@ -313,7 +341,8 @@ class Replacement(Servers):
     def test_a_survivor_with_a_file_of_its_own(self):
         self.set_up_as_before()
         self.replace("alpha", "10.0.0.21")
-        self.assertIn("run on beta: hapair join", self.hapair("alpha", *self.init_words("alpha"), "--apply", status=1).stderr)
+        self.assertIn("run on beta: hapair join",
+                      self.hapair("alpha", *self.init_words("alpha"), "--apply", status=1).stderr)
         self.pair.shell("alpha", f"mkdir /etc/hapair; cat >{FILE}", self.text("beta"))
         self.assertIn("this file describes beta", self.pair.run("alpha", "hapair", "check").stderr)
         self.assertIn("--partner-fence", self.hapair("beta", "join", status=1).stderr)
@@ -327,7 +356,9 @@ class Replacement(Servers):
         self.pair.replace("beta", self.pair.destroy("beta"), "10.0.0.22")
         wait_until(lambda: self.pair.events("alpha", "fence-failed"), "the fence fails")
         self.assertIn("hapair confirm-down beta", self.hapair("alpha", "join", status=1).stderr)
-        wait_until(lambda: self.pair.run("alpha", "hapair", "confirm-down", "beta", "--force", "--wait").returncode == 0, "it is confirmed")
+        wait_until(
+            lambda: self.pair.run("alpha", "hapair", "confirm-down", "beta", "--force", "--wait").returncode == 0,
+            "it is confirmed")
         self.hapair("alpha", "join")
         self.assert_applied("beta")
 

@@ -37,7 +37,9 @@ sys.exit(status)
 
 # The file named by the option "ip" holds the power state.
 FENCE = """#!/bin/sh
-while read -r line; do case $line in action=*) action=${line#*=} ;; ip=*) state=$(dirname "$0")/bmc-${line#*=} ;; esac; done
+while read -r line; do
+  case $line in action=*) action=${line#*=} ;; ip=*) state=$(dirname "$0")/bmc-${line#*=} ;; esac
+done
 [ "$action" != metadata ] && [ -n "$action" ] || exit 1
 [ -e "$state" ] || exit 1
 [ "$action" != off ] || [ "$(cat "$state")" = off ] || { echo "$state" >>"$0.fenced"; exit 1; }
@@ -91,16 +93,21 @@ class FreshServers:
             return 255, b"", b"ssh: connect to host: No route to host\n"
         if self.interrupt("before"):
             return None, b"", b""
-        done = subprocess.run(self.command(other(sender), "sh", "-c", " ".join(words)), input=data, capture_output=True, check=False)
+        done = subprocess.run(self.command(other(sender), "sh", "-c", " ".join(words)), input=data, capture_output=True,
+                              check=False)
         return None if self.interrupt("after") else done.returncode, done.stdout, done.stderr
 
     def command(self, node, *words):
-        return ["nsenter", "--target", str(self.servers[node].leader), "--mount", "--pid", "--net", "--uts", "--ipc", "--cgroup",
-                "env", f"PATH={self.build}/agent/cli:/usr/sbin:/usr/bin", *words]
+        return [
+            "nsenter", "--target",
+            str(self.servers[node].leader), "--mount", "--pid", "--net", "--uts", "--ipc", "--cgroup", "env",
+            f"PATH={self.build}/agent/cli:/usr/sbin:/usr/bin", *words
+        ]
 
     def run(self, node, *words, **options):
         options.setdefault("input", "")
-        return subprocess.run(self.command(node, *words), capture_output=True, text=True, check=False, timeout=400, **options)
+        return subprocess.run(self.command(node, *words), capture_output=True, text=True, check=False, timeout=400,
+                              **options)
 
     def shell(self, node, script, data=""):
         done = self.run(node, "sh", "-ec", script, input=data)
@@ -111,8 +118,13 @@ class FreshServers:
     def boot(self, node, bmc):
         server = self.servers[node] = private_systemd.PrivateSystemd()
         self.add_cleanup(server.stop)
-        programs = {"/usr/sbin/ccmd": "ccm/daemon/ccmd", "/usr/sbin/hapaird": "agent/daemon/hapaird", "/usr/bin/hapair": "agent/cli/hapair"}
-        for unit in ("ccmd.service", "hapaird.service", "hapair-pools.target", "hapair-storage-stopping.service", "hapair-shutting-down.service"):
+        programs = {
+            "/usr/sbin/ccmd": "ccm/daemon/ccmd",
+            "/usr/sbin/hapaird": "agent/daemon/hapaird",
+            "/usr/bin/hapair": "agent/cli/hapair"
+        }
+        for unit in ("ccmd.service", "hapaird.service", "hapair-pools.target", "hapair-storage-stopping.service",
+                     "hapair-shutting-down.service"):
             text = (SOURCE / "deploy/systemd" / unit).read_text().replace("ProtectHome=yes", "ProtectHome=no")
             for installed, built in programs.items():
                 text = text.replace(installed, f"{self.build}/{built}")
@@ -121,10 +133,12 @@ class FreshServers:
         (self.folder / f"bmc-{bmc}").write_text("on\n")
         server.bmc = bmc
         # systemctl enable looks for units in the usual folders. /usr/local comes first in the search for programs.
-        self.shell(node, f"""hostname {node}; mount --make-rshared /; ip link set lo up; rm -rf /etc/hapair /etc/network; cp {server.units}/*hapair* {server.units}/ccmd* /etc/systemd/system
+        self.shell(node, f"""hostname {node}; mount --make-rshared /; ip link set lo up
+            rm -rf /etc/hapair /etc/network; cp {server.units}/*hapair* {server.units}/ccmd* /etc/systemd/system
             echo {uuid.uuid4()} >/run/boot_id; mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
-            mount -t tmpfs tmpfs /usr/local/bin; printf '#!/bin/sh\\necho "IP Address Source : Static"; echo "IP Address : {bmc}"\\n' >/usr/local/bin/ipmitool
-            chmod +x /usr/local/bin/ipmitool""")
+            mount -t tmpfs tmpfs /usr/local/bin; cd /usr/local/bin
+            printf '#!/bin/sh\\necho "IP Address Source : Static"; echo "IP Address : {bmc}"\\n' >ipmitool
+            chmod +x ipmitool""")
 
     def connect(self):
         for network in (0, 1):
@@ -151,16 +165,21 @@ class FreshServers:
         for image in self.folder.glob("*.img"):
             self.attach(node, image.stem)
         enter = ["nsenter", f"--net=/proc/{os.getpid()}/fd/{namespace}"]
-        links = json.loads(subprocess.run([*enter, "ip", "-j", "link", "show", "type", "veth"], capture_output=True, check=True).stdout)
+        links = json.loads(
+            subprocess.run([*enter, "ip", "-j", "link", "show", "type", "veth"], capture_output=True,
+                           check=True).stdout)
         for link in links:
             network = link["ifname"][-1]
-            subprocess.run([*enter, "ip", "link", "set", link["ifname"], "netns", str(self.servers[node].leader)], check=True)
-            self.shell(node, f"""ip link set {link['ifname']} name eno{network}; ip addr add 10.88.{network}.{NUMBERS[node]}/24 dev eno{network}
+            subprocess.run([*enter, "ip", "link", "set", link["ifname"], "netns",
+                            str(self.servers[node].leader)], check=True)
+            self.shell(node, f"""ip link set {link['ifname']} name eno{network}
+                                 ip addr add 10.88.{network}.{NUMBERS[node]}/24 dev eno{network}
                                  ip link set eno{network} up""")
 
     def disk(self, name):
         """A formatted disk that both servers see. Each has its own loop device, because they share the kernel."""
-        subprocess.run(["mke2fs", "-q", "-t", "ext4", str(self.folder / f"{name}.img"), "16M"], check=True, capture_output=True)
+        subprocess.run(
+            ["mke2fs", "-q", "-t", "ext4", str(self.folder / f"{name}.img"), "16M"], check=True, capture_output=True)
         for node in NUMBERS:
             self.attach(node, name)
         return f"/run/disks/{name}"

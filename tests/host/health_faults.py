@@ -141,7 +141,8 @@ class Agent(Fault):
 
     def inject(self):
         hook = f'case $OCF_RESKEY_state in *{self.pool.name}*) {self.hook};; esac'
-        self.shell(f"cp {DUMMY} /run/Dummy; cat >/run/hooked <<'END'\n#!/bin/sh\n{hook}\nexec sh /run/Dummy \"$@\"\nEND\n"
+        self.shell(f"cp {DUMMY} /run/Dummy; cat >/run/hooked <<'END'\n"
+                   f"#!/bin/sh\n{hook}\nexec sh /run/Dummy \"$@\"\nEND\n"
                    f"chmod +x /run/hooked; mount --bind /run/hooked {DUMMY}")
         self.probe()
 
@@ -305,7 +306,8 @@ class AddressTaken(Fault):
 
     def inject(self):
         self.at_switch("link add other address 02:00:00:00:00:77 type veth peer name other-port\n"
-                       f"link set other-port master switch up\naddr add {self.pool.address}/32 dev other\nlink set other up\n")
+                       f"link set other-port master switch up\n"
+                       f"addr add {self.pool.address}/32 dev other\nlink set other up\n")
         self.test.in_switch("sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=1")
 
     def repair(self):
@@ -320,7 +322,8 @@ class Filter(Fault):
 
     def inject(self):
         nodes = f"{{ {ADDRESSES['alpha']}, {ADDRESSES['beta']} }}"
-        self.test.in_switch("nft", f"add table bridge f; add chain bridge f c {{ type filter hook forward priority 0; }}; "
+        self.test.in_switch("nft", "add table bridge f; "
+                                   f"add chain bridge f c {{ type filter hook forward priority 0; }}; "
                                    f"add rule bridge f c ip saddr {nodes} ip daddr {nodes} {self.match} drop")
 
     def repair(self):

@@ -20,7 +20,8 @@ def configure(_node, configuration):
 
 class HealthPair(fencing_test.Pair):
     def start_healthy(self, change=lambda node, configuration: None, **more):
-        self.start(change=lambda node, configuration: (configure(node, configuration), change(node, configuration)), **more)
+        self.start(change=lambda node, configuration: (configure(node, configuration), change(node, configuration)),
+                   **more)
         self.wait_ok()
 
     def health(self, node):

@@ -46,7 +46,8 @@ class Output(HealthPair):
 
     def test_both_nodes_show_the_same_short_truth(self):
         self.start_healthy()
-        self.wait_for_both("each pool has its client", lambda node: [pool["clients"] for pool in self.health(node)["pools"]] == [1, 1])
+        self.wait_for_both("each pool has its client",
+                           lambda node: [pool["clients"] for pool in self.health(node)["pools"]] == [1, 1])
         shown = []
         self.wait("both nodes agree", lambda: shown.append({self.hapair(node, "status").stdout for node in NODES}) or (
             len(shown[-1]) == 1 and next(iter(shown[-1])).count("  1  ") == 2 and "HEALTH OK" in next(iter(shown[-1]))))
@@ -55,17 +56,21 @@ class Output(HealthPair):
         self.assertLessEqual(max(map(len, status.splitlines())), 100)
         self.assert_sample("hapair status", status)
         self.assertIn("silence", self.hapair("alpha", "status", "--verbose").stdout)
-        self.wait_for_both("the client is listed", lambda node: f"Clients:   {ADDRESSES['client']}\n" in self.hapair(node, "pool", "status", "pool-a").stdout)
+        self.wait_for_both(
+            "the client is listed",
+            lambda node: f"Clients:   {ADDRESSES['client']}\n" in self.hapair(node, "pool", "status", "pool-a").stdout)
         self.assertIn("STATE ON alpha", self.hapair("beta", "pool", "status", "pool-a").stdout)
 
         fault = health_faults.DiskMissing(self, "beta")
         fault.inject()
         self.wait_for_both("the disk is missed", lambda node: "does not exist" in self.hapair(node, "health").stdout)
         self.assert_sample("hapair health", self.hapair("alpha", "health").stdout)
-        self.assert_sample("hapair check | head -n 2", "".join(self.hapair("beta", "check").stdout.splitlines(True)[:2]))
+        self.assert_sample("hapair check | head -n 2",
+                           "".join(self.hapair("beta", "check").stdout.splitlines(True)[:2]))
 
         since = now_ns()
-        for node, command in (("alpha", "giveback pool-a"), ("beta", "takeover pool-a"), ("alpha", "pool move pool-a beta")):
+        for node, command in (("alpha", "giveback pool-a"), ("beta", "takeover pool-a"), ("alpha",
+                                                                                          "pool move pool-a beta")):
             self.assertIn("beta is not ready to serve pool-a", self.hapair(node, *command.split()).stderr)
         done = self.hapair("alpha", "standby", "on", "--wait")
         self.assertEqual(done.returncode, 1)
@@ -79,14 +84,18 @@ class Output(HealthPair):
         self.start_healthy()
         fault = health_faults.AddressTaken(self, "beta")
         fault.inject()
-        self.wait_for_both("the conflict is reported", lambda node: fault.expected() in self.hapair(node, "health").stdout)
+        self.wait_for_both("the conflict is reported",
+                           lambda node: fault.expected() in self.hapair(node, "health").stdout)
         fault.repair()
         # The client has learned the other host's address, and does not ask again.
         in_client = ["ip", "netns", "exec", self.world.layout.netns("client")]
         subprocess.run([*in_client, "sysctl", "-qw", "net.ipv4.neigh.eth0.base_reachable_time_ms=3000000"], check=True)
-        subprocess.run([*in_client, "ip", "neighbor", "replace", fault.pool.address, "dev", "eth0", "lladdr", "02:00:00:00:00:77",
-                        "nud", "reachable"], check=True)
-        self.wait("the client learns the right address", lambda: "02:00:00:00:00:77" not in self.neighbor(fault.pool.address))
+        subprocess.run([
+            *in_client, "ip", "neighbor", "replace", fault.pool.address, "dev", "eth0", "lladdr", "02:00:00:00:00:77",
+            "nud", "reachable"
+        ], check=True)
+        self.wait("the client learns the right address",
+                  lambda: "02:00:00:00:00:77" not in self.neighbor(fault.pool.address))
         self.wait_ok()
         self.assert_safe()
 
@@ -119,7 +128,9 @@ class Load(HealthPair):
     def test_a_loaded_pair_is_ok_for_ten_minutes(self):
         self.start_healthy()
         scratch = Path(self.world.layout.base, "load")
-        loops = ["while :; do :; done"] * (2 * os.cpu_count()) + [f"while :; do dd if=/dev/zero of={scratch} bs=1M count=200 conv=fsync; done"]
+        loops = ["while :; do :; done"] * (2 * os.cpu_count()) + [
+            f"while :; do dd if=/dev/zero of={scratch} bs=1M count=200 conv=fsync; done"
+        ]
         for loop in loops:
             process = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", "sh", "-c", loop], stderr=subprocess.DEVNULL)
             self.addCleanup(lambda process=process: (process.kill(), process.wait()))
@@ -136,8 +147,10 @@ class Holds(Local):
         return self.pair.status(node).get("health", {}).get("holds")
 
     def wait_holds(self, *expected):
-        self.pair.wait(f"both nodes list {expected}", lambda: all(
-            [(hold["kind"], hold["reason"], hold["left_ns"] is not None) for hold in self.holds(node) or []] == list(expected) for node in NODES))
+        self.pair.wait(
+            f"both nodes list {expected}", lambda: all([(hold["kind"], hold["reason"], hold["left_ns"] is not None)
+                                                        for hold in self.holds(node) or []] == list(expected)
+                                                       for node in NODES))
 
     def test_each_has_a_reason_and_ends_on_time(self):
         self.start()
@@ -183,7 +196,8 @@ class History(Local):
         def prepare():
             program = self.pair.folder / "alert"
             program.write_text('#!/bin/sh\n[ "$CRM_alert_kind" != attribute ] ||\n'
-                               '  echo "$CRM_alert_attribute_name $CRM_alert_attribute_value $CRM_alert_desc" >>"$0.log"\n')
+                               '  echo "$CRM_alert_attribute_name $CRM_alert_attribute_value '
+                               '$CRM_alert_desc" >>"$0.log"\n')
             program.chmod(0o755)
             for node in NODES:
                 self.pair.change_config(node, lambda config: config.update(takeover={"automatic": True}, fencing={
@@ -192,7 +206,8 @@ class History(Local):
         self.start(prepare=prepare)
         log = self.pair.folder / "alert.log"
         self.run_on("beta", "standby on")
-        self.pair.wait("the alert arrives", lambda: log.exists() and "beta cannot take over from alpha" in log.read_text())
+        self.pair.wait("the alert arrives",
+                       lambda: log.exists() and "beta cannot take over from alpha" in log.read_text())
         self.assertRegex(log.read_text().splitlines()[-1], "^hapair-health critical health is critical: ")
         self.run_on("beta", "standby off")
         self.pair.wait("the end arrives", lambda: log.read_text().splitlines()[-1].startswith("hapair-health ok "))

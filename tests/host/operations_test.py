@@ -333,7 +333,8 @@ class Health(Local):
 
         self.pair.stop("beta", "hapaird")
         self.assertIn("HEALTH UNKNOWN", self.run_on("beta", "health", 3))
-        self.pair.wait("alpha misses beta", lambda: "its hapaird does not respond" in self.pair.hapair("alpha", "health").stdout)
+        self.pair.wait("alpha misses beta",
+                       lambda: "its hapaird does not respond" in self.pair.hapair("alpha", "health").stdout)
 
 
 if __name__ == "__main__":

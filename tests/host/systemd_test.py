@@ -261,7 +261,8 @@ class AUnitAsResource(UnderSystemd):
         self.start("ccmd.service", "hapaird.service")
         wait_until(lambda: "systemd has no unit nothing.service" in self.hapair("events").stdout, "the probe says so")
         wait_until(lambda: self.hapair("takeover").returncode == 0, "a takeover is accepted")
-        wait_until(lambda: "Unit nothing.service not found" in self.hapair("status").stdout, "the status names the cause")
+        wait_until(lambda: "pool-a is not served" in (shown := self.hapair("status").stdout)
+                   and "systemd has no unit nothing.service" in shown, "the status names the cause")
         self.assertNotIn("failed to stop", self.hapair("status").stdout)
 
 

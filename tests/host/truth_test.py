@@ -1,5 +1,5 @@
-"""Is `hapair health` true? Each test breaks one thing, follows the printed next steps until health is ok, breaks it again,
-and then crashes each node in turn.
+"""Is `hapair health` true? Each test breaks one thing, follows the printed next steps until health is ok,
+breaks it again, and then crashes each node in turn.
 
 usage: truth_test.py BUILD_FOLDER [Truth.test_FAULT...]"""
 
@@ -40,7 +40,8 @@ class Truth(HealthPair):
                 if command == "hapair restart":  # these nodes have no systemd; apply_test.py runs this step
                     continue
                 done = self.nodes[node or fault.other].execute("sh", "-c", command)
-                self.assertIn(done.returncode, (0, 1) if command.startswith(DIAGNOSES) else (0,), f"{command}: {done.stderr}")
+                self.assertIn(done.returncode, (0, 1) if command.startswith(DIAGNOSES) else (0, ),
+                              f"{command}: {done.stderr}")
         self.wait_ok()
 
     def settled_health(self, node):
@@ -49,11 +50,14 @@ class Truth(HealthPair):
 
         def steady():
             health = self.health(node)
-            seen.append((health["summary"], [(pool["node"], pool["state"]) for pool in health["pools"]], health["directions"]))
+            seen.append(
+                (health["summary"], [(pool["node"], pool["state"]) for pool in health["pools"]], health["directions"]))
             self.pair.pause(0.8)
-            return seen[-5:] == [seen[-1]] * 5 and all(pool["state"] != "moving" for pool in health["pools"]) and not any(
-                "still checking" in finding["text"] for finding in health["findings"]) and not any(
-                pool["giveback_due_ns"] for pool in self.status(node)["pools"])
+            return seen[-5:] == [seen[-1]] * 5 and all(
+                pool["state"] != "moving" for pool in health["pools"]) and not any(
+                    "still checking" in finding["text"]
+                    for finding in health["findings"]) and not any(pool["giveback_due_ns"]
+                                                                   for pool in self.status(node)["pools"])
         self.wait(f"the health of {node} settles", steady)
         return self.health(node)
 

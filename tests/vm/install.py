@@ -135,7 +135,8 @@ class Story:
         (self.folder / "content/data").mkdir(parents=True)
         (self.folder / "content/data").chmod(0o777)
         for pool in POOLS:
-            quietly("mke2fs", "-q", "-t", "ext4", "-d", str(self.folder / "content"), str(self.folder / f"{pool}.img"), "64M")
+            quietly("mke2fs", "-q", "-t", "ext4", "-d", str(self.folder / "content"), str(self.folder / f"{pool}.img"),
+                    "64M")
         quietly("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(self.folder / "ssh"))
         root = Root(str(self.folder / "root"), self.kernel, BASE + dependencies_of(packages))
         add_lab(root, self.alpha)
@@ -173,7 +174,8 @@ class Story:
 
     def recipe(self, pool):
         home, address = POOLS[pool]
-        return f"name={pool},home={home},device=/dev/disk/by-id/virtio-{pool},directory=/srv/{pool},fstype=ext4,ip={address}/24,service=nfs"
+        storage = f"device=/dev/disk/by-id/virtio-{pool},directory=/srv/{pool},fstype=ext4"
+        return f"name={pool},home={home},{storage},ip={address}/24,service=nfs"
 
     def load(self, pool):
         self.client.must(f"mkdir /mnt/{pool} && mount -t nfs {POOLS[pool][1]}:/srv/{pool} /mnt/{pool} && "
@@ -187,7 +189,8 @@ class Story:
         self.alpha.must("systemctl start ccmd hapaird")
         expect(self.on_both(self.daemons) == [["inactive"] * 3] * 2, "nothing runs on a node without a configuration")
         commands = [
-            f"hapair init --partner beta --link 10.9.0.1=10.9.0.2 --fence fence_lab --partner-fence fence_lab --pool {self.recipe('files')}",
+            "hapair init --partner beta --link 10.9.0.1=10.9.0.2 --fence fence_lab --partner-fence fence_lab "
+            f"--pool {self.recipe('files')}",
             f"""sed -i 's/"ccm": *{{/{SLOWER_HEARTBEATS}/' /etc/hapair/hapair*.json""",
             "hapair apply"]
         for command in commands:
@@ -201,7 +204,8 @@ class Story:
         said = self.beta.must(f"hapair pool add {self.recipe('homes')}", LONG_S)
         show(said)
         self.load("homes")
-        expect("initramfs" not in said and self.stops() == before, "the new pool stopped nothing, and needed no new initramfs")
+        expect("initramfs" not in said and self.stops() == before,
+               "the new pool stopped nothing, and needed no new initramfs")
 
     def fail(self, victim, survivor):
         self.wait("the pair is ready", lambda: survivor.hapair("health")[0].get("level") == "ok")
@@ -229,7 +233,10 @@ class Story:
         expect(self.stops("homes") == before, "a fresh server joined with one command, and got its pool back")
 
     def stops(self, pool=None):
-        return [event for server in self.both for event in server.events("resource-stopped") if pool in (None, event["pool"])]
+        return [
+            event for server in self.both for event in server.events("resource-stopped")
+            if pool in (None, event["pool"])
+        ]
 
     def disturbances(self):
         kinds = ("fence-started", "resource-stopped", "resource-started", "permit")

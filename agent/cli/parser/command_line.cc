@@ -122,7 +122,7 @@ void CommandLine::set_heading(const std::string& heading, const std::vector<std:
 void CommandLine::add_help() {
   const auto words = std::make_shared<std::vector<std::string>>();
   const auto show = [this, words] {
-    const std::vector<std::string> asked = *words;  // the parser clears its variables
+    const std::vector<std::string> asked = std::move(*words);  // the parser clears its variables
     std::vector<const char*> argv{"hapair"};
     arguments::Command command = parser_.root();
     bool known = true;

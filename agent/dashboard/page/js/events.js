@@ -1,4 +1,6 @@
 // --- both nodes' events, newest first ---
+/* global byId, make, reconcile, say, tone */
+/* exported loadEvents */
 
 let loadingEvents = false;
 

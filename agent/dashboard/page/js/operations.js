@@ -1,4 +1,6 @@
 // --- the operations that a node or a pool offers, each with what clients will notice ---
+/* global summaryOf */
+/* exported moveOf, nodeOperations, poolOperations */
 
 const PAUSE = "Clients pause for a few seconds, and then continue.";
 
