@@ -2,7 +2,7 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
   SOURCES apply/apply_commands.cc apply/apply_order.cc apply/apply_report.cc apply/config_text.cc apply/initramfs.cc
           apply/join_command.cc apply/node_files.cc apply/node_inspection.cc apply/node_messages.cc apply/node_steps.cc
           apply/pair_apply.cc apply/pair_file.cc apply/pair_node.cc apply/partner_shell.cc apply/pool_edit_commands.cc
-          apply/settling.cc
+          apply/daemon_control.cc apply/settling.cc
           commands/clients_command.cc commands/commands.cc commands/decision_watch.cc commands/definitions_acting.cc
           commands/definitions_cluster.cc commands/definitions_looking.cc commands/definitions_others.cc
           commands/drill_commands.cc commands/fence_test_command.cc commands/goals.cc commands/health_command.cc

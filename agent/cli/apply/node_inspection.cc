@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <iterator>
 #include "agent/cli/apply/config_text.h"
+#include "agent/cli/apply/daemon_control.h"
 #include "agent/cli/apply/initramfs.h"
 #include "agent/cli/apply/pair_file.h"
-#include "agent/cli/commands/restart_command.h"
 #include "agent/cli/setup/check_command.h"
 #include "agent/cli/setup/preparation.h"
 #include "agent/cli/setup/stack_check.h"

@@ -6,11 +6,10 @@
 #include <cstdio>
 #include <iostream>
 #include <iterator>
+#include "agent/cli/apply/daemon_control.h"
 #include "agent/cli/apply/initramfs.h"
 #include "agent/cli/apply/node_files.h"
 #include "agent/cli/apply/node_inspection.h"
-#include "agent/cli/commands/reload_command.h"
-#include "agent/cli/commands/restart_command.h"
 #include "agent/cli/mailbox/mailbox_disk.h"
 #include "agent/cli/setup/preparation.h"
 #include "agent/health/hold_list.h"

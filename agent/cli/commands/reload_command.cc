@@ -1,11 +1,8 @@
-#include "agent/cli/commands/reload_command.h"
-
-#include <unistd.h>
-
-#include <algorithm>
+// `hapair reload`: applies the configuration file on this node.
 #include <memory>
 #include <sstream>
 
+#include "agent/cli/apply/daemon_control.h"
 #include "agent/cli/commands/definitions.h"
 #include "agent/render/answer.h"
 
@@ -44,36 +41,6 @@ Exit show_reload_plan(const Common& common) {
 }
 
 }  // namespace
-
-std::expected<control::v1::ConfigurationStatus, Failure> wait_for_reload(const Common& common) {
-  constexpr Duration kLongestRestart = std::chrono::seconds(30);
-  const SystemClock clock;
-  for (Instant answered_at = clock.now();; ::usleep(50'000)) {
-    const OptionalStatus status = optional_status(common);
-    if (status && !status->configuration().reloading()) return status->configuration();
-    if (status) answered_at = clock.now();
-    if (clock.now() - answered_at > kLongestRestart)
-      return std::unexpected(Failure{
-          Exit::not_running, "hapaird ended during the reload; hapair status shows the outcome once it runs again"});
-  }
-}
-
-std::expected<ReloadOutcome, Failure> request_reload(const Common& common) {
-  control::v1::Request request;
-  request.mutable_reload();
-  const auto reply = ask(common, request);
-  if (!reply) return std::unexpected(reply.error());
-  const control::v1::CommandReply& answer = reply->command();
-  constexpr std::string_view kUnderWay = "applying: ";
-  if (!answer.accepted() || !answer.reason().starts_with(kUnderWay))
-    return ReloadOutcome{answer.accepted(), answer.reason()};
-  const auto outcome = wait_for_reload(common);
-  if (!outcome) return std::unexpected(outcome.error());
-  if (outcome->refused().empty()) return ReloadOutcome{true, "applied: " + answer.reason().substr(kUnderWay.size())};
-  return ReloadOutcome{
-      false, (outcome->partly_applied() ? "" : "the previous configuration is still active: ") + outcome->refused(),
-      outcome->partly_applied()};
-}
 
 void add_reload(CommandLine& line) {
   const auto dry_run = std::make_shared<bool>(false);

@@ -1,7 +1,9 @@
+// Reloads and restarts this node's daemons, and waits for the outcome.
 #pragma once
 
 #include <expected>
-
+#include <string>
+#include <vector>
 #include "agent/client/contact.h"
 
 namespace hapair::cli {
@@ -16,5 +18,9 @@ struct ReloadOutcome {
 };
 // Asks hapaird to reload, and waits for the outcome.
 std::expected<ReloadOutcome, Failure> request_reload(const Common& common);
+
+std::expected<void, Failure> systemctl(std::vector<std::string> words);
+// Leaves the pools running. With `await_partner`, a partner that was alive must be so again after each restart.
+std::expected<void, Failure> restart_daemons(const Common& common, bool await_partner);
 
 }  // namespace hapair::cli
