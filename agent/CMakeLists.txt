@@ -1,4 +1,5 @@
 add_subdirectory(core)
+add_subdirectory(files)
 add_subdirectory(config)
 add_subdirectory(os)
 add_subdirectory(state)

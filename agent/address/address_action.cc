@@ -19,7 +19,9 @@
 #include "agent/address/namespace_link.h"
 #include "agent/address/netlink.h"
 #include "agent/address/network_namespace.h"
+#include "agent/address/route_table.h"
 #include "agent/address/socket_table.h"
+#include "agent/os/run_to_end.h"
 #include "agent/reachability/interface_poll.h"
 
 namespace hapair::agent {
@@ -27,6 +29,7 @@ namespace {
 
 constexpr int kAddressFailed = 1;
 constexpr int kAddressNotRunning = 7;
+constexpr int kAddressDegraded = 190;
 
 using Done = NetlinkResult;
 
@@ -83,45 +86,103 @@ std::vector<AddressBytes> addresses_in(const Interface* interface, const Subnet*
   return found;
 }
 
-Done start_in_namespace(nl_sock* node, const AddressOrder& order, int prefix_length, int parent,
-                        const std::vector<AddressBytes>& node_addresses) {
-  const AddressBytes bytes = parse_address(order.ip);
-  const auto inside = [&order]() -> std::expected<RouteSocket, std::string> {
-    if (const NamespaceVisit visit(order.netns); visit.entered()) return open_route_socket();
-    return std::unexpected("the network namespace " + order.netns +
-                           " does not exist; an earlier resource must create it");
-  }();
-  if (!inside) return std::unexpected(inside.error());
-  const NamespaceLink link(order.netns, bytes);
-  if (Done created = link.create(node, inside->get(), parent); !created) return created;
-  const auto layer = link_named(inside->get(), link.name());
-  if (!layer) return std::unexpected(layer.error());
-  if (Done added = change_address(inside->get(), true, bytes, prefix_length, layer->index); !added) return added;
-  if (Done routed = link.add_routes(node, inside->get(), parent, node_addresses); !routed) return routed;
-  if (const NamespaceVisit visit(order.netns); visit.entered()) announce_in_background(bytes, *layer);
-  return {};
-}
+// Where the address belongs on this node.
+struct Placement {
+  AddressBytes address;
+  int prefix_length = 0;
+  LinkLayer link;
+  std::vector<AddressBytes> node_addresses;
+};
 
-Done start_address(const AddressOrder& order) {
+std::expected<Placement, std::string> placement_of(nl_sock* node, const AddressOrder& order) {
   const AddressBytes bytes = parse_address(order.ip);
-  const auto socket = open_route_socket();
-  if (!socket) return std::unexpected(socket.error());
   std::vector<Interface> interfaces = read_interfaces().value_or(std::vector<Interface>());
   if (!order.interface.empty())
     std::erase_if(interfaces, [&order](const Interface& each) { return each.name != order.interface; });
   const auto [interface, subnet] = subnet_of(bytes, interfaces);
   if (interface == nullptr && order.interface.empty())
     return std::unexpected("no interface has a subnet that contains " + order.ip + "; set the parameter nic");
-  const auto link = link_named(socket->get(), interface != nullptr ? interface->name : order.interface);
+  const auto link = link_named(node, interface != nullptr ? interface->name : order.interface);
   if (!link) return std::unexpected(link.error());
   const int prefix_length = !order.prefix_length.empty() ? std::atoi(order.prefix_length.c_str())
                             : subnet != nullptr          ? prefix_length_of(subnet->mask)
                                                          : static_cast<int>(bytes.size()) * 8;
-  if (!order.netns.empty())
-    return start_in_namespace(socket->get(), order, prefix_length, link->index, addresses_in(interface, subnet));
-  if (Done added = change_address(socket->get(), true, bytes, prefix_length, link->index); !added) return added;
-  announce_in_background(bytes, *link);
+  return Placement{bytes, prefix_length, *link, addresses_in(interface, subnet)};
+}
+
+std::expected<RouteSocket, std::string> socket_in(const std::string& netns) {
+  if (const NamespaceVisit visit(netns); visit.entered()) return open_route_socket();
+  return std::unexpected("the network namespace " + netns + " does not exist; an earlier resource must create it");
+}
+
+// Without a namespace or a gateway, the node's own routes apply.
+Done set_routes(nl_sock* node, const AddressOrder& order, const Placement& place) {
+  const RouteTable on_node(node, place.address, false);
+  if (order.netns.empty() && order.gateway.empty()) {
+    on_node.remove();
+    return {};
+  }
+  std::vector<AddressBytes> sources = place.node_addresses;
+  sources.push_back(place.address);
+  auto routes = routes_through(node, place.link.index, sources);
+  if (!routes) return std::unexpected(routes.error());
+  const RouteInputs inputs{subnet_route(place.address, place.prefix_length, place.link.index),
+                           parse_address(order.gateway), std::move(*routes)};
+  if (order.netns.empty()) return on_node.set(plan_routes(inputs), inputs.gateway);
+  const auto inside = socket_in(order.netns);
+  if (!inside) return std::unexpected(inside.error());
+  return NamespaceLink(order.netns, place.address).set_routes(node, inside->get(), inputs, place.node_addresses);
+}
+
+Done create_namespace(const std::string& name) {
+  for (const std::vector<std::string>& command :
+       {std::vector<std::string>{program_named("ip"), "netns", "add", name},
+        std::vector<std::string>{program_named("ip"), "-n", name, "link", "set", "lo", "up"}}) {
+    const ProcessResult result = run_to_end(
+        {.argv = command, .environment = usual_environment(), .input = "", .timeout = std::chrono::seconds(20)});
+    if (result.end != ProcessResult::End::exited || result.code != 0)
+      return std::unexpected(objection_of(result, "ip"));
+  }
   return {};
+}
+
+Done start_in_namespace(nl_sock* node, const AddressOrder& order, const Placement& place) {
+  if (order.create_netns && !open_namespace(order.netns).valid()) {
+    if (Done created = create_namespace(order.netns); !created) return created;
+  }
+  const auto inside = socket_in(order.netns);
+  if (!inside) return std::unexpected(inside.error());
+  const NamespaceLink link(order.netns, place.address);
+  if (Done created = link.create(node, inside->get(), place.link.index); !created) return created;
+  const auto layer = link_named(inside->get(), link.name());
+  if (!layer) return std::unexpected(layer.error());
+  Done done = change_address(inside->get(), true, place.address, place.prefix_length, layer->index);
+  if (done) done = set_routes(node, order, place);
+  if (const NamespaceVisit visit(order.netns); done && visit.entered()) announce_in_background(place.address, *layer);
+  return done;
+}
+
+Done start_address(const AddressOrder& order) {
+  const auto node = open_route_socket();
+  if (!node) return std::unexpected(node.error());
+  const auto place = placement_of(node->get(), order);
+  if (!place) return std::unexpected(place.error());
+  if (!order.netns.empty()) return start_in_namespace(node->get(), order, *place);
+  Done done = change_address(node->get(), true, place->address, place->prefix_length, place->link.index);
+  if (done) done = set_routes(node->get(), order, *place);
+  if (done) announce_in_background(place->address, place->link);
+  return done;
+}
+
+// A failure is only a warning, because the address still serves the clients on its own network. If the node has lost
+// its interface, the routes stay as they are.
+int follow_routes(const AddressOrder& order) {
+  if (order.netns.empty() && order.gateway.empty()) return 0;
+  const auto node = open_route_socket();
+  const auto place = node ? placement_of(node->get(), order) : std::unexpected(node.error());
+  const Done done = place ? set_routes(node->get(), order, *place) : Done();
+  if (!done) std::fprintf(stderr, "%s\n", done.error().c_str());
+  return done ? 0 : kAddressDegraded;
 }
 
 Done stop_address(nl_sock* socket, const AddressBytes& bytes, const std::vector<Interface>& interfaces) {
@@ -169,6 +230,7 @@ std::expected<int, std::string> act_on_address(const AddressOrder& order) {
   const auto socket = open_route_socket();
   if (!socket) return std::unexpected(socket.error());
   const Done stopped = stop_address(socket->get(), bytes, *interfaces);
+  if (order.netns.empty()) RouteTable(socket->get(), bytes, false).remove();
   return code_of(stopped && !order.netns.empty() ? link.remove(socket->get()) : stopped);
 }
 
@@ -176,6 +238,7 @@ std::expected<int, std::string> act_on_address(const AddressOrder& order) {
 
 int run_address_action(const AddressOrder& order) {
   const auto code = act_on_address(order);
+  if (order.action == "monitor" && code == 0) return follow_routes(order);
   if (!code) std::fprintf(stderr, "%s\n", code.error().c_str());
   return code.value_or(kAddressFailed);
 }

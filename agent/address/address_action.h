@@ -11,6 +11,8 @@ struct AddressOrder {
   std::string prefix_length;  // empty: use the prefix length of the interface's subnet
   std::string interface;      // empty: use the interface whose subnet contains the address
   std::string netns;          // empty: the node's own network namespace
+  std::string gateway{};      // empty: follow the node's routes
+  bool create_netns = false;
 };
 
 // Returns an OCF exit code, and prints the reason for a failure. A start reads the connections to tickle from the

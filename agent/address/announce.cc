@@ -134,16 +134,25 @@ void tickle(const IpAddress& address, const LinkLayer& link, std::span<const Con
   constexpr int kBufferBytes = 64 << 20;
   const Fd socket = raw_socket(address, link.index, IPPROTO_TCP);
   set_option(socket, SOL_SOCKET, SO_SNDBUFFORCE, kBufferBytes);
-  for (const Connection& connection : connections) {
-    tcphdr header{};
-    header.th_sport = connection.server_port_be;
-    header.th_dport = connection.client_port_be;
-    header.th_off = sizeof header / 4;
-    header.th_flags = TH_ACK;
-    header.th_win = htons(1024);
-    header.th_sum = tcp_checksum_be(connection, header);
-    const SocketAddress to = socket_address(connection.client, link.index);
-    ::sendto(socket.get(), &header, sizeof header, 0, to.get(), to.length);
+  // Linux's connection tracking calls a packet invalid if a number is ahead of the connection's, but not if both are
+  // behind. One of these four pairs is behind in both.
+  constexpr std::uint32_t kHalf = 1U << 31U;
+  constexpr std::array<std::pair<std::uint32_t, std::uint32_t>, 4> kNumbers{
+      {{0, 0}, {0, kHalf}, {kHalf, 0}, {kHalf, kHalf}}};
+  for (const auto& [sequence, acknowledged] : kNumbers) {
+    for (const Connection& connection : connections) {
+      tcphdr header{};
+      header.th_seq = htonl(sequence);
+      header.th_ack = htonl(acknowledged);
+      header.th_sport = connection.server_port_be;
+      header.th_dport = connection.client_port_be;
+      header.th_off = sizeof header / 4;
+      header.th_flags = TH_ACK;
+      header.th_win = htons(1024);
+      header.th_sum = tcp_checksum_be(connection, header);
+      const SocketAddress to = socket_address(connection.client, link.index);
+      ::sendto(socket.get(), &header, sizeof header, 0, to.get(), to.length);
+    }
   }
 }
 

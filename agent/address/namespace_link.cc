@@ -6,7 +6,6 @@
 #include <netlink/route/link.h>
 #include <netlink/route/link/ipvlan.h>
 #include <netlink/route/link/veth.h>
-#include <netlink/route/route.h>
 
 #include <array>
 #include <cstdio>
@@ -14,6 +13,7 @@
 #include <utility>
 
 #include "agent/address/network_namespace.h"
+#include "agent/address/route_table.h"
 
 namespace hapair::agent {
 namespace {
@@ -29,38 +29,12 @@ std::string digits_of(const AddressBytes& address) {
   return text.data();
 }
 
-// The route keeps its own references to the addresses.
-int add_route(nl_sock* socket, nl_addr* destination, int interface, nl_addr* gateway, nl_addr* source,
-              std::uint32_t priority = 0) {
-  const std::unique_ptr<rtnl_route, decltype(&rtnl_route_put)> route(rtnl_route_alloc(), rtnl_route_put);
-  rtnl_nexthop* hop = route ? rtnl_route_nh_alloc() : nullptr;
-  if (hop == nullptr) return -NLE_NOMEM;
-  rtnl_route_nh_set_ifindex(hop, interface);
-  if (gateway != nullptr) rtnl_route_nh_set_gateway(hop, gateway);
-  rtnl_route_add_nexthop(route.get(), hop);
-  rtnl_route_set_dst(route.get(), destination);
-  if (source != nullptr) rtnl_route_set_pref_src(route.get(), source);
-  rtnl_route_set_priority(route.get(), priority);
-  return rtnl_route_add(socket, route.get(), NLM_F_REPLACE);
-}
-
-// Ignores errors. The kernel refuses a gateway outside the address's subnet, and such a route is not needed.
-NetlinkResult copy_gateway_routes(nl_sock* node, nl_sock* inside, int family, int from, int to) {
-  nl_cache* routes = nullptr;
-  if (auto listed = checked(rtnl_route_alloc_cache(node, family, 0, &routes), "list the routes"); !listed)
-    return listed;
-  for (nl_object* each = nl_cache_get_first(routes); each != nullptr; each = nl_cache_get_next(each)) {
-    auto* route = reinterpret_cast<rtnl_route*>(each);
-    if (rtnl_route_get_table(route) != RT_TABLE_MAIN) continue;
-    for (int i = 0; i < rtnl_route_get_nnexthops(route); ++i) {
-      rtnl_nexthop* hop = rtnl_route_nexthop_n(route, i);
-      if (nl_addr* gateway = rtnl_route_nh_get_gateway(hop);
-          gateway != nullptr && rtnl_route_nh_get_ifindex(hop) == from)
-        add_route(inside, rtnl_route_get_dst(route), to, gateway, nullptr, rtnl_route_get_priority(route));
-    }
-  }
-  nl_cache_free(routes);
-  return {};
+// Turns forwarding on only for what the namespace sends. IPv6 has such a setting since Linux 6.17.
+bool let_node_forward(const std::string& interface, bool ipv4) {
+  const std::string settings = ipv4 ? "/proc/sys/net/ipv4/conf/" : "/proc/sys/net/ipv6/conf/";
+  if (std::ofstream(settings + interface + (ipv4 ? "/forwarding" : "/force_forwarding")) << "1" << std::flush)
+    return true;
+  return !ipv4 && std::ifstream(settings + "all/forwarding").get() == '1';
 }
 
 }  // namespace
@@ -110,6 +84,8 @@ NetlinkResult NamespaceLink::bring_up(nl_sock* socket, const std::string& name) 
   const std::string settings = "/proc/sys/net/ipv6/conf/" + name;
   std::ofstream(settings + "/accept_ra") << "0\n";
   std::ofstream(settings + "/disable_ipv6") << (address_.size() == sizeof(in_addr) ? "1\n" : "0\n");
+  // A strict filter would drop a client whose answers go through the node.
+  std::ofstream("/proc/sys/net/ipv4/conf/" + name + "/rp_filter") << "2\n";
   rtnl_link* found = nullptr;
   if (auto got = checked(rtnl_link_get_kernel(socket, 0, name.c_str(), &found), "find " + name); !got) return got;
   const Link link(found, rtnl_link_put);
@@ -131,29 +107,26 @@ NetlinkResult NamespaceLink::create(nl_sock* node, nl_sock* inside, int parent) 
   return done ? bring_up(inside, name_) : done;
 }
 
-NetlinkResult NamespaceLink::add_routes(nl_sock* node, nl_sock* inside, int parent,
+NetlinkResult NamespaceLink::set_routes(nl_sock* node, nl_sock* inside, RouteInputs inputs,
                                         const std::vector<AddressBytes>& node_addresses) const {
   const auto client = link_named(inside, name_);
   const auto inner = link_named(inside, local_name_);
   const auto outer = link_named(node, local_name_);
   if (!client || !inner || !outer) return std::unexpected("an interface of the namespace has vanished");
-  const NetlinkAddress service = netlink_address(address_);
-  if (!node_addresses.empty()) {
-    const NetlinkAddress own = netlink_address(node_addresses.front());
-    if (auto added = checked(add_route(node, service.get(), outer->index, nullptr, own.get()), "add a route"); !added)
-      return added;
-  }
+  NetlinkResult done =
+      add_host_route(node, address_, outer->index, node_addresses.empty() ? AddressBytes() : node_addresses.front());
   for (const AddressBytes& each : node_addresses) {
-    if (auto added = checked(add_route(inside, netlink_address(each).get(), inner->index, nullptr, nullptr),
-                             "add a route to this node");
-        !added)
-      return added;
+    if (done) done = add_host_route(inside, each, inner->index, {});
   }
-  return copy_gateway_routes(node, inside, nl_addr_get_family(service.get()), parent, client->index);
+  if (!done) return done;
+  inputs.subnet.interface = client->index;
+  if (let_node_forward(local_name_, address_.size() == sizeof(in_addr))) inputs.interface_to_node = inner->index;
+  return RouteTable(inside, address_, true).set(plan_routes(inputs), inputs.gateway);
 }
 
 // The veth pair goes last, because exists() looks for it.
 NetlinkResult NamespaceLink::remove(nl_sock* inside) const {
+  RouteTable(inside, address_, true).remove();
   for (const std::string& name : {name_, local_name_}) {
     const Link link(rtnl_link_alloc(), rtnl_link_put);
     if (!link) return std::unexpected("out of memory");

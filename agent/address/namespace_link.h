@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/address/netlink.h"
+#include "agent/address/route_plan.h"
 
 namespace hapair::agent {
 
@@ -19,8 +20,9 @@ class NamespaceLink {
   [[nodiscard]] const std::string& name() const { return name_; }
   // `node` is a socket in the node's namespace, and `inside` is a socket in `netns`.
   [[nodiscard]] NetlinkResult create(nl_sock* node, nl_sock* inside, int parent) const;
-  // Call after adding the address. Copies the parent's gateway routes, and adds routes between node and namespace.
-  [[nodiscard]] NetlinkResult add_routes(nl_sock* node, nl_sock* inside, int parent,
+  // Call after adding the address, and again to follow changes. What has no route through the client network goes
+  // through the node, which routes it like its own traffic.
+  [[nodiscard]] NetlinkResult set_routes(nl_sock* node, nl_sock* inside, RouteInputs inputs,
                                          const std::vector<AddressBytes>& node_addresses) const;
   [[nodiscard]] NetlinkResult remove(nl_sock* inside) const;
   // True while the namespace has the interfaces, even if it has lost its name.

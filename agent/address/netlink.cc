@@ -4,15 +4,12 @@
 #include <netlink/route/link.h>
 
 namespace hapair::agent {
-namespace {
 
 AddressBytes bytes_in(nl_addr* address) {
   if (address == nullptr) return {};
   const auto* bytes = static_cast<const std::uint8_t*>(nl_addr_get_binary_addr(address));
   return {bytes, bytes + nl_addr_get_len(address)};
 }
-
-}  // namespace
 
 NetlinkResult checked(int result, const std::string& what) {
   if (result >= 0) return {};

@@ -22,5 +22,7 @@ NetlinkResult checked(int result, const std::string& what);
 std::expected<RouteSocket, std::string> open_route_socket();
 std::expected<LinkLayer, std::string> link_named(nl_sock* socket, const std::string& name);
 NetlinkAddress netlink_address(const AddressBytes& bytes);
+// Empty for a null pointer.
+AddressBytes bytes_in(nl_addr* address);
 
 }  // namespace hapair::agent

@@ -33,9 +33,15 @@ void check_address(ccm::ConfigObject& object, const ResourceConfig& resource) {
       constexpr std::size_t kLongestName = 64;
       if (value.size() > kLongestName || !letters_and(value, "._-") || value.find_first_of(".-") == 0)
         refuse(name, value, "the name of a network namespace");
+    } else if (name == "gateway") {
+      if (value.contains('%') || ccm::family_of(value) != family || value == ip)
+        refuse(name, value, "the address of a router on the same network as ip");
+    } else if (name == "create_netns") {
+      if (value != "true" && value != "false") refuse(name, value, "true or false");
     } else if (name != "ip") {
-      object.problems().add_sentence(object.path("parameters") + "." + name,
-                                     "unknown parameter; allowed here: ip, cidr_netmask, nic, netns");
+      object.problems().add_sentence(
+          object.path("parameters") + "." + name,
+          "unknown parameter; allowed here: ip, cidr_netmask, nic, netns, gateway, create_netns");
     }
   }
 }

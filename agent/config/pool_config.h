@@ -47,6 +47,10 @@ struct ResourceConfig {
   std::array<bool, 3> timeout_given{};  // by ResourceAction; the agent's metadata may raise an unset timeout
   bool builtin_check = true;            // checks a file system's I/O, or an address's link
 
+  // A server of hapair's own, which runs in the namespaces that its parameter `netns` names.
+  [[nodiscard]] bool is_file_server() const {
+    return type == "ocf:hapair:nfs-server" || type == "ocf:hapair:smb-server";
+  }
   // Empty if it is not set.
   [[nodiscard]] std::string parameter(std::string_view key) const {
     const auto it = std::ranges::find(parameters, key, &ParameterList::value_type::first);

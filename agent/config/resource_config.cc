@@ -84,6 +84,10 @@ void check_parameters(ConfigObject& object, const ResourceConfig& resource) {
       object.problems().add(where, "the name " + in_quotes(name),
                             "letters, digits and '_', beginning with a letter or '_', and not with \"CRM_meta\"");
     }
+    // Linux limits an environment variable to 128 KiB.
+    constexpr std::size_t kLongestValue = 130'000;
+    if (resource.provider == "hapair" && value.size() > kLongestValue)
+      object.problems().add(where, std::to_string(value.size()) + " bytes", "at most 130000 bytes");
     if (value.contains('\0')) object.problems().add(where, "a zero byte", "text without zero bytes");
   }
 }
@@ -107,7 +111,7 @@ ResourceConfig read_resource(ConfigObject& object, const AgentPlaces& places) {
   read_type(object, places, resource);
   const bool reserves = resource.kind == ResourceKind::reservation;
   if (!reserves) {
-    resource.parameters = object.text_map("parameters");
+    resource.parameters = object.text_map("parameters", resource.provider == "hapair");
     check_parameters(object, resource);
     if (resource.kind == ResourceKind::address) check_address(object, resource);
     resource.builtin_check = object.boolean("builtin_check");
@@ -197,7 +201,7 @@ std::vector<std::string> exclusive_of(const ResourceConfig& resource) {
   const std::string address = resource.parameter("ip");
   if ((resource.kind == ResourceKind::address || resource.type == "ocf:heartbeat:IPaddr2") && !address.empty())
     return {"address " + address};
-  if (resource.type == "ocf:hapair:nfs-server") return {"network namespace " + resource.parameter("netns")};
+  if (resource.is_file_server()) return {"network namespace " + resource.parameter("netns")};
   // Two pools may mount the same network file system.
   const std::string device = resource.parameter("device");
   const bool on_disk = resource.type == "ocf:heartbeat:Filesystem" || resource.type == "ocf:hapair:block-device";

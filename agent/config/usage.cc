@@ -24,7 +24,7 @@ struct NamedBy {
   std::string_view parameter;
   UsageKind kind;
 };
-constexpr std::array<NamedBy, 10> kNamedBy{{
+constexpr std::array<NamedBy, 12> kNamedBy{{
     {"block-device", "device", UsageKind::device},
     {"iSCSILogicalUnit", "path", UsageKind::device},
     {"nvmet-namespace", "backing_path", UsageKind::device},
@@ -35,6 +35,8 @@ constexpr std::array<NamedBy, 10> kNamedBy{{
     {"mdraid", "md_dev", UsageKind::md_array},
     {"nfs-server", "directory", UsageKind::directory},
     {"nfs-server", "netns", UsageKind::network_namespace},
+    {"smb-server", "directory", UsageKind::directory},
+    {"smb-server", "netns", UsageKind::network_namespace},
 }};
 
 // Appends the interface to a link-local address, which is unique only on that interface.

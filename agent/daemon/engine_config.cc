@@ -6,6 +6,7 @@
 #include "agent/config/config_hash.h"
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
+#include "agent/config/live_parameters.h"
 #include "agent/config/usage.h"
 #include "agent/os/process.h"
 
@@ -69,8 +70,9 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t run_id, std:
                                 .monitor_interval = resource.monitor_interval,
                                 .on_failure = resource.on_failure,
                                 .restarts = resource.restarts,
-                                .definition = definition_hash(resource),
-                                .role = role_of(resource)});
+                                .definition = definition_hash(without_live_parameters(resource)),
+                                .role = role_of(resource),
+                                .live_settings = definition_hash(resource)});
       plan.may_reset_node |= !resource.storage.empty();
     }
     out.pools.push_back(std::move(plan));

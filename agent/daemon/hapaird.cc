@@ -182,7 +182,7 @@ int main(int argc, char** argv) {
   std::vector<std::string> address;
   app.add_option("--address", address,
                  "start, stop or monitor a service address, then exit (used for address resources)")
-      .type_name("ACTION IP PREFIX_LENGTH INTERFACE NAMESPACE");
+      .type_name("ACTION IP PREFIX_LENGTH INTERFACE NAMESPACE [GATEWAY [CREATE]]");
   std::vector<std::string> storage;
   app.add_option("--check-storage", storage,
                  "check that nothing on this node can write to this storage, then exit (used before a release)")
@@ -194,8 +194,9 @@ int main(int argc, char** argv) {
   parser.version(hapair::version_line("hapaird"));
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   if (!address.empty()) {
-    address.resize(5);
-    return hapair::agent::run_address_action({address[0], address[1], address[2], address[3], address[4]});
+    address.resize(7);
+    return hapair::agent::run_address_action(
+        {address[0], address[1], address[2], address[3], address[4], address[5], address[6] == "true"});
   }
   if (!needs.empty()) return hapair::agent::print_readiness_gaps(needs);
   if (!storage.empty()) {

@@ -20,6 +20,7 @@ void add_resource_steps(const PoolPlan& active, const PoolPlan& next, std::vecto
   add("change and restart", change.changed, active);
   add("restart the dependent", change.restarted, active);
   add("add and start", change.added, next);
+  add("change, without a restart,", change.updated, next);
   if (change.reordered && change.removed.empty() && change.added.empty())
     steps.push_back(fmt::format("change the start order in {}", active.name.view()));
   if (active.home != next.home)

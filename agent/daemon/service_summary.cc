@@ -1,8 +1,10 @@
 #include "agent/daemon/service_summary.h"
 
 #include <set>
+#include "agent/config/file_servers.h"
 #include "agent/config/usage.h"
 #include "agent/os/printable.h"
+#include "ccm/base/escape.h"
 
 namespace hapair::agent {
 namespace {
@@ -10,6 +12,7 @@ namespace {
 const char* service_name(const ResourceConfig& resource) {
   const std::string& agent = resource.agent;
   if (agent == "nfs-server" || agent == "nfsserver" || agent == "exportfs") return "nfs";
+  if (agent == "smb-server") return "smb";
   return agent == "iSCSITarget" ? "iscsi" : agent == "nvmet-subsystem" ? "nvme" : nullptr;
 }
 
@@ -45,6 +48,9 @@ void describe_clients(const std::vector<PoolConfig>& pools, const ConnectionMirr
                       control::v1::Health& health) {
   for (std::size_t i = 0; control::v1::PoolSummary & summary : *health.mutable_pools()) {
     const PoolConfig& pool = pools.at(i++);
+    for (const ResourceConfig& resource : pool.resources) {
+      for (const std::string& line : exports_of(resource)) summary.add_exports(escaped(line));
+    }
     if (!summary.has_clients()) continue;
     for (const IpAddress& host : union_of(connections.hosts_of(pool))) summary.add_client_addresses(address_text(host));
   }

@@ -16,6 +16,7 @@
 
 #include "agent/drills/iscsi_reads.h"
 #include "agent/drills/nfs_requests.h"
+#include "agent/drills/smb_echoes.h"
 #include "agent/os/run_to_end.h"
 #include "agent/render/answer.h"
 #include "ccm/base/fd.h"
@@ -34,7 +35,7 @@ constexpr Duration kCommandTimeout = std::chrono::seconds(5);
 std::expected<ProbeTarget, std::string> wrong(const std::string& text) {
   return std::unexpected(
       fmt::format("found \"{}\"; allowed: tcp:HOST:PORT, http://HOST[:PORT]/PATH, iscsi://HOST[:PORT]/IQN/LUN, "
-                  "nfs://HOST/PATH, command:WORDS (with an absolute program path)",
+                  "nfs://HOST/PATH, smb://HOST[:PORT], command:WORDS (with an absolute program path)",
                   text));
 }
 
@@ -118,6 +119,10 @@ std::expected<Asking, std::string> asking(const ProbeTarget& target) {
     return std::unexpected(fmt::format("{}: {}", target.host, ::gai_strerror(error)));
   }
   const std::shared_ptr<addrinfo> address(found, &::freeaddrinfo);
+  if (target.kind == Kind::smb) {
+    const auto connect = [address] { return connected(*address, SystemClock().now() + kConnectTimeout); };
+    return [echoes = std::make_shared<SmbEchoes>(connect)] { return echoes->once(); };
+  }
   return [target, address]() -> std::string {
     const Instant began = SystemClock().now();
     const Fd fd = connected(*address, began + kConnectTimeout);
@@ -181,6 +186,12 @@ std::expected<ProbeTarget, std::string> parse_probe(const std::string& text) {
     const std::string host = text.substr(6, slash - 6);
     const bool has_port = host.contains(':') && !host.ends_with(']');
     return !has_port && split_host(host + ":2049", target) ? target : wrong(text);
+  }
+  if (text.starts_with("smb://")) {
+    target.kind = ProbeTarget::Kind::smb;
+    target.port = "445";
+    const std::string_view host = std::string_view(text).substr(6, text.size() - (text.ends_with('/') ? 7 : 6));
+    return !host.contains('/') && split_host(host, target) ? target : wrong(text);
   }
   if (!text.starts_with("command:/")) return wrong(text);
   target.kind = ProbeTarget::Kind::command;

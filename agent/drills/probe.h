@@ -5,6 +5,7 @@
 //   http://HOST[:PORT]/PATH      a GET that is answered with a status below 400
 //   iscsi://HOST[:PORT]/IQN/LUN  a read of the LUN's first block, by a client that stays logged in
 //   nfs://HOST/PATH              a request for the free space, by an NFSv3 client that stays mounted
+//   smb://HOST[:PORT]            an SMB2 echo, by a client that stays connected
 //   command:WORD WORD...         a program that exits with 0, such as a read of a mount
 #pragma once
 
@@ -19,7 +20,7 @@
 namespace hapair::drills {
 
 struct ProbeTarget {
-  enum class Kind : std::uint8_t { tcp, http, iscsi, nfs, command };
+  enum class Kind : std::uint8_t { tcp, http, iscsi, nfs, smb, command };
   Kind kind = Kind::tcp;
   std::string host;  // an IPv6 address has no brackets here
   std::string port;

@@ -158,6 +158,12 @@ void check_own_pool(const StatusReply& status, const PoolStatus& pool, const std
     found.in_use(pool.storage_holder());
 }
 
+// Its monitor has returned OCF_DEGRADED. Reserved disks are left out, because the readiness checks report them.
+bool is_degraded(const ResourceStatus& resource) {
+  return resource.state() == ResourceState::running && resource.last_result() == ActionOutcome::succeeded &&
+         resource.last_reason().contains("OCF_DEGRADED");
+}
+
 void check_own_resources(const StatusReply& status, const PoolStatus& pool, Findings& details, Findings& extras) {
   const std::string& node = status.node();
   const auto first = [&pool](const auto& matches) {
@@ -179,6 +185,14 @@ void check_own_resources(const StatusReply& status, const PoolStatus& pool, Find
                  PoolFindings(status, pool, true, extras).retry("repair the cause", unprobed), pool.name()});
   }
   if (pool.state() != PoolState::serving) return;
+  for (const auto& resource : pool.resources() | std::views::filter(is_degraded) | std::views::take(kMostOfOneKind)) {
+    const std::string& reason = resource.last_reason();
+    const std::size_t words = reason.find("): ");
+    extras.warn({"resource", node,
+                 fmt::format("{}/{} on {}: {}", pool.name(), resource.name(), node,
+                             words == std::string::npos ? reason : reason.substr(words + 3)),
+                 "repair that; the next monitor clears this warning", pool.name()});
+  }
   const auto is_down = [](const ResourceStatus& each) { return each.state() != ResourceState::running; };
   const ResourceStatus* failed = first([&](const ResourceStatus& each) {
     return is_down(each) && (each.restarts() > 0 || each.state() == ResourceState::failed);

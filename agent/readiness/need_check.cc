@@ -14,6 +14,7 @@
 #include "agent/os/printable.h"
 #include "agent/os/program_run.h"
 #include "agent/os/run_to_end.h"
+#include "agent/readiness/route_check.h"
 #include "agent/reservation/member_search.h"
 #include "ccm/base/direct_io.h"
 
@@ -56,6 +57,12 @@ class NeedChecker {
         return;
       case Need::Kind::system_id:
         return check_system_id();
+      case Need::Kind::file:
+        if (::access(need.name.c_str(), F_OK) != 0 && errno == ENOENT)
+          add({true, need.name + " does not exist", "copy it from the other node"});
+        return;
+      case Need::Kind::route:
+        return check_route(need);
       case Need::Kind::disk:
       case Need::Kind::redundant_disk:
         if (const std::string problem = read_problem(need.name); !problem.empty())
@@ -81,6 +88,26 @@ class NeedChecker {
       lack({true, need.name + " is not installed", "", "apt install " + need.detail});
   }
 
+  static void check_route(const Need& need) {
+    const std::string network = need.name.substr(0, need.name.find(' '));
+    const std::string address = need.name.substr(need.name.find(' ') + 1);
+    if (!has_route(network, address))
+      add({false, fmt::format("there is no route from {} to the clients in {}", address, network),
+           "add a route, or set the parameter gateway of that address"});
+  }
+
+  // In lv_attr, the first letter is the volume's type, and the ninth is "p" if a disk of it is missing.
+  static bool lacks_plain_volume(const std::string& group) {
+    const auto shown = cli::run_program(
+        {program_named("lvm"), "lvs", "--foreign", "--readonly", "--noheadings", "-o", "lv_attr", "--", group},
+        cli::Output::words, kToolTimeout);
+    std::istringstream words(shown ? shown->output_text : "");
+    for (std::string flags; words >> flags;) {
+      if (flags.size() == 10 && flags[8] == 'p' && flags[0] == '-') return true;
+    }
+    return false;
+  }
+
   void check_system_id() const {
     if (!tools_ready_ || ::geteuid() != 0) return;
     const auto shown = cli::run_program({program_named("lvm"), "systemid"}, cli::Output::words, kToolTimeout);
@@ -104,7 +131,9 @@ class NeedChecker {
       return add({true, title + " is not visible" + (plain ? "" : ": " + members.gap),
                   "connect its disks, or correct its name"});
     }
-    const bool needs_all = lvm && need.detail.empty();
+    const bool needs_all =
+        lvm &&
+        (need.detail.empty() || (need.detail == "degraded" && !members.gap.empty() && lacks_plain_volume(need.name)));
     if (!members.gap.empty()) add({needs_all, "a disk of " + title + " is missing", kRepairPath});
     for (const BlockDevice& device : members.devices) {
       if (const std::string problem = read_problem(device.display_name()); !problem.empty())

@@ -4,6 +4,7 @@
 #include <array>
 #include <set>
 #include <utility>
+#include "agent/config/file_servers.h"
 #include "agent/config/usage.h"
 
 namespace hapair::agent {
@@ -11,8 +12,8 @@ namespace {
 
 using NeedKind = Need::Kind;
 
-constexpr std::array<std::string_view, 8> kNeedKinds{"program",        "module", "system-id", "disk",
-                                                     "redundant-disk", "lvm",    "zfs",       "md"};
+constexpr std::array<std::string_view, 10> kNeedKinds{"program", "module",         "system-id", "file", "route",
+                                                      "disk",    "redundant-disk", "lvm",       "zfs",  "md"};
 
 struct AgentProgram {
   std::string_view agent;
@@ -22,6 +23,7 @@ struct AgentProgram {
 };
 constexpr auto kAgentPrograms = std::to_array<AgentProgram>({
     {"nfs-server", "", "rpc.nfsd", "nfs-kernel-server"},
+    {"smb-server", "", "smbd", "samba"},
     {"exportfs", "", "exportfs", "nfs-kernel-server"},
     {"nfsserver", "", "rpc.nfsd", "nfs-kernel-server"},
     {"iSCSITarget", "lio-t", "targetcli", "targetcli-fb"},
@@ -57,6 +59,28 @@ void add_software(const ResourceConfig& resource, std::set<Need>& needs) {
   for (const std::string& module : modules_for(resource)) needs.insert({NeedKind::module, module});
   if (resource.agent == "LVM-activate" && resource.parameter("vg_access_mode") == "system_id")
     needs.insert({NeedKind::system_id});
+  if (resource.agent != "smb-server") return;
+  if (!resource.parameter("realm").empty()) needs.insert({NeedKind::program, "winbindd", "winbind libnss-winbind"});
+  if (!resource.parameter("include").empty()) needs.insert({NeedKind::file, resource.parameter("include")});
+}
+
+// One need for each client network and service address of the same family, unless that address has a gateway.
+void add_routes(const PoolConfig& pool, const ResourceConfig& server, std::set<Need>& needs) {
+  constexpr std::size_t kMostNetworks = 64;
+  std::set<std::string> networks;
+  for (const files::ClientHost& host : clients_of(server)) {
+    if (host.is_numeric() && !host.text.ends_with("/0") && networks.size() < kMostNetworks) networks.insert(host.text);
+  }
+  for (const ResourceConfig& resource : pool.resources) {
+    if (resource.kind != ResourceKind::address || resource.parameter("netns") != server.parameter("netns") ||
+        !resource.parameter("gateway").empty() || !resource.parameter("nic").empty())
+      continue;
+    const std::string address = resource.parameter("ip");
+    for (const std::string& network : networks) {
+      if (network.contains(':') == address.contains(':'))
+        needs.insert({NeedKind::route, std::string(network).append(" ").append(address)});
+    }
+  }
 }
 
 void add_storage(const ResourceConfig& resource, std::set<Need>& needs) {
@@ -66,7 +90,8 @@ void add_storage(const ResourceConfig& resource, std::set<Need>& needs) {
   if (resource.agent == "LVM-activate") {
     const std::string partial = resource.parameter("partial_activation");
     const bool whole = partial.empty() || partial == "false" || partial == "no" || partial == "0";
-    needs.insert({NeedKind::volume_group, resource.parameter("vgname"), whole ? "" : "partial"});
+    const char* usual = resource.provider == "hapair" ? "degraded" : "";
+    needs.insert({NeedKind::volume_group, resource.parameter("vgname"), whole ? usual : "partial"});
   }
   // With -d, the pool may be in files or in devices that are not scanned.
   if (resource.agent == "ZFS" && !resource.parameter("importargs").contains("-d"))
@@ -91,7 +116,7 @@ std::optional<Need> Need::parse(std::string_view text) {
 }
 
 std::vector<std::string> modules_for(const ResourceConfig& resource) {
-  if (resource.provider != "heartbeat") return {};
+  if (resource.provider != "heartbeat" && resource.provider != "hapair") return {};
   if (resource.agent == "ZFS") return {"zfs"};
   if (!resource.agent.starts_with("nvmet-")) return {};
   if (resource.agent != "nvmet-port") return {"nvmet"};
@@ -109,6 +134,7 @@ std::vector<Need> needs_of(const PoolConfig& pool) {
     }
     if (resource.provider != "heartbeat" && resource.provider != "hapair") continue;
     add_software(resource, needs);
+    if (resource.is_file_server()) add_routes(pool, resource, needs);
     if (starts_from_disks(pool, resource)) add_storage(resource, needs);
   }
   return {needs.begin(), needs.end()};

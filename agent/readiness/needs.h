@@ -16,9 +16,12 @@ struct Need {
     program,    // `detail` is its Debian package
     module,     // a loaded kernel module
     system_id,  // LVM's system ID
+    file,       // a settings file
+    route,      // `name` is "CLIENT_NETWORK SERVICE_ADDRESS"
     disk,
     redundant_disk,  // `detail` is how many of these may be missing
-    volume_group,    // `detail` is "partial" if it may be activated with a missing disk
+    volume_group,    // `detail` is "partial" if it may be activated with a missing disk, and "degraded" if only
+                     // volumes without redundancy must be whole
     zfs_pool,
     md_array,  // `detail` is its mdadm.conf
   };

@@ -116,6 +116,7 @@ std::string pool_details_text(const control::v1::PoolDetails& details, const Sty
   const std::string attention = attention_text(details.findings(), details.holds(), style);
   return pool_table(alone, style) + "\n" + table_text(rows, style) +
          "\nAddresses: " + wrapped(or_dash(joined(pool.addresses())), kIndent, style.width) +
+         (pool.exports().empty() ? "" : "\nExports:   " + joined(pool.exports(), "\n" + std::string(kIndent, ' '))) +
          "\nClients:   " + wrapped(clients, kIndent, style.width) + "\n" + (attention.empty() ? "" : "\n" + attention);
 }
 

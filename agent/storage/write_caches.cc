@@ -3,8 +3,11 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <optional>
+#include "agent/config/file_servers.h"
+#include "agent/files/nfs_exports.h"
 
 namespace hapair::agent {
 namespace {
@@ -59,13 +62,32 @@ class CacheSearch {
       if (is_device(path)) return of_device(path);
       return CacheFinding{"nvmet does not flush the blocks that it allocates in a file; export a block device"};
     }
-    if (resource.agent != "nfs-server" && resource.agent != "exportfs") return std::nullopt;
-    if (has_item(resource.parameter("options"), ',', "async"))
-      return CacheFinding{"the export is async; replace that option with sync"};
-    return of_flushed(resource.parameter("directory"));
+    if (resource.agent == "smb-server" && resource.parameter("durable") == "false")
+      return CacheFinding{"Samba acknowledges writes from memory; remove the parameter durable"};
+    if (!resource.is_file_server() && resource.agent != "exportfs") return std::nullopt;
+    if (has_async_export(resource)) return CacheFinding{"the export is async; replace that option with sync"};
+    return of_datasets(resource.parameter("directory"));
   }
 
  private:
+  static bool has_async_export(const ResourceConfig& resource) {
+    if (resource.agent != "nfs-server") return has_item(resource.parameter("options"), ',', "async");
+    return std::ranges::any_of(files::parse_exports(settings_of(resource)).exports, [](const files::NfsExport& entry) {
+      return std::ranges::any_of(entry.clients, &files::NfsClient::is_async);
+    });
+  }
+
+  // Checks a served directory, and the ZFS datasets below its own.
+  MaybeCache of_datasets(const std::string& directory) {
+    if (MaybeCache own = of_flushed(directory)) return own;
+    const MountEntry* mount = resolver_.mount_of(directory);
+    for (const auto& [dataset, sync] : reports_.zfs_sync) {
+      if (mount != nullptr && mount->type == "zfs" && sync == "disabled" && dataset.starts_with(mount->source + "/"))
+        return set_sync(dataset, "standard", "ignores flushes");
+    }
+    return std::nullopt;
+  }
+
   bool is_device(const std::string& path) {
     return path.starts_with("/dev/") || resolver_.device_of({Usage::Kind::device, path});
   }

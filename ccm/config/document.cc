@@ -272,7 +272,7 @@ std::vector<std::string> ConfigObject::texts(std::string_view key) {
   return out;
 }
 
-std::vector<std::pair<std::string, std::string>> ConfigObject::text_map(std::string_view key) {
+std::vector<std::pair<std::string, std::string>> ConfigObject::text_map(std::string_view key, bool with_lists) {
   std::vector<std::pair<std::string, std::string>> out;
   const nlohmann::json* value = find(key);
   if (value == nullptr) return out;
@@ -285,6 +285,15 @@ std::vector<std::pair<std::string, std::string>> ConfigObject::text_map(std::str
       out.emplace_back(name, item.get<std::string>());
     } else if (item.is_number() || item.is_boolean()) {
       out.emplace_back(name, item.dump());
+    } else if (with_lists && item.is_array()) {
+      std::string& lines = out.emplace_back(name, "").second;
+      for (const nlohmann::json& line : item) {
+        if (line.is_string() && !line.get_ref<const std::string&>().contains('\n')) {
+          append_item(lines, line.get_ref<const std::string&>(), "\n");
+        } else {
+          problems_->add(path(key) + "." + name, shown(line), "a list of strings without line breaks");
+        }
+      }
     } else {
       problems_->add(path(key) + "." + name, shown(item), "a string, a number, true or false");
     }

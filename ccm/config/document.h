@@ -112,7 +112,8 @@ class ConfigObject {
   std::vector<ConfigObject> objects(std::string_view key, bool required);
   std::vector<std::string> texts(std::string_view key);
   // A member object whose values are all strings, numbers or booleans, as text (parameters of an agent).
-  std::vector<std::pair<std::string, std::string>> text_map(std::string_view key);
+  // With `with_lists`, a list of strings becomes one string, with a line for each.
+  std::vector<std::pair<std::string, std::string>> text_map(std::string_view key, bool with_lists = false);
   // Skips a key that another reader of the same file understands.
   void leave(std::string_view key);
 

@@ -64,6 +64,7 @@ class AsTyped(Start):
                 ({"pool": 'directory="/srv/a,b"'}, '"/srv/a,b"'),
                 ({"pool": nfs + "clients=10.1.0.5,clients=10.1.0.6"}, '"10.1.0.5 10.1.0.6"'),
                 ({"pool": nfs + "clients=10.1.0.5, 10.1.0.6(ro,all_squash)"}, '"10.1.0.5,10.1.0.6(ro,all_squash)"'),
+                ({"pool": nfs + "ip=2001:db8::10/64"}, '"clients": "192.0.2.0/24 2001:db8::/64"'),
                 ({"fence": 'username=u password="two words"'}, '"password": "two words"'),
                 ({"fence": "password=it's\"x"}, '"password": "it\'s\\"x"'),
                 ({"fence": "ip=10.0.0.12, password=x, username=u"}, '{"ip": "10.0.0.12", "password": "x", "username": "u"}'),
@@ -76,7 +77,7 @@ class AsTyped(Start):
     def test_what_cannot_work_is_refused_with_its_cause(self):
         nfs = "directory=/srv/p,service=nfs,ip=192.0.2.10/24,clients="
         for given, cause in (
-                ({"pool": "directory=/srv/p,ip=192.0.2.10/24,ip=2001:db8::10/64"}, "ip= is given twice"),
+                ({"pool": "directory=/srv/p,fstype=xfs,fstype=ext4"}, "fstype= is given twice"),
                 ({"pool": "directory=/srv/p,fstype=etx4"}, 'no file system "etx4"'),
                 ({"pool": "directory=/"}, "the system needs this one"),
                 ({"pool": "directory=/srv/p,ip=192.0.2.0/24"}, "is the network address"),
@@ -86,7 +87,7 @@ class AsTyped(Start):
                 ({"pool": nfs + "10.1.0.0/24 (ro)"}, "without a space"),
                 ({"pool": nfs + "10.1.0.0/24 -ro"}, "without a space"),
                 ({"pool": nfs + "10.1.0.5(no_root_sqash)"}, 'did you mean "no_root_squash"'),
-                ({"pool": nfs + "client.example.org"}, "cannot use DNS"),
+                ({"pool": nfs + "10.1.0.*"}, "not an address or network"),
                 ({"fence": "password_file=/nonexistent"}, "/nonexistent does not exist"),
                 ({"fence": "password=hunter2 hunter2"}, "in quotes"),
                 ({"fence": "ip=10.0.0.12 password=hunter2, username=u"}, "ends with a comma"),

@@ -43,12 +43,12 @@ class WithAgents(unittest.TestCase):
 
 class Init(WithAgents):
     def test_each_service_on_each_storage_passes_the_check(self):
-        services = {"nfs": ["nfs", "ip"], "iscsi": ["disk", "target", "lun", "ip"],
+        services = {"nfs": ["nfs", "ip"], "smb": ["smb", "ip"], "iscsi": ["disk", "target", "lun", "ip"],
                     "nvme": ["disk", "subsystem", "namespace", "ip", "port"]}
         for storage, first in STORAGE.items():
             for service, last in services.items():
                 with self.subTest(storage=storage, service=service):
-                    mounts = service == "nfs" and first != ["zfs"]
+                    mounts = service in ("nfs", "smb") and first != ["zfs"]
                     told = self.init(f"{storage},ip=192.0.2.10/24,service={service}" + ",directory=/srv/a" * mounts)
                     self.assertEqual(list(self.resources()), first + ["fs"] * mounts + last)
                     self.assertIn("hapair prepare", told["next"][0])
@@ -67,19 +67,31 @@ class Init(WithAgents):
                                            "mount -t nfs '[fd00:0:0:1f::5]:/other' /mnt/Pool_1",
                                            r"mount -t nfs '192.0.2.9:/srv/it'\''s' /mnt/Pool_2"])
 
-    def test_the_nfs_agent_exports_to_each_client_with_its_own_options(self):
-        agent = (ROOT / "resource-agents/nfs-server").read_text()
-        function = agent[agent.index("export_directory() {"):agent.index("nfsdcld_listens() {")]
-        script = ('set -u; must() { echo "${*:4}"; }; fail() { exit 6; }; MISCONFIGURED=6 directory=/d options=rw; '
-                  f"clients=$1; {function} export_directory")
-        for clients, calls in (("10.1.0.5,10.1.0.6", ["rw -- 10.1.0.5:/d 10.1.0.6:/d"]), ("10.1.0.5, fd00::/60\n*", [
-                "rw -- 10.1.0.5:/d [fd00::]/60:/d *:/d"
-        ]), ("10.1.0.5(ro,all_squash) 10.1.0.6", ["rw,ro,all_squash -- 10.1.0.5:/d", "rw -- 10.1.0.6:/d"
-                                                  ]), ("10.1.0.0/24 (ro)", ["rw,ro -- 10.1.0.0/24:/d"]),
-                               ("10.1.0.0/24 -ro", ["rw,ro -- 10.1.0.0/24:/d"]), ("(ro) 10.1.0.5", []), ("10.1.0.5(ro",
-                                                                                                         [])):
-            done = subprocess.run(["bash", "-c", script, "bash", clients], capture_output=True, text=True, check=False)
-            self.assertEqual((done.stdout.splitlines(), done.returncode), (calls, 0 if calls else 6), clients)
+    def test_exports_shares_and_gateways_are_written_as_typed(self):
+        told = self.init(
+            "zfs=tank,ip=192.0.2.10/24,ip=fd00::10/64,gateway=fd00::1,service=nfs,export=/tank/a *(rw,anonuid=5),"
+            "export=/tank/b 10.1.0.5,10.1.0.6(ro)",
+            "zfs=other,ip=192.0.2.11/24,service=smb,share=Team Files(ro,user=a),share=b,realm=ad.example.org")
+        files, office = self.resources(0), self.resources(1)
+        self.assertEqual(files["nfs"]["exports"], ["/tank/a *(rw,anonuid=5)", "/tank/b 10.1.0.5,10.1.0.6(ro)"])
+        self.assertEqual([files[name].get("gateway") for name in ("ip", "ip2")], [None, "fd00::1"])
+        self.assertEqual(list(office), ["zfs", "ip", "smb"])
+        self.assertEqual(office["smb"]["shares"], ["Team Files(ro,user=a)", "b"])
+        self.assertEqual(told["connect"], ["mount -t nfs 192.0.2.10:/tank/a /mnt/Pool_0",
+                                           "mount -t cifs '//192.0.2.11/Team Files' /mnt/Pool_1 -o username=USER,hard"])
+
+    def test_check_refuses_a_second_server_and_a_line_break_in_a_list(self):
+        self.init("zfs=tank,ip=192.0.2.10/24,service=nfs")
+        config = json.loads(re.sub(r"(?m)^\s*//.*$", "", self.file.read_text()))
+        resources = config["pools"][0]["resources"]
+        for change, said in ((lambda: resources.append({**resources[1], "name": "second"}), "in this namespace already"),
+                             (lambda: resources[1]["parameters"].update(exports=["/tank/a *\n/tank *"]), "line breaks"),
+                             (lambda: resources[1]["parameters"].update(exports=["/tank *"] * 20000), "at most 130000")):
+            change()
+            self.file.write_text(json.dumps(config))
+            done = self.files.run("check", self.file)
+            self.assertEqual(done.returncode, EX_CONFIG)
+            self.assertIn(said, done.stderr)
 
     def test_disks_of_two_pairs_have_different_identities(self):
         def identities(address):
@@ -91,7 +103,9 @@ class Init(WithAgents):
 
     def test_pools_that_cannot_work_are_refused(self):
         for pools, said in (
-                (["lvm=a/b,ip=192.0.2.1,service=smb"], "nfs, iscsi, nvme or none"),
+                (["lvm=a/b,ip=192.0.2.1,service=afp"], "nfs, smb, iscsi, nvme or none"),
+                (["zfs=a,ip=192.0.2.1/24,service=nfs,share=x"], "share= works only"),
+                (["zfs=a,ip=192.0.2.1/24,service=nfs,gateway=192.0.3.1"], "a router in the subnet"),
                 (["lvm=a/b,service=nvme"], "the address of the service"),
                 (["lvm=a,ip=192.0.2.1,service=nvme"], "GROUP/VOLUME"),
                 (["lvm=-a/b c,ip=192.0.2.1,service=nvme"], "GROUP/VOLUME"),

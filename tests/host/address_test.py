@@ -19,6 +19,7 @@ from world.layout import POOLS, now_ns  # noqa: E402
 
 POOL_A, POOL_B = POOLS
 IPV6 = "fd00:36::10"
+DROP_INVALID = "table inet client { chain input { type filter hook input priority 0; ct state invalid drop; }; }"
 
 
 def use_built_in_addresses(_node, configuration):
@@ -55,6 +56,7 @@ class Address(fencing_test.Pair):
         self.start(change=use_built_in_addresses)
         run("nsenter", f"--net={self.world.layout.netns_path('client')}",
             "ip", "address", "add", "fd00:36::1/64", "dev", "eth0", "nodad")
+        run("nsenter", f"--net={self.world.layout.netns_path('client')}", "nft", DROP_INVALID)
         connections = self.connect()
         self.assertEqual(self.hapair("beta", "takeover", "pool-a", "--wait").returncode, 0)
         self.assert_reset(connections)

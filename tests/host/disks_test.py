@@ -310,7 +310,7 @@ class NfsNamespace(unittest.TestCase):
         # Another pool's mount arrives just before the namespace becomes private.
         script = f"""mount -o loop {folder}/own.img {folder}/own && mount -o loop {folder}/early.img /usr/src
             export OCF_RESKEY_directory={folder}/own; set -- meta-data; . "$0" >/dev/null
-            mount() {{ [[ $1 != --make-rprivate ]] || command mount -o loop {folder}/late.img {folder}/late
+            mount() {{ [[ $* != *"--make-private /" ]] || command mount -o loop {folder}/late.img {folder}/late
                        command mount "$@"; }}
             drop_other_mounts && cut -d' ' -f5 /proc/self/mountinfo"""
         points = subprocess.check_output(["unshare", "--mount", "bash", "-c", script,

@@ -176,10 +176,10 @@ class FreshServers:
                                  ip addr add 10.88.{network}.{NUMBERS[node]}/24 dev eno{network}
                                  ip link set eno{network} up""")
 
-    def disk(self, name):
+    def disk(self, name, size="16M"):
         """A formatted disk that both servers see. Each has its own loop device, because they share the kernel."""
         subprocess.run(
-            ["mke2fs", "-q", "-t", "ext4", str(self.folder / f"{name}.img"), "16M"], check=True, capture_output=True)
+            ["mke2fs", "-q", "-t", "ext4", str(self.folder / f"{name}.img"), size], check=True, capture_output=True)
         for node in NUMBERS:
             self.attach(node, name)
         return f"/run/disks/{name}"

@@ -16,7 +16,7 @@ PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps rdma-core ibver
 SUITE = "bookworm"
 # The host's sources may be a snapshot; these are what its Debian is made of anyway.
 MIRROR = "http://deb.debian.org/debian"
-DISK_SIZE = "900M"
+DISK_SIZE = "1200M"
 
 
 def packed(packages):

@@ -10,7 +10,7 @@ from early_boot import show
 from kernel import ROOT
 from stack_lab import LONG_S, wait
 from stack_pair import Pool, StackPair
-from stacks import run_in_lab
+from stack_story import run_in_lab
 
 sys.path += [f"{ROOT}/tests", f"{ROOT}/deploy/demo"]
 from harness.corosync import write_corosync_conf  # noqa: E402
@@ -19,20 +19,39 @@ POOL = Pool("files", "alpha", "nfs", "disk", "10.9.1.101")
 COLUMNS = ("outage", "address to reconnect", "reconnect to write", "grace period")
 
 
-def cib_of(resources):
-    """The same agents in a group. No node fails, so there is no fence device."""
+def cib_of(resources, fencing=False):
+    """The agents in a group, which stays where it is."""
     def primitive(resource):
-        name, (_, provider, agent) = resource["name"], resource["type"].split(":")
+        name, (standard, provider, agent) = resource["name"], resource["type"].split(":")
+        provider = f'provider="{provider}"' if provider else ""
         values = "".join(f'<nvpair id="{name}-{key}" name="{key}" value="{value}"/>'
                          for key, value in resource["parameters"].items())
-        return (f'<primitive id="{name}" class="ocf" provider="{provider}" type="{agent}">'
+        return (f'<primitive id="{name}" class="{standard}" {provider} type="{agent}">'
                 f'<instance_attributes id="{name}-values">{values}</instance_attributes><operations>'
                 f'<op id="{name}-monitor" name="monitor" interval="10s"/></operations></primitive>')
+    device = {"name": "fence", "type": "stonith::fence_lab", "parameters": {"pcmk_host_list": "alpha beta"}}
     return ('<configuration><crm_config><cluster_property_set id="options">'
-            '<nvpair id="fencing" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><nodes/>'
-            f'<resources><group id="pool">{"".join(map(primitive, resources))}</group></resources><constraints/>'
+            f'<nvpair id="fencing" name="stonith-enabled" value="{str(fencing).lower()}"/></cluster_property_set>'
+            f'</crm_config><nodes/><resources>{primitive(device) * fencing}'
+            f'<group id="pool">{"".join(map(primitive, resources))}</group></resources><constraints/>'
+            '<rsc_defaults><meta_attributes id="staying"><nvpair id="stay" name="resource-stickiness" value="100"/>'
+            '</meta_attributes></rsc_defaults>'
             '<op_defaults><meta_attributes id="defaults"><nvpair id="timeout" name="timeout" value="60s"/>'
             '</meta_attributes></op_defaults></configuration>')
+
+
+def start_pacemaker(lab, cib):
+    """In place of hapair, also after a reboot."""
+    settings = Path(lab.folder, "corosync.conf")
+    write_corosync_conf(settings, "lab", {"alpha": "10.9.0.1", "beta": "10.9.0.2"}, quorum={"two_node": 1})
+    for server in lab.servers:
+        server.put("/etc/corosync/corosync.conf", settings.read_bytes())
+    swap = "systemctl disable --now hapaird ccmd; systemctl enable --now corosync pacemaker"
+    lab.on_servers(lambda server: server.must(swap, LONG_S))
+    wait("the cluster has formed", lambda: "Online: [ alpha beta ]" in lab.alpha.run("crm_mon -1")[1])
+    lab.alpha.put("/root/cib.xml", cib.encode())
+    lab.alpha.must("cibadmin --replace --scope configuration --xml-file /root/cib.xml")
+    lab.on_servers(lambda server: server.must("sync", LONG_S))
 
 
 class Figures:
@@ -85,15 +104,7 @@ class Figures:
         alpha = self.lab.alpha
         text = re.sub(r"^\s*//.*$", "", alpha.must("cat /etc/hapair/hapair.json"), flags=re.MULTILINE)
         alpha.must(f"hapair pool stop {POOL.name} --wait", LONG_S)
-        settings = Path(self.lab.folder, "corosync.conf")
-        write_corosync_conf(settings, "lab", {"alpha": "10.9.0.1", "beta": "10.9.0.2"}, quorum={"two_node": 1})
-        for server in self.lab.servers:
-            server.put("/etc/corosync/corosync.conf", settings.read_bytes())
-        swap = "systemctl stop hapaird ccmd; systemctl start pacemaker"
-        self.lab.on_servers(lambda server: server.must(swap, LONG_S))
-        wait("the cluster has formed", lambda: "Online: [ alpha beta ]" in alpha.run("crm_mon -1")[1])
-        alpha.put("/root/cib.xml", cib_of(json.loads(text)["pools"][0]["resources"]).encode())
-        alpha.must("cibadmin --replace --scope configuration --xml-file /root/cib.xml")
+        start_pacemaker(self.lab, cib_of(json.loads(text)["pools"][0]["resources"]))
 
     def run(self):
         self.pair.set_up()

@@ -16,10 +16,12 @@ PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps psmisc initramf
             "libibverbs1 librdmacm1 libsodium23 libfmt9 libprotobuf32 libprometheus-cpp-core1.0 libcpg4 libcmap4 "
             "libvotequorum8 libiscsi7 libnfs13 libpugixml1v5 resource-agents "
             "lvm2 thin-provisioning-tools mdadm xfsprogs zfsutils-linux nfs-kernel-server targetcli-fb "
-            "open-iscsi nvme-cli ipmitool sg3-utils python3 pacemaker pacemaker-cli-utils corosync").split()
+            "open-iscsi nvme-cli ipmitool sg3-utils python3 pacemaker pacemaker-cli-utils corosync "
+            "samba samba-vfs-modules cifs-utils dnsmasq-base multipath-tools").split()
 MODULES = ("nfsv3 nfsv4 xfs crc32c_generic ipvlan veth bridge tcp_diag nvmet_tcp nvme_tcp iscsi_tcp sd_mod "
            "iscsi_target_mod target_core_iblock target_core_file "
-           "dm_thin_pool dm_multipath dm_service_time raid1 scsi_debug loop i6300esb").split()
+           "cifs cmac hmac gcm ccm sha256_generic sha512_generic md5 ecb ctr ghash_generic seqiv aes_generic nls_utf8 "
+           "dm_raid dm_thin_pool dm_multipath dm_service_time raid1 scsi_debug loop i6300esb").split()
 NAMES = ("alpha", "beta", "client")
 DISK_BYTES = 400 << 20
 LONG_S = 400
@@ -121,7 +123,8 @@ class StackLab:
         root.write("/etc/hosts", "127.0.0.1 localhost\n10.9.1.1 alpha\n10.9.1.2 beta\n10.9.1.3 client\n")
         root.write("/etc/resolv.conf", "")
         root.run("systemctl", "enable", "systemd-networkd")
-        root.run("systemctl", "disable", "corosync", "pacemaker")
+        root.run("systemctl", "disable", "corosync", "pacemaker", "multipathd", "multipathd.socket", "nmbd",
+                 "samba-ad-dc", "smbd")
         make_initramfs(root, str(self.folder / "initramfs"), "initramfs-tools")
         for machine in self.machines.values():
             machine.disks = disks

@@ -18,6 +18,8 @@ class Pool:
     storage: str  # disk, lvm or zfs
     address: str
     disk: str = ""  # if it is not the virtio disk with the pool's name
+    settings: str = ""  # more for --pool
+    folders: tuple = ()  # for exports
 
     @property
     def path(self):
@@ -32,26 +34,30 @@ class Pool:
         """Runs a command in the namespaces of the pool's NFS server."""
         return f"nsenter --net=/run/netns/nfs-{self.name} --mount=/run/hapair-nfs/nfs-{self.name}.mnt"
 
+    @property
+    def has_files(self):
+        return self.service in ("nfs", "smb")
+
     def creation(self):
         """What an administrator runs once, on one node."""
         disk = self.path
-        is_nfs = self.service == "nfs"
         if self.storage == "zfs":
-            return (f"modprobe zfs && zpool create {self.name} {disk} && zfs create {'' if is_nfs else '-V 64M'} "
-                    f"{self.name}/data" + f" && chmod 777 {self.directory}" * is_nfs)
+            return (f"modprobe zfs && zpool create {self.name} {disk} && zfs create {'' if self.has_files else '-V 64M'} "
+                    f"{self.name}/data" + f" && chmod 777 {self.directory}" * self.has_files)
         commands = []
         if self.storage == "lvm":
             commands += [f"vgcreate {self.name} {disk}", f"lvcreate --yes -L 340M -n data {self.name}"]
             disk = f"/dev/{self.name}/data"
-        if is_nfs:
-            commands += [f"mkfs.xfs -q {disk}", f"mount {disk} /mnt", "chmod 777 /mnt", "umount /mnt"]
+        if self.has_files:
+            commands += [f"mkfs.xfs -q {disk}", f"mount {disk} /mnt", "chmod 777 /mnt",
+                         *(f"mkdir -m 777 /mnt/{name}" for name in self.folders), "umount /mnt"]
         return " && ".join(commands) or "true"
 
     def option(self):
         storage = f"device={self.path}" if self.storage == "disk" else f"{self.storage}={self.name}/data"
-        directory = f",directory={self.directory}" * (self.service == "nfs" and self.storage != "zfs")
-        return (f"--pool name={self.name},home={self.home},{storage}{directory},ip={self.address}/24,"
-                f"service={self.service}")
+        directory = f",directory={self.directory}" * (self.has_files and self.storage != "zfs")
+        return "--pool " + shlex.quote(f"name={self.name},home={self.home},{storage}{directory},"
+                                       f"ip={self.address}/24,service={self.service},{self.settings}")
 
 
 class StackPair:
@@ -60,6 +66,7 @@ class StackPair:
         self.pools = pools
         self.nfs_versions = nfs_versions
         self.writers = {}  # by name: the pool and the path on the client
+        self.locked = {}  # by name: the path of a locked file on the server
 
     def set_up(self, options="--fence fence_lab --partner-fence fence_lab", edits=""):
         """`edits` are arguments of sed. Returns the answer of `hapair init`."""
@@ -90,27 +97,41 @@ class StackPair:
         server.must("systemctl enable --now ccmd hapaird hapair-storage-stopping hapair-shutting-down; sync", LONG_S)
 
     def connect(self):
-        client = self.lab.client
         for pool, command in zip(self.pools, self.client_commands):
-            if pool.service == "nfs":
-                self.mount(pool, command)
-                continue
-            listing = "ls /dev/sd? /dev/nvme?n1 2>/dev/null"
-            before = set(client.run(listing)[1].split())
-            client.must(("modprobe nvme-tcp; " if pool.service == "nvme" else "") + command, LONG_S)
-            wait("the client has the disk", lambda: set(client.run(listing)[1].split()) - before)
-            self.writers[pool.name] = (pool, (set(client.run(listing)[1].split()) - before).pop())
-        targets = [f"{name}={path}" for name, (_, path) in self.writers.items()]
-        client.must(f"systemd-run /root/fsync_load {' '.join(targets)}")
+            {"nfs": self.mount, "smb": self.mount_share}.get(pool.service, self.attach)(pool, command)
+        self.start_writers(self.writers)
+
+    def start_writers(self, names):
+        targets = [f"{name}={self.writers[name][1]}" for name in names]
+        self.lab.client.must(f"systemd-run /root/fsync_load {' '.join(targets)}")
         self.wait_writes()
+
+    def attach(self, pool, command):
+        client = self.lab.client
+        listing = "ls /dev/sd? /dev/nvme?n1 2>/dev/null"
+        before = set(client.run(listing)[1].split())
+        client.must(("modprobe nvme-tcp; " if pool.service == "nvme" else "") + command, LONG_S)
+        wait("the client has the disk", lambda: set(client.run(listing)[1].split()) - before)
+        self.writers[pool.name] = (pool, (set(client.run(listing)[1].split()) - before).pop())
 
     def mount(self, pool, command):
         for version in self.nfs_versions:
-            name = f"{pool.name}-v{version}"
-            words = [*shlex.split(command)[:-1], f"/mnt/{name}", *["-o", "vers=3"] * (version == "3")]
-            self.lab.client.must(f"mkdir /mnt/{name} && {shlex.join(words)} && "
-                                 f"grep '/mnt/{name} .*,vers={version},' /proc/mounts", LONG_S)
+            self.mount_export(pool, f"{pool.name}-v{version}", shlex.split(command)[-2].partition(":")[2], version)
+
+    def mount_export(self, pool, name, folder, version="4.2", within="", writes=True):
+        options = "-o vers=3" * (version == "3")
+        self.lab.client.must(f"mkdir /mnt/{name} && {within} mount -t nfs {pool.address}:{folder} /mnt/{name} {options}"
+                             f" && grep '/mnt/{name} .*,vers={version},' /proc/mounts", LONG_S)
+        if writes:
             self.writers[name] = (pool, f"/mnt/{name}/{name}")
+            self.locked[name] = f"{folder}/{name}"
+
+    def mount_share(self, pool, command):
+        self.lab.on_servers(lambda server: server.must("id alice || useradd --uid 2001 alice; sync", LONG_S))
+        owner = next(server for server in self.lab.servers if server.node == pool.home)
+        owner.must(f"printf 'secret\\nsecret\\n' | hapair pool exec {pool.name} -- smbpasswd -s -a alice", LONG_S)
+        self.lab.client.must(f"mkdir /mnt/{pool.name} && PASSWD=secret {command.replace('USER', 'alice')}", LONG_S)
+        self.writers[pool.name] = (pool, f"/mnt/{pool.name}/{pool.name}")
 
     def last_lines(self):
         lines = self.lab.client.run("cd /root/load 2>/dev/null && for n in *; do echo $n $(tail -n 1 $n); done")[1]
@@ -134,11 +155,17 @@ class StackPair:
         for server in self.lab.servers:
             self.wait_served(server, [pool for pool in self.pools if pool.home == server.node])
 
+    def edit(self, *edits):
+        """Changes both nodes' files with sed, and reloads them. Returns what the first reload has printed."""
+        script = " ".join(f"-e {shlex.quote(edit)}" for edit in edits)
+        return [server.must(f"sed -i {script} /etc/hapair/hapair.json && sync && hapair reload", LONG_S)
+                for server in self.lab.servers][0]
+
     def wait_locks(self, server, pools):
         """The client locks only once, so a lock on the new owner has been reclaimed."""
         for name, (pool, _) in self.writers.items():
-            if pool.service == "nfs" and pool in pools:
-                inode = f'$(printf %02x:%02x:%d $(stat -c "%Hd %Ld %i" {pool.directory}/{name}))'
+            if name in self.locked and pool in pools:
+                inode = f'$(printf %02x:%02x:%d $(stat -c "%Hd %Ld %i" {self.locked[name]}))'
                 held = f'grep -q "WRITE .* {inode} " /proc/locks'
                 wait(f"{server.node} has the lock of {name}", lambda: server.run(held)[0] == 0, 150)
 

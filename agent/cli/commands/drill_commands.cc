@@ -58,7 +58,7 @@ void add_run(CommandLine& line, arguments::Command drill) {
       .type_name("TIME");
   run.add_option("--probe", options->probe,
                  "the service to poll during the drill: tcp:HOST:PORT, http://HOST/PATH, iscsi://HOST/IQN/LUN, "
-                 "nfs://HOST/PATH, "
+                 "nfs://HOST/PATH, smb://HOST, "
                  "command:WORDS or none (default: drills.probe)")
       .type_name("SERVICE");
   run.add_option("--probe-at", options->probe_at,
@@ -117,7 +117,7 @@ void add_parts(CommandLine& line, arguments::Command drill) {
   probe.hide();
   probe
       .add_option("target", *target,
-                  "tcp:HOST:PORT, http://HOST/PATH, iscsi://HOST/IQN/LUN, nfs://HOST/PATH or command:WORDS")
+                  "tcp:HOST:PORT, http://HOST/PATH, iscsi://HOST/IQN/LUN, nfs://HOST/PATH, smb://HOST or command:WORDS")
       .required();
 }
 

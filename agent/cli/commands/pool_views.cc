@@ -74,7 +74,8 @@ void add_pool_views(CommandLine& line, arguments::Command group) {
   const auto name = std::make_shared<std::string>();
   line.add(
           "status",
-          {.what = "show a pool's resources, clients, holds and problems", .example = "hapair pool status pool-a"},
+          {.what = "show a pool's resources, exports, clients, holds and problems",
+           .example = "hapair pool status pool-a"},
           [&line, name] { return show_pool(line.common(), *name); }, group)
       .add_option("pool", *name, "the pool's name")
       .type_name("POOL")

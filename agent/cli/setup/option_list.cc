@@ -42,6 +42,16 @@ std::string take_until(std::string_view& text, std::string_view separators) {
   return value;
 }
 
+// Takes an item of a pool. In a list of clients, an export or a share, commas between parentheses do not end it.
+std::string take_pool_item(std::string_view& text, bool has_options) {
+  std::string item = take_until(text, ",");
+  while (has_options && !text.empty() && std::ranges::count(item, '(') > std::ranges::count(item, ')')) {
+    text.remove_prefix(1);
+    item += "," + take_until(text, ",");
+  }
+  return std::string(without_blanks(item));
+}
+
 // A comma is ambiguous only at the end of a password, unless the other options use commas too.
 std::expected<void, std::string> drop_separating_commas(OptionList& options, const std::vector<bool>& quoted) {
   std::size_t with_comma = 0;
@@ -69,10 +79,10 @@ std::expected<OptionList, std::string> split_pool_options(std::string_view text)
   for (skip_characters(text, " \t\r\n,"); !text.empty(); skip_characters(text, " \t\r\n,")) {
     const std::string name = take_option_name(text);
     skip_characters(text, kOptionBlanks);
-    auto value =
-        starts_with_quote(text) ? take_quoted_value(text, name) : std::string(without_blanks(take_until(text, ",")));
+    const bool has_options = name.empty() || name == "clients" || name == "export" || name == "share";
+    auto value = starts_with_quote(text) ? take_quoted_value(text, name) : take_pool_item(text, has_options);
     if (!value) return std::unexpected(value.error());
-    if (name.empty() && !options.empty() && options.back().first == "clients") {
+    if (name.empty() && !options.empty() && (options.back().first == "clients" || options.back().first == "export")) {
       options.back().second += "," + *value;
     } else {
       options.emplace_back(name, std::move(*value));

@@ -215,8 +215,9 @@ std::expected<void, std::string> take_service_address(std::string_view text, Pla
       slash == text.size() || (digits && !length.empty() && std::stoi(length) >= 1 && std::stoi(length) <= most);
   if (!address || !fits || address->contains('%'))
     return std::unexpected(not_allowed(text, "an address with its prefix, such as 192.0.2.10/24"));
-  into.address = *address;
-  into.prefix_length = length;
+  if (std::ranges::count(into.addresses, *address, &PlannedAddress::ip) > 0)
+    return std::unexpected(*address + " is given twice");
+  into.addresses.push_back({*address, length});
   return {};
 }
 

@@ -39,7 +39,13 @@ std::string options_json(const PlannedFence& fence);
 // A high ID, which avoids those of manually configured ports.
 inline constexpr int kFirstNvmePortId = 7480;
 
-enum class PoolService : std::uint8_t { none, nfs, iscsi, nvme };
+enum class PoolService : std::uint8_t { none, nfs, smb, iscsi, nvme };
+
+struct PlannedAddress {
+  std::string ip;
+  std::string prefix_length;  // may be empty
+  std::string gateway{};
+};
 
 struct PlannedPool {
   std::string name;
@@ -47,16 +53,20 @@ struct PlannedPool {
   std::string device;
   std::string directory;
   std::string file_system;
-  std::string address;  // the service address; empty: none
-  std::string prefix_length;
+  std::vector<PlannedAddress> addresses;
   PoolService service = PoolService::none;
-  std::string lvm;      // "GROUP/VOLUME", in place of a device
-  std::string zfs;      // "POOL/DATASET" or "POOL", in place of a device
-  std::string clients;  // NFS hosts or iSCSI initiators, separated by spaces
-  std::string target;   // the IQN or NQN; empty: a generated one
+  std::string lvm;                   // "GROUP/VOLUME", in place of a device
+  std::string zfs;                   // "POOL/DATASET" or "POOL", in place of a device
+  std::string clients;               // NFS hosts or iSCSI initiators, separated by spaces
+  std::string target;                // the IQN or NQN; empty: a generated one
+  std::vector<std::string> exports;  // NFS exports or SMB shares
+  std::string realm;                 // the Active Directory domain of an SMB server
+  std::string workgroup;
   bool reserved = false;
   int nvme_port_id = 0;  // 0: derived from its place in the plan
 
+  // The first service address, by which clients know the pool; empty if there is none.
+  [[nodiscard]] std::string address() const { return addresses.empty() ? "" : addresses.front().ip; }
   [[nodiscard]] bool is_block() const { return service == PoolService::iscsi || service == PoolService::nvme; }
 };
 

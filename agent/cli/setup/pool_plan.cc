@@ -7,6 +7,7 @@
 #include "agent/cli/setup/plan_text.h"
 #include "agent/cli/setup/pool_recipe.h"
 #include "agent/config/config_words.h"
+#include "ccm/base/join.h"
 
 namespace hapair::cli {
 namespace {
@@ -29,10 +30,22 @@ Checked about_key(const std::string& key, const auto& taken) {
 }
 
 Checked take_pool_key(const std::string& key, const std::string& value, PlannedPool& pool) {
-  const std::map<std::string, std::string*, std::less<>> keys{
-      {"name", &pool.name},          {"home", &pool.home}, {"device", &pool.device}, {"directory", &pool.directory},
-      {"fstype", &pool.file_system}, {"lvm", &pool.lvm},   {"zfs", &pool.zfs},       {"clients", &pool.clients},
-      {"target", &pool.target}};
+  const std::map<std::string, std::string*, std::less<>> keys{{"name", &pool.name},
+                                                              {"home", &pool.home},
+                                                              {"device", &pool.device},
+                                                              {"directory", &pool.directory},
+                                                              {"fstype", &pool.file_system},
+                                                              {"lvm", &pool.lvm},
+                                                              {"zfs", &pool.zfs},
+                                                              {"clients", &pool.clients},
+                                                              {"target", &pool.target},
+                                                              {"realm", &pool.realm},
+                                                              {"workgroup", &pool.workgroup}};
+  if (key == "gateway") return {};
+  if ((key == "export" || key == "share") && !value.empty()) {
+    pool.exports.push_back(value);
+    return {};
+  }
   if (key == "ip") return about_key(key, take_service_address(value, pool));
   if (key == "service") {
     const auto service = take_service(value);
@@ -41,9 +54,10 @@ Checked take_pool_key(const std::string& key, const std::string& value, PlannedP
   }
   const auto known = keys.find(key);
   if (known == keys.end() || value.empty()) {
-    return std::unexpected(not_allowed(key.empty() ? value : key + "=" + value,
-                                       "a comma-separated list of name=, home=, device=, lvm=, zfs=, directory=, "
-                                       "fstype=, ip=, service=, clients=, target="));
+    return std::unexpected(
+        not_allowed(key.empty() ? value : key + "=" + value,
+                    "a comma-separated list of name=, home=, device=, lvm=, zfs=, directory=, "
+                    "fstype=, ip=, gateway=, service=, clients=, export=, share=, realm=, workgroup=, target="));
   }
   *known->second += (known->second->empty() ? "" : " ") + value;
   return {};
@@ -68,12 +82,42 @@ Checked check_pool_storage(const PlannedPool& pool) {
   return about_key("directory", take_path(pool.directory));
 }
 
-Checked check_pool_service(const PlannedPool& pool) {
-  if (!pool.clients.empty() && pool.service != PoolService::nfs && pool.service != PoolService::iscsi)
-    return std::unexpected("clients= works only with service=nfs or service=iscsi");
-  if (!pool.target.empty() && !pool.is_block())
-    return std::unexpected("target= works only with service=iscsi or service=nvme");
-  return about_key("ip", check_service_address(pool));
+// A gateway belongs to the addresses in whose subnet it is. A link-local one serves all IPv6 addresses.
+Checked take_gateway(const std::string& text, PlannedPool& pool) {
+  const auto gateway = take_address(text);
+  if (!gateway) return about_key("gateway", gateway);
+  bool used = false;
+  for (PlannedAddress& address : pool.addresses) {
+    const int length = address.prefix_length.empty() ? 0 : std::stoi(address.prefix_length);
+    if (gateway->contains(':') != address.ip.contains(':') ||
+        (!gateway->starts_with("fe80:") && subnet_of(*gateway, length) != subnet_of(address.ip, length)))
+      continue;
+    if (!address.gateway.empty()) return std::unexpected("gateway: " + address.ip + " has two; keep one");
+    address.gateway = *gateway;
+    used = true;
+  }
+  if (used) return {};
+  return std::unexpected("gateway: " + not_allowed(text, "a router in the subnet of an ip="));
+}
+
+Checked check_service_keys(const OptionList& options, PoolService service) {
+  const std::map<std::string_view, std::vector<std::string>> services_by_key{{"clients", {"nfs", "smb", "iscsi"}},
+                                                                             {"target", {"iscsi", "nvme"}},
+                                                                             {"export", {"nfs"}},
+                                                                             {"share", {"smb"}},
+                                                                             {"realm", {"smb"}},
+                                                                             {"workgroup", {"smb"}}};
+  const auto is_chosen = [service](const std::string& name) { return take_service(name) == service; };
+  for (const auto& [key, value] : options) {
+    const auto services = services_by_key.find(key);
+    if (services != services_by_key.end() && std::ranges::none_of(services->second, is_chosen))
+      return std::unexpected(key + "= works only with service=" + joined(services->second, " or service="));
+  }
+  return {};
+}
+
+bool may_repeat(const std::string& key) {
+  return key.empty() || key == "clients" || key == "export" || key == "share" || key == "ip" || key == "gateway";
 }
 
 }  // namespace
@@ -81,9 +125,10 @@ Checked check_pool_service(const PlannedPool& pool) {
 Taken<PoolService> take_service(std::string_view text) {
   if (text == "none") return PoolService::none;
   if (text == "nfs") return PoolService::nfs;
+  if (text == "smb") return PoolService::smb;
   if (text == "iscsi") return PoolService::iscsi;
   if (text == "nvme") return PoolService::nvme;
-  return std::unexpected(not_allowed(text, "nfs, iscsi, nvme or none"));
+  return std::unexpected(not_allowed(text, "nfs, smb, iscsi, nvme or none"));
 }
 
 Taken<std::string> take_lvm(std::string_view text) {
@@ -113,12 +158,16 @@ Checked check_storage_is_free(const PlannedPool& pool, const PairPlan& plan) {
 
 Checked check_service_address(const PlannedPool& pool) {
   if (pool.service == PoolService::none) return {};
-  if (pool.address.empty())
+  if (pool.addresses.empty())
     return std::unexpected(not_allowed("", "the address of the service, such as 192.0.2.10/24"));
-  if (pool.service == PoolService::nfs && pool.clients.empty() && pool.prefix_length.empty())
-    return std::unexpected(not_allowed(pool.address, "an address with its prefix, which says who may mount"));
-  if (pool.service == PoolService::iscsi && pool.address.contains(':'))
-    return std::unexpected(not_allowed(pool.address, "an IPv4 address, because Debian's iSCSITarget agent needs one"));
+  for (const PlannedAddress& address : pool.addresses) {
+    if (pool.service == PoolService::nfs && pool.clients.empty() && pool.exports.empty() &&
+        address.prefix_length.empty())
+      return std::unexpected(not_allowed(address.ip, "an address with its prefix, which says who may mount"));
+    if (pool.service == PoolService::iscsi && address.ip.contains(':'))
+      return std::unexpected(not_allowed(address.ip, "an IPv4 address, because Debian's iSCSITarget agent needs one"));
+  }
+  if (pool.is_block() && pool.addresses.size() > 1) return std::unexpected("this service takes only one address");
   return {};
 }
 
@@ -127,16 +176,20 @@ Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan) {
   const auto options = split_pool_options(text);
   if (!options) return std::unexpected(options.error());
   for (const auto& [key, value] : *options) {
-    if (!key.empty() && key != "clients" && std::ranges::count(*options, key, &OptionList::value_type::first) > 1)
+    if (!may_repeat(key) && std::ranges::count(*options, key, &OptionList::value_type::first) > 1)
       return std::unexpected(key + "= is given twice, but a pool has only one");
     if (const Checked taken = take_pool_key(key, value, pool); !taken) return std::unexpected(taken.error());
+  }
+  for (const auto& [key, value] : *options) {
+    if (const Checked taken = key == "gateway" ? take_gateway(value, pool) : Checked(); !taken)
+      return std::unexpected(taken.error());
   }
   if (pool.service == PoolService::iscsi) std::ranges::replace(pool.clients, ',', ' ');
   if (const auto name = take_name(pool.name); !name) return std::unexpected("name: " + name.error());
   if (pool.home != plan.node && pool.home != plan.partner)
     return std::unexpected("home: " + not_allowed(pool.home, in_json(plan.node) + " or " + in_json(plan.partner)));
-  for (const Checked& checked :
-       {check_pool_storage(pool), check_pool_service(pool), check_storage_is_free(pool, plan)}) {
+  for (const Checked& checked : {check_pool_storage(pool), check_service_keys(*options, pool.service),
+                                 about_key("ip", check_service_address(pool)), check_storage_is_free(pool, plan)}) {
     if (!checked) return std::unexpected(checked.error());
   }
   return pool;

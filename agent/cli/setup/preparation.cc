@@ -33,7 +33,7 @@ struct StackNeeds {
 };
 
 void add_needs(const agent::ResourceConfig& resource, StackNeeds& needs) {
-  if (resource.provider != "heartbeat") return;
+  if (resource.provider != "heartbeat" && resource.provider != "hapair") return;
   for (const std::string& module : agent::modules_for(resource)) needs.modules.insert(module);
   if (resource.agent == "ZFS") needs.zfs_pools.insert(resource.parameter("pool"));
   if (resource.agent == "LVM-activate" && resource.parameter("vg_access_mode") == "system_id")
@@ -95,20 +95,28 @@ std::string plan_system_id(Steps& steps) {
   return names.nodename;
 }
 
-// Deactivates the group here, unless it has this node's system ID: then it may be in service.
+// Deactivates the group here, unless it has this node's system ID: then it may be in service. The same holds for a
+// group that a running resource has activated under the partner's ID, because a disk is missing.
 void plan_volume_group(const std::string& group, const std::string& own_id, Steps& steps) {
-  const auto owner = answer_of({"lvm", "vgs", "--foreign", "--noheadings", "-o", "systemid", "--", group});
-  if (!owner || *owner == own_id) return;
-  const auto active = answer_of({"lvm", "lvs", "--foreign", "--noheadings", "-o", "lv_active", "--", group});
-  if (active.value_or("").contains("active")) {
+  const auto report = [&group](const char* command, const char* field) {
+    return answer_of({"lvm", command, "--foreign", "--noheadings", "-o", field, "--", group});
+  };
+  const auto owner = report("vgs", "systemid");
+  if (!owner) return;
+  const bool own = *owner == own_id;
+  const bool in_service = own || ::access(("/run/hapair-lvm/" + group).c_str(), F_OK) == 0;
+  if (!in_service && report("lvs", "lv_active").value_or("").contains("active")) {
     steps.push_back({.what = "deactivate the volume group " + group + " on this node",
                      .command = {"lvm", "vgchange", "--activate", "n", "--", group},
                      .remedy = "unmount its volumes, and remove them from /etc/fstab",
                      .urgent = true});
   }
+  if (owner->empty() || (own && report("vgs", "autoactivation") == "enabled")) {
+    steps.push_back({.what = "keep the volume group " + group + " from being activated at boot",
+                     .command = {"lvm", "vgchange", "--setautoactivation", "n", "--", group},
+                     .urgent = own});
+  }
   if (!owner->empty()) return;
-  steps.push_back({.what = "keep the volume group " + group + " from being activated at boot",
-                   .command = {"lvm", "vgchange", "--setautoactivation", "n", "--", group}});
   steps.push_back({.what = "give the volume group " + group + " a system ID",
                    .command = {"lvm", "vgchange", "--yes", "--systemid", own_id, "--", group},
                    .urgent = true});

@@ -86,7 +86,7 @@ void plan_client_heartbeats(const NodeSurvey& survey, const ProtectionProbes& pr
                             Choices& choices) {
   for (const FoundInterface& interface : survey.interfaces) {
     const auto served_here = [&](const PlannedPool& pool) {
-      return !pool.address.empty() && is_on(interface, pool.address);
+      return std::ranges::any_of(pool.addresses, [&](const PlannedAddress& each) { return is_on(interface, each.ip); });
     };
     const auto uses_it = [&](const PlannedLink& link) { return is_on(interface, link.address); };
     if (std::ranges::none_of(plan.pools, served_here) || std::ranges::any_of(plan.links, uses_it)) continue;
@@ -94,7 +94,9 @@ void plan_client_heartbeats(const NodeSurvey& survey, const ProtectionProbes& pr
     const std::vector<std::string> addresses = probes.addresses_of(plan.partner);
     const auto partner = std::ranges::find_if(addresses, [&](const std::string& address) {
       return is_on(interface, address) && address != interface.address &&
-             std::ranges::count(plan.pools, address, &PlannedPool::address) == 0;
+             std::ranges::none_of(plan.pools, [&address](const PlannedPool& pool) {
+               return std::ranges::count(pool.addresses, address, &PlannedAddress::ip) > 0;
+             });
     });
     if (partner == addresses.end()) {
       choices.push_back(

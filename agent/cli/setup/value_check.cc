@@ -7,12 +7,11 @@
 #include <array>
 #include <cerrno>
 #include <charconv>
+#include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <functional>
-#include <iterator>
 #include <set>
-#include "agent/cli/setup/nfs_values.h"
+#include "agent/cli/setup/file_server_check.h"
 #include "agent/cli/setup/node_survey.h"
 #include "agent/cli/setup/plan_text.h"
 #include "agent/config/fence_config.h"
@@ -89,27 +88,24 @@ std::string initiators_problem(const agent::ResourceConfig& resource) {
   return {};
 }
 
-std::vector<std::string> local_names() {
-  std::vector<std::string> names;
-  for (const char* file : {"/etc/hosts", "/etc/netgroup"}) {
-    std::ifstream words(file);
-    names.insert(names.end(), std::istream_iterator<std::string>(words), {});
-  }
-  return names;
+std::string gateway_problem(const agent::ResourceConfig& resource) {
+  const std::string gateway = normal_address(resource.parameter("gateway"));
+  const int length = std::atoi(resource.parameter("cidr_netmask").c_str());
+  if (gateway.empty() || gateway.starts_with("fe80:") || length == 0) return {};
+  const std::string subnet = subnet_of(resource.parameter("ip"), length);
+  return subnet_of(gateway, length) == subnet ? "" : not_allowed(gateway, "a router in " + subnet);
 }
 
 // Pairs of a parameter and its problem, which may be empty.
 std::vector<std::pair<const char*, std::string>> value_problems(const agent::AgentConfig& config,
                                                                 const agent::ResourceConfig& resource) {
-  if (resource.type == "address" || resource.type == "ocf:heartbeat:IPaddr2")
-    return {{"ip", service_address_problem(config, resource)}};
+  if (resource.type == "address")
+    return {{"ip", service_address_problem(config, resource)}, {"gateway", gateway_problem(resource)}};
+  if (resource.type == "ocf:heartbeat:IPaddr2") return {{"ip", service_address_problem(config, resource)}};
   if (resource.type == "ocf:heartbeat:Filesystem")
     return {{"fstype", file_system_problem(resource.parameter("fstype"))},
             {"directory", mount_point_problem(resource.parameter("directory"))}};
   if (resource.type == "ocf:heartbeat:iSCSITarget") return {{"allowed_initiators", initiators_problem(resource)}};
-  if (resource.type == "ocf:hapair:nfs-server")
-    return {{"clients", nfs_clients_problem(resource.parameter("clients"), local_names())},
-            {"options", nfs_options_problem(resource.parameter("options"))}};
   return {};
 }
 
@@ -118,7 +114,7 @@ bool is_missing_file(const std::string& path) { return ::access(path.c_str(), F_
 }  // namespace
 
 CheckFindings check_values(const agent::AgentConfig& config) {
-  CheckFindings found;
+  CheckFindings found = check_file_servers(config);
   for (std::size_t p = 0; p < config.pools.size(); ++p) {
     for (std::size_t r = 0; r < config.pools[p].resources.size(); ++r) {
       for (const auto& [parameter, problem] : value_problems(config, config.pools[p].resources[r])) {

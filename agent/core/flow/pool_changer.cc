@@ -57,7 +57,7 @@ std::string PoolChanger::storage_obstacle() const {
     const bool serving = pool.in(PoolState::serving);
     if (pool.storage().awaited()) return text(target.pool, ChangeObstacle::busy, text_of(pool.state()));
     if (target.change.drops() && pool.storage().in_use() && !serving) return in_use(target.pool);
-    if (!serving || (target.change.added.empty() && target.change.changed.empty())) continue;
+    if (!serving || !target.change.starts()) continue;
     if (const auto other = PoolOverlap{config_, partner_, view_.pools}.against_reload(target.pool, request_))
       return out_.render(target.pool, msg::MayOverlap{*other});
   }

@@ -38,6 +38,7 @@ PoolChange plan_change(const std::vector<ResourcePlan>& old_plan, const std::vec
       change.changed.push_back(match.mapped());
     } else {
       change.kept[i] = match.mapped();
+      if (old_plan[match.mapped()].live_settings != new_plan[i].live_settings) change.updated.push_back(i);
     }
     change.reordered |= match && (match.mapped() != i || old_plan[i].after != new_plan[i].after);
   }

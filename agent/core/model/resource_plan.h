@@ -21,8 +21,9 @@ struct ResourcePlan {
   Duration monitor_interval{};  // zero: not monitored
   OnFailure on_failure = OnFailure::restart;
   int restarts = 3;              // allowed until the count expires or the pool is started again
-  std::uint64_t definition = 0;  // a hash of the type and the parameters
+  std::uint64_t definition = 0;  // a hash of the type and the parameters that need a restart
   ResourceRole role = ResourceRole::other;
+  std::uint64_t live_settings = 0;  // a hash of the parameters that another start applies while it runs
 };
 
 struct SequenceLimits {

@@ -51,6 +51,7 @@ PoolSequence::Output PoolSequence::probe(Instant now, bool never_started) {
     entry.probed = false;
     entry.timed_out = false;
     entry.untouched = never_started || entry.status.unusable;
+    entry.outdated = false;
     entry.doubt = Doubt::none;
     entry.must_stop = false;
   }
@@ -183,7 +184,8 @@ PoolSequence::Output PoolSequence::replace(Instant now, std::vector<ResourcePlan
       entry.status.last.outcome = ActionOutcome::not_running;
       entry.untouched = true;
     }
-    entry.trial = trial && serving() && entry.status.state != ResourceState::running;
+    entry.outdated |= serving() && std::ranges::binary_search(change.updated, i);
+    entry.trial = trial && serving() && entry.needs_start();
     unusable_ += entry.status.unusable ? 1 : 0;
   }
   plan_ = std::move(plan);
@@ -451,8 +453,7 @@ void PoolSequence::advance_up(Output& out, Instant now) {
       if (entry.alone ? no_dependent_stops(i) : dependents_stopped(i)) run(out, now, i, ResourceAction::stop);
     } else if (entry.doubt == Doubt::open) {
       run(out, now, i, ResourceAction::monitor);
-    } else if (entry.status.state != ResourceState::running && !entry.parked && !entry.start_from &&
-               prerequisites_run(i)) {
+    } else if (entry.needs_start() && !entry.parked && !entry.start_from && prerequisites_run(i)) {
       run(out, now, i, ResourceAction::start);
     }
   }
@@ -549,6 +550,7 @@ void PoolSequence::run(Output& out, Instant now, std::size_t resource, ResourceA
   const ResourcePlan& plan = plan_[resource];
   switch (action) {
     case ResourceAction::start:
+      entries_[resource].outdated = false;
       set_state(resource, ResourceState::starting, now);
       out.runs.push_back({resource, action, plan.start_timeout});
       return;

@@ -133,6 +133,9 @@ class PoolSequence {
     Instant restarted_at;
     Doubt doubt = Doubt::none;
     Instant monitor_due;
+    bool outdated = false;  // its live settings have changed since its last start
+
+    [[nodiscard]] bool needs_start() const { return outdated || status.state != ResourceState::running; }
   };
 
   // Does nothing if as many actions are under way as the limits allow.

@@ -478,5 +478,22 @@ TEST_F(Sequence, ARemovedResourceStopsAloneAndAChangedOneAfterItsDependents) {
   EXPECT_EQ(text(sequence_.replace(now_, next, plan_change(plan(), next), true)), "start fs");
 }
 
+TEST_F(Sequence, LiveSettingsAreAppliedAndUndoneWithoutAStop) {
+  bring_up();
+  std::vector<ResourcePlan> next = plan();
+  next[kFs].live_settings = 1;
+  EXPECT_EQ(text(sequence_.retire(now_, plan_change(plan(), next))), "");
+  EXPECT_EQ(text(sequence_.replace(now_, next, plan_change(plan(), next), true)), "start fs");
+  EXPECT_TRUE(sequence_.on_trial());
+  EXPECT_EQ(text(PoolSequence(sequence_).stop(now_)), "stop target, stop address");
+  EXPECT_EQ(text(done(kFs, ResourceAction::start, kFailed)), "");
+  EXPECT_EQ(text(sequence_.retire(now_, plan_change(next, plan()))), "");
+  EXPECT_EQ(text(sequence_.replace(now_, plan(), plan_change(next, plan()), false)), "start fs");
+  EXPECT_EQ(text(sequence_.resume(now_)), "");
+  EXPECT_EQ(text(done(kFs, ResourceAction::start)), "");
+  EXPECT_TRUE(sequence_.steady());
+}
+
 }  // namespace
+
 }  // namespace hapair::agent

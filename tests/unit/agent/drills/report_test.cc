@@ -129,6 +129,8 @@ TEST(AProbe, IsReadOrRefusedWithWhatIsAllowed) {
   EXPECT_EQ(lun->lun, 12);
   EXPECT_EQ(parse_probe("iscsi://storage:3261/iqn.x/0")->port, "3261");
   EXPECT_EQ(parse_probe("nfs://[fd00::1]/srv/a")->host, "fd00::1");
+  EXPECT_EQ(parse_probe("smb://[fd00::1]/")->port, "445");
+  EXPECT_FALSE(parse_probe("smb://storage/share"));
   EXPECT_EQ(parse_probe("nfs://storage/srv/a")->path, "/srv/a");
   for (const char* wrong :
        {"", "icmp:10.0.0.1", "iscsi://h", "iscsi://h/iqn.x", "iscsi://h/iqn.x/", "iscsi://h/iqn.x/123456",

@@ -1,0 +1,27 @@
+// One host, or set of hosts, in the client list of an export or a share.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hapair::files {
+
+struct ClientHost {
+  enum class Kind : std::uint8_t { anyone, address, network, name, wildcard, netgroup };
+  Kind kind = Kind::anyone;
+  std::string text;  // addresses are in their canonical form, and networks have a prefix length
+
+  [[nodiscard]] bool is_numeric() const { return kind == Kind::address || kind == Kind::network; }
+  bool operator==(const ClientHost&) const = default;
+};
+
+std::expected<ClientHost, std::string> parse_client_host(std::string_view text);
+// Whether some client is certain to match both. Names are not looked up.
+bool hosts_overlap(const ClientHost& one, const ClientHost& other);
+// The sorted addresses of a name. The error is the resolver's.
+std::expected<std::vector<std::string>, std::string> addresses_of(const std::string& name);
+
+}  // namespace hapair::files

@@ -1,0 +1,14 @@
+// Writes the smb.conf of a pool's Samba server.
+#pragma once
+
+#include <expected>
+#include <string>
+#include "agent/files/settings.h"
+
+namespace hapair::files {
+
+// Looks up the clients' names, and creates missing share folders. What had to be left out comes first, as the
+// comments "# refused: TEXT" and "# unresolved: TEXT".
+std::expected<std::string, std::string> samba_config(const Settings& settings);
+
+}  // namespace hapair::files

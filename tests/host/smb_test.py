@@ -1,0 +1,174 @@
+"""SMB pools on two servers under systemd, with Samba's own clients and domain controller.
+
+usage: smb_test.py BUILD_FOLDER [TEST...]"""
+
+import signal
+import subprocess
+import sys
+import unittest
+
+import command_line
+import private_systemd
+from fresh_servers import other, wait_until
+from smb_pair import CLIENT, SmbPair, Writer, dying_with_us
+
+BUILD_FOLDER = ""
+OFFICE = "//10.88.2.10"
+DOMAIN_PASSWORD = "A-long-passw0rd"
+
+
+class WithPair(unittest.TestCase):
+    def setUp(self):
+        self.pair = SmbPair(BUILD_FOLDER, self.addCleanup)
+        self.addCleanup(lambda: self.assertEqual(self.pair.fenced(), []))
+
+    def set_up(self, *pools):
+        done = self.pair.set_up(*pools)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def wait_health(self, node, text):
+        wait_until(lambda: text in " ".join(self.pair.health(node).split()), f"health says {text}",
+                   lambda: self.pair.health(node))
+
+
+class LocalUsers(WithPair):
+    def fail_over(self, home, settings=None):
+        """Returns how many acknowledged writes the moved pool has lost."""
+        pair, spare = self.pair, other(home)
+        self.set_up(pair.pool("office", home, 10), pair.pool("other", spare, 11))
+        if settings:
+            self.assertEqual(pair.set_parameters("office", **settings).returncode, 0)
+        pair.set_password(home, "office")
+        pair.set_password(spare, "other")
+        moved, staying = Writer(pair, f"smb:{OFFICE}/office/file"), Writer(pair, "smb://10.88.2.11/other/file")
+        for step in (lambda: pair.move("office", spare), lambda: pair.move("office", home),
+                     lambda: pair.cut_power(home, "office")):
+            moved.wait_writes()
+            step()
+        moved.wait_writes()
+        self.assertEqual((staying.finish(), staying.lines("error")), (0, []))
+        return moved.finish()
+
+    def test_no_write_is_lost_when_alpha_fails(self):
+        self.assertEqual(self.fail_over("alpha"), 0)
+
+    def test_no_write_is_lost_when_beta_fails(self):
+        self.assertEqual(self.fail_over("beta"), 0)
+
+    def test_without_durable_writes_some_are_lost_and_health_says_so(self):
+        self.assertGreater(self.fail_over("alpha", {"durable": False}), 0)
+        self.wait_health("beta", "can lose acknowledged writes")
+
+    def test_shares_change_while_clients_stay_connected(self):
+        pair = self.pair
+        self.set_up(pair.pool("office", "alpha", 10, "share=docs,share=Old Files:old"))
+        pair.set_password("alpha", "office")
+        writer = Writer(pair, f"smb:{OFFICE}/docs/file")
+        writer.wait_writes()
+        self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/Old Files", "mkdir one"))
+        reload = pair.set_parameters("office", shares=["docs", "Old Files:old(ro)", "new(user=@staff)"])
+        self.assertIn("without a restart", reload.stdout, reload.stderr)
+        self.assertIn("NT_STATUS_ACCESS_DENIED", pair.smbclient(f"{OFFICE}/Old Files", "mkdir two"))
+        self.assertIn("NT_STATUS_ACCESS_DENIED", pair.smbclient(f"{OFFICE}/new", "ls"))
+        self.assertIn("Old Files:/var/lib/office/old(ro)", pair.hapair("beta", "pool", "status", "office"))
+        pair.shell("alpha", "ln -s /etc /var/lib/office/link")
+        for bad in ("link", "x]\r[etc", "state:.hapair-smb", "x(user=a\" \"b)"):
+            self.assertNotEqual(pair.set_parameters("office", shares=["docs", bad]).returncode, 0, bad)
+        self.assertIn("one", pair.smbclient(f"{OFFICE}/Old Files", "ls"))
+        self.assertEqual(pair.set_parameters("office", shares=["docs"]).returncode, 0)
+        self.assertIn("NT_STATUS_BAD_NETWORK_NAME", pair.smbclient(f"{OFFICE}/Old Files", "ls"))
+        self.assertEqual((writer.finish(), writer.lines("error")), (0, []))
+        self.assertEqual(pair.set_parameters("office", clients="10.88.2.99").returncode, 0)
+        self.assertIn("NT_STATUS", pair.smbclient(f"{OFFICE}/docs", "ls"))
+
+    def test_a_user_with_another_id_on_the_other_node_is_locked_out(self):
+        pair = self.pair
+        self.set_up(pair.pool("office", "alpha", 10))
+        pair.set_password("alpha", "office")
+        pair.shell("beta", "usermod --uid 2002 alice")
+        pair.move("office", "beta")
+        self.assertIn("NT_STATUS_ACCESS_DENIED", pair.smbclient(f"{OFFICE}/office", "ls"))
+        self.wait_health("alpha", "knows this user by the ID 2001")
+        pair.shell("beta", "usermod --uid 2001 alice")
+        wait_until(lambda: "NT_STATUS" not in pair.smbclient(f"{OFFICE}/office", "ls"), "alice can log in")
+
+
+class Names(WithPair):
+    def start_name_server(self, node, address):
+        """It listens only on the node's own loopback interface, as systemd-resolved does."""
+        self.pair.shell(node, "echo 'nameserver 127.0.0.53\nsearch lab.test' >/etc/new; mv /etc/new /etc/resolv.conf; "
+                        "systemd-run --unit names dnsmasq --keep-in-foreground --no-resolv --no-hosts --local=/test/ "
+                        f"--listen-address=127.0.0.53 --bind-interfaces --host-record=desk.lab.test,{address}")
+
+    def test_a_named_client_follows_dns_and_outlasts_the_name_server(self):
+        pair = self.pair
+
+        def has_access():
+            return "NT_STATUS" not in pair.smbclient(f"{OFFICE}/office", "ls")
+        self.set_up(pair.pool("office", "alpha", 10))
+        pair.set_password("alpha", "office")
+        self.assertEqual(pair.set_parameters("office", clients="desk").returncode, 0)
+        self.wait_health("beta", "the client desk has no access")
+        self.assertFalse(has_access())
+        self.start_name_server("alpha", CLIENT)
+        wait_until(has_access, "the name resolves", lambda: pair.health("alpha"))
+        pair.shell("beta", "echo 'nameserver 10.88.2.99\nsearch lab.test' >/etc/resolv.conf")
+        pair.move("office", "beta")
+        self.assertTrue(has_access(), "the answer has moved with the pool")
+        self.start_name_server("beta", "10.88.2.98")
+        wait_until(lambda: not has_access(), "the name leads elsewhere")
+
+
+class Domain(WithPair):
+    def start_controller(self):
+        client, folder = self.pair.client, self.pair.folder / "controller"
+        client.run("sh", "-c", "mount -t tmpfs run /run && mount -t tmpfs state /var/lib/samba && mkdir /run/samba")
+        settings = ("interfaces=switch lo", "bind interfaces only=yes", f"log file={folder}/log", "dns forwarder=",
+                    f"xattr_tdb:file={folder}/xattr.tdb", "vfs objects=dfs_samba4 acl_xattr xattr_tdb")
+        client.run("samba-tool", "domain", "provision", f"--targetdir={folder}", "--realm=AD.TEST", "--domain=LAB",
+                   "--host-name=dc", f"--host-ip={CLIENT}", f"--adminpass={DOMAIN_PASSWORD}",
+                   *(f"--option={each}" for each in settings))
+        config = ("-s", f"{folder}/etc/smb.conf")
+        for user in ("dora", "emil"):
+            client.run("samba-tool", "user", "create", user, DOMAIN_PASSWORD, *config)
+        controller = subprocess.Popen(
+            dying_with_us(*client.within, "unshare", "--pid", "--kill-child", "samba", "--foreground",
+                          "--no-process-group", "--model=single", *config), stdout=subprocess.DEVNULL)
+        self.addCleanup(lambda: (controller.kill(), controller.wait()))
+        wait_until(lambda: ":389 " in client.run("ss", "-ltn"), "the controller listens")
+
+    def test_one_join_serves_both_nodes_and_files_keep_their_owner_and_acl(self):
+        pair, dora = self.pair, f"LAB/dora%{DOMAIN_PASSWORD}"
+
+        def acl(*change):
+            return pair.client.run("smbcacls", "-s", "/dev/null", f"{OFFICE}/office", "file", "-U", dora, *change)
+        self.start_controller()
+        pair.set_up(pair.pool("office", "alpha", 10, "realm=ad.test,workgroup=lab"))
+        self.wait_health("alpha", "hapair pool exec office -- net ads join")
+        pair.hapair("alpha", "pool", "exec", "office", "--", "net", "ads", "join", "-U",
+                    f"Administrator%{DOMAIN_PASSWORD}")
+        wait_until(lambda: "putting file" in pair.smbclient(f"{OFFICE}/office", "put /etc/hostname file", dora),
+                   "dora writes", lambda: pair.smbclient(f"{OFFICE}/office", "ls", dora) + pair.health("alpha"))
+        acl("--add", "ACL:LAB\\emil:ALLOWED/0/READ")
+        before = acl(), pair.shell("alpha", "stat -c %u:%g /var/lib/office/office/file")
+        self.assertIn("OWNER:LAB\\dora", before[0])
+        self.assertIn("ACL:LAB\\emil:ALLOWED/0x0/READ", before[0])
+        pair.move("office", "beta")
+        self.assertEqual((acl(), pair.shell("beta", "stat -c %u:%g /var/lib/office/office/file")), before)
+        pair.cut_power("beta", "office")
+        self.assertEqual((acl(), pair.shell("alpha", "stat -c %u:%g /var/lib/office/office/file")), before)
+
+
+def main():
+    global BUILD_FOLDER
+    BUILD_FOLDER, tests = command_line.parse_tests(sys.argv[1:])
+    if why := private_systemd.why_skipped():
+        print(f"skipped: {why}")
+        return 77
+    # An interrupted test cleans up like one that failed.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    return 0 if unittest.main(argv=[sys.argv[0], "-v", *tests], exit=False).result.wasSuccessful() else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

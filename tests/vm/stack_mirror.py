@@ -1,0 +1,42 @@
+"""hapair's LVM agent on a mirror that loses a disk. A change of the host name stands for a move to the other node."""
+
+from install import expect
+from stack_lab import LONG_S
+
+
+def check_mirror(server):
+    def must(command):
+        return server.must(f"{command} && udevadm settle", LONG_S)
+
+    def act(node, action, more=""):
+        return server.run(f"unshare --uts sh -c 'hostname {node}; OCF_RESKEY_vgname=mirror {more} "
+                          "OCF_RESKEY_vg_access_mode=system_id OCF_RESKEY_CRM_meta_interval=10000 "
+                          f"/usr/lib/ocf/resource.d/hapair/LVM-activate {action}'", LONG_S)
+
+    def connect(*legs):
+        tables = [f"linear /dev/loop{leg} 0" if leg in legs else "error" for leg in (5, 6)]
+        must(" && ".join(f"dmsetup load leg{leg} --table '0 49152 {table}' && dmsetup resume leg{leg}"
+                         for leg, table in zip((5, 6), tables)))
+
+    must("modprobe -a loop dm_raid raid1 && for n in 5 6; do truncate -s 24M /tmp/leg$n && "
+         "losetup /dev/loop$n /tmp/leg$n && dmsetup create leg$n --table \"0 49152 linear /dev/loop$n 0\"; done && "
+         "cp /etc/lvm/lvm.conf /root && sed -i 's/^devices {/&\\nglobal_filter = [\"r|loop|\"]/' /etc/lvm/lvm.conf && "
+         "vgcreate --setautoactivation n mirror /dev/mapper/leg5 /dev/mapper/leg6 && "
+         "lvcreate --yes --type raid1 --nosync -L 8M -n data mirror && vgchange --activate n mirror")
+    connect(6)
+    status, said = act("one", "start")
+    expect(status == 1 and "may have newer data" in said, f"half a mirror does not start without evidence: {said}")
+    connect(5, 6)
+    expect([act("one", action)[0] for action in ("start", "monitor")] == [0, 0], "the whole mirror starts")
+    connect(5)
+    must("echo newest | dd of=/dev/mirror/data bs=4096 conv=sync,fsync oflag=direct")
+    status, said = act("one", "monitor")
+    expect(status == 190 and "has failed" in said, f"the monitor reports the lost disk: {said}")
+    expect(act("one", "stop")[0] == 0, "the degraded mirror stops")
+    connect(6)
+    expect(act("two", "start")[0] == 1, "the old half of the mirror does not start")
+    connect(5)
+    status, said = act("two", "start")
+    expect(status == 0 and "newest" in must("head -c 6 /dev/mirror/data"), f"the current half starts elsewhere {said}")
+    expect([act("two", action)[0] for action in ("monitor", "stop", "monitor")] == [190, 0, 7], "and stops there")
+    must("dmsetup remove --retry leg5 leg6 && losetup --detach /dev/loop5 /dev/loop6 && cp /root/lvm.conf /etc/lvm")
