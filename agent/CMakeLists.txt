@@ -1,5 +1,6 @@
 add_subdirectory(core)
 add_subdirectory(files)
+add_subdirectory(block)
 add_subdirectory(config)
 add_subdirectory(os)
 add_subdirectory(state)

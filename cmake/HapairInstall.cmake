@@ -18,11 +18,12 @@ file(GLOB units CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} deploy/systemd/
 list(FILTER units EXCLUDE REGEX "hapair-(dashboard|early).service")
 
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME hapair)
-install(TARGETS ccmd hapaird hapair-files hapair-reserve hapair-node-init RUNTIME DESTINATION ${CMAKE_INSTALL_SBINDIR})
+install(TARGETS ccmd hapaird hapair-block hapair-files hapair-reserve hapair-node-init RUNTIME DESTINATION ${CMAKE_INSTALL_SBINDIR})
 install(TARGETS hapair RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 hapair_install_text(hapair lib/systemd/system ${units})
 hapair_install_text(hapair lib/ocf/resource.d/hapair resource-agents/block-device resource-agents/nfs-server
-  resource-agents/smb-server resource-agents/LVM-activate resource-agents/ZFS)
+  resource-agents/smb-server resource-agents/LVM-activate resource-agents/ZFS resource-agents/iscsi-target
+  resource-agents/nvme-target resource-agents/nvme-port)
 hapair_install_text(hapair lib/ocf/resource.d/hapair resource-agents/.file-server)
 install(PROGRAMS deploy/hapair-link DESTINATION lib/hapair COMPONENT source-only)
 install(FILES deploy/sysusers/hapair.conf DESTINATION lib/sysusers.d)

@@ -8,7 +8,7 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           commands/drill_commands.cc commands/fence_test_command.cc commands/goals.cc commands/health_command.cc
           commands/history_commands.cc commands/hold_options.cc commands/pool_views.cc
           commands/init_command.cc commands/metrics_command.cc commands/outcome.cc
-          commands/pool_commands.cc commands/pool_exec_command.cc commands/prepare_command.cc commands/reload_command.cc commands/resource_command.cc
+          commands/pool_commands.cc commands/pool_tools.cc commands/prepare_command.cc commands/reload_command.cc commands/resource_command.cc
           commands/restart_command.cc commands/screen.cc commands/top_command.cc keys/key_commands.cc
           keys/local_keys.cc keys/rotation_step.cc mailbox/mailbox_commands.cc mailbox/mailbox_disk.cc
           mailbox/mailbox_pools.cc mailbox/mailbox_observation.cc pacemaker/alert_command.cc pacemaker/cluster_commands.cc
@@ -18,7 +18,7 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           setup/node_survey.cc setup/pair_check.cc setup/pair_plan.cc setup/quorum_check.cc setup/reservation_check.cc
           setup/plan_text.cc setup/pool_plan.cc setup/pool_recipe.cc setup/preparation.cc setup/resource_check.cc setup/stack_check.cc
           setup/protection_plan.cc setup/readiness_check.cc setup/storage_check.cc setup/network_managers.cc
-          setup/file_server_check.cc setup/option_list.cc setup/pair_questions.cc setup/value_check.cc
+          setup/client_commands.cc setup/file_server_check.cc setup/target_check.cc setup/option_list.cc setup/pair_questions.cc setup/value_check.cc
   LINKS hapair_ccm_version Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
         hapair_agent_health hapair_agent_readiness PkgConfig::SODIUM
         hapair_agent_os hapair_agent_resources hapair_agent_state hapair_agent_storage hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog

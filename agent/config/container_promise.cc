@@ -10,27 +10,18 @@ namespace hapair::agent {
 namespace {
 
 // Agents that set up kernel services. They come from resource-agents, drbd-utils and ceph; the provider is ignored.
-constexpr std::array<std::string_view, 21> kAgents{"clvm",
-                                                   "crypt",
-                                                   "controld",
-                                                   "drbd",
-                                                   "exportfs",
-                                                   "iscsi",
-                                                   "LVM",
-                                                   "LVM-activate",
-                                                   "lvmlockd",
-                                                   "mdraid",
-                                                   "nfsserver",
-                                                   "nfs-server",
-                                                   "nvmet-namespace",
-                                                   "nvmet-port",
-                                                   "nvmet-subsystem",
-                                                   "o2cb",
-                                                   "Raid1",
-                                                   "rbd",
-                                                   "rbd.in",
-                                                   "vdo-vol",
-                                                   "ZFS"};
+constexpr std::array<std::string_view, 24> kAgents{"clvm",         "crypt",
+                                                   "controld",     "drbd",
+                                                   "exportfs",     "iscsi",
+                                                   "iscsi-target", "nvme-port",
+                                                   "nvme-target",  "LVM",
+                                                   "LVM-activate", "lvmlockd",
+                                                   "mdraid",       "nfsserver",
+                                                   "nfs-server",   "nvmet-namespace",
+                                                   "nvmet-port",   "nvmet-subsystem",
+                                                   "o2cb",         "Raid1",
+                                                   "rbd",          "rbd.in",
+                                                   "vdo-vol",      "ZFS"};
 // Units that set up kernel services, without ".service" or an instance name.
 constexpr std::array<std::string_view, 9> kUnits{
     "drbd",   "iscsid",   "mdadm", "nfs-kernel-server", "nfs-server", "nvmet", "rtslib-fb-targetctl",

@@ -11,6 +11,7 @@
 #include <set>
 
 #include "agent/config/address_config.h"
+#include "agent/config/block_targets.h"
 #include "agent/config/config_words.h"
 #include "agent/config/ocf_program.h"
 #include "agent/config/reservation_config.h"
@@ -202,6 +203,11 @@ std::vector<std::string> exclusive_of(const ResourceConfig& resource) {
   if ((resource.kind == ResourceKind::address || resource.type == "ocf:heartbeat:IPaddr2") && !address.empty())
     return {"address " + address};
   if (resource.is_file_server()) return {"network namespace " + resource.parameter("netns")};
+  if (const auto target = target_of(resource)) {
+    std::vector<std::string> names{"target " + target->name};
+    for (const block::Disk& disk : target->disks) names.push_back("disk " + disk.device);
+    return names;
+  }
   // Two pools may mount the same network file system.
   const std::string device = resource.parameter("device");
   const bool on_disk = resource.type == "ocf:heartbeat:Filesystem" || resource.type == "ocf:hapair:block-device";

@@ -8,6 +8,7 @@
 #include <sstream>
 #include <utility>
 
+#include "agent/config/block_targets.h"
 #include "agent/config/config_hash.h"
 #include "agent/core/model/partner_view.h"
 
@@ -100,6 +101,9 @@ void add_agent_usages(const ResourceConfig& resource, std::vector<Usage>& usages
   if (agent == "Filesystem") usages.push_back({UsageKind::device, file_system_device(resource)});
   for (const NamedBy& named : kNamedBy) {
     if (named.agent == agent) usages.push_back({named.kind, resource.parameter(named.parameter)});
+  }
+  if (const auto target = target_of(resource)) {
+    for (const block::Disk& disk : target->disks) usages.push_back({UsageKind::device, disk.device});
   }
   if (agent == "LVM-activate") add_volumes(resource, usages);
   if (agent == "IPaddr2" || agent == "IPaddr" || agent == "IPv6addr") {

@@ -1,6 +1,8 @@
 #include "agent/daemon/service_summary.h"
 
+#include <fmt/core.h>
 #include <set>
+#include "agent/config/block_targets.h"
 #include "agent/config/file_servers.h"
 #include "agent/config/usage.h"
 #include "agent/os/printable.h"
@@ -13,7 +15,8 @@ const char* service_name(const ResourceConfig& resource) {
   const std::string& agent = resource.agent;
   if (agent == "nfs-server" || agent == "nfsserver" || agent == "exportfs") return "nfs";
   if (agent == "smb-server") return "smb";
-  return agent == "iSCSITarget" ? "iscsi" : agent == "nvmet-subsystem" ? "nvme" : nullptr;
+  if (agent == "iSCSITarget" || agent == "iscsi-target") return "iscsi";
+  return agent == "nvmet-subsystem" || agent == "nvme-target" ? "nvme" : nullptr;
 }
 
 std::set<IpAddress> union_of(const std::vector<const std::set<IpAddress>*>& lists) {
@@ -50,6 +53,9 @@ void describe_clients(const std::vector<PoolConfig>& pools, const ConnectionMirr
     const PoolConfig& pool = pools.at(i++);
     for (const ResourceConfig& resource : pool.resources) {
       for (const std::string& line : exports_of(resource)) summary.add_exports(escaped(line));
+      const block::Target target = target_of(resource).value_or(block::Target());
+      for (const block::Disk& disk : target.disks)
+        summary.add_exports(fmt::format("{} {} ({})", disk.number, disk.device, disk.identity));
     }
     if (!summary.has_clients()) continue;
     for (const IpAddress& host : union_of(connections.hosts_of(pool))) summary.add_client_addresses(address_text(host));

@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 #include "agent/files/nfs_options.h"
+#include "agent/files/stable_hash.h"
 #include "ccm/base/escape.h"
 #include "ccm/base/join.h"
 
@@ -25,13 +26,8 @@ std::string normal_path(const std::string& path) {
   return normal;
 }
 
-// FNV-1a with 128 bits. Clients keep it in their file handles, so it must never change.
-std::string fsid_of(const std::string& folder) {
-  __extension__ using Hash = unsigned __int128;
-  Hash hash = Hash{0x6c62272e07bb0142} << 64U | 0x62b821756295c58d;
-  for (const char c : folder) hash = (hash ^ static_cast<unsigned char>(c)) * (Hash{1} << 88U | 0x13b);
-  return fmt::format("{:016x}-{:016x}", static_cast<std::uint64_t>(hash >> 64U), static_cast<std::uint64_t>(hash));
-}
+// The dash keeps exportfs from reading it as a number.
+std::string fsid_of(const std::string& folder) { return stable_hash(folder).insert(16, "-"); }
 
 std::string_view take_front(std::string_view& text, std::size_t length) {
   const std::string_view front = text.substr(0, length);

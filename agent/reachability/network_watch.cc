@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "agent/config/block_targets.h"
 #include "agent/os/printable.h"
 #include "ccm/base/join.h"
 
@@ -14,7 +15,7 @@ NetworkWatch::NetworkWatch(sd_event* loop, const Clock& clock, ProcessRunner& ru
         report();
       }) {
   for (const PoolConfig& pool : config.pools) {
-    pools_.push_back({ServiceLinks(pool), pool.ping_targets});
+    pools_.push_back({ServiceLinks(pool), pool.ping_targets, serves_blocks(pool)});
     for (const std::string& target : pool.ping_targets)
       pingers_.try_emplace(target, loop, clock, runner, config.places.ping_program, target, [this] { report(); });
   }
@@ -38,6 +39,7 @@ void NetworkWatch::report() {
     }
     const std::size_t targets = pools_[i].targets.size();
     seen.cut_off = pools_[i].links.all_down() || (targets > 0 && seen.faults.targets_lost == targets);
+    seen.multipath = pools_[i].serves_blocks && pools_[i].links.size() > 1;
     if (std::exchange(pools_[i].reported, seen.detail) != seen.detail) notify_(seen);
   }
 }

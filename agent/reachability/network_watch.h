@@ -30,6 +30,7 @@ class NetworkWatch {
   struct Pool {
     ServiceLinks links;
     std::vector<std::string> targets;
+    bool serves_blocks = false;
     std::optional<std::string> reported{};
   };
 

@@ -45,6 +45,7 @@ class ServiceLinks {
   std::set<std::string> down(const std::vector<Interface>& interfaces);
   // True if every address was down at the last call of down().
   [[nodiscard]] bool all_down() const;
+  [[nodiscard]] std::size_t size() const { return addresses_.size(); }
   // The resources whose addresses were on this node at the previous call, and are not now.
   std::vector<std::string> vanished(const std::vector<Interface>& interfaces);
 

@@ -59,6 +59,8 @@ void add_software(const ResourceConfig& resource, std::set<Need>& needs) {
   for (const std::string& module : modules_for(resource)) needs.insert({NeedKind::module, module});
   if (resource.agent == "LVM-activate" && resource.parameter("vg_access_mode") == "system_id")
     needs.insert({NeedKind::system_id});
+  if (resource.agent == "iscsi-target" && !resource.parameter("chap_file").empty())
+    needs.insert({NeedKind::file, resource.parameter("chap_file")});
   if (resource.agent != "smb-server") return;
   if (!resource.parameter("realm").empty()) needs.insert({NeedKind::program, "winbindd", "winbind libnss-winbind"});
   if (!resource.parameter("include").empty()) needs.insert({NeedKind::file, resource.parameter("include")});
@@ -118,6 +120,9 @@ std::optional<Need> Need::parse(std::string_view text) {
 std::vector<std::string> modules_for(const ResourceConfig& resource) {
   if (resource.provider != "heartbeat" && resource.provider != "hapair") return {};
   if (resource.agent == "ZFS") return {"zfs"};
+  if (resource.agent == "iscsi-target") return {"iscsi_target_mod", "target_core_iblock"};
+  if (resource.agent == "nvme-target") return {"nvmet"};
+  if (resource.agent == "nvme-port") return {resource.parameter("transport") == "rdma" ? "nvmet_rdma" : "nvmet_tcp"};
   if (!resource.agent.starts_with("nvmet-")) return {};
   if (resource.agent != "nvmet-port") return {"nvmet"};
   const std::string type = resource.parameter("type");

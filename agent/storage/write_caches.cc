@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <optional>
+#include "agent/config/block_targets.h"
 #include "agent/config/file_servers.h"
 #include "agent/files/nfs_exports.h"
 
@@ -61,6 +62,11 @@ class CacheSearch {
       const std::string path = resource.parameter("backing_path");
       if (is_device(path)) return of_device(path);
       return CacheFinding{"nvmet does not flush the blocks that it allocates in a file; export a block device"};
+    }
+    if (const auto target = target_of(resource)) {
+      for (const block::Disk& disk : target->disks) {
+        if (MaybeCache cache = of_device(disk.device)) return cache;
+      }
     }
     if (resource.agent == "smb-server" && resource.parameter("durable") == "false")
       return CacheFinding{"Samba acknowledges writes from memory; remove the parameter durable"};

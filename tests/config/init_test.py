@@ -49,7 +49,7 @@ class AsTyped(Start):
 
     def setUp(self):
         super().setUp()
-        for agent in ("heartbeat/iSCSITarget", "heartbeat/iSCSILogicalUnit", "hapair/nfs-server", "hapair/block-device"):
+        for agent in ("hapair/nfs-server", "hapair/iscsi-target"):
             os.chmod(self.files.write(f"ocf/resource.d/{agent}", "#!/bin/sh\n"), 0o755)
 
     def written(self, pool="directory=/srv/p", fence="ip=10.0.0.12", link="10.11.0.1=10.11.0.2"):
@@ -264,8 +264,7 @@ class AtATerminal(Start):
         self.assert_belong_together()
 
     def test_answers_for_services(self):
-        for agent in ("heartbeat/ZFS", "heartbeat/LVM-activate", "heartbeat/iSCSITarget", "heartbeat/iSCSILogicalUnit",
-                      "hapair/nfs-server", "hapair/block-device"):
+        for agent in ("hapair/ZFS", "hapair/LVM-activate", "hapair/nfs-server", "hapair/iscsi-target"):
             os.chmod(self.files.write(f"ocf/resource.d/{agent}", "#!/bin/sh\n"), 0o755)
         code, screen = self.converse([
             (r"Disk that alpha normally serves: ", "zfs=tank"), (r"Pool name .*: ", ""),

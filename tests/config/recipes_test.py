@@ -43,8 +43,8 @@ class WithAgents(unittest.TestCase):
 
 class Init(WithAgents):
     def test_each_service_on_each_storage_passes_the_check(self):
-        services = {"nfs": ["nfs", "ip"], "smb": ["smb", "ip"], "iscsi": ["disk", "target", "lun", "ip"],
-                    "nvme": ["disk", "subsystem", "namespace", "ip", "port"]}
+        services = {"nfs": ["nfs", "ip"], "smb": ["smb", "ip"], "iscsi": ["target", "ip"],
+                    "nvme": ["subsystem", "ip", "port"]}
         for storage, first in STORAGE.items():
             for service, last in services.items():
                 with self.subTest(storage=storage, service=service):
@@ -93,13 +93,29 @@ class Init(WithAgents):
             self.assertEqual(done.returncode, EX_CONFIG)
             self.assertIn(said, done.stderr)
 
+    def identities(self, address):
+        self.init(f"lvm=a/b,ip={address}1,service=iscsi", f"lvm=c/d,ip={address}2,service=nvme")
+        target, subsystem = self.resources(0)["target"], self.resources(1)["subsystem"]
+        return {target["iqn"], target["luns"][0], subsystem["nqn"], subsystem["serial"], subsystem["namespaces"][0]}
+
     def test_disks_of_two_pairs_have_different_identities(self):
-        def identities(address):
-            self.init(f"lvm=a/b,ip={address}1,service=iscsi", f"lvm=c/d,ip={address}2,service=nvme")
-            lun, namespace = self.resources(0)["lun"], self.resources(1)["namespace"]
-            return {lun["target_iqn"], lun["scsi_sn"], namespace["nqn"], namespace["uuid"]}
-        self.assertEqual(identities("192.0.2.1"), identities("192.0.2.1"))
-        self.assertEqual(len(identities("192.0.2.1") | identities("192.0.2.2")), 8)
+        first = self.identities("192.0.2.1")
+        self.file.unlink()
+        self.assertEqual(self.identities("192.0.2.1"), first)
+        self.file.unlink()
+        self.assertEqual(self.identities("192.0.2.2") & first, set())
+
+    def test_disks_keep_their_identities_when_init_runs_again_with_another_address(self):
+        self.assertEqual(self.identities("192.0.2.1"), self.identities("192.0.2.2"))
+
+    def test_the_client_commands_cover_each_address_of_one_pool(self):
+        self.init("lvm=a/b,ip=192.0.2.1,ip=fd00::1,service=iscsi,target=iqn.2026-01.org.example:a",
+                  "lvm=c/d,ip=192.0.2.2,service=nvme,transport=rdma")
+        iscsi, nvme = (self.files.run("--config", self.file, "pool", "connect", f"Pool_{i}").stdout for i in range(2))
+        self.assertEqual(re.findall(r"--portal (\S+)", iscsi), ["192.0.2.1:3260", "'[fd00::1]:3260'"])
+        self.assertIn("--targetname iqn.2026-01.org.example:a --login", iscsi)
+        self.assertIn("no_path_retry queue", iscsi)
+        self.assertIn("--transport rdma --traddr 192.0.2.2 ", nvme)
 
     def test_pools_that_cannot_work_are_refused(self):
         for pools, said in (
@@ -112,9 +128,8 @@ class Init(WithAgents):
                 (["zfs=tank,ip=192.0.2.1,service=nvme"], "POOL/VOLUME"),
                 (["zfs=tank,device=/dev/a"], "only one of"),
                 (["lvm=a/b,directory=/a,ip=192.0.2.1,service=iscsi"], "remove directory="),
-                (["lvm=a/b,ip=fd00::1,service=iscsi"], "an IPv4 address"),
                 (["zfs=tank,ip=192.0.2.1,service=nfs"], "with its prefix"),
-                (["lvm=a/b,ip=192.0.2.1,service=nvme,clients=x"], "clients= works only"),
+                (["lvm=a/b,ip=192.0.2.1,service=nvme,chap_file=/x"], "chap_file= works only"),
                 (["zfs=tank/a", "zfs=tank/b"], "a different ZFS pool"),
                 (["lvm=a/b,directory=/b", "lvm=a/c,directory=/c"], "a different volume group")):
             with self.subTest(pools):
@@ -123,9 +138,9 @@ class Init(WithAgents):
 
     def test_a_bad_or_repeated_target_name_is_reported(self):
         pool = "device=/dev/{0},ip=192.0.2.{0},service=iscsi,target={1}".format
-        self.assertIn("LIO rejects", self.init(pool(1, "disk"), code=EX_CONFIG)["problems"][0])
+        self.assertIn("a name such as", self.init(pool(1, "disk"), code=EX_CONFIG)["problems"][0])
         name = "iqn.2026-01.org.example:a"
-        self.assertIn("Pool_0 uses this too", self.init(pool(1, name), pool(2, name), code=EX_CONFIG)["problems"][0])
+        self.assertIn(f"target {name} is a", self.init(pool(1, name), pool(2, name), code=EX_CONFIG)["problems"][0])
 
 
 class Prepare(WithAgents):

@@ -259,6 +259,7 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"carrier-lost", [](World& w, NodeIndex n) { w.set_carrier(n, false); }},
       {"unready", [](World& w, NodeIndex n) { w.set_unready(n, true); }},
       {"ready", [](World& w, NodeIndex n) { w.set_unready(n, false); }},
+      {"path-lost", [](World& w, NodeIndex n) { w.lose_one_path(n); }},
       {"carrier-back", [](World& w, NodeIndex n) { w.set_carrier(n, true); }},
       {"wrong-key", [](World& w, NodeIndex n) { w.set_wrong_key(n, true); }},
       {"corosync-stop", [](World& w, NodeIndex n) { w.set_corosync(n, false); }},

@@ -25,6 +25,13 @@ void World::set_carrier(NodeIndex node, bool up) {
   if (nodes_[node].agent) tell_carrier(node);
 }
 
+void World::lose_one_path(NodeIndex node) {
+  schedule(Duration{}, Scope::agent, node, [this, node] {
+    for (agent::PoolIndex pool = 0; pool < pools(); ++pool)
+      step(node, agent::ClientNetworkSeen{pool, {.links_down = 1}, "eth1 has no link", false, true});
+  });
+}
+
 void World::set_unready(NodeIndex node, bool unready) {
   if (unready) fault();
   const agent::NodeFaults faults{.unready = static_cast<std::uint16_t>(unready ? (1U << pools()) - 1 : 0)};

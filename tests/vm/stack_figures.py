@@ -40,16 +40,17 @@ def cib_of(resources, fencing=False):
             '</meta_attributes></op_defaults></configuration>')
 
 
-def start_pacemaker(lab, cib):
-    """In place of hapair, also after a reboot."""
+def start_pacemaker(lab, cib, pool):
+    """In place of hapair, also after a reboot. The pool stops only once the cluster is ready for it."""
     settings = Path(lab.folder, "corosync.conf")
     write_corosync_conf(settings, "lab", {"alpha": "10.9.0.1", "beta": "10.9.0.2"}, quorum={"two_node": 1})
     for server in lab.servers:
         server.put("/etc/corosync/corosync.conf", settings.read_bytes())
-    swap = "systemctl disable --now hapaird ccmd; systemctl enable --now corosync pacemaker"
-    lab.on_servers(lambda server: server.must(swap, LONG_S))
+    lab.on_servers(lambda server: server.must("systemctl enable --now corosync pacemaker", LONG_S))
     wait("the cluster has formed", lambda: "Online: [ alpha beta ]" in lab.alpha.run("crm_mon -1")[1])
     lab.alpha.put("/root/cib.xml", cib.encode())
+    lab.alpha.must(f"hapair pool stop {pool} --wait", LONG_S)
+    lab.on_servers(lambda server: server.must("systemctl disable --now hapaird ccmd", LONG_S))
     lab.alpha.must("cibadmin --replace --scope configuration --xml-file /root/cib.xml")
     lab.on_servers(lambda server: server.must("sync", LONG_S))
 
@@ -103,8 +104,7 @@ class Figures:
     def hand_to_pacemaker(self):
         alpha = self.lab.alpha
         text = re.sub(r"^\s*//.*$", "", alpha.must("cat /etc/hapair/hapair.json"), flags=re.MULTILINE)
-        alpha.must(f"hapair pool stop {POOL.name} --wait", LONG_S)
-        start_pacemaker(self.lab, cib_of(json.loads(text)["pools"][0]["resources"]))
+        start_pacemaker(self.lab, cib_of(json.loads(text)["pools"][0]["resources"]), POOL.name)
 
     def run(self):
         self.pair.set_up()

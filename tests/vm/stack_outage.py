@@ -1,8 +1,10 @@
 """The outage at a stock client after a planned move and after a power-off, under hapair and under Pacemaker."""
 
+import json
+import re
 import statistics
-from dataclasses import dataclass
 
+from debian_agents import resource, with_debian_agents
 from early_boot import show
 from stack_figures import cib_of, start_pacemaker
 from stack_lab import LONG_S, wait
@@ -13,24 +15,12 @@ FAULTS = ("planned move", "power-off")
 SMB_CONF = "[global]\ndisable netbios = yes\nsync always = yes\n[office]\npath = /srv/office/office\nread only = no\n"
 
 
-@dataclass(frozen=True)
-class Subject:
-    pool: Pool
-    rival: list  # the resources of Pacemaker's group
-    rival_setup: str = "true"  # on each node
-
-
-def resource(name, agent, **parameters):
-    return {"name": name, "type": agent if ":" in agent else f"ocf:heartbeat:{agent}", "parameters": parameters}
-
-
 OFFICE = Pool("office", "alpha", "smb", "disk", "10.9.1.108")
 SUBJECTS = {
-    "smb": Subject(OFFICE, [resource("fs", "Filesystem", device=OFFICE.path, directory="/srv/office", fstype="xfs",
-                                     options="dirsync", force_unmount="safe"),
-                            resource("smb", "systemd::smbd"),
-                            resource("ip", "IPaddr2", ip=OFFICE.address, cidr_netmask=24)],
-                   f"printf '{SMB_CONF}' >/etc/samba/smb.conf && printf 'secret\\nsecret\\n' | smbpasswd -s -a alice"),
+    "smb": OFFICE,
+    "iscsi": Pool("luns", "alpha", "iscsi", "disk", "10.9.1.103"),
+    "iscsi-64": Pool("many", "alpha", "iscsi", "disk", "10.9.1.109", partitions=64),
+    "nvme": Pool("fast", "alpha", "nvme", "disk", "10.9.1.104"),
 }
 
 
@@ -39,9 +29,10 @@ def spread(values):
 
 
 class Outages:
-    def __init__(self, lab, subject, trials):
-        self.lab, self.subject, self.trials = lab, subject, trials
-        self.pair = StackPair(lab, [subject.pool])
+    def __init__(self, lab, pool, trials):
+        self.lab, self.pool, self.trials = lab, pool, trials
+        self.pair = StackPair(lab, [pool])
+        self.rival = []
         self.system = "hapair"
         self.owner, self.standby = lab.servers
 
@@ -51,7 +42,7 @@ class Outages:
             return health.count('"possible":true') == 2 and '"state":"serving"' in health
         shown = self.owner.run("crm_mon -1 && crmadmin -S $(crmadmin -qD)", LONG_S)[1]
         return "Online: [ alpha beta ]" in shown and "S_IDLE" in shown and \
-            shown.count(f"Started {self.owner.node}") == len(self.subject.rival)
+            shown.count(f"Started {self.owner.node}") == len(self.rival)
 
     def settle(self):
         wait("both nodes are ready", self.is_ready)
@@ -59,7 +50,7 @@ class Outages:
 
     def move(self):
         if self.system == "hapair":
-            self.standby.must(f"hapair pool move {self.subject.pool.name} {self.standby.node} --wait", LONG_S)
+            self.standby.must(f"hapair pool move {self.pool.name} {self.standby.node} --wait", LONG_S)
         else:
             self.standby.must(f"crm_resource --resource pool --move --node {self.standby.node}", LONG_S)
 
@@ -75,7 +66,7 @@ class Outages:
         return {name: pause(name) for name in self.pair.writers}
 
     def has_pool(self, server):
-        address = self.subject.pool.address
+        address = self.pool.address
         return address in server.run("ip -o address; ip -all netns exec ip -o address")[1]
 
     def trial(self, fault):
@@ -87,7 +78,7 @@ class Outages:
         self.pair.wait_writes()
         pauses = self.longest_pauses(since)
         show(f"{self.system}, {fault} of {self.standby.node}: {pauses}")
-        self.owner.must("hapair pool clear " + self.subject.pool.name if self.system == "hapair" else
+        self.owner.must("hapair pool clear " + self.pool.name if self.system == "hapair" else
                         "crm_resource --resource pool --clear", LONG_S)
         if fault == "power-off":
             self.owner.must("echo on >/tmp/partner-power")
@@ -101,20 +92,51 @@ class Outages:
         return [f"| {self.system} | {name} | " + " | ".join(spread([each[name] for each in trials]) for trials in results)
                 + " |" for name in self.pair.writers]
 
+    def rival_resources(self):
+        """What Debian offers for the same service."""
+        address = resource("ip", "IPaddr2", ip=self.pool.address, cidr_netmask=24)
+        text = re.sub(r"(?m)^\s*//.*$", "", self.owner.must("cat /etc/hapair/hapair.json"))
+        own = json.loads(text)["pools"][0]["resources"]
+        if self.pool.service != "smb":
+            return with_debian_agents(own, address)
+        self.lab.on_servers(lambda server: server.must(
+            f"printf '{SMB_CONF}' >/etc/samba/smb.conf && printf 'secret\\nsecret\\n' | smbpasswd -s -a alice", LONG_S))
+        return [own[0], resource("smb", "systemd::smbd"), address]
+
+    def connect_twice(self):
+        """One session has the printed settings, and one the client's defaults. They write to different blocks."""
+        client, printed = self.lab.client, self.pair.client_commands[0]
+        if self.pool.service == "nvme":
+            client.must("modprobe nvme-core multipath=N")
+            usual = printed.replace("--reconnect-delay 1", "--duplicate-connect")
+        else:
+            steps = [step.replace("--mode node", "--mode node --interface usual") for step in printed.split(" && ")]
+            usual = " && ".join(("iscsiadm -m iface -I usual -o new", steps[0], steps[-1]))
+        for name, command, first in (("printed", printed, 256), ("default", usual, 40000))[:1 if self.pool.partitions else 2]:
+            listing = "ls /dev/sd? /dev/nvme?n? 2>/dev/null"
+            before = set(client.run(listing)[1].split())
+            client.must(f"{command} && udevadm settle --timeout 300", LONG_S)
+            wait("the client has the disk", lambda: set(client.run(listing)[1].split()) - before)
+            disk = self.pair.client_disks(self.pool)[-1] if self.pool.partitions else \
+                min(set(client.run(listing)[1].split()) - before)
+            self.pair.writers[name] = (self.pool, f"{disk}@{first}")
+        self.pair.start_writers(self.pair.writers)
+
     def hand_to_pacemaker(self):
-        self.owner.must(f"hapair pool stop {self.subject.pool.name} --wait", LONG_S)
-        self.lab.on_servers(lambda server: server.must(self.subject.rival_setup, LONG_S))
-        start_pacemaker(self.lab, cib_of(self.subject.rival, fencing=True))
+        self.rival = self.rival_resources()
+        start_pacemaker(self.lab, cib_of(self.rival, fencing=True), self.pool.name)
         self.system = "Pacemaker"
         wait("Pacemaker starts the pool", lambda: any(map(self.has_pool, self.lab.servers)))
         self.owner, self.standby = sorted(self.lab.servers, key=self.has_pool, reverse=True)
 
     def run(self):
         self.pair.set_up(edits="""-e 's/"pools":/"giveback": {"automatic": false}, &/'""")
-        self.pair.connect()
+        self.pair.connect() if self.pool.has_files else self.connect_twice()
         rows = self.rows()
-        self.hand_to_pacemaker()
-        rows += self.rows()
+        # Debian's agents would take minutes for many LUNs.
+        if not self.pool.partitions:
+            self.hand_to_pacemaker()
+            rows += self.rows()
         print(f"\nSeconds between two acknowledged writes, min / median / max, n = {self.trials}\n")
         print(f"| System | Client | {' | '.join(FAULTS)} |", *rows, sep="\n")
         self.pair.verify()
@@ -122,6 +144,6 @@ class Outages:
 
 def measure(lab, built, given):
     built(given.preset, "ccmd", "hapaird", "hapair")
-    subject = SUBJECTS[given.outage]
-    run_in_lab(lab, given.preset, [subject.pool], lambda stack_lab: Outages(stack_lab, subject, given.trials).run())
+    pool = SUBJECTS[given.outage]
+    run_in_lab(lab, given.preset, [pool], lambda stack_lab: Outages(stack_lab, pool, given.trials).run())
     return 0

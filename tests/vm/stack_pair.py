@@ -1,6 +1,7 @@
 """A pair that is set up as the manual says, and a stock client that writes to its pools."""
 
 import json
+import re
 import shlex
 from dataclasses import dataclass
 
@@ -8,6 +9,8 @@ from early_boot import show
 from install import SLOWER_HEARTBEATS, expect
 from machine import MachineError
 from stack_lab import LONG_S, wait
+
+CHAP_SECRET = "a-secret-of-some-length"
 
 
 @dataclass(frozen=True)
@@ -20,6 +23,7 @@ class Pool:
     disk: str = ""  # if it is not the virtio disk with the pool's name
     settings: str = ""  # more for --pool
     folders: tuple = ()  # for exports
+    partitions: int = 0  # each is a LUN or namespace
 
     @property
     def path(self):
@@ -55,6 +59,8 @@ class Pool:
 
     def option(self):
         storage = f"device={self.path}" if self.storage == "disk" else f"{self.storage}={self.name}/data"
+        if self.partitions:
+            storage += "-part1" + "".join(f",lun={self.path}-part{n}" for n in range(2, self.partitions + 1))
         directory = f",directory={self.directory}" * (self.has_files and self.storage != "zfs")
         return "--pool " + shlex.quote(f"name={self.name},home={self.home},{storage}{directory},"
                                        f"ip={self.address}/24,service={self.service},{self.settings}")
@@ -106,13 +112,21 @@ class StackPair:
         self.lab.client.must(f"systemd-run /root/fsync_load {' '.join(targets)}")
         self.wait_writes()
 
+    def client_disks(self, pool):
+        """The client finds each by the identity that the pool shows."""
+        lines = json.loads(self.lab.alpha.must(f"hapair pool status {pool.name} --json", LONG_S))["pool"]["exports"]
+        identities = [line.split()[-1].strip("()") for line in lines]
+        if pool.service == "nvme":
+            return [f"/dev/disk/by-id/nvme-uuid.{each}" for each in identities]
+        kind = "dm-uuid-mpath-3" if "ip=" in pool.settings else "wwn-0x"
+        return [f"/dev/disk/by-id/{kind}6001405{each.replace('-', '')[:25]}" for each in identities]
+
     def attach(self, pool, command):
-        client = self.lab.client
-        listing = "ls /dev/sd? /dev/nvme?n1 2>/dev/null"
-        before = set(client.run(listing)[1].split())
-        client.must(("modprobe nvme-tcp; " if pool.service == "nvme" else "") + command, LONG_S)
-        wait("the client has the disk", lambda: set(client.run(listing)[1].split()) - before)
-        self.writers[pool.name] = (pool, (set(client.run(listing)[1].split()) - before).pop())
+        client, disks = self.lab.client, self.client_disks(pool)
+        client.must(command.replace("USER", "client").replace("SECRET", CHAP_SECRET), LONG_S)
+        wait(f"the client has the {len(disks)} disks of {pool.name}", lambda: client.run(f"ls {' '.join(disks)}")[0] == 0)
+        for number in {0, len(disks) - 1}:
+            self.writers[f"{pool.name}-{number}"] = (pool, disks[number])
 
     def mount(self, pool, command):
         for version in self.nfs_versions:
@@ -160,6 +174,16 @@ class StackPair:
         script = " ".join(f"-e {shlex.quote(edit)}" for edit in edits)
         return [server.must(f"sed -i {script} /etc/hapair/hapair.json && sync && hapair reload", LONG_S)
                 for server in self.lab.servers][0]
+
+    def change(self, name, work):
+        """Calls `work` with the pool's resources in each node's file, and reloads. Returns what alpha has printed."""
+        said = []
+        for server in self.lab.servers:
+            config = json.loads(re.sub(r"(?m)^\s*//.*$", "", server.must("cat /etc/hapair/hapair.json")))
+            work(next(pool for pool in config["pools"] if pool["name"] == name)["resources"])
+            server.put("/etc/hapair/hapair.json", json.dumps(config).encode())
+            said.append(server.must("sync && hapair reload", LONG_S))
+        return said[0]
 
     def wait_locks(self, server, pools):
         """The client locks only once, so a lock on the new owner has been reclaimed."""

@@ -53,15 +53,17 @@ class Story:
 
     def unnamed_volume(self):
         """As if udev had failed to open it."""
-        for pool in [pool for pool in self.moving if pool.storage == "zfs" and pool.service != "nfs"]:
-            path = f"/dev/zvol/{pool.name}/spare"
+        for pool in [pool for pool in self.moving if pool.storage == "zfs" and not pool.has_files]:
+            path, agents = f"/dev/zvol/{pool.name}/spare", "/usr/lib/ocf/resource.d/hapair"
             self.alpha.must(f"zfs create -V 8M {pool.name}/spare", LONG_S)
-            wait("udev names the volume", lambda: self.alpha.run(f"udevadm settle && rm {path}", LONG_S)[0] == 0)
-            agent = f"HA_RSCTMP=/tmp OCF_RESKEY_device={path} /usr/lib/ocf/resource.d/hapair/block-device"
-            self.alpha.must(f"{agent} start && {agent} start && udevadm settle", LONG_S)
             destroy = f"zfs destroy {pool.name}/spare"
-            expect("busy" in self.alpha.run(destroy, LONG_S)[1], "a start names a volume and keeps it open")
-            self.alpha.must(f"udevadm settle && {agent} stop && {destroy}", LONG_S)
+            for agent in (f"HA_RSCTMP=/tmp OCF_RESKEY_device={path} {agents}/block-device",
+                          f"OCF_RESKEY_nqn=spare OCF_RESKEY_namespaces='1 {path}' {agents}/nvme-target"):
+                wait("udev names the volume", lambda: self.alpha.run(f"udevadm settle && rm {path}", LONG_S)[0] == 0)
+                self.alpha.must(f"{agent} start && {agent} start && udevadm settle", LONG_S)
+                expect("busy" in self.alpha.run(destroy, LONG_S)[1], "a start names a volume and keeps it open")
+                self.alpha.must(f"udevadm settle && {agent} stop && udevadm settle", LONG_S)
+            self.alpha.must(destroy, LONG_S)
 
     def move(self):
         self.for_moving("move {} beta")
@@ -117,10 +119,14 @@ class Story:
         self.beta.must("hapair enable giveback")
         self.wait_on(self.alpha, "alpha's return")
 
+    def before_connecting(self):
+        """For further stories."""
+
     def begin(self):
         self.pair.set_up()
         if self.staying:
             check_layers(self.beta)
+        self.before_connecting()
         self.pair.connect()
 
     def run(self):
@@ -154,6 +160,9 @@ def run_in_lab(lab, preset, pools, work, lab_class=StackLab):
     stack_lab = lab_class(lab.folder)
     lab.machines = stack_lab.machines
     stack_lab.make_disks(preset, [pool.name for pool in pools], any(pool.storage == "zfs" for pool in pools))
+    for pool in pools:
+        if pool.partitions:
+            stack_lab.partition(pool.name, pool.partitions)
     stack_lab.boot(*stack_lab.machines.values())
     try:
         work(stack_lab)

@@ -30,7 +30,7 @@ class ZfsStory(Story):
             expect(read.split() == ["old", "new"], f"{mount} has a child dataset and its snapshot: {read.split()}")
 
     def move(self):
-        self.alpha.must("systemd-run --unit shell -p WorkingDirectory=/tank/data/child -p KillSignal=SIGKILL "
+        self.alpha.must("systemd-run --unit shell -p WorkingDirectory=/tank/data/child --collect "
                         "sh -c 'trap \"\" TERM; while :; do sleep 1000; done'")
         super().move()
         expect(self.alpha.run("systemctl is-active shell")[0] != 0, "the shell in the dataset was ended")

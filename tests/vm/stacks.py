@@ -1,5 +1,6 @@
 """The recipes of `hapair init` at a stock client: a planned move, a reboot and a power-off under load."""
 
+import stack_block
 import stack_files
 import stack_zfs
 from early_boot import show
@@ -10,13 +11,14 @@ STACKS = {
     "nfs": [Pool("files", "alpha", "nfs", "lvm", "10.9.1.101"), Pool("homes", "beta", "nfs", "disk", "10.9.1.102")],
     "exports": [stack_files.EXPORTS],
     "smb": [stack_files.OFFICE],
-    "iscsi": [Pool("luns", "alpha", "iscsi", "lvm", "10.9.1.103")],
-    "nvme": [Pool("fast", "alpha", "nvme", "disk", "10.9.1.104")],
+    "iscsi": stack_block.ISCSI,
+    "nvme": stack_block.NVME,
     "zfs": [stack_zfs.TANK, Pool("zvols", "alpha", "nvme", "zfs", "10.9.1.106")],
 }
-STORIES = {"exports": stack_files.ExportsStory, "zfs": stack_zfs.ZfsStory}
+STORIES = {"exports": stack_files.ExportsStory, "zfs": stack_zfs.ZfsStory, "iscsi": stack_block.BlockStory,
+           "nvme": stack_block.BlockStory}
 # An emulated processor cannot start all of them within the initiators' timeouts.
-GROUPS = (("nfs", "nvme"), ("exports", "smb"), ("iscsi",), ("zfs",))
+GROUPS = (("nfs", "zfs"), ("exports", "smb"), ("iscsi", "nvme"))
 
 
 def scenario(lab, built, given):
@@ -25,6 +27,6 @@ def scenario(lab, built, given):
         show(f"stacks: {', '.join(group)}")
         pools = [pool for stack in group for pool in STACKS[stack]]
         # Each story adds its own steps, so several can be combined.
-        story = type("Combined", (*(STORIES[stack] for stack in group if stack in STORIES), Story), {})
+        story = type("Combined", (*dict.fromkeys(STORIES[stack] for stack in group if stack in STORIES), Story), {})
         run_in_lab(lab, given.preset, pools, lambda stack_lab: story(stack_lab, pools).run(), story.lab_class)
     return 0

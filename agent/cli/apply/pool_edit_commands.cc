@@ -4,6 +4,7 @@
 #include <memory>
 #include "agent/cli/apply/apply_commands.h"
 #include "agent/cli/apply/pair_file.h"
+#include "agent/cli/setup/client_commands.h"
 #include "agent/cli/setup/pool_plan.h"
 #include "agent/cli/setup/pool_recipe.h"
 #include "agent/cli/setup/protection_plan.h"
@@ -23,19 +24,6 @@ TextPath pool_path(const agent::AgentConfig& config, const std::string& name) {
   return {"pools", std::to_string(pool - config.pools.begin())};
 }
 
-int free_nvme_port_id(const agent::AgentConfig& config, const std::string& new_pool) {
-  const auto is_used = [&](int id) {
-    return std::ranges::any_of(config.pools, [&](const agent::PoolConfig& pool) {
-      return pool.name.view() != new_pool && std::ranges::any_of(pool.resources, [id](const auto& resource) {
-               return resource.agent == "nvmet-port" && resource.parameter("port_id") == std::to_string(id);
-             });
-    });
-  };
-  int id = kFirstNvmePortId;
-  while (is_used(id)) ++id;
-  return id;
-}
-
 Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
   const auto pair = contact_partner(common, options.apply.via);
   if (!pair) return complain(common, pair.error());
@@ -45,7 +33,6 @@ Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
   plan.partner = pair->partner.name();
   auto pool = take_pool(options.pool, plan);
   if (!pool) return complain(common, {Exit::usage, pool.error()});
-  pool->nvme_port_id = free_nvme_port_id(pair->config, pool->name);
   plan.pools.push_back(*pool);
   std::vector<std::string> notes;
   if (options.without.empty()) plan_reservations(system_probes(), plan, notes);
@@ -61,9 +48,22 @@ Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
                                                pool->name, common.config)});
   }
   auto request = request_for(common, *pair, file.text());
-  if (pool->service != PoolService::none) notes.push_back("On a client: " + client_command(plan, *pool));
+  if (pool->service != PoolService::none)
+    notes.push_back("To show the commands for a client, run: hapair pool connect " + pool->name);
   if (request) request->notes.insert(request->notes.end(), notes.begin(), notes.end());
   return apply_request(common, *pair, request, options.apply);
+}
+
+std::string identity_note(const agent::AgentConfig& config, const std::string& name) {
+  for (const agent::PoolConfig& old : config.pools) {
+    PlannedPool pool;
+    pool.service = old.name.view() == name ? access_to(old).service : PoolService::none;
+    keep_identity(old, pool);
+    if (!pool.serial.empty())
+      return fmt::format(" To show clients the same disk later, add it with target={},serial={}", pool.target,
+                         pool.serial);
+  }
+  return {};
 }
 
 // Either node may still have the pool after an interrupted run.
@@ -83,7 +83,8 @@ Exit remove_pool_from_pair(const Common& common, const PoolEditOptions& options)
   auto request = request_for(common, *pair, file.text());
   if (request) {
     request->removed_pool = options.pool;
-    request->notes.push_back("The data of " + options.pool + " stays on its disks.");
+    request->notes.push_back("The data of " + options.pool + " stays on its disks." +
+                             identity_note(pair->config, options.pool));
   }
   return apply_request(common, *pair, request, options.apply);
 }

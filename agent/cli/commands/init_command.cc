@@ -15,6 +15,7 @@
 
 #include "agent/cli/apply/pair_apply.h"
 #include "agent/cli/commands/definitions.h"
+#include "agent/cli/setup/client_commands.h"
 #include "agent/cli/setup/node_survey.h"
 #include "agent/cli/setup/pair_check.h"
 #include "agent/cli/setup/pair_plan.h"
@@ -108,12 +109,24 @@ std::vector<std::string> next_of(const PairPlan& plan) {
   return next;
 }
 
-std::vector<std::string> client_commands(const PairPlan& plan) {
-  std::vector<std::string> commands;
-  for (const PlannedPool& pool : plan.pools) {
-    if (pool.service != PoolService::none) commands.push_back(client_command(plan, pool));
+// One line for each pool.
+std::vector<std::string> client_lines(const agent::AgentConfig& config) {
+  std::vector<std::string> lines;
+  for (const agent::PoolConfig& pool : config.pools) {
+    if (const auto commands = client_commands(access_to(pool)); !commands.empty())
+      lines.push_back(joined(commands, " && "));
   }
-  return commands;
+  return lines;
+}
+
+// With --force, clients must keep seeing the same disks, even if a pool gets another address, home or device name.
+void keep_identities(const std::string& file, PairPlan& plan) {
+  const auto old = agent::load_agent_config(file);
+  for (PlannedPool& pool : plan.pools) {
+    for (std::size_t i = 0; old && i < old->pools.size(); ++i) {
+      if (old->pools[i].name.view() == pool.name) keep_identity(old->pools[i], pool);
+    }
+  }
 }
 
 std::string listed(const std::string& title, const std::vector<std::string>& lines) {
@@ -226,6 +239,7 @@ Exit initialise(Common common, const InitOptions& options) {
     return complain(common, {Exit::usage, planned.error()});
   const std::vector<std::string> protection = plan_protection(survey.own, probes_for(survey), options.without, *plan);
   if (!ccm::start_crypto()) return complain(common, {Exit::failed, "cannot get random data for the key"});
+  keep_identities(own, *plan);
   const std::vector<PlannedFile> files = files_of(*plan, options.folder);
   if (const std::string there = refuse_existing({files.back().path}); !there.empty())
     return complain(common, {Exit::failed, there});
@@ -238,10 +252,11 @@ Exit initialise(Common common, const InitOptions& options) {
   }
   const std::vector<std::string> problems = problems_of(own, files.back().path);
   const auto config = agent::load_agent_config(own);
+  const std::vector<std::string> connect = config ? client_lines(*config) : std::vector<std::string>();
   Json json{{"written", {files[0].path, files[1].path, files[2].path}},
             {"copy", copies_of(*plan, options.folder)},
             {"next", next_of(*plan)},
-            {"connect", client_commands(*plan)},
+            {"connect", connect},
             {"protection", protection},
             {"uncovered", config ? uncovered_json(*config) : Json::array()},
             {"problems", problems}};
@@ -267,7 +282,7 @@ Exit initialise(Common common, const InitOptions& options) {
          {"hapair apply   # here, for a new pair",
           "hapair join    # on " + plan->partner + ", if it already serves this pair. Never replace its key."});
   }
-  show("On a client:", client_commands(*plan));
+  show("On a client:", connect);
   show("Correct these problems first (hapair check lists them too):", problems);
   if (common.json) print_json(json);
   return exit;

@@ -5,7 +5,7 @@
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/commands/hold_options.h"
 #include "agent/cli/commands/outcome.h"
-#include "agent/cli/commands/pool_exec_command.h"
+#include "agent/cli/commands/pool_tools.h"
 #include "agent/cli/commands/pool_views.h"
 #include "agent/render/answer.h"
 
@@ -77,7 +77,7 @@ void add_pool(CommandLine& line) {
                               .example = "hapair pool stop pool-a --wait"});
   add_pool_views(line, group);
   add_pool_edits(line, group);
-  add_pool_exec(line, group);
+  add_pool_tools(line, group);
   const auto add = [&](const std::string& name, Help help, std::function<Exit()> run) {
     arguments::Command command = line.add(name, std::move(help), std::move(run), group);
     command.add_option("pool", given->pool, "the pool's name").type_name("POOL").required();

@@ -36,9 +36,6 @@ struct PlannedFence {
 
 std::string options_json(const PlannedFence& fence);
 
-// A high ID, which avoids those of manually configured ports.
-inline constexpr int kFirstNvmePortId = 7480;
-
 enum class PoolService : std::uint8_t { none, nfs, smb, iscsi, nvme };
 
 struct PlannedAddress {
@@ -57,13 +54,16 @@ struct PlannedPool {
   PoolService service = PoolService::none;
   std::string lvm;                   // "GROUP/VOLUME", in place of a device
   std::string zfs;                   // "POOL/DATASET" or "POOL", in place of a device
-  std::string clients;               // NFS hosts or iSCSI initiators, separated by spaces
+  std::string clients;               // hosts, initiators or host NQNs, separated by spaces
   std::string target;                // the IQN or NQN; empty: a generated one
   std::vector<std::string> exports;  // NFS exports or SMB shares
   std::string realm;                 // the Active Directory domain of an SMB server
   std::string workgroup;
+  std::string serial;  // of the first LUN or namespace; empty: a generated one
+  std::vector<std::string> more_disks;
+  std::string chap_file;
+  std::string transport;
   bool reserved = false;
-  int nvme_port_id = 0;  // 0: derived from its place in the plan
 
   // The first service address, by which clients know the pool; empty if there is none.
   [[nodiscard]] std::string address() const { return addresses.empty() ? "" : addresses.front().ip; }

@@ -40,8 +40,12 @@ Checked take_pool_key(const std::string& key, const std::string& value, PlannedP
                                                               {"clients", &pool.clients},
                                                               {"target", &pool.target},
                                                               {"realm", &pool.realm},
-                                                              {"workgroup", &pool.workgroup}};
+                                                              {"workgroup", &pool.workgroup},
+                                                              {"serial", &pool.serial},
+                                                              {"chap_file", &pool.chap_file},
+                                                              {"transport", &pool.transport}};
   if (key == "gateway") return {};
+  if (key == "lun") return about_key(key, take_path(pool.more_disks.emplace_back(value)));
   if ((key == "export" || key == "share") && !value.empty()) {
     pool.exports.push_back(value);
     return {};
@@ -54,10 +58,10 @@ Checked take_pool_key(const std::string& key, const std::string& value, PlannedP
   }
   const auto known = keys.find(key);
   if (known == keys.end() || value.empty()) {
-    return std::unexpected(
-        not_allowed(key.empty() ? value : key + "=" + value,
-                    "a comma-separated list of name=, home=, device=, lvm=, zfs=, directory=, "
-                    "fstype=, ip=, gateway=, service=, clients=, export=, share=, realm=, workgroup=, target="));
+    return std::unexpected(not_allowed(key.empty() ? value : key + "=" + value,
+                                       "a comma-separated list of name=, home=, device=, lvm=, zfs=, directory=, "
+                                       "fstype=, ip=, gateway=, service=, clients=, export=, share=, realm=, "
+                                       "workgroup=, target=, lun=, serial=, chap_file=, transport="));
   }
   *known->second += (known->second->empty() ? "" : " ") + value;
   return {};
@@ -101,12 +105,17 @@ Checked take_gateway(const std::string& text, PlannedPool& pool) {
 }
 
 Checked check_service_keys(const OptionList& options, PoolService service) {
-  const std::map<std::string_view, std::vector<std::string>> services_by_key{{"clients", {"nfs", "smb", "iscsi"}},
-                                                                             {"target", {"iscsi", "nvme"}},
-                                                                             {"export", {"nfs"}},
-                                                                             {"share", {"smb"}},
-                                                                             {"realm", {"smb"}},
-                                                                             {"workgroup", {"smb"}}};
+  const std::map<std::string_view, std::vector<std::string>> services_by_key{
+      {"clients", {"nfs", "smb", "iscsi", "nvme"}},
+      {"lun", {"iscsi", "nvme"}},
+      {"serial", {"iscsi", "nvme"}},
+      {"chap_file", {"iscsi"}},
+      {"transport", {"nvme"}},
+      {"target", {"iscsi", "nvme"}},
+      {"export", {"nfs"}},
+      {"share", {"smb"}},
+      {"realm", {"smb"}},
+      {"workgroup", {"smb"}}};
   const auto is_chosen = [service](const std::string& name) { return take_service(name) == service; };
   for (const auto& [key, value] : options) {
     const auto services = services_by_key.find(key);
@@ -117,7 +126,8 @@ Checked check_service_keys(const OptionList& options, PoolService service) {
 }
 
 bool may_repeat(const std::string& key) {
-  return key.empty() || key == "clients" || key == "export" || key == "share" || key == "ip" || key == "gateway";
+  return key.empty() || key == "clients" || key == "export" || key == "share" || key == "ip" || key == "gateway" ||
+         key == "lun";
 }
 
 }  // namespace
@@ -164,10 +174,7 @@ Checked check_service_address(const PlannedPool& pool) {
     if (pool.service == PoolService::nfs && pool.clients.empty() && pool.exports.empty() &&
         address.prefix_length.empty())
       return std::unexpected(not_allowed(address.ip, "an address with its prefix, which says who may mount"));
-    if (pool.service == PoolService::iscsi && address.ip.contains(':'))
-      return std::unexpected(not_allowed(address.ip, "an IPv4 address, because Debian's iSCSITarget agent needs one"));
   }
-  if (pool.is_block() && pool.addresses.size() > 1) return std::unexpected("this service takes only one address");
   return {};
 }
 
@@ -184,7 +191,7 @@ Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan) {
     if (const Checked taken = key == "gateway" ? take_gateway(value, pool) : Checked(); !taken)
       return std::unexpected(taken.error());
   }
-  if (pool.service == PoolService::iscsi) std::ranges::replace(pool.clients, ',', ' ');
+  if (pool.is_block()) std::ranges::replace(pool.clients, ',', ' ');
   if (const auto name = take_name(pool.name); !name) return std::unexpected("name: " + name.error());
   if (pool.home != plan.node && pool.home != plan.partner)
     return std::unexpected("home: " + not_allowed(pool.home, in_json(plan.node) + " or " + in_json(plan.partner)));

@@ -8,7 +8,7 @@
 #include <cctype>
 
 #include "agent/cli/setup/plan_text.h"
-#include "agent/files/nfs_exports.h"
+#include "agent/config/block_targets.h"
 #include "ccm/base/join.h"
 
 namespace hapair::cli {
@@ -18,17 +18,19 @@ namespace {
 using RecipeParameters = std::vector<std::pair<std::string_view, std::string>>;
 
 // Empty values are left out.
-std::string resource_text(std::string_view name, std::string_view type, const RecipeParameters& parameters) {
+std::string resource_text(std::string_view name, std::string_view type, const RecipeParameters& parameters,
+                          const std::string& after = "") {
   std::string all;
   for (const auto& [key, value] : parameters) {
     if (!value.empty() && value != "\"\"") append_item(all, fmt::format("\"{}\": {}", key, value));
   }
-  return fmt::format("        {{\"name\": \"{}\", \"type\": \"{}\",\n         \"parameters\": {{{}}}}}", name, type,
-                     all);
+  return fmt::format("        {{\"name\": \"{}\", \"type\": \"{}\",{}\n         \"parameters\": {{{}}}}}", name, type,
+                     after.empty() ? "" : " \"after\": [" + in_json(after) + "],", all);
 }
 
 // Clients identify the exported disk by this UUID, so it must be the same on both nodes and differ between pairs.
 std::string uuid_of(const PairPlan& plan, const PlannedPool& pool) {
+  if (!pool.serial.empty()) return pool.serial;
   const std::string source = fmt::format("{} {} {} {} {}{}{}", plan.pair, pool.home, pool.name, pool.address(),
                                          pool.device, pool.lvm, pool.zfs);
   std::array<unsigned char, 16> bytes{};
@@ -67,9 +69,7 @@ std::vector<std::string> storage_resources(const PlannedPool& pool) {
   }
   if (!pool.zfs.empty())
     resources.push_back(resource_text("zfs", "ocf:hapair:ZFS", {{"pool", in_json(container_of(pool.zfs))}}));
-  if (pool.is_block()) {
-    resources.push_back(resource_text("disk", "ocf:hapair:block-device", {{"device", in_json(device_of(pool))}}));
-  } else if (pool.zfs.empty()) {
+  if (!pool.is_block() && pool.zfs.empty()) {
     resources.push_back(resource_text("fs", "ocf:heartbeat:Filesystem",
                                       {{"device", in_json(device_of(pool))},
                                        {"directory", in_json(pool.directory)},
@@ -88,16 +88,28 @@ Resources operator+(Resources first, const Resources& second) {
   return first;
 }
 
-Resources address_resources(const PlannedPool& pool, const std::string& netns = "", bool creates_netns = false) {
+std::string numbered(const char* name, std::size_t index) {
+  return name + (index == 0 ? "" : std::to_string(index + 1));
+}
+
+std::string address_resource(const PlannedPool& pool, std::size_t index, const std::string& after,
+                             const std::string& netns = "", bool creates_netns = false) {
+  const PlannedAddress& address = pool.addresses[index];
+  return resource_text(numbered("ip", index), "address",
+                       {{"ip", in_json(address.ip)},
+                        {"cidr_netmask", address.prefix_length},
+                        {"gateway", in_json(address.gateway)},
+                        {"netns", in_json(netns)},
+                        {"create_netns", creates_netns ? "true" : ""}},
+                       index == 0 ? "" : after);
+}
+
+// With `after`, the addresses do not depend on each other, so that one can fail alone.
+Resources address_resources(const PlannedPool& pool, const std::string& after = "", const std::string& netns = "",
+                            bool creates_netns = false) {
   Resources resources;
-  for (const PlannedAddress& address : pool.addresses) {
-    resources.push_back(resource_text(resources.empty() ? "ip" : fmt::format("ip{}", resources.size() + 1), "address",
-                                      {{"ip", in_json(address.ip)},
-                                       {"cidr_netmask", address.prefix_length},
-                                       {"gateway", in_json(address.gateway)},
-                                       {"netns", in_json(netns)},
-                                       {"create_netns", creates_netns ? "true" : ""}}));
-  }
+  for (std::size_t i = 0; i < pool.addresses.size(); ++i)
+    resources.push_back(address_resource(pool, i, after, netns, creates_netns));
   return resources;
 }
 
@@ -123,7 +135,7 @@ Resources nfs_resources(const PlannedPool& pool) {
                                   {"ip", in_json(pool.address())},
                                   {"netns", in_json(netns)},
                                   {"exports", list_text(pool.exports)}})} +
-         address_resources(pool, netns);
+         address_resources(pool, "nfs", netns);
 }
 
 std::vector<std::string> shares_of(const PlannedPool& pool) {
@@ -144,43 +156,48 @@ Resources smb_resources(const PlannedPool& pool) {
                                         {"realm", in_json(pool.realm)},
                                         {"workgroup", in_json(pool.workgroup)},
                                         {"shares", list_text(shares_of(pool))}})};
-  return pool.realm.empty() ? server + address_resources(pool, netns) : address_resources(pool, netns, true) + server;
+  return pool.realm.empty() ? server + address_resources(pool, "smb", netns)
+                            : address_resources(pool, "", netns, true) + server;
 }
 
-// The address comes last: an initiator that logs in before the LUN exists fails its I/O.
-std::vector<std::string> iscsi_resources(const PairPlan& plan, const PlannedPool& pool) {
-  const std::string iqn = in_json(target_of(plan, pool));
-  return {resource_text("target", "ocf:heartbeat:iSCSITarget",
-                        {{"implementation", "\"lio-t\""},
-                         {"iqn", iqn},
-                         {"portals", in_json(pool.address() + ":3260")},
-                         {"allowed_initiators", in_json(pool.clients)}}),
-          resource_text("lun", "ocf:heartbeat:iSCSILogicalUnit",
-                        {{"implementation", "\"lio-t\""},
-                         {"target_iqn", iqn},
-                         {"lun", "0"},
-                         {"path", in_json(device_of(pool))},
-                         {"scsi_sn", in_json(uuid_of(plan, pool))}}),
-          address_resources(pool).front()};
+// The first disk has the identity that Debian's agents would give it. The others derive theirs from their numbers.
+std::string disk_list(const PlannedPool& pool, std::size_t number, const std::string& identity) {
+  std::vector<std::string> lines{fmt::format("{} {} {}", number, device_of(pool), identity)};
+  for (const std::string& device : pool.more_disks) lines.push_back(fmt::format("{} {}", ++number, device));
+  return list_text(lines);
 }
 
-// The NVMe port starts last, because the kernel can listen only on an address that is already configured.
-std::vector<std::string> nvme_resources(const PairPlan& plan, const PlannedPool& pool) {
+// The addresses come last: an initiator that logs in before a LUN exists fails its I/O.
+Resources iscsi_resources(const PairPlan& plan, const PlannedPool& pool) {
+  std::string portals;
+  for (const PlannedAddress& address : pool.addresses) append_item(portals, address.ip, " ");
+  const std::string identity = fmt::format("serial={} model={}.lun", uuid_of(plan, pool), pool.name);
+  return Resources{resource_text("target", "ocf:hapair:iscsi-target",
+                                 {{"iqn", in_json(target_of(plan, pool))},
+                                  {"portals", in_json(portals)},
+                                  {"initiators", in_json(pool.clients)},
+                                  {"chap_file", in_json(pool.chap_file)},
+                                  {"luns", disk_list(pool, 0, identity)}})} +
+         address_resources(pool, "target");
+}
+
+// Each port follows its address, because the kernel can listen only on an address that is already configured.
+Resources nvme_resources(const PairPlan& plan, const PlannedPool& pool) {
   const std::string nqn = in_json(target_of(plan, pool));
   std::string serial = uuid_of(plan, pool);
   std::erase(serial, '-');
-  const auto port_id = pool.nvme_port_id != 0 ? pool.nvme_port_id : kFirstNvmePortId + (&pool - plan.pools.data());
-  return {
-      resource_text("subsystem", "ocf:heartbeat:nvmet-subsystem",
-                    {{"nqn", nqn}, {"serial", in_json(serial.substr(0, 16))}}),
-      resource_text("namespace", "ocf:heartbeat:nvmet-namespace",
-                    {{"nqn", nqn}, {"backing_path", in_json(device_of(pool))}, {"uuid", in_json(uuid_of(plan, pool))}}),
-      address_resources(pool).front(),
-      resource_text("port", "ocf:heartbeat:nvmet-port",
-                    {{"port_id", std::to_string(port_id)},
-                     {"addr", in_json(pool.address())},
-                     {"addr_fam", pool.address().contains(':') ? "\"ipv6\"" : ""},
-                     {"nqns", nqn}})};
+  Resources resources{resource_text("subsystem", "ocf:hapair:nvme-target",
+                                    {{"nqn", nqn},
+                                     {"serial", in_json(serial.substr(0, 16))},
+                                     {"hosts", in_json(pool.clients)},
+                                     {"namespaces", disk_list(pool, 1, "uuid=" + uuid_of(plan, pool))}})};
+  for (std::size_t i = 0; i < pool.addresses.size(); ++i) {
+    resources.push_back(address_resource(pool, i, "subsystem"));
+    resources.push_back(
+        resource_text(numbered("port", i), "ocf:hapair:nvme-port",
+                      {{"nqn", nqn}, {"ip", in_json(pool.addresses[i].ip)}, {"transport", in_json(pool.transport)}}));
+  }
+  return resources;
 }
 
 std::vector<std::string> service_resources(const PairPlan& plan, const PlannedPool& pool) {
@@ -199,23 +216,6 @@ std::vector<std::string> service_resources(const PairPlan& plan, const PlannedPo
   return address_resources(pool);
 }
 
-std::string first_export(const PlannedPool& pool) {
-  const files::NfsExports parsed = files::parse_exports([&pool](std::string_view name) {
-    return name == "directory" ? directory_of(pool) : name == "exports" ? joined(pool.exports, "\n") : "";
-  });
-  return !pool.clients.empty() || parsed.exports.empty() ? directory_of(pool) : parsed.exports.front().path;
-}
-
-std::string shell_quoted(const std::string& text) {
-  const auto plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view("/._:-").contains(static_cast<char>(c));
-  };
-  if (std::ranges::all_of(text, plain)) return text;
-  std::string quoted = "'";
-  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
-}
-
 }  // namespace
 
 std::string pool_text(const PairPlan& plan, const PlannedPool& pool) {
@@ -225,26 +225,17 @@ std::string pool_text(const PairPlan& plan, const PlannedPool& pool) {
                      in_json(pool.name), in_json(pool.home), comma_lines(resources));
 }
 
-std::string client_command(const PairPlan& plan, const PlannedPool& pool) {
-  const std::string host = pool.address().contains(':') ? "[" + pool.address() + "]" : pool.address();
-  switch (pool.service) {
-    case PoolService::nfs:
-      return fmt::format("mount -t nfs {} /mnt/{}", shell_quoted(host + ":" + first_export(pool)), pool.name);
-    case PoolService::smb: {
-      const std::string share = shares_of(pool).front();
-      const std::string name(without_blanks(share.substr(0, share.find_first_of(":("))));
-      return fmt::format("mount -t cifs {} /mnt/{} -o username=USER,hard",
-                         shell_quoted("//" + pool.address() + "/" + name), pool.name);
-    }
-    case PoolService::iscsi:
-      return fmt::format("iscsiadm --mode discovery --type sendtargets --portal {} --login", host);
-    case PoolService::nvme:
-      return fmt::format("nvme connect --transport tcp --traddr {} --trsvcid 4420 --nqn {}", pool.address(),
-                         shell_quoted(target_of(plan, pool)));
-    case PoolService::none:
-      break;
+void keep_identity(const agent::PoolConfig& old, PlannedPool& pool) {
+  const bool iscsi = pool.service == PoolService::iscsi;
+  if (!pool.is_block()) return;
+  for (const agent::ResourceConfig& resource : old.resources) {
+    const std::string name = resource.parameter(iscsi ? "iqn" : "nqn");
+    std::string serial = resource.parameter(iscsi ? "scsi_sn" : "uuid");
+    if (const auto target = agent::target_of(resource); target && !name.empty() && !target->disks.empty())
+      serial = target->disks.front().identity;
+    if (pool.target.empty()) pool.target = name;
+    if (pool.serial.empty()) pool.serial = serial;
   }
-  return "";
 }
 
 }  // namespace hapair::cli

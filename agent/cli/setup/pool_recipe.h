@@ -4,6 +4,7 @@
 #include <string>
 
 #include "agent/cli/setup/pair_plan.h"
+#include "agent/config/pool_config.h"
 
 namespace hapair::cli {
 
@@ -11,7 +12,7 @@ namespace hapair::cli {
 inline std::string container_of(const std::string& volume) { return volume.substr(0, volume.find('/')); }
 // The pool's entry in hapair.json. `pool` is an element of `plan.pools`.
 std::string pool_text(const PairPlan& plan, const PlannedPool& pool);
-// The command that connects a Linux client; empty without a service.
-std::string client_command(const PairPlan& plan, const PlannedPool& pool);
+// Takes the name and the serial number of the pool's target from `old`, unless the operator has given them.
+void keep_identity(const agent::PoolConfig& old, PlannedPool& pool);
 
 }  // namespace hapair::cli

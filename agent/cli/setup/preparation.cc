@@ -38,7 +38,8 @@ void add_needs(const agent::ResourceConfig& resource, StackNeeds& needs) {
   if (resource.agent == "ZFS") needs.zfs_pools.insert(resource.parameter("pool"));
   if (resource.agent == "LVM-activate" && resource.parameter("vg_access_mode") == "system_id")
     needs.volume_groups.insert(resource.parameter("vgname"));
-  if (resource.agent == "iSCSITarget" && resource.parameter("implementation") == "lio-t")
+  if (resource.agent == "iscsi-target" ||
+      (resource.agent == "iSCSITarget" && resource.parameter("implementation") == "lio-t"))
     needs.lio_targets.insert(resource.parameter("iqn"));
 }
 
@@ -161,16 +162,19 @@ void plan_zfs_partitions(Steps& steps) {
   }
 }
 
-// An interactive targetcli saves all running targets when it exits, and the next boot would restore them.
+// An interactive targetcli saves all running targets when it exits, and the next boot would restore them. A restart of
+// the same unit, as in an upgrade of its package, would remove all running targets.
 void plan_lio(const std::set<std::string>& targets, Steps& steps) {
   const std::string folder = "/etc/systemd/system/rtslib-fb-targetctl.service.d/";
   std::string list;
   for (const std::string& iqn : targets) list += in_json(iqn) + "\n";
   plan_file("list hapair's iSCSI targets", folder + "hapair-targets", list, steps);
   const std::string drop_in = fmt::format(
-      "{}[Service]\nExecCondition=/bin/sh -c '! grep -qsFf {}hapair-targets /etc/rtslib-fb-target/saveconfig.json'\n",
+      "{0}[Service]\nExecStop=\n"
+      "ExecCondition=/bin/sh -c '! grep -qsFf {1}hapair-targets /etc/rtslib-fb-target/saveconfig.json'\n"
+      "ExecCondition=/bin/sh -c '! ls -Q /sys/kernel/config/target/iscsi 2>&1 | grep -qFf {1}hapair-targets'\n",
       kWrittenByPrepare, folder);
-  if (plan_file("keep a saved LIO configuration from starting them at boot", folder + "hapair.conf", drop_in, steps) &&
+  if (plan_file("keep rtslib's service from starting or removing them", folder + "hapair.conf", drop_in, steps) &&
       ::access("/run/systemd/system", F_OK) == 0)
     steps.push_back({.what = "reload systemd", .command = {"systemctl", "daemon-reload"}});
 }

@@ -14,6 +14,7 @@
 #include "agent/cli/setup/file_server_check.h"
 #include "agent/cli/setup/node_survey.h"
 #include "agent/cli/setup/plan_text.h"
+#include "agent/cli/setup/target_check.h"
 #include "agent/config/fence_config.h"
 #include "agent/os/run_to_end.h"
 #include "ccm/base/fd.h"
@@ -115,6 +116,7 @@ bool is_missing_file(const std::string& path) { return ::access(path.c_str(), F_
 
 CheckFindings check_values(const agent::AgentConfig& config) {
   CheckFindings found = check_file_servers(config);
+  check_targets(config, found);
   for (std::size_t p = 0; p < config.pools.size(); ++p) {
     for (std::size_t r = 0; r < config.pools[p].resources.size(); ++r) {
       for (const auto& [parameter, problem] : value_problems(config, config.pools[p].resources[r])) {

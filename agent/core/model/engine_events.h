@@ -163,8 +163,9 @@ struct OwnPhase {            // the phase that ccmd is publishing when hapaird c
 struct ClientNetworkSeen {  // sent on a change
   PoolIndex pool = 0;
   NetworkFaults faults;
-  std::string detail{};  // "eth0 has no link"
-  bool cut_off = false;  // no client can reach the pool here
+  std::string detail{};    // "eth0 has no link"
+  bool cut_off = false;    // no client can reach the pool here
+  bool multipath = false;  // clients use all its addresses at once, so a move would only interrupt the working paths
 };
 struct ResourceSuspect {  // the resource may have died, so monitor it now
   PoolIndex pool = 0;

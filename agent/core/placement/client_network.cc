@@ -21,6 +21,7 @@ void ClientNetwork::on_seen(Instant now, const ClientNetworkSeen& seen) {
   if (seen.pool >= entries_.size()) return;
   Entry& entry = entries_[seen.pool];
   entry.own = seen.faults;
+  entry.tolerated = seen.multipath && !seen.cut_off;
   if (std::exchange(entry.cut_off, seen.cut_off) && !seen.cut_off) entry.reconnected_at = now;
   if (std::exchange(entry.detail, seen.detail) != seen.detail)
     out_.log(now, seen.pool, 0, msg::ClientNetworkChanged{seen.detail});
@@ -37,7 +38,7 @@ void ClientNetwork::compare(Instant now) {
     Entry& entry = entries_[i];
     const PartnerPool* theirs = partner_.responds() ? partner_.pool(i) : nullptr;
     const bool known = entry.own && theirs != nullptr && theirs->network;
-    track_since(entry.better_since, known && *theirs->network < *entry.own, now);
+    track_since(entry.better_since, known && !entry.tolerated && *theirs->network < *entry.own, now);
     track_since(entry.no_worse_since, !known || *theirs->network <= *entry.own, now);
   }
 }

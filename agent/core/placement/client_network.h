@@ -39,6 +39,7 @@ class ClientNetwork {
  private:
   struct Entry {
     std::optional<NetworkFaults> own;
+    bool tolerated = false;  // the clients have another path
     std::string detail;
     bool cut_off = false;
     Instant reconnected_at = Instant::min();

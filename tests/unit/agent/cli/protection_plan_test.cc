@@ -16,7 +16,7 @@ class ProtectionPlan : public testing::Test {
     plan_.against_node = plan_.against_partner = PlannedFence{"ipmi", {}};
     plan_.pools.resize(2);
     plan_.pools[0].lvm = "files/data";
-    plan_.pools[0].address = "192.0.2.10";
+    plan_.pools[0].addresses = {{"192.0.2.10", ""}};
     plan_.pools[1].device = "/dev/sdb";
     survey_.watchdog = "/dev/watchdog1";
     survey_.interfaces.push_back({.name = "eth1", .address = "192.0.2.1", .rdma = "", .prefix_length = 24});

@@ -1,12 +1,15 @@
-#include "agent/cli/commands/pool_exec_command.h"
+#include "agent/cli/commands/pool_tools.h"
 
 #include <unistd.h>
 #include <algorithm>
 #include <memory>
+#include "agent/cli/setup/client_commands.h"
 #include "agent/config/agent_config.h"
 #include "agent/os/run_to_end.h"
 #include "agent/render/answer.h"
+#include "ccm/base/escape.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/join.h"
 
 namespace hapair::cli {
 namespace {
@@ -16,13 +19,27 @@ struct ExecOptions {
   std::vector<std::string> words;
 };
 
-Exit exec_in_pool(const Common& common, const ExecOptions& options) {
+std::expected<agent::PoolConfig, Failure> configured_pool(const Common& common, const std::string& name) {
   const auto config = agent::load_agent_config(common.config);
-  if (!config) return complain(common, {Exit::configuration, config.error().lines().front()});
-  const auto pool =
-      std::ranges::find_if(config->pools, [&](const auto& each) { return each.name.view() == options.pool; });
-  if (pool == config->pools.end())
-    return complain(common, {Exit::failed, "there is no pool " + options.pool + "; see hapair pool list"});
+  if (!config) return std::unexpected(Failure{Exit::configuration, config.error().lines().front()});
+  const auto pool = std::ranges::find_if(config->pools, [&name](const auto& each) { return each.name.view() == name; });
+  if (pool != config->pools.end()) return *pool;
+  return std::unexpected(Failure{Exit::failed, "there is no pool " + name + "; see hapair pool list"});
+}
+
+Exit show_client_commands(const Common& common, const std::string& name) {
+  const auto pool = configured_pool(common, name);
+  if (!pool) return complain(common, pool.error());
+  const ServiceAccess access = access_to(*pool);
+  const std::vector<std::string> commands = client_commands(access);
+  if (commands.empty()) return complain(common, {Exit::failed, name + " has no NFS, SMB, iSCSI or NVMe service"});
+  print(escaped(joined(commands, "\n"), "\n") + "\n" + client_advice(access));
+  return Exit::ok;
+}
+
+Exit exec_in_pool(const Common& common, const ExecOptions& options) {
+  const auto pool = configured_pool(common, options.pool);
+  if (!pool) return complain(common, pool.error());
   const auto server = std::ranges::find_if(pool->resources, &agent::ResourceConfig::is_file_server);
   if (server == pool->resources.end())
     return complain(common, {Exit::failed, options.pool + " has no NFS or SMB server"});
@@ -43,8 +60,18 @@ Exit exec_in_pool(const Common& common, const ExecOptions& options) {
 
 }  // namespace
 
-void add_pool_exec(CommandLine& line, arguments::Command group) {
+void add_pool_tools(CommandLine& line, arguments::Command group) {
   const auto options = std::make_shared<ExecOptions>();
+  line.add(
+          "connect",
+          {.what = "print the commands with which a Linux client uses a pool",
+           .example = "hapair pool connect luns",
+           .endings = {{0, "success"}, {1, "the pool has no service"}, {2, "usage error"}, {78, "configuration error"}},
+           .json = false},
+          [&line, options] { return show_client_commands(line.common(), options->pool); }, group)
+      .add_option("pool", options->pool, "the pool's name")
+      .type_name("POOL")
+      .required();
   arguments::Command command = line.add(
       "exec",
       {.what = "run a tool such as smbpasswd or nfsstat for a pool's file server",
