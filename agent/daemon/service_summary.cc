@@ -1,6 +1,7 @@
 #include "agent/daemon/service_summary.h"
 
 #include <fmt/core.h>
+#include <algorithm>
 #include <set>
 #include "agent/config/block_targets.h"
 #include "agent/config/file_servers.h"
@@ -40,7 +41,11 @@ std::vector<control::v1::PoolSummary> describe_services(const std::vector<PoolCo
       }
     }
     const auto lists = connections.hosts_of(pool);
-    if (!lists.empty())
+    // Only TCP connections are counted.
+    const bool uses_rdma = std::ranges::any_of(pool.resources, [](const ResourceConfig& resource) {
+      return resource.agent == "nvme-port" && resource.parameter("transport") == "rdma";
+    });
+    if (!lists.empty() && !uses_rdma)
       summary.set_clients(
           static_cast<std::uint32_t>(lists.size() == 1 ? lists.front()->size() : union_of(lists).size()));
   }

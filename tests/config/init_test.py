@@ -277,7 +277,7 @@ class AtATerminal(Start):
             "--mailbox", "/dev/disk/by-id/wwn-9")
         self.assertEqual(code, 0, screen)
         self.assertIn("On a client:\n  mount -t nfs 192.0.2.10:/tank /mnt/pool-a\n  iscsiadm ", screen)
-        self.assertIn('"path": "/dev/vg/data"', self.read("hapair.json"))
+        self.assertIn('"0 /dev/vg/data serial=', self.read("hapair.json"))
         self.assert_belong_together()
 
     def test_the_answers_end(self):

@@ -84,9 +84,12 @@ class Init(WithAgents):
         self.init("zfs=tank,ip=192.0.2.10/24,service=nfs")
         config = json.loads(re.sub(r"(?m)^\s*//.*$", "", self.file.read_text()))
         resources = config["pools"][0]["resources"]
-        for change, said in ((lambda: resources.append({**resources[1], "name": "second"}), "in this namespace already"),
-                             (lambda: resources[1]["parameters"].update(exports=["/tank/a *\n/tank *"]), "line breaks"),
-                             (lambda: resources[1]["parameters"].update(exports=["/tank *"] * 20000), "at most 130000")):
+        for change, said in ((lambda: resources.append({
+                **resources[1], "name": "second"
+        }), "in this namespace already"), (lambda: resources[1]["parameters"].update(exports=["/tank/a *\n/tank *"]),
+                                           "line breaks"),
+                             (lambda: resources[1]["parameters"].update(exports=["/tank *"] * 20000),
+                              "at most 130000")):
             change()
             self.file.write_text(json.dumps(config))
             done = self.files.run("check", self.file)

@@ -1,5 +1,7 @@
-"""smb_writer.py URL: writes numbered blocks as alice until its input ends, and never flushes. After an error it connects
-again and repeats the block. Prints "ok NUMBER" and "error TEXT", and finally reads back and prints "lost COUNT"."""
+"""smb_writer.py URL: writes numbered blocks as alice until its input ends, and never flushes.
+
+After an error it connects again and repeats the block. It prints "ok NUMBER" and "error TEXT", and finally reads
+back and prints "lost COUNT"."""
 
 import os
 import select

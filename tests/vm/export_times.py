@@ -17,11 +17,13 @@ def seconds(server, command):
 
 
 def print_table(server, trials):
-    server.must("systemctl stop nfs-server; truncate -s 300M /root/many && mkfs.xfs -q /root/many && mkdir /srv/many && "
-                "mount /root/many /srv/many && seq -f /srv/many/%g 1000 | xargs mkdir", LONG_S)
+    server.must(
+        "systemctl stop nfs-server; truncate -s 300M /root/many && mkfs.xfs -q /root/many && mkdir /srv/many && "
+        "mount /root/many /srv/many && seq -f /srv/many/%g 1000 | xargs mkdir", LONG_S)
     print(f"\nSeconds, min / median / max, n = {trials}\n\n| Exports | Start | Monitor | nfs-server.service |")
     for count in COUNTS:
-        server.must(f"seq -f '/srv/many/%g 10.9.1.0/24(rw,no_subtree_check)' {count} | tee /etc/exports >/root/exports")
+        server.must(f"seq -f '/srv/many/%g 10.9.1.0/24(rw,no_subtree_check)' {count} | "
+                    "tee /etc/exports >/root/exports")
         rows = []
         for _ in range(trials):
             own = seconds(server, f"{AGENT} start"), seconds(server, f"{AGENT} monitor")

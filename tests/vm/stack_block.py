@@ -25,7 +25,8 @@ def soft_roce(interface):
     device = f"sys-subsystem-net-devices-{interface}.device"
     return {"/etc/systemd/system/rxe.service":
             f"[Unit]\nWants={device}\nAfter={device}\nBefore=hapaird.service\n[Service]\nType=oneshot\n"
-            f"RemainAfterExit=yes\nExecStart=modprobe rdma_rxe\nExecStart=rdma link add rxe0 type rxe netdev {interface}\n",
+            f"RemainAfterExit=yes\nExecStart=modprobe rdma_rxe\n"
+            f"ExecStart=rdma link add rxe0 type rxe netdev {interface}\n",
             "/etc/systemd/system/multi-user.target.d/rxe.conf": "[Unit]\nWants=rxe.service\nAfter=rxe.service\n"}
 
 
@@ -60,10 +61,17 @@ class BlockStory(Story):
     def begin(self):
         self.lab.on_servers(lambda server: server.put("/etc/chap", f"client {CHAP_SECRET}\n".encode()))
         super().begin()
+        self.change_pools()
+
+    def change_pools(self):
+        # targetcli reads every LUN of its node, and would time out.
+        if LUNS in self.pair.pools:
+            self.beta.must("hapair pool move many beta --wait", LONG_S)
         for pool in self.pair.pools:
             if pool.name.startswith("old-"):
                 self.switch_agents(pool)
         if LUNS in self.pair.pools:
+            self.beta.must("hapair pool move many alpha --wait && hapair pool clear many", LONG_S)
             self.refuse_initiators()
             self.change_luns()
             self.alpha.must("systemctl restart rtslib-fb-targetctl", LONG_S)
@@ -80,8 +88,8 @@ class BlockStory(Story):
             self.lab.client.put("/etc/multipath/conf.d/hapair.conf", advice.encode())
             self.lab.client.must("systemctl start multipathd", LONG_S)
 
-    def connections(self):
-        return self.lab.client.must("ss -Htn '( dport = 3260 or dport = 4420 )' | awk '{print $4}' | sort")
+    def connections(self, pool):
+        return self.lab.client.must(f"ss -Htn | grep '[.]{pool.address.split('.')[-1]}:' | awk '{{print $4}}' | sort")
 
     def switch_agents(self, pool):
         """To Debian's agents and back, under load."""
@@ -103,14 +111,16 @@ class BlockStory(Story):
             self.pair.change(pool.name, work)
             self.pair.wait_writes()
             identities.append(identity())
-        expect(identities[0] == identities[1], f"{pool.name} is the same disk with both agents: {identities[1].split()}")
+        expect(identities[0] == identities[1],
+               f"{pool.name} is the same disk with both agents: {identities[1].split()}")
 
     def refuse_initiators(self):
         for name, initiator, secret in (("stranger", "iqn.2026-01.test.lab:stranger", CHAP_SECRET),
                                         ("guesser", INITIATOR, "a-wrong-secret-here")):
             node = f"iscsiadm -m node -T iqn.2026-01.test.lab:luns -p {LUNS.address} -I {name}"
             settings = " ".join(f"-n node.session.auth.{key} -v {value}"
-                                for key, value in (("authmethod", "CHAP"), ("username", "client"), ("password", secret)))
+                                for key, value in (("authmethod", "CHAP"), ("username", "client"), ("password",
+                                                                                                    secret)))
             said = self.lab.client.run(
                 f"iscsiadm -m iface -I {name} -o new && iscsiadm -m iface -I {name} -o update -n iface.initiatorname "
                 f"-v {initiator} && {node} -o new && {node} -o update {settings} && {node} --login; {node} -o delete",
@@ -118,10 +128,11 @@ class BlockStory(Story):
             expect("authorization failure" in said, f"the {name} is refused")
 
     def change_luns(self):
-        client, before = self.lab.client, self.connections()
+        client, before = self.lab.client, self.connections(LUNS)
 
         def sizes():
-            return sorted(client.must("iscsiadm -m node -T iqn.2026-01.test.lab:luns --rescan >/dev/null; udevadm settle; "
+            return sorted(client.must("iscsiadm -m node -T iqn.2026-01.test.lab:luns --rescan >/dev/null; "
+                                      "udevadm settle; "
                                       f"lsblk -dno SIZE /dev/disk/by-path/ip-{LUNS.address}*lun-?", LONG_S).split())
 
         def add(resources):
@@ -134,15 +145,16 @@ class BlockStory(Story):
         self.alpha.must("lvcreate --yes -L 8M -n more luns && lvextend -L 348M luns/data", LONG_S)
         expect("without a restart" in self.pair.change("luns", add), "a LUN and an initiator are added in place")
         expect(sizes() == ["348M", "8M"], "the client sees the new LUN and the new size")
+        client.must("udevadm settle && "
+                    "multipath -R 10 -f $(lsblk -rno NAME,TYPE,SIZE | awk '/mpath 8M/ {print $1; exit}') && "
+                    "for disk in /dev/disk/by-path/*lab:luns-lun-1; do "
+                    "echo 1 >/sys/block/$(basename $(readlink $disk))/device/delete; done", LONG_S)
         self.pair.change("luns", remove)
         self.alpha.must("lvremove --yes luns/more", LONG_S)
-        expect(self.connections() == before, "the LUN is free again, and no client was disconnected")
-        # The client's own rescan has read the removed LUN.
-        client.must("for disk in /dev/disk/by-path/*lab:luns-lun-1; do name=$(basename $(readlink $disk)); "
-                    "multipath -f $disk; echo 1 >/sys/block/$name/device/delete; done; true", LONG_S)
+        expect(before and self.connections(LUNS) == before, "the LUN is free again, and no client was disconnected")
 
     def change_namespaces(self):
-        client, before, lines = self.lab.client, self.connections(), []
+        client, before, lines = self.lab.client, self.connections(FAST), []
         middle = self.pair.client_disks(FAST)[1]
 
         def remove(resources):
@@ -151,9 +163,10 @@ class BlockStory(Story):
         wait("the client loses the namespace", lambda: client.run(f"test -e {middle}")[0] != 0)
         self.pair.change("fast", lambda resources: resources[0]["parameters"]["namespaces"].insert(1, *lines))
         wait("the client has it again", lambda: client.run(f"test -e {middle}")[0] == 0)
-        expect(self.connections() == before, "a namespace has left and returned, and no client was disconnected")
-        status, _ = client.run(f"nvme connect -t tcp -a {FAST.address} -s 4420 -n nqn.2026-01.test.lab:fast "
-                               "--hostnqn nqn.2026-01.test.lab:stranger", LONG_S)
+        expect(before and self.connections(FAST) == before, "a namespace has left and returned, without a reconnect")
+        # nvme-cli refuses a second connection to an address, even under another name.
+        status, _ = client.run(f"echo transport=tcp,traddr={FAST.address},trsvcid=4420,nqn=nqn.2026-01.test.lab:fast,"
+                               "hostnqn=nqn.2026-01.test.lab:stranger >/dev/nvme-fabrics", LONG_S)
         expect(status != 0 and "not allowed" in self.alpha.must("dmesg | grep nvmet"), "an unlisted host is refused")
 
     def cut_one_network(self):
@@ -162,6 +175,7 @@ class BlockStory(Story):
         time.sleep(20)  # a move would begin after 5 s
         self.pair.wait_writes()
         shown = json.loads(self.beta.must("hapair pool list --json"))["pools"]
-        expect(all(pool["node"] == pool["home"] for pool in shown), "I/O goes on over the other network, without a move")
+        expect(all(pool["node"] == pool["home"] for pool in shown),
+               "I/O goes on over the other network, without a move")
         self.alpha.qmp("set_link", name="rail2", up=True)
         wait("the link is back", lambda: "no link" not in self.beta.run("hapair health")[1])

@@ -97,7 +97,8 @@ class ExportsStory(Story):
         super().wait_on(server, after)
         for version in ("3", "4.2"):
             said = self.lab.client.run(f"ls /mnt/ro-v{version} && touch /mnt/ro-v{version}/file", LONG_S)[1]
-            expect("Read-only file system" in said, f"{server.node} refuses NFSv{version} writes to the read-only export")
+            expect("Read-only file system" in said,
+                   f"{server.node} refuses NFSv{version} writes to the read-only export")
 
     def power_off(self):
         """Named clients keep their access, although neither node can look them up."""

@@ -89,8 +89,10 @@ class Outages:
     def rows(self):
         self.settle()
         results = [[self.trial(fault) for _ in range(self.trials)] for fault in FAULTS]
-        return [f"| {self.system} | {name} | " + " | ".join(spread([each[name] for each in trials]) for trials in results)
-                + " |" for name in self.pair.writers]
+        return [
+            f"| {self.system} | {name} | " + " | ".join(spread([each[name] for each in trials])
+                                                        for trials in results) + " |" for name in self.pair.writers
+        ]
 
     def rival_resources(self):
         """What Debian offers for the same service."""
@@ -108,11 +110,15 @@ class Outages:
         client, printed = self.lab.client, self.pair.client_commands[0]
         if self.pool.service == "nvme":
             client.must("modprobe nvme-core multipath=N")
-            usual = printed.replace("--reconnect-delay 1", "--duplicate-connect")
+            # nvme-cli refuses a second connection to an address.
+            nqn = printed.split("--nqn ")[1].split()[0]
+            usual = (f"echo transport=tcp,traddr={self.pool.address},trsvcid=4420,nqn={nqn},duplicate_connect "
+                     ">/dev/nvme-fabrics")
         else:
             steps = [step.replace("--mode node", "--mode node --interface usual") for step in printed.split(" && ")]
             usual = " && ".join(("iscsiadm -m iface -I usual -o new", steps[0], steps[-1]))
-        for name, command, first in (("printed", printed, 256), ("default", usual, 40000))[:1 if self.pool.partitions else 2]:
+        sessions = (("printed", printed, 256), ("default", usual, 40000))
+        for name, command, first in sessions[:1] if self.pool.partitions else sessions:
             listing = "ls /dev/sd? /dev/nvme?n? 2>/dev/null"
             before = set(client.run(listing)[1].split())
             client.must(f"{command} && udevadm settle --timeout 300", LONG_S)

@@ -46,8 +46,9 @@ class Pool:
         """What an administrator runs once, on one node."""
         disk = self.path
         if self.storage == "zfs":
-            return (f"modprobe zfs && zpool create {self.name} {disk} && zfs create {'' if self.has_files else '-V 64M'} "
-                    f"{self.name}/data" + f" && chmod 777 {self.directory}" * self.has_files)
+            return (f"modprobe zfs && zpool create {self.name} {disk} && zfs create "
+                    f"{'' if self.has_files else '-V 64M'} {self.name}/data" +
+                    f" && chmod 777 {self.directory}" * self.has_files)
         commands = []
         if self.storage == "lvm":
             commands += [f"vgcreate {self.name} {disk}", f"lvcreate --yes -L 340M -n data {self.name}"]
@@ -124,7 +125,8 @@ class StackPair:
     def attach(self, pool, command):
         client, disks = self.lab.client, self.client_disks(pool)
         client.must(command.replace("USER", "client").replace("SECRET", CHAP_SECRET), LONG_S)
-        wait(f"the client has the {len(disks)} disks of {pool.name}", lambda: client.run(f"ls {' '.join(disks)}")[0] == 0)
+        wait(f"the client has the {len(disks)} disks of {pool.name}",
+             lambda: client.run(f"ls {' '.join(disks)}")[0] == 0)
         for number in {0, len(disks) - 1}:
             self.writers[f"{pool.name}-{number}"] = (pool, disks[number])
 
@@ -200,5 +202,8 @@ class StackPair:
         for name, (_, count, lost) in self.last_lines().items():
             expect(lost == "0", f"{name}: {count} writes were acknowledged, and {lost} are lost")
         # The client shares its root image with the servers, so it has an idle NFS server too.
-        complaints = self.lab.client.run("dmesg | grep -v NFSD: | grep -Ei 'I/O error|lost .* locks|reclaim|stale'")[1]
+        lines = self.lab.client.run("dmesg | grep -v NFSD: | grep -Ei 'I/O error|lost .* locks|reclaim|stale'")[1]
+        # Multipath repeats what has failed on one path.
+        paths = self.lab.client.run("ls /sys/block/dm-*/slaves 2>/dev/null | grep ^sd")[1].split()
+        complaints = "\n".join(line for line in lines.splitlines() if not any(f"dev {path}," in line for path in paths))
         expect(not complaints, f"the client's kernel reports no I/O error and no lost lock {complaints}".strip())

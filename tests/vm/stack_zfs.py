@@ -45,5 +45,6 @@ class ZfsStory(Story):
                         "zfs set quota=$(zfs get -Hpo value used tank/data) tank/data", LONG_S)
         self.beta.must("hapair pool move tank beta --wait", LONG_S)
         self.read_snapshot()
-        wait("health says that the dataset is full", lambda: "was full at the start" in self.beta.run("hapair health")[1])
+        wait("health says that the dataset is full",
+             lambda: "was full at the start" in self.beta.run("hapair health")[1])
         super().check_events()
