@@ -11,6 +11,8 @@ namespace hapair::block {
 namespace {
 
 const std::string kNvmet = "/sys/kernel/config/nvmet";
+const std::string kHosts = kNvmet + "/hosts/";
+const std::string kPorts = kNvmet + "/ports/";
 // A high ID, which avoids those of manually configured ports.
 constexpr int kFirstPortId = 17480;
 
@@ -22,13 +24,13 @@ void remove_namespace(Configfs& fs, const std::string& folder) {
 // Other subsystems may list the host too. The kernel then refuses to remove it.
 void remove_host(Configfs& fs, const std::string& subsystem, const std::string& host) {
   fs.remove(subsystem + "/allowed_hosts/" + host);
-  ::rmdir((kNvmet + "/hosts/" + host).c_str());
+  ::rmdir((kHosts + host).c_str());
 }
 
 // Creating a folder reserves its ID, even against another pool that starts at the same time.
 std::string new_port(Configfs& fs) {
   for (int id = kFirstPortId; id <= UINT16_MAX; ++id) {
-    std::string folder = kNvmet + "/ports/" + std::to_string(id);
+    std::string folder = kPorts + std::to_string(id);
     if (::mkdir(folder.c_str(), 0755) == 0) return folder;
     if (errno != EEXIST) break;
   }
@@ -81,8 +83,8 @@ void NvmeSubsystem::apply_hosts(Configfs& fs) const {
   }
   fs.set(folder_ + "/attr_allow_any_host", target_.hosts.empty() ? "1" : "0");
   for (const std::string& host : target_.hosts) {
-    fs.make(kNvmet + "/hosts/" + host);
-    fs.link(kNvmet + "/hosts/" + host, folder_ + "/allowed_hosts/" + host);
+    fs.make(kHosts + host);
+    fs.link(kHosts + host, folder_ + "/allowed_hosts/" + host);
   }
 }
 
@@ -100,8 +102,8 @@ Outcome NvmeSubsystem::apply() const {
 
 Outcome NvmeSubsystem::remove() const {
   Configfs fs;
-  for (const std::string& port : folders_in(kNvmet + "/ports"))
-    fs.remove(std::string(kNvmet).append("/ports/").append(port).append("/subsystems/").append(target_.name));
+  for (const std::string& port : folders_in(kPorts))
+    fs.remove((kPorts + port).append("/subsystems/").append(target_.name));
   fs.in_parallel(folders_in(folder_ + "/namespaces"), [this](Configfs& part, const std::string& number) {
     remove_namespace(part, folder_ + "/namespaces/" + number);
   });
@@ -111,8 +113,8 @@ Outcome NvmeSubsystem::remove() const {
 }
 
 std::string NvmeListener::find() const {
-  for (const std::string& id : folders_in(kNvmet + "/ports")) {
-    std::string folder = kNvmet + "/ports/" + id;
+  for (const std::string& id : folders_in(kPorts)) {
+    std::string folder = kPorts + id;
     if (value_in(folder + "/addr_traddr") == port_.ip && value_in(folder + "/addr_trsvcid") == port_.port &&
         value_in(folder + "/addr_trtype") == port_.transport)
       return folder;

@@ -13,6 +13,7 @@
 namespace hapair::block {
 namespace {
 
+using files::in_lower_case;
 using files::is_made_of;
 using files::shown;
 using files::split_trimmed;
@@ -35,12 +36,6 @@ std::optional<std::uint32_t> number_in(std::string_view text, std::uint32_t lowe
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   const bool valid = error == std::errc() && end == text.data() + text.size() && number >= lowest && number <= highest;
   return valid ? std::optional(number) : std::nullopt;
-}
-
-// iSCSI names and UUIDs ignore case.
-std::string in_lower_case(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
 }
 
 bool is_uuid(const std::string& text) {

@@ -68,8 +68,8 @@ std::expected<ClientHost, std::string> parse_client_host(std::string_view text) 
   if (text.size() <= kLongestName && text.find_first_of(".-") != 0) {
     if (text.starts_with('@') && is_made_of(text.substr(1), "._-"))
       return ClientHost{HostKind::netgroup, std::string(text)};
-    if (is_made_of(text, "._-")) return ClientHost{HostKind::name, std::string(text)};
-    if (is_made_of(text, "._-*?[]")) return ClientHost{HostKind::wildcard, std::string(text)};
+    if (is_made_of(text, "._-")) return ClientHost{HostKind::name, in_lower_case(std::string(text))};
+    if (is_made_of(text, "._-*?[]")) return ClientHost{HostKind::wildcard, in_lower_case(std::string(text))};
   }
   return std::unexpected(shown(text) +
                          " is not a client; write an address, a network, a name, *.example.org, @netgroup or *");

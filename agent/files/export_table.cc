@@ -59,7 +59,7 @@ class ClientResolver {
 
 using Grant = std::pair<std::string, std::string>;  // a path and a client
 
-// The options of each grant in a table of "PATH CLIENT(OPTIONS)..." lines.
+// The options of each grant in a table of "PATH CLIENT(OPTIONS)..." lines. exportfs ignores the case of a client.
 std::map<Grant, std::string> grants_in(std::string_view table) {
   std::map<Grant, std::string> grants;
   for (const std::string& line : entries_of(table)) {
@@ -67,7 +67,7 @@ std::map<Grant, std::string> grants_in(std::string_view table) {
     for (std::size_t i = 1; i < words.size(); ++i) {
       const std::size_t open = words[i].rfind('(');
       if (open == std::string::npos) continue;
-      grants[{unescaped_path(words[0]), words[i].substr(0, open)}] =
+      grants[{unescaped_path(words[0]), in_lower_case(words[i].substr(0, open))}] =
           words[i].substr(open + 1, words[i].size() - open - 2);
     }
   }

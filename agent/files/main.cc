@@ -38,12 +38,14 @@ Output run(const std::string& command, const std::vector<std::string>& words) {
   if (command == "exports" && words.empty()) return exports_file(resolve_exports(parameter));
   if (command == "verify-exports" && words.size() == 3) return verify_exports(words);
   if (command == "samba-config" && words.empty()) return samba_config(parameter);
+  if (command == "refused-addresses") return refused_addresses(parameter, words);
   if (command == "relay-names" && words.size() == 3) {
     const auto started = start_name_relay({words[0], words[1], words[2]});
     return started ? Output() : std::unexpected(started.error());
   }
   return std::unexpected(
-      "usage: hapair-files exports | verify-exports WANTED ETAB KERNEL | samba-config | relay-names PROCESS ANSWERS "
+      "usage: hapair-files exports | verify-exports WANTED ETAB KERNEL | samba-config | refused-addresses ADDRESS... | "
+      "relay-names PROCESS ANSWERS "
       "MARKS\nThe resource agents ocf:hapair:nfs-server and ocf:hapair:smb-server run this program.");
 }
 

@@ -1,7 +1,10 @@
 #include "agent/files/samba_config.h"
 
 #include <fmt/core.h>
+#include <netdb.h>
 #include <sys/stat.h>
+#include <algorithm>
+#include <array>
 #include <filesystem>
 #include "agent/files/smb_settings.h"
 #include "ccm/base/fd.h"
@@ -60,15 +63,33 @@ std::string hosts_setting(const SmbServer& server, std::string& remarks) {
   return fmt::format("hosts allow = {}\nhostname lookups = {}\n", hosts, needs_names ? "yes" : "no");
 }
 
+std::string reverse_name(const std::string& address) {
+  addrinfo hints{};
+  hints.ai_flags = AI_NUMERICHOST;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(address.c_str(), nullptr, &hints, &found) != 0) return {};
+  std::array<char, NI_MAXHOST> name{};
+  ::getnameinfo(found->ai_addr, found->ai_addrlen, name.data(), name.size(), nullptr, 0, NI_NAMEREQD);
+  ::freeaddrinfo(found);
+  return in_lower_case(name.data());
+}
+
+bool admits(const ClientHost& client, const ClientHost& address) {
+  if (client.kind == ClientHost::Kind::wildcard) return reverse_name(address.text).ends_with(client.text.substr(1));
+  if (client.kind != ClientHost::Kind::name) return hosts_overlap(client, address);
+  return std::ranges::count(addresses_of(client.text).value_or(std::vector<std::string>()), address.text) > 0;
+}
+
 // A new folder is like /tmp: each user of the share may create files, and remove their own.
 std::string make_share_folder(const std::string& directory, const std::string& folder) {
+  const std::string whole = directory + "/" + folder;
   std::string path = directory;
   for (const auto& part : std::filesystem::path(folder)) {
     path += "/" + part.string();
     struct stat info{};
     if (::lstat(path.c_str(), &info) == 0) {
       if (!S_ISDIR(info.st_mode)) return shown(path) + " is not a folder; a share cannot use a file or a symbolic link";
-    } else if (::mkdir(path.c_str(), path == directory + "/" + folder ? 01777 : 0755) != 0) {
+    } else if (::mkdir(path.c_str(), path == whole ? 01777 : 0755) != 0) {
       return errno_text("cannot create " + shown(path));
     }
   }
@@ -116,6 +137,18 @@ std::expected<std::string, std::string> samba_config(const Settings& settings) {
     }
   }
   return remarks + text;
+}
+
+std::string refused_addresses(const Settings& settings, const std::vector<std::string>& addresses) {
+  const std::vector<ClientHost> clients = parse_smb_server(settings).clients;
+  std::string lines;
+  for (const std::string& text : addresses) {
+    const auto address = parse_client_host(text);
+    if (address && !clients.empty() &&
+        std::ranges::none_of(clients, [&address](const ClientHost& client) { return admits(client, *address); }))
+      lines += address->text + "\n";
+  }
+  return lines;
 }
 
 }  // namespace hapair::files

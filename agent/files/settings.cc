@@ -30,6 +30,11 @@ bool is_made_of(std::string_view text, std::string_view others) {
   });
 }
 
+std::string in_lower_case(std::string text) {
+  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return text;
+}
+
 std::string shown(std::string_view text) {
   constexpr std::size_t kLongestShown = 120;
   return "\"" + escaped(text.substr(0, kLongestShown)) + (text.size() > kLongestShown ? "...\"" : "\"");

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <cctype>
+#include <clocale>
 #include <cstdio>
+#include <cwctype>
+#include <filesystem>
 #include <set>
 #include <utility>
 #include "ccm/base/escape.h"
@@ -17,6 +20,14 @@ constexpr std::size_t kLongestShareName = 80;
 std::string in_capitals(std::string text) {
   std::ranges::transform(text, text.begin(), [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
   return text;
+}
+
+// Samba also ignores the case of letters outside ASCII.
+std::u32string case_folded(const std::string& text) {
+  static const locale_t kUnicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  std::u32string folded = std::filesystem::path(in_capitals(text)).u32string();
+  for (char32_t& c : folded) c = kUnicode == nullptr ? c : ::towupper_l(c, kUnicode);
+  return folded;
 }
 
 // Samba expands % in every value, continues a line after a backslash, and reads several blanks as one.
@@ -73,10 +84,10 @@ std::expected<SmbShare, std::string> parse_share(const std::string& entry) {
 }
 
 void parse_shares(const Settings& settings, SmbServer& server) {
-  std::set<std::string> names;
+  std::set<std::u32string> names;
   for (const std::string& entry : entries_of(settings("shares"))) {
     auto share = parse_share(entry);
-    if (share && !names.insert(in_capitals(share->name)).second)
+    if (share && !names.insert(case_folded(share->name)).second)
       share = std::unexpected("another share has this name, and SMB ignores case; rename one");
     if (share) {
       server.shares.push_back(std::move(*share));

@@ -72,6 +72,9 @@ void check_faults(const std::string& node, unsigned faults, FaultDetails details
 }
 
 std::string cleanup_command(const PoolStatus& pool, const ResourceStatus* resource = nullptr) {
+  for (const ResourceStatus& each : pool.resources()) {
+    if (resource == nullptr && !each.last_reason().empty()) resource = &each;
+  }
   if (resource == nullptr && !pool.resources().empty()) resource = &pool.resources(0);
   return "hapair resource cleanup " + pool.name() + "/" + (resource == nullptr ? "" : resource->name());
 }

@@ -11,6 +11,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <sstream>
+#include "agent/block/chap_file.h"
 #include "agent/os/printable.h"
 #include "agent/os/program_run.h"
 #include "agent/os/run_to_end.h"
@@ -58,9 +59,7 @@ class NeedChecker {
       case Need::Kind::system_id:
         return check_system_id();
       case Need::Kind::file:
-        if (::access(need.name.c_str(), F_OK) != 0 && errno == ENOENT)
-          add({true, need.name + " does not exist", "copy it from the other node"});
-        return;
+        return check_file(need);
       case Need::Kind::route:
         return check_route(need);
       case Need::Kind::disk:
@@ -86,6 +85,13 @@ class NeedChecker {
   void check_program(const Need& need) {
     if (program_named(need.name).empty())
       lack({true, need.name + " is not installed", "", "apt install " + need.detail});
+  }
+
+  static void check_file(const Need& need) {
+    if (::access(need.name.c_str(), F_OK) != 0 && errno == ENOENT)
+      return add({true, need.name + " does not exist", "copy it from the other node"});
+    if (need.detail != "chap" || ::geteuid() != 0) return;
+    if (const auto chap = block::read_chap_file(need.name); !chap) add({true, chap.error(), "correct the file"});
   }
 
   static void check_route(const Need& need) {

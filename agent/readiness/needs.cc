@@ -60,7 +60,7 @@ void add_software(const ResourceConfig& resource, std::set<Need>& needs) {
   if (resource.agent == "LVM-activate" && resource.parameter("vg_access_mode") == "system_id")
     needs.insert({NeedKind::system_id});
   if (resource.agent == "iscsi-target" && !resource.parameter("chap_file").empty())
-    needs.insert({NeedKind::file, resource.parameter("chap_file")});
+    needs.insert({NeedKind::file, resource.parameter("chap_file"), "chap"});
   if (resource.agent != "smb-server") return;
   if (!resource.parameter("realm").empty()) needs.insert({NeedKind::program, "winbindd", "winbind libnss-winbind"});
   if (!resource.parameter("include").empty()) needs.insert({NeedKind::file, resource.parameter("include")});

@@ -16,7 +16,7 @@ struct Need {
     program,    // `detail` is its Debian package
     module,     // a loaded kernel module
     system_id,  // LVM's system ID
-    file,       // a settings file
+    file,       // a settings file; `detail` is "chap" for CHAP credentials
     route,      // `name` is "CLIENT_NETWORK SERVICE_ADDRESS"
     disk,
     redundant_disk,  // `detail` is how many of these may be missing

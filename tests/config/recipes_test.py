@@ -3,6 +3,7 @@
 usage: recipes_test.py BUILD_FOLDER [TEST...]"""
 
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -110,6 +111,14 @@ class Init(WithAgents):
 
     def test_disks_keep_their_identities_when_init_runs_again_with_another_address(self):
         self.assertEqual(self.identities("192.0.2.1"), self.identities("192.0.2.2"))
+
+    def test_a_node_is_not_ready_with_a_chap_file_that_others_can_read(self):
+        chap = Path(self.files.write("chap", "client a-long-enough-secret\n"))
+        for mode, refused in ((0o600, False), (0o644, True)):
+            chap.chmod(mode)
+            said = subprocess.run([f"{BUILD_FOLDER}/agent/daemon/hapaird", "--check-readiness", f"file:{chap}:chap"],
+                                  capture_output=True, text=True, check=True).stdout
+            self.assertEqual(said.startswith("blocks"), refused and os.geteuid() == 0, said)
 
     def test_the_client_commands_cover_each_address_of_one_pool(self):
         self.init("lvm=a/b,ip=192.0.2.1,ip=fd00::1,service=iscsi,target=iqn.2026-01.org.example:a",

@@ -77,9 +77,29 @@ class LocalUsers(WithPair):
         self.assertIn("one", pair.smbclient(f"{OFFICE}/Old Files", "ls"))
         self.assertEqual(pair.set_parameters("office", shares=["docs"]).returncode, 0)
         self.assertIn("NT_STATUS_BAD_NETWORK_NAME", pair.smbclient(f"{OFFICE}/Old Files", "ls"))
+        self.assertEqual(pair.set_parameters("office", clients=f"10.88.2.99 {CLIENT}").returncode, 0)
         self.assertEqual((writer.finish(), writer.lines("error")), (0, []))
-        self.assertEqual(pair.set_parameters("office", clients="10.88.2.99").returncode, 0)
-        self.assertIn("NT_STATUS", pair.smbclient(f"{OFFICE}/docs", "ls"))
+
+    def test_open_files_stop_working_when_their_access_is_withdrawn(self):
+        pair = self.pair
+        self.set_up(pair.pool("office", "alpha", 10))
+        pair.set_password("alpha", "office")
+        writer = Writer(pair, f"smb:{OFFICE}/office/file")
+        for withdrawal in ({"shares": ["office(ro)"]}, {"clients": "10.88.2.99"}):
+            self.assertEqual(pair.set_parameters("office", shares=["office"]).returncode, 0)
+            writer.wait_writes()
+            errors = len(writer.lines("error"))
+            self.assertEqual(pair.set_parameters("office", **withdrawal).returncode, 0)
+            wait_until(lambda: len(writer.lines("error")) > errors + 3, f"the writer is refused after {withdrawal}")
+
+    def test_a_hung_server_is_restarted(self):
+        pair = self.pair
+        self.set_up(pair.pool("office", "alpha", 10))
+        pair.set_password("alpha", "office")
+        pair.hapair("alpha", "pool", "exec", "office", "--", "sh", "-c", "kill -STOP $(cat /run/samba/smbd.pid)")
+        wait_until(lambda: pair.events("alpha", "resource-slow"), "a monitor times out")
+        wait_until(lambda: pair.events("alpha", "resource-recovered"), "the server is restarted")
+        self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", "ls"))
 
     def test_a_user_with_another_id_on_the_other_node_is_locked_out(self):
         pair = self.pair

@@ -3,35 +3,52 @@
 import json
 
 from install import expect
-from stack_lab import LONG_S, NETWORKS, Server, StackLab, wait
+from stack_lab import LONG_S, NETWORKS, Client, Server, StackLab, wait
 from stack_mirror import check_mirror
 from stack_pair import Pool
 from stack_story import Story
 
 # By folder: the client in the export, and the last byte of its address behind the router.
-FAR_CLIENTS = {"routed": ("10.9.7.0/30", 2), "named": ("named.lab.test", 6), "wild": ("*.wild.lab.test", 10)}
+FAR_CLIENTS = {"routed": ("10.9.7.0/30", 2), "named": ("named.lab.test", 6), "wild": ("*.wild.lab.test", 10),
+               "grouped": ("@lab", 14)}
 EXPORTS = Pool("exports", "alpha", "nfs", "lvm", "10.9.1.107", folders=("rw", "ro", "new", *FAR_CLIENTS),
                settings="export=/srv/exports/rw 10.9.1.0/24(rw,no_subtree_check),export=/srv/exports/ro *(ro)"
                + "".join(f",export=/srv/exports/{name} {client}(rw)" for name, (client, _) in FAR_CLIENTS.items()))
 OFFICE = Pool("office", "alpha", "smb", "disk", "10.9.1.108", settings="share=Team Files:team(user=alice)")
 NAME_SERVER = ("systemd-run --unit names dnsmasq --keep-in-foreground --no-resolv --no-hosts --local=/test/ "
-               "--local=/in-addr.arpa/ --host-record=named.lab.test,10.9.7.6 --host-record=a.wild.lab.test,10.9.7.10")
+               "--local=/in-addr.arpa/ --host-record=named.lab.test,10.9.7.6 --host-record=a.wild.lab.test,10.9.7.10 "
+               "--host-record=member.lab.test,10.9.7.14")
+
+
+def vlan_files(machine, below, more=""):
+    return {f"{NETWORKS}/clients.netdev": "[NetDev]\nName=clients\nKind=vlan\n[VLAN]\nId=7\n",
+            f"{NETWORKS}/0-below.network": f"[Match]\nName={below}\n[Network]\nVLAN=clients\nLinkLocalAddressing=no\n",
+            f"{NETWORKS}/0-clients.network": machine.network_file("clients", 1) + more}
 
 
 class RoutedServer(Server):
-    """The default route is on another network. Only source routing leads to the clients' router."""
+    """The client network is a VLAN on a bond. The default route is on another network, and only source routing leads
+    to the clients' router."""
 
     def own_files(self):
-        files = super().own_files()
-        files[f"{NETWORKS}/0.network"] += "Gateway=10.9.0.254\n"
-        files[f"{NETWORKS}/1.network"] += ("[Route]\nGateway=10.9.1.3\nTable=100\n[Route]\nDestination=10.9.1.0/24\n"
-                                           f"Table=100\n[RoutingPolicyRule]\nFrom=10.9.1.{self.number}\nTable=100\n"
-                                           "To=10.9.7.0/24\n")
-        return {**files, "/etc/resolv.conf": "nameserver 10.9.1.3\n"}
+        routes = (f"[Route]\nGateway=10.9.1.3\nTable=100\n[RoutingPolicyRule]\nFrom=10.9.1.{self.number}\n"
+                  "To=10.9.7.0/24\nTable=100\n")
+        return {**vlan_files(self, "bond", routes),
+                f"{NETWORKS}/0.network": self.network_file("eth0", 0) + "Gateway=10.9.0.254\n",
+                f"{NETWORKS}/1.network": "[Match]\nName=eth1\n[Network]\nBond=bond\n",
+                f"{NETWORKS}/bond.netdev": f"[NetDev]\nName=bond\nKind=bond\nMACAddress=52:54:00:01:00:0{self.number}\n"
+                                           "[Bond]\nMode=active-backup\n",
+                "/etc/resolv.conf": "nameserver 10.9.1.3\n", "/etc/netgroup": "lab (member.lab.test,,)\n"}
+
+
+class VlanClient(Client):
+    def own_files(self):
+        return {**super().own_files(), **vlan_files(self, "switch")}
 
 
 class RoutedLab(StackLab):
     server_class = RoutedServer
+    client_class = VlanClient
 
 
 class ExportsStory(Story):
@@ -51,6 +68,7 @@ class ExportsStory(Story):
     def begin(self):
         client = self.lab.client
         client.must(f"sysctl -q net.ipv4.ip_forward=1 && {NAME_SERVER}")
+        self.lab.on_servers(lambda server: server.must("sed -i 's/^netgroup:.*/netgroup: files/' /etc/nsswitch.conf"))
         super().begin()
         for name, (_, number) in FAR_CLIENTS.items():
             self.mount_from_afar(name, number)

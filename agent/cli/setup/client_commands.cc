@@ -64,6 +64,7 @@ void add_server(const agent::ResourceConfig& resource, ServiceAccess& access) {
 std::vector<std::string> iscsi_commands(const ServiceAccess& access) {
   const std::string node = "iscsiadm --mode node --targetname " + shell_quoted(access.name);
   std::vector<std::string> commands;
+  commands.reserve(access.addresses.size());
   for (const std::string& portal : access.addresses)
     commands.push_back(fmt::format("{} --portal {} --op new", node, shell_quoted(portal)));
   const auto update = [&](const char* name, const char* value) {

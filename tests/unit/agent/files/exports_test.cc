@@ -22,7 +22,7 @@ std::string text_of(const NfsExports& parsed) {
 TEST(Exports, LinesHaveTheMeaningOfExports5) {
   for (const auto& [line, expected] : std::map<std::string, std::string>{
            {"/d/a 10.1.0.5(rw) 10.1.0.6", "/d/a 10.1.0.5(rw) 10.1.0.6(ro);"},
-           {"/d/a/ -rw,all_squash  @staff *.example.org(ro) # why",
+           {"/d/a/ -rw,all_squash  @staff *.Example.ORG(ro) # why",
             "/d/a @staff(rw,all_squash) *.example.org(rw,all_squash,ro);"},
            {"\"/d/my files\" [FD00:0::]/60(rw, anonuid=-2)", "/d/my\\040files fd00::/60(rw,anonuid=-2);"},
            {"/d/a\\040#b 10.1.0.0/255.255.0.0(ro),host", "/d/a\\040\\043b 10.1.0.0/16(ro) host(ro);"},

@@ -37,7 +37,7 @@ TEST(Shares, TextCannotAddASettingOrLeaveThePool) {
     EXPECT_TRUE(server.shares.empty()) << share;
     EXPECT_EQ(server.problems.size(), 1U) << share;
   }
-  EXPECT_EQ(parse_smb_server(server_with({{"shares", "docs\nDOCS:other"}})).problems.size(), 1U);
+  EXPECT_EQ(parse_smb_server(server_with({{"shares", "büro\nBÜRO:other"}})).problems.size(), 1U);
   for (const char* parameter :
        {"directory", "name", "realm", "workgroup", "idmap", "id_range", "include", "clients", "durable"}) {
     const auto text = samba_config(server_with({{parameter, "/a.b\nguest ok = yes"}}));
