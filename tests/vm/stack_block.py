@@ -86,7 +86,8 @@ class BlockStory(Story):
             lines = self.alpha.must("hapair pool connect luns").splitlines()
             advice = "".join(f"{line[1:]}\n" for line in lines if line.startswith("#  "))
             self.lab.client.put("/etc/multipath/conf.d/hapair.conf", advice.encode())
-            self.lab.client.must("systemctl start multipathd", LONG_S)
+            self.lab.client.must("find /etc/udev/rules.d -type f -empty -delete && udevadm control --reload && "
+                                 "systemctl start multipathd", LONG_S)
 
     def connections(self, pool):
         return self.lab.client.must(f"ss -Htn | grep '[.]{pool.address.split('.')[-1]}:' | awk '{{print $4}}' | sort")

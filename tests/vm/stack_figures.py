@@ -29,7 +29,7 @@ def cib_of(resources, fencing=False):
         return (f'<primitive id="{name}" class="{standard}" {provider} type="{agent}">'
                 f'<instance_attributes id="{name}-values">{values}</instance_attributes><operations>'
                 f'<op id="{name}-monitor" name="monitor" interval="10s"/></operations></primitive>')
-    device = {"name": "fence", "type": "stonith::fence_lab", "parameters": {"pcmk_host_list": "alpha beta"}}
+    device = {"name": "fence", "type": "stonith::fence_rival", "parameters": {"pcmk_host_list": "alpha beta"}}
     return ('<configuration><crm_config><cluster_property_set id="options">'
             f'<nvpair id="fencing" name="stonith-enabled" value="{str(fencing).lower()}"/></cluster_property_set>'
             f'</crm_config><nodes/><resources>{primitive(device) * fencing}'

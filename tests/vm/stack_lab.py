@@ -129,6 +129,10 @@ class StackLab:
         root.run("systemctl", "enable", "systemd-networkd")
         root.run("systemctl", "disable", "corosync", "pacemaker", "multipathd", "multipathd.socket", "nmbd",
                  "samba-ad-dc", "smbd")
+        # multipath-tools stays inactive until a test removes these masks.
+        for line in root.run("dpkg", "--listfiles", "multipath-tools", "kpartx").splitlines():
+            if line.endswith(".rules"):
+                root.write(f"/etc/udev/rules.d/{Path(line).name}", "")
         make_initramfs(root, str(self.folder / "initramfs"), "initramfs-tools")
         for machine in self.machines.values():
             machine.disks = disks

@@ -11,6 +11,12 @@ from stack_lab import LONG_S, wait
 from stack_pair import Pool, StackPair
 from stack_story import run_in_lab
 
+# Like a real agent, it passes its monitor while the other node is off.
+FENCE_AGENT = """#!/bin/sh
+options=$(cat)
+case $options in *action=monitor*) exit 0 ;; esac
+echo "$options" | fence_lab
+"""
 FAULTS = ("planned move", "power-off")
 SMB_CONF = "[global]\ndisable netbios = yes\nsync always = yes\n[office]\npath = /srv/office/office\nread only = no\n"
 
@@ -32,17 +38,15 @@ class Outages:
     def __init__(self, lab, pool, trials):
         self.lab, self.pool, self.trials = lab, pool, trials
         self.pair = StackPair(lab, [pool])
-        self.rival = []
         self.system = "hapair"
         self.owner, self.standby = lab.servers
 
     def is_ready(self):
         if self.system == "hapair":
-            health = self.owner.run("hapair health --json")[1]
-            return health.count('"possible":true') == 2 and '"state":"serving"' in health
-        shown = self.owner.run("crm_mon -1 && crmadmin -S $(crmadmin -qD)", LONG_S)[1]
-        return "Online: [ alpha beta ]" in shown and "S_IDLE" in shown and \
-            shown.count(f"Started {self.owner.node}") == len(self.rival)
+            health = json.loads(self.owner.run("hapair health --json", LONG_S)[1])
+            return [each["possible"] for each in health["directions"]] == [True, True]
+        return "Online: [ alpha beta ]" in self.owner.run("crm_mon -1", LONG_S)[1] and \
+            self.owner.run("crm_resource --wait --timeout 100s", LONG_S)[0] == 0
 
     def settle(self):
         wait("both nodes are ready", self.is_ready)
@@ -129,8 +133,9 @@ class Outages:
         self.pair.start_writers(self.pair.writers)
 
     def hand_to_pacemaker(self):
-        self.rival = self.rival_resources()
-        start_pacemaker(self.lab, cib_of(self.rival, fencing=True), self.pool.name)
+        for server in self.lab.servers:
+            server.put("/usr/sbin/fence_rival", FENCE_AGENT.encode(), "755")
+        start_pacemaker(self.lab, cib_of(self.rival_resources(), fencing=True), self.pool.name)
         self.system = "Pacemaker"
         wait("Pacemaker starts the pool", lambda: any(map(self.has_pool, self.lab.servers)))
         self.owner, self.standby = sorted(self.lab.servers, key=self.has_pool, reverse=True)
