@@ -17,8 +17,8 @@ STACKS = {
 }
 STORIES = {"exports": stack_files.ExportsStory, "zfs": stack_zfs.ZfsStory, "iscsi": stack_block.BlockStory,
            "nvme": stack_block.BlockStory}
-# An emulated processor cannot start all of them within the initiators' timeouts.
-GROUPS = (("nfs", "zfs"), ("exports", "smb"), ("iscsi", "nvme"))
+# An emulated processor cannot start and monitor more of them within the timeouts.
+GROUPS = (("nfs",), ("zfs",), ("exports", "smb"), ("iscsi", "nvme"))
 
 
 def scenario(lab, built, given):
