@@ -44,11 +44,12 @@ idmap config {1} : range = {3}
 
 // 127.0.0.1 keeps the list from being empty, which would admit anyone.
 std::string hosts_setting(const SmbServer& server, std::string& remarks) {
-  if (server.clients.empty()) return {};
+  constexpr const char* kAnyone = "hosts allow =\n";  // a reload keeps a setting that is left out
+  if (server.clients.empty()) return kAnyone;
   std::string hosts = "127.0.0.1";
   bool needs_names = false;
   for (const ClientHost& client : server.clients) {
-    if (client.kind == ClientHost::Kind::anyone) return {};
+    if (client.kind == ClientHost::Kind::anyone) return kAnyone;
     const bool wildcard = client.kind == ClientHost::Kind::wildcard;
     needs_names |= wildcard;
     if (client.kind != ClientHost::Kind::name) {
@@ -105,7 +106,7 @@ std::string share_section(const SmbShare& share, const std::string& directory) {
   if (!admitted.empty()) admitted.insert(admitted.end(), share.writers.begin(), share.writers.end());
   return fmt::format("[{}]\npath = {}/{}\nread only = {}\nbrowseable = {}\n{}{}", share.name, directory, share.folder,
                      share.read_only ? "yes" : "no", share.hidden ? "no" : "yes", name_list("valid users", admitted),
-                     name_list("write list", share.writers));
+                     share.writers.empty() ? "write list =\n" : name_list("write list", share.writers));
 }
 
 }  // namespace
