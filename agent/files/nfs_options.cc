@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <utility>
 #include <vector>
 #include "agent/files/settings.h"
 #include "ccm/config/document.h"
@@ -29,7 +30,8 @@ bool is_option_number(std::string_view text) {
 bool is_fsid(const std::string& value) {
   constexpr int kUuidDigits = 32;
   const auto digits = std::ranges::count_if(value, [](unsigned char c) { return std::isxdigit(c) != 0; });
-  return value == "root" || is_option_number(value) || digits == kUuidDigits;
+  const bool hexadecimal = value.starts_with("0x") && value.size() > 2 && std::cmp_equal(digits + 1, value.size());
+  return value == "root" || hexadecimal || is_option_number(value) || digits == kUuidDigits;
 }
 
 std::optional<OptionProblem> value_problem(const std::string& name, const std::string& value) {
@@ -62,7 +64,10 @@ std::optional<OptionProblem> single_option_problem(const std::string& option) {
 
 std::optional<OptionProblem> option_problem(std::string_view options) {
   std::optional<OptionProblem> found;
+  bool in_id_list = false;  // as in squash_uids=0-15,20
   for (const std::string& option : split_trimmed(options, ",")) {
+    if (in_id_list && option.find_first_not_of("0123456789-") == std::string::npos) continue;
+    in_id_list = option.starts_with("squash_");
     if (auto problem = single_option_problem(option); problem && (!found || found->well_formed)) found = problem;
   }
   return found;

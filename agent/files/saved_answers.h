@@ -17,7 +17,7 @@ struct DnsQuestion {
   bool operator==(const DnsQuestion&) const = default;
 };
 
-// Empty unless the message is well-formed and has one question.
+// Returns nothing if the message is invalid, or does not have exactly one question.
 std::optional<DnsQuestion> question_in(std::string_view message);
 
 // May be used by several threads.

@@ -23,6 +23,14 @@ def check_mirror(server):
          "cp /etc/lvm/lvm.conf /root && sed -i 's/^devices {/&\\nglobal_filter = [\"r|loop|\"]/' /etc/lvm/lvm.conf && "
          "vgcreate --setautoactivation n mirror /dev/mapper/leg5 /dev/mapper/leg6 && "
          "lvcreate --yes --type raid1 --nosync -L 8M -n data mirror && vgchange --activate n mirror")
+    must("vgchange --activate y mirror")
+    connect(5)
+    must("dd if=/dev/zero of=/dev/mirror/data bs=4096 count=1 conv=fsync oflag=direct")
+    expect(act("one", "stop")[0] == 0 and "hapair" not in must("vgs -o tags mirror"),
+           "the stop of a group that was activated by hand writes no metadata")
+    connect(5, 6)
+    must("lvremove --yes mirror && lvcreate --yes --type raid1 --nosync -L 8M -n data mirror && "
+         "vgchange --activate n mirror")
     connect(6)
     status, said = act("one", "start")
     expect(status == 1 and "may have newer data" in said, f"half a mirror does not start without evidence: {said}")

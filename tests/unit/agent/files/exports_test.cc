@@ -63,6 +63,8 @@ TEST(Exports, WhatCannotWorkExportsNothingAndHasARemedy) {
 }
 
 TEST(Exports, ClientsKeepTheirMeaning) {
+  for (const char* clients : {"*(fsid=0x10)", "*(squash_uids=0-15,20,30-40,ro)"})
+    EXPECT_TRUE(parse("clients", clients).problems.empty()) << clients;
   EXPECT_EQ(parse("clients", "10.1.0.5,10.1.0.6, fd00::/60\n*").exports.at(0).clients.size(), 4U);
   for (const char* clients : {"10.1.0.0/24 (ro)", "10.1.0.0/24 -ro"}) {
     const NfsExports parsed = parse("clients", clients);
