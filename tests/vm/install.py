@@ -151,7 +151,7 @@ class Story:
         root.write("/root/.ssh/id_ed25519", (self.folder / "ssh").read_bytes(), 0o600)
         root.write("/root/.ssh/authorized_keys", (self.folder / "ssh.pub").read_bytes(), 0o600)
         root.write("/root/.ssh/config", "StrictHostKeyChecking no\nLogLevel ERROR\n")
-        root.run("systemctl", "enable", "systemd-networkd")
+        stack_lab.enable_network(root)
         root.write("/etc/initramfs-tools/conf.d/private", "UMASK=0077\n")
         make_initramfs(root, str(self.folder / "initramfs"), "initramfs-tools")
         for machine in (*self.both, self.client):

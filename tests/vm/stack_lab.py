@@ -3,8 +3,10 @@
 import json
 import shutil
 import subprocess
+import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 
 from debian import Root
@@ -30,6 +32,13 @@ NAMES = ("alpha", "beta", "client")
 DISK_BYTES = 400 << 20
 LONG_S = 400
 NETWORKS = "/etc/systemd/network"
+PORTS_READY = "LAB PORTS READY"
+
+
+def enable_network(root):
+    root.write("/etc/systemd/system/systemd-networkd.service.d/lab.conf",
+               f"""[Service]\nExecStartPost=+/bin/sh -c 'echo "<2>{PORTS_READY}" >/dev/kmsg'\n""")
+    root.run("systemctl", "enable", "systemd-networkd")
 
 
 class StackMachine(DebianMachine):
@@ -40,6 +49,26 @@ class StackMachine(DebianMachine):
 
     def boot_words(self, fabric):
         return f"{super().boot_words(fabric)} norandmaps"
+
+    def boot(self, kernel, initramfs="initramfs", words=""):
+        began = super().boot(kernel, initramfs, words)
+        threading.Thread(target=self.plug_in_when_ready, daemon=True).start()
+        return began
+
+    def plug_in_when_ready(self):
+        """Until its ports are up, a machine takes no frames, and a sender's QEMU spins for so long that its monitors
+        time out. Without a link, the frames are dropped."""
+        def set_links(up):
+            for rail in range(len(self.links())):
+                self.qmp("set_link", name=f"rail{rail}", up=up)
+        time.sleep(1)
+        pid = self.pid()
+        with suppress(OSError, ValueError):  # it was switched off
+            set_links(False)
+            while pid == self.pid() and PORTS_READY not in self.console():
+                time.sleep(0.1)
+            if pid == self.pid():
+                set_links(True)
 
     def hardware_with_disks(self):
         words = super().more_hardware()
@@ -126,7 +155,7 @@ class StackLab:
             shutil.copy(Path(ROOT, "tests/vm/guest", name), root.path(folder))
         root.write("/etc/hosts", "127.0.0.1 localhost\n10.9.1.1 alpha\n10.9.1.2 beta\n10.9.1.3 client\n")
         root.write("/etc/resolv.conf", "")
-        root.run("systemctl", "enable", "systemd-networkd")
+        enable_network(root)
         root.run("systemctl", "disable", "corosync", "pacemaker", "multipathd", "multipathd.socket", "nmbd",
                  "samba-ad-dc", "smbd")
         # multipath-tools stays inactive until a test removes these masks.

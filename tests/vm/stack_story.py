@@ -32,8 +32,10 @@ class Story:
         show(f"after {after}, {server.node} serves, and the client writes and has its locks")
 
     def for_moving(self, words):
+        """An emulated node that stops other pools may miss a heartbeat, and is not asked during that moment."""
         for pool in self.moving:
-            self.beta.must(f"hapair pool {words.format(pool.name)}", LONG_S)
+            command = f"hapair pool {words.format(pool.name)}"
+            wait(f"beta accepts: {command}", lambda: self.beta.run(command, LONG_S)[0] == 0, 20)
 
     def staying_connections(self):
         return [self.lab.client.must(f"ss -Htn dst {pool.address}:2049 | awk '{{print $4}}' | sort")
