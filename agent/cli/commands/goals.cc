@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 
 #include "agent/core/model/model.h"
 #include "agent/core/model/transitions.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/base/join.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::cli {
 namespace {
@@ -136,6 +138,13 @@ Judgement judge_stored(const StatusReply& status, const std::string& pool) {
   if (!found->settings_stored()) return std::nullopt;
   return Outcome{true, found->has_partner_state() ? "both nodes have stored the setting"
                                                   : "the partner gets the setting when it returns"};
+}
+
+bool is_final(const StatusReply& status, const Outcome& outcome) {
+  constexpr std::int64_t kPauseNs = 4'000'000'000;
+  const control::v1::PartnerStatus& partner = status.partner_status();
+  return outcome.succeeded || partner.verdict() == heartbeat::Verdict::alive ||
+         status.now_ns() - partner.since_ns() > kPauseNs;
 }
 
 bool anything_moves(const StatusReply& status) {

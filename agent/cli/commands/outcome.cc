@@ -89,7 +89,8 @@ std::expected<Outcome, Failure> poll_until(const Common& common, const Judge& ju
   for (Instant moved_at = clock.now();; ::usleep(50'000)) {
     const auto reply = asker(common, request);
     if (!reply) return std::unexpected(reply.error());
-    if (const Judgement outcome = judge(reply->status())) return *outcome;
+    if (const Judgement outcome = judge(reply->status()); outcome && is_final(reply->status(), *outcome))
+      return *outcome;
     if (anything_moves(reply->status())) moved_at = clock.now();
     if (clock.now() - moved_at > kStandstill)
       return Outcome{false, "nothing is moving: " + summary_of(reply->status()) +
