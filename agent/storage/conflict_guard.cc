@@ -11,6 +11,11 @@ namespace {
 constexpr Duration kReusedSearch = std::chrono::seconds(1);
 constexpr std::size_t kLargePoolResources = 50;
 
+// Its conflicts depend only on the configuration.
+bool is_plain_name(const Usage& usage) {
+  return usage.kind == Usage::Kind::address || usage.kind == Usage::Kind::network_namespace;
+}
+
 }  // namespace
 
 ConflictGuard::ConflictGuard(const AgentConfig& config, const MemberDisks& members, UsageRecords& records,
@@ -41,7 +46,8 @@ std::optional<ActionResult> ConflictGuard::intercept(Instant now, ResourceId id,
   const std::vector<Usage> usages = usages_of(pool.resources[id.resource]);
   if (usages.empty()) return std::nullopt;
   if (action == ResourceAction::start) {
-    refresh_if_older(now, pool.resources.size() > kLargePoolResources ? kReusedSearch : Duration{});
+    if (!std::ranges::all_of(usages, is_plain_name))
+      refresh_if_older(now, pool.resources.size() > kLargePoolResources ? kReusedSearch : Duration{});
     const auto found = std::ranges::find_if(conflicts_, [&](const Conflict& each) { return forbids_start(each, id); });
     if (found == conflicts_.end()) return std::nullopt;
     return ActionResult{.outcome = ActionOutcome::failed, .reason = "hapair refused the start: " + found->text};

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <deque>
 #include <filesystem>
 #include <ranges>
 #include <utility>
@@ -66,7 +65,9 @@ Resolver::Resolver(const std::vector<PoolConfig>& pools, MemberDisks members) : 
   for (const PoolConfig& pool : pools) {
     for (const ResourceConfig& resource : pool.resources) {
       for (const Usage& usage : usages_of(resource)) {
-        if (usage.kind == Usage::Kind::mount_point) pool_mount_points_.insert(follow(usage.name).path);
+        if (usage.kind != Usage::Kind::mount_point) continue;
+        pool_mount_points_.insert(follow(usage.name).path);
+        links_.clear();  // they must not be followed below it
       }
     }
   }
@@ -91,25 +92,35 @@ bool Resolver::may_hang(const std::string& directory) {
   return pool_mount_points_.contains(directory) || std::ranges::any_of(mounts(), remote);
 }
 
+const std::optional<std::string>& Resolver::link_at(const std::string& path) {
+  const auto [entry, fresh] = links_.try_emplace(path);
+  std::error_code error;
+  if (fresh && !may_hang(path)) entry->second = std::filesystem::read_symlink(path, error).string();
+  return entry->second;
+}
+
 // Like realpath(3), but the path need not exist.
 Resolver::Followed Resolver::follow(const std::string& path) {
-  const std::filesystem::path given(path);
-  std::deque<std::filesystem::path> open(given.begin(), given.end());
-  std::filesystem::path done = "/";
+  std::string open = path;
+  std::string done;
   bool complete = true;
   for (int links = 0; !open.empty();) {
-    const std::filesystem::path part = std::move(open.front());
-    open.pop_front();
-    if (part.empty() || part == "." || part == "/") continue;
-    done = part == ".." ? done.parent_path() : done / part;
-    complete = complete && !may_hang(done);
-    std::error_code error;
-    const std::filesystem::path target = complete ? std::filesystem::read_symlink(done, error) : "";
-    if (target.empty() || ++links > kMaxLinks) continue;
-    done = target.is_absolute() ? "/" : done.parent_path();
-    open.insert(open.begin(), target.begin(), target.end());
+    const std::string part = open.substr(0, open.find('/'));
+    open.erase(0, part.size() + 1);
+    if (part.empty() || part == ".") continue;
+    if (part == "..") {
+      done.erase(std::min(done.rfind('/'), done.size()));
+      continue;
+    }
+    done.append("/").append(part);
+    if (!complete) continue;
+    const std::optional<std::string>& target = link_at(done);
+    complete = target.has_value();
+    if (!target || target->empty() || ++links > kMaxLinks) continue;
+    done.erase(target->starts_with('/') ? 0 : done.rfind('/'));
+    open.insert(0, *target + "/");
   }
-  return {done.string(), complete};
+  return {done.empty() ? "/" : done, complete};
 }
 
 const MountEntry* Resolver::mount_at(const std::string& directory) {

@@ -53,6 +53,8 @@ class Resolver {
     bool complete = true;  // false: it enters a file system that may hang
   };
 
+  // The target of a link, or an empty text for anything else. Nothing for a folder that may hang.
+  const std::optional<std::string>& link_at(const std::string& path);
   Followed follow(const std::string& path);
   bool may_hang(const std::string& directory);
   Locations device_locations(const Usage& usage);
@@ -64,6 +66,7 @@ class Resolver {
   std::set<std::string> pool_mount_points_;
   std::optional<std::vector<MountEntry>> mounts_;
   std::optional<std::vector<BlockDevice>> devices_;
+  std::map<std::string, std::optional<std::string>> links_;
   std::map<std::string, Locations> located_;  // by kernel name
 };
 
