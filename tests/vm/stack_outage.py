@@ -113,7 +113,9 @@ class Outages:
         """One session has the printed settings, and one the client's defaults. They write to different blocks."""
         client, printed = self.lab.client, self.pair.client_commands[0]
         if self.pool.service == "nvme":
-            client.must("modprobe nvme-core multipath=N")
+            # Otherwise the two connections would be paths to one disk.
+            client.must("modprobe -r nvme-tcp nvme-fabrics nvme-core; modprobe nvme-core multipath=N && "
+                        "grep N /sys/module/nvme_core/parameters/multipath")
             # nvme-cli refuses a second connection to an address.
             nqn = printed.split("--nqn ")[1].split()[0]
             usual = (f"echo transport=tcp,traddr={self.pool.address},trsvcid=4420,nqn={nqn},duplicate_connect "
