@@ -21,9 +21,9 @@ Judgement judge_standby(const control::v1::StatusReply& status, const std::strin
 // Succeeds once the pool's directives are stored on disk.
 Judgement judge_stored(const control::v1::StatusReply& status, const std::string& pool);
 
-// True while a pool or resource is starting or stopping, so that further waiting is useful.
 // A failure is not final while the partner may only be pausing.
 bool is_final(const control::v1::StatusReply& status, const Outcome& outcome);
+// True while a pool or resource is starting or stopping, so that further waiting is useful.
 bool anything_moves(const control::v1::StatusReply& status);
 std::string summary_of(const control::v1::StatusReply& status);
 // Null if there is none of that name.
