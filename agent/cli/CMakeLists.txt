@@ -5,7 +5,7 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           apply/daemon_control.cc apply/settling.cc
           commands/clients_command.cc commands/commands.cc commands/decision_watch.cc commands/definitions_acting.cc
           commands/definitions_cluster.cc commands/definitions_looking.cc commands/definitions_others.cc
-          commands/drill_commands.cc commands/fence_test_command.cc commands/goals.cc commands/health_command.cc
+          commands/drbd_commands.cc commands/drill_commands.cc commands/fence_test_command.cc commands/goals.cc commands/health_command.cc
           commands/history_commands.cc commands/hold_options.cc commands/pool_views.cc
           commands/init_command.cc commands/metrics_command.cc commands/outcome.cc
           commands/pool_commands.cc commands/pool_tools.cc commands/prepare_command.cc commands/reload_command.cc commands/resource_command.cc
@@ -17,10 +17,10 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           report/redaction.cc report/report_command.cc setup/check_command.cc setup/fence_check.cc
           setup/node_survey.cc setup/pair_check.cc setup/pair_plan.cc setup/quorum_check.cc setup/reservation_check.cc
           setup/plan_text.cc setup/pool_plan.cc setup/pool_recipe.cc setup/preparation.cc setup/resource_check.cc setup/stack_check.cc
-          setup/protection_plan.cc setup/readiness_check.cc setup/storage_check.cc setup/network_managers.cc
+          setup/drbd_setup.cc setup/protection_plan.cc setup/readiness_check.cc setup/storage_check.cc setup/network_managers.cc
           setup/client_commands.cc setup/file_server_check.cc setup/target_check.cc setup/option_list.cc setup/pair_questions.cc setup/value_check.cc
   LINKS hapair_ccm_version Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
-        hapair_agent_health hapair_agent_readiness PkgConfig::SODIUM
+        hapair_agent_drbd hapair_agent_health hapair_agent_readiness PkgConfig::SODIUM
         hapair_agent_os hapair_agent_resources hapair_agent_state hapair_agent_storage hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog
   PUBLIC_LINKS hapair_agent_client hapair_agent_config hapair_agent_reachability hapair_agent_render hapair_arguments hapair_ccm_base
                hapair_ccm_wire hapair_proto nlohmann_json::nlohmann_json)

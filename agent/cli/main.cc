@@ -15,6 +15,7 @@ int main(int argc, char** argv) {
   add_resource(line);
   add_standby(line);
   add_mailbox(line);
+  add_drbd(line);
   add_fence(line);
   add_cluster(line);
   add_others(line);

@@ -11,6 +11,7 @@
 
 #include "agent/config/alert_config.h"
 #include "agent/config/container_promise.h"
+#include "agent/config/drbd_config.h"
 #include "agent/config/fence_config.h"
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/reservation_config.h"
@@ -349,6 +350,7 @@ std::expected<AgentConfig, ccm::ConfigProblems> read_agent_config(ccm::Document 
   if (arbiter_known) check_permits(root, config);  // skipped if the arbiter is invalid
   check_pacemaker(root, config);
   check_container_promise(root, config);
+  check_drbd_pools(root, config);
   // Sort last, because problems name a device by its index in the file.
   order_by_level(config.fencing.devices);
   if (!problems.empty()) return std::unexpected(problems);

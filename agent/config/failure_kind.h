@@ -32,6 +32,8 @@ enum class FailureKind : std::uint8_t {
   mains_lost,
   returns_alone,
   stays_off,
+  replication_lost,
+  standby_copy_lost,
 };
 
 constexpr std::string_view text_of(FailureKind kind) {
@@ -86,6 +88,10 @@ constexpr std::string_view text_of(FailureKind kind) {
       return "returns-alone";
     case FailureKind::stays_off:
       return "stays-off";
+    case FailureKind::replication_lost:
+      return "replication-lost";
+    case FailureKind::standby_copy_lost:
+      return "standby-copy-lost";
   }
   return "unknown";
 }

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/config/drbd_config.h"
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
 #include "agent/core/arbiter/lease.h"
@@ -451,6 +452,28 @@ AgentConfig with_usable_devices(const AgentConfig& config) {
 
 bool leaves_off(const FenceDeviceConfig& device) { return switches_power(device) && device.action == FenceAction::off; }
 
+// Only a loss of power or a reboot ends the partner's copy, so leases do not help.
+void add_replication(const AgentConfig& config, std::vector<Forecast>& all) {
+  const std::string partner = config.pair.partner.text();
+  for (Forecast& row : all) {
+    if (row.kind == FailureKind::rails_lost || row.kind == FailureKind::all_links_lost)
+      row.outcome += ". If replication fails too while the partner shows life, writes to pools on DRBD wait";
+    if (row.kind == FailureKind::both_lose_power || row.kind == FailureKind::returns_alone)
+      row.outcome += ". A pool on DRBD also waits for the other copy, unless this one is known to be newer";
+  }
+  const bool other_way = config.pair.rails.size() > 1;
+  all.push_back({FailureKind::replication_lost, "the replication link of a pool on DRBD fails",
+                 other_way ? "the standby marks its copy as outdated, writes go on, and neither node is fenced"
+                           : "if that is also the only rail, writes wait until it is repaired or a node is off",
+                 other_way});
+  const bool by_outlet = config.takeover.automatic && std::ranges::any_of(config.fencing.devices, names_outlet);
+  all.push_back({FailureKind::standby_copy_lost,
+                 partner + " loses mains power, and its BMC with it, while this node serves a pool on DRBD",
+                 by_outlet ? "writes wait until its outlet is switched off"
+                           : "writes wait until you run here: hapair confirm-down " + partner,
+                 by_outlet});
+}
+
 }  // namespace
 
 std::vector<Forecast> forecast(const AgentConfig& given) {
@@ -537,6 +560,7 @@ std::vector<Forecast> forecast(const AgentConfig& given) {
          fmt::format("{} boots while {} stays down{}", node, partner, proves_power_off ? ", and its BMC too" : ""),
          "nothing is served, because this node cannot tell that from a split", false});
   }
+  if (has_drbd_pool(config)) add_replication(config, all);
   return all;
 }
 

@@ -3,6 +3,7 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/config/drbd_config.h"
 #include "agent/config/forecast.h"
 
 namespace hapair::agent {
@@ -16,6 +17,7 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
     case FailureKind::partner_down:
       return manual ? kAutomatic : "add a power switch, reserved disks, or a mailbox disk with watchdogs";
     case FailureKind::mains_lost:
+      if (has_drbd_pool(config)) return {};
       return manual ? "" : "add reserved disks as a fence level, switched outlets, or a mailbox disk with watchdogs";
     case FailureKind::partner_reboots:
       return kAutomatic;
@@ -31,9 +33,14 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
     case FailureKind::all_links_lost:
       return config.arbiter == ArbiterKind::pacemaker ? "set pacemaker.request_fence to false" : "";
     case FailureKind::returns_alone:
+      if (has_drbd_pool(config)) return {};
       return "add switched outlets; otherwise run hapair takeover or hapair confirm-down then";
     case FailureKind::stays_off:
       return R"(set "action": "cycle" for the fence device)";
+    case FailureKind::replication_lost:
+      return "add a rail on another network";
+    case FailureKind::standby_copy_lost:
+      return manual ? "" : "add switched outlets as a second fence level";
     case FailureKind::partner_powered_off:
     case FailureKind::partner_shuts_down:
     case FailureKind::fence_device_lost:

@@ -41,7 +41,10 @@ void Engine::route(Instant now, const Event& event) {
           [&](const Durable& e) { record_.on_written(now, e.generation); },
           [&](const NotDurable& e) { record_.on_failed(now, e); },
           [&](const PartnerAssessed& e) { on_verdict(now, e.assessment); },
-          [&](const PartnerSeen& e) { state_.partner.on_sighting(e.sighting); },
+          [&](const PartnerSeen& e) {
+            state_.partner.on_sighting(e.sighting);
+            state_.down_proofs.on_sighting(e.sighting);
+          },
           [&](const PartnerBlock& e) { on_block(now, e); },
           [&](const PartnerHeard& e) { state_.partner.on_heard(e.heard, e.channel); },
           [&](const LocalStrained& e) {
@@ -59,6 +62,8 @@ void Engine::route(Instant now, const Event& event) {
           },
           [&](const SignsRead& e) { state_.signs.on_read(now, e); },
           [&](const MailboxSeen& e) { state_.signs.on_mailbox(now, e); },
+          [&](const CopySeen& e) { on_copy(now, e); },
+          [&](const CopyOutdated& e) { state_.outdater.on_done(now, e); },
           [&](const ActionDone& e) { driver_.on_action_done(now, e); },
           [&](const StorageChecked& e) { driver_.on_storage_checked(now, e); },
           [&](const VetoDone& e) { driver_.on_vetoes(now, e); },
@@ -112,6 +117,12 @@ void Engine::on_block(Instant now, const PartnerBlock& block) {
   state_.partner.compare_configuration(now, restarted);
 }
 
+void Engine::on_copy(Instant now, const CopySeen& seen) {
+  if (seen.connections != state_.copies.own(seen.pool).connections) fencing_.on_connection(now, seen.pool);
+  state_.copies.on_seen(now, seen);
+  driver_.update_monitoring(seen.pool);
+}
+
 void Engine::on_lease_preconditions(Instant now, const LeasePreconditions& preconditions) {
   const std::uint64_t digest = state_.basis.digest();
   state_.leases.on_lease_preconditions(now, preconditions);
@@ -133,6 +144,7 @@ void Engine::settle(Instant now) {
       state_.directives.follow_partner(now, *state_.partner.view()))
     driver_.apply_maintenance(now);
   state_.contact.update(now);
+  state_.copies.follow_partner();
   state_.partner.watch_shutdown(now);
   state_.network.compare(now);
   fencing_.resume(now);
@@ -142,7 +154,10 @@ void Engine::settle(Instant now) {
   while (changer_.advance(now)) reconciler_.reconcile(now);
   poisoning_.obey(now);
   state_.signs.run(now);
+  state_.write_holds.run(now);
   fencing_.settle(now);
+  state_.write_holds.run(now);  // an operator's confirmation has become a proof
+  state_.outdater.run(now);
   reconciler_.poll_leases(now);
   state_.resets.update(now);
   if (!state_.lifecycle.shutting_down()) standby_.run(now);
@@ -178,6 +193,7 @@ std::optional<Instant> Engine::next_wakeup() const {
   state_.inhibitions.add_wakeups(wakeup);
   state_.contact.add_wakeups(wakeup);
   state_.signs.add_wakeups(wakeup);
+  state_.outdater.add_wakeups(wakeup);
   state_.placement().add_wakeups(wakeup);
   state_.partner.shutdown().add_wakeups(wakeup);
   state_.resets.add_wakeups(wakeup);
@@ -189,7 +205,8 @@ std::optional<Instant> Engine::next_wakeup() const {
 }
 
 bool Engine::wants_sighting() const {
-  return state_.partner.proven_down() || std::ranges::any_of(state_.pools, &PoolMachine::claims);
+  return state_.partner.proven_down() || state_.down_proofs.wants_sighting() ||
+         std::ranges::any_of(state_.pools, &PoolMachine::claims);
 }
 
 void Engine::take_policy(Instant now, const EngineConfig& next, bool retry_failed) {

@@ -93,6 +93,7 @@ class Engine {
   void route(Instant now, const Event& event);
   void on_verdict(Instant now, const heartbeat::Assessment& assessment);
   void on_block(Instant now, const PartnerBlock& block);
+  void on_copy(Instant now, const CopySeen& seen);
   void on_lease_preconditions(Instant now, const LeasePreconditions& preconditions);
   void on_tick(Instant now);
   void settle(Instant now);
@@ -104,8 +105,8 @@ class Engine {
                      state_.power, state_.placement(), state_.moves};
   StandbyProbe standby_{state_, driver_};
   StorageWatch storage_{state_, driver_};
-  FenceDriver fencing_{state_,       state_.out,   state_.partner, state_.fence,
-                       state_.power, state_.limit, state_.history, driver_};
+  FenceDriver fencing_{state_,       state_.out,     state_.partner,     state_.fence, state_.power,
+                       state_.limit, state_.history, state_.down_proofs, driver_};
   PartnerFollower follower_{state_, state_.out, state_.store, state_.ownership, state_.leases, state_.moves, driver_};
   StopRecovery stops_{state_, state_.out, state_.evacuation, state_.basis, state_.resets, driver_};
   Reconciler reconciler_{state_,       state_.out, state_.leases, state_.placement(),

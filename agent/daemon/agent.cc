@@ -68,6 +68,7 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
               .send_connections =
                   [this](std::optional<std::string> encoded) { return relay_.send_connections(std::move(encoded)); },
               .may_run_on_partner = [this](PoolIndex pool) { return engine_.pool_report(pool).may_run_on_partner; }}),
+      replication_(loop, clock, runner_, config_, engine_, [this](const Event& event) { step(event); }),
       vetoes_(loop, runner_, config_.pools, config_.pair.node, config_.pair.partner,
               [this](PoolIndex pool, std::vector<std::string> output_text) {
                 step(VetoDone{pool, std::move(output_text)});
@@ -179,6 +180,7 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   }
   pools_.storage().start(held_pools(started));
   step(started);
+  replication_.start();
   pools_.start();
   fencing_->test({});
   reloader_.start(notes);
@@ -255,6 +257,9 @@ void Agent::run(const Command& command) {
                  [this](const RestorePower&) { fencing_->restore_power(); },
                  [this](const GiveSign&) { signs_.give(); },
                  [this](const ReadSigns&) { signs_.read(); },
+                 [this](const OutdateCopy& c) { replication_.of(c.pool).outdate(); },
+                 [this](const DropLink& c) { replication_.of(c.pool).drop_link(); },
+                 [this](const AnswerHold& c) { replication_.of(c.pool).answer(c); },
                  [this](const ResetNode&) { reset_node(); },
                  [this](const AskVetoes& c) { vetoes_.ask(c.pool); },
                  [this](const SetPhase& c) { set_phase(c.phase); },
@@ -456,6 +461,7 @@ void Agent::sample_self() {
   const Instant now = clock_->now();
   heartbeat::LocalSample sample = sample_local_state(*clock_);
   sample.latest = link_.take_latest();
+  if (replication_.holds_writes()) sample.io_waits.reset();  // such waits say nothing about this node's health
   if (const auto strain = load_.take(sample)) {
     link_.widen(strain->factor);
     step(LocalStrained{*strain});
@@ -540,6 +546,7 @@ control::v1::StatusReply Agent::status_without_health() {
   describe_local_health(load_.strain(), clocks_, reply);
   describe_partner(engine_, link_, config_, reply);
   describe_pools(engine_, config_.pools, pools_.connections(), reply);
+  replication_.describe(reply);
   fencing_->describe(reply);
   cluster_fence_.describe(reply);
   arbiter_.describe(reply);

@@ -23,6 +23,7 @@
 #include "agent/daemon/partner_link.h"
 #include "agent/daemon/pool_services.h"
 #include "agent/daemon/reloader.h"
+#include "agent/daemon/replication_service.h"
 #include "agent/daemon/sign_service.h"
 #include "agent/events/record_log.h"
 #include "agent/events/record_tally.h"
@@ -141,6 +142,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   std::vector<Leftover> leftovers_;
   SystemProcessRunner runner_;
   PoolServices pools_;
+  ReplicationService replication_;
   Vetoes vetoes_;
   PartnerLink link_;
   SignService signs_;

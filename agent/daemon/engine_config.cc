@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agent/config/config_hash.h"
+#include "agent/config/drbd_config.h"
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
 #include "agent/config/live_parameters.h"
@@ -54,6 +55,7 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t run_id, std:
     plan.digest = pool_digest(pool);
     plan.usage_digest = usage_digest(pool);
     plan.has_storage = has_usages(pool);
+    plan.replicated = drbd_of(config, pool).has_value();
     plan.on_stop_failure = pool.on_stop_failure;
     plan.reserves_disks = std::ranges::count(pool.resources, ResourceKind::reservation, &ResourceConfig::kind) > 0;
     for (const VetoConfig& veto : pool.vetoes) {

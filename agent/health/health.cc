@@ -6,6 +6,7 @@
 #include "agent/health/hold_list.h"
 #include "agent/health/link_checks.h"
 #include "agent/health/node_findings.h"
+#include "agent/health/replication_checks.h"
 #include "agent/health/service_checks.h"
 #include "agent/health/takeover_checks.h"
 #include "ccm/base/enum_text.h"
@@ -71,6 +72,7 @@ Health assess_health(const StatusReply& status, const HealthFacts& facts) {
   check_links(status, facts, findings);
   check_nodes(status, facts, findings);
   check_services(status, facts, findings, health);
+  check_replication(status, findings);
   check_takeovers(status, facts, findings);
   list_findings(findings, health);
   list_nodes(status, facts, health);

@@ -6,6 +6,7 @@
 #include "agent/core/model/service_state.h"
 #include "agent/core/model/transitions.h"
 #include "agent/health/hold_list.h"
+#include "agent/health/replication_checks.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/base/join.h"
 
@@ -95,6 +96,7 @@ void check_services(const StatusReply& status, const HealthFacts& facts, Finding
     if (i < facts.services.size()) summary = facts.services[i++];
     summary.set_name(name);
     summary.set_home(pool.home());
+    summary.set_replication(replication_summary(pool));
     summary.set_node(service.node);
     summary.set_state(std::string(text_of(service.state)));
     if (service.state != ServiceState::serving) summary.clear_clients();

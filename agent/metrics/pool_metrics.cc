@@ -39,6 +39,21 @@ constexpr Metric kRestarts{"hapair_resource_restarts", "Recent restarts of the r
 constexpr Metric kStray{"hapair_pool_stray_resources", "Resources that run on this node although the pool does not."};
 constexpr Metric kClientNetwork{"hapair_pool_client_network_down",
                                 "Whether a link or ping target of the pool is down on this node."};
+constexpr Metric kCopyState{"hapair_pool_copy_state", "The state of this node's copy of a replicated pool."};
+constexpr Metric kCopyLinked{"hapair_pool_replication_linked", "Whether the pool's replication link is up."};
+constexpr Metric kWritesHeld{"hapair_pool_writes_held",
+                             "Whether writes wait until the partner's copy can no longer be served."};
+constexpr Metric kResync{"hapair_pool_resync_ratio",
+                         "The progress of a resynchronization, from 0 to 1; absent without one."};
+
+void show_replication(const PoolStatus& pool, const Labels& of_pool, Exposition& page) {
+  if (!pool.has_replication()) return;
+  const control::v1::Replication& shown = pool.replication();
+  page.add_states(kCopyState, of_pool, "state", {"unknown", "absent", "stale", "current", "sole"}, shown.copy());
+  page.add(kCopyLinked, of_pool, shown.linked() ? 1 : 0);
+  page.add(kWritesHeld, of_pool, shown.writes_held() ? 1 : 0);
+  if (shown.has_resync_percent()) page.add(kResync, of_pool, shown.resync_percent() / 100);
+}
 
 void show_leases(const StatusReply& status, const PoolStatus& pool, const Labels& of_pool, Exposition& page) {
   if (status.arbiter() != agent::ArbiterKind::mailbox && status.arbiter() != agent::ArbiterKind::corosync) return;
@@ -87,6 +102,7 @@ void show_pools(const StatusReply& status, Exposition& page) {
              static_cast<double>(std::ranges::count_if(pool.resources(), &control::v1::ResourceStatus::stray)));
     page.add(kClientNetwork, of_pool, pool.network_problem().empty() ? 0 : 1);
     show_leases(status, pool, of_pool, page);
+    show_replication(pool, of_pool, page);
     show_tally(status, of_pool, pool.name(), page);
     show_resources(pool, page);
   }

@@ -30,6 +30,7 @@ constexpr auto kAgentPrograms = std::to_array<AgentProgram>({
     {"iSCSITarget", "tgt", "tgtadm", "tgt"},
     {"LVM-activate", "", "lvm", "lvm2"},
     {"ZFS", "", "zpool", "zfsutils-linux"},
+    {"drbd", "", "drbdadm", "drbd-utils"},
     {"mdraid", "", "mdadm", "mdadm"},
 });
 
@@ -120,6 +121,7 @@ std::optional<Need> Need::parse(std::string_view text) {
 std::vector<std::string> modules_for(const ResourceConfig& resource) {
   if (resource.provider != "heartbeat" && resource.provider != "hapair") return {};
   if (resource.agent == "ZFS") return {"zfs"};
+  if (resource.agent == "drbd") return {"drbd"};
   if (resource.agent == "iscsi-target") return {"iscsi_target_mod", "target_core_iblock"};
   if (resource.agent == "nvme-target") return {"nvmet"};
   if (resource.agent == "nvme-port") return {resource.parameter("transport") == "rdma" ? "nvmet_rdma" : "nvmet_tcp"};

@@ -80,10 +80,14 @@ std::string attention_text(const RepeatedPtrField<control::v1::HealthFinding>& f
 
 std::string pool_table(const RepeatedPtrField<PoolSummary>& pools, const Style& style) {
   std::vector<TableRow> rows{{"POOL", "NODE", "STATE", "SERVICE", "ADDRESS", "CLIENTS", "HOME"}};
+  const bool replicates =
+      std::ranges::any_of(pools, [](const PoolSummary& pool) { return !pool.replication().empty(); });
+  if (replicates) rows.front().emplace_back("REPLICATION");
   for (const PoolSummary& pool : pools) {
     rows.push_back({pool.name(), or_dash(pool.node()), toned(pool.state(), service_tone(pool.state()), style),
                     or_dash(pool.service()), address_cell(pool),
                     pool.has_clients() ? std::to_string(pool.clients()) : "-", pool.home()});
+    if (replicates) rows.back().push_back(or_dash(pool.replication()));
   }
   return table_text(rows, style);
 }

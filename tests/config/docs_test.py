@@ -107,7 +107,7 @@ class Commands(unittest.TestCase):
             with self.subTest(line=line):
                 words = line.split()[1:]
                 self.assertIn(words[0], self.commands)
-                grouped = words[0] in ("drill", "fence", "mailbox", "maintenance", "pool")
+                grouped = words[0] in ("drbd", "drill", "fence", "mailbox", "maintenance", "pool")
                 help_text = self.files.run(*words[:1 + grouped], "--help").stdout
                 for option in re.findall(r" (--[a-z-]+)", line.partition("#")[0]):
                     self.assertIn(option, help_text)

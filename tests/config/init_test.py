@@ -109,6 +109,50 @@ class AsTyped(Start):
         self.assertEqual(done.returncode, 2, done.stderr)
 
 
+class Replicated(Start):
+    def setUp(self):
+        super().setUp()
+        os.chmod(self.files.write("ocf/resource.d/hapair/drbd", "#!/bin/sh\n"), 0o755)
+
+    def with_pool(self, storage, *more, without=()):
+        return self.init("--force", "--pool", f"name=p,home=alpha,directory=/srv/p,{storage}", *more,
+                         without=("--pool", *without))
+
+    def test_both_nodes_get_the_same_resource_and_the_commands_for_the_first_copy(self):
+        answer = json.loads(self.with_pool("drbd=alpha=/dev/sdb,drbd=beta=/dev/sdc", "--json").stdout)
+        self.assertEqual([command.split("  ")[0] for command in answer["drbd"]],
+                         ["hapair drbd create p", "hapair drbd first p --mkfs"])
+        for name in ("hapair.json", "hapair.beta.json"):
+            for text in ('"disk": "alpha=/dev/sdb beta=/dev/sdc"', '"addresses": "alpha=10.11.0.1 beta=10.11.0.2"',
+                         '"device": "/dev/drbd100"'):
+                self.assertIn(text, self.read(name))
+        self.assert_belong_together()
+
+    def test_an_existing_resource_is_adopted_without_new_metadata(self):
+        self.assertEqual(json.loads(self.with_pool("drbd=r0,device=/dev/drbd0", "--json").stdout)["drbd"], [])
+        self.assertIn('{"resource": "r0", "minor": 0}', self.read("hapair.json"))
+
+    def test_it_says_what_would_hold_the_writes(self):
+        def uncovered(*more):
+            answer = json.loads(self.with_pool("drbd=/dev/sdb", "--json", *more).stdout)
+            return {each["kind"] for each in answer["uncovered"]} - {"storage-stalled"}
+        self.assertEqual(uncovered(), {"replication-lost", "standby-copy-lost"})
+        self.assertEqual(uncovered("--link", "10.12.0.1=10.12.0.2"), {"standby-copy-lost"})
+
+    def test_what_cannot_work_is_refused_with_its_cause(self):
+        for storage, without, cause in (
+                ("drbd=/dev/sdb", ("--fence", "--partner-fence"), "need a fence device that switches power"),
+                ("drbd=r0", (), "also give its device"),
+                ("drbd=/dev/sdb,device=/dev/sdc", (), "remove device="),
+                ("drbd=/dev/sdb,lvm=vg/lv", (), "lvm="),
+                ("drbd=alpha=/dev/sdb", (), "NODE=PATH for both nodes"),
+                ("drbd=/dev/sd;b", (), "a path below /dev")):
+            with self.subTest(storage):
+                done = self.with_pool(storage, without=without)
+                self.assertIn(done.returncode, (2, 78))
+                self.assertIn(cause, done.stdout + done.stderr)
+
+
 class Flags(Start):
     def test_flags_alone(self):
         done = self.init()

@@ -285,6 +285,17 @@ class ReleasedHapaird(Released):
 class SecondRelease(Released):
     release = "8934805"
 
+    def test_a_replicated_pool_is_refused_and_disturbs_no_other(self):
+        def replicates(node, configuration):
+            if node == "alpha":
+                configuration["pools"].append({"name": "copied", "home": "alpha", "resources": [
+                    {"name": "drbd", "type": "ocf:hapair:drbd", "parameters": {"resource": "copied", "minor": 100}}]})
+        self.start(change=replicates, prepare=self.install_release)
+        self.wait("health names the release", lambda: "upgrade beta" in self.hapair("alpha", "health").stdout)
+        self.nodes["alpha"].cut_power()
+        self.wait_served("pool-a", "beta")
+        self.assert_safe()
+
     def test_a_split_leaves_one_survivor(self):
         self.start(prepare=self.install_release)
         self.wait_health("ok")

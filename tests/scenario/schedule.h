@@ -49,6 +49,9 @@ void add_disks(Plan& plan, std::uint64_t seed);
 // Likewise: several fence devices, slow BMCs and firmware, and stories about them.
 void add_room(Plan& plan, std::uint64_t seed);
 void add_signs(Plan& plan, std::uint64_t seed);
+// Likewise: replicated pools. Every seed from kFirstReplicatedSeed on has them.
+inline constexpr std::uint64_t kFirstReplicatedSeed = 1'000'000'000'000;
+void add_copies(Plan& plan, std::uint64_t seed);
 // The same, and where hours would pass it goes on as soon as all is well: many times as fast.
 Plan without_quiet(Plan plan);
 // What the seed drew besides the acts, in one line.

@@ -554,6 +554,7 @@ Plan draw_plan(std::uint64_t seed) {
   add_disks(plan, seed);
   add_room(plan, seed);
   add_signs(plan, seed);
+  add_copies(plan, seed);
   return plan;
 }
 

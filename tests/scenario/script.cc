@@ -225,6 +225,10 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"devices-reachable", [](World& w, NodeIndex n) { w.room().set_reachable(n, true); }},
       {"disks-lost", [](World& w, NodeIndex n) { w.reserved_disks().set_reached(n, false); }},
       {"disks-back", [](World& w, NodeIndex n) { w.reserved_disks().set_reached(n, true); }},
+      {"copy-disk-fails", [](World& w, NodeIndex n) { w.replicated_disks().at(0).fail_disk(n); }},
+      {"copy-disk-replaced", [](World& w, NodeIndex n) { w.replicated_disks().at(0).replace_disk(n); }},
+      {"accept-copy", [](World& w, NodeIndex n) { w.replicated_disks().at(0).accept(n); }},
+      {"discard-copy", [](World& w, NodeIndex n) { w.replicated_disks().at(0).discard(n); }},
       {"mailbox-slow", [](World& w, NodeIndex) { w.slow_down_mailbox(); }},
       {"signs-fail", [](World& w, NodeIndex) { w.reserved_disks().freeze_counters(); }},
       {"signs-work", [](World& w, NodeIndex) { w.reserved_disks().freeze_counters(false); }},
@@ -352,6 +356,7 @@ void Script::reset_intervals() {
   options.mailbox_beats = mailbox_beats_;
   options.poison_reset = poison_reset_;
   options.room = room_;
+  options.replicated_pools = replicated_pools_;
   options.without_signs = without_signs_;
   if (shipped_) use_shipped_timings(options);
   for (const auto& set : set_times_) set(options.policy);
@@ -456,6 +461,16 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     if (!node) return std::unexpected(node.error());
     without_signs_ = *node;
     reset_intervals();
+    return {};
+  }
+  if (what == "with-replication") {
+    // Before the first boot: pool-a is replicated.
+    replicated_pools_ = 1;
+    reset_intervals();
+    return {};
+  }
+  if (what == "cut-replication" || what == "heal-replication") {
+    world_->replicated_disks().at(0).set_link(what == "heal-replication");
     return {};
   }
   if (what == "with-network") {

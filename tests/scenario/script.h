@@ -36,6 +36,7 @@ class Script {
   agent::EnginePolicy policy_;
   bool network_ = false;
   std::size_t rails_ = 0;
+  std::size_t replicated_pools_ = 0;
   bool corosync_ = false;
   Duration device_slack_{};
   std::size_t mailbox_disks_ = 0;

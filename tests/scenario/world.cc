@@ -79,6 +79,16 @@ World::World(const WorldOptions& options)
     plan.resources[0].on_failure = agent::OnFailure::give_away;
     plan.resources[3].role = agent::ResourceRole::address;
   }
+  for (agent::PoolIndex index = 0; index < options_.replicated_pools; ++index) {
+    replicated_disks_.emplace_back(*this, index);
+    plans_[index].replicated = true;
+    // As shipped, because an action may have to wait for a fence.
+    for (agent::ResourcePlan& each : plans_[index].resources) {
+      each.start_timeout = each.stop_timeout = seconds(60);
+      each.monitor_timeout = seconds(20);
+    }
+  }
+  if (!replicated_disks_.empty()) turn_copies();
   if (options_.frozen_counters) reserved_disks_.freeze_counters();
   for (Node& node : nodes_) {
     for (const agent::PoolPlan& plan : plans_) node.pools.emplace_back(plan.resources.size());
@@ -264,6 +274,7 @@ void World::power_off(NodeIndex index) {
   node.watchdog_runs = node.starved = node.in_firmware = node.shutdown_hangs = false;
   node.held_disks = {};
   reserved_disks_.on_power_off(index);
+  for (ReplicatedDisk& disk : replicated_disks_) disk.on_power_off(index);
   for (auto& resources : node.pools) {
     for (Resource& each : resources) {
       each.state = RealState::stopped;
@@ -305,6 +316,7 @@ void World::agent_left(NodeIndex index) {
   schedule(vary(milliseconds(100)), Scope::node, index, [this, index] {
     const bool back = nodes_[index].comes_back;
     const bool faulty = fault_injected_;
+    for (ReplicatedDisk& disk : replicated_disks_) disk.shut_down(index);
     power_off(index);
     // An orderly shutdown is none, unless the pools were left behind.
     fault_injected_ = faulty || !options_.policy.hand_over_at_shutdown;
@@ -414,6 +426,7 @@ void World::start_agent(NodeIndex index) {
   }
   schedule(Duration{}, Scope::agent, index, [this, index, started] { step(index, started); });
   tell_carrier(index);
+  start_copies(index);
   room_.on_partner_changed(index);
   schedule(milliseconds(1), Scope::agent, index, [this, index] { register_agent(index); });
 }
@@ -569,6 +582,7 @@ void World::repair_everything() {
   bad_writes_ = 0;
   firmware_ = {};
   room_.repair();
+  for (ReplicatedDisk& disk : replicated_disks_) disk.repair();
   for (const NodeIndex node : {0UL, 1UL}) reserved_disks_.set_reached(node, true);
   for (MailboxDisk& disk : disks_) {
     disk.lost = false;
@@ -655,11 +669,16 @@ std::string World::describe() const {
     for (agent::PoolIndex p = 0; p < engine.config().pools.size(); ++p) {
       const agent::PoolReport report = engine.pool_report(p);
       const std::string owner = report.owner.empty() ? "nobody's" : "owner " + report.owner.text();
-      out += fmt::format("     {}: {}, {}, epoch {}{}\n", plans_[p].name.view(), text_of(report.state), owner,
+      const std::string copy =
+          report.copy == agent::CopyState::none
+              ? ""
+              : fmt::format(", copy {}{}", text_of(report.copy), report.writes_held ? ", writes held" : "");
+      out += fmt::format("     {}: {}, {}, epoch {}{}{}\n", plans_[p].name.view(), text_of(report.state), owner,
                          report.epoch.value(),
                          has_all(i, p)   ? ", runs"
                          : has_any(i, p) ? ", runs in part"
-                                         : "");
+                                         : "",
+                         copy);
     }
     out += describe_ports(i);
   }

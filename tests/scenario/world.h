@@ -34,6 +34,7 @@
 #include "tests/scenario/fence_room.h"
 #include "tests/scenario/leap_clock.h"
 #include "tests/scenario/pacemaker_model.h"
+#include "tests/scenario/replicated_disk.h"
 #include "tests/scenario/reserved_disks.h"
 
 namespace hapair::world {
@@ -83,6 +84,7 @@ struct WorldOptions {
   RoomOptions room{};
   std::optional<NodeIndex> without_signs{};  // it runs an earlier release
   bool frozen_counters = false;              // of the reserved disks
+  std::size_t replicated_pools = 0;          // the first ones; their first resource promotes the copy
 };
 // Without a silence timeout, so that a story reaches its fence at once.
 agent::EnginePolicy scenario_policy();
@@ -127,6 +129,7 @@ class World {
   void set_deaf(NodeIndex node, bool deaf);  // it still sends heartbeats over the network; the rails need both ways
   FenceRoom& room() { return room_; }
   ReservedDisks& reserved_disks() { return reserved_disks_; }
+  std::vector<ReplicatedDisk>& replicated_disks() { return replicated_disks_; }
   [[nodiscard]] bool signs_agreed() const;
   void reset(NodeIndex node);  // its power goes and comes back, without a warning
   void panic(NodeIndex node);  // its crash kernel comes up, publishes that, and reboots later
@@ -382,8 +385,11 @@ class World {
     agent::PartnerBlocks blocks;
     bool told_heard = false;
     agent::MailboxSeen told_mailbox;
-    std::string channel;     // of the last notice that counted
-    std::deque<Seen> inbox;  // the CCM's ring
+    std::map<agent::PoolIndex, agent::CopySeen> told_copies;
+    Instant copies_told_at;
+    std::array<int, kAllPools> turns_in_sync{};  // in which the partner could report that
+    std::string channel;                         // of the last notice that counted
+    std::deque<Seen> inbox;                      // the CCM's ring
     std::optional<heartbeat::Sighting> told_sighting;
     std::optional<Instant> wakeup;
     std::optional<ccm::AgentBlockLayout> block;
@@ -570,6 +576,16 @@ class World {
   void tell_mailbox(NodeIndex node);
   bool act_on_reservation(NodeIndex node, const agent::RunResource& action);
 
+  // world_copies.cc
+  void turn_copies();
+  void start_copies(NodeIndex node);
+  void tell_copies(NodeIndex node);
+  bool act_on_copy(NodeIndex node, const agent::Command& command);
+  // Calls `done` once the copy lets the action end, or at `deadline`.
+  void wait_for_copy(NodeIndex node, const agent::RunResource& action, Instant deadline,
+                     const std::function<void(bool hung)>& done);
+  [[nodiscard]] bool copy_allows(NodeIndex node, agent::PoolIndex pool) const;
+
   // world_fence.cc
   FenceRoom::Host room_host();
 
@@ -648,6 +664,7 @@ class World {
   std::array<Node, kNodes> nodes_;
   FenceRoom room_{*this, room_host(), options_.room, options_.policy.fences, options_.bmc, options_.fence_delays};
   ReservedDisks reserved_disks_;
+  std::vector<ReplicatedDisk> replicated_disks_;
   bool mailbox_slow_ = false;
   Duration firmware_ = options_.room.firmware;
   std::array<MailboxDisk, ccm::kMaxOwnershipDisks> disks_;

@@ -341,6 +341,7 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
   }
   if (output.reply) reply_ = std::move(output.reply);
   for (const agent::Command& command : output.commands) {
+    if (act_on_copy(index, command)) continue;
     if (const auto* action = std::get_if<agent::RunResource>(&command)) {
       act(index, *action);
     } else if (const auto* check = std::get_if<agent::CheckStorage>(&command)) {
@@ -445,9 +446,12 @@ void World::act(NodeIndex index, const agent::RunResource& asked) {
   const bool hangs = resource.hangs[static_cast<std::size_t>(action.action)];
   const Duration time = hangs ? timeout_of(plan, action.action) : vary(time_of(plan, action.action));
   const std::uint64_t life = node.agent_life;
-  schedule(time, Scope::node, index, [this, index, asked, life, hangs, time] {
+  schedule(time, Scope::node, index, [this, index, asked, action, life, hangs, time] {
     if (nodes_[index].agent_life != life) return;
-    finish_action(index, asked, hangs, time);
+    if (hangs || action.resource.pool >= replicated_disks_.size()) return finish_action(index, asked, hangs, time);
+    wait_for_copy(index, action, now_ - time + asked.timeout, [this, index, asked, began = now_ - time](bool hung) {
+      finish_action(index, asked, hung, now_ - began);
+    });
   });
 }
 

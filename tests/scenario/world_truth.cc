@@ -30,7 +30,8 @@ bool World::fit(NodeIndex index, agent::PoolIndex pool) const {
   const bool works = std::ranges::none_of(node.pools[pool], [](const Resource& resource) {
     return resource.missing || resource.fails != std::array<bool, 3>{} || resource.hangs != std::array<bool, 3>{};
   });
-  return works && !node.agents_lie && !has_holder(index, pool) && cooperates(index) && !barred(index, pool);
+  return works && !node.agents_lie && !has_holder(index, pool) && cooperates(index) && !barred(index, pool) &&
+         copy_allows(index, pool);
 }
 
 // By a directive that either node knows of.
@@ -73,6 +74,7 @@ bool World::can_fence(NodeIndex index) const {
 bool World::can_stop(NodeIndex index, agent::PoolIndex pool) const {
   constexpr auto kStop = static_cast<std::size_t>(agent::ResourceAction::stop);
   if (nodes_[index].agents_lie || has_holder(index, pool)) return false;
+  if (pool < replicated_disks_.size() && replicated_disks_[pool].blocks_io(index)) return false;
   return std::ranges::none_of(nodes_[index].pools[pool],
                               [](const Resource& resource) { return resource.fails[kStop] || resource.hangs[kStop]; });
 }
@@ -136,6 +138,7 @@ bool World::operator_could_serve(agent::PoolIndex pool) const {
 bool World::in_service(agent::PoolIndex pool) const {
   for (NodeIndex n = 0; n < kNodes; ++n) {
     if (!has_all(n, pool) || nodes_[n].paused) continue;
+    if (pool < replicated_disks_.size() && replicated_disks_[pool].blocks_io(n)) continue;
     const bool movable = options_.policy.automatic_takeover && cooperates(n) && rail_works() && can_stop(n, pool);
     if (nodes_[n].carrier || !nodes_[1 - n].carrier || !movable || !fit(1 - n, pool)) return true;
   }

@@ -12,6 +12,7 @@
 #include "agent/cli/setup/preparation.h"
 #include "agent/cli/setup/stack_check.h"
 #include "agent/cli/setup/value_check.h"
+#include "agent/config/drbd_config.h"
 #include "agent/config/reload_rules.h"
 #include "agent/core/model/transitions.h"
 #include "agent/health/file_watch.h"
@@ -173,7 +174,8 @@ void plan_activation(const Common& common, const agent::AgentConfig& next, NodeP
   plan_pool_changes(*active, next, *status, plan);
   plan_holds(*active, next, *status, plan);
   const agent::ConfigChange change = agent::change_between(*active, next);
-  if (agent::moves_slots(*active, next)) plan.problems.push_back(change.by_restart.back());
+  if (agent::moves_slots(*active, next) || agent::changes_replication(*active, next))
+    plan.problems.push_back(change.by_restart.back());
   // An adopted ccmd may have no accepted copy. It then has the settings that hapaird started with.
   plan.links_change =
       in_ccmd ? ccmd_differs

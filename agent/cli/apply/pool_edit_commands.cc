@@ -1,14 +1,18 @@
 // `hapair pool add` and `hapair pool remove`.
 #include <fmt/core.h>
+#include <unistd.h>
 #include <algorithm>
 #include <memory>
 #include "agent/cli/apply/apply_commands.h"
 #include "agent/cli/apply/pair_file.h"
 #include "agent/cli/setup/client_commands.h"
+#include "agent/cli/setup/drbd_setup.h"
 #include "agent/cli/setup/pool_plan.h"
 #include "agent/cli/setup/pool_recipe.h"
 #include "agent/cli/setup/protection_plan.h"
+#include "agent/config/drbd_config.h"
 #include "agent/render/answer.h"
+#include "ccm/base/fd.h"
 
 namespace hapair::cli {
 namespace {
@@ -24,6 +28,22 @@ TextPath pool_path(const agent::AgentConfig& config, const std::string& name) {
   return {"pools", std::to_string(pool - config.pools.begin())};
 }
 
+// Avoids the devices of pools that were removed, which may still be attached. A repeated command gets the same one.
+int drbd_minor_for(const agent::AgentConfig& config, const std::string& name, int lowest) {
+  for (const agent::PoolConfig& pool : config.pools) {
+    const auto drbd = agent::drbd_of(config, pool);
+    if (drbd && pool.name.view() == name) return drbd->minor;
+    if (drbd) lowest = std::max(lowest, drbd->minor + 1);
+  }
+  const auto is_own = [&name](int minor) {
+    return read_file("/etc/drbd.d/" + name + ".res", std::size_t{1} << 20U)
+        .value_or("")
+        .contains(fmt::format(" minor {};", minor));
+  };
+  while (::access(fmt::format("/sys/block/drbd{}", lowest).c_str(), F_OK) == 0 && !is_own(lowest)) ++lowest;
+  return lowest;
+}
+
 Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
   const auto pair = contact_partner(common, options.apply.via);
   if (!pair) return complain(common, pair.error());
@@ -31,7 +51,13 @@ Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
   plan.pair = pair->own.pair;
   plan.node = pair->own.node;
   plan.partner = pair->partner.name();
+  const ccm::RailConfig& rail = pair->config.pair.rails.front();
+  plan.links.push_back({.name = rail.name.text(), .address = rail.address, .partner_address = rail.partner_address});
   auto pool = take_pool(options.pool, plan);
+  if (pool && !pool->drbd.empty()) {
+    plan.first_drbd_minor = drbd_minor_for(pair->config, pool->name, plan.first_drbd_minor);
+    pool = take_pool(options.pool, plan);
+  }
   if (!pool) return complain(common, {Exit::usage, pool.error()});
   plan.pools.push_back(*pool);
   std::vector<std::string> notes;
@@ -50,6 +76,7 @@ Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
   auto request = request_for(common, *pair, file.text());
   if (pool->service != PoolService::none)
     notes.push_back("To show the commands for a client, run: hapair pool connect " + pool->name);
+  for (const std::string& command : first_copy_commands(plan)) notes.push_back("Next, run: " + command);
   if (request) request->notes.insert(request->notes.end(), notes.begin(), notes.end());
   return apply_request(common, *pair, request, options.apply);
 }

@@ -3,6 +3,7 @@
 #include <unistd.h>
 #include <algorithm>
 #include <utility>
+#include "agent/core/model/copy_state.h"
 #include "agent/core/model/health_level.h"
 #include "ccm/base/enum_text.h"
 #include "heartbeat/verdict.h"
@@ -20,6 +21,13 @@ bool is_in_motion(const OptionalStatus& status) {
   return !is_connected(status) || std::ranges::any_of(status->health().findings(), [](const auto& finding) {
     return finding.next_step().starts_with("wait");
   });
+}
+
+// A new pool or a new server has no copy until the operator creates one, as the findings say.
+bool awaits_copy(const control::v1::StatusReply& status, const std::string& name) {
+  const auto pool = std::ranges::find(status.pools(), name, &control::v1::PoolStatus::name);
+  return pool != status.pools().end() && (pool->replication().copy() == agent::CopyState::absent ||
+                                          pool->replication().partner_copy() == agent::CopyState::absent);
 }
 
 }  // namespace
@@ -54,7 +62,8 @@ OptionalStatus wait_until_settled(const Common& common) {
 std::string new_trouble(const OptionalStatus& before, const OptionalStatus& after) {
   if (!after) return after.error();
   for (const auto& finding : after->health().findings()) {
-    if (finding.level() != agent::HealthLevel::critical || finding.planned()) continue;
+    if (finding.level() != agent::HealthLevel::critical || finding.planned() || awaits_copy(*after, finding.pool()))
+      continue;
     const bool old = is_connected(before) && std::ranges::count(before->health().findings(), finding.text(),
                                                                 &control::v1::HealthFinding::text) > 0;
     if (!old) return finding.text();

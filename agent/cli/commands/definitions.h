@@ -9,6 +9,7 @@ void add_status_commands(CommandLine& line);  // status, rails, clients, top, fl
 void add_acting(
     CommandLine& line);  // takeover, giveback, confirm-down, maintenance, disable, enable, reset-state, phase
 void add_mailbox(CommandLine& line);
+void add_drbd(CommandLine& line);
 void add_cluster(CommandLine& line);  // for Pacemaker's agents
 void add_others(CommandLine& line);   // check, version
 void add_fence(CommandLine& line);

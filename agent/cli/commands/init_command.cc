@@ -16,6 +16,7 @@
 #include "agent/cli/apply/pair_apply.h"
 #include "agent/cli/commands/definitions.h"
 #include "agent/cli/setup/client_commands.h"
+#include "agent/cli/setup/drbd_setup.h"
 #include "agent/cli/setup/node_survey.h"
 #include "agent/cli/setup/pair_check.h"
 #include "agent/cli/setup/pair_plan.h"
@@ -97,7 +98,7 @@ std::vector<std::string> next_of(const PairPlan& plan) {
   for (const std::string& disk : plan.mailboxes)
     next.push_back("hapair mailbox init " + disk + "   # on this node only");
   const auto has_stack = [](const PlannedPool& pool) {
-    return pool.service != PoolService::none || pool.device.empty();
+    return pool.service != PoolService::none || pool.device.empty() || !pool.drbd.empty();
   };
   if (std::ranges::any_of(plan.pools, has_stack))
     next.emplace_back("hapair prepare                      # on both nodes");
@@ -256,6 +257,7 @@ Exit initialise(Common common, const InitOptions& options) {
   Json json{{"written", {files[0].path, files[1].path, files[2].path}},
             {"copy", copies_of(*plan, options.folder)},
             {"next", next_of(*plan)},
+            {"drbd", first_copy_commands(*plan)},
             {"connect", connect},
             {"protection", protection},
             {"uncovered", config ? uncovered_json(*config) : Json::array()},
@@ -282,6 +284,7 @@ Exit initialise(Common common, const InitOptions& options) {
          {"hapair apply   # here, for a new pair",
           "hapair join    # on " + plan->partner + ", if it already serves this pair. Never replace its key."});
   }
+  show("For the pools on DRBD, after that:", first_copy_commands(*plan));
   show("On a client:", connect);
   show("Correct these problems first (hapair check lists them too):", problems);
   if (common.json) print_json(json);
@@ -308,7 +311,8 @@ void add_init(CommandLine& line) {
            "  --pool "
            "name=pool-a,home=alpha,device=/dev/disk/by-id/wwn-0x5000c500a1b2c3d4,directory=/srv/a,ip=192.0.2.10/24\n"
            "A pool can be on lvm=GROUP/VOLUME or zfs=POOL/DATASET instead of a device, and can have\n"
-           "service=nfs, iscsi or nvme, with clients= and target=. init never formats a disk."},
+           "service=nfs, iscsi or nvme, with clients= and target=. init never formats a disk.\n"
+           "Without a shared disk, drbd=/dev/sdb replicates a local disk of each node."},
       [&line, options] { return initialise(line.common(), *options); });
   const auto add = [&init](const char* name, auto& value, const char* what, const char* type) {
     return init.add_option(name, value, what).type_name(type);

@@ -44,7 +44,7 @@ void add_prepare(CommandLine& line) {
             .example = "hapair prepare --dry-run",
             .endings = {{0, "success"}, {1, "failed"}, {2, "usage error"}, {78, "configuration error"}},
             .notes =
-                "Run it on each node, one after the other, before a pool with LVM, ZFS, LIO or nvmet first starts.\n"
+                "Run it on each node, one after the other, before a pool with LVM, ZFS, DRBD, LIO or nvmet starts.\n"
                 "It can be repeated, installs no package and never formats a disk."},
            [&line, dry_run] { return prepare_node(line.common(), *dry_run); })
       .add_flag("--dry-run", *dry_run, "print the steps and change nothing");

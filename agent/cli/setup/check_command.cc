@@ -7,6 +7,7 @@
 #include <iterator>
 #include <optional>
 
+#include "agent/cli/setup/drbd_setup.h"
 #include "agent/cli/setup/fence_check.h"
 #include "agent/cli/setup/network_managers.h"
 #include "agent/cli/setup/pair_check.h"
@@ -114,8 +115,8 @@ NodeCheck check_node(const agent::AgentConfig& config, const std::vector<std::st
   for (CheckFindings more :
        {check_fence_devices(config), CheckFindings{agent::programs_missing(config), check.reservations.warnings},
         check_password_files(config, expected_files), check_values(config), check_resources(config),
-        check_readiness(config), check_stacks(config), check_storage(config), check_network_managers(config),
-        compare_sections(config)}) {
+        check_readiness(config), check_stacks(config), check_drbd(config), check_storage(config),
+        check_network_managers(config), compare_sections(config)}) {
     std::ranges::move(more.problems, std::back_inserter(problems));
     std::ranges::move(more.warnings, std::back_inserter(warnings));
   }

@@ -16,11 +16,14 @@
 #include "ccm/base/join.h"
 #include "ccm/config/pair_config.h"
 #include "ccm/wire/beat_datagram.h"
+#include "ccm/wire/observation.h"
 
 namespace hapair::cli {
 namespace {
 
 bool is_rail(const PairPlan& plan, const PlannedLink& link) {
+  // If the replication link fails, the owner needs another rail to ask its partner to outdate its copy.
+  if (plan.replicates()) return &link - plan.links.data() < static_cast<std::ptrdiff_t>(ccm::kMaxRails);
   const bool any_rdma = std::ranges::any_of(plan.links, &PlannedLink::rdma);
   const auto fit = [any_rdma](const PlannedLink& each) {
     return !each.heartbeats_only && (any_rdma ? each.rdma : !each.default_route);

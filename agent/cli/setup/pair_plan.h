@@ -1,6 +1,7 @@
 // The input of `hapair init`, and the two configurations that it produces. Pure.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <expected>
 #include <optional>
@@ -64,6 +65,7 @@ struct PlannedPool {
   std::string chap_file;
   std::string transport;
   bool reserved = false;
+  std::string drbd;  // the local disks, or the name of an existing resource; `device` is then the DRBD device
 
   // The first service address, by which clients know the pool; empty if there is none.
   [[nodiscard]] std::string address() const { return addresses.empty() ? "" : addresses.front().ip; }
@@ -85,6 +87,11 @@ struct PairPlan {
   bool fences_by_disks = false;
   bool powers_on = false;
   std::string partner_watchdog{};  // empty: the same as `watchdog`
+  int first_drbd_minor = 100;      // above those that administrators usually choose
+
+  [[nodiscard]] bool replicates() const {
+    return std::ranges::any_of(pools, [](const PlannedPool& pool) { return !pool.drbd.empty(); });
+  }
 };
 
 enum class Side : std::uint8_t { node, partner };

@@ -30,20 +30,15 @@ Checked about_key(const std::string& key, const auto& taken) {
 }
 
 Checked take_pool_key(const std::string& key, const std::string& value, PlannedPool& pool) {
-  const std::map<std::string, std::string*, std::less<>> keys{{"name", &pool.name},
-                                                              {"home", &pool.home},
-                                                              {"device", &pool.device},
-                                                              {"directory", &pool.directory},
-                                                              {"fstype", &pool.file_system},
-                                                              {"lvm", &pool.lvm},
-                                                              {"zfs", &pool.zfs},
-                                                              {"clients", &pool.clients},
-                                                              {"target", &pool.target},
-                                                              {"realm", &pool.realm},
-                                                              {"workgroup", &pool.workgroup},
-                                                              {"serial", &pool.serial},
-                                                              {"chap_file", &pool.chap_file},
-                                                              {"transport", &pool.transport}};
+  const std::map<std::string, std::string*, std::less<>> keys{
+      {"name", &pool.name},          {"home", &pool.home},
+      {"device", &pool.device},      {"directory", &pool.directory},
+      {"fstype", &pool.file_system}, {"lvm", &pool.lvm},
+      {"drbd", &pool.drbd},          {"zfs", &pool.zfs},
+      {"clients", &pool.clients},    {"target", &pool.target},
+      {"realm", &pool.realm},        {"workgroup", &pool.workgroup},
+      {"serial", &pool.serial},      {"chap_file", &pool.chap_file},
+      {"transport", &pool.transport}};
   if (key == "gateway") return {};
   if (key == "lun") return about_key(key, take_path(pool.more_disks.emplace_back(value)));
   if ((key == "export" || key == "share") && !value.empty()) {
@@ -58,10 +53,11 @@ Checked take_pool_key(const std::string& key, const std::string& value, PlannedP
   }
   const auto known = keys.find(key);
   if (known == keys.end() || value.empty()) {
-    return std::unexpected(not_allowed(key.empty() ? value : key + "=" + value,
-                                       "a comma-separated list of name=, home=, device=, lvm=, zfs=, directory=, "
-                                       "fstype=, ip=, gateway=, service=, clients=, export=, share=, realm=, "
-                                       "workgroup=, target=, lun=, serial=, chap_file=, transport="));
+    return std::unexpected(
+        not_allowed(key.empty() ? value : key + "=" + value,
+                    "a comma-separated list of name=, home=, device=, lvm=, zfs=, drbd=, directory=, "
+                    "fstype=, ip=, gateway=, service=, clients=, export=, share=, realm=, "
+                    "workgroup=, target=, lun=, serial=, chap_file=, transport="));
   }
   *known->second += (known->second->empty() ? "" : " ") + value;
   return {};
@@ -84,6 +80,20 @@ Checked check_pool_storage(const PlannedPool& pool) {
   if (!pool.zfs.empty() && !pool.file_system.empty()) return std::unexpected("ZFS needs no fstype=; remove it");
   if (!pool.zfs.empty() && pool.directory.empty()) return {};
   return about_key("directory", take_path(pool.directory));
+}
+
+// The configuration's own check covers the names of the disks.
+Checked plan_drbd_device(const PairPlan& plan, PlannedPool& pool) {
+  if (pool.drbd.empty()) return {};
+  if (!pool.lvm.empty() || !pool.zfs.empty() || !pool.more_disks.empty())
+    return std::unexpected("drbd= does not work with lvm=, zfs= or lun=; its disk may be a logical volume");
+  if (!pool.drbd.contains('/')) {
+    if (!drbd_minor_of(pool.device).empty()) return {};
+    return std::unexpected("for an existing DRBD resource, also give its device, such as device=/dev/drbd0");
+  }
+  if (!pool.device.empty()) return std::unexpected("drbd= names the disk already; remove device=");
+  pool.device = "/dev/drbd" + std::to_string(plan.first_drbd_minor + std::ssize(plan.pools));
+  return {};
 }
 
 // A gateway belongs to the addresses in whose subnet it is. A link-local one serves all IPv6 addresses.
@@ -127,7 +137,7 @@ Checked check_service_keys(const OptionList& options, PoolService service) {
 
 bool may_repeat(const std::string& key) {
   return key.empty() || key == "clients" || key == "export" || key == "share" || key == "ip" || key == "gateway" ||
-         key == "lun";
+         key == "lun" || key == "drbd";
 }
 
 }  // namespace
@@ -195,8 +205,9 @@ Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan) {
   if (const auto name = take_name(pool.name); !name) return std::unexpected("name: " + name.error());
   if (pool.home != plan.node && pool.home != plan.partner)
     return std::unexpected("home: " + not_allowed(pool.home, in_json(plan.node) + " or " + in_json(plan.partner)));
-  for (const Checked& checked : {check_pool_storage(pool), check_service_keys(*options, pool.service),
-                                 about_key("ip", check_service_address(pool)), check_storage_is_free(pool, plan)}) {
+  for (const Checked& checked :
+       {plan_drbd_device(plan, pool), check_pool_storage(pool), check_service_keys(*options, pool.service),
+        about_key("ip", check_service_address(pool)), check_storage_is_free(pool, plan)}) {
     if (!checked) return std::unexpected(checked.error());
   }
   return pool;

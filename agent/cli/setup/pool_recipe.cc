@@ -9,6 +9,7 @@
 
 #include "agent/cli/setup/plan_text.h"
 #include "agent/config/block_targets.h"
+#include "agent/config/drbd_config.h"
 #include "ccm/base/join.h"
 
 namespace hapair::cli {
@@ -59,8 +60,21 @@ std::string device_of(const PlannedPool& pool) {
 
 std::string directory_of(const PlannedPool& pool) { return pool.directory.empty() ? "/" + pool.zfs : pool.directory; }
 
-std::vector<std::string> storage_resources(const PlannedPool& pool) {
+// DRBD uses the first link. The text is the same on both nodes, whichever has planned it.
+std::string drbd_resource(const PairPlan& plan, const PlannedPool& pool) {
+  const bool exists = !pool.drbd.contains('/');
+  const PlannedLink& link = plan.links.front();
+  const auto [first, second] = std::minmax({plan.node + "=" + link.address, plan.partner + "=" + link.partner_address});
+  return resource_text("drbd", agent::kDrbdType,
+                       {{"resource", in_json(exists ? pool.drbd : pool.name)},
+                        {"minor", drbd_minor_of(pool.device)},
+                        {"disk", exists ? "" : in_json(pool.drbd)},
+                        {"addresses", exists ? "" : in_json(first + " " + second)}});
+}
+
+std::vector<std::string> storage_resources(const PairPlan& plan, const PlannedPool& pool) {
   std::vector<std::string> resources;
+  if (!pool.drbd.empty()) resources.push_back(drbd_resource(plan, pool));
   if (pool.reserved) resources.emplace_back(R"(        {"name": "disks", "type": "scsi:reservation"})");
   if (!pool.lvm.empty()) {
     resources.push_back(
@@ -219,10 +233,17 @@ std::vector<std::string> service_resources(const PairPlan& plan, const PlannedPo
 }  // namespace
 
 std::string pool_text(const PairPlan& plan, const PlannedPool& pool) {
-  std::vector<std::string> resources = storage_resources(pool);
+  std::vector<std::string> resources = storage_resources(plan, pool);
   std::ranges::move(service_resources(plan, pool), std::back_inserter(resources));
   return fmt::format("    {{\n      \"name\": {},\n      \"home\": {},\n      \"resources\": [\n{}\n      ]\n    }}",
                      in_json(pool.name), in_json(pool.home), comma_lines(resources));
+}
+
+std::string drbd_minor_of(const std::string& device) {
+  constexpr std::string_view kPrefix = "/dev/drbd";
+  const bool numbered =
+      device.starts_with(kPrefix) && device.find_first_not_of("0123456789", kPrefix.size()) == device.npos;
+  return numbered ? device.substr(kPrefix.size()) : "";
 }
 
 void keep_identity(const agent::PoolConfig& old, PlannedPool& pool) {

@@ -15,4 +15,7 @@ std::string pool_text(const PairPlan& plan, const PlannedPool& pool);
 // Takes the name and the serial number of the pool's target from `old`, unless the operator has given them.
 void keep_identity(const agent::PoolConfig& old, PlannedPool& pool);
 
+// The number in "/dev/drbd0". Empty for any other path.
+std::string drbd_minor_of(const std::string& device);
+
 }  // namespace hapair::cli

@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 
+#include "agent/cli/setup/drbd_setup.h"
 #include "agent/cli/setup/plan_text.h"
 #include "agent/cli/setup/storage_check.h"
 #include "agent/os/run_to_end.h"
@@ -209,6 +210,7 @@ std::vector<PreparationStep> pending_preparation(const agent::AgentConfig& confi
   }
   Steps steps;
   plan_modules(needs.modules, steps);
+  plan_drbd(config, steps);
   if (!needs.volume_groups.empty() && !agent::program_named("lvm").empty()) {
     const std::string own_id = plan_system_id(steps);
     for (const std::string& group : needs.volume_groups) plan_volume_group(group, own_id, steps);

@@ -115,6 +115,7 @@ void plan_client_heartbeats(const NodeSurvey& survey, const ProtectionProbes& pr
 
 void plan_reservations(const ProtectionProbes& probes, PairPlan& plan, Choices& choices) {
   for (PlannedPool& pool : plan.pools) {
+    if (!pool.drbd.empty()) continue;
     const std::string why_not = probes.reservations(!pool.lvm.empty()   ? "lvm:" + container_of(pool.lvm)
                                                     : !pool.zfs.empty() ? "zfs:" + container_of(pool.zfs)
                                                                         : "device:" + pool.device);

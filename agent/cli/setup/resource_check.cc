@@ -31,7 +31,7 @@ constexpr std::array<std::string_view, 2> kNodeWideAgents{"ocf:heartbeat:nfsserv
 
 using Remedy = std::pair<std::string_view, std::string_view>;
 constexpr std::array<Remedy, 5> kPacemakerAgents{{
-    {"ocf:linbit:drbd", "use systemd:drbd-promote@NAME.service"},
+    {"ocf:linbit:drbd", "use ocf:hapair:drbd"},
     {"ocf:heartbeat:ethmonitor", "remove it; hapair watches the links of service addresses itself"},
     {"ocf:heartbeat:storage-mon", "remove it; hapair checks the I/O of file systems itself"},
     {"ocf:pacemaker:ping", "use the pool's ping_targets"},

@@ -1,10 +1,10 @@
 #include "agent/core/commands/confirm_down_command.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <expected>
 #include <utility>
 
+#include "agent/core/messages/copy_messages.h"
 #include "agent/core/messages/directive_messages.h"
 #include "heartbeat/verdict.h"
 
@@ -31,10 +31,14 @@ std::optional<std::string> confirmation_refusal(const CommandCall& call) {
   const Duration silent = now - view.partner.assessment().since;
   if (silent < view.config.policy.beats_end || (view.partner.runs(now) && !overridden))
     return out.render(msg::SilenceTooShort{silent, view.config.policy.beats_end});
-  if (std::ranges::none_of(view.pools, [](const PoolMachine& pool) { return pool.claims() || can_be_claimed(pool); })) {
-    return out.render(msg::Refusal{msg::Cause::nothing_to_take_over});
+  std::optional<std::string> refusal = out.render(msg::Refusal{msg::Cause::nothing_to_take_over});
+  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+    if (view.write_holds.awaits_proof(i)) return std::nullopt;
+    if (!view.pools[i].claims() && !can_be_claimed(view.pools[i])) continue;
+    if (view.copies.eligible(i)) return std::nullopt;
+    refusal = out.render(i, msg::CopyIneligible{true, view.copies.own(i).state});
   }
-  return std::nullopt;
+  return refusal;
 }
 
 }  // namespace
@@ -50,7 +54,8 @@ CommandResult confirm_down(const CommandCall& call, PartnerTracker& partner) {
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     driver.clear_failure(i);
     if (view.pools[i].claims()) driver.join_decision(i, decision);
-    if (can_be_claimed(view.pools[i]) && !view.inhibitions.bars(i)) driver.fire(now, i, Trigger{event, decision});
+    if (can_be_claimed(view.pools[i]) && !view.inhibitions.bars(i) && view.copies.eligible(i))
+      driver.fire(now, i, Trigger{event, decision});
   }
   return CommandReply{true, out.render(msg::ConfirmationAccepted{}), decision};
 }

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "agent/core/messages/copy_messages.h"
 #include "agent/core/messages/directive_messages.h"
 #include "agent/core/messages/message.h"
 #include "agent/core/partner/silence.h"
@@ -56,6 +57,8 @@ std::optional<std::string> takeover_refusal(const CommandCall& call, PoolIndex p
   const PoolMachine& machine = view.pools[pool];
   const auto refuse = [&](const auto& message) { return out.render(pool, message); };
   if (machine.in(PoolState::failed) || machine.awaits_retry()) return std::nullopt;
+  if (!view.copies.eligible(pool) && !machine.in(PoolState::serving))
+    return refuse(msg::CopyIneligible{true, view.copies.own(pool).state});
   if (view.poison.pending()) return refuse(msg::Refusal{msg::Cause::poison_first});
   if (machine.in(PoolState::serving)) return refuse(msg::Refusal{msg::Cause::already_served});
   if (force && view.source().partner_keeps_lease() && view.source().partner_is_member())

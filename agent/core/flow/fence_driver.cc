@@ -37,13 +37,16 @@ void FenceDriver::resume(Instant now) {
 }
 
 void FenceDriver::settle(Instant now) {
-  if (partner_.confirmed_down() && any_in(view_.pools, PoolState::fencing)) {
+  const auto awaited = [this] {
+    return any_in(view_.pools, PoolState::fencing) || view_.write_holds.any_awaits_proof();
+  };
+  if (partner_.confirmed_down() && awaited()) {
     conclude(now,
              {.result = FenceResult::confirmed, .device = partner_.confirmed_by(), .reason = "", .by_operator = true},
              claims_awaiting_proof(view_.pools, [](const Claim&) { return true; }));
   }
   start_if_due(now);
-  FenceCoordinator::Claims claims{.any = any_in(view_.pools, PoolState::fencing),
+  FenceCoordinator::Claims claims{.any = awaited(),
                                   .partner_down = partner_.down_at().has_value() || partner_.wants_fence()};
   for (PoolIndex i = 0; claims.any && i < view_.pools.size(); ++i) claims.need_fence |= view_.rules.needs_fence(now, i);
   const FenceCoordinator::Actions actions = fence_.set_claims(claims);
@@ -58,8 +61,9 @@ void FenceDriver::start_if_due(Instant now) {
   if (view_.contact.pending()) return;                       // the partner may soon answer over a disk
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (!view_.rules.needs_fence(now, i) || now < view_.rules.fence_at(now, i)) continue;
+    if (!view_.pools[i].claims() && fence_.phase() == FenceCoordinator::Phase::backing_off) continue;
     const bool counts =
-        view_.pools[i].claim().cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
+        view_.rules.claim(i).cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
     if (!counts || !limit_.reached(now)) return start_round(now, i);
     fence_.back_off_until(std::max(limit_.lifts_at(), now + std::chrono::seconds(1)));
     refuse_at_limit(now, i);
@@ -68,7 +72,7 @@ void FenceDriver::start_if_due(Instant now) {
 
 void FenceDriver::start_round(Instant now, PoolIndex due) {
   std::uint64_t decision = partner_.decision();
-  bool automatic = false;
+  bool automatic = view_.write_holds.any_awaits_proof() && !any_in(view_.pools, PoolState::fencing);
   for (const PoolMachine& pool : view_.pools) {
     if (!pool.in(PoolState::fencing)) continue;
     decision = pool.decision();
@@ -87,8 +91,10 @@ void FenceDriver::refuse_at_limit(Instant now, PoolIndex pool) {
   driver_.fire(now, pool, PoolEvent::fence_given_up);
   const msg::FencingSuspended cause{view_.config.policy.fence_limit, view_.config.policy.fence_window,
                                     !is_silent(partner_.verdict())};
-  driver_.refuse_takeover(pool);
-  driver_.explain(pool, out_.render(pool, cause));
+  if (!view_.write_holds.awaits_proof(pool)) {
+    driver_.refuse_takeover(pool);
+    driver_.explain(pool, out_.render(pool, cause));
+  }
   out_.log(now, pool, partner_.decision(), msg::FenceLimitReached{cause, partner_.verdict()});
 }
 
@@ -99,8 +105,20 @@ bool FenceDriver::wants_power_state(Instant now) const {
     const std::optional<Instant> due = view_.rules.query_alone_at(i);
     if (due && now >= *due && view_.may_take_automatically(i)) return true;
   }
-  return fence_.phase() == FenceCoordinator::Phase::backing_off || any_in(view_.pools, PoolState::fencing) ||
-         (power_.reads_off() && any_in(view_.pools, PoolState::claiming));
+  return query_helps_writes(power_.number() + 1) || fence_.phase() == FenceCoordinator::Phase::backing_off ||
+         any_in(view_.pools, PoolState::fencing) || (power_.reads_off() && any_in(view_.pools, PoolState::claiming));
+}
+
+bool FenceDriver::query_helps_writes(std::uint64_t query) const {
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    if (view_.write_holds.depends_on_partner(i) && proofs_.query_counts(i, query)) return true;
+  }
+  return false;
+}
+
+void FenceDriver::on_connection(Instant now, PoolIndex pool) {
+  partner_.withdraw_confirmation();
+  proofs_.on_connection(now, pool, fence_.round() + 1, power_.number() + 1);
 }
 
 void FenceDriver::on_power_state(Instant now, const PowerQueried& answer) {
@@ -109,8 +127,10 @@ void FenceDriver::on_power_state(Instant now, const PowerQueried& answer) {
   fence_.hurry(now);  // pools that were given up are claimed again
   const auto proven =
       claims_awaiting_proof(view_.pools, [this](const Claim& claim) { return claim.first_query <= power_.number(); });
-  if (proven.empty()) return;
-  const bool alone = std::ranges::all_of(proven, [this](PoolIndex pool) { return view_.pools[pool].claim().alone; });
+  const bool for_writes = query_helps_writes(power_.number());
+  if (proven.empty() && !for_writes) return;
+  const bool alone =
+      !for_writes && std::ranges::all_of(proven, [this](PoolIndex pool) { return view_.pools[pool].claim().alone; });
   conclude(
       now,
       {.result = FenceResult::confirmed, .device = answer.device, .reason = "", .took = answer.took, .by_query = true},
@@ -202,6 +222,7 @@ void FenceDriver::conclude(Instant now, const FenceReport& report, const std::ve
   out_.log(now, claims.empty() ? partner_.decision() : view_.pools[claims.front()].decision(), msg::FenceEnded{report});
   if (report.result != FenceResult::confirmed) return;
   if (!report.by_partner) partner_.prove_down();
+  proofs_.on_fence(report, fence_.round(), power_.number());
   for (const PoolIndex pool : claims) {
     const bool taken = driver_.fire(
         now, pool,
@@ -216,7 +237,8 @@ void FenceDriver::add_wakeups(Wakeup& wakeup, Instant last_step) const {
   wakeup.at(power_.next_wakeup());
   wakeup.if_ahead(partner_.silence().recovered_at());
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
-    if (view_.pools[i].in(PoolState::fencing)) wakeup.if_ahead(view_.rules.fence_at(last_step, i));
+    if (view_.rules.awaits_proof(i)) wakeup.if_ahead(view_.rules.fence_at(last_step, i));
+    if (view_.write_holds.awaits_proof(i)) wakeup.if_ahead(partner_.down_at());
     wakeup.if_ahead(view_.rules.query_alone_at(i));
   }
 }

@@ -1,9 +1,10 @@
-// Fences the partner for the claims that need it: starts rounds and power queries, checks their answers against the
-// heartbeats, and turns a confirmation into permits.
+// Fences the partner for the claims and held writes that need it: starts rounds and power queries, checks their answers
+// against the heartbeats, and turns a confirmation into permits.
 #pragma once
 
 #include <vector>
 
+#include <cstdint>
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/view/engine_state.h"
 
@@ -12,7 +13,7 @@ namespace hapair::agent {
 class FenceDriver {
  public:
   FenceDriver(const EngineState& view, Outbox& out, PartnerTracker& partner, FenceCoordinator& fence, PowerPoll& power,
-              FenceLimit& limit, FenceHistory& history, PoolDriver& driver)
+              FenceLimit& limit, FenceHistory& history, DownProofs& proofs, PoolDriver& driver)
       : view_(view),
         out_(out),
         partner_(partner),
@@ -20,12 +21,15 @@ class FenceDriver {
         power_(power),
         limit_(limit),
         history_(history),
+        proofs_(proofs),
         driver_(driver) {}
 
   void on_verdict(Instant now);
   void on_result(Instant now, const FenceReport& report);
   void on_power_state(Instant now, const PowerQueried& answer);
   void on_device_back(Instant now);
+  // The replication link has come up, so the partner runs.
+  void on_connection(Instant now, PoolIndex pool);
   void on_tick(Instant now);
   // Called before and after the pools are reconciled.
   void resume(Instant now);
@@ -41,6 +45,7 @@ class FenceDriver {
   void give_up(Instant now, PoolIndex pool);
   void conclude(Instant now, const FenceReport& report, const std::vector<PoolIndex>& claims);
   [[nodiscard]] bool wants_power_state(Instant now) const;
+  [[nodiscard]] bool query_helps_writes(std::uint64_t query) const;
 
   const EngineState& view_;
   Outbox& out_;
@@ -49,6 +54,7 @@ class FenceDriver {
   PowerPoll& power_;
   FenceLimit& limit_;
   FenceHistory& history_;
+  DownProofs& proofs_;
   PoolDriver& driver_;
 };
 

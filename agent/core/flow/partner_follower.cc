@@ -29,6 +29,8 @@ bool PartnerFollower::follow(Instant now, PoolIndex pool) {
     if (yield_to_newer_owner(now, pool)) return true;
   } else if (machine.in(PoolState::serving)) {
     raise_epoch(now, pool);
+  } else if (machine.in(PoolState::released)) {
+    raise_offer(pool);
   }
   if (machine.in(PoolState::elsewhere, PoolState::unsettled)) ownership_.follow(pool, machine.state());
   return negotiate(now, pool);
@@ -73,6 +75,13 @@ void PartnerFollower::raise_epoch(Instant now, PoolIndex pool) {
   if (theirs.epoch < mine || (theirs.epoch == mine && theirs.owner != PoolOwner::publisher)) return;
   if (store_.leased(pool)) return leases_.give_up(now, pool, {msg::LeaseCause::epoch_behind});
   store_.edit(pool).epoch = theirs.epoch.next();
+}
+
+// The partner ignores an offer below its own epoch. It may have one without the pool, after both nodes have rebooted.
+void PartnerFollower::raise_offer(PoolIndex pool) {
+  const PartnerPool& theirs = *view_.partner.pool(pool);
+  if (theirs.owner == PoolOwner::reader && theirs.claim.value() == 0 && theirs.epoch > store_.wanted(pool).epoch)
+    store_.edit(pool).epoch = theirs.epoch;
 }
 
 bool PartnerFollower::negotiate(Instant now, PoolIndex pool) {

@@ -24,6 +24,7 @@ class PartnerFollower {
   void log_failed_stop(Instant now, PoolIndex pool);
   bool yield_to_newer_owner(Instant now, PoolIndex pool);
   void raise_epoch(Instant now, PoolIndex pool);
+  void raise_offer(PoolIndex pool);
   bool negotiate(Instant now, PoolIndex pool);
 
   const EngineState& view_;

@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "agent/core/flow/pool_overlap.h"
+#include "agent/core/messages/copy_messages.h"
+#include "agent/core/messages/pool_messages.h"
 #include "agent/core/partner/silence.h"
 
 namespace hapair::agent {
@@ -31,7 +33,9 @@ std::optional<PoolEvent> PoolDriver::enter(Instant now, PoolIndex pool) {
   PoolMachine& machine = pools_[pool];
   if (machine.in(PoolState::starting) && !machine.has_running_resources()) {
     if (const auto other = PoolOverlap{machine.config(), view_.partner, pools_}.against_start(pool))
-      return machine.refuse_start(*other);
+      return machine.refuse_start(view_.out.render(pool, msg::MayOverlap{*other}));
+    if (!view_.copies.eligible(pool))
+      return machine.refuse_start(view_.out.render(pool, msg::CopyIneligible{true, view_.copies.own(pool).state}));
   }
   return machine.run_entry_actions(now);
 }
@@ -85,9 +89,14 @@ void PoolDriver::check_reservations(Instant now) {
 void PoolDriver::apply_maintenance(Instant now) {
   for (PoolIndex i = 0; i < pools_.size(); ++i) {
     const bool in_maintenance = view_.inhibitions.in_maintenance(i);
-    pools_[i].set_monitored(!in_maintenance);
+    update_monitoring(i);
     if (!in_maintenance) fire(now, i, pools_[i].held_back() ? pools_[i].probe(now) : pools_[i].tick(now));
   }
+}
+
+// While writes are held, a monitor would time out, and the stop after it would block.
+void PoolDriver::update_monitoring(PoolIndex pool) {
+  pools_[pool].set_monitored(!view_.inhibitions.in_maintenance(pool) && !view_.copies.held(pool));
 }
 
 void PoolDriver::take_for_operator(Instant now, PoolIndex pool, const OperatorCommand& command,

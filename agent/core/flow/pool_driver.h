@@ -59,6 +59,7 @@ class PoolDriver {
   void set_fence_failed(PoolIndex pool, bool failed) { pools_[pool].claim().fence_failed = failed; }
 
   // The following functions cause no state transition.
+  void update_monitoring(PoolIndex pool);
   void begin(Instant now, PoolIndex pool) { pools_[pool].begin(now); }
   void explain(PoolIndex pool, std::string reason) { pools_[pool].explain(std::move(reason)); }
   void open_decision(Instant now, PoolIndex pool, std::uint64_t decision) { pools_[pool].open_decision(now, decision); }

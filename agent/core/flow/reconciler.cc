@@ -39,6 +39,7 @@ bool Reconciler::advance(Instant now, PoolIndex pool) {
   if (stops_.follow(now, pool)) return true;
   if (follow_retry(now, pool)) return true;
   if (placement_.decides_takeovers() && driver_.fire(now, pool, moves_.due_network_move(now, pool))) return true;
+  if (driver_.fire(now, pool, moves_.due_copy_move(now, pool))) return true;
   if (driver_.fire(now, pool, moves_.due_offer(pool))) return true;
   return driver_.fire(now, pool, moves_.due_giveback(now, pool));
 }
@@ -95,7 +96,7 @@ bool Reconciler::follow_timeout(Instant now, PoolIndex pool) {
 bool Reconciler::follow_retry(Instant now, PoolIndex pool) {
   if (!view_.pools[pool].awaits_retry() || view_.inhibitions.in_maintenance(pool) || view_.lifecycle.shutting_down())
     return false;
-  if (view_.partner.can_take(pool)) return driver_.fire(now, pool, PoolEvent::partner_able);
+  if (view_.partner_can_take(pool)) return driver_.fire(now, pool, PoolEvent::partner_able);
   if (view_.pools[pool].backs_off(now)) return false;
   driver_.probe(now, pool);
   return true;
@@ -119,6 +120,7 @@ void Reconciler::add_wakeups(Wakeup& wakeup) const {
     claims_.add_wakeups(wakeup, i);
     if (!moves_.pending(i)) wakeup.at(moves_.giveback_at(i));
     wakeup.if_ahead(moves_.network_move_at(i));
+    wakeup.if_ahead(moves_.copy_move_at(i));
   }
   stops_.add_wakeups(wakeup);
 }

@@ -12,7 +12,10 @@ namespace hapair::agent {
 void Shutdown::begin(Instant now, const ShutdownAsked& asked) {
   if (lifecycle_.shutting_down()) return;
   const bool serves = any_in(view_.pools, PoolState::serving, PoolState::starting, PoolState::probing);
-  lifecycle_.shut_down(now, asked.may_restart && serves && view_.inhibitions.hands_over() && !view_.partner.can_take());
+  bool partner_takes = view_.partner.can_take();
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i)
+    partner_takes &= !view_.pools[i].held_here() || view_.copies.partner_eligible(i);
+  lifecycle_.shut_down(now, asked.may_restart && serves && view_.inhibitions.hands_over() && !partner_takes);
   const std::uint64_t decision = out_.new_decision();
   out_.log(
       now, decision,
@@ -20,6 +23,13 @@ void Shutdown::begin(Instant now, const ShutdownAsked& asked) {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (view_.pools[i].in(PoolState::serving, PoolState::starting)) driver_.open_decision(now, i, decision);
   }
+}
+
+// If this node's copy left before the promotion, the partner would have to fence it.
+bool Shutdown::partner_promotes(PoolIndex pool) const {
+  if (view_.copies.partners(pool).state == CopyState::none) return false;
+  const PoolState state = view_.partner.pool(pool)->state;
+  return state == PoolState::acquiring || state == PoolState::starting;
 }
 
 bool Shutdown::may_exit() const {
@@ -33,7 +43,9 @@ bool Shutdown::may_exit() const {
            const PoolMachine& pool = view_.pools[index];
            if (!view_.inhibitions.hands_over(index) && pool.in(PoolState::serving, PoolState::probing)) return true;
            // The partner gets time to take the pool, so that its status says so before this node goes silent.
-           if (pool.in(PoolState::released)) return !view_.partner.can_take() || !pool.has_timeout();
+           if (pool.in(PoolState::released))
+             return !view_.partner.can_take() || !view_.copies.partner_eligible(index) || !pool.has_timeout();
+           if (partner_promotes(index)) return false;
            return pool.in(PoolState::unsettled, PoolState::elsewhere, PoolState::failed);
          });
 }

@@ -18,6 +18,8 @@ class Shutdown {
   [[nodiscard]] bool may_exit() const;
 
  private:
+  [[nodiscard]] bool partner_promotes(PoolIndex pool) const;
+
   const EngineState& view_;
   Outbox& out_;
   Lifecycle& lifecycle_;

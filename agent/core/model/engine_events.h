@@ -12,6 +12,7 @@
 #include "agent/core/arbiter/ownership_ballot.h"
 #include "agent/core/arbiter/ownership_reader.h"
 #include "agent/core/arbiter/quorum_lease.h"
+#include "agent/core/model/copy_state.h"
 #include "agent/core/model/fence_timing.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/resource_plan.h"
@@ -41,6 +42,7 @@ struct PoolPlan {
   std::uint16_t usage_digest = 0;  // hash of its disks and addresses; never 0 in a daemon
   bool may_reset_node = false;     // a failed stop after losing the disks may reset the node without a watchdog
   bool has_storage = false;        // CheckStorage applies to it
+  bool replicated = false;         // each node has its own copy of the data; see CopySeen
 };
 
 // What proves that a lease has expired (lease.h).
@@ -213,6 +215,22 @@ struct StorageChecked {  // answers CheckStorage
   std::uint64_t serial = 0;
   std::string holder{};  // a sentence that names what can still write to the storage; empty: it is free
 };
+// This node's copy of a replicated pool. Sent on a change, and first before any ActionDone of that pool.
+//
+// The provider holds a pool's writes, and its start, while the link is down and the partner's copy may be current. It
+// reports a hold only after it has counted every connection that came before it.
+struct CopySeen {
+  PoolIndex pool = 0;
+  CopyState state = CopyState::unknown;
+  bool linked = false;
+  std::uint64_t connections = 0;  // changes each time the link comes up
+  std::uint64_t hold = 0;         // another number for each hold; 0: none
+  bool operator==(const CopySeen&) const = default;
+};
+struct CopyOutdated {  // answers OutdateCopy
+  PoolIndex pool = 0;
+  std::string problem{};  // empty: the copy cannot be served until it has been connected again
+};
 struct OperatorCommand {
   // Only Pacemaker uses promote and demote, each for one pool.
   enum class Kind : std::uint8_t {
@@ -310,12 +328,12 @@ struct ShutdownAsked {
   bool may_restart = false;  // the node stays up, and nothing says that hapaird stays stopped
 };
 struct Tick {};
-using Event =
-    std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable, NotDurable,
-                 FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, FenceTurnMeasured, ActionDone,
-                 OperatorCommand, VetoDone, LeasePreconditions, OwnershipSeen, QuorumSeen, BallotDone, Poisoned,
-                 PoisonOver, ClusterReported, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ResourceSuspect,
-                 ChangePools, FaultsSeen, StorageChecked, SignGiven, SignsRead, MailboxSeen, ShutdownAsked, Tick>;
+using Event = std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable,
+                           NotDurable, FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, FenceTurnMeasured,
+                           ActionDone, OperatorCommand, VetoDone, LeasePreconditions, OwnershipSeen, QuorumSeen,
+                           BallotDone, Poisoned, PoisonOver, ClusterReported, StateDiskSuspect, OwnPhase,
+                           ClientNetworkSeen, ResourceSuspect, ChangePools, FaultsSeen, StorageChecked, SignGiven,
+                           SignsRead, MailboxSeen, CopySeen, CopyOutdated, ShutdownAsked, Tick>;
 
 // Commands.
 struct RunResource {
@@ -384,10 +402,21 @@ struct SwapResources {};
 struct PoolsChanged {
   std::string problem{};  // empty: the change is complete
 };
-using Command =
-    std::variant<RunResource, HurryMonitor, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower, AskVetoes,
-                 SetPhase, DiscardRecord, RunBallot, ReadOwnership, CheckQuorum, FeedUntil, AnswerPoison,
-                 ReportToCluster, SwapResources, PoolsChanged, CheckStorage, GiveSign, ReadSigns, ResetNode>;
+struct OutdateCopy {  // one per pool at a time
+  PoolIndex pool = 0;
+};
+struct DropLink {  // the partner is down, so end the replication link now instead of waiting for its timeout
+  PoolIndex pool = 0;
+};
+struct AnswerHold {
+  PoolIndex pool = 0;
+  std::uint64_t hold = 0;
+  HoldAnswer answer = HoldAnswer::refused;
+};
+using Command = std::variant<RunResource, HurryMonitor, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower,
+                             AskVetoes, SetPhase, DiscardRecord, RunBallot, ReadOwnership, CheckQuorum, FeedUntil,
+                             AnswerPoison, ReportToCluster, SwapResources, PoolsChanged, CheckStorage, GiveSign,
+                             ReadSigns, ResetNode, OutdateCopy, DropLink, AnswerHold>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;
@@ -449,6 +478,10 @@ struct PoolReport {
   bool in_use_on_partner = false;   // the partner reports a holder or a stray resource
   bool may_run_on_partner = false;  // it may be running on the partner
   bool resets_used_up = false;      // another failed stop will not fence or reset this node
+  CopyState copy = CopyState::none;
+  CopyState partner_copy = CopyState::none;  // `none` also while the partner does not answer
+  bool copy_eligible = true;
+  bool writes_held = false;
 };
 
 }  // namespace hapair::agent

@@ -1,5 +1,7 @@
 #include "agent/core/model/model.h"
 
+#include "agent/core/model/copy_state.h"
+
 namespace hapair::agent {
 
 std::string_view text_of(ResourceAction action) {
@@ -64,6 +66,24 @@ std::string_view text_of(Severity severity) {
       return "warning";
     case Severity::error:
       return "error";
+  }
+  return "unknown";
+}
+
+std::string_view text_of(CopyState state) {
+  switch (state) {
+    case CopyState::none:
+      return "none";
+    case CopyState::unknown:
+      return "unknown";
+    case CopyState::absent:
+      return "absent";
+    case CopyState::stale:
+      return "stale";
+    case CopyState::current:
+      return "current";
+    case CopyState::sole:
+      return "sole";
   }
   return "unknown";
 }

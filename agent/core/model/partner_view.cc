@@ -19,23 +19,44 @@ constexpr std::uint8_t kFlagWantsFence = 64;
 constexpr std::uint8_t kFlagNetwork = 128;
 constexpr std::uint8_t kFlagLeaving = 1;
 constexpr std::uint8_t kFlagKeepsPools = 2;
+constexpr std::uint8_t kFlagReplicates = 4;
 constexpr std::uint8_t kFlagEvacuating = 8;
 constexpr std::uint8_t kFlagNoTakeover = 16;
 constexpr std::uint8_t kFlagFencesOnRequest = 32;
 constexpr std::uint8_t kFlagExtended = 64;
 constexpr std::uint8_t kFlagShowsLife = 128;
 
-std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry) {
-  if (entry.owner > static_cast<std::uint8_t>(PoolOwner::reader) || entry.state >= kPoolStates ||
-      entry.request > static_cast<std::uint8_t>(PoolRequest::hand_over_now)) {
+// PublishedCopy is in the upper bits of `owner` and `request`. From bit 2, `owner` has the state (3 bits) and `linked`,
+// and `request` has the request (2 bits) and `outdated`.
+constexpr unsigned kCopyAt = 2;
+constexpr unsigned kLowBits = (1U << kCopyAt) - 1;
+
+std::optional<PublishedCopy> read_copy(const ccm::PoolEntryLayout& entry) {
+  const unsigned first = unsigned{entry.owner} >> kCopyAt;
+  const unsigned second = unsigned{entry.request} >> kCopyAt;
+  const PublishedCopy copy{static_cast<CopyState>(first & 7U), (first & 8U) != 0, static_cast<CopyRequest>(second & 3U),
+                           (second & 4U) != 0};
+  if (first > 15 || second > 7 || copy.state > CopyState::sole || copy.request > CopyRequest::outdate)
     return std::nullopt;
-  }
+  return copy;
+}
+
+void write_copy(const PublishedCopy& copy, ccm::PoolEntryLayout& entry) {
+  entry.owner |= static_cast<std::uint8_t>((std::to_underlying(copy.state) | (copy.linked ? 8U : 0U)) << kCopyAt);
+  entry.request |= static_cast<std::uint8_t>((std::to_underlying(copy.request) | (copy.outdated ? 4U : 0U)) << kCopyAt);
+}
+
+std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry, bool replicates) {
+  const std::optional<PublishedCopy> copy = read_copy(entry);
+  if (!copy || (!replicates && *copy != PublishedCopy{})) return std::nullopt;
   PartnerPool pool;
+  pool.copy = *copy;
   pool.epoch = Epoch(entry.epoch);
   pool.claim = Epoch(entry.claim_epoch);
-  pool.owner = static_cast<PoolOwner>(entry.owner);
+  pool.owner = static_cast<PoolOwner>(entry.owner & kLowBits);
   pool.state = static_cast<PoolState>(entry.state);
-  pool.request = static_cast<PoolRequest>(entry.request);
+  pool.request = static_cast<PoolRequest>(entry.request & kLowBits);
+  if (pool.owner > PoolOwner::reader || entry.state >= kPoolStates) return std::nullopt;
   pool.released = (entry.flags & kFlagReleased) != 0;
   pool.failed_there = (entry.flags & kFlagFailed) != 0;
   pool.vetoes = (entry.flags & kFlagVetoes) != 0;
@@ -189,6 +210,7 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   view.no_takeover = (block.flags & kFlagNoTakeover) != 0;
   view.fences_on_request = (block.flags & kFlagFencesOnRequest) != 0;
   view.shows_life = (block.flags & kFlagShowsLife) != 0;
+  view.replicates = (block.flags & kFlagReplicates) != 0;
   view.maintenance_left_s = block.maintenance_left_s;
   view.lease_over = std::chrono::milliseconds(block.lease_over_ms);
   view.mailbox = block.mailbox;
@@ -196,7 +218,7 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   if (view.extended) read_node_fields(block, view);
   view.pools.resize(pools.size());
   for (std::size_t i = 0; i < block.pool_count; ++i) {
-    auto entry = read_entry(block.pools[i]);
+    auto entry = read_entry(block.pools[i], view.replicates);
     if (!entry) return std::nullopt;
     if (view.extended) read_pool_fields(block, i, *entry);
     const std::string_view name = ccm::name_in(block.pools[i].name);
@@ -226,6 +248,7 @@ ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t seria
   if (view.no_takeover) block.flags |= kFlagNoTakeover;
   if (view.fences_on_request) block.flags |= kFlagFencesOnRequest;
   if (view.shows_life) block.flags |= kFlagShowsLife;
+  if (view.replicates) block.flags |= kFlagReplicates;
   block.maintenance_left_s = view.maintenance_left_s;
   block.lease_over_ms = static_cast<std::uint64_t>(view.lease_over.count());
   block.mailbox = view.mailbox;
@@ -244,6 +267,7 @@ ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t seria
     entry.flags = static_cast<std::uint8_t>((pool.released ? kFlagReleased : 0) | (pool.failed_here ? kFlagFailed : 0) |
                                             (pool.vetoes ? kFlagVetoes : 0) | (pool.leased ? kFlagLeased : 0) |
                                             (pool.armed ? kFlagArmed : 0) | (pool.unleased ? kFlagUnleased : 0));
+    write_copy(pool.copy, entry);
     if (pool.wants_fence) entry.flags |= kFlagWantsFence;
     if (pool.network) {
       entry.flags |= kFlagNetwork;

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/core/model/copy_state.h"
 #include "agent/core/model/fence_timing.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/transitions.h"
@@ -64,6 +65,7 @@ struct PartnerPool {
   Settings unsynced = kAllSettings;
   bool unready = false;  // the partner lacks a disk or program that the pool needs
   bool in_use = false;   // in use on the partner, although hapair did not start it
+  PublishedCopy copy{};
 };
 
 // True if the partner requests the pool.
@@ -99,6 +101,7 @@ struct PartnerView {
   bool reloading = false;       // it is starting resources that its digests do not show yet
   FenceTargets fence_targets{};
   bool shows_life = false;  // it writes signs of life to the disks during a silence (DiskSigns)
+  bool replicates = false;  // it has replicated pools, and can read PublishedCopy
 
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };
@@ -126,6 +129,7 @@ struct PublishedPool {
   std::uint16_t usage_digest = 0;
   Settings unsynced = 0;
   bool in_use = false;
+  PublishedCopy copy{};  // must be empty for a partner that does not replicate, or it would reject the status
   bool operator==(const PublishedPool&) const = default;
 };
 
@@ -146,6 +150,7 @@ struct PublishedView {
   bool reloading = false;
   FenceTargets fence_targets{};
   bool shows_life = false;
+  bool replicates = false;
   bool operator==(const PublishedView&) const = default;
 };
 

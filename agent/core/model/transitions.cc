@@ -99,6 +99,8 @@ constexpr auto kTransitions = std::to_array<Transition>({
      "the partner does not hold it; asking for confirmation before starting it"},
     {S::elsewhere, E::partner_wants, G::clusters_to_give, S::releasing,
      "the cluster wants it on the partner, and it is not running here"},
+    {S::elsewhere, E::copy_lost, G::owner_here, S::releasing,
+     "only the partner's copy is current, so it is offered to the partner"},
     {S::elsewhere, E::standby, G::owner_here, S::releasing,
      "this node is in standby, so it offers the pool to the partner"},
     {S::elsewhere, E::operator_takeover, G::partner_alive, S::requesting,
@@ -177,6 +179,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::serving, E::standby, G::always, S::stopping, "this node is in standby; moving it to the partner"},
     {S::serving, E::cluster_demote, G::always, S::stopping, "the cluster demotes it"},
     {S::serving, E::giveback_due, G::always, S::stopping, "its home node has been stable long enough; giving it back"},
+    {S::serving, E::copy_lost, G::always, S::stopping, "only the partner's copy is current; moving it"},
     {S::serving, E::network_lost, G::always, S::stopping,
      "clients can reach the partner better than this node; moving it"},
     {S::serving, E::resource_lost, G::always, S::stopping,
@@ -484,8 +487,8 @@ const IgnoredGroup kIgnored[] = {
 };
 
 // Events that follow from a lasting condition and have rows in few states. Every other state ignores them.
-constexpr std::array kRecoveryEvents{E::retry_stop,   E::roll_back,    E::evacuate,      E::partner_stuck,
-                                     E::partner_able, E::network_lost, E::operator_stop, E::standby};
+constexpr std::array kRecoveryEvents{E::retry_stop,   E::roll_back,     E::evacuate, E::partner_stuck, E::partner_able,
+                                     E::network_lost, E::operator_stop, E::standby,  E::copy_lost};
 
 bool has_row(S state, E event) {
   return std::ranges::any_of(kTransitions,
@@ -637,6 +640,8 @@ std::string_view text_of(PoolEvent event) {
       return "operator-stop";
     case E::standby:
       return "standby";
+    case E::copy_lost:
+      return "copy-lost";
   }
   return "unknown";
 }

@@ -75,8 +75,9 @@ enum class PoolEvent : std::uint8_t {
   network_lost,   // the partner's client network has been better for long enough
   operator_stop,  // an operator has stopped the pool, or a reload removes it
   standby,        // this node is in standby, and the partner can take the pool
+  copy_lost,      // only the partner's copy is current
 };
-inline constexpr std::uint8_t kPoolEvents = 44;
+inline constexpr std::uint8_t kPoolEvents = 45;
 std::string_view text_of(PoolEvent event);
 
 // A transition's condition. PoolMachine takes the first row whose guard holds.

@@ -11,6 +11,7 @@
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/node/poison_state.h"
 #include "agent/core/ownership/ownership_store.h"
+#include "agent/core/partner/copies.h"
 #include "agent/core/partner/disk_contact.h"
 #include "agent/core/partner/partner_ownership.h"
 #include "agent/core/partner/partner_tracker.h"
@@ -25,6 +26,10 @@ struct PairState {
   PairState(const PairState&) = delete;
   PairState& operator=(const PairState&) = delete;
 
+  [[nodiscard]] bool partner_can_take(PoolIndex pool) const {
+    return partner.can_take(pool) && copies.partner_eligible(pool);
+  }
+
   EngineConfig config;
   Outbox out;
   Lifecycle lifecycle;
@@ -35,6 +40,7 @@ struct PairState {
   PoisonState poison;
   Evacuation evacuation;
   PartnerTracker partner{config, out};
+  Copies copies{config, out, store, partner};
   DiskContact contact{out, partner};
   PartnerOwnership ownership{config, store, partner};
   Publisher publisher{config, out, lifecycle, store, partner, contact};

@@ -44,6 +44,7 @@ class PartnerTracker {
   void forget_status() { status_.forget(); }
   // An operator says that the partner is down. This holds until the verdict changes.
   void confirm_down(const std::string& by) { confirmed_by_ = by; }
+  void withdraw_confirmation() { confirmed_by_.reset(); }
   Silence& silence() { return silence_; }
   // Called at every step.
   void watch_shutdown(Instant now);

@@ -21,7 +21,7 @@ void Publisher::update(Instant now, PublishedView view) {
   const bool asked = lifecycle_.active() && reliable && answers &&
                      (theirs->serial != acknowledged_serial_ || theirs->run_id != acknowledged_run_id_) &&
                      std::ranges::any_of(theirs->pools, [](const PartnerPool& p) {
-                       return p.request != PoolRequest::none || p.unleased;
+                       return p.request != PoolRequest::none || p.unleased || p.copy.request == CopyRequest::prepare;
                      });
   // The acknowledged run ID tells the partner that it is heard. Clearing it is safe even if the record is in doubt.
   const std::uint64_t heard_run_id = unheard ? 0 : reliable ? theirs->run_id : acknowledged_run_id_;

@@ -9,15 +9,17 @@ using heartbeat::Verdict;
 
 PairPlacement::PairPlacement(const EngineConfig& config, const InhibitionSet& inhibitions,
                              const PartnerTracker& partner, const PartnerOwnership& ownership, const Pools& pools,
-                             const LeaseSource& source)
+                             const Copies& copies, const LeaseSource& source)
     : config_(config),
       inhibitions_(inhibitions),
       partner_(partner),
       ownership_(ownership),
       pools_(pools),
+      copies_(copies),
       source_(source) {}
 
 bool PairPlacement::claim_holds(Instant now, PoolIndex pool) const {
+  if (!copies_.eligible(pool)) return false;
   if (ownership_.reboot_awaited(pool)) return true;
   const Verdict verdict = partner_.verdict();
   const Claim& claim = pools_[pool].claim();

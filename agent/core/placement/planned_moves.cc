@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "agent/core/messages/copy_messages.h"
 #include "agent/core/messages/directive_messages.h"
 #include "agent/core/messages/move_messages.h"
 #include "agent/core/model/partner_view.h"
@@ -76,7 +77,8 @@ bool PlannedMoves::still_wanted(Instant now, PoolIndex pool, const Move& move) {
     return due && now >= *due;
   }
   const PartnerPool* theirs = view_.partner.pool(pool);
-  return theirs != nullptr && wants_pool(*theirs) && view_.partner.responds() && !fence_.in_flight();
+  return theirs != nullptr && wants_pool(*theirs) && view_.partner.responds() && !fence_.in_flight() &&
+         view_.copies.partner_eligible(pool);
 }
 
 std::optional<Trigger> PlannedMoves::due_giveback(Instant now, PoolIndex pool) {
@@ -104,11 +106,27 @@ std::optional<Trigger> PlannedMoves::due_giveback(Instant now, PoolIndex pool) {
 
 // A node in standby must offer a stopped pool that it still owns, or the partner would never start it.
 std::optional<Trigger> PlannedMoves::due_offer(PoolIndex pool) {
-  const bool offers = view_.inhibitions.in_standby() && view_.pools[pool].in(PoolState::elsewhere) &&
-                      view_.pools[pool].can_offer() && !view_.inhibitions.stopped(pool) &&
-                      !view_.inhibitions.in_maintenance(pool) && !view_.lifecycle.shutting_down() &&
-                      view_.partner.can_take() && holds_nothing(*view_.partner.pool(pool));
+  const bool offers = view_.inhibitions.in_standby() && can_offer(pool);
   return offers ? std::optional(Trigger{PoolEvent::standby, out_.new_decision()}) : std::nullopt;
+}
+
+bool PlannedMoves::can_offer(PoolIndex pool) const {
+  return view_.pools[pool].in(PoolState::elsewhere) && view_.pools[pool].can_offer() &&
+         !view_.inhibitions.stopped(pool) && !view_.inhibitions.in_maintenance(pool) &&
+         !view_.lifecycle.shutting_down() && view_.partner_can_take(pool) && holds_nothing(*view_.partner.pool(pool));
+}
+
+std::optional<Trigger> PlannedMoves::due_copy_move(Instant now, PoolIndex pool) {
+  if (const auto due = copy_move_at(pool); !due || now < *due) return std::nullopt;
+  return Trigger{PoolEvent::copy_lost, out_.new_decision()};
+}
+
+// A served pool still works through the partner's copy, so it moves only if its clients can follow.
+std::optional<Instant> PlannedMoves::copy_move_at(PoolIndex pool) const {
+  if (!view_.copies.only_on_partner(pool)) return std::nullopt;
+  if (can_offer(pool)) return Instant();
+  if (!can_fail_over(pool) || !network_.partner_no_worse_since(pool)) return std::nullopt;
+  return entries_[pool].network_move_from;
 }
 
 bool PlannedMoves::grant_request(PoolIndex pool, bool wanted, std::uint64_t decision) {
@@ -118,7 +136,7 @@ bool PlannedMoves::grant_request(PoolIndex pool, bool wanted, std::uint64_t deci
   entry.rolled_back &= wants_pool(*view_.partner.pool(pool));
   if (!wanted || !view_.pools[pool].in(PoolState::serving)) return wanted;
   const bool being_vetted = entry.pending && (entry.pending->ignore_vetoes || !ignore_vetoes);
-  if (being_vetted || request_vetoed(pool) || fence_.in_flight()) return false;
+  if (being_vetted || request_vetoed(pool) || fence_.in_flight() || !view_.copies.partner_eligible(pool)) return false;
   if (vet(pool, {PoolEvent::partner_wants, decision, ignore_vetoes})) return true;
   out_.use_decision(decision);
   return false;
@@ -131,15 +149,18 @@ std::optional<Trigger> PlannedMoves::due_network_move(Instant now, PoolIndex poo
 
 std::optional<Instant> PlannedMoves::network_move_at(PoolIndex pool) const {
   const auto since = network_.partner_better_since(pool);
-  if (!since || !view_.pools[pool].in(PoolState::serving) || !view_.config.policy.automatic_takeover ||
-      view_.inhibitions.in_maintenance(pool) || view_.lifecycle.shutting_down() || fence_.in_flight() ||
-      !view_.partner.can_take() || view_.partner.view()->no_takeover) {
-    return std::nullopt;
-  }
-  if (const PartnerPool& theirs = *view_.partner.pool(pool);
-      theirs.failed_there || theirs.unready || theirs.state != PoolState::elsewhere)
-    return std::nullopt;
+  if (!since || !can_fail_over(pool)) return std::nullopt;
   return std::max(*since + view_.config.policy.network_debounce, entries_[pool].network_move_from);
+}
+
+bool PlannedMoves::can_fail_over(PoolIndex pool) const {
+  if (!view_.pools[pool].in(PoolState::serving) || !view_.config.policy.automatic_takeover ||
+      view_.inhibitions.in_maintenance(pool) || view_.lifecycle.shutting_down() || fence_.in_flight() ||
+      !view_.partner_can_take(pool) || view_.partner.view()->no_takeover) {
+    return false;
+  }
+  const PartnerPool& theirs = *view_.partner.pool(pool);
+  return !theirs.failed_there && !theirs.unready && theirs.state == PoolState::elsewhere;
 }
 
 void PlannedMoves::on_transition(Instant now, PoolIndex pool, const Transition& row) {
@@ -187,7 +208,7 @@ std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
                          !view_.inhibitions.blocks_giveback();
   if (!(standby || goes_home) || view_.inhibitions.in_maintenance(pool) || view_.lifecycle.shutting_down() ||
       fence_.in_flight() || entry.giveback_refused || view_.partner.verdict() != heartbeat::Verdict::alive ||
-      !view_.partner.ready() || view_.partner.configuration_differs(pool)) {
+      !view_.partner.ready() || view_.partner.configuration_differs(pool) || !view_.copies.partner_eligible(pool)) {
     return std::nullopt;
   }
   if (const PartnerPool& theirs = *view_.partner.pool(pool);
@@ -228,6 +249,8 @@ std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool, bool i
     return out_.render(pool,
                        msg::PartnerCannotTake{view_.partner.verdict(), view_.partner.one_way(), view_.partner.view()});
   if (view_.partner.lacks(pool)) return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_not_on_partner});
+  if (!view_.copies.partner_eligible(pool))
+    return out_.render(pool, msg::CopyIneligible{false, view_.copies.partners(pool).state});
   if (!ignore_vetoes && view_.partner.configuration_differs(pool))
     return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_differs});
   if (!ignore_vetoes && view_.partner.pool(pool)->unready && machine.in(PoolState::serving))

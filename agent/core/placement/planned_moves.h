@@ -40,6 +40,8 @@ class PlannedMoves {
   // Returns true if the partner's request, if it is `wanted`, takes effect now.
   bool grant_request(PoolIndex pool, bool wanted, std::uint64_t decision);
   std::optional<Trigger> due_network_move(Instant now, PoolIndex pool);
+  // Moves or offers a pool whose only current copy is the partner's.
+  std::optional<Trigger> due_copy_move(Instant now, PoolIndex pool);
   void on_transition(Instant now, PoolIndex pool, const Transition& row);
   // Blocks automatic giveback of the pool until it is allowed again.
   void refuse_giveback(PoolIndex pool) { entries_[pool].giveback_refused = true; }
@@ -48,6 +50,7 @@ class PlannedMoves {
 
   [[nodiscard]] std::optional<Instant> giveback_at(PoolIndex pool) const;
   [[nodiscard]] std::optional<Instant> network_move_at(PoolIndex pool) const;
+  [[nodiscard]] std::optional<Instant> copy_move_at(PoolIndex pool) const;
   // Why an operator cannot give the pool back.
   [[nodiscard]] std::optional<std::string> giveback_refusal(PoolIndex pool, bool ignore_vetoes) const;
   [[nodiscard]] bool pending(PoolIndex pool) const { return entries_[pool].pending.has_value(); }
@@ -73,6 +76,8 @@ class PlannedMoves {
   void take_veto(Instant now, const VetoDone& done, const Move& move);
   void count_failed_giveback(Instant now, PoolIndex pool, const Transition& row);
   [[nodiscard]] std::optional<Instant> home_safe_at(PoolIndex pool, Instant stable_since) const;
+  [[nodiscard]] bool can_offer(PoolIndex pool) const;
+  [[nodiscard]] bool can_fail_over(PoolIndex pool) const;
   bool still_wanted(Instant now, PoolIndex pool, const Move& move);
 
   const PairState& view_;

@@ -114,7 +114,8 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
   const bool by_cluster = facts.order != ClusterOrder::none;
   const bool paused = backs_off(facts.now) || (failed_here() && facts.in_maintenance);
   const bool may_take = !facts.shutting_down && !paused && !facts.poisoned && !facts.evacuating && !facts.barred &&
-                        facts.order != ClusterOrder::demoted && (by_cluster || !has_other_writer());
+                        facts.copy_eligible && facts.order != ClusterOrder::demoted &&
+                        (by_cluster || !has_other_writer());
   const bool automatic = config_.policy.automatic_takeover && may_take && !facts.takeover_inhibited;
   switch (guard) {
     case Guard::always:
@@ -129,7 +130,7 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
       return facts.partner_runs_above;
     case Guard::home_or_owner_here:
       return (facts.pinned_here.value_or(at_home_) || owner_here || by_cluster || facts.partner_failed ||
-              facts.partner_in_standby) &&
+              facts.partner_in_standby || facts.only_copy_here) &&
              may_take && !(in(PoolState::elsewhere) && storage_.pending(StorageCheck::Purpose::consent));
     case Guard::owner_here:
       return owner_here;
@@ -190,7 +191,7 @@ StopCause PoolMachine::stop_cause_of(const Transition& row) {
   if (row.event == PoolEvent::giveback_due || row.event == PoolEvent::operator_giveback) return StopCause::giveback;
   if (row.event == PoolEvent::standby) return StopCause::giveback;
   if (row.event == PoolEvent::operator_stop || row.guard == Guard::held_but_stopped) return StopCause::operator_stop;
-  if (row.event == PoolEvent::network_lost) return StopCause::network;
+  if (row.event == PoolEvent::network_lost || row.event == PoolEvent::copy_lost) return StopCause::network;
   if (row.event == PoolEvent::evacuate) return StopCause::evacuation;
   if (row.event == PoolEvent::partner_able) return StopCause::failure;
   if (row.event == PoolEvent::shutdown) return StopCause::shutdown;
@@ -371,8 +372,8 @@ bool PoolMachine::may_have_started() const {
          (record.owner.empty() && config_.policy.lease_arbiter != LeaseArbiter::none);
 }
 
-PoolEvent PoolMachine::refuse_start(std::string_view overlapping_pool) {
-  failure_ = out_.render(index_, msg::MayOverlap{overlapping_pool});
+PoolEvent PoolMachine::refuse_start(std::string why) {
+  failure_ = std::move(why);
   return PoolEvent::start_failed;
 }
 

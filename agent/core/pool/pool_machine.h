@@ -57,6 +57,8 @@ struct PoolFacts {
   bool barred = false;                // see InhibitionSet::bars()
   std::optional<bool> pinned_here{};  // empty if the pool is not pinned
   bool partner_in_standby = false;
+  bool copy_eligible = true;
+  bool only_copy_here = false;
   bool poisoned = false;
   bool partner_responds = false;
   bool evacuating = false;
@@ -119,8 +121,8 @@ class PoolMachine {
   std::optional<PoolEvent> on_action_done(Instant now, const ActionDone& done);
   std::optional<PoolEvent> on_storage_checked(Instant now, const StorageChecked& result);
   void check_storage(StorageCheck::Purpose purpose);
-  // Replaces run_entry_actions() in `starting` when the pool overlaps one on the partner. Fails the start.
-  PoolEvent refuse_start(std::string_view overlapping_pool);
+  // Replaces run_entry_actions() in `starting` when a start would not be safe. Fails the start.
+  PoolEvent refuse_start(std::string why);
   void inspect(Instant now, std::size_t resource) { apply(now, sequence_.inspect(now, resource)); }
   // For an operator's request or a reload. `call` runs one of PoolSequence's actions.
   template <class Call>

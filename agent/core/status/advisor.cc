@@ -8,6 +8,7 @@
 #include "agent/core/messages/message.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
+#include "agent/core/status/copy_advisor.h"
 #include "agent/core/status/node_status.h"
 #include "agent/core/status/trouble_advisor.h"
 #include "heartbeat/verdict.h"
@@ -225,7 +226,8 @@ NodeReason node_reason(const EngineState& view) {
     return {"in maintenance: automatic failover and resource monitoring are off",
             "when the work is done, run: hapair maintenance off"};
   }
-  NodeReason reason = failure_reason(view);
+  NodeReason reason = copy_reason(view);
+  if (reason.empty()) reason = failure_reason(view);
   if (reason.empty()) reason = view.placement().decides_takeovers() ? takeover_reason(view) : promotion_reason(view);
   if (reason.empty() && view.placement().decides_takeovers()) reason = contact_reason(view);
   return reason.empty() ? warning_reason(view) : reason;

@@ -160,6 +160,11 @@ PublishedView published_view(const EngineState& view, Instant now) {
     entry.usage_digest = view.config.pools[i].usage_digest;
     entry.leased = view.leases.offered(i) && record.leased && view.store.wanted(i).leased;
     entry.unleased = view.leases.cancelling(i);
+    published.replicates |= view.copies.replicated(i);
+    if (!view.partner.view() || view.partner.view()->replicates) {
+      entry.copy = {view.copies.own(i).state, view.copies.own(i).linked, view.write_holds.request(i),
+                    view.outdater.answered(i)};
+    }
     entry.in_use = pool.used_by_others();
     if (entry.in_use || pool.storage().pending(StorageCheck::Purpose::consent)) withhold_consent(view, i, entry);
     entry.armed = view.store.in_any_version(i, [](const PoolDurable& version) { return version.armed.value() != 0; });
@@ -203,7 +208,11 @@ PoolReport pool_report(const EngineState& view, PoolIndex index) {
           .checking_storage = pool.storage().pending() && !pool.storage().pending(StorageCheck::Purpose::routine),
           .in_use_on_partner = theirs != nullptr && theirs->in_use,
           .may_run_on_partner = may_run_on_partner(view, index),
-          .resets_used_up = !view.store.wanted(index).resets.allows_another()};
+          .resets_used_up = !view.store.wanted(index).resets.allows_another(),
+          .copy = view.copies.own(index).state,
+          .partner_copy = view.copies.partners(index).state,
+          .copy_eligible = view.copies.eligible(index),
+          .writes_held = view.copies.held(index)};
 }
 
 bool standby_stored(const EngineState& view) {

@@ -31,7 +31,7 @@ std::unique_ptr<LeaseSource> make_lease_source(PairState& s, const LeaseBasis& b
 
 std::unique_ptr<Placement> make_placement(PairState& s, const LeaseSource& source, const PowerPoll& power) {
   if (!s.config.policy.cluster_decides)
-    return std::make_unique<PairPlacement>(s.config, s.inhibitions, s.partner, s.ownership, s.pools, source);
+    return std::make_unique<PairPlacement>(s.config, s.inhibitions, s.partner, s.ownership, s.pools, s.copies, source);
   return std::make_unique<PacemakerPlacement>(
       s.out, s.lifecycle, s.store, s.poison, s.partner, s.ownership, s.pools,
       ClusterNotifier(s.config, s.out, s.lifecycle, s.strain, s.store, s.partner, s.ownership, power));
@@ -58,10 +58,12 @@ PoolFacts EngineState::facts(Instant now, PoolIndex pool) const {
           .pinned_here = inhibitions.directed(pool, Directive::kPins) ? std::optional(inhibitions.prefers_here(pool))
                                                                       : std::nullopt,
           .partner_in_standby = partner.view() && partner.view()->in_standby(),
+          .copy_eligible = copies.eligible(pool),
+          .only_copy_here = copies.only_here(pool),
           .poisoned = poison.pending(),
           .partner_responds = partner.responds(),
           .evacuating = evacuation.active(),
-          .partner_can_take = partner.can_take(pool),
+          .partner_can_take = partner_can_take(pool),
           .partner_heard = partner.status().heard(),
           .partner_failed = theirs != nullptr && theirs->failed_there && holds_nothing(*theirs),
           .partner_silent = is_silent(partner.verdict()),

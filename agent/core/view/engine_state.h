@@ -15,6 +15,8 @@
 #include "agent/core/placement/client_network.h"
 #include "agent/core/placement/placement.h"
 #include "agent/core/placement/planned_moves.h"
+#include "agent/core/replication/copy_outdater.h"
+#include "agent/core/replication/write_holds.h"
 #include "agent/core/view/disk_signs.h"
 #include "agent/core/view/fence_rules.h"
 
@@ -44,6 +46,9 @@ class EngineState : public PairState {
   FenceLimit limit{config, lifecycle, store};
   ResetLimit resets{config, store, partner, pools};
   FenceHistory history{config, out, inhibitions, partner};
+  DownProofs down_proofs{config};
+  WriteHolds write_holds{*this, out, publisher, down_proofs};
+  CopyOutdater outdater{*this, out, fence};
 
  private:
   std::unique_ptr<LeaseSource> source_;

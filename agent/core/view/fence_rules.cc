@@ -15,8 +15,8 @@ using heartbeat::Verdict;
 
 bool FenceRules::needs_fence(Instant now, PoolIndex pool) const {
   const PoolMachine& machine = view_.pools[pool];
-  if (!machine.in(PoolState::fencing) || !view_.placement().decides_takeovers() || view_.partner.confirmed_down())
-    return false;
+  if (!awaits_proof(pool) || !view_.placement().decides_takeovers() || view_.partner.confirmed_down()) return false;
+  if (!machine.in(PoolState::fencing)) return writes_need_fence(now, pool);
   if (!view_.placement().claim_holds(now, pool) || view_.ownership.reboot_awaited(pool)) return false;
   if (view_.lifecycle.shutting_down() && machine.claim().cause != ClaimCause::force) return false;
   if (view_.source().withholds_fence(now, pool) || waits_for_proof(pool)) return false;
@@ -24,8 +24,26 @@ bool FenceRules::needs_fence(Instant now, PoolIndex pool) const {
   return !view_.partner_leases.expiry_possible(pool) || (view_.config.policy.fences && !machine.claim().fence_failed);
 }
 
+// The partner is fenced for held writes when it would be for a takeover.
+bool FenceRules::writes_need_fence(Instant now, PoolIndex pool) const {
+  const EnginePolicy& policy = view_.config.policy;
+  const std::optional<Instant> down_at = view_.partner.down_at();
+  return down_at && now >= *down_at && policy.fences && policy.automatic_takeover &&
+         !view_.inhibitions.blocks_takeover(pool) && !view_.lifecycle.shutting_down() && !view_.poison.pending() &&
+         !view_.source().withholds_fence(now, pool) && !waits_for_proof(pool);
+}
+
+const Claim& FenceRules::claim(PoolIndex pool) const {
+  static constexpr Claim kAutomatic;
+  return view_.write_holds.may_write(pool) && !view_.pools[pool].claims() ? kAutomatic : view_.pools[pool].claim();
+}
+
+bool FenceRules::awaits_proof(PoolIndex pool) const {
+  return view_.pools[pool].in(PoolState::fencing) || view_.write_holds.awaits_proof(pool);
+}
+
 bool FenceRules::automatic(PoolIndex pool) const {
-  const ClaimCause cause = view_.pools[pool].claim().cause;
+  const ClaimCause cause = claim(pool).cause;
   return (cause == ClaimCause::verdict || cause == ClaimCause::request) && !view_.partner.wants_fence(pool) &&
          !view_.partner.proven_down();
 }
@@ -35,8 +53,8 @@ bool FenceRules::split() const { return view_.partner.verdict() == Verdict::unre
 bool FenceRules::disks_decide() const { return split() && (view_.signs.agreed() || view_.signs.quiet_since()); }
 
 FenceRules::Restraint FenceRules::restraint(PoolIndex pool) const {
-  if (!view_.pools[pool].in(PoolState::fencing) || !automatic(pool)) return Restraint::none;
-  if (view_.pools[pool].claim().alone) return Restraint::never_heard;
+  if (!awaits_proof(pool) || !automatic(pool)) return Restraint::none;
+  if (claim(pool).alone) return Restraint::never_heard;
   if (view_.signs.preempted()) return Restraint::preempted;
   if (split() && view_.signs.partner_lives()) return Restraint::partner_lives;
   const Verdict verdict = view_.partner.verdict();
@@ -76,7 +94,7 @@ std::optional<Turns> FenceRules::turns(PoolIndex pool) const {
 
 Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
   if (view_.partner.wants_fence(pool)) return {};
-  switch (view_.pools[pool].claim().cause) {
+  switch (claim(pool).cause) {
     case ClaimCause::force:
       return {};
     case ClaimCause::operator_:
@@ -99,7 +117,7 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
     due = std::max(due, *disturbed_at + theirs.wait + theirs.acting + kSplitMargin);
   }
   // The partner is probably rebooting. Delay the fence, because its next boot ID will prove that it has stopped.
-  if (view_.partner.went_down_without(pool))
+  if (view_.partner.went_down_without(pool) && view_.pools[pool].claims())
     due = std::max(due, view_.partner.silence().turns_since() + view_.config.policy.reboot_silent);
   const std::optional<Turns> own = turns(pool);
   const Duration delay = view_.config.policy.fence_delay;

@@ -1,4 +1,4 @@
-// Whether a claim needs a fence, and when this node's turn comes.
+// Whether a claim or held writes need a fence, and when this node's turn comes.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 #include "agent/core/fencing/tie_break.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
+#include "agent/core/pool/pool_machine.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
@@ -18,6 +19,9 @@ class FenceRules {
   explicit FenceRules(const EngineState& view) : view_(view) {}
 
   [[nodiscard]] bool needs_fence(Instant now, PoolIndex pool) const;
+  // Held writes count as an automatic claim.
+  [[nodiscard]] const Claim& claim(PoolIndex pool) const;
+  [[nodiscard]] bool awaits_proof(PoolIndex pool) const;
   // Why a claim starts no fence.
   enum class Restraint : std::uint8_t { none, never_heard, no_clients, partner_lives, preempted };
   [[nodiscard]] Restraint restraint(PoolIndex pool) const;
@@ -42,6 +46,7 @@ class FenceRules {
   [[nodiscard]] bool needs_confirmation(PoolIndex pool) const;
 
  private:
+  [[nodiscard]] bool writes_need_fence(Instant now, PoolIndex pool) const;
   [[nodiscard]] bool automatic(PoolIndex pool) const;
   [[nodiscard]] bool split() const;
   // The start of the extra turn that this node has because the partner shows no life on the disks.

@@ -1,5 +1,5 @@
 if(NOT threads_only)
-  foreach(folder core config block files corosync metrics reachability reservation render cli drills)
+  foreach(folder core config block drbd files corosync metrics reachability reservation render cli drills)
     add_subdirectory(${folder})
   endforeach()
   if(HAPAIR_DASHBOARD)

@@ -52,6 +52,7 @@ function showPool(li, pool) {
   li.querySelector(".word").classList.toggle("busy", !SETTLED.includes(pool.state) && pool.state !== "failed");
   const summary = summaryOf(pool);
   const service = [summary.service, ...summary.addresses, summary.clients !== null && `${summary.clients} ${summary.clients === 1 ? "client" : "clients"}`,
+    summary.replication && `DRBD: ${summary.replication}`,
     pool.pinned_to && `pinned to ${pool.pinned_to}`, pool.maintenance && "in maintenance"];
   say(li.querySelector(".service"), service.filter(Boolean).join(" · "));
   const facts = [nodeOf(pool) === pool.home ? "at home" : `home is ${pool.home}`];

@@ -22,6 +22,20 @@ PublishedView sample() {
   return view;
 }
 
+TEST(PartnerView, has_a_copy_in_the_upper_bits_of_owner_and_request) {
+  PublishedView view = sample();
+  view.replicates = true;
+  view.pools[0].copy = {CopyState::sole, true, CopyRequest::outdate, true};
+  ccm::AgentBlockLayout block = write_block(view, 5, 11, 13, 17, 19);
+  EXPECT_EQ(block.flags & 4, 4);
+  EXPECT_EQ(block.pools[0].owner, 0x35);
+  EXPECT_EQ(block.pools[0].request, 0x19);
+  EXPECT_EQ(read_block(block, kPools).value().pools[0].copy, view.pools[0].copy);
+  EXPECT_EQ(read_block(block, kPools).value().pools[0].owner, PoolOwner::publisher);
+  block.flags ^= 4;
+  EXPECT_FALSE(read_block(block, kPools));
+}
+
 TEST(PartnerView, is_read_as_it_was_written) {
   const auto view = read_block(write_block(sample(), 5, 11, 13, 17, 19), kPools);
   ASSERT_TRUE(view);

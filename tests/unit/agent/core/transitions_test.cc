@@ -102,8 +102,9 @@ TEST(Transitions, ask_for_a_fence_only_when_the_claim_is_durable) {
 TEST(Transitions, offer_a_pool_only_when_all_of_it_is_stopped_and_the_release_is_durable) {
   for (const Transition& row : transitions()) {
     // Of what is this node's by the record alone nothing runs: it was looked at before.
-    const bool nothing_runs = row.event == PoolEvent::all_stopped || row.guard == Guard::clusters_to_give ||
-                              (row.from == PoolState::elsewhere && row.event == PoolEvent::standby);
+    const bool nothing_runs =
+        row.event == PoolEvent::all_stopped || row.guard == Guard::clusters_to_give ||
+        (row.from == PoolState::elsewhere && (row.event == PoolEvent::standby || row.event == PoolEvent::copy_lost));
     EXPECT_TRUE(row.to != PoolState::releasing || nothing_runs) << row.sentence;
     if (row.to != PoolState::released) continue;
     const bool written = row.from == PoolState::releasing && row.event == PoolEvent::durable;

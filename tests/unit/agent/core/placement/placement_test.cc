@@ -9,7 +9,7 @@ class Placing : public LeaseRig<MailboxSource> {
  protected:
   heartbeat::Strain strain_;
   PowerPoll power_;
-  PairPlacement pair_{config_, inhibitions_, partner_, ownership_, pools_, source_};
+  PairPlacement pair_{config_, inhibitions_, partner_, ownership_, pools_, state_.copies, source_};
   PacemakerPlacement cluster_{
       out_,     lifecycle_, store_, poison_,
       partner_, ownership_, pools_, {config_, out_, lifecycle_, strain_, store_, partner_, ownership_, power_}};

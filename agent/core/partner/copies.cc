@@ -1,0 +1,63 @@
+#include "agent/core/partner/copies.h"
+
+#include <utility>
+#include "agent/core/messages/copy_messages.h"
+
+namespace hapair::agent {
+namespace {
+
+bool lags(CopyState state, bool linked) {
+  return state == CopyState::stale || state == CopyState::absent || (state == CopyState::unknown && !linked);
+}
+
+}  // namespace
+
+Copies::Copies(const EngineConfig& config, Outbox& out, const OwnershipStore& store, const PartnerTracker& partner)
+    : config_(config), out_(out), store_(store), partner_(partner), entries_(config.pools.size()) {
+  for (PoolIndex i = 0; i < entries_.size(); ++i)
+    entries_[i].own = {.pool = i, .state = replicated(i) ? CopyState::unknown : CopyState::none};
+}
+
+void Copies::on_seen(Instant now, const CopySeen& seen) {
+  const CopySeen before = std::exchange(entries_[seen.pool].own, seen);
+  if (!is_current(seen.state)) entries_[seen.pool].agreement = Agreement::doubted;
+  if (before.state != seen.state || before.linked != seen.linked)
+    out_.log(now, seen.pool, 0, msg::CopyChanged{seen.state, seen.linked});
+}
+
+void Copies::follow_partner() {
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    const CopyState theirs = partners(i).state;
+    if (theirs == CopyState::none || !is_current(own(i).state)) continue;
+    entries_[i].agreement = theirs == CopyState::sole ? Agreement::doubted : Agreement::confirmed;
+  }
+}
+
+PublishedCopy Copies::partners(PoolIndex pool) const {
+  return partner_.responds() && partner_.view() ? partner_.pool(pool)->copy : PublishedCopy{};
+}
+
+// If both copies are `sole`, they have diverged, and an operator must choose.
+bool Copies::eligible(PoolIndex pool) const {
+  if (!replicated(pool)) return true;
+  if (own(pool).state == CopyState::sole) return partners(pool).state != CopyState::sole;
+  const Agreement agreement = entries_[pool].agreement;
+  return own(pool).state == CopyState::current &&
+         (agreement == Agreement::confirmed || (agreement == Agreement::not_heard && store_.wanted(pool).held));
+}
+
+// Held writes would block the stop, and end with the partner's copy outdated.
+bool Copies::partner_eligible(PoolIndex pool) const {
+  if (!replicated(pool)) return true;
+  return is_current(partners(pool).state) && own(pool).state != CopyState::sole && !held(pool);
+}
+
+bool Copies::only_here(PoolIndex pool) const {
+  return replicated(pool) && eligible(pool) && lags(partners(pool).state, own(pool).linked);
+}
+
+bool Copies::only_on_partner(PoolIndex pool) const {
+  return replicated(pool) && partner_eligible(pool) && lags(own(pool).state, partners(pool).linked);
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,50 @@
+// Both nodes' copies of each replicated pool, and which of them may be served. A pool on shared disks always may.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+#include "agent/core/messages/outbox.h"
+#include "agent/core/model/copy_state.h"
+#include "agent/core/model/engine_events.h"
+#include "agent/core/ownership/ownership_store.h"
+#include "agent/core/partner/partner_tracker.h"
+
+namespace hapair::agent {
+
+class Copies {
+ public:
+  Copies(const EngineConfig& config, Outbox& out, const OwnershipStore& store, const PartnerTracker& partner);
+
+  void on_seen(Instant now, const CopySeen& seen);
+  // Called at every step.
+  void follow_partner();
+
+  [[nodiscard]] bool replicated(PoolIndex pool) const { return config_.pools[pool].replicated; }
+  [[nodiscard]] const CopySeen& own(PoolIndex pool) const { return entries_[pool].own; }
+  // Empty while the partner does not answer.
+  [[nodiscard]] PublishedCopy partners(PoolIndex pool) const;
+  [[nodiscard]] bool held(PoolIndex pool) const { return own(pool).hold != 0; }
+
+  [[nodiscard]] bool eligible(PoolIndex pool) const;
+  [[nodiscard]] bool partner_eligible(PoolIndex pool) const;
+  // The other node's copy will not be current in a moment, as it may be while both connect after a boot.
+  [[nodiscard]] bool only_here(PoolIndex pool) const;
+  [[nodiscard]] bool only_on_partner(PoolIndex pool) const;
+
+ private:
+  // A resynchronization ends on its target first. If the link fails at that moment, the source still takes its copy
+  // for the only current one. A current copy therefore counts only once the partner has reported otherwise.
+  enum class Agreement : std::uint8_t { not_heard, doubted, confirmed };
+  struct Entry {
+    CopySeen own;
+    Agreement agreement = Agreement::not_heard;
+  };
+
+  const EngineConfig& config_;
+  Outbox& out_;
+  const OwnershipStore& store_;
+  const PartnerTracker& partner_;
+  std::vector<Entry> entries_;
+};
+
+}  // namespace hapair::agent

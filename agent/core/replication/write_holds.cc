@@ -1,0 +1,77 @@
+#include "agent/core/replication/write_holds.h"
+
+#include <utility>
+
+namespace hapair::agent {
+
+void WriteHolds::run(Instant now) {
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (!view_.copies.replicated(i)) continue;
+    drop_dead_link(i);
+    follow_hold(now, i);
+    if (request(i) != CopyRequest::none) decide(now, i);
+  }
+}
+
+// A pool that this node has had to give up cannot stop without writing. The partner cannot have started it, because
+// this copy is neither outdated nor down.
+bool WriteHolds::may_write(PoolIndex pool) const {
+  return view_.pools[pool].held_here() || view_.pools[pool].in(PoolState::stopping, PoolState::failed);
+}
+
+bool WriteHolds::depends_on_partner(PoolIndex pool) const {
+  return view_.copies.own(pool).state == CopyState::current && view_.copies.eligible(pool) && may_write(pool) &&
+         !proofs_.proven(pool);
+}
+
+bool WriteHolds::any_awaits_proof() const {
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (awaits_proof(i)) return true;
+  }
+  return false;
+}
+
+void WriteHolds::drop_dead_link(PoolIndex pool) {
+  const bool dead = proofs_.proven(pool) && view_.copies.own(pool).linked;
+  if (!std::exchange(entries_[pool].link_dropped, dead) && dead) out_.send(DropLink{pool});
+}
+
+void WriteHolds::follow_hold(Instant now, PoolIndex pool) {
+  Entry& entry = entries_[pool];
+  const std::uint64_t hold = view_.copies.own(pool).hold;
+  if (std::exchange(entry.hold, hold) == hold) return;
+  const bool waited = entry.request != CopyRequest::none;
+  entry.request = hold == 0 ? CopyRequest::none : CopyRequest::prepare;
+  entry.prepared_serial = view_.publisher.next_serial();
+  publisher_.republish();
+  if (waited && hold == 0) out_.log(now, pool, entry.decision, msg::HoldEnded{msg::HoldEnded::Cause::link_back});
+  if (waited || hold == 0) return;
+  const PoolMachine& machine = view_.pools[pool];
+  entry.decision = machine.in(PoolState::starting) ? machine.decision()
+                   : view_.partner.responds()      ? out_.new_decision()
+                                                   : view_.partner.decision();
+  out_.log(now, pool, entry.decision, msg::WritesHeld{});
+}
+
+void WriteHolds::decide(Instant now, PoolIndex pool) {
+  using Cause = msg::HoldEnded::Cause;
+  Entry& entry = entries_[pool];
+  if (!may_write(pool)) return answer(now, pool, HoldAnswer::refused, Cause::not_owner);
+  if (!is_current(view_.copies.own(pool).state)) return answer(now, pool, HoldAnswer::refused, Cause::not_current);
+  if (proofs_.proven(pool) && view_.copies.eligible(pool))
+    return answer(now, pool, HoldAnswer::partner_off, Cause::partner_off);
+  if (entry.request == CopyRequest::prepare) {
+    if (view_.partner.has_seen(entry.prepared_serial)) entry.request = CopyRequest::outdate;
+  } else if (view_.copies.partners(pool).outdated) {
+    answer(now, pool, HoldAnswer::partner_outdated, Cause::partner_outdated);
+  }
+}
+
+void WriteHolds::answer(Instant now, PoolIndex pool, HoldAnswer answer, msg::HoldEnded::Cause cause) {
+  Entry& entry = entries_[pool];
+  entry.request = CopyRequest::none;
+  out_.log(now, pool, entry.decision, msg::HoldEnded{cause});
+  out_.send(AnswerHold{pool, entry.hold, answer});
+}
+
+}  // namespace hapair::agent

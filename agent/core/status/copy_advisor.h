@@ -1,0 +1,10 @@
+// Explains why a replicated pool does not write or does not start, and what an operator can do.
+#pragma once
+
+#include "agent/core/view/engine_state.h"
+
+namespace hapair::agent {
+
+NodeReason copy_reason(const EngineState& view);
+
+}  // namespace hapair::agent

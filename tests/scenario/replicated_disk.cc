@@ -1,0 +1,256 @@
+#include "tests/scenario/replicated_disk.h"
+
+#include <fmt/core.h>
+#include <utility>
+#include "tests/scenario/world.h"
+
+namespace hapair::world {
+namespace {
+
+constexpr Duration kLinkTimeout = milliseconds(3500);
+constexpr Duration kConnectTime = milliseconds(300);
+constexpr Duration kRejoinTime = seconds(16);
+constexpr Duration kSourceLag = milliseconds(50);  // the source learns later that a resynchronization has ended
+
+}  // namespace
+
+bool ReplicatedDisk::runs(NodeIndex node) const { return copies_.at(node).up && !world_.paused(node); }
+
+// As hapaird does, a standby without a disk leaves its partner alone.
+bool ReplicatedDisk::stays_away(NodeIndex node) const {
+  const Copy& copy = copies_.at(node);
+  return copy.disk == Disk::diskless && !copy.primary && sole(1 - node) && world_.engine(0) != nullptr &&
+         world_.engine(1) != nullptr && world_.engine(node)->pool_report(pool_).partner_copy == agent::CopyState::sole;
+}
+
+void ReplicatedDisk::turn() {
+  for (const NodeIndex node : {0UL, 1UL}) {
+    Copy& copy = copies_.at(node);
+    if (connected() || !runs(node)) copy.heard_at = world_.now();
+    if (!runs(node) || copy.session == 0 || connected()) continue;
+    if (reachable() || world_.now() - copy.heard_at >= kLinkTimeout) disconnect(node);
+  }
+  for (const NodeIndex node : {0UL, 1UL}) {
+    if (connected() && stays_away(node) && copies_.at(1 - node).primary) disconnect(node);
+  }
+  if (!reachable()) changed_at_ = world_.now();
+  if (connected()) {
+    resync();
+  } else if (reachable() && world_.now() - changed_at_ >= kConnectTime) {
+    connect();
+  }
+  for (const NodeIndex node : {0UL, 1UL}) {
+    if (runs(node) && copies_.at(node).primary && world_.has_all(node, pool_) && !blocks_io(node)) write(node);
+  }
+}
+
+void ReplicatedDisk::connect() {
+  if (copies_[0].diverged || copies_[1].diverged || (copies_[0].primary && copies_[1].primary)) return;
+  // As hapaird does, a node without data connects only to a current copy.
+  for (const NodeIndex node : {0UL, 1UL}) {
+    if (copies_.at(node).disk < Disk::outdated && !current(1 - node)) return;
+    if (copies_.at(node).disk == Disk::diskless && (sole(1 - node) || world_.now() - changed_at_ < kRejoinTime)) return;
+  }
+  changed_at_ = world_.now();
+  ++serial_;
+  for (const NodeIndex node : {0UL, 1UL}) {
+    Copy& copy = copies_.at(node);
+    const Copy& peer = copies_.at(1 - node);
+    if (copy.disk >= Disk::outdated && peer.disk >= Disk::outdated && copy.data < peer.data)
+      copy.disk = Disk::inconsistent;
+  }
+  for (Copy& copy : copies_) {
+    if (copy.disk >= Disk::outdated) copy.disk = Disk::up_to_date;
+    copy.session = serial_;
+    copy.heard_at = world_.now();
+    ++copy.connections;
+    copy.hold = 0;
+    copy.frozen = false;
+  }
+  for (const NodeIndex node : {0UL, 1UL})
+    copies_.at(node).peer_outdated = current(node) && copies_.at(1 - node).disk == Disk::inconsistent;
+}
+
+void ReplicatedDisk::disconnect(NodeIndex node) {
+  Copy& copy = copies_.at(node);
+  changed_at_ = world_.now();
+  copy.session = 0;
+  // Without a disk, there is no fencing policy, and requests fail.
+  if (!copy.primary || copy.disk == Disk::diskless || (current(node) && copy.peer_outdated)) return;
+  copy.frozen = true;
+  copy.hold = ++serial_;
+}
+
+void ReplicatedDisk::resync() {
+  for (const NodeIndex node : {0UL, 1UL}) {
+    Copy& target = copies_.at(node);
+    Copy& source = copies_.at(1 - node);
+    if (target.disk == Disk::inconsistent && current(1 - node) && world_.now() - changed_at_ >= resync_time_) {
+      target.disk = Disk::up_to_date;
+      target.data = source.data;
+      changed_at_ = world_.now();
+    }
+    if (current(node) && world_.now() - changed_at_ >= kSourceLag) source.peer_outdated = false;
+  }
+}
+
+bool ReplicatedDisk::blocks_io(NodeIndex node) const {
+  const Copy& copy = copies_.at(node);
+  return copy.primary && (copy.frozen || (copy.session != 0 && !connected()));
+}
+
+void ReplicatedDisk::check_data(NodeIndex node, const Copy& source, const char* action) {
+  if (source.data == acknowledged_ || world_.fence_lied() || !world_.violations().empty()) return;
+  world_.violation(fmt::format("{} {} a stale copy of {}: it has write {} of {}\n{}", world_.name(node), action,
+                               world_.plan(pool_).name.view(), source.data, acknowledged_, world_.describe()));
+}
+
+void ReplicatedDisk::write(NodeIndex node) {
+  Copy& copy = copies_.at(node);
+  Copy& peer = copies_.at(1 - node);
+  const bool mirrored = connected() && current(1 - node);
+  if (!current(node) && !mirrored) return;
+  check_data(node, current(node) ? copy : peer, "writes to");
+  ++acknowledged_;
+  if (current(node)) copy.data = acknowledged_;
+  if (mirrored) peer.data = acknowledged_;
+}
+
+void ReplicatedDisk::bring_up(NodeIndex node) {
+  Copy& copy = copies_.at(node);
+  if (std::exchange(copy.up, true)) return;
+  if (copy.disk == Disk::consistent && copy.peer_outdated) copy.disk = Disk::up_to_date;
+}
+
+// A secondary that leaves a connected primary outdates itself.
+void ReplicatedDisk::shut_down(NodeIndex node) {
+  Copy& peer = copies_.at(1 - node);
+  if (!connected() || copies_.at(node).primary) return;
+  if (peer.primary && current(1 - node)) {
+    if (current(node)) copies_.at(node).disk = Disk::outdated;
+    peer.peer_outdated = true;
+  }
+  copies_.at(node).up = false;
+  for (const NodeIndex each : {0UL, 1UL}) disconnect(each);
+}
+
+void ReplicatedDisk::on_power_off(NodeIndex node) {
+  Copy& copy = copies_.at(node);
+  copy = {.disk = current(node) ? Disk::consistent : copy.disk,
+          .peer_outdated = copy.peer_outdated,
+          .diverged = copy.diverged,
+          .data = copy.data,
+          .heard_at = {}};
+}
+
+std::optional<bool> ReplicatedDisk::promote(NodeIndex node) {
+  Copy& copy = copies_.at(node);
+  if (copy.primary) return true;
+  if (!current(node) || std::exchange(copy.promotion_refused, false) || (connected() && copies_.at(1 - node).primary))
+    return false;
+  if (copy.session != 0 && !connected()) return std::nullopt;
+  if (copy.session == 0 && !copy.peer_outdated) {
+    if (copy.hold == 0) copy.hold = ++serial_;
+    return std::nullopt;
+  }
+  check_data(node, copy, "starts");
+  copy.primary = true;
+  return true;
+}
+
+void ReplicatedDisk::demote(NodeIndex node) {
+  Copy& copy = copies_.at(node);
+  copy.primary = copy.frozen = copy.promotion_refused = false;
+  copy.hold = 0;
+}
+
+bool ReplicatedDisk::outdate(NodeIndex node) {
+  Copy& copy = copies_.at(node);
+  if (copy.primary) return false;
+  drop_link(node);
+  if (copy.disk > Disk::outdated) copy.disk = Disk::outdated;
+  copy.peer_outdated = false;
+  return true;
+}
+
+void ReplicatedDisk::drop_link(NodeIndex node) {
+  if (copies_.at(node).session != 0) disconnect(node);
+}
+
+void ReplicatedDisk::answer(NodeIndex node, const agent::AnswerHold& answer) {
+  Copy& copy = copies_.at(node);
+  if (copy.hold != answer.hold) return;
+  copy.hold = 0;
+  copy.promotion_refused = answer.answer == agent::HoldAnswer::refused && !copy.primary;
+  if (answer.answer == agent::HoldAnswer::refused) return;
+  const Copy& peer = copies_.at(1 - node);
+  if ((current(1 - node) || (peer.disk == Disk::consistent && peer.peer_outdated)) && !world_.fence_lied()) {
+    world_.violation(fmt::format("{} writes to {} alone, although its partner's copy can be served\n{}",
+                                 world_.name(node), world_.plan(pool_).name.view(), world_.describe()));
+  }
+  if (copy.disk == Disk::consistent) copy.disk = Disk::up_to_date;
+  copy.peer_outdated = true;
+  copy.frozen = false;
+}
+
+void ReplicatedDisk::fail_disk(NodeIndex node) {
+  if (!in_sync()) return;
+  copies_.at(node).disk = Disk::diskless;
+}
+
+void ReplicatedDisk::replace_disk(NodeIndex node) {
+  if (copies_.at(node).disk != Disk::diskless) return;
+  copies_.at(node).disk = Disk::inconsistent;
+  if (connected()) copies_.at(1 - node).peer_outdated = true;
+  changed_at_ = world_.now();
+}
+
+void ReplicatedDisk::accept(NodeIndex node) {
+  Copy& copy = copies_.at(node);
+  if (!copy.up || copy.session != 0 || copy.disk == Disk::diskless) return;
+  copy.disk = Disk::up_to_date;
+  copy.peer_outdated = true;
+  copies_.at(1 - node).diverged = copies_.at(1 - node).data > copy.data;
+  acknowledged_ = copy.data;
+}
+
+void ReplicatedDisk::discard(NodeIndex node) {
+  Copy& copy = copies_.at(node);
+  copy.disk = Disk::inconsistent;
+  copy.diverged = copy.peer_outdated = false;
+}
+
+// DRBD does not record a partner's failed disk, so after a boot only an operator knows that this copy is the good one.
+void ReplicatedDisk::repair() {
+  link_up_ = true;
+  for (const NodeIndex node : {0UL, 1UL}) {
+    Copy& other = copies_.at(1 - node);
+    replace_disk(node);
+    if (copies_.at(node).disk != Disk::inconsistent || other.peer_outdated) continue;
+    check_data(1 - node, other, "is left with");
+    other.peer_outdated = true;
+    other.disk = other.up ? Disk::up_to_date : Disk::consistent;
+    other.frozen = false;
+    other.hold = 0;
+  }
+}
+
+bool ReplicatedDisk::sole(NodeIndex node) const {
+  const Copy& copy = copies_.at(node);
+  return current(node) && (copy.peer_outdated || (copy.session != 0 && copies_.at(1 - node).disk == Disk::diskless));
+}
+
+bool ReplicatedDisk::in_sync() const { return connected() && current(0) && current(1) && !sole(0) && !sole(1); }
+
+agent::CopySeen ReplicatedDisk::seen(NodeIndex node) const {
+  using agent::CopyState;
+  const Copy& copy = copies_.at(node);
+  const CopyState state = sole(node)                      ? CopyState::sole
+                          : current(node)                 ? CopyState::current
+                          : copy.disk == Disk::consistent ? CopyState::unknown
+                          : copy.disk == Disk::diskless   ? CopyState::absent
+                                                          : CopyState::stale;
+  return {pool_, state, copy.session != 0, copy.connections, copy.hold};
+}
+
+}  // namespace hapair::world
