@@ -27,6 +27,10 @@ def network(name, address):
     return f"[Match]\nName={name}\n[Network]\nAddress={address}/24\nLinkLocalAddressing=no\nIPv6AcceptRA=no\n"
 
 
+def initiator_name(node):
+    return {"/etc/iscsi/initiatorname.iscsi": f"InitiatorName=iqn.2026-01.lab:{node}\n"}
+
+
 def boot_options():
     return " ".join(["8250.nr_uarts=1", *(f"systemd.mask={unit}" for unit in UNUSED_UNITS)])
 
@@ -48,8 +52,7 @@ class PoweredServer(Server):
     def own_files(self):
         networks = {f"/etc/systemd/network/{port}.network": network(f"eth{port}", f"10.9.{port}.{self.number}")
                     for port in range(3)}
-        return networks | {"/etc/systemd/network/3.network": network("eth3", "10.0.2.15"),
-                           "/etc/iscsi/initiatorname.iscsi": f"InitiatorName=iqn.2026-01.lab:{self.node}\n"}
+        return networks | {"/etc/systemd/network/3.network": network("eth3", "10.0.2.15")} | initiator_name(self.node)
 
     def set_ports(self, up, *names):
         for name in names:
@@ -80,7 +83,7 @@ class Array(Client):
             files |= {f"{bridge}.netdev": f"[NetDev]\nName={bridge}\nKind=bridge\n",
                       f"{2 * subnet - 2}.network": network(bridge, f"10.9.{subnet}.3"),
                       f"{2 * subnet - 1}.network": f"[Match]\nName={ports}\n[Network]\nBridge={bridge}\n"}
-        return {f"/etc/systemd/network/{name}": text for name, text in files.items()}
+        return {f"/etc/systemd/network/{name}": text for name, text in files.items()} | initiator_name(self.node)
 
 
 class Power:

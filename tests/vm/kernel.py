@@ -44,10 +44,11 @@ def download(package):
 class Kernel:
     def __init__(self):
         """Fetches and unpacks it where it is not there yet."""
-        depends = output("apt-cache", "depends", "linux-image-amd64")
+        package = os.environ.get("HAPAIR_VM_KERNEL", "linux-image-amd64")
+        depends = output("apt-cache", "depends", package)
         if "linux-image-" not in depends.split("\n", 1)[-1]:
             quietly("apt-get", "update", "-q")
-            depends = output("apt-cache", "depends", "linux-image-amd64")
+            depends = output("apt-cache", "depends", package)
         self.version = re.search(r"Depends: linux-image-(\S+)", depends).group(1)
         self.folder = os.path.join(cache(), f"kernel-{self.version}")
         self.image = os.path.join(self.folder, "boot", f"vmlinuz-{self.version}")

@@ -20,11 +20,11 @@ PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps psmisc initramf
             "libvotequorum8 libiscsi7 libnfs13 libpugixml1v5 resource-agents "
             "lvm2 thin-provisioning-tools mdadm xfsprogs zfsutils-linux nfs-kernel-server targetcli-fb "
             "open-iscsi nvme-cli ipmitool sg3-utils python3 pacemaker pacemaker-cli-utils corosync "
-            "samba samba-vfs-modules cifs-utils dnsmasq-base multipath-tools").split()
+            "samba samba-vfs-modules cifs-utils dnsmasq-base multipath-tools drbd-utils").split()
 MODULES = ("nfsv3 nfsv4 xfs crc32c_generic ipvlan veth bridge tcp_diag nvmet_tcp nvme_tcp nvmet_rdma nvme_rdma "
            "iscsi_tcp sd_mod "
            "iscsi_target_mod target_core_iblock target_core_file "
-           "bonding "
+           "bonding drbd "
            "cifs cmac hmac gcm ccm sha256_generic sha512_generic md5 ecb ctr ghash_generic seqiv aes_generic nls_utf8 "
            "dm_raid dm_thin_pool dm_multipath dm_service_time dm_round_robin scsi_dh_alua "
            "raid1 scsi_debug loop i6300esb").split()
@@ -70,13 +70,16 @@ class StackMachine(DebianMachine):
             if pid == self.pid():
                 set_links(True)
 
+    def disk_file(self, disk):
+        return f"{self.lab}/{disk}.img"
+
     def hardware_with_disks(self):
         words = super().more_hardware()
         words[1] = words[1].replace("if=virtio", "if=none,id=root")
         words += ["-device", "virtio-blk-pci,drive=root"]
         for disk in self.disks:
             words += ["-drive",
-                      f"file={self.lab}/{disk}.img,format=raw,if=none,id={disk},file.locking=off,cache=unsafe",
+                      f"file={self.disk_file(disk)},format=raw,if=none,id={disk},file.locking=off,cache=unsafe",
                       "-device", f"virtio-blk-pci,drive={disk},serial={disk}"]
         return words
 
@@ -151,7 +154,7 @@ class StackLab:
         root.install_modules(*MODULES, *["zfs"] * zfs)
         shutil.move(root.path("/usr/bin/fence_lab"), root.path("/usr/sbin/fence_lab"))
         for name, folder in (("fsync_load", "/root"), ("watch_reconnects", "/root"), ("share_disks", "/root"),
-                             ("plain_address", "/usr/lib/ocf/resource.d/heartbeat")):
+                             ("partner_shell", "/root"), ("plain_address", "/usr/lib/ocf/resource.d/heartbeat")):
             shutil.copy(Path(ROOT, "tests/vm/guest", name), root.path(folder))
         root.write("/etc/hosts", "127.0.0.1 localhost\n10.9.1.1 alpha\n10.9.1.2 beta\n10.9.1.3 client\n")
         root.write("/etc/resolv.conf", "")

@@ -18,7 +18,7 @@ class Pool:
     name: str
     home: str
     service: str
-    storage: str  # disk, lvm or zfs
+    storage: str  # disk, lvm, zfs or drbd
     address: str
     disk: str = ""  # if it is not the virtio disk with the pool's name
     settings: str = ""  # more for --pool
@@ -49,6 +49,8 @@ class Pool:
             return (f"modprobe zfs && zpool create {self.name} {disk} && zfs create "
                     f"{'' if self.has_files else '-V 64M'} {self.name}/data" +
                     f" && chmod 777 {self.directory}" * self.has_files)
+        if self.storage == "drbd":
+            return "true"
         commands = []
         if self.storage == "lvm":
             commands += [f"vgcreate {self.name} {disk}", f"lvcreate --yes -L 340M -n data {self.name}"]
@@ -60,6 +62,8 @@ class Pool:
 
     def option(self):
         storage = f"device={self.path}" if self.storage == "disk" else f"{self.storage}={self.name}/data"
+        if self.storage == "drbd":
+            storage = f"drbd={self.path}"
         if self.partitions:
             storage += "-part1" + "".join(f",lun={self.path}-part{n}" for n in range(2, self.partitions + 1))
         directory = f",directory={self.directory}" * (self.has_files and self.storage != "zfs")
@@ -94,7 +98,12 @@ class StackPair:
         for server in self.lab.servers:
             show(f"{server.node}: {server.must('hapair prepare', LONG_S).strip()}")
         self.lab.on_servers(self.check_and_start)
+        for command in told["drbd"]:
+            for server in self.lab.servers if "both" in command else (alpha,):
+                server.must(command.partition("#")[0] + " --yes", LONG_S)
         self.wait_home()
+        for pool in [pool for pool in self.pools if pool.storage == "drbd" and pool.has_files]:
+            self.lab.machines[pool.home].must(f"chmod 777 {pool.directory}")
         return told
 
     @staticmethod

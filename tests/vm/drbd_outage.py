@@ -1,0 +1,104 @@
+"""A stock iSCSI client's pause on a DRBD pool when its owner or its standby is switched off, beside Pacemaker with
+ocf:linbit:drbd. Both use hapair's target agent, so that only the cluster differs."""
+
+import json
+import re
+
+from debian_agents import resource
+from drbd_cases import ReplicatingServer
+from early_boot import show
+from failure_lab import boot_options
+from stack_figures import cib_of, start_pacemaker
+from stack_lab import LONG_S, Server, StackLab, wait
+from stack_outage import FENCE_AGENT, Outages, spread
+from stack_pair import Pool
+from stack_story import run_in_lab
+
+POOL = Pool("luns", "alpha", "iscsi", "drbd", "10.9.1.103")
+FAULTS = ("owner off", "standby off")
+# As in LINBIT's guide, with DRBD's default timings. Its handler needs the partner's real name.
+RIVAL_SETTINGS = ("sed -i -e s/partner-of-alpha/beta/ -e s/partner-of-beta/alpha/ "
+                  "-e '/ping-\\|connect-int/d' -e 's|fence-peer .*|fence-peer /usr/lib/drbd/crm-fence-peer.sh; "
+                  "after-resync-target /usr/lib/drbd/crm-unfence-peer.sh;|' /etc/drbd.d/luns.res && "
+                  "systemctl disable hapair-drbd && drbdadm adjust luns")
+CLONE = ('<clone id="copies"><meta_attributes id="roles"><nvpair id="promotable" name="promotable" value="true"/>'
+         '<nvpair id="notify" name="notify" value="true"/></meta_attributes>'
+         '<primitive id="drbd" class="ocf" provider="linbit" type="drbd"><instance_attributes id="drbd-values">'
+         '<nvpair id="drbd-name" name="drbd_resource" value="luns"/></instance_attributes><operations>'
+         '<op id="owner" name="monitor" interval="29s" role="Promoted"/>'
+         '<op id="standby" name="monitor" interval="31s" role="Unpromoted"/></operations></primitive></clone>')
+CONSTRAINTS = ('<constraints><rsc_colocation id="with" score="INFINITY" rsc="pool" with-rsc="copies" '
+               'with-rsc-role="Promoted"/><rsc_order id="after" first="copies" first-action="promote" then="pool" '
+               'then-action="start"/></constraints>')
+
+
+class OutageServer(Server):
+    disk_file = ReplicatingServer.disk_file
+    new_disks = ReplicatingServer.new_disks
+
+    def boot_words(self, fabric):
+        return f"{super().boot_words(fabric)} {boot_options()}"
+
+
+class OutageLab(StackLab):
+    server_class = OutageServer
+
+    def __init__(self, folder):
+        super().__init__(folder)
+        for server in self.servers:
+            server.new_disks()
+
+
+class DrbdOutages(Outages):
+    def is_ready(self):
+        return "ds:UpToDate/UpToDate" in self.owner.run("cat /proc/drbd")[1] and super().is_ready()
+
+    def trial(self, fault):
+        since = {name: float(words[2]) for name, words in self.pair.last_lines().items()}
+        if fault == "owner off":
+            self.owner, self.standby = self.standby, self.owner
+        self.standby.power_off()
+        self.owner.must("echo off >/tmp/partner-power")
+        self.pair.wait_writes()
+        pause = max(self.longest_pauses(since).values())
+        show(f"{self.system}, {fault} ({self.standby.node}): {pause:.2f} s")
+        self.owner.must("echo on >/tmp/partner-power")
+        self.lab.boot(self.standby)
+        self.settle()
+        return pause
+
+    def row(self):
+        """The faults alternate, so that each node fails in each role."""
+        self.settle()
+        columns = zip(*[[self.trial(fault) for fault in FAULTS] for _ in range(self.trials)])
+        return f"| {self.system} | {' | '.join(map(spread, columns))} |"
+
+    def hand_to_pacemaker(self):
+        text = re.sub(r"(?m)^\s*//.*$", "", self.owner.must("cat /etc/hapair/hapair.json"))
+        target = json.loads(text)["pools"][0]["resources"][1]
+        target["parameters"]["luns"] = target["parameters"]["luns"][0]
+        cib = cib_of([target, resource("ip", "IPaddr2", ip=POOL.address, cidr_netmask=24)], fencing=True)
+        for server in self.lab.servers:
+            server.put("/usr/sbin/fence_rival", FENCE_AGENT.encode(), "755")
+            server.must(RIVAL_SETTINGS, LONG_S)
+        cib = cib.replace("</resources><constraints/>", f"{CLONE}</resources>{CONSTRAINTS}")
+        start_pacemaker(self.lab, cib, POOL.name)
+        self.system = "Pacemaker"
+        wait("Pacemaker starts the pool", lambda: any(map(self.has_pool, self.lab.servers)))
+        self.owner, self.standby = sorted(self.lab.servers, key=self.has_pool, reverse=True)
+
+    def run(self):
+        self.pair.set_up(edits="""-e 's/"pools":/"giveback": {"automatic": false}, &/'""")
+        self.pair.connect()
+        rows = [self.row()]
+        self.hand_to_pacemaker()
+        rows.append(self.row())
+        print(f"\nSeconds between two acknowledged writes, min / median / max, n = {self.trials}\n")
+        print(f"| System | {' | '.join(FAULTS)} |", *rows, sep="\n")
+        self.pair.verify()
+
+
+def measure(lab, built, given):
+    built(given.preset, "ccmd", "hapaird", "hapair")
+    run_in_lab(lab, given.preset, [POOL], lambda stack_lab: DrbdOutages(stack_lab, POOL, given.outage).run(), OutageLab)
+    return 0
