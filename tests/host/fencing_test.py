@@ -286,11 +286,18 @@ class SecondRelease(Released):
     release = "8934805"
 
     def test_a_replicated_pool_is_refused_and_disturbs_no_other(self):
-        def replicates(node, configuration):
-            if node == "alpha":
-                configuration["pools"].append({"name": "copied", "home": "alpha", "resources": [
-                    {"name": "drbd", "type": "ocf:hapair:drbd", "parameters": {"resource": "copied", "minor": 100}}]})
-        self.start(change=replicates, prepare=self.install_release)
+        def replicates(_node, configuration):
+            configuration["pools"].append({"name": "copied", "home": "alpha", "resources": [
+                {"name": "drbd", "type": "ocf:hapair:drbd", "parameters": {"resource": "copied", "minor": 100}}]})
+
+        def install():
+            self.install_release()
+            agents = Path(self.world.layout.programs, "ocf/resource.d")
+            shutil.copytree(ROOT / "resource-agents", agents / "hapair")
+            (agents / "heartbeat").symlink_to("/usr/lib/ocf/resource.d/heartbeat")
+            (agents.parent / "lib").symlink_to("/usr/lib/ocf/lib")
+            self.install("hapaird", 'OCF_ROOT=/usr/local/sbin/ocf exec "$0.$(cat /etc/hostname)" "$@"')
+        self.start(change=replicates, prepare=install)
         self.wait("health names the release", lambda: "upgrade beta" in self.hapair("alpha", "health").stdout)
         self.nodes["alpha"].cut_power()
         self.wait_served("pool-a", "beta")
