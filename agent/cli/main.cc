@@ -36,7 +36,7 @@ int main(int argc, char** argv) {
                    {"takeover", "giveback", "maintenance", "disable", "enable", "pool", "resource", "standby"});
   line.set_heading("Test and recover", {"confirm-down", "reset-state", "fence", "report", "drill"});
   line.set_heading("Set up and change",
-                   {"mailbox", "check", "init", "apply", "join", "prepare", "reload", "restart", "key"});
+                   {"mailbox", "drbd", "check", "init", "apply", "join", "prepare", "reload", "restart", "key"});
   line.set_heading("Other commands", {"fsm", "phase", "cluster", "version", "help"});
   add_hidden(line);
   return line.run(argc, argv);
