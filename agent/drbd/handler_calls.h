@@ -23,7 +23,7 @@ class HandlerCalls {
   // From the kernel's events, which have then shown every earlier connection.
   void on_called() { ++announced_; }
   void on_ended();
-  // Returns true if it has taken up a call that no event has announced, so that a connection may have been missed.
+  // Returns true if it finds a new call without a matching event. A connection event may then be missing too.
   bool scan(Instant now);
   // Does nothing if another call has come since.
   void answer(std::uint64_t number, HoldAnswer answer);
