@@ -239,7 +239,7 @@ class Checks(unittest.TestCase):
         self.device = disks.attach(str(self.folder / "image"))
         self.addCleanup(disks.detach, self.device)
 
-    def check(self, first, *second, mailbox=None):
+    def check(self, first, *second, mailbox=None, lvm=None):
         pair = LocalPair(fencing_test.BUILD_FOLDER, [first])
         self.addCleanup(pair.end)
         (pair.folder / "alpha/ocf/resource.d/heartbeat").symlink_to("/usr/lib/ocf/resource.d/heartbeat")
@@ -250,6 +250,11 @@ class Checks(unittest.TestCase):
             if mailbox:
                 config["ccm"]["mailbox_disks"] = [{"name": "box", "device": mailbox}]
         pair.change_config("alpha", change)
+        if lvm:  # /usr/local/sbin comes first in hapair's search for it
+            (self.folder / "lvm").write_text(f"#!/bin/sh\n{lvm}\n")
+            (self.folder / "lvm").chmod(0o755)
+            pair.commands["hapair"][:0] = ["unshare", "--mount", "sh", "-c",
+                                           'mount --bind "$0" /usr/local/sbin && exec "$@"', self.folder]
         return json.loads(pair.hapair("alpha", "check", "--json").stdout)
 
     @staticmethod
@@ -277,13 +282,13 @@ class Checks(unittest.TestCase):
             warnings = " ".join(self.check(scripted("one"), self.lun("/srv/lun.img", **more))["warnings"])
             self.assertEqual("can lose acknowledged writes" in warnings, flagged, more)
 
-    @unittest.skipIf(shutil.which("lvm"), "the query must fail")
     def test_a_cache_is_unknown_if_lvm_does_not_answer(self):
         group = {"name": "group", "type": "ocf:heartbeat:LVM-activate",
                  "parameters": {"vgname": "data", "vg_access_mode": "system_id"}}
         lun = self.lun("/dev/data/one", tgt_bsoflags="direct")
-        warnings = " ".join(self.check(scripted("one"), group, lun)["warnings"])
-        self.assertIn("cannot tell how data/one caches writes", warnings)
+        for lvm, unknown in (("exit 5", True), ("[ $1 != lvs ] || echo 'data|one|linear'", False)):
+            warnings = " ".join(self.check(scripted("one"), group, lun, lvm=lvm)["warnings"])
+            self.assertEqual("cannot tell how data/one caches writes" in warnings, unknown, warnings)
 
     def test_the_kernel_check_names_a_writer_and_ignores_a_reader(self):
         def holder():

@@ -88,10 +88,13 @@ class TheRules(AgainstTheExporter):
 
     def test_ask_only_for_series_that_there_are(self):
         with open(RULES, encoding="utf-8") as file:
-            expressions = re.findall(r"^        expr: (?:>-\n((?: {10}.*\n)+)|(.*)\n)", file.read(), re.MULTILINE)
-        for folded, plain in expressions:
-            if "hapair_" in folded + plain:
-                self.labels_of(folded + plain)
+            rules = file.read()
+        expressions = ["".join(each) for each in re.findall(r"^        expr: (?:>-\n((?: {10}.*\n)+)|(.*)\n)", rules, re.MULTILINE)]
+        self.assertEqual(len(expressions), rules.count("expr:"), "the pattern misses some rules")
+        self.assertGreater(len(expressions), 15)
+        for expression in expressions:
+            if "node_textfile_mtime_seconds" not in expression:
+                self.labels_of(expression)
 
     def test_name_commands_that_there_are(self):
         with open(TESTS_OF_RULES, encoding="utf-8") as file:
@@ -109,6 +112,7 @@ class TheDashboard(AgainstTheExporter):
     def queries(self):
         with open(DASHBOARD, encoding="utf-8") as file:
             dashboard = json.load(file)
+        self.assertGreater(sum(len(panel.get("targets", [])) for panel in dashboard["panels"]), 15)
         for panel in dashboard["panels"]:
             for target in panel.get("targets", []):
                 yield target["expr"], target["legendFormat"]
