@@ -282,26 +282,8 @@ class ReleasedHapaird(Released):
     old_programs = ["hapaird"]
 
 
-class SecondRelease(Released):
-    release = "8934805"
-
-    def test_a_replicated_pool_is_refused_and_disturbs_no_other(self):
-        def replicates(_node, configuration):
-            configuration["pools"].append({"name": "copied", "home": "alpha", "resources": [
-                {"name": "drbd", "type": "ocf:hapair:drbd", "parameters": {"resource": "copied", "minor": 100}}]})
-
-        def install():
-            self.install_release()
-            agents = Path(self.world.layout.programs, "ocf/resource.d")
-            shutil.copytree(ROOT / "resource-agents", agents / "hapair")
-            (agents / "heartbeat").symlink_to("/usr/lib/ocf/resource.d/heartbeat")
-            (agents.parent / "lib").symlink_to("/usr/lib/ocf/lib")
-            self.install("hapaird", 'OCF_ROOT=/usr/local/sbin/ocf exec "$0.$(cat /etc/hostname)" "$@"')
-        self.start(change=replicates, prepare=install)
-        self.wait("health names the release", lambda: "upgrade beta" in self.hapair("alpha", "health").stdout)
-        self.nodes["alpha"].cut_power()
-        self.wait_served("pool-a", "beta")
-        self.assert_safe()
+class ThirdRelease(Released):
+    release = "23cdf917"
 
     def test_a_split_leaves_one_survivor(self):
         self.start(prepare=self.install_release)
@@ -322,6 +304,28 @@ class SecondRelease(Released):
         self.world.network.part()
         self.wait_served("pool-a", "beta")
         self.assertEqual(disturbances.fenced(self.world, since_ns), ["alpha"])
+        self.assert_safe()
+
+
+class SecondRelease(ThirdRelease):
+    release = "8934805"
+
+    def test_a_replicated_pool_is_refused_and_disturbs_no_other(self):
+        def replicates(_node, configuration):
+            configuration["pools"].append({"name": "copied", "home": "alpha", "resources": [
+                {"name": "drbd", "type": "ocf:hapair:drbd", "parameters": {"resource": "copied", "minor": 100}}]})
+
+        def install():
+            self.install_release()
+            agents = Path(self.world.layout.programs, "ocf/resource.d")
+            shutil.copytree(ROOT / "resource-agents", agents / "hapair")
+            (agents / "heartbeat").symlink_to("/usr/lib/ocf/resource.d/heartbeat")
+            (agents.parent / "lib").symlink_to("/usr/lib/ocf/lib")
+            self.install("hapaird", 'OCF_ROOT=/usr/local/sbin/ocf exec "$0.$(cat /etc/hostname)" "$@"')
+        self.start(change=replicates, prepare=install)
+        self.wait("health names the release", lambda: "upgrade beta" in self.hapair("alpha", "health").stdout)
+        self.nodes["alpha"].cut_power()
+        self.wait_served("pool-a", "beta")
         self.assert_safe()
 
 

@@ -41,7 +41,8 @@ class Writer:
 
 
 class SmbPair(FreshServers):
-    def __init__(self, build_folder, add_cleanup):
+    def __init__(self, build_folder, add_cleanup, agents=SOURCE / "resource-agents"):
+        self.agents = agents
         self.client = NewNamespace(mounts=True)
         add_cleanup(self.client.end)
         self.client.add_bridge("switch")
@@ -53,7 +54,7 @@ class SmbPair(FreshServers):
     def boot(self, node, bmc):
         super().boot(node, bmc)
         self.shell(node, f"""cp -a /usr/lib/ocf /run/ocf; mount --bind /run/ocf /usr/lib/ocf; mkdir /var/lib/samba
-            rm -rf /run/ocf/resource.d/hapair; ln -s {SOURCE}/resource-agents /run/ocf/resource.d/hapair
+            rm -rf /run/ocf/resource.d/hapair; ln -s {self.agents} /run/ocf/resource.d/hapair
             ln -s {self.build}/agent/files/hapair-files /usr/local/bin; mount -t tmpfs tmpfs /var/log
             echo nameserver {CLIENT} >/etc/resolv.conf; useradd --no-log-init --uid 2001 alice""")
 
@@ -65,6 +66,16 @@ class SmbPair(FreshServers):
 
     def health(self, node):
         return self.run(node, "hapair", "health").stdout
+
+    def wait_health(self, node, text):
+        wait_until(lambda: text in " ".join(self.health(node).split()), f"health says {text}",
+                   lambda: self.health(node))
+
+    def start_name_server(self, node, address):
+        """It listens only on the node's own loopback interface, as systemd-resolved does."""
+        self.shell(node, "echo 'nameserver 127.0.0.53\nsearch lab.test' >/etc/new; mv /etc/new /etc/resolv.conf; "
+                   "systemd-run --unit names dnsmasq --keep-in-foreground --no-resolv --no-hosts --local=/test/ "
+                   f"--listen-address=127.0.0.53 --bind-interfaces --host-record=desk.lab.test,{address}")
 
     def pool(self, name, home, number, settings=""):
         return ["--pool", f"name={name},home={home},device={self.disk(name, '64M')},directory=/var/lib/{name},"

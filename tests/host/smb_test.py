@@ -6,6 +6,7 @@ import signal
 import subprocess
 import sys
 import unittest
+from pathlib import Path
 
 import command_line
 import private_systemd
@@ -15,6 +16,7 @@ from smb_pair import CLIENT, SmbPair, Writer, dying_with_us
 BUILD_FOLDER = ""
 OFFICE = "//10.88.2.10"
 DOMAIN_PASSWORD = "A-long-passw0rd"
+RELEASED_POOL = Path(__file__).resolve().with_name("third-release-smb.tar.gz")  # written by save_fixtures.py
 
 
 class WithPair(unittest.TestCase):
@@ -26,9 +28,50 @@ class WithPair(unittest.TestCase):
         done = self.pair.set_up(*pools)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
-    def wait_health(self, node, text):
-        wait_until(lambda: text in " ".join(self.pair.health(node).split()), f"health says {text}",
-                   lambda: self.pair.health(node))
+
+class Recipe(WithPair):
+    def test_start_write_monitor_reload_stop_release_and_read_back(self):
+        pair = self.pair
+
+        def server_processes():
+            return pair.shell("alpha", "ip netns pids smb-office").split()
+
+        def release_check():
+            return pair.run("alpha", f"{BUILD_FOLDER}/agent/daemon/hapaird", "--check-storage",
+                            "device:/run/disks/office").returncode
+
+        def monitor():
+            settings = {"directory": "/var/lib/office", "name": "office", "netns": "smb-office", "shares": "office"}
+            return pair.run("alpha", "PATH=/usr/local/bin:/usr/sbin:/usr/bin",
+                            *(f"OCF_RESKEY_{key}={value}" for key, value in settings.items()),
+                            "/usr/lib/ocf/resource.d/hapair/smb-server", "monitor").returncode
+        self.set_up(pair.pool("office", "alpha", 10))
+        pair.set_password("alpha", "office")
+        writer = Writer(pair, f"smb:{OFFICE}/office/file")
+        writer.wait_writes()
+        self.assertEqual((monitor(), release_check(), bool(server_processes())), (0, 4, True))
+        self.assertIn("without a restart", pair.set_parameters("office", shares=["office", "new"]).stdout)
+        self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/new", "mkdir folder"))
+        pair.hapair("alpha", "pool", "stop", "office", "--wait")
+        self.assertEqual((monitor(), release_check(), server_processes()), (7, 0, []))
+        pair.hapair("alpha", "pool", "start", "office", "--wait")
+        writer.wait_writes()
+        self.assertEqual(writer.finish(), 0)
+        self.assertIn("folder", pair.smbclient(f"{OFFICE}/new", "ls"))
+        self.assertEqual(pair.events("alpha", "resource-failed"), [])
+
+    def test_a_pool_of_the_third_release_keeps_its_user_and_its_named_client(self):
+        pair = self.pair
+        pool = pair.pool("office", "alpha", 10, "clients=desk")
+        pair.shell("alpha", f"mount /run/disks/office /mnt; tar --extract --xattrs --xattrs-include='*' "
+                            f"--numeric-owner --file {RELEASED_POOL} --directory /mnt; umount /mnt")
+        for node in ("alpha", "beta"):
+            pair.shell(node, "echo 'search lab.test' >>/etc/resolv.conf")
+        pair.shell("beta", "usermod --uid 2002 alice")
+        self.set_up(pool)
+        self.assertIn("fixture\n", pair.smbclient(f"{OFFICE}/office", "get file -"))
+        pair.move("office", "beta")
+        pair.wait_health("beta", "knows this user by the ID 2001")
 
 
 class LocalUsers(WithPair):
@@ -57,7 +100,7 @@ class LocalUsers(WithPair):
 
     def test_without_durable_writes_some_are_lost_and_health_says_so(self):
         self.assertGreater(self.fail_over("alpha", {"durable": False}), 0)
-        self.wait_health("beta", "can lose acknowledged writes")
+        self.pair.wait_health("beta", "can lose acknowledged writes")
 
     def test_shares_change_while_clients_stay_connected(self):
         pair = self.pair
@@ -110,18 +153,12 @@ class LocalUsers(WithPair):
         pair.shell("beta", "usermod --uid 2002 alice")
         pair.move("office", "beta")
         self.assertIn("NT_STATUS_ACCESS_DENIED", pair.smbclient(f"{OFFICE}/office", "ls"))
-        self.wait_health("alpha", "knows this user by the ID 2001")
+        self.pair.wait_health("alpha", "knows this user by the ID 2001")
         pair.shell("beta", "usermod --uid 2001 alice")
         wait_until(lambda: "NT_STATUS" not in pair.smbclient(f"{OFFICE}/office", "ls"), "alice can log in")
 
 
 class Names(WithPair):
-    def start_name_server(self, node, address):
-        """It listens only on the node's own loopback interface, as systemd-resolved does."""
-        self.pair.shell(node, "echo 'nameserver 127.0.0.53\nsearch lab.test' >/etc/new; mv /etc/new /etc/resolv.conf; "
-                        "systemd-run --unit names dnsmasq --keep-in-foreground --no-resolv --no-hosts --local=/test/ "
-                        f"--listen-address=127.0.0.53 --bind-interfaces --host-record=desk.lab.test,{address}")
-
     def test_a_named_client_follows_dns_and_outlasts_the_name_server(self):
         pair = self.pair
 
@@ -130,14 +167,14 @@ class Names(WithPair):
         self.set_up(pair.pool("office", "alpha", 10))
         pair.set_password("alpha", "office")
         self.assertEqual(pair.set_parameters("office", clients="desk").returncode, 0)
-        self.wait_health("beta", "the client desk has no access")
+        self.pair.wait_health("beta", "the client desk has no access")
         self.assertFalse(has_access())
-        self.start_name_server("alpha", CLIENT)
+        pair.start_name_server("alpha", CLIENT)
         wait_until(has_access, "the name resolves", lambda: pair.health("alpha"))
         pair.shell("beta", "echo 'nameserver 10.88.2.99\nsearch lab.test' >/etc/resolv.conf")
         pair.move("office", "beta")
         self.assertTrue(has_access(), "the answer has moved with the pool")
-        self.start_name_server("beta", "10.88.2.98")
+        pair.start_name_server("beta", "10.88.2.98")
         wait_until(lambda: not has_access(), "the name leads elsewhere")
 
 
@@ -166,7 +203,7 @@ class Domain(WithPair):
             return pair.client.run("smbcacls", "-s", "/dev/null", f"{OFFICE}/office", "file", "-U", dora, *change)
         self.start_controller()
         pair.set_up(pair.pool("office", "alpha", 10, "realm=ad.test,workgroup=lab"))
-        self.wait_health("alpha", "hapair pool exec office -- net ads join")
+        self.pair.wait_health("alpha", "hapair pool exec office -- net ads join")
         pair.hapair("alpha", "pool", "exec", "office", "--", "net", "ads", "join", "-U",
                     f"Administrator%{DOMAIN_PASSWORD}")
         wait_until(lambda: "putting file" in pair.smbclient(f"{OFFICE}/office", "put /etc/hostname file", dora),

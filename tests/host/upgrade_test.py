@@ -26,7 +26,8 @@ from harness.local_pair import LocalPair, commands_in, scripted  # noqa: E402
 from json_answers import Schemas  # noqa: E402
 from world.layout import NODES, partner_of  # noqa: E402
 
-FIXTURES = {"e7fd02a": ROOT / "tests/host/first-release.tar.gz", "8934805": ROOT / "tests/host/second-release.tar.gz"}
+FIXTURES = {release: ROOT / f"tests/host/{name}-release.tar.gz"
+            for release, name in (("e7fd02a", "first"), ("8934805", "second"), ("23cdf917", "third"))}
 
 
 def released_build(release="e7fd02a"):
@@ -288,6 +289,20 @@ class SecondStoredData(StoredData):
         self.assertEqual(self.pair.pool("beta")["pinned_to"], "beta")
 
 
+class ThirdStoredData(SecondStoredData):
+    release = "23cdf917"
+
+    def test_a_hold_that_the_partner_has_not_seen_keeps_its_reason_and_reaches_it(self):
+        self.assertEqual((self.pair.folder / "beta/state/state").read_bytes()[8], 7)
+        self.pair.start()
+
+        def holds(node):
+            shown = json.loads(self.pair.hapair(node, "pool", "status", "pool-a", "--json").stdout or "{}")
+            return {(hold["kind"], hold["reason"]) for hold in shown.get("holds", [])}
+        for node in NODES:
+            self.pair.wait(f"{node} shows the hold", lambda: ("pinned", "fixture of a hold") in holds(node))
+
+
 class SourceInstallation(Local):
     def test_it_follows_the_prefix_and_needs_no_checkout(self):
         prefix = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -347,8 +362,10 @@ class FirstRelease(Local):
 
 
 class SecondRelease(Local):
+    release = "8934805"
+
     def test_a_rolling_upgrade_and_a_downgrade_stop_no_pool(self):
-        new, old = self.pair.commands, commands_in(released_build("8934805"))
+        new, old = self.pair.commands, commands_in(released_build(self.release))
         self.pair.use_network()
         self.pair.commands = old
         self.start()
@@ -363,6 +380,10 @@ class SecondRelease(Local):
         self.assert_never_stopped()
         self.assertEqual(self.pair.hapair("alpha", "pool", "clear", "pool-a", "--wait").returncode, 0)
         self.move_there_and_back()
+
+
+class ThirdRelease(SecondRelease):
+    release = "23cdf917"
 
 
 if __name__ == "__main__":
