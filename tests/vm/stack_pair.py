@@ -71,6 +71,10 @@ class Pool:
                                        f"ip={self.address}/24,service={self.service},{self.settings}")
 
 
+def read_config(server):
+    return json.loads(re.sub(r"(?m)^\s*//.*$", "", server.must("cat /etc/hapair/hapair.json")))
+
+
 class StackPair:
     def __init__(self, lab, pools, nfs_versions=("4.2", "3")):
         self.lab = lab
@@ -190,7 +194,7 @@ class StackPair:
         """Calls `work` with the pool's resources in each node's file, and reloads. Returns what alpha has printed."""
         said = []
         for server in self.lab.servers:
-            config = json.loads(re.sub(r"(?m)^\s*//.*$", "", server.must("cat /etc/hapair/hapair.json")))
+            config = read_config(server)
             work(next(pool for pool in config["pools"] if pool["name"] == name)["resources"])
             server.put("/etc/hapair/hapair.json", json.dumps(config).encode())
             said.append(server.must("sync && hapair reload", LONG_S))
