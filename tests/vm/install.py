@@ -2,6 +2,7 @@
 
 import json
 import re
+import shlex
 import shutil
 import tempfile
 import time
@@ -16,10 +17,14 @@ from kernel import ROOT, Kernel, output, quietly
 from machine import MachineError
 
 # The machines have no network, so the root also gets what the packages depend on, and nothing more.
-BASE = "systemd systemd-sysv udev dbus initramfs-tools busybox zstd openssh-server nfs-kernel-server python3".split()
-POOLS = {"files": ("beta", "10.9.1.100"), "homes": ("alpha", "10.9.1.101")}
+BASE = ("systemd systemd-sysv udev dbus initramfs-tools busybox zstd openssh-server nfs-kernel-server xfsprogs "
+        "python3").split()
+POOLS = {"files": ("alpha", "10.9.1.100"), "homes": ("beta", "10.9.1.101")}
+# The lab's values for those of Getting started.
+EXAMPLE_VALUES = {"scsi-pool-a": "virtio-files", "pool-a": "files", r"10\.11\.0\.": "10.9.0.",
+                  r"192\.0\.2\.10": POOLS["files"][1], "'ipmi [^']*'": "fence_lab"}
 LONG_S = 600
-# The only change to what hapair init writes. At the default 10 ms, heartbeats take all of an emulated processor.
+# The only change to what hapair init writes. At the default 10 ms, heartbeats take most of an emulated processor.
 SLOWER_HEARTBEATS = '"heartbeat": {"floor_ms": 300}, "ccm": {"pace_ms": 50,'
 C_PROGRAM = '#include <hapair/hapair_ports.h>\nint main(void) { hapair_client_close(0); return 0; }\n'
 CMAKE_PROJECT = """cmake_minimum_required(VERSION 3.25)
@@ -55,6 +60,15 @@ def expect(holds, sentence):
     if not holds:
         raise MachineError(f"not as expected: {sentence}")
     show(f"as expected: {sentence}")
+
+
+def manual_step(words):
+    """The only block of commands in Getting started that has these words."""
+    blocks = re.findall(r"```sh\n(.*?)\n```", Path(ROOT, "docs/getting-started.md").read_text(), re.DOTALL)
+    commands, = (block for block in blocks if words in block)
+    for example, value in EXAMPLE_VALUES.items():
+        commands = re.sub(example, value, commands)
+    return commands
 
 
 def dependencies_of(packages):
@@ -132,15 +146,12 @@ class Story:
         (self.folder / "next").mkdir()
         for package in packages:
             as_next_build(package, self.folder / "next", self.build)
-        (self.folder / "content/data").mkdir(parents=True)
-        (self.folder / "content/data").chmod(0o777)
-        for pool in POOLS:
-            quietly("mke2fs", "-q", "-t", "ext4", "-d", str(self.folder / "content"), str(self.folder / f"{pool}.img"),
-                    "64M")
+        quietly("truncate", "--size=320M", str(self.folder / "files.img"))
+        quietly("mke2fs", "-q", "-t", "ext4", str(self.folder / "homes.img"), "64M")
         quietly("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(self.folder / "ssh"))
         root = Root(str(self.folder / "root"), self.kernel, BASE + dependencies_of(packages))
         add_lab(root, self.alpha)
-        root.install_modules("ext4", "virtio_blk", "nfsv4", "ipvlan", "veth", "bridge", "tcp_diag")
+        root.install_modules(*"ext4 xfs crc32c_generic virtio_blk nfsv4 ipvlan veth bridge tcp_diag".split())
         for package in packages:
             root.write(f"/root/first/{package.name}", package.read_bytes())
         shutil.copytree(self.folder / "next", root.path("/root/next"))
@@ -172,14 +183,14 @@ class Story:
     def daemons(self, server):
         return server.run("systemctl is-active ccmd hapaird hapair-dashboard")[1].split()
 
-    def recipe(self, pool):
-        home, address = POOLS[pool]
-        storage = f"device=/dev/disk/by-id/virtio-{pool},directory=/srv/{pool},fstype=ext4"
-        return f"name={pool},home={home},{storage},ip={address}/24,service=nfs"
+    def follow(self, machine, words):
+        commands = manual_step(words)
+        said = machine.must(f"sh -ec {shlex.quote(commands)}", LONG_S)
+        show(f"{machine.node}# {commands}\n{said}")
+        return said
 
-    def load(self, pool):
-        self.client.must(f"mkdir /mnt/{pool} && mount -t nfs {POOLS[pool][1]}:/srv/{pool} /mnt/{pool} && "
-                         f"systemd-run /root/fsync_load {pool}=/mnt/{pool}/data/log", LONG_S)
+    def load(self, pool, mount_point):
+        self.client.must(f"systemd-run /root/fsync_load {pool}={mount_point}/test/blocks", LONG_S)
         self.loaded.append(pool)
         self.wait_served()
 
@@ -188,22 +199,35 @@ class Story:
         self.on_both(lambda server: server.apt("install /root/first/*.deb"))
         self.alpha.must("systemctl start ccmd hapaird")
         expect(self.on_both(self.daemons) == [["inactive"] * 3] * 2, "nothing runs on a node without a configuration")
-        commands = [
-            "hapair init --partner beta --link 10.9.0.1=10.9.0.2 --fence fence_lab --partner-fence fence_lab "
-            f"--pool {self.recipe('files')}",
-            f"""sed -i 's/"ccm": *{{/{SLOWER_HEARTBEATS}/' /etc/hapair/hapair*.json""",
-            "hapair apply"]
-        for command in commands:
-            show(f"alpha# {command}\n{self.alpha.must(command, LONG_S)}")
-        self.load("files")
-        show(f"after {len(commands)} commands on alpha, the client writes to the export")
+        self.follow(self.alpha, "mkfs.xfs")
+        expect("HEALTH OK" in self.follow(self.alpha, "hapair init --apply"), "one command has set up both nodes")
+        self.follow(self.alpha, "install -d")
+        self.follow(self.client, "mount -t nfs")
+        self.client.must(f"systemd-run --unit manual sh -c {shlex.quote(manual_step('while date'))}")
+        self.expect_manual_writes()
         expect(not self.alpha.hapair("apply")[0]["changed"], "a second apply changes nothing")
+        self.alpha.must(f"""sed -i 's/"ccm": *{{/{SLOWER_HEARTBEATS}/' /etc/hapair/hapair.json""")
+        show(self.alpha.must("hapair apply", LONG_S))
+        self.load("files", "/mnt")
+
+    def expect_manual_writes(self):
+        def lines():
+            self.client.must("systemctl is-active manual")
+            return int(self.client.must("cat /mnt/test/log 2>/dev/null | wc -l", LONG_S))
+        before = lines()
+        self.wait("the loop of Getting started writes", lambda: lines() > before + 1)
+        show("the loop of Getting started writes, and has seen no error")
 
     def add_pool(self):
         before = self.stops()
-        said = self.beta.must(f"hapair pool add {self.recipe('homes')}", LONG_S)
+        home, address = POOLS["homes"]
+        said = self.beta.must(f"hapair pool add name=homes,home={home},device=/dev/disk/by-id/virtio-homes,"
+                              f"directory=/srv/homes,fstype=ext4,ip={address}/24,service=nfs", LONG_S)
         show(said)
-        self.load("homes")
+        self.wait("beta serves the new pool", lambda: "homes" in self.beta.serves())
+        self.beta.must("install -d -o nobody /srv/homes/test")
+        self.client.must(f"mount -t nfs {address}:/srv/homes /media", LONG_S)
+        self.load("homes", "/media")
         expect("initramfs" not in said and self.stops() == before,
                "the new pool stopped nothing, and needed no new initramfs")
 
@@ -227,10 +251,10 @@ class Story:
         self.alpha.must("echo on >/tmp/partner-power")
         self.boot(self.beta)
         self.beta.apt("install /root/first/*.deb")
-        before = self.stops("homes")
+        before = self.stops("files")
         show(self.alpha.must("hapair join", LONG_S))
         self.wait_served()
-        expect(self.stops("homes") == before, "a fresh server joined with one command, and got its pool back")
+        expect(self.stops("files") == before, "a fresh server joined with one command, and got its pool back")
 
     def stops(self, pool=None):
         return [
@@ -265,7 +289,8 @@ class Story:
         self.beta.apt("purge 'hapair*' 'libhapair*'")
         self.wait_served(self.alpha)
         expect(self.alpha.events("permit")[-1]["fields"]["permit"] == "released", "beta handed its pool over")
-        self.client.must("touch /root/stop")
+        self.expect_manual_writes()
+        self.client.must("systemctl stop manual; touch /root/stop")
         for pool in POOLS:
             self.wait("the client has read everything back", lambda: self.last_result(pool)[0] == "verified")
             _, count, lost = self.last_result(pool)
