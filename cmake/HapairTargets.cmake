@@ -1,22 +1,25 @@
 # One target per folder. Links are private unless a public header of the folder shows the other folder's types.
 #
-#   hapair_library(NAME [OPTIMISED | FRONT_END] [UNITY] [HEADERS protobuf json] SOURCES ... LINKS ... PUBLIC_LINKS ...)
+#   hapair_library(NAME [OPTIMISED | FRONT_END] [UNITY [ALONE ...]] [HEADERS protobuf json] SOURCES ... LINKS ... PUBLIC_LINKS ...)
 #   hapair_program(NAME [FRONT_END] [UNITY] [HEADERS ...] SOURCES ... LINKS ...)
-#   hapair_test(NAME [OPTIMISED] [UNITY] [HEADERS ...] SOURCES ... LINKS ... LABELS ...)
+#   hapair_test(NAME [OPTIMISED] [UNITY [ALONE ...]] [HEADERS ...] SOURCES ... LINKS ... LABELS ...)
 #
-# OPTIMISED  Explorations and fuzzers call it millions of times, so it is optimized in tests and under sanitizers too.
+# OPTIMISED  Explorations and fuzzers call it millions of times, so it is optimized in every build.
 # FRONT_END  It is outside the heartbeat and decision loops, so HAPAIR_QUICK_FRONT_ENDS compiles it without optimization.
 # UNITY      Its sources are compiled in batches, which share template instantiations. File-local names must be unique.
 #            Not for code that has simulator mutants, which replace single object files.
+# ALONE      Sources that stay out of the batches, because their file-local names are not unique.
 # HEADERS    Large headers to precompile in addition to the standard library.
 include(HapairOptions)
 include(HapairPrecompiled)
 
-# Applies the caller's ARG_OPTIMISED, ARG_FRONT_END, ARG_UNITY and ARG_HEADERS.
+# Applies the caller's ARG_OPTIMISED, ARG_FRONT_END, ARG_UNITY, ARG_ALONE and ARG_HEADERS.
 function(hapair_compile name)
   set(level "")
   if(HAPAIR_SANITIZER AND ARG_OPTIMISED)
     set(level -O1)
+  elseif(HAPAIR_QUICK_FRONT_ENDS AND ARG_OPTIMISED)
+    set(level -O2)
   elseif(HAPAIR_SANITIZER OR (ARG_FRONT_END AND HAPAIR_QUICK_FRONT_ENDS) OR (gtest IN_LIST ARG_HEADERS AND NOT ARG_OPTIMISED))
     set(level -O0)
   endif()
@@ -24,6 +27,7 @@ function(hapair_compile name)
   target_link_libraries(${name} PRIVATE hapair_options)
   if(ARG_UNITY AND HAPAIR_UNITY)
     set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 24)
+    set_property(SOURCE ${ARG_ALONE} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
   endif()
   hapair_precompile(${name} "${level}" ${ARG_HEADERS})
   # For tests/lint/layers.
@@ -49,7 +53,7 @@ function(hapair_batch_by_folder name)
 endfunction()
 
 function(hapair_library name)
-  cmake_parse_arguments(ARG "UNITY;OPTIMISED;FRONT_END" "" "HEADERS;SOURCES;LINKS;PUBLIC_LINKS" ${ARGN})
+  cmake_parse_arguments(ARG "UNITY;OPTIMISED;FRONT_END" "" "ALONE;HEADERS;SOURCES;LINKS;PUBLIC_LINKS" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   hapair_compile(${name})
   target_link_libraries(${name} PUBLIC ${ARG_PUBLIC_LINKS} PRIVATE ${ARG_LINKS})
@@ -65,7 +69,7 @@ endfunction()
 
 # A test program mirrors one source folder; every TEST in it becomes a ctest entry of its own.
 function(hapair_test name)
-  cmake_parse_arguments(ARG "UNITY;OPTIMISED" "" "HEADERS;SOURCES;LINKS;LABELS" ${ARGN})
+  cmake_parse_arguments(ARG "UNITY;OPTIMISED" "" "ALONE;HEADERS;SOURCES;LINKS;LABELS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
   list(APPEND ARG_HEADERS gtest)
   hapair_compile(${name})

@@ -1,3 +1,3 @@
-hapair_library(hapair_agent_state
+hapair_library(hapair_agent_state UNITY
   SOURCES state_file.cc state_format.cc state_store.cc state_witness.cc
   PUBLIC_LINKS PkgConfig::SYSTEMD Threads::Threads hapair_agent_core hapair_agent_os hapair_ccm_base hapair_ccm_wire)

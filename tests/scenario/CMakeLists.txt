@@ -1,6 +1,7 @@
 # The thinking of both nodes in a world that is simulated: scenarios (one ctest entry a file), a takeover that is
 # interrupted at every step, and random schedules.
-hapair_library(hapair_test_world OPTIMISED
+hapair_library(hapair_test_world UNITY OPTIMISED
+  ALONE advice.cc schedule_notices.cc schedule_quorum.cc schedule_rails.cc schedule_rare.cc world_node.cc world_poison.cc
   SOURCES world.cc world_disk_beats.cc world_disks.cc world_fence.cc world_leap.cc world_mailbox.cc world_node.cc world_poison.cc world_quorum.cc world_rails.cc world_troubles.cc
           world_copies.cc replicated_disk.cc schedule_copies.cc
           world_signs.cc reserved_disks.cc schedule_signs.cc world_truth.cc configuration.cc fence_room.cc advice.cc schedule_room.cc checker_loops.cc checker_survivor.cc
@@ -12,7 +13,7 @@ hapair_library(hapair_test_world OPTIMISED
   PUBLIC_LINKS hapair_test_sim hapair_agent_core hapair_heartbeat hapair_ccm_daemon hapair_ccm_handshake hapair_ccm_network
     hapair_ccm_session hapair_ccm_poison hapair_ccm_wire hapair_ccm_base)
 
-hapair_program(run_scenario FRONT_END SOURCES run_scenario.cc script.cc script_operations.cc LINKS hapair_test_world fmt::fmt)
+hapair_program(run_scenario UNITY FRONT_END SOURCES run_scenario.cc script.cc script_operations.cc LINKS hapair_test_world fmt::fmt)
 file(GLOB scenarios CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.scenario)
 foreach(scenario ${scenarios})
   get_filename_component(name ${scenario} NAME_WE)

@@ -11,7 +11,7 @@ if(HAPAIR_SANITIZER)  # there the random schedules' own test runs the same world
 endif()
 
 # sim: two whole nodes' thinking through random schedules.
-hapair_library(hapair_simulator OPTIMISED
+hapair_library(hapair_simulator UNITY OPTIMISED
   SOURCES program.cc coverage.cc crew.cc mutants.cc run.cc shrink.cc tally.cc
   LINKS hapair_agent_core fmt::fmt hapair_arguments
   PUBLIC_LINKS hapair_test_world)

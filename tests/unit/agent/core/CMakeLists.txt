@@ -1,10 +1,10 @@
 hapair_test(agent_core_test UNITY
+  ALONE permit_test.cc
   SOURCES transitions_test.cc ownership_ballot_test.cc ownership_exploration_test.cc ownership_look_test.cc ownership_world.cc
           pool_sequence_test.cc permit_test.cc lease_test.cc partner_blocks_test.cc partner_view_test.cc engine_cluster_test.cc engine_notices_test.cc engine_orders_test.cc engine_poison_test.cc engine_quorum_test.cc engine_test.cc fencing_test.cc
   LINKS hapair_agent_core fmt::fmt)
 # Here it is the run that takes long, not the compiler.
 set_source_files_properties(ownership_exploration_test.cc ownership_world.cc PROPERTIES COMPILE_OPTIONS -O1 SKIP_PRECOMPILE_HEADERS ON)
-set_source_files_properties(permit_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # it has its own kPool
 
 hapair_test(agent_core_classes_test UNITY
   SOURCES fencing/fence_history_test.cc lease/lease_manager_test.cc node/inhibition_set_test.cc
