@@ -3,8 +3,23 @@
 SUITES = {"fabric": ("verbs_contract_test", "verbs_partner"),
           "ports": ("verbs_port_contract_test", "verbs_port_partner")}
 
+# By test: whether it applies to a soft device and the adapter that it imitates. Any other skip fails a full run.
+APPLIES = {
+    "ABondThatFailsOverIsBoundAgain": lambda fabric, adapter: adapter == "bond",
+    "CannotUseTheKeysOfAnotherConnection": lambda fabric, adapter: fabric != "siw" and adapter != "no-windows",
+    # Soft-iWARP does not check the right to read.
+    "CannotReadTheMailbox": lambda fabric, adapter: fabric != "siw",
+    "AReadWithoutTheRightShowsNothing": lambda fabric, adapter: fabric != "siw",
+}
+
+
+def filter_of(tests, fabric, adapter):
+    left_out = ":".join(f"*.{test}*" for test, applies in APPLIES.items() if not applies(fabric, adapter))
+    return f"{tests}{':' if '-' in tests else '-'}{left_out}"
+
 
 def run_suite(lab, fabric, suite, tests, environments=("", "")):
+    tests = filter_of(tests, fabric, environments[0].partition("ADAPTER=")[2])
     alpha, beta = lab.machines.values()
     test, partner = SUITES[suite]
     first = fabric if suite == "fabric" else ""
@@ -15,7 +30,7 @@ def run_suite(lab, fabric, suite, tests, environments=("", "")):
     status, shown = alpha.run(f"ulimit -l unlimited; {environments[0]} FABRIC={fabric} OWN_ADDRESS=10.9.0.1 "
                               f"PARTNER_ADDRESS=10.9.0.2 CONTROL_ADDRESS=10.9.1.2 {test} --gtest_filter='{tests}'", 400)
     print(shown.rstrip(), flush=True)
-    return status
+    return status or int("Running 0 tests" in shown)  # the pattern matches nothing
 
 
 def scenario(lab, built, given):
