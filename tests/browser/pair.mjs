@@ -4,7 +4,8 @@ import { openBrowser } from "./browser.mjs";
 import { startDemonstration } from "./demonstration.mjs";
 import { operate, showManyPools } from "./operations.mjs";
 
-const [root, build, screenshots] = process.argv.slice(2);
+const [root, build, screenshots, extent] = process.argv.slice(2);
+const short = extent === "short";
 const PATIENCE_MS = 60000;
 const began = Date.now();
 const say = (text) => console.log(`${((Date.now() - began) / 1000).toFixed(1).padStart(6)} s  ${text}`);
@@ -36,13 +37,15 @@ async function play(demonstration, browser) {
   const page = await browser.open(demonstration.pages.beta);
   const victims = await browser.open(demonstration.pages.alpha);
   await see(page, "The pair is healthy");
-  await page.waitForTimeout(5000); // for plots that show something
+  if (!short) await page.waitForTimeout(5000); // for plots that show something
   await page.locator("#health", { hasText: "each node can take over from the other" }).waitFor();
   await compare(page, await demonstration.status("beta"));
-  await browser.everyLook(page, "well");
+  await (short ? browser.check(page, "well") : browser.everyLook(page, "well"));
   say("all is well on the page, as in hapair status --json");
-  await operate(demonstration, browser, page);
-  say("each operation works from the page");
+  if (!short) {
+    await operate(demonstration, browser, page);
+    say("each operation works from the page");
+  }
 
   // So that the pool waits for the operator's hand.
   await demonstration.run("beta", ["hapair", "disable", "giveback", "--reason", "an operator gives it back on the page"]);
@@ -66,7 +69,7 @@ async function play(demonstration, browser) {
   const steps = decision.locator("tbody tr");
   await steps.filter({ hasText: /fence/i }).first().waitFor();
   await steps.filter({ hasText: /epoch/i }).first().waitFor();
-  await browser.everyLook(page, "why");
+  if (!short) await browser.everyLook(page, "why");
   say(`its why has ${await steps.count()} steps on the page`);
 
   const back = pool(page, "beta", "pool-a").getByRole("button", { name: "Give back to alpha" });
@@ -92,6 +95,7 @@ async function play(demonstration, browser) {
   const events = await demonstration.run("beta", ["hapair", "events", "--last", "200"]);
   assert.match(events, /giveback of pool-a.* for root at 127\.0\.0\.1, through the dashboard/);
   say("given back by its button, recorded by whom");
+  if (short) return;
 
   await demonstration.run("beta", ["hapair", "enable", "giveback"]);
   await demonstration.run("beta", ["hapair", "drill", "run", "agent-kill", "--yes", "demo", "--for", "1s"]);

@@ -1,53 +1,37 @@
 """The stages of tests/run: what each one runs, needs and belongs to."""
 
-import enum
-from dataclasses import dataclass
 from pathlib import Path
 
+from stage import Stage, Tier
+from vm_stages import full_vm_stages, vm
 
-class Tier(enum.IntEnum):
-    """Each tier includes the ones before it."""
-    FAST = 1
-    DEFAULT = 2
-    FULL = 3
-
-
-@dataclass(frozen=True)
-class Stage:
-    name: str
-    tier: Tier
-    description: str
-    commands: list[list[str]]
-    after: str | None = "build"  # the stage that must have passed
-    packages: tuple[str, ...] = ("tests",)  # purposes of deploy/setup
-    root: bool = False
-    background: bool = False  # runs at idle priority while the following stages wait for their nodes
-
-
+LONG_EXPLORATIONS = (r"HandshakeExploration\..*StaleWrite"
+                     r"|OwnershipExploration\..*(OnThreeDisks|OfWhich|WhileThePartner)")
 # A sanitizer makes the longest explorations ten times slower. The random schedules cover the same code.
-TOO_SLOW_FOR_ASAN = (r"^(Interrupted|HandshakeExploration\..*StaleWrite"
-                     r"|OwnershipExploration\..*(OnThreeDisks|OfWhich|WhileThePartner))")
+TOO_SLOW_FOR_ASAN = f"^(Interrupted|{LONG_EXPLORATIONS})"
 # BeatGrid has one thread. ThreadSanitizer aborts a program that maps memory at the fixed address of a verbs rail's
 # status page, and assumes one descriptor table per process.
 UNFIT_FOR_TSAN = (r"^(BeatGrid\.|Ccmd\.ARailThatHasNoDevice|EarlyInterfaces\.HaveTheirSoftDevice"
                   r"|MailboxDisk\.HoldsNoDescriptor)")
+SHORT_CONTRACT = ":".join(f"*.{test}*" for test in ("ReadsThePartnersStatusPage", "WritesIntoThePartnersMailbox",
+                                                    "AKilledPartnerEnds", "WritesAndReads", "CannotReadTheMailbox"))
 
 
 def all_stages(jobs: int, logs: Path) -> list[Stage]:
     # Ninja is called directly, because cmake --build does not pass SIGTERM on.
-    def build(name: str, tier: Tier, preset: str) -> Stage:
-        return Stage(name, tier, f"build the {preset} preset",
-                     [["cmake", "--preset", preset], ["ninja", "-C", f"build/{preset}", f"-j{jobs}"]], after=None)
+    def build(name: str, tier: Tier, what: str, preset: str, *targets: str, after: str | None = None,
+              background: bool = False) -> Stage:
+        configure = [] if after else [["cmake", "--preset", preset]]
+        ninja = ["ninja", "-C", f"build/{preset}", f"-j{jobs}", *targets]
+        return Stage(name, tier, f"build {what}", [*configure, ninja], after=after, background=background)
 
+    # The end of a test's output says whether it has skipped a case.
     def ctest(name: str, preset: str, *selection: str, parallel: int = jobs) -> list[str]:
-        return ["ctest", "--preset", preset, f"-j{parallel}", "--output-junit", f"{logs}/{name}.xml", *selection]
+        return ["ctest", "--preset", preset, f"-j{parallel}", "--output-junit", f"{logs}/{name}.xml",
+                "--test-output-truncation", "head", *selection]
 
     def demo(fault: str) -> list[str]:
         return ["deploy/demo/run", "--once", "--fault", fault, "--json", f"{logs}/demo-{fault}.json"]
-
-    def vm(name: str, description: str, *suites: str, tier: Tier = Tier.FULL) -> Stage:
-        return Stage(name, tier, f"VMs: {description}", [["tests/vm/run", *suite.split()] for suite in suites],
-                     packages=("tests", "vm"), root=True)
 
     def interop(suite: str, description: str, *options: str) -> Stage:
         return Stage(f"interop-{suite}", Tier.FULL, description, [["tests/interop/run", suite, *options]],
@@ -60,36 +44,48 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
 
     sim = ["build/dev/tests/sim", "--jobs", str(jobs)]
     return [
+        build("build-logic", Tier.FAST, "the decision logic and its simulator", "dev", "tests/scenario/all",
+              "tests/simulator/all"),
+        Stage("scenarios", Tier.FAST, "scenario files, interrupted takeovers and 800 random schedules",
+              [ctest("scenarios", "dev", "-L", "scenario")], after="build-logic"),
+        build("build-programs", Tier.FAST, "the product and the demo", "dev", "ccm/all", "agent/all", "deploy/all",
+              after="build-logic"),
         Stage("lint", Tier.FAST, "clang-format, shellcheck, flake8, mypy and ESLint",
-              [["cmake", "--preset", "dev"], ["ninja", "-C", "build/dev", f"-j{jobs}", "check"]],
-              after=None),
-        build("build", Tier.FAST, "dev"),
+              [["cmake", "--preset", "tidy"], ["ninja", "-C", "build/tidy", f"-j{jobs}", "check"]], after=None,
+              background=True),
+        Stage("sim", Tier.DEFAULT, "simulator, 600 seeds with quiet hours", [[*sim, "--runs", "600"]],
+              after="build-logic", background=True),
+        # These tests mostly wait, so two share a core.
+        Stage("host", Tier.FAST, "real nodes in namespaces, with the SMB recipe and a short Pacemaker case",
+              [ctest("host", "dev", "-L", "^host$", parallel=min(2 * jobs, 8))], after="build-programs",
+              packages=("tests", "demo", "cluster", "samba"), root=True),
+        # Not beside the host tests, whose disks it would stall. Until it ends, no other stage may run Ninja there.
+        build("build", Tier.FAST, "the rest of the dev preset", "dev", after="build-programs", background=True),
         Stage("tidy", Tier.DEFAULT, "clang-tidy on recently changed files", [["tests/lint/tidy", "--recent"]],
               after=None, background=True),
+        vm("recipes", "each agent of the NFS, iSCSI and NVMe recipes, with LVM, reservations and DRBD",
+           "recipes --no-build", tier=Tier.DEFAULT, after="build-programs"),
         Stage("unit", Tier.FAST, "unit and configuration tests",
-              [ctest("unit", "dev", "-LE", "host|scenario", parallel=2 * jobs)],
-              packages=("tests", "demo", "cluster"), root=True),
-        Stage("scenarios", Tier.FAST, "scenario files, interrupted takeovers and 800 random schedules",
-              [ctest("scenarios", "dev", "-L", "scenario")], background=True),
-        Stage("sim", Tier.DEFAULT, "simulator, 600 seeds with quiet hours", [[*sim, "--runs", "600"]],
-              background=True),
-        # These tests mostly wait, so two share a core.
-        Stage("host", Tier.FAST, "real nodes in namespaces, with short Pacemaker checks",
-              [ctest("host", "dev", "-L", "^host$", parallel=min(2 * jobs, 8))],
+              [ctest("unit", "dev", "-LE", "host|scenario", "-E", LONG_EXPLORATIONS, parallel=2 * jobs)],
               packages=("tests", "demo", "cluster"), root=True),
         Stage("demo", Tier.FAST, "the demo with a crash", [demo("crash")], packages=("demo",), root=True),
-        Stage("browser", Tier.DEFAULT, "the dashboard in Chromium", [["tests/browser/run"]],
-              packages=("demo", "browser"), root=True),
-        vm("soft-roce", "fabric and port contracts over soft-RoCE", "contract rxe", tier=Tier.DEFAULT),
+        Stage("browser", Tier.DEFAULT, "a failure and a giveback on the dashboard, in Chromium",
+              [["tests/browser/run", "--short"]], packages=("demo", "browser"), root=True),
+        vm("soft-roce", "connections, reads and writes over soft-RoCE", f"contract rxe --test {SHORT_CONTRACT}",
+           tier=Tier.DEFAULT),
 
+        Stage("explorations", Tier.FULL, "the longest searches of the handshake and of Disk Paxos",
+              [ctest("explorations", "dev", "-R", LONG_EXPLORATIONS)]),
+        Stage("browser-long", Tier.FULL, "every operation and view of the dashboard", [["tests/browser/run"]],
+              packages=("demo", "browser"), root=True),
         Stage("product", Tier.FULL, "build and install without test libraries", [["tests/product-build"]], after=None),
-        build("build-asan", Tier.FULL, "asan"),
+        build("build-asan", Tier.FULL, "the asan preset", "asan"),
         Stage("asan", Tier.FULL, "tests under AddressSanitizer and UndefinedBehaviorSanitizer",
               [["env", "HAPAIR_SCHEDULES=100", *ctest("asan", "asan", "-LE", "host|fuzz", "-E", TOO_SLOW_FOR_ASAN)]],
               after="build-asan", packages=("tests", "demo", "cluster"), root=True),
         Stage("fuzz", Tier.FULL, "each fuzz target for a fixed number of inputs", [ctest("fuzz", "asan", "-L", "fuzz")],
               after="build-asan"),
-        build("build-tsan", Tier.FULL, "tsan"),
+        build("build-tsan", Tier.FULL, "the tsan preset", "tsan"),
         Stage("tsan", Tier.FULL, "tests under ThreadSanitizer",
               [ctest("tsan", "tsan", "-LE", "host", "-E", UNFIT_FOR_TSAN)],
               after="build-tsan", packages=("tests", "demo"), root=True),
@@ -100,7 +96,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         Stage("demo-faults", Tier.FULL, "the demo with each other fault",
               [demo(fault) for fault in ("hang", "reset", "reboot", "planned", "agent-kill", "agent-hang", "ccm-kill")],
               packages=("demo",), root=True),
-        Stage("host-long", Tier.FULL, "every drill, and the Pacemaker recipes, migration, fencing and quorum",
+        Stage("host-long", Tier.FULL, "all drills and health faults, apply, the demo's parts, and Pacemaker's agents",
               [ctest("host-long", "dev", "-L", "long-host", parallel=min(2 * jobs, 8))],
               packages=("tests", "demo", "cluster"), root=True),
         Stage("smb", Tier.FULL, "SMB pools with local users, named clients and a domain",
@@ -117,8 +113,9 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
               packages=("tests", "demo"), root=True),
         Stage("upgrade", Tier.FULL, "mixed pairs and a rolling upgrade from each release",
               [["/usr/bin/python3", "-B", "tests/host/fencing_test.py", "build/dev",
-                "Released", "ReleasedCcmd", "ReleasedHapaird", "SecondRelease"],
-               ["/usr/bin/python3", "-B", "tests/host/upgrade_test.py", "build/dev", "FirstRelease", "SecondRelease"]],
+                "Released", "ReleasedCcmd", "ReleasedHapaird", "SecondRelease", "ThirdRelease"],
+               ["/usr/bin/python3", "-B", "tests/host/upgrade_test.py", "build/dev",
+                "FirstRelease", "SecondRelease", "ThirdRelease"]],
               packages=("tests", "demo"), root=True),
         Stage("debian-13", Tier.FULL, "build, unit tests and a takeover in a Debian 13 chroot",
               [["tests/distribution", "trixie"]], after=None, packages=("vm",), root=True),
@@ -133,21 +130,5 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         interop("quorum", "leases with a Corosync quorum device"),
         interop("fleet", "four pairs in one Corosync cluster"),
         interop("acceleration", "Pacemaker failover with and without hapair's detection", "--trials", "1"),
-        vm("vm-install", "the Debian packages, from installation to purge", "install"),
-        vm("vm-stacks", "NFS, SMB, LIO, nvmet and ZFS pools at a stock client", "stacks"),
-        vm("vm-failures", "mains loss, hangs and switch reboots on the setup of hapair init", "failures"),
-        vm("vm-drbd", "pools on DRBD under failures of nodes, links and disks", "drbd"),
-        vm("vm-verbs", "a pair over soft-RoCE under each fault", "verbs"),
-        vm("vm-adapters", "the contracts on devices that imitate real adapters", "adapters"),
-        vm("vm-iwarp", "the kernel's soft-iWARP", "contract siw", "iwarp-interop"),
-        vm("vm-watchdog", "watchdog resets", "watchdog"),
-        vm("vm-scsi", "SCSI reservations", "scsi"),
-        vm("vm-leases", "takeover without a fence device", "leases"),
-        vm("vm-poison", "self-fencing", "poison"),
-        vm("vm-drills", "drills that need a whole machine", "drills"),
-        vm("vm-early-boot", "ccmd in an initramfs-tools image", "early-boot", "early-boot --vlan 100 --unnamed"),
-        vm("vm-dracut", "ccmd in dracut images", "early-boot --fabric iwarp --initramfs dracut",
-           "early-boot --initramfs dracut-systemd"),
-        vm("vm-boot-faults", "bad input in the initramfs, and a panic", "early-boot --bad-input", "early-boot --panic"),
-        vm("vm-boot-rules", "ownership after power failures", "boot-rules"),
+        *full_vm_stages(),
     ]

@@ -112,11 +112,12 @@ class DebianMachine(Machine):
         self.control = None
 
 
-def installed(preset, folder):
+def installed(preset, folder, build=True):
     """hapair as its users get it, under `folder`."""
     shutil.rmtree(folder, ignore_errors=True)
-    quietly("cmake", "--build", "--preset", preset, "--target", "ccmd", "hapaird", "hapair", "hapair-reserve", "hapair-node-init",
-            "hapair-dashboard", "hapair-block", "hapair-files", "hapair_ports", cwd=ROOT)
+    if build:
+        quietly("cmake", "--build", "--preset", preset, "--target", "ccmd", "hapaird", "hapair", "hapair-reserve", "hapair-node-init",
+                "hapair-dashboard", "hapair-block", "hapair-files", "hapair_ports", cwd=ROOT)
     quietly("cmake", "--install", os.path.join(ROOT, "build", preset), "--prefix", "/usr", "--strip",
             env={**os.environ, "DESTDIR": folder})
     return folder

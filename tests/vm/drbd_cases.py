@@ -15,8 +15,11 @@ from stack_pair import Pool, StackPair
 POOLS = (Pool("files", "alpha", "nfs", "drbd", "10.9.1.101"), Pool("luns", "beta", "iscsi", "drbd", "10.9.1.103"))
 DISK_BYTES = {"files": 320 << 20, "luns": 48 << 20}
 SLOW_RESTART = "/run/systemd/system/hapaird.service.d"
-CASES = ("hung-disk", "mains", "disk", "hang", "move", "pause", "freeze", "power-off", "reboot", "stale", "split",
-         "resync")
+FAULTS = ("hung-disk", "mains", "disk", "hang", "move", "pause", "freeze", "power-off", "reboot", "stale", "split",
+          "resync")
+# These run once, after the clients have ended.
+PROCEDURES = ("split-brain", "new-pool", "adoption")
+CASES = FAULTS + PROCEDURES
 
 
 class ReplicatingServer(PoweredServer):
@@ -298,14 +301,13 @@ class DrbdCases:
 
     def run(self, cases, nodes):
         self.set_up()
-        for case in cases:
+        for case in [case for case in cases if case in FAULTS]:
             for victim in [server for server in self.lab.servers if server.node in nodes]:
                 self.run_case(case, victim)
         self.pair.verify()
         self.compare_copies()
-        self.split_brain()
-        self.new_pool()
-        self.adoption()
+        for case in [case for case in PROCEDURES if case in cases]:
+            getattr(self, case.replace("-", "_"))()
 
 
 def scenario(lab, built, given):

@@ -80,7 +80,7 @@ def make_root_disk(machine, kernel, preset, release):
     # Debian's agents are shell scripts, and their package would bring a cluster stack.
     shutil.copytree("/usr/lib/ocf", root.path("/usr/lib/ocf"), symlinks=True, dirs_exist_ok=True,
                     ignore=shutil.ignore_patterns("hapair", "linbit"))
-    shutil.copytree(installed(preset, machine.path("installed")), root.folder, dirs_exist_ok=True)
+    shutil.copytree(installed(preset, machine.path("installed"), build=False), root.folder, dirs_exist_ok=True)
     root.install_modules(*MODULES)
     for name in ("share_disks", "fence_lab"):
         root.write(f"/root/{name}", Path(ROOT, "tests/vm/guest", name).read_bytes(), 0o755)

@@ -205,7 +205,9 @@ def set_up(machine):
     return read_config(machine), dict(zip(CASES, told["connect"]))
 
 
-def scenario(lab, given):
+def scenario(lab, built, given):
+    if not given.no_build:
+        built(given.preset, "ccm/all", "agent/all")
     began = time.monotonic()
     machine = start_machine(lab, given.preset, given.release)
     show(f"the machine is up: {time.monotonic() - began:.0f} s")

@@ -1,0 +1,56 @@
+"""The stages of the full tier that run in virtual machines. Each boots its own, so it takes a few cases, not one."""
+
+from stage import Stage, Tier
+
+# By setup, and then by the end of the stage's name.
+FAILURES = {
+    "reserved": {"links": "manual-mount split switch", "power": "mains alone", "hangs": "hang resume",
+                 "resets": "panic reset"},
+    "leased": {"power": "mains alone switch", "hangs": "hang panic reset"},
+    "layers": {"zfs": "layers replace resume"},
+}
+DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pause freeze", "moves": "move reboot",
+        "stale": "stale resync", "splits": "split split-brain new-pool adoption"}
+STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme"}
+BOOT_RULES = {"cycles": "power-reset both-power-cycled", "alone": "one-alone stalled"}
+
+
+def vm(name: str, description: str, *suites: str, tier: Tier = Tier.FULL, after: str = "build",
+       kernel: str = "") -> Stage:
+    environment = ["env", f"HAPAIR_VM_KERNEL={kernel}"] if kernel else []
+    return Stage(name, tier, f"VMs: {description}",
+                 [[*environment, "tests/vm/run", *suite.split()] for suite in suites], after=after,
+                 packages=("tests", "vm"), root=True)
+
+
+def in_parts(name: str, description: str, suite: str, option: str, parts: dict[str, str]) -> list[Stage]:
+    return [vm(f"{name}-{part}", f"{description}: {', '.join(cases.split())}",
+               " ".join([suite, *(f"{option} {case}" for case in cases.split())])) for part, cases in parts.items()]
+
+
+def full_vm_stages() -> list[Stage]:
+    failures = [stage for setup, parts in FAILURES.items()
+                for stage in in_parts(f"vm-failures-{setup}", "a pair under NFS load", f"failures --setup {setup}",
+                                      "--case", parts)]
+    return [
+        vm("vm-install", "Getting started and the Debian packages, from installation to purge", "install"),
+        vm("vm-linux-6.12", "the recipes on Linux 6.12", "recipes", kernel="linux-image-6.12-amd64"),
+        vm("vm-upgrade", "pools that the agents of 0.3.0 have started", "recipes --release 23cdf917"),
+        *in_parts("vm-stacks", "moves and failures at a stock client", "stacks", "--stack", STACKS),
+        *failures,
+        *in_parts("vm-drbd", "pools on DRBD", "drbd", "--case", DRBD),
+        vm("vm-soft-roce", "the whole fabric and port contracts over soft-RoCE", "contract rxe"),
+        vm("vm-verbs", "a pair over soft-RoCE under each fault", "verbs"),
+        vm("vm-adapters", "the contracts on devices that imitate real adapters", "adapters"),
+        vm("vm-iwarp", "the kernel's soft-iWARP", "contract siw", "iwarp-interop"),
+        vm("vm-watchdog", "watchdog resets", "watchdog"),
+        vm("vm-scsi", "SCSI reservations", "scsi"),
+        vm("vm-leases", "takeover without a fence device", "leases"),
+        vm("vm-poison", "self-fencing", "poison"),
+        vm("vm-drills", "drills that need a whole machine", "drills"),
+        vm("vm-early-boot", "ccmd in an initramfs-tools image", "early-boot", "early-boot --vlan 100 --unnamed"),
+        vm("vm-dracut", "ccmd in dracut images", "early-boot --fabric iwarp --initramfs dracut",
+           "early-boot --initramfs dracut-systemd"),
+        vm("vm-boot-faults", "bad input in the initramfs, and a panic", "early-boot --bad-input", "early-boot --panic"),
+        *in_parts("vm-boot-rules", "ownership after power failures", "boot-rules", "--case", BOOT_RULES),
+    ]
