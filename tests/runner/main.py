@@ -131,8 +131,10 @@ def run(stages: list[Stage], execution: Execution, skipped: int) -> None:
 def run_selected(stages: list[Stage], options: argparse.Namespace, history: History) -> int:
     full = options.tier == Tier.FULL
     if full:
-        # A stage in the background would be too slow for its time to tell what fits into a budget.
-        stages = [dataclasses.replace(stage, background=False) for stage in remaining(stages, history)]
+        stages = remaining(stages, history)
+    if full or options.only:
+        # Only the order of a tier makes sure that a stage in the background disturbs no other.
+        stages = [dataclasses.replace(stage, background=False) for stage in stages]
     if not stages:
         print(f"tests/run: every stage has passed at {history.revision}. To repeat them, remove {history.path}.")
         return 0
