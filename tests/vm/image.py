@@ -86,7 +86,9 @@ def base(kernel, fabric, more_modules=()):
         tree.copy(f"/etc/libibverbs.d/{provider}.driver", "etc/libibverbs.d")
     for file in kernel.files_of(*modules):
         into = os.path.join("lib/modules", kernel.version, os.path.dirname(os.path.relpath(file, kernel.modules)))
-        quietly("strip", "--strip-debug", tree.copy(file, into))
+        copy = tree.copy(file, into)
+        if copy.endswith(".ko"):  # later kernels compress their modules
+            quietly("strip", "--strip-debug", copy)
     for name in ("modules.builtin", "modules.builtin.modinfo", "modules.order"):
         tree.copy(os.path.join(kernel.modules, name), f"lib/modules/{kernel.version}")
     quietly("depmod", "-b", tree.folder, kernel.version)
