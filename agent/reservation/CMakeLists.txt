@@ -1,6 +1,6 @@
 # SCSI-3 persistent reservations, in a program of their own: a disk that hangs keeps that waiting, and nobody else.
 hapair_library(hapair_agent_reservation UNITY
-  ALONE taking.cc
+  ALONE member_search.cc taking.cc
   SOURCES disk_layers.cc held_record.cc key.cc life_signs.cc member_search.cc multipath_pause.cc orders.cc
           persistent_reserve.cc pool_disks.cc pool_reservations.cc returning_paths.cc scsi_disk.cc storage_key.cc
           taking.cc tool_output.cc
