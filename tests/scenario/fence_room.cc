@@ -18,7 +18,6 @@ using agent::PowerState;
 using agent::StatusMeaning;
 
 constexpr Duration kSwitchTime = milliseconds(200);
-constexpr Duration kQueryTime = milliseconds(10);  // each way
 constexpr Duration kDeviceTimeout = seconds(10);
 constexpr Duration kPoisonTimeout = seconds(12);  // longer than the partner's ccmd gives its pools
 constexpr Duration kOffTime = seconds(5);
@@ -192,7 +191,7 @@ void FenceRoom::run_call(NodeIndex node, const agent::RunCall& call) {
   const bool status = call.action == DeviceAction::status;
   if (status) device.state.begin_reading(world_.now(), presence(node));
   const bool quick = status || device.state.plan().answers_early;
-  Duration time = status && !reads_power_ ? Duration{} : host_.vary(quick ? 2 * kQueryTime : kSwitchTime);
+  Duration time = status && !reads_power_ ? Duration{} : host_.vary(quick ? options_.query_time : kSwitchTime);
   if (!answers(node, device)) time = call.timeout;
   // A real device completes a power-off even if its caller has gone.
   if (call.action == DeviceAction::off && reads_power_ && !takes_disks(device) && answers(node, device) &&
@@ -276,7 +275,7 @@ void FenceRoom::query(NodeIndex node, std::function<void()> then) {
     device.state.begin_reading(world_.now(), presence(node));
     asked.push_back(&device);
   }
-  const Duration way = host_.vary(kQueryTime);
+  const Duration way = host_.vary(options_.query_time / 2);
   host_.in_agent(node, way, [=, this] {
     const bool works = servers_.at(node).behaviours.front() == FenceBehaviour::confirmed;
     std::vector<PowerState> states;

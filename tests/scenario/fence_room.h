@@ -35,6 +35,7 @@ struct RoomOptions {
   Duration firmware{};    // of every boot but the first
   bool reboots = false;   // the devices' action
   bool cycles = false;    // with `reboots`: a node that was found off stays off
+  Duration query_time = std::chrono::milliseconds(20);
 };
 
 class FenceRoom {

@@ -202,7 +202,7 @@ Done set_room(RoomOptions& room, const Words& words) {
   } else {
     const auto time = duration_of(value);
     if (!time) return std::unexpected(time.error());
-    (words[0] == "firmware" ? room.firmware : room.power_drop) = *time;
+    (words[0] == "firmware" ? room.firmware : words[0] == "query-time" ? room.query_time : room.power_drop) = *time;
   }
   return {};
 }
@@ -440,8 +440,9 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     reset_intervals();
     return {};
   }
-  if (what == "wiring" || what == "power-drop" || what == "firmware" || what == "fence-action") {
-    // Before the first boot: wiring two-outlets, power-drop 13s, firmware 2m, fence-action reboot.
+  if (what == "wiring" || what == "power-drop" || what == "firmware" || what == "fence-action" ||
+      what == "query-time") {
+    // Before the first boot: wiring two-outlets, power-drop 13s, firmware 2m, fence-action reboot, query-time 3s.
     if (const Done set = set_room(room_, words); !set) return set;
     reset_intervals();
     return {};

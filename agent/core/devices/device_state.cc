@@ -22,7 +22,7 @@ void DeviceState::set_reserved(bool reserved) {
 }
 
 bool DeviceState::unresponsive(Instant now) const {
-  return (querying_ && now - next_.began >= kUnanswered) ||
+  return (querying_ && now - next_.began >= std::max(kUnanswered, 2 * plan_.slowest_query)) ||
          (reading_ && reading_->state == PowerState::unknown && now - reading_->ended < kRecentFailure);
 }
 

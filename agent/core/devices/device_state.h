@@ -43,7 +43,7 @@ class DeviceState {
   [[nodiscard]] bool reserved() const { return reserved_; }
   [[nodiscard]] bool shared() const { return shared_; }
   [[nodiscard]] bool untrusted() const { return needs_trust(plan_.status) && trust_.trust() == Trust::untrusted; }
-  // True if a status query failed recently, or the current one is overdue.
+  // True if a status query failed recently, or the current one takes much longer than any that was answered.
   [[nodiscard]] bool unresponsive(Instant now) const;
   // Why fence rounds must not use this device; empty if they may.
   [[nodiscard]] std::string refusal() const;
