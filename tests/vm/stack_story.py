@@ -44,7 +44,9 @@ class Story:
     def probe(self):
         """From the node that serves the pool too, because that is where a drill's probe ends up."""
         def last_try(server, url):
-            return json.loads(server.must(f"sleep 8 | hapair drill probe {url}").splitlines()[-1])
+            """The probe's input stays open until it has answered twice."""
+            return json.loads(server.must(f"rm -f /run/probe; mkfifo /run/probe; hapair drill probe {url} </run/probe"
+                                          " | head -n 2 3>/run/probe", LONG_S).splitlines()[-1])
         for pool in [pool for pool in self.moving if pool.has_files]:
             folder = "/".join((pool.directory, *pool.folders[:1]))
             url = f"nfs://{pool.address}{folder}" if pool.service == "nfs" else f"smb://{pool.address}"
