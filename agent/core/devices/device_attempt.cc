@@ -70,26 +70,29 @@ void DeviceAttempt::tick(Instant now) {
   end(FenceResult::unknown, round_.partner + " did not answer within timeout_ms; its pools may still be running");
 }
 
-// A BMC may have lost power with its server. Skip it if it would delay a later level that takes the disks.
-std::string DeviceAttempt::reason_to_skip(Instant now) const {
-  if (plan().status == StatusMeaning::reservation && round_.partner_runs)
-    return round_.partner + " is still running, so taking only its disks would prove nothing";
+// A BMC may have lost power with its server. It must not delay a later level that takes the disks.
+bool DeviceAttempt::delays_disks() const {
   const auto takes_disks_later = [this](const DeviceState* other) {
     return other->plan().status == StatusMeaning::reservation && other->plan().level > plan().level;
   };
-  if (ends_node(plan().status) && !round_.partner_runs && state().unresponsive(now) &&
-      std::ranges::any_of(round_.devices, takes_disks_later))
-    return "it does not answer status queries";
+  return ends_node(plan().status) && !round_.partner_runs && std::ranges::any_of(round_.devices, takes_disks_later);
+}
+
+std::string DeviceAttempt::reason_to_skip(Instant now) const {
+  if (plan().status == StatusMeaning::reservation && round_.partner_runs)
+    return round_.partner + " is still running, so taking only its disks would prove nothing";
+  if (delays_disks() && state().unresponsive(now)) return "it does not answer status queries";
   return state().refusal();
 }
 
 void DeviceAttempt::prepare(Instant now) {
   if (std::string why = reason_to_skip(now); !why.empty()) return end(FenceResult::failed, std::move(why));
+  const Duration timeout = delays_disks() ? state().status_timeout(now) : plan().timeout;
   state().set_reserved(true);
   round_.out.emplace_back(EndQuery{device_});
   // After waiting for the turn, reuse the earlier status, so that a slow query cannot waste this turn too.
   if (deferred_ || (!needs_trust(plan().status) && plan().status != StatusMeaning::message)) return announce(now);
-  call(Stage::querying, DeviceAction::status, plan().timeout);
+  call(Stage::querying, DeviceAction::status, timeout);
 }
 
 void DeviceAttempt::on_call_done(Instant now, const CallResult& result) {

@@ -54,6 +54,7 @@ class DeviceAttempt {
   enum class Stage : std::uint8_t { delayed, querying, clearing, ready, switching, checking, poisoning };
 
   [[nodiscard]] DeviceState& state() const { return *round_.devices[device_]; }
+  [[nodiscard]] bool delays_disks() const;
   [[nodiscard]] std::string reason_to_skip(Instant now) const;
   void prepare(Instant now);
   void on_first_status(Instant now, const CallResult& result);

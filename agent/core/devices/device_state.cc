@@ -21,8 +21,15 @@ void DeviceState::set_reserved(bool reserved) {
   if (std::exchange(reserved_, reserved) != reserved) querying_ = false;
 }
 
+// Before the first query has ended, nothing says how slow the device is.
+Duration DeviceState::patience() const { return reading_ ? std::max(kUnanswered, 2 * recent_query_) : plan_.timeout; }
+
+Duration DeviceState::status_timeout(Instant now) const {
+  return querying_ && now - next_.began >= kUnanswered ? std::min(patience(), plan_.timeout) : plan_.timeout;
+}
+
 bool DeviceState::unresponsive(Instant now) const {
-  return (querying_ && now - next_.began >= std::max(kUnanswered, 2 * plan_.slowest_query)) ||
+  return (querying_ && now - next_.began >= patience()) ||
          (reading_ && reading_->state == PowerState::unknown && now - reading_->ended < kRecentFailure);
 }
 
@@ -40,8 +47,11 @@ bool DeviceState::take_reading(Instant now, PowerState state, const Presence& pa
               .state = state,
               .partner_alive = next_.partner_alive && partner.alive,
               .failure = std::move(failure)};
-  if (state != PowerState::unknown)
-    plan_.slowest_query = std::max(plan_.slowest_query, std::min(now - next_.began, plan_.timeout));
+  if (state != PowerState::unknown) {
+    const Duration took = std::min(now - next_.began, plan_.timeout);
+    plan_.slowest_query = std::max(plan_.slowest_query, took);
+    recent_query_ = std::max(recent_query_ / 2, took);
+  }
   if (!needs_trust(plan_.status)) return recovered;
   trust_.on_reading(now, state, partner);
   const Instant watched_since = std::max(std::exchange(last_contact_, now), partner.alive ? Instant() : partner.since);

@@ -43,18 +43,23 @@ class DeviceState {
   [[nodiscard]] bool reserved() const { return reserved_; }
   [[nodiscard]] bool shared() const { return shared_; }
   [[nodiscard]] bool untrusted() const { return needs_trust(plan_.status) && trust_.trust() == Trust::untrusted; }
-  // True if a status query failed recently, or the current one takes much longer than any that was answered.
+  // True if a status query failed recently, or the current one takes much longer than the recent ones.
   [[nodiscard]] bool unresponsive(Instant now) const;
+  // The time for a round's first query if another level is waiting. Shorter if the current query is already late.
+  [[nodiscard]] Duration status_timeout(Instant now) const;
   // Why fence rounds must not use this device; empty if they may.
   [[nodiscard]] std::string refusal() const;
 
  private:
+  [[nodiscard]] Duration patience() const;
+
   DevicePlan plan_;
   DeviceTrust trust_;
   std::optional<Reading> reading_;
   Reading next_;  // the query in progress
   std::optional<Instant> off_sent_at_;
   Instant last_contact_;
+  Duration recent_query_{};  // the time of a slow answer, halved by each later answer
   bool querying_ = false;
   bool reserved_ = false;
   bool shared_ = false;
