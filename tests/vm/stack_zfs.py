@@ -13,6 +13,10 @@ class ZfsStory(Story):
     def begin(self):
         super().begin()
         self.lab.on_servers(lambda server: server.must("echo 'a long passphrase' >/etc/tank.key; sync"))
+        # ZFS unmounts a snapshot after 300 idle seconds, which one emulated boot may take.
+        self.lab.on_servers(lambda server: server.must(
+            "echo options zfs zfs_expire_snapshot=0 >/etc/modprobe.d/snapshots.conf && modprobe zfs && "
+            "echo 0 >/sys/module/zfs/parameters/zfs_expire_snapshot && sync", LONG_S))
         self.alpha.must("zfs create tank/data/child && zfs create -o encryption=on -o keyformat=passphrase "
                         "-o pbkdf2iters=100000 -o keylocation=file:///etc/tank.key tank/data/secret && "
                         "chmod 777 /tank/data/* && echo old >/tank/data/child/file && "
