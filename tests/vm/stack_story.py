@@ -138,12 +138,12 @@ class Story:
         self.probe()
         self.unnamed_volume()
         connections = self.staying_connections()
-        self.move()
-        self.reboot()
-        self.power_off()
-        if self.staying:
-            expect(all(connections) and self.staying_connections() == connections,
-                   "the client kept its connections to beta's own pool throughout")
+        for step in (self.move, self.reboot, self.power_off):
+            step()
+            if self.staying:
+                now = self.staying_connections()
+                expect(all(connections) and now == connections,
+                       f"the client kept its connections to beta's own pool: {connections} before, {now} now")
         self.pair.verify()
         self.check_events()
 
