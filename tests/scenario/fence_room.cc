@@ -279,6 +279,7 @@ void FenceRoom::query(NodeIndex node, std::function<void()> then) {
   host_.in_agent(node, way, [=, this] {
     const bool works = servers_.at(node).behaviours.front() == FenceBehaviour::confirmed;
     std::vector<PowerState> states;
+    states.reserve(asked.size());
     for (const Device* device : asked) states.push_back(works ? truth(node, *device) : PowerState::unknown);
     host_.in_agent(node, way, [=, this] {
       host_.take_in_heartbeats(node);
