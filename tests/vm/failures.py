@@ -95,12 +95,8 @@ class Failures:
 
     @staticmethod
     def pause(victim, paused=True):
-        """A paused QEMU takes no frames unless its links are down, and the others would spin waiting for it."""
-        if paused:
-            victim.fault("freeze")
-        victim.set_ports(not paused, "rail0", "rail1", "rail2")
-        if not paused:
-            victim.fault("thaw")
+        victim.set_plugged(not paused)
+        victim.fault("freeze" if paused else "thaw")
 
     def hang(self, victim):
         self.is_cycled("hang", victim, lambda: self.pause(victim))

@@ -43,6 +43,7 @@ class Machine:
 
     memory_mb = 512
     naming = "net.ifnames=0"
+    starts_plugged_in = True
     processor = "max"
 
     def boot_words(self, fabric):
@@ -74,7 +75,8 @@ class Machine:
             "-device", "virtio-serial-pci", "-device", "virtserialport,chardev=control,name=control,nr=1",
             "-qmp", f"unix:{self.path('qmp')},server=on,wait=off", "-device", "virtio-rng-pci"]
         for rail, (other, port) in enumerate(self.links()):
-            command += ["-netdev", f"dgram,id=rail{rail},local.type=unix,local.path={self.path(f'net{rail}')},"
+            own = self.path(f"net{rail}" if self.starts_plugged_in else f"unplugged{rail}")
+            command += ["-netdev", f"dgram,id=rail{rail},local.type=unix,local.path={own},"
                                    f"remote.type=unix,remote.path={os.path.join(self.lab, other)}/net{port}",
                         "-device", f"virtio-net-pci,netdev=rail{rail},mac=52:54:00:0{rail}:00:0{self.number}"]
         command += self.more_hardware()
@@ -89,7 +91,8 @@ class Machine:
 
     def forget(self):
         self.control = None
-        for name in ("control", "qmp", "console", "pid", *(f"net{port}" for port in range(len(self.links())))):
+        ports = [f"{state}{port}" for state in ("net", "unplugged") for port in range(len(self.links()))]
+        for name in ("control", "qmp", "console", "pid", *ports):
             if os.path.lexists(self.path(name)):
                 os.unlink(self.path(name))
 

@@ -1,6 +1,7 @@
 """Two Debian storage servers with shared disks, and a Debian client that is also their switch."""
 
 import json
+import os
 import shutil
 import subprocess
 import threading
@@ -36,9 +37,13 @@ PORTS_READY = "LAB PORTS READY"
 
 
 def enable_network(root):
-    root.write("/etc/systemd/system/systemd-networkd.service.d/lab.conf",
-               f"""[Service]\nExecStartPost=+/bin/sh -c 'echo "<2>{PORTS_READY}" >/dev/kmsg'\n""")
-    root.run("systemctl", "enable", "systemd-networkd")
+    """systemd-networkd sets the ports up some time after its start, when udev has finished with them."""
+    root.write("/etc/systemd/system/lab-ports.service",
+               "[Unit]\nDefaultDependencies=no\nAfter=systemd-networkd.service\n[Service]\n"
+               "ExecStart=/bin/sh -c 'for _ in $$(seq 90); do "
+               "grep -qs [02468ace]$$ /sys/class/net/e*/flags || break; sleep 1; done; "
+               f"echo \"<2>{PORTS_READY}\" >/dev/kmsg'\n[Install]\nWantedBy=systemd-networkd.service\n")
+    root.run("systemctl", "enable", "systemd-networkd", "lab-ports")
 
 
 class StackMachine(DebianMachine):
@@ -46,29 +51,30 @@ class StackMachine(DebianMachine):
     # Both make emulation faster: no vector units to emulate, and translated code can be reused.
     processor = "qemu64"
     disks = ()
+    starts_plugged_in = False
 
     def boot_words(self, fabric):
         return f"{super().boot_words(fabric)} norandmaps"
 
-    def boot(self, kernel, initramfs="initramfs", words=""):
-        began = super().boot(kernel, initramfs, words)
+    def start(self, kernel_image, initramfs, fabric, owned):
+        super().start(kernel_image, initramfs, fabric, owned)
         threading.Thread(target=self.plug_in_when_ready, daemon=True).start()
-        return began
+
+    def set_plugged(self, plugged, *rails):
+        """A machine that is paused or has not set its ports up takes no frames, and a sender's QEMU then spins until
+        that sender's monitors time out. Frames for an unplugged port are dropped, and no carrier changes."""
+        for rail in rails or range(len(self.links())):
+            names = self.path(f"unplugged{rail}"), self.path(f"net{rail}")
+            with suppress(FileNotFoundError):
+                os.rename(*(names if plugged else reversed(names)))
 
     def plug_in_when_ready(self):
-        """Until its ports are up, a machine takes no frames, and a sender's QEMU spins for so long that its monitors
-        time out. Without a link, the frames are dropped."""
-        def set_links(up):
-            for rail in range(len(self.links())):
-                self.qmp("set_link", name=f"rail{rail}", up=up)
-        time.sleep(1)
-        pid = self.pid()
-        with suppress(OSError, ValueError):  # it was switched off
-            set_links(False)
-            while pid == self.pid() and PORTS_READY not in self.console():
-                time.sleep(0.1)
-            if pid == self.pid():
-                set_links(True)
+        while (pid := self.pid()) is None:
+            time.sleep(0.1)
+        while pid == self.pid() and PORTS_READY not in self.console():
+            time.sleep(0.1)
+        if pid == self.pid():
+            self.set_plugged(True)
 
     def disk_file(self, disk):
         return f"{self.lab}/{disk}.img"

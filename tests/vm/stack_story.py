@@ -142,6 +142,8 @@ class Story:
             step()
             if self.staying:
                 now = self.staying_connections()
+                if now != connections:
+                    self.check_events()
                 expect(all(connections) and now == connections,
                        f"the client kept its connections to beta's own pool: {connections} before, {now} now")
         self.pair.verify()
