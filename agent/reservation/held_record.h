@@ -2,8 +2,8 @@
 //
 //   run_dir/reservations/pool-a+disks    one disk per line: "/dev/disk/by-id/...\n"
 //
-// A file is written before a disk is touched. It is removed when the disks are released while this node still holds
-// them. If a recorded disk has another holder, this node was preempted. It must then preempt nobody until it has
+// A file is written before a disk is touched. A stop removes it, unless the partner may have preempted this node.
+// If a recorded disk has another holder, this node was preempted. It must then preempt nobody until it has
 // reserved them again, which needs a permit.
 #pragma once
 

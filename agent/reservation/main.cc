@@ -36,6 +36,7 @@ struct Arguments {
   int command_timeout_ms = 3000;
   int max_missing = 0;
   bool no_preempt = false;
+  bool keep = false;
   bool reserving = false;
   bool register_paths = false;
   std::vector<std::string> follow;
@@ -113,7 +114,7 @@ ReserveAnswer run(const Arguments& given, const Order& order) {
            },
        .find = [wait_limit](const std::vector<std::string>& storage) { return find_pool_disks(storage, wait_limit); }},
       subject_of(given), given.run_dir, *keys,
-      {static_cast<std::size_t>(given.max_missing), !given.no_preempt, given.register_paths});
+      {static_cast<std::size_t>(given.max_missing), !given.no_preempt, given.register_paths, given.keep});
   return order(reservations, given.title);
 }
 
@@ -136,7 +137,8 @@ void add_options(arguments::Command app, Arguments& given) {
       .range(100, 3'600'000);
   app.add_option("--max-missing", given.max_missing, "how many of this node's disks may be unavailable").range(0, 63);
   app.add_flag("--no-preempt", given.no_preempt,
-               "start: leave disks alone on which the partner is registered; stop with --follow: keep them reserved");
+               "start: leave disks alone on which the partner is registered; stop: the partner may have taken them");
+  app.add_flag("--keep", given.keep, "stop: leave the disks reserved, because the partner may have them mounted");
   app.add_flag("--register-paths", given.register_paths, "monitor: register multipath paths that have returned");
   app.add_option("--follow", given.follow,
                  "TITLE=STORAGE: the disks below device:PATH, lvm:GROUP, zfs:POOL or md:ARRAY");

@@ -93,6 +93,12 @@ StopAnswer stop_reservation(Disks& disks, const Keyring& keys, const ReserveRule
   return stopped;
 }
 
+StopAnswer keep_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules) {
+  StopAnswer stopped{{kReserveDone, ""}, rules.preempt && lost_of(disks, keys, rules).empty()};
+  for (const auto& disk : disks) append(stopped.answer.message, end_pause(*disk, keys));
+  return stopped;
+}
+
 ReserveAnswer monitor_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules) {
   const auto monitor_one = [&](ReservableDisk& disk) {
     std::string trouble = end_pause(disk, keys);

@@ -29,6 +29,7 @@ struct ReserveRules {
   std::size_t max_missing = 0;  // how many disks may be missing
   bool preempt = true;          // false if the partner may serve the pool
   bool register_paths = false;  // monitor: also register multipath paths that have returned
+  bool keep = false;            // stop: leave the disks reserved
   // True if the disks were discovered from the pool's storage, not listed. A disk that cannot be reserved then counts
   // as missing, and if the partner has taken one disk, all count as lost.
   bool follows = false;
@@ -41,6 +42,8 @@ struct StopAnswer {
   bool all_were_held = false;
 };
 StopAnswer stop_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules = {});
+// A stop that changes no reservation.
+StopAnswer keep_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules = {});
 ReserveAnswer monitor_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules = {});
 ReserveAnswer check_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules = {});
 

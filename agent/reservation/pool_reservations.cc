@@ -34,6 +34,7 @@ PoolReservations::PoolReservations(Hardware hardware, Subject subject, const std
     : hardware_(std::move(hardware)),
       subject_(std::move(subject)),
       held_(run_dir),
+      kept_(run_dir, "kept-disks"),
       seen_(run_dir, "partner-disks"),
       keys_(keys),
       rules_(rules) {}
@@ -63,29 +64,30 @@ ReserveAnswer PoolReservations::start(const std::string& title) {
   if (found.disks.empty()) return {kReserveFailed, "there is no disk to reserve: " + found.gap};
   // Record the disks before touching any, so that they are known even if this start is killed half-way.
   if (const auto written = held_.write(title, found.disks); !written) return {kReserveFailed, written.error()};
+  kept_.remove(title);
   Disks disks = open(found.disks);
   const ReserveAnswer answer = start_reservation(disks, keys_, rules_for(found.disks));
   return {answer.code, both_sentences(answer.message, found.gap)};
 }
 
 ReserveAnswer PoolReservations::stop(const std::string& title) {
-  const Names names = own_disks(title);
+  Names names = own_disks(title);
+  if (names.empty()) names = kept_.devices_of(title);
   Disks disks = open(names);
-  if (!rules_.preempt && !subject_.followed.empty()) {
-    std::string message;
-    for (const auto& disk : disks) message = both_sentences(message, end_pause(*disk, keys_));
-    held_.remove(title);
-    return {kReserveDone, message};
-  }
-  const StopAnswer stopped = stop_reservation(disks, keys_, rules_for(names));
-  if (stopped.all_were_held) held_.remove(title);
+  const bool keeps = rules_.keep || !rules_.preempt;
+  if (const auto written = keeps ? kept_.write(title, names) : std::expected<void, std::string>(); !written)
+    return {kReserveFailed, written.error()};
+  const StopAnswer stopped = (keeps ? keep_reservation : stop_reservation)(disks, keys_, rules_for(names));
+  if (!keeps) kept_.remove(title);
+  // Without --keep, hapaird knows the partner's state, so this node need not remember that it may have been preempted.
+  if (stopped.all_were_held || !rules_.keep) held_.remove(title);
   return stopped.answer;
 }
 
 ReserveAnswer PoolReservations::monitor(const std::string& title) {
   const auto inspect_disk = [&]() -> ReserveAnswer {
     const Names names = own_disks(title);
-    if (names.empty()) return {kReserveNotHeld, ""};
+    if (names.empty() || !kept_.devices_of(title).empty()) return {kReserveNotHeld, ""};
     Disks disks = open(names);
     return monitor_reservation(disks, keys_, rules_for(names));
   };
@@ -163,12 +165,21 @@ std::expected<PoolReservations::Sides, std::string> PoolReservations::sides(Dura
   return sides;
 }
 
+// If the disks did not answer when their pool stopped, they still count as held. The fence takes them again.
+PoolReservations::Names PoolReservations::disks_to_take(const Sides& sides) const {
+  Names names = sides.others;
+  for (const std::string& name : kept_.devices().value_or(Names())) {
+    if (contains(sides.held, name)) names.push_back(name);
+  }
+  return names;
+}
+
 // Fails unless all partner disks are known. Otherwise each node could take half of a mirror, and both would serve.
 ReserveAnswer PoolReservations::fence() {
   const auto found = sides(Duration{});
   if (!found || !found->gap.empty()) return {kReserveFailed, found ? found->gap : found.error()};
   Disks held = open(found->held);
-  Disks others = open(found->others);
+  Disks others = open(disks_to_take(*found));
   return fence_by_reservation(held, others, keys_, rules_for(found->held));
 }
 
@@ -176,7 +187,7 @@ ReserveAnswer PoolReservations::fence_status() {
   const auto found = sides(kStatusAfterFence);
   if (!found || !found->gap.empty()) return {kReserveFailed, found ? found->gap : found.error()};
   Disks held = open(found->held);
-  Disks others = open(found->others);
+  Disks others = open(disks_to_take(*found));
   if (!subject_.followed.empty()) {
     if (ReserveAnswer checked = check_reservation(others, keys_); checked.code != kReserveDone) return checked;
   }

@@ -54,11 +54,13 @@ class PoolReservations {
   std::string follow_changes(const std::string& title, Names held);
   // Splits the disks into this node's and the partner's. Reuses a complete search that is younger than `max_age`.
   std::expected<Sides, std::string> sides(Duration max_age);
+  [[nodiscard]] Names disks_to_take(const Sides& sides) const;
   ReserveAnswer read_partner_signs(Duration max_age);
 
   Hardware hardware_;
   Subject subject_;
   HeldRecord held_;
+  HeldRecord kept_;  // the disks of stopped resources that are still reserved, as a fence
   HeldRecord seen_;  // the disks that the last search found for each of the partner's pools
   const Keyring& keys_;
   ReserveRules rules_;

@@ -96,6 +96,47 @@ TEST_F(FollowedPool, ASupersededOwnerDoesNotLetThePreemptedPartnerWriteAgain) {
   EXPECT_EQ(on(alpha_).monitor(kTitle).code, kReserveNotHeld);
 }
 
+TEST_F(FollowedPool, AStopThatKeepsTheDisksLeavesThePartnerFenced) {
+  on(beta_).start(kTitle);
+  on(alpha_).start(kTitle);
+  EXPECT_EQ(on(alpha_, {.keep = true}).stop(kTitle).code, kReserveDone);
+  EXPECT_EQ(on(alpha_).monitor(kTitle).code, kReserveNotHeld);
+  for (const auto& [name, disk] : disks_) EXPECT_FALSE(disk.may_write("beta")) << name;
+  EXPECT_EQ(on(beta_).fence().code, kReserveFailed);
+
+  EXPECT_EQ(on(alpha_).start(kTitle).code, kReserveDone);
+  EXPECT_EQ(on(alpha_).monitor(kTitle).code, kReserveDone);
+}
+
+TEST_F(FollowedPool, KeptDisksAreFreedByALaterStopOrTakenByThePartner) {
+  on(alpha_).start(kTitle);
+  on(alpha_, {.keep = true}).stop(kTitle);
+  on(alpha_).stop(kTitle);
+  for (const auto& [name, disk] : disks_) EXPECT_TRUE(disk.registered.empty()) << name;
+
+  on(alpha_).start(kTitle);
+  on(alpha_, {.keep = true}).stop(kTitle);
+  EXPECT_EQ(on(beta_).start(kTitle).code, kReserveDone);
+  EXPECT_FALSE(disks_["one"].may_write("alpha"));
+}
+
+TEST_F(FollowedPool, DisksThatWereAbsentAtTheStopCanBeFencedAgain) {
+  on(alpha_).start(kTitle);
+  alpha_.silent = {"one", "two"};
+  on(alpha_, {.keep = true}).stop(kTitle);
+  alpha_.silent = {};
+  EXPECT_EQ(on(alpha_).fence().code, kReserveDone);
+  EXPECT_FALSE(disks_["one"].may_write("beta"));
+}
+
+TEST_F(FollowedPool, APreemptedNodeDoesNotFenceAfterItsStop) {
+  on(alpha_).start(kTitle);
+  on(beta_).start(kTitle);
+  on(alpha_, {.keep = true}).stop(kTitle);
+  EXPECT_EQ(on(alpha_).fence().code, kReserveFailed);
+  EXPECT_TRUE(disks_["one"].may_write("beta"));
+}
+
 TEST_F(FollowedPool, HalfAMirrorIsNoFence) {
   on(alpha_).start(kTitle);
   beta_.found = {{"two"}, "a disk is missing"};
