@@ -12,6 +12,7 @@
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
 #include "agent/core/arbiter/lease.h"
+#include "agent/core/fencing/fence_rule.h"
 #include "agent/core/fencing/tie_break.h"
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/view/disk_signs.h"
@@ -88,6 +89,21 @@ Duration losers_delay(const AgentConfig& config) {
   return times.acting + kSplitMargin;
 }
 
+// What the fencing rule knows of a silent partner from the configuration alone.
+FenceFacts facts_of(const AgentConfig& config, PartnersCcm ccm = PartnersCcm::gone) {
+  return {.reason = FenceReason::takeover,
+          .takeover_off = !config.takeover.automatic,
+          .only_lease_left = device_names(config, ccm).empty()};
+}
+
+// Both nodes are healthy, and Corosync still has its links.
+FenceRule rule_in_split(const AgentConfig& config) {
+  FenceFacts facts = facts_of(config);
+  facts.partner_lives = config.arbiter != ArbiterKind::corosync && shows_life_on_disks(config);
+  facts.quorum_withholds = config.arbiter == ArbiterKind::corosync;
+  return first_rule_against(facts);
+}
+
 // Describes when the wait for a lease's expiry begins.
 std::string wait_text(const AgentConfig& config, Duration wait) {
   if (config.arbiter == ArbiterKind::corosync) {
@@ -104,7 +120,8 @@ Forecast taken(const AgentConfig& config, FailureKind kind, std::string failure,
   const std::string partner = config.pair.partner.text();
   const std::string names = device_names(config, ccm);
   const bool devices = !names.empty();
-  if (!config.takeover.automatic) {
+  const FenceRule rule = first_rule_against(facts_of(config, ccm));
+  if (rule == FenceRule::on_hold) {
     return {
         kind, std::move(failure),
         fmt::format("{} takeover is manual because takeover.automatic is false: {}", known,
@@ -116,13 +133,14 @@ Forecast taken(const AgentConfig& config, FailureKind kind, std::string failure,
   if (const auto wait = lease_wait(config)) {
     const std::string then = wait_text(config, *wait);
     return {kind, std::move(failure),
-            devices ? fmt::format("{} it is fenced by {}, and this node takes over once that is confirmed, or else "
-                                  "when its lease expires, {}",
-                                  known, names, then)
-                    : fmt::format("{} this node takes over when its lease expires, {}", known, then),
+            wants_fence(rule)
+                ? fmt::format("{} it is fenced by {}, and this node takes over once that is confirmed, or else "
+                              "when its lease expires, {}",
+                              known, names, then)
+                : fmt::format("{} this node takes over when its lease expires, {}", known, then),
             true};
   }
-  if (!devices) {
+  if (!wants_fence(rule)) {
     return {kind, std::move(failure),
             fmt::format("{} there is no takeover, because {}, and no other fence "
                         "device is configured; verify that it is powered off, then run here: hapair confirm-down {}",
@@ -175,11 +193,12 @@ Forecast all_links_lost(const AgentConfig& config) {
                               : " and takes the others over once the lease has expired"),
         true};
   }
-  if (!config.takeover.automatic || device_names(config).empty()) {
+  const FenceRule rule = rule_in_split(config);
+  if (!wants_fence(rule) && (rule != FenceRule::partner_lives || device_names(config).empty())) {
     return {FailureKind::all_links_lost, failure,
             "each node sees the other as unreachable and takes no automatic action; both keep serving", false};
   }
-  if (shows_life_on_disks(config)) {
+  if (rule == FenceRule::partner_lives) {
     return {FailureKind::all_links_lost, failure,
             "each owner shows life on its reserved disks; both nodes keep serving and neither is fenced", true};
   }
@@ -458,6 +477,8 @@ void add_replication(const AgentConfig& config, std::vector<Forecast>& all) {
   for (Forecast& row : all) {
     if (row.kind == FailureKind::rails_lost || row.kind == FailureKind::all_links_lost)
       row.outcome += ". If replication fails too while the partner shows life, writes to pools on DRBD wait";
+    if (row.kind == FailureKind::all_links_lost && wants_fence(rule_in_split(config)))
+      row.outcome += ". A node with an outdated copy does not fence";
     if (row.kind == FailureKind::both_lose_power || row.kind == FailureKind::returns_alone)
       row.outcome += ". A pool on DRBD also waits for the other copy, unless this one is known to be newer";
   }

@@ -5,7 +5,8 @@ hapair_library(hapair_agent_core OPTIMISED
           commands/resource_commands.cc commands/takeover_command.cc devices/device_attempt.cc devices/device_plan.cc
           devices/device_state.cc devices/device_trust.cc devices/fence_rounds.cc devices/fence_steps.cc
           devices/power_restore.cc engine.cc fencing/fence_coordinator.cc fencing/fence_history.cc
-          fencing/fence_limit.cc fencing/power_poll.cc fencing/reset_limit.cc fencing/tie_break.cc flow/claim_driver.cc
+          fencing/fence_limit.cc fencing/fence_rule.cc fencing/power_poll.cc fencing/reset_limit.cc
+          fencing/tie_break.cc flow/claim_driver.cc
           flow/fence_driver.cc flow/partner_follower.cc flow/poison_handler.cc flow/pool_changer.cc flow/pool_driver.cc
           flow/pool_overlap.cc flow/reconciler.cc flow/record_driver.cc flow/shutdown.cc flow/standby_probe.cc
           flow/startup.cc flow/stop_recovery.cc flow/storage_watch.cc lease/lease_basis.cc lease/lease_manager.cc
@@ -21,7 +22,7 @@ hapair_library(hapair_agent_core OPTIMISED
           placement/cluster_notifier.cc placement/pacemaker_placement.cc placement/pair_placement.cc
           placement/planned_moves.cc pool/pool_failures.cc pool/pool_machine.cc pool/pool_sequence.cc
           replication/copy_outdater.cc replication/down_proofs.cc replication/write_holds.cc
-          status/advisor.cc status/copy_advisor.cc
+          status/advisor.cc status/copy_advisor.cc status/fence_advisor.cc
           status/node_status.cc status/trouble_advisor.cc status/verdict_explainer.cc view/disk_signs.cc
           view/engine_state.cc view/fence_rules.cc
   LINKS fmt::fmt

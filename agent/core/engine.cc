@@ -147,14 +147,15 @@ void Engine::settle(Instant now) {
   state_.copies.follow_partner();
   state_.partner.watch_shutdown(now);
   state_.network.compare(now);
+  driver_.watch_partner_mounts();
   fencing_.resume(now);
   poisoning_.obey(now);
   storage_.run(now);
   reconciler_.reconcile(now);
   while (changer_.advance(now)) reconciler_.reconcile(now);
   poisoning_.obey(now);
-  state_.signs.run(now);
   state_.write_holds.run(now);
+  state_.signs.run(now, state_.write_holds.any_awaits_proof());
   fencing_.settle(now);
   state_.write_holds.run(now);  // an operator's confirmation has become a proof
   state_.outdater.run(now);

@@ -258,6 +258,7 @@ void Agent::run(const Command& command) {
                  [this](const GiveSign&) { signs_.give(); },
                  [this](const ReadSigns&) { signs_.read(); },
                  [this](const OutdateCopy& c) { replication_.of(c.pool).outdate(); },
+                 [this](const StoreAgreement& c) { replication_.of(c.pool).store_agreement(c.agreed); },
                  [this](const DropLink& c) { replication_.of(c.pool).drop_link(); },
                  [this](const AnswerHold& c) { replication_.of(c.pool).answer(c); },
                  [this](const ResetNode&) { reset_node(); },

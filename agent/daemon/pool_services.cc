@@ -53,7 +53,7 @@ void PoolServices::start() {
 void PoolServices::run(const RunResource& command, Duration interval) {
   if (auto result = storage_.before_action(command.resource, command.action))
     return resources_.skip(command.resource, command.action, std::move(*result));
-  resources_.run(command.resource, command.action, interval, command.partner_may_serve,
+  resources_.run(command.resource, command.action, interval, command.care,
                  storage_.corrections(command.resource, command.action));
 }
 

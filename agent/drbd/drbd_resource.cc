@@ -1,8 +1,12 @@
 #include "agent/drbd/drbd_resource.h"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <chrono>
 #include <utility>
 #include "agent/os/run_to_end.h"
+#include "ccm/base/replace_file.h"
 
 namespace hapair::agent {
 namespace {
@@ -25,7 +29,11 @@ ProcessSpec drbd_call(const DrbdConfig& drbd, const std::string& action) {
 }
 
 DrbdResource::DrbdResource(ProcessRunner& runner, PoolIndex pool, DrbdConfig config, Step step)
-    : runner_(runner), pool_(pool), config_(std::move(config)), step_(std::move(step)) {}
+    : runner_(runner),
+      pool_(pool),
+      config_(std::move(config)),
+      step_(std::move(step)),
+      agreed_earlier_(::access(agreement_file_.c_str(), F_OK) == 0) {}
 
 void DrbdResource::on_event(const DrbdEvent& event) {
   using Kind = DrbdEvent::Kind;
@@ -46,7 +54,8 @@ void DrbdResource::refresh(Instant now, std::string_view proc_drbd, CopyState pa
   listens_ &= !state_.standalone() && !state_.linked;
   // Writes stay held between a handler that has given up and the next one.
   const bool held = !state_.linked && (calls_.any() || (state_.suspended && reported_ && reported_->hold != 0));
-  const CopySeen seen{pool_, copy_state_of(state_), state_.linked, connections_, held ? calls_.number() : 0};
+  const CopySeen seen{pool_,        copy_state_of(state_),      state_.linked,
+                      connections_, held ? calls_.number() : 0, agreed_earlier_};
   if (std::exchange(reported_, seen) != seen) step_(seen);
   // A disk that hangs blocks the command, but not the change of state. After a boot, no copy is current anyway.
   if (outdating_ && !state_.linked && state_.disk == "Outdated") end_outdating("");
@@ -60,6 +69,14 @@ std::string DrbdResource::problem() const {
   if (!state_.exists) return config_.device() + " does not exist; hapair prepare creates it";
   const bool waits = hands_off_ && state_.standalone() && !state_.diskless();
   return waits ? "hapaird connects it only after the maintenance" : problem_;
+}
+
+// If the file cannot be written, the next hapaird waits for the partner's confirmation.
+void DrbdResource::store_agreement(bool agreed) const {
+  ::unlink(agreement_file_.c_str());
+  if (!agreed) return;
+  ::mkdir(kDrbdFolder, 0700);
+  (void)replace_file(agreement_file_, "", Durability::until_reboot);
 }
 
 void DrbdResource::drop_link() {

@@ -32,6 +32,7 @@ class DrbdResource {
 
   void outdate();
   void drop_link();
+  void store_agreement(bool agreed) const;
   void answer(const AnswerHold& answer) { calls_.answer(answer.hold, answer.answer); }
 
   [[nodiscard]] const DrbdConfig& config() const { return config_; }
@@ -54,6 +55,8 @@ class DrbdResource {
   Step step_;
   DrbdState state_;
   HandlerCalls calls_{kDrbdFolder, config_.resource};
+  std::string agreement_file_ = std::string(kDrbdFolder) + "/agreed+" + config_.resource;
+  bool agreed_earlier_;
   LinkUpkeep upkeep_;
   std::uint64_t connections_ = 0;
   std::optional<CopySeen> reported_;

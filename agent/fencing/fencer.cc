@@ -28,7 +28,7 @@ Fencer::Fencer(ProcessRunner& runner, sd_event* loop, const Clock& clock, const 
 void Fencer::fence(const NodeName& target, OnStep on_step, Done done, StartFence how) {
   on_step_ = std::move(on_step);
   done_ = std::move(done);
-  rounds_.begin(clock_->now(), target.text(), how.turns, how.partner_runs);
+  rounds_.begin(clock_->now(), target.text(), how);
   finish_step();
 }
 

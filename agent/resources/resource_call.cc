@@ -209,7 +209,7 @@ std::string title_of(const PoolConfig& pool, const ResourceConfig& resource) {
 }
 
 ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, ResourceAction action, Duration interval,
-                    const ResourcePlaces& places, bool partner_may_serve) {
+                    const ResourcePlaces& places, DiskCare care) {
   ProcessSpec spec;
   switch (resource.kind) {
     case ResourceKind::ocf:
@@ -223,8 +223,8 @@ ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, Reso
       break;
     case ResourceKind::reservation:
       spec = reserve_call(pool, resource, action, places);
-      if (partner_may_serve && action != ResourceAction::monitor)
-        spec.argv.insert(spec.argv.begin() + 2, "--no-preempt");
+      if (care != DiskCare::none)
+        spec.argv.insert(spec.argv.begin() + 2, care == DiskCare::keep_fence ? "--keep" : "--no-preempt");
       if (interval > Duration::zero()) spec.argv.insert(spec.argv.begin() + 2, "--register-paths");
       break;
   }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/config/pool_config.h"
+#include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
 #include "agent/os/process.h"
 
@@ -30,7 +31,7 @@ std::string title_of(const PoolConfig& pool, const ResourceConfig& resource);
 
 // `interval` is zero for a probe, and otherwise that of the recurring monitor.
 ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, ResourceAction action, Duration interval,
-                    const ResourcePlaces& places, bool partner_may_serve = false);
+                    const ResourcePlaces& places, DiskCare care = DiskCare::none);
 // The call that reads an OCF agent's metadata.
 ProcessSpec metadata_call(const ResourceConfig& resource, const ResourcePlaces& places);
 ProcessSpec io_check_call(const std::string& directory, Duration timeout, const ResourcePlaces& places);

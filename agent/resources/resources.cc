@@ -22,7 +22,7 @@ Resources::Resources(sd_event* loop, ProcessRunner& runner, const std::vector<Po
                      Done done)
     : loop_(loop), runner_(&runner), pools_(&pools), places_(std::move(places)), done_(std::move(done)) {}
 
-void Resources::run(ResourceId id, ResourceAction action, Duration interval, bool partner_may_serve,
+void Resources::run(ResourceId id, ResourceAction action, Duration interval, DiskCare care,
                     const ParameterList& corrections) {
   HAPAIR_CHECK(id.pool < pools_->size() && id.resource < (*pools_)[id.pool].resources.size(), "a configured resource");
   HAPAIR_CHECK(idle(id), "one action a resource at a time");
@@ -38,7 +38,7 @@ void Resources::run(ResourceId id, ResourceAction action, Duration interval, boo
     std::erase_if(corrected.parameters, [&correction](const auto& each) { return each.first == correction.first; });
     corrected.parameters.push_back(correction);
   }
-  enqueue(id, call_of((*pools_)[id.pool], corrected, action, interval, places_, partner_may_serve),
+  enqueue(id, call_of((*pools_)[id.pool], corrected, action, interval, places_, care),
           [this, id](const ProcessResult& result) { on_result(id, result); });
 }
 

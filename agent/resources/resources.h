@@ -29,9 +29,9 @@ class Resources {
   Resources(sd_event* loop, ProcessRunner& runner, const std::vector<PoolConfig>& pools, ResourcePlaces places,
             Done done);
 
-  // Call only while the resource is idle. `interval`: see call_of(). `partner_may_serve`: see RunResource.
+  // Call only while the resource is idle. `interval`: see call_of().
   // `corrections` override an OCF agent's parameters.
-  void run(ResourceId id, ResourceAction action, Duration interval = Duration::zero(), bool partner_may_serve = false,
+  void run(ResourceId id, ResourceAction action, Duration interval = Duration::zero(), DiskCare care = DiskCare::none,
            const ParameterList& corrections = {});
   // Answers the action with this result, and runs nothing.
   void skip(ResourceId id, ResourceAction action, ActionResult result);

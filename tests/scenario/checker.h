@@ -26,7 +26,8 @@ class Checker {
   virtual void on_action(World& /*world*/, NodeIndex /*node*/, const agent::RunResource& /*action*/) {}
   virtual void on_round(World& /*world*/, NodeIndex /*asker*/) {}
   virtual void on_switched_off(World& /*world*/, NodeIndex /*victim*/) {}  // by a fence device
-  virtual void on_fence(World& /*world*/, NodeIndex /*asker*/) {}          // a destructive step starts
+  virtual void on_switched_on(World& /*world*/, NodeIndex /*node*/) {}
+  virtual void on_fence(World& /*world*/, NodeIndex /*asker*/) {}  // a destructive step starts
   virtual void on_power_query(World& /*world*/, NodeIndex /*asker*/) {}
   // What is on the node's disk changed, from what anyone relied on before.
   virtual void on_disk(World& /*world*/, NodeIndex /*node*/, const std::optional<agent::DurableState>& /*before*/) {}
@@ -54,7 +55,10 @@ struct LoopBounds {
   int moves = 0;     // of each pool
 };
 std::unique_ptr<Checker> loop_checker(std::weak_ptr<LoopBounds> bounds);  // until the bounds are destroyed
-std::unique_ptr<Checker> survivor_checker();        // a split leaves a node on, and one that clients can reach
+std::unique_ptr<Checker> survivor_checker();  // a split leaves a node on, and one that clients can reach
+std::unique_ptr<Checker> old_mount_checker();
+std::unique_ptr<Checker> only_copy_checker();
+std::unique_ptr<Checker> stays_off_checker();
 std::unique_ptr<Checker> one_owner_checker();       // no pool has resources started on both nodes
 std::unique_ptr<Checker> one_writer_checker();      // no disk is in use on both nodes
 std::unique_ptr<Checker> block_order_checker();     // what an engine is told of its partner never goes back in time

@@ -14,7 +14,7 @@ class Faults final : public Checker {
     if (engine != nullptr && engine->assessment().verdict == heartbeat::Verdict::rebooted && !world.forced(asker)) {
       world.violation(fmt::format("{} fences its partner while it sees it boot", world.name(asker)));
     }
-    if (world.fault_injected()) return;
+    if (world.fault_injected() || !world.powered(1 - asker)) return;
     world.violation(
         fmt::format("{} fences its partner and nothing has failed\n{}", world.name(asker), world.describe()));
   }

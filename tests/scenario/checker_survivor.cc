@@ -20,7 +20,8 @@ class Survivor final : public Checker {
     const NodeIndex partner = 1 - asker;
     const bool only_partner = world.now() - carrier_at_.at(asker) >= kInformed &&
                               no_carrier_at_.at(partner) < in_touch_at_ - kInformed && world.sound(partner);
-    if (only_partner && !fence_was_requested(world, asker))
+    // A node that has been fenced in this split serves nothing after its boot.
+    if (only_partner && !switched_off_.at(partner) && !fence_was_requested(world, asker))
       world.violation(fmt::format("{} fences the only node that clients can reach", world.name(asker)));
   }
 

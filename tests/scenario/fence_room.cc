@@ -120,7 +120,7 @@ void FenceRoom::start_round(NodeIndex node, const agent::StartFence& how) {
     }
     driver.in_round = driver.scripted ? agent::DeviceStates{&driver.scripted->state} : driver.monitored;
   }
-  driver.rounds.begin(world_.now(), world_.name(1 - node), how.turns, how.partner_runs);
+  driver.rounds.begin(world_.now(), world_.name(1 - node), how);
   carry_out(node);
 }
 
@@ -254,7 +254,7 @@ CallResult FenceRoom::switch_on(NodeIndex node, const Device& device) {
   if (!answers(node, device)) return exited(1, "the device does not answer");
   Server& server = servers_.at(1 - node);
   if (device.outlet) server.outlets.at(*device.outlet) = true;
-  if (server.mains) world_.boot(1 - node);
+  if (server.mains) host_.switch_on(1 - node);
   return exited(0);
 }
 

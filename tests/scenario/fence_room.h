@@ -50,6 +50,7 @@ class FenceRoom {
     std::function<void(NodeIndex)> take_in_heartbeats;
     std::function<void(NodeIndex, bool given)> poison;
     std::function<void(NodeIndex)> on_fence;
+    std::function<void(NodeIndex)> switch_on;
     std::function<void(NodeIndex)> switch_off;
   };
 

@@ -9,6 +9,7 @@ namespace {
 
 constexpr Duration kLinkTimeout = milliseconds(3500);
 constexpr Duration kConnectTime = milliseconds(300);
+constexpr int kTurnsToRecord = 500;
 constexpr Duration kRejoinTime = seconds(16);
 constexpr Duration kSourceLag = milliseconds(50);  // the source learns later that a resynchronization has ended
 
@@ -40,6 +41,9 @@ void ReplicatedDisk::turn() {
     connect();
   }
   for (const NodeIndex node : {0UL, 1UL}) {
+    const bool can_record = copies_.at(node).primary && world_.in_touch() && world_.rail_works();
+    int& turns = turns_to_record_.at(node);
+    turns = copies_.at(1 - node).disk != Disk::diskless && current(1 - node) ? 0 : turns + (can_record ? 1 : 0);
     if (runs(node) && copies_.at(node).primary && world_.has_all(node, pool_) && !blocks_io(node)) write(node);
   }
 }
@@ -103,6 +107,12 @@ void ReplicatedDisk::check_data(NodeIndex node, const Copy& source, const char* 
   if (source.data == acknowledged_ || world_.fence_lied() || !world_.violations().empty()) return;
   world_.violation(fmt::format("{} {} a stale copy of {}: it has write {} of {}\n{}", world_.name(node), action,
                                world_.plan(pool_).name.view(), source.data, acknowledged_, world_.describe()));
+}
+
+void ReplicatedDisk::check_accept(NodeIndex node) {
+  if (turns_to_record_.at(node) < kTurnsToRecord || !world_.violations().empty()) return;
+  world_.violation(fmt::format("the copy of {} on {} has every write, but needs drbd accept\n{}",
+                               world_.plan(pool_).name.view(), world_.name(node), world_.describe()));
 }
 
 void ReplicatedDisk::write(NodeIndex node) {
@@ -194,7 +204,7 @@ void ReplicatedDisk::answer(NodeIndex node, const agent::AnswerHold& answer) {
 }
 
 void ReplicatedDisk::fail_disk(NodeIndex node) {
-  if (!in_sync()) return;
+  if (!in_sync() && !(sole(1 - node) && copies_.at(node).up && !current(node))) return;
   copies_.at(node).disk = Disk::diskless;
 }
 
@@ -220,13 +230,15 @@ void ReplicatedDisk::discard(NodeIndex node) {
   copy.diverged = copy.peer_outdated = false;
 }
 
-// DRBD does not record a partner's failed disk, so after a boot only an operator knows that this copy is the good one.
+// DRBD records a partner's failed disk only after hapaird has dropped the link of a served pool. If the good copy's
+// node goes down before that, only an operator knows which copy is good.
 void ReplicatedDisk::repair() {
   link_up_ = true;
   for (const NodeIndex node : {0UL, 1UL}) {
     Copy& other = copies_.at(1 - node);
     replace_disk(node);
     if (copies_.at(node).disk != Disk::inconsistent || other.peer_outdated) continue;
+    if (!other.up || other.disk != Disk::up_to_date) check_accept(1 - node);
     check_data(1 - node, other, "is left with");
     other.peer_outdated = true;
     other.disk = other.up ? Disk::up_to_date : Disk::consistent;

@@ -30,7 +30,7 @@ class ReplicatedDisk {
 
   void set_link(bool up) { link_up_ = up; }
   void set_resync_time(Duration time) { resync_time_ = time; }
-  // Ignored unless both copies are current and connected, because no software survives the loss of the only one.
+  // Ignored unless the other copy has every write, because no software survives the loss of the only one.
   void fail_disk(NodeIndex node);
   void replace_disk(NodeIndex node);
   // The operator gives up the writes that only the other copy has.
@@ -75,11 +75,13 @@ class ReplicatedDisk {
   void disconnect(NodeIndex node);
   void resync();
   void write(NodeIndex node);
+  void check_accept(NodeIndex node);
   void check_data(NodeIndex node, const Copy& source, const char* action);
 
   World& world_;
   agent::PoolIndex pool_;
   std::array<Copy, 2> copies_;
+  std::array<int, 2> turns_to_record_{};  // in which that node could record that it has the only copy
   bool link_up_ = true;
   Duration resync_time_ = std::chrono::seconds(2);
   Instant changed_at_;  // of the connection or the resynchronization

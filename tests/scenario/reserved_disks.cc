@@ -12,21 +12,23 @@ bool ReservedDisks::holds(NodeIndex node, PoolIndex pool) const {
 
 bool ReservedDisks::take(NodeIndex node, PoolIndex pool, bool preempt) {
   recorded_.at(node).at(pool) = true;
+  kept_.at(node).at(pool) = false;
   if (!reached(node) || (!preempt && refuses_writes(node, pool))) return false;
   holders_.at(pool) = node;
   return true;
 }
 
-void ReservedDisks::give_up(NodeIndex node, PoolIndex pool) {
-  if (holds(node, pool)) forget(node, pool);
-  if (reached(node) && holders_.at(pool) == node) holders_.at(pool).reset();
+void ReservedDisks::stop(NodeIndex node, PoolIndex pool, agent::DiskCare care) {
+  if (care != agent::DiskCare::keep_fence || holds(node, pool)) recorded_.at(node).at(pool) = false;
+  kept_.at(node).at(pool) = care != agent::DiskCare::none;
+  if (care == agent::DiskCare::none && reached(node) && holders_.at(pool) == node) holders_.at(pool).reset();
 }
 
 bool ReservedDisks::fence(NodeIndex node) {
   for (PoolIndex pool = 0; pool < kPools; ++pool) {
     if (!reached(node) || (recorded_.at(node).at(pool) && !holds(node, pool))) return false;
   }
-  if (std::ranges::count(recorded_.at(node), false) == 0) return false;
+  if (std::ranges::count(recorded_.at(node), false) == 0 && std::ranges::count(kept_.at(node), true) == 0) return false;
   holders_.fill(node);
   return true;
 }

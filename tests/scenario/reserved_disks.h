@@ -14,17 +14,23 @@ class ReservedDisks {
  public:
   void set_reached(NodeIndex node, bool reached) { reached_.at(node) = reached; }
   void freeze_counters(bool frozen = true) { counters_move_ = !frozen; }
+  // In addition to the usual time.
+  void set_sign_time(NodeIndex node, Duration time) { sign_times_.at(node) = time; }
+  void repair() {
+    reached_.fill(true);
+    sign_times_ = {};
+  }
   // Its keys stay on the disks.
-  void on_power_off(NodeIndex node) { recorded_.at(node) = {}; }
+  void on_power_off(NodeIndex node) { recorded_.at(node) = kept_.at(node) = {}; }
   void forget(NodeIndex node, agent::PoolIndex pool) { recorded_.at(node).at(pool) = false; }
-
   bool take(NodeIndex node, agent::PoolIndex pool, bool preempt);
-  void give_up(NodeIndex node, agent::PoolIndex pool);
+  void stop(NodeIndex node, agent::PoolIndex pool, agent::DiskCare care);
   bool fence(NodeIndex node);
   agent::SignGiven give_sign(NodeIndex node);
 
   [[nodiscard]] agent::SignsRead read_signs(NodeIndex node) const;
   [[nodiscard]] bool reached(NodeIndex node) const { return reached_.at(node); }
+  [[nodiscard]] Duration sign_time(NodeIndex node) const { return sign_times_.at(node); }
   [[nodiscard]] bool holds(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool holds_all(NodeIndex node) const { return holders_[0] == node && holders_[1] == node; }
   [[nodiscard]] bool refuses_writes(NodeIndex node, agent::PoolIndex pool) const {
@@ -32,7 +38,8 @@ class ReservedDisks {
   }
   // A start of the reservation that does not preempt, on the partner's disk. It fails, and nothing else is started.
   [[nodiscard]] bool refuses_start(NodeIndex node, const agent::RunResource& start) const {
-    return start.resource.resource == 0 && start.partner_may_serve && refuses_writes(node, start.resource.pool);
+    return start.resource.resource == 0 && start.care == agent::DiskCare::partner_may_serve &&
+           refuses_writes(node, start.resource.pool);
   }
 
  private:
@@ -41,6 +48,8 @@ class ReservedDisks {
   std::array<std::optional<NodeIndex>, kPools> holders_;
   std::array<std::uint64_t, kPools> counters_{};
   std::array<std::array<bool, kPools>, 2> recorded_{};  // HeldRecord, by node
+  std::array<std::array<bool, kPools>, 2> kept_{};
+  std::array<Duration, 2> sign_times_{};
   std::array<bool, 2> reached_{true, true};
   bool counters_move_ = true;
 };

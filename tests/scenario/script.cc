@@ -218,6 +218,8 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"go-on-booting", [](World& w, NodeIndex n) { w.go_on_booting(n); }},
       {"crash", [](World& w, NodeIndex n) { w.power_off(n); }},
       {"lose-mains", [](World& w, NodeIndex n) { w.lose_mains(n); }},
+      {"switch-off", [](World& w, NodeIndex n) { w.switch_off_by_hand(n); }},
+      {"signs-slow", [](World& w, NodeIndex n) { w.reserved_disks().set_sign_time(n, milliseconds(6500)); }},
       {"outlet-off", [](World& w, NodeIndex n) { w.room().switch_off_first_outlet(n); }},
       {"deaf", [](World& w, NodeIndex n) { w.set_deaf(n, true); }},
       {"hears", [](World& w, NodeIndex n) { w.set_deaf(n, false); }},
@@ -357,6 +359,7 @@ void Script::reset_intervals() {
   options.poison_reset = poison_reset_;
   options.room = room_;
   options.replicated_pools = replicated_pools_;
+  options.reserved_pools[1] = reserves_second_pool_;
   options.without_signs = without_signs_;
   if (shipped_) use_shipped_timings(options);
   for (const auto& set : set_times_) set(options.policy);
@@ -465,8 +468,9 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     return {};
   }
   if (what == "with-replication") {
-    // Before the first boot: pool-a is replicated.
+    // Before the first boot: pool-a is replicated. With the word "and-reservation", pool-b has reserved disks.
     replicated_pools_ = 1;
+    reserves_second_pool_ = words.size() > 1 && words[1] == "and-reservation";
     reset_intervals();
     return {};
   }

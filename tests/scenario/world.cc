@@ -69,12 +69,14 @@ World::World(const WorldOptions& options)
     : options_(options), random_(options_.seed), rails_(make_rails()), of_writes_(~options_.seed) {
   HAPAIR_CHECK(ccm::start_crypto(), "without it libsodium takes its slowest code");
   plans_ = {pool("pool-a", "a"), pool("pool-b", "b"), pool("pool-c", "b")};
-  for (agent::PoolPlan& plan : plans_) {
+  if (options_.homes_swapped) std::swap(plans_[0].home, plans_[1].home);
+  for (agent::PoolIndex index = 0; index < plans_.size(); ++index) {
+    agent::PoolPlan& plan = plans_[index];
     plan.limits = options_.limits;
     plan.on_stop_failure = options_.on_stop_failure;
     if (options_.vetoes) plan.vetoes = {"mirror"};
     for (agent::ResourcePlan& each : plan.resources) each.monitor_interval = options_.monitor_interval;
-    if (options_.room.wiring != Wiring::bmc_then_disks) continue;
+    if (!options_.reserves(index)) continue;
     plan.resources[0].role = agent::ResourceRole::reservation;
     plan.resources[0].on_failure = agent::OnFailure::give_away;
     plan.resources[3].role = agent::ResourceRole::address;
@@ -95,6 +97,9 @@ World::World(const WorldOptions& options)
   }
   checkers_.push_back(one_owner_checker());
   checkers_.push_back(one_writer_checker());
+  checkers_.push_back(old_mount_checker());
+  checkers_.push_back(only_copy_checker());
+  checkers_.push_back(stays_off_checker());
   checkers_.push_back(epoch_checker());
   checkers_.push_back(block_order_checker());
   checkers_.push_back(fault_checker());
@@ -217,6 +222,7 @@ void World::boot_kernel(NodeIndex index, ccm::BootPhase phase) {
 void World::boot(NodeIndex index, bool with_agent) {
   Node& node = nodes_[index];
   if (node.powered) return;
+  node.off_by_hand_at.reset();
   room_.on_boot(index);
   if (node.boots == 0 || firmware_ == Duration{}) return start_system(index, with_agent);
   node.powered = node.in_firmware = true;
@@ -273,6 +279,8 @@ void World::power_off(NodeIndex index) {
   node.fed_until.reset();
   node.watchdog_runs = node.starved = node.in_firmware = node.shutdown_hangs = false;
   node.held_disks = {};
+  node.turns_in_sync = {};
+  node.copy_agreed = {};
   reserved_disks_.on_power_off(index);
   for (ReplicatedDisk& disk : replicated_disks_) disk.on_power_off(index);
   for (auto& resources : node.pools) {
@@ -583,7 +591,7 @@ void World::repair_everything() {
   firmware_ = {};
   room_.repair();
   for (ReplicatedDisk& disk : replicated_disks_) disk.repair();
-  for (const NodeIndex node : {0UL, 1UL}) reserved_disks_.set_reached(node, true);
+  reserved_disks_.repair();
   for (MailboxDisk& disk : disks_) {
     disk.lost = false;
     disk.replays = {};

@@ -65,6 +65,7 @@ struct WorldOptions {
   agent::SequenceLimits limits{};          // of each pool
   agent::OnStopFailure on_stop_failure = agent::OnStopFailure::fence;
   bool watchdog = false;  // each node has one, also without leases
+  bool mailbox_has_watchdog = true;
   // So many rails, over which the shipped handshake and session run (world_rails.h); 0: looks at the partner are a
   // stand-in that knows the whole world.
   std::size_t rails = 0;
@@ -85,6 +86,12 @@ struct WorldOptions {
   std::optional<NodeIndex> without_signs{};  // it runs an earlier release
   bool frozen_counters = false;              // of the reserved disks
   std::size_t replicated_pools = 0;          // the first ones; their first resource promotes the copy
+  std::array<bool, 2> reserved_pools{};      // all are with Wiring::bmc_then_disks; the first resource reserves
+  bool homes_swapped = false;
+
+  [[nodiscard]] bool reserves(agent::PoolIndex pool) const {
+    return room.wiring == Wiring::bmc_then_disks || (pool < reserved_pools.size() && reserved_pools.at(pool));
+  }
 };
 // Without a silence timeout, so that a story reaches its fence at once.
 agent::EnginePolicy scenario_policy();
@@ -124,7 +131,8 @@ class World {
   // Commands. Each is harmless where it does not apply.
   void boot(NodeIndex node, bool with_agent = true);  // without: its agent never comes up
   void power_off(NodeIndex node);
-  void lose_mains(NodeIndex node);           // its BMC goes off too
+  void lose_mains(NodeIndex node);  // its BMC goes off too
+  void switch_off_by_hand(NodeIndex node);
   void hang_in_shutdown(NodeIndex node);     // after its agent has ended
   void set_deaf(NodeIndex node, bool deaf);  // it still sends heartbeats over the network; the rails need both ways
   FenceRoom& room() { return room_; }
@@ -223,6 +231,9 @@ class World {
   [[nodiscard]] Instant now() const { return now_; }
   [[nodiscard]] bool powered(NodeIndex node) const { return nodes_[node].powered; }
   [[nodiscard]] const WorldOptions& options() const { return options_; }
+  [[nodiscard]] std::optional<Instant> switched_off_by_hand_at(NodeIndex node) const {
+    return nodes_[node].off_by_hand_at;
+  }
   [[nodiscard]] bool carrier(NodeIndex node) const { return nodes_[node].carrier; }
   [[nodiscard]] bool paused(NodeIndex node) const { return nodes_[node].paused; }
   [[nodiscard]] Instant resumed_at(NodeIndex node) const { return nodes_[node].resumed_at; }
@@ -387,9 +398,9 @@ class World {
     agent::MailboxSeen told_mailbox;
     std::map<agent::PoolIndex, agent::CopySeen> told_copies;
     Instant copies_told_at;
-    std::array<int, kAllPools> turns_in_sync{};  // in which the partner could report that
-    std::string channel;                         // of the last notice that counted
-    std::deque<Seen> inbox;                      // the CCM's ring
+    std::array<bool, kAllPools> agreed_earlier{};
+    std::string channel;     // of the last notice that counted
+    std::deque<Seen> inbox;  // the CCM's ring
     std::optional<heartbeat::Sighting> told_sighting;
     std::optional<Instant> wakeup;
     std::optional<ccm::AgentBlockLayout> block;
@@ -479,6 +490,9 @@ class World {
     bool agents_lie = false;
     std::array<bool, kSpareDisk + 1> held_disks{};
     std::optional<agent::DurableState> backup;
+    std::array<int, kAllPools> turns_in_sync{};  // of this boot, in which the partner could report that
+    std::array<bool, kAllPools> copy_agreed{};   // StoreAgreement
+    std::optional<Instant> off_by_hand_at;
     bool in_firmware = false;
     bool shutdown_hangs = false;
     std::optional<Instant> deaf_since;
@@ -585,6 +599,8 @@ class World {
   void wait_for_copy(NodeIndex node, const agent::RunResource& action, Instant deadline,
                      const std::function<void(bool hung)>& done);
   [[nodiscard]] bool copy_allows(NodeIndex node, agent::PoolIndex pool) const;
+  [[nodiscard]] bool copy_known_current(NodeIndex node, agent::PoolIndex pool) const;
+  [[nodiscard]] bool can_reserve(NodeIndex index, agent::PoolIndex pool) const;
 
   // world_fence.cc
   FenceRoom::Host room_host();

@@ -20,17 +20,21 @@ void World::turn_copies() {
 
 void World::start_copies(NodeIndex node) {
   for (ReplicatedDisk& disk : replicated_disks_) disk.bring_up(node);
+  nodes_[node].agent->agreed_earlier = nodes_[node].copy_agreed;
   tell_copies(node);
 }
 
 // Changes arrive in order, but sometimes later than the partner's status.
 void World::tell_copies(NodeIndex node) {
-  Agent* own = nodes_[node].agent.get();
-  for (agent::PoolIndex pool = 0; own != nullptr && pool < replicated_disks_.size(); ++pool) {
-    const agent::CopySeen seen = replicated_disks_[pool].seen(node);
-    int& turns = own->turns_in_sync.at(pool);
+  for (agent::PoolIndex pool = 0; pool < replicated_disks_.size(); ++pool) {
+    int& turns = nodes_[node].turns_in_sync.at(pool);
     if (replicated_disks_[pool].in_sync() && in_touch() && rail_works()) ++turns;
     if (!replicated_disks_[pool].current(node) || replicated_disks_[pool].sole(1 - node)) turns = 0;
+  }
+  Agent* own = nodes_[node].agent.get();
+  for (agent::PoolIndex pool = 0; own != nullptr && pool < replicated_disks_.size(); ++pool) {
+    agent::CopySeen seen = replicated_disks_[pool].seen(node);
+    seen.agreed_earlier = own->agreed_earlier.at(pool);
     const bool first = !own->told_copies.contains(pool);
     if (std::exchange(own->told_copies[pool], seen) == seen && !first) continue;
     own->copies_told_at = std::max(own->copies_told_at, first ? now_ : now_ + vary(kCopyTurn));
@@ -47,6 +51,8 @@ bool World::act_on_copy(NodeIndex node, const agent::Command& command) {
       const agent::CopyOutdated done{pool, replicated_disks_[pool].outdate(node) ? "" : "the copy is in use"};
       schedule(vary(kCopyCommandTime), Scope::agent, node, [this, node, done] { step(node, done); });
     });
+  } else if (const auto* store = std::get_if<agent::StoreAgreement>(&command)) {
+    nodes_[node].copy_agreed.at(store->pool) = store->agreed;
   } else if (const auto* drop = std::get_if<agent::DropLink>(&command)) {
     later([this, node, pool = drop->pool] { replicated_disks_[pool].drop_link(node); });
   } else if (const auto* answer = std::get_if<agent::AnswerHold>(&command)) {
@@ -76,6 +82,12 @@ void World::wait_for_copy(NodeIndex node, const agent::RunResource& action, Inst
   });
 }
 
+// Without the partner's report, the end of a resynchronization is not certain.
+bool World::copy_known_current(NodeIndex node, agent::PoolIndex pool) const {
+  const ReplicatedDisk& disk = replicated_disks_[pool];
+  return disk.current(node) && (disk.sole(node) || nodes_[node].turns_in_sync.at(pool) >= seconds(2) / kCopyTurn);
+}
+
 // Whether that node's copy may be written to, once hapair has done what it can. A sufficient condition.
 bool World::copy_allows(NodeIndex node, agent::PoolIndex pool) const {
   if (pool >= replicated_disks_.size()) return true;
@@ -83,8 +95,7 @@ bool World::copy_allows(NodeIndex node, agent::PoolIndex pool) const {
   const NodeIndex other = 1 - node;
   if (!disk.current(node)) return false;
   if (disk.sole(node) || (cooperates(other) && rail_works())) return true;
-  // Without the partner's report, the end of a resynchronization is not certain.
-  if (nodes_[node].agent->turns_in_sync.at(pool) < seconds(2) / kCopyTurn) return false;
+  if (!copy_known_current(node, pool)) return false;
   if (disk.in_sync()) return true;
   return (!powered(other) || paused(other)) && can_fence(node) && carrier(node);
 }

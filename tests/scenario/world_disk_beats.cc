@@ -185,8 +185,7 @@ void World::hand_on(NodeIndex index, const ccm::AgentBlockLayout& block, const B
   for (const auto& checker : checkers_) checker->on_told(*this, index, block, notice);
   step(index, agent::PartnerBlock{block, boot_id, channel, notice && nodes_[index].agent->told_heard});
   for (agent::PoolIndex pool = 0; engine(index) != nullptr && pool < pools(); ++pool) {
-    const bool reserved = options_.room.wiring == Wiring::bmc_then_disks;
-    if (reserved && engine(index)->pool_report(pool).state == agent::PoolState::elsewhere)
+    if (options_.reserves(pool) && engine(index)->pool_report(pool).state == agent::PoolState::elsewhere)
       reserved_disks_.forget(index, pool);
   }
 }

@@ -19,6 +19,11 @@ FenceRoom::Host World::room_host() {
           [this](NodeIndex asker) {
             for (const auto& checker : checkers_) checker->on_fence(*this, asker);
           },
+      .switch_on =
+          [this](NodeIndex node) {
+            for (const auto& checker : checkers_) checker->on_switched_on(*this, node);
+            boot(node);
+          },
       .switch_off =
           [this](NodeIndex victim) {
             if (!powered(victim)) return;
@@ -30,6 +35,12 @@ FenceRoom::Host World::room_host() {
 void World::lose_mains(NodeIndex node) {
   power_off(node);
   room_.lose_mains(node);
+}
+
+void World::switch_off_by_hand(NodeIndex node) {
+  if (!powered(node)) return;
+  power_off(node);
+  nodes_[node].off_by_hand_at = now_;
 }
 
 void World::set_deaf(NodeIndex node, bool deaf) {

@@ -158,7 +158,8 @@ void World::look_at_disks(NodeIndex index, agent::PoolIndex pool) {
 // With each beat of the CCM, as ccmd does: it takes what its client has asked for, and feeds before that time only.
 void World::feed_watchdog(NodeIndex index) {
   Node& node = nodes_[index];
-  if ((options_.mailbox_disks == 0 && !options_.corosync && !options_.watchdog) || node.starved) return;
+  const bool for_mailbox = options_.mailbox_disks > 0 && options_.mailbox_has_watchdog;
+  if ((!for_mailbox && !options_.corosync && !options_.watchdog) || node.starved) return;
   if (node.agent && node.agent->fed_until && node.ccm->slot && node.ccm->slot->state == ccm::ClientState::registered) {
     node.fed_until = node.agent->fed_until->until;
   }

@@ -14,12 +14,13 @@ constexpr Duration kSignTime = milliseconds(20);
 void World::configure_signs(NodeIndex node, agent::EngineConfig& config) const {
   const bool current = options_.without_signs != node;
   config.policy.has_mailbox = current && options_.mailbox_beats;
-  if (options_.room.wiring != Wiring::bmc_then_disks || !current) return;
-  for (agent::PoolPlan& pool : config.pools) pool.reserves_disks = pool.may_reset_node = true;
+  for (agent::PoolIndex pool = 0; pool < config.pools.size(); ++pool)
+    config.pools[pool].reserves_disks = config.pools[pool].may_reset_node = current && options_.reserves(pool);
 }
 
 void World::give_sign(NodeIndex node) {
-  schedule(vary(kSignTime), Scope::agent, node, [this, node] { step(node, reserved_disks_.give_sign(node)); });
+  schedule(vary(kSignTime) + reserved_disks_.sign_time(node), Scope::agent, node,
+           [this, node] { step(node, reserved_disks_.give_sign(node)); });
 }
 
 void World::read_signs(NodeIndex node) {
@@ -48,12 +49,14 @@ void World::tell_mailbox(NodeIndex node) {
 // The first resource of each pool is its reservation. Returns false if the action fails.
 bool World::act_on_reservation(NodeIndex node, const agent::RunResource& action) {
   const agent::PoolIndex pool = action.resource.pool;
-  if (options_.room.wiring != Wiring::bmc_then_disks || action.resource.resource != 0) return true;
-  if (action.action == agent::ResourceAction::start) return reserved_disks_.take(node, pool, !action.partner_may_serve);
-  if (action.action == agent::ResourceAction::stop)
-    action.partner_may_serve ? reserved_disks_.forget(node, pool) : reserved_disks_.give_up(node, pool);
-  return action.action == agent::ResourceAction::stop || real(node, action.resource) == RealState::stopped ||
-         reserved_disks_.holds(node, pool);
+  if (!options_.reserves(pool) || action.resource.resource != 0) return true;
+  if (action.action == agent::ResourceAction::start)
+    return reserved_disks_.take(node, pool, action.care == agent::DiskCare::none);
+  if (action.action == agent::ResourceAction::monitor)
+    return real(node, action.resource) == RealState::stopped || reserved_disks_.holds(node, pool);
+  const bool frees = options_.without_signs == node && action.care == agent::DiskCare::keep_fence;
+  reserved_disks_.stop(node, pool, frees ? agent::DiskCare::none : action.care);
+  return true;
 }
 
 bool World::signs_agreed() const {

@@ -66,9 +66,21 @@ bool World::cooperates(NodeIndex index) const {
 
 bool World::can_fence(NodeIndex index) const {
   const Node& node = nodes_[index];
+  // The partner is spared while it may be serving the only current copy of a pool.
+  for (agent::PoolIndex pool = 0; pool < replicated_disks_.size(); ++pool) {
+    if (!cooperates(1 - index) && !copy_known_current(index, pool)) return false;
+  }
   // With Corosync, quorum decides who may fence.
   return room_.can_fence(index) && options_.policy.automatic_takeover && !options_.corosync &&
          node.agent->engine.fences_left(now_) != 0U;
+}
+
+// If its first start has failed, release 0.2.0 retries without preempting.
+bool World::can_reserve(NodeIndex index, agent::PoolIndex pool) const {
+  if (!options_.reserves(pool)) return true;
+  const bool stuck =
+      options_.without_signs == index && holds(index, pool) && reserved_disks_.refuses_writes(index, pool);
+  return reserved_disks_.reached(index) && !stuck;
 }
 
 bool World::can_stop(NodeIndex index, agent::PoolIndex pool) const {
@@ -101,7 +113,7 @@ bool World::could_serve(NodeIndex index, agent::PoolIndex pool) const {
   const Node& partner = nodes_[other];
   // After a lying fence there may be two owners, and takeover is disabled.
   if (options_.pacemaker || fence_lied() || !fit(index, pool)) return false;
-  if (options_.room.wiring == Wiring::bmc_then_disks && !reserved_disks_.reached(index)) return false;
+  if (!can_reserve(index, pool)) return false;
   const bool blocks = options_.on_stop_failure == agent::OnStopFailure::block;
   if (blocks && std::ranges::any_of(nodes_, [pool](const Node& node) {
         return node.agent && node.agent->engine.pool_report(pool).state == agent::PoolState::failed;
@@ -114,7 +126,12 @@ bool World::could_serve(NodeIndex index, agent::PoolIndex pool) const {
     // What hapair did not start is not worth a fence.
     const bool stray = std::ranges::any_of(partner.pools[pool], &Resource::stray);
     if (stray || partner.agents_lie || has_holder(other, pool)) return false;
-    const bool may_reset = !blocks && !engine(other)->pool_report(pool).resets_used_up;
+    // No node is reset for a partner on which the disks have failed within failure_timeout_ms.
+    const auto disks_failed = [&](agent::PoolIndex each) {
+      return options_.reserves(each) && engine(index)->pool_report(each).failed_here;
+    };
+    const bool may_reset =
+        !blocks && !engine(other)->pool_report(pool).resets_used_up && !disks_failed(0) && !disks_failed(1);
     return can_stop(other, pool) || (may_reset && can_fence(index) && fit(index, 1 - pool));
   }
   // A node that has lost its lease may be the one that is cut off, and does not fence for that.
@@ -130,7 +147,8 @@ bool World::operator_could_serve(agent::PoolIndex pool) const {
   if (options_.pacemaker || fence_lied()) return false;
   for (NodeIndex n = 0; n < kNodes; ++n) {
     const bool partner_yields = !powered(1 - n) || (fit(1 - n, pool) && rail_works() && !may_overlap(pool));
-    if (fit(n, pool) && fit(n, 1 - pool) && partner_yields) return true;
+    if (fit(n, pool) && fit(n, 1 - pool) && can_reserve(n, pool) && can_reserve(n, 1 - pool) && partner_yields)
+      return true;
   }
   return false;
 }
@@ -141,6 +159,8 @@ bool World::in_service(agent::PoolIndex pool) const {
     if (pool < replicated_disks_.size() && replicated_disks_[pool].blocks_io(n)) continue;
     const bool movable = options_.policy.automatic_takeover && cooperates(n) && rail_works() && can_stop(n, pool);
     if (nodes_[n].carrier || !nodes_[1 - n].carrier || !movable || !fit(1 - n, pool)) return true;
+    // A node on which the disks have failed tries again only after failure_timeout_ms.
+    if (options_.reserves(pool) && engine(1 - n)->pool_report(pool).failed_here) return true;
   }
   return false;
 }

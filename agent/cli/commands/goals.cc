@@ -92,7 +92,9 @@ Judgement judge_stopped(const StatusReply& status, const std::string& pool) {
   if (found == nullptr || !found->stopped()) return Outcome{false, pool + " was started or removed meanwhile"};
   if (found->state() == agent::PoolState::failed || found->partner_state() == agent::PoolState::failed)
     return Outcome{false, pool + " failed to stop; hapair keeps trying. See hapair why"};
-  if (!found->settings_stored() || !is_idle(found->state()) || found->checking_storage()) return std::nullopt;
+  // A claim on a silent partner can wait for ever, and nothing runs here meanwhile.
+  const bool idle = is_idle(found->state()) || found->state() == agent::PoolState::fencing;
+  if (!found->settings_stored() || !idle || found->checking_storage()) return std::nullopt;
   for (const auto& finding : status.health().findings()) {
     const bool of_another_pool = std::ranges::any_of(status.pools(), [&](const PoolStatus& other) {
       return &other != found && finding.text().starts_with(other.name() + " ");

@@ -68,14 +68,19 @@ std::optional<std::string> takeover_refusal(const CommandCall& call, PoolIndex p
                                              PoolState::asking, PoolState::requesting);
   if (!idle) {
     // An operator may hurry a fence, or order one that this node would not start itself.
-    const bool withheld = view.source().withholds_fence(now, pool) || view.rules.waits_for_proof(pool);
-    if ((!view.fence.in_flight() && view.rules.needs_fence(now, pool)) || withheld) return std::nullopt;
+    const FenceRule rule = view.rules.decide(now, pool);
+    if (machine.claims() && ((!view.fence.in_flight() && wants_fence(rule)) || waits_for_proof(rule)))
+      return std::nullopt;
     return refuse(msg::PoolBusy{machine.state(), machine.reason()});
   }
   if ((force || !view.partner.responds()) && !view.rules.provable(pool) && !view.ownership.reboot_awaited(pool)) {
     return refuse(msg::CannotProve{{view.rules.needs_confirmation(pool)}});
   }
   if (force) return std::nullopt;
+  if (const auto down_at = view.partner.down_at(); command.kind == OperatorCommand::Kind::move_pool &&
+                                                   !view.partner.responds() && !(down_at && now >= *down_at) &&
+                                                   !view.ownership.reboot_awaited(pool))
+    return refuse(msg::CannotAsk{view.partner.verdict(), view.partner.one_way()});
   if (machine.in(PoolState::asking, PoolState::requesting))
     return refuse(msg::PoolBusy{machine.state(), machine.reason()});
   if (!machine.in(PoolState::unsettled)) return release_refusal(call, pool);

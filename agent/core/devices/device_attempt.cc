@@ -124,7 +124,7 @@ void DeviceAttempt::on_first_status(Instant now, const CallResult& result) {
     return end(FenceResult::failed, "it reads \"off\" already, which is no proof: it has never read \"on\" while " +
                                         round_.partner + " was alive");
   }
-  round_.restore.note_off(device_);
+  if (round_.power_on == PowerOn::as_configured) round_.restore.note_found_off(now, device_);
   end(FenceResult::confirmed);
 }
 
@@ -162,7 +162,7 @@ bool DeviceAttempt::proceed(Instant now) {
   }
   state().trust().on_switched_off();
   state().on_off_sent(now);
-  round_.restore.note_off(device_);
+  if (round_.power_on != PowerOn::never) round_.restore.note_switched_off(device_);
   // End a power-off call with the turn. SBD is exempt, because it acts long before its call returns.
   const bool limited = round_.turns && needs_trust(plan().status);
   call(Stage::switching, DeviceAction::off,

@@ -25,6 +25,7 @@ struct RoundContext {
   std::string partner;
   std::optional<Turns> turns;
   bool partner_runs = false;  // see StartFence
+  PowerOn power_on = PowerOn::as_configured;
 };
 
 class DeviceAttempt {

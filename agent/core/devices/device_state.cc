@@ -67,7 +67,11 @@ bool DeviceState::take_reading(Instant now, PowerState state, const Presence& pa
 // If the power-off is repeated, measure from the first command, which may be the one that takes effect.
 void DeviceState::on_off_sent(Instant now) {
   if (!off_sent_at_ || now - *off_sent_at_ > kLongestPowerOff) off_sent_at_ = now;
-  last_contact_ = now;
+  last_contact_ = last_off_sent_at_ = now;
+}
+
+bool DeviceState::just_switched_off(Instant now) const {
+  return trust_.switched_off() && now - last_off_sent_at_ <= kLongestPowerOff;
 }
 
 std::string DeviceState::refusal() const {

@@ -43,6 +43,8 @@ class DeviceState {
   [[nodiscard]] bool reserved() const { return reserved_; }
   [[nodiscard]] bool shared() const { return shared_; }
   [[nodiscard]] bool untrusted() const { return needs_trust(plan_.status) && trust_.trust() == Trust::untrusted; }
+  // An "off" reading can be the late result of this node's own power-off.
+  [[nodiscard]] bool just_switched_off(Instant now) const;
   // True if a status query failed recently, or the current one takes much longer than the recent ones.
   [[nodiscard]] bool unresponsive(Instant now) const;
   // The time for a round's first query if another level is waiting. Shorter if the current query is already late.
@@ -58,6 +60,7 @@ class DeviceState {
   std::optional<Reading> reading_;
   Reading next_;  // the query in progress
   std::optional<Instant> off_sent_at_;
+  Instant last_off_sent_at_;
   Instant last_contact_;
   Duration recent_query_{};  // the time of a slow answer, halved by each later answer
   bool querying_ = false;

@@ -8,10 +8,11 @@
 
 namespace hapair::agent {
 
-void FenceRounds::begin(Instant now, const std::string& partner, std::optional<Turns> turns, bool partner_runs) {
+void FenceRounds::begin(Instant now, const std::string& partner, const StartFence& how) {
   HAPAIR_CHECK(idle(), "one round of fencing at a time");
-  round_.emplace(
-      Round{.context = {devices_, out_, restore_, partner, turns, partner_runs}, .began_at = now, .due = now});
+  round_.emplace(Round{.context = {devices_, out_, restore_, partner, how.turns, how.partner_runs, how.power_on},
+                       .began_at = now,
+                       .due = now});
   restore_.pause();
 }
 
@@ -50,7 +51,7 @@ void FenceRounds::drop_pending_calls() {
 
 void FenceRounds::restore(Instant now, int level) {
   for (std::size_t i = 0; i < devices_.size(); ++i) {
-    if (devices_[i]->plan().level == level) restore_.note_off(i);
+    if (devices_[i]->plan().level == level) restore_.note_found_off(now, i);
   }
   if (idle()) restore_.begin_at(now + off_time_);
 }

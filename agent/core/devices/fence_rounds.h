@@ -13,6 +13,7 @@
 #include "agent/core/devices/device_state.h"
 #include "agent/core/devices/fence_steps.h"
 #include "agent/core/devices/power_restore.h"
+#include "agent/core/model/engine_events.h"
 
 namespace hapair::agent {
 
@@ -24,7 +25,7 @@ class FenceRounds {
   FenceRounds& operator=(const FenceRounds&) = delete;
 
   // Only while idle(). The round begins at the next tick(), and ends with a FenceReport.
-  void begin(Instant now, const std::string& partner, std::optional<Turns> turns, bool partner_runs = false);
+  void begin(Instant now, const std::string& partner, const StartFence& how);
   // Starts no further destructive step. A power-off that was sent is awaited, and so is a poison order unless it is
   // withdrawn. The round still reports, but not before the next tick().
   void cancel(Instant now, bool withdraw_poison);

@@ -11,10 +11,14 @@ constexpr int kPowerOnAttempts = 4;
 }  // namespace
 
 // An outlet that was already off while the partner ran is left off, because it may be under repair.
-void PowerRestore::note_off(std::size_t device) {
+void PowerRestore::note_switched_off(std::size_t device) {
   const DeviceState& state = *devices_[device];
-  if (state.plan().stays_off_if_found_off && !state.trust().switched_off()) return;
   if (state.plan().reboots && !state.trust().off_beside_others()) add(device);
+}
+
+void PowerRestore::note_found_off(Instant now, std::size_t device) {
+  const DeviceState& state = *devices_[device];
+  if (!state.plan().stays_off_if_found_off || state.just_switched_off(now)) note_switched_off(device);
 }
 
 void PowerRestore::add(std::size_t device) {

@@ -17,8 +17,9 @@ class PowerRestore {
  public:
   PowerRestore(const DeviceStates& devices, FenceOutputs& out) : devices_(devices), out_(out) {}
 
-  // The device is off, or may be. It is switched on later if its action says so.
-  void note_off(std::size_t device);
+  // These have the device switched on later, if its action says so.
+  void note_switched_off(std::size_t device);
+  void note_found_off(Instant now, std::size_t device);
   // Resumes the power-ons that an earlier hapaird left pending. Unknown device names are ignored.
   void resume(const std::vector<std::string>& names);
   void forget(std::size_t device) { std::erase(off_, device); }

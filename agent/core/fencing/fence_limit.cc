@@ -32,9 +32,16 @@ void FenceLimit::rebase(Instant now) {
 std::optional<std::uint32_t> FenceLimit::left(Instant now) const {
   const EnginePolicy& policy = config_.policy;
   if (policy.fence_limit == 0 || !policy.fences) return std::nullopt;
-  const auto recent = std::ranges::count_if(
-      store_.wanted().fences, [&](const FenceStamp& fence) { return now - fence.when < policy.fence_window; });
-  return recent >= policy.fence_limit ? 0U : static_cast<std::uint32_t>(policy.fence_limit - recent);
+  return static_cast<std::uint32_t>(std::max<std::ptrdiff_t>(policy.fence_limit - recent(now), 0));
+}
+
+bool FenceLimit::exceeded(Instant now) const {
+  return reached(now) && recent(now) >= std::min<std::ptrdiff_t>(config_.policy.fence_limit + 1, kFencesKept);
+}
+
+std::ptrdiff_t FenceLimit::recent(Instant now) const {
+  return std::ranges::count_if(store_.wanted().fences,
+                               [&](const FenceStamp& fence) { return now - fence.when < config_.policy.fence_window; });
 }
 
 Instant FenceLimit::lifts_at() const {

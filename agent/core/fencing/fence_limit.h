@@ -2,6 +2,7 @@
 // each other off after every boot.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 
@@ -25,10 +26,13 @@ class FenceLimit {
   // The number of automatic fences still allowed; empty if there is no limit or no device.
   [[nodiscard]] std::optional<std::uint32_t> left(Instant now) const;
   [[nodiscard]] bool reached(Instant now) const { return left(now) == 0U; }
+  [[nodiscard]] bool exceeded(Instant now) const;
   // When fencing is allowed again. Call only if reached().
   [[nodiscard]] Instant lifts_at() const;
 
  private:
+  [[nodiscard]] std::ptrdiff_t recent(Instant now) const;
+
   const EngineConfig& config_;
   const Lifecycle& lifecycle_;
   OwnershipStore& store_;

@@ -80,7 +80,7 @@ bool ClaimDriver::review_claim(Instant now, PoolIndex pool) {
   }
   // During a shutdown, give the claim up instead of waiting for the mailbox disks or a turn to fence.
   return view_.lifecycle.shutting_down() && machine.in(PoolState::fencing) && !view_.fence.in_flight() &&
-         !view_.rules.needs_fence(now, pool) && !view_.source().claim_committed(pool) &&
+         !wants_fence(view_.rules.decide(now, pool)) && !view_.source().claim_committed(pool) &&
          driver_.fire(now, pool, PoolEvent::fence_given_up);
 }
 

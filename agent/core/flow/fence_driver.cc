@@ -48,39 +48,47 @@ void FenceDriver::settle(Instant now) {
   start_if_due(now);
   FenceCoordinator::Claims claims{.any = awaited(),
                                   .partner_down = partner_.down_at().has_value() || partner_.wants_fence()};
-  for (PoolIndex i = 0; claims.any && i < view_.pools.size(); ++i) claims.need_fence |= view_.rules.needs_fence(now, i);
+  for (PoolIndex i = 0; claims.any && i < view_.pools.size(); ++i)
+    claims.need_fence |= wants_fence(view_.rules.decide(now, i));
   const FenceCoordinator::Actions actions = fence_.set_claims(claims);
   if (actions.cancel) out_.send(*actions.cancel);
   if (actions.refund) limit_.refund();
-  if (power_.update(now, wants_power_state(now))) out_.send(QueryPower{});
+  if (power_.update(now, view_.rules.wants_power_state(now))) out_.send(QueryPower{});
 }
 
 void FenceDriver::start_if_due(Instant now) {
   if (!fence_.may_start()) return;
-  if (power_.reads_off() && wants_power_state(now)) return;  // the next query is about to prove the claims
-  if (view_.contact.pending()) return;                       // the partner may soon answer over a disk
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
-    if (!view_.rules.needs_fence(now, i) || now < view_.rules.fence_at(now, i)) continue;
-    if (!view_.pools[i].claims() && fence_.phase() == FenceCoordinator::Phase::backing_off) continue;
-    const bool counts =
-        view_.rules.claim(i).cause == ClaimCause::verdict && !fence_.counted() && !partner_.proven_down();
-    if (!counts || !limit_.reached(now)) return start_round(now, i);
+    const FenceRule rule = view_.rules.decide(now, i);
+    if (rule == FenceRule::allowed) return start_round(now, i);
+    if (rule != FenceRule::limit) continue;
     fence_.back_off_until(std::max(limit_.lifts_at(), now + std::chrono::seconds(1)));
     refuse_at_limit(now, i);
   }
 }
 
+// A partner that shut down, or was already fenced in this outage, is off because somebody wants that. Its outlets
+// still read "on" after a shutdown.
+PowerOn FenceDriver::power_on() const {
+  // A hapaird that has never heard the partner cannot know whether it shut down.
+  if (partner_.went_down() || !partner_.status().heard()) return PowerOn::never;
+  return partner_.proven_down() ? PowerOn::if_switched_off : PowerOn::as_configured;
+}
+
 void FenceDriver::start_round(Instant now, PoolIndex due) {
   std::uint64_t decision = partner_.decision();
-  bool automatic = view_.write_holds.any_awaits_proof() && !any_in(view_.pools, PoolState::fencing);
+  const bool for_writes = view_.rules.reason(now, due) == FenceReason::held_writes;
+  bool automatic = for_writes;
   for (const PoolMachine& pool : view_.pools) {
     if (!pool.in(PoolState::fencing)) continue;
     decision = pool.decision();
     automatic |= pool.claim().cause == ClaimCause::verdict;
   }
   if (fence_.start(automatic && !partner_.proven_down())) limit_.count(now);
-  out_.log(now, decision, msg::FenceStarted{fence_.attempt(), view_.config.policy.fence_attempts});
-  out_.send(StartFence{view_.rules.turns(due), view_.rules.only_daemon_lost(due)});
+  const bool beyond_limit = fence_.counted() && limit_.exceeded(now);
+  out_.log(now, decision, msg::FenceStarted{fence_.attempt(), view_.config.policy.fence_attempts, beyond_limit});
+  out_.send(StartFence{view_.rules.turns(due), view_.rules.only_daemon_lost(due),
+                       beyond_limit ? PowerOn::never : power_on()});
 }
 
 void FenceDriver::refuse_at_limit(Instant now, PoolIndex pool) {
@@ -91,29 +99,9 @@ void FenceDriver::refuse_at_limit(Instant now, PoolIndex pool) {
   driver_.fire(now, pool, PoolEvent::fence_given_up);
   const msg::FencingSuspended cause{view_.config.policy.fence_limit, view_.config.policy.fence_window,
                                     !is_silent(partner_.verdict())};
-  if (!view_.write_holds.awaits_proof(pool)) {
-    driver_.refuse_takeover(pool);
-    driver_.explain(pool, out_.render(pool, cause));
-  }
+  driver_.refuse_takeover(pool);
+  driver_.explain(pool, out_.render(pool, cause));
   out_.log(now, pool, partner_.decision(), msg::FenceLimitReached{cause, partner_.verdict()});
-}
-
-bool FenceDriver::wants_power_state(Instant now) const {
-  if (!view_.config.policy.queries_power || partner_.verdict() != Verdict::unreachable) return false;
-  if (!view_.placement().decides_takeovers()) return view_.placement().wants_power_state();
-  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
-    const std::optional<Instant> due = view_.rules.query_alone_at(i);
-    if (due && now >= *due && view_.may_take_automatically(i)) return true;
-  }
-  return query_helps_writes(power_.number() + 1) || fence_.phase() == FenceCoordinator::Phase::backing_off ||
-         any_in(view_.pools, PoolState::fencing) || (power_.reads_off() && any_in(view_.pools, PoolState::claiming));
-}
-
-bool FenceDriver::query_helps_writes(std::uint64_t query) const {
-  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
-    if (view_.write_holds.depends_on_partner(i) && proofs_.query_counts(i, query)) return true;
-  }
-  return false;
 }
 
 void FenceDriver::on_connection(Instant now, PoolIndex pool) {
@@ -127,16 +115,17 @@ void FenceDriver::on_power_state(Instant now, const PowerQueried& answer) {
   fence_.hurry(now);  // pools that were given up are claimed again
   const auto proven =
       claims_awaiting_proof(view_.pools, [this](const Claim& claim) { return claim.first_query <= power_.number(); });
-  const bool for_writes = query_helps_writes(power_.number());
+  const bool for_writes = view_.rules.query_helps_writes(power_.number());
   if (proven.empty() && !for_writes) return;
   const bool alone =
       !for_writes && std::ranges::all_of(proven, [this](PoolIndex pool) { return view_.pools[pool].claim().alone; });
+  // If this node never heard the partner, leave it off: an operator may have switched it off.
+  const bool restores = !alone && power_on() == PowerOn::as_configured && !(fence_.counted() && limit_.exceeded(now));
   conclude(
       now,
       {.result = FenceResult::confirmed, .device = answer.device, .reason = "", .took = answer.took, .by_query = true},
       proven);
-  // If this node never heard the partner, leave it off: an operator may have switched it off.
-  if (!alone) out_.send(RestorePower{});
+  if (restores) out_.send(RestorePower{});
 }
 
 // One network outage may have hidden both the device and the partner, so give the heartbeats time to return.

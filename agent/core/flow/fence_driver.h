@@ -44,8 +44,7 @@ class FenceDriver {
   void end_round(Instant now, const FenceReport& report);
   void give_up(Instant now, PoolIndex pool);
   void conclude(Instant now, const FenceReport& report, const std::vector<PoolIndex>& claims);
-  [[nodiscard]] bool wants_power_state(Instant now) const;
-  [[nodiscard]] bool query_helps_writes(std::uint64_t query) const;
+  [[nodiscard]] PowerOn power_on() const;
 
   const EngineState& view_;
   Outbox& out_;

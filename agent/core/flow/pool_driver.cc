@@ -99,20 +99,32 @@ void PoolDriver::update_monitoring(PoolIndex pool) {
   pools_[pool].set_monitored(!view_.inhibitions.in_maintenance(pool) && !view_.copies.held(pool));
 }
 
+void PoolDriver::watch_partner_mounts() {
+  for (PoolIndex i = 0; i < pools_.size(); ++i)
+    pools_[i].set_partner_unmounted(view_.partner_unmounted(i), view_.partner.responds());
+}
+
 void PoolDriver::take_for_operator(Instant now, PoolIndex pool, const OperatorCommand& command,
                                    std::uint64_t decision) {
   PoolMachine& machine = pools_[pool];
   machine.clear_failure();
   machine.set_overrides_vetoes(command.ignore_vetoes);
+  // Only `hapair takeover` overrides the rules that protect a silent partner.
+  const bool only_moves = command.kind == OperatorCommand::Kind::move_pool;
   if (machine.in(PoolState::fencing)) {
-    machine.claim().cause = command.force ? ClaimCause::force : ClaimCause::operator_;
-    machine.claim().alone = false;
+    machine.claim().cause = command.force ? ClaimCause::force
+                            : only_moves  ? ClaimCause::request
+                                          : ClaimCause::operator_;
+    machine.claim().alone &= only_moves;
     return machine.join_decision(decision);
   }
   const bool retry = machine.in(PoolState::failed) || machine.awaits_retry();
   fire(now, pool,
        Trigger{command.force && !retry ? PoolEvent::operator_force : PoolEvent::operator_takeover, decision});
   machine.set_start_wanted(retry);
+  if (!only_moves || !machine.claims()) return;
+  machine.claim().cause = ClaimCause::request;
+  machine.claim().alone = !view_.partner.status().heard();
 }
 
 void PoolDriver::allow_takeover(PoolIndex pool) {

@@ -60,6 +60,7 @@ class PoolDriver {
 
   // The following functions cause no state transition.
   void update_monitoring(PoolIndex pool);
+  void watch_partner_mounts();
   void begin(Instant now, PoolIndex pool) { pools_[pool].begin(now); }
   void explain(PoolIndex pool, std::string reason) { pools_[pool].explain(std::move(reason)); }
   void open_decision(Instant now, PoolIndex pool, std::uint64_t decision) { pools_[pool].open_decision(now, decision); }

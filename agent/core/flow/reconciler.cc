@@ -104,7 +104,7 @@ bool Reconciler::follow_retry(Instant now, PoolIndex pool) {
 
 bool Reconciler::claim_holds(PoolIndex pool) const {
   return view_.pools[pool].in(PoolState::fencing) && placement_.claim_holds(view_.lifecycle.last_step(), pool) &&
-         !view_.rules.waits_for_proof(pool);
+         !doubts_this_node(view_.rules.decide(view_.lifecycle.last_step(), pool));
 }
 
 void Reconciler::poll_leases(Instant now) {

@@ -98,6 +98,13 @@ std::vector<PoolIndex> StopRecovery::abandoned() const {
 // A reset is useful only if the partner can take every pool; otherwise it would take working pools down.
 bool StopRecovery::partner_takes_everything() const {
   if (!view_.partner.healthy() || !view_.partner.view() || view_.partner.view()->no_takeover) return false;
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    if (view_.inhibitions.stopped(i) || !view_.copies.eligible(i)) continue;
+    if (!view_.copies.partner_eligible(i)) return false;
+    const PartnerPool& theirs = *view_.partner.pool(i);
+    if ((theirs.state == PoolState::probing || !may_run(theirs)) && (theirs.unready || view_.partner.lacks(i)))
+      return false;
+  }
   // If both nodes have a failed stop, only the node whose name sorts first continues its evacuation.
   const bool goes_first =
       view_.partner.view()->evacuating && evacuation_.active() && view_.config.own_side() == ccm::PairSide::lower;

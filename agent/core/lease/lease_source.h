@@ -80,7 +80,7 @@ class LeaseSource {
   [[nodiscard]] virtual bool partner_is_member() const { return false; }
   // The arbiter decides which side of a split may fence.
   [[nodiscard]] virtual bool breaks_ties() const { return false; }
-  [[nodiscard]] virtual bool withholds_fence(Instant, PoolIndex) const { return false; }
+  [[nodiscard]] virtual bool withholds_fence(Instant) const { return false; }
 };
 
 }  // namespace hapair::agent

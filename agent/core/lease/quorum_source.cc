@@ -121,7 +121,7 @@ void QuorumSource::log_loss(Instant now, PoolIndex pool) {
   if (std::exchange(entries_[pool].loss_logged, true)) return;
   const bool claiming = pools_[pool].in(PoolState::fencing);
   const msg::LeaseProblem cause = problem(now);
-  const msg::QuorumEffect effect = withholds_fence(now, pool)                  ? msg::QuorumEffect::no_fence
+  const msg::QuorumEffect effect = blocks_claim(now, pool)                     ? msg::QuorumEffect::no_fence
                                    : claiming                                  ? msg::QuorumEffect::no_wait
                                    : cause.cause == msg::LeaseCause::no_quorum ? msg::QuorumEffect::outvoted
                                                                                : msg::QuorumEffect::no_leases;
@@ -132,7 +132,7 @@ void QuorumSource::log_blocked_wait(Instant now, PoolIndex pool) {
   if (!checked_within(now, basis_.duration()) || !newest_->partner_member) return log_loss(now, pool);
   entries_[pool].loss_logged = true;
   out_.log(now, pool, pools_[pool].decision(),
-           msg::PartnerInRing{partner_.verdict(), newest_->ring, withholds_fence(now, pool)});
+           msg::PartnerInRing{partner_.verdict(), newest_->ring, blocks_claim(now, pool)});
 }
 
 // Logs quorum changes on a node that runs no pool. Other nodes log them for each pool.
@@ -208,14 +208,16 @@ bool QuorumSource::breaks_ties() const {
 // Withholds an automatic fence while Corosync lists the partner (only hapair's links may be cut), while this node lacks
 // quorum (it may be the isolated one), or while a recent check is missing. Nothing is withheld once Corosync counts as
 // failed or cannot grant leases.
-bool QuorumSource::withholds_fence(Instant now, PoolIndex pool) const {
-  const ClaimCause cause = pools_[pool].claim().cause;
-  const bool automatic = cause == ClaimCause::verdict || cause == ClaimCause::request;
-  if (!pools_[pool].in(PoolState::fencing) || !automatic || !config_.policy.fences ||
-      partner_.verdict() != heartbeat::Verdict::unreachable || !breaks_ties()) {
-    return false;
-  }
+bool QuorumSource::withholds_fence(Instant now) const {
+  if (!config_.policy.fences || partner_.verdict() != heartbeat::Verdict::unreachable || !breaks_ties()) return false;
   return !checked_within(now, basis_.duration()) || !newest_->quorate || newest_->partner_member;
+}
+
+// Only for the event log, and to check more often.
+bool QuorumSource::blocks_claim(Instant now, PoolIndex pool) const {
+  const ClaimCause cause = pools_[pool].claim().cause;
+  return pools_[pool].in(PoolState::fencing) && (cause == ClaimCause::verdict || cause == ClaimCause::request) &&
+         withholds_fence(now);
 }
 
 }  // namespace hapair::agent

@@ -54,7 +54,7 @@ class QuorumSource final : public LeaseSource {
   [[nodiscard]] bool partner_keeps_lease() const override { return !config_.policy.fences && partner_.responds(); }
   [[nodiscard]] bool partner_is_member() const override;
   [[nodiscard]] bool breaks_ties() const override;
-  [[nodiscard]] bool withholds_fence(Instant now, PoolIndex pool) const override;
+  [[nodiscard]] bool withholds_fence(Instant now) const override;
 
  private:
   struct Entry {
@@ -70,8 +70,9 @@ class QuorumSource final : public LeaseSource {
   [[nodiscard]] bool checked_within(Instant now, Duration age) const { return newest_ && now - newest_->began < age; }
   [[nodiscard]] msg::LeaseProblem problem(Instant now) const;
   [[nodiscard]] bool can_wait(PoolIndex pool) const;
+  [[nodiscard]] bool blocks_claim(Instant now, PoolIndex pool) const;
   [[nodiscard]] bool needs_quorum(Instant now, PoolIndex pool) const {
-    return can_wait(pool) || withholds_fence(now, pool);
+    return can_wait(pool) || blocks_claim(now, pool);
   }
   // When to warn that a claim has not begun its quorum wait.
   [[nodiscard]] std::optional<Instant> wait_overdue_at(PoolIndex pool) const;

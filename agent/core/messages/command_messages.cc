@@ -208,8 +208,8 @@ std::string CannotProve::render(const Names& names) const {
 }
 
 std::string OwnerUnknown::render(const Names& names) const {
-  return fmt::format("{}: the partner {}, and the owner is not known yet; wait, or use --force to fence it", names.pool,
-                     partner_boots ? "is booting" : "is shutting down");
+  return fmt::format("{}: the partner {}, and the owner is not known yet; wait, or fence it with takeover --force",
+                     names.pool, partner_boots ? "is booting" : "is shutting down");
 }
 
 std::string PoolBusy::render(const Names& names) const {
@@ -219,8 +219,8 @@ std::string PoolBusy::render(const Names& names) const {
 
 std::string CannotAsk::render(const Names& names) const {
   return fmt::format(
-      "{}: the partner is {}{} and cannot be asked to release the pool; wait, or use --force to fence it", names.pool,
-      heartbeat::text_of(verdict), one_way == OneWay::no ? "" : fmt::format(" ({})", text_of(one_way)));
+      "{}: the partner is {}{} and cannot be asked to release the pool; wait, or fence it with takeover --force",
+      names.pool, heartbeat::text_of(verdict), one_way == OneWay::no ? "" : fmt::format(" ({})", text_of(one_way)));
 }
 
 std::string ForcedFence::render(const Names& names) const {

@@ -8,7 +8,8 @@ namespace hapair::agent::msg {
 
 Message FenceStarted::render(const Names& names) const {
   return {Severity::notice, "fence-started",
-          fmt::format("fencing {}: attempt {} of {}", names.partner, attempt, attempts)};
+          fmt::format("fencing {}: attempt {} of {}{}", names.partner, attempt, attempts,
+                      beyond_limit ? "; the fence limit is used up, so it is left off" : "")};
 }
 
 Message FenceDeviceStep::render(const Names& /*names*/) const {
@@ -54,8 +55,11 @@ Message LifeOnDisks::render(const Names& names) const {
 }
 
 Message SignsDisturbed::render(const Names& names) const {
-  return {Severity::warning, "disk-life-unknown",
-          fmt::format("this node has lost the shared disks or its clients, so {} may fence first", names.partner)};
+  return {
+      Severity::warning, "disk-life-unknown",
+      fmt::format("{}, so {} may fence first",
+                  slow ? "this node's signs of life are slow" : "this node has lost the shared disks or its clients",
+                  names.partner)};
 }
 
 Message Preempted::render(const Names& names) const {

@@ -14,6 +14,7 @@ namespace hapair::agent::msg {
 struct FenceStarted {
   int attempt = 0;
   int attempts = 0;
+  bool beyond_limit = false;
   [[nodiscard]] Message render(const Names& names) const;
 };
 
@@ -49,6 +50,7 @@ struct LifeOnDisks {
 };
 
 struct SignsDisturbed {
+  bool slow = false;
   [[nodiscard]] Message render(const Names& names) const;
 };
 

@@ -225,6 +225,7 @@ struct CopySeen {
   bool linked = false;
   std::uint64_t connections = 0;  // changes each time the link comes up
   std::uint64_t hold = 0;         // another number for each hold; 0: none
+  bool agreed_earlier = false;    // the last StoreAgreement of an earlier hapaird in this boot
   bool operator==(const CopySeen&) const = default;
 };
 struct CopyOutdated {  // answers OutdateCopy
@@ -336,13 +337,20 @@ using Event = std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained,
                            SignsRead, MailboxSeen, CopySeen, CopyOutdated, ShutdownAsked, Tick>;
 
 // Commands.
+// What a start or a stop of a pool's reservation must leave alone.
+enum class DiskCare : std::uint8_t {
+  none,
+  // The partner may have the pool, so a start must not preempt its reservation. A stop must not free the disks: if this
+  // node did preempt the partner, the partner could resume writing without noticing.
+  partner_may_serve,
+  // Only for a stop: the partner may be hung with the pool mounted, so the disks must go on refusing its writes.
+  keep_fence,
+};
 struct RunResource {
   ResourceId resource;
   ResourceAction action = ResourceAction::monitor;
   Duration timeout{};
-  // The partner may have the pool, so a start must not preempt its reservation. A stop must not free the disks: if this
-  // node did preempt the partner, the partner could resume writing without noticing.
-  bool partner_may_serve = false;
+  DiskCare care = DiskCare::none;
 };
 struct HurryMonitor {  // cuts short a monitor that delays a start or stop; the monitor is still answered
   ResourceId resource;
@@ -358,6 +366,7 @@ struct CheckStorage {
 struct StartFence {
   std::optional<Turns> turns{};  // empty if the partner cannot be fencing too, or an operator asked
   bool partner_runs = false;     // its pools may be healthy, so do not fence by taking only its disks
+  PowerOn power_on = PowerOn::as_configured;
 };
 struct AbandonFence {};  // stop waiting for the round in flight, and try no further device
 // Stops the running round before its next destructive step. FenceDone still follows.
@@ -405,6 +414,11 @@ struct PoolsChanged {
 struct OutdateCopy {  // one per pool at a time
   PoolIndex pool = 0;
 };
+// Whether the partner has confirmed that this node's copy is current. Kept until the next boot.
+struct StoreAgreement {
+  PoolIndex pool = 0;
+  bool agreed = false;
+};
 struct DropLink {  // the partner is down, so end the replication link now instead of waiting for its timeout
   PoolIndex pool = 0;
 };
@@ -416,7 +430,7 @@ struct AnswerHold {
 using Command = std::variant<RunResource, HurryMonitor, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower,
                              AskVetoes, SetPhase, DiscardRecord, RunBallot, ReadOwnership, CheckQuorum, FeedUntil,
                              AnswerPoison, ReportToCluster, SwapResources, PoolsChanged, CheckStorage, GiveSign,
-                             ReadSigns, ResetNode, OutdateCopy, DropLink, AnswerHold>;
+                             ReadSigns, ResetNode, OutdateCopy, StoreAgreement, DropLink, AnswerHold>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;

@@ -75,6 +75,9 @@ struct NodeFaults {
 // A fence device's answer. Only `confirmed` is proof.
 enum class FenceResult : std::uint8_t { confirmed, failed, unknown };
 std::string_view text_of(FenceResult result);
+// Limits when a device with the action "cycle" or "reboot" switches the partner on after a fence.
+enum class PowerOn : std::uint8_t { as_configured, if_switched_off, never };
+
 struct FenceReport {
   FenceResult result = FenceResult::unknown;
   std::string device;  // which one answered last

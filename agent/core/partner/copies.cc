@@ -20,7 +20,12 @@ Copies::Copies(const EngineConfig& config, Outbox& out, const OwnershipStore& st
 
 void Copies::on_seen(Instant now, const CopySeen& seen) {
   const CopySeen before = std::exchange(entries_[seen.pool].own, seen);
-  if (!is_current(seen.state)) entries_[seen.pool].agreement = Agreement::doubted;
+  Entry& entry = entries_[seen.pool];
+  if (seen.agreed_earlier && entry.agreement == Agreement::not_heard) {
+    entry.agreement = Agreement::confirmed;
+    entry.stored = true;
+  }
+  if (!is_current(seen.state)) entry.agreement = Agreement::doubted;
   if (before.state != seen.state || before.linked != seen.linked)
     out_.log(now, seen.pool, 0, msg::CopyChanged{seen.state, seen.linked});
 }
@@ -28,8 +33,11 @@ void Copies::on_seen(Instant now, const CopySeen& seen) {
 void Copies::follow_partner() {
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     const CopyState theirs = partners(i).state;
-    if (theirs == CopyState::none || !is_current(own(i).state)) continue;
-    entries_[i].agreement = theirs == CopyState::sole ? Agreement::doubted : Agreement::confirmed;
+    Entry& entry = entries_[i];
+    if (theirs != CopyState::none && is_current(entry.own.state))
+      entry.agreement = theirs == CopyState::sole ? Agreement::doubted : Agreement::confirmed;
+    const bool agreed = entry.agreement == Agreement::confirmed;
+    if (std::exchange(entry.stored, agreed) != agreed) out_.send(StoreAgreement{i, agreed});
   }
 }
 
@@ -50,6 +58,10 @@ bool Copies::eligible(PoolIndex pool) const {
 bool Copies::partner_eligible(PoolIndex pool) const {
   if (!replicated(pool)) return true;
   return is_current(partners(pool).state) && own(pool).state != CopyState::sole && !held(pool);
+}
+
+bool Copies::may_be_only_on_partner(PoolIndex pool) const {
+  return !eligible(pool) && (!partner_.view() || is_current(partner_.pool(pool)->copy.state));
 }
 
 bool Copies::only_here(PoolIndex pool) const {

@@ -30,6 +30,8 @@ class Copies {
   // The other node's copy will not be current in a moment, as it may be while both connect after a boot.
   [[nodiscard]] bool only_here(PoolIndex pool) const;
   [[nodiscard]] bool only_on_partner(PoolIndex pool) const;
+  // Also for a silent partner: this copy cannot be served, and nothing says that the other one cannot either.
+  [[nodiscard]] bool may_be_only_on_partner(PoolIndex pool) const;
 
  private:
   // A resynchronization ends on its target first. If the link fails at that moment, the source still takes its copy
@@ -38,6 +40,7 @@ class Copies {
   struct Entry {
     CopySeen own;
     Agreement agreement = Agreement::not_heard;
+    bool stored = false;  // the last StoreAgreement
   };
 
   const EngineConfig& config_;

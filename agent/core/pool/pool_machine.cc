@@ -321,13 +321,18 @@ std::optional<PoolEvent> PoolMachine::on_action_done(Instant now, const ActionDo
   return apply(now, output);
 }
 
+DiskCare PoolMachine::disk_care(ResourceAction action) const {
+  if (action == ResourceAction::monitor) return DiskCare::none;
+  if (action == ResourceAction::start)
+    return permit_ && permit_->kind() == PermitKind::held ? DiskCare::partner_may_serve : DiskCare::none;
+  if (in(PoolState::stopping) && stop_cause_ == StopCause::superseded) return DiskCare::partner_may_serve;
+  return partner_unmounted_ ? DiskCare::none : DiskCare::keep_fence;
+}
+
 std::optional<PoolEvent> PoolMachine::apply(Instant now, const PoolSequence::Output& output) {
-  const bool resumed = permit_ && permit_->kind() == PermitKind::held;
-  const bool superseded = in(PoolState::stopping) && stop_cause_ == StopCause::superseded;
   for (const std::size_t resource : output.hurried) out_.send(HurryMonitor{{index_, resource}});
   for (const RunAction& run : output.runs)
-    out_.send(RunResource{
-        {index_, run.resource}, run.action, run.timeout, run.action == ResourceAction::start ? resumed : superseded});
+    out_.send(RunResource{{index_, run.resource}, run.action, run.timeout, disk_care(run.action)});
   for (const ResourceNote& note : output.notes) {
     if (note.kind == ResourceNote::Kind::unusable && !failures_.marked()) failures_.defer(now, config_.policy);
     out_.log(now, index_, decision_,

@@ -140,6 +140,10 @@ class PoolMachine {
   // Moves the pool to another decision, but keeps the start time of the current one.
   void join_decision(std::uint64_t decision) { decision_ = decision; }
   void set_monitored(bool monitored) { sequence_.set_watched(monitored); }
+  // The partner cannot mount the pool while this node holds it, so the evidence lasts while it `responds`.
+  void set_partner_unmounted(bool seen, bool responds) {
+    partner_unmounted_ = seen || (partner_unmounted_ && responds && held_here() && !claims());
+  }
   void take_times(Instant now) {
     sequence_.take_times(now, config_.pools[index_].resources, config_.pools[index_].limits);
   }
@@ -236,6 +240,7 @@ class PoolMachine {
   void change_state(Instant now, const Transition& row, const PoolFacts& facts);
   void enter(Instant now, const Transition& row, const PoolFacts& facts);
   std::optional<PoolEvent> apply(Instant now, const PoolSequence::Output& output);
+  [[nodiscard]] DiskCare disk_care(ResourceAction action) const;
   bool take_write(std::uint64_t generation);
   [[nodiscard]] bool may_have_started() const;
   void drop_permit();
@@ -253,6 +258,7 @@ class PoolMachine {
   Instant decided_at_;
   std::optional<TakeoverPermit> permit_;
   bool served_ = false;  // the pool has served since this node last acquired it
+  bool partner_unmounted_ = false;
   StorageCheck storage_;
   std::string failure_;  // a failure that no single resource caused
   Claim claim_;

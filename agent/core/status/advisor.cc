@@ -9,6 +9,7 @@
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/status/copy_advisor.h"
+#include "agent/core/status/fence_advisor.h"
 #include "agent/core/status/node_status.h"
 #include "agent/core/status/trouble_advisor.h"
 #include "heartbeat/verdict.h"
@@ -66,31 +67,19 @@ NodeReason promotion_reason(const EngineState& view) {
   return {};
 }
 
-NodeReason restraint_reason(const EngineState& view, PoolIndex pool) {
+NodeReason withheld_fence_reason(const EngineState& view, PoolIndex pool) {
+  const FenceRule rule = view.rules.decide(view.lifecycle.last_step(), pool);
+  const NodeReason obstacle = fence_obstacle(view, rule);
+  if (obstacle.empty()) return {};
   const std::string_view partner = view.config.partner.view();
-  const auto not_taken = [&](const std::string& why, std::string_view repair) -> NodeReason {
-    return {fmt::format("{} is not taken over: {}", name_of(view, pool), why),
-            fmt::format("repair {}; if you know that {} is down, {}", repair, partner,
-                        manual_takeover(view, name_of(view, pool)))};
-  };
-  switch (view.rules.restraint(pool)) {
-    case FenceRules::Restraint::none:
-      break;
-    case FenceRules::Restraint::never_heard:
-      return {fmt::format("{} is not taken over: {} has not been heard, and is not proven to be off",
-                          name_of(view, pool), partner),
-              fmt::format("if {} will stay down, {}", partner, manual_takeover(view, name_of(view, pool)))};
-    case FenceRules::Restraint::no_clients:
-      return not_taken(fmt::format("no client can reach this node, and {} may still serve them", partner),
-                       "the client network");
-    case FenceRules::Restraint::partner_lives:
-      return {fmt::format("{} is not taken over: {} shows life on its disks", name_of(view, pool), partner),
-              fmt::format("repair the links; if clients cannot reach {}, run here: hapair takeover {} (this fences it)",
-                          partner, name_of(view, pool))};
-    case FenceRules::Restraint::preempted:
-      return not_taken(fmt::format("{} has taken this node's disks", partner), "the links");
-  }
-  return {};
+  const std::string_view name = name_of(view, pool);
+  const std::string way = manual_takeover(view, name);
+  return {fmt::format("{} is not taken over: {}", name, obstacle.why),
+          rule == FenceRule::never_heard ? fmt::format("if {} will stay down, {}", partner, way)
+          : rule == FenceRule::partner_lives
+              ? fmt::format("{}; if clients cannot reach {}, run here: hapair takeover {} (this fences it)",
+                            obstacle.to_do, partner, name)
+              : fmt::format("{}; if you know that {} is down, {}", obstacle.to_do, partner, way)};
 }
 
 // Only the expiry of the partner's lease could prove the claim, and the wait for it has not begun.
@@ -98,8 +87,7 @@ NodeReason uncommitted_claim_reason(const EngineState& view, PoolIndex pool) {
   const Instant now = view.lifecycle.last_step();
   const bool stuck = view.pools[pool].in(PoolState::fencing) && view.partner.verdict() == Verdict::unreachable &&
                      now >= view.partner.silence_over_at() && view.partner_leases.expiry_possible(pool) &&
-                     !view.source().expiry_at(pool) && !view.source().withholds_fence(now, pool) &&
-                     !view.rules.needs_fence(now, pool);
+                     !view.source().expiry_at(pool) && !wants_fence(view.rules.decide(now, pool));
   if (!stuck) return {};
   const bool mailbox = view.config.policy.lease_arbiter == LeaseArbiter::mailbox;
   return {
@@ -122,8 +110,8 @@ NodeReason takeover_reason(const EngineState& view) {
   const std::string_view partner = view.config.partner.view();
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     const PoolMachine& pool = view.pools[i];
-    const bool retried =
-        view.fence.failing() && view.may_take_automatically(i) && !view.partner_leases.expiry_possible(i);
+    const bool failed = view.fence.failing() || (pool.in(PoolState::fencing) && view.fence.attempt() > 1);
+    const bool retried = failed && view.may_take_automatically(i) && !view.partner_leases.expiry_possible(i);
     if (retried && (pool.claims() || pool.takeover_refused()) && !pool.disk_refused()) {
       return {
           fmt::format("{} is not taken over: fencing was not confirmed", name_of(view, i)),
@@ -137,30 +125,26 @@ NodeReason takeover_reason(const EngineState& view) {
                                : "repair the cause (see hapair why), then " + way + way_without_a_fence(view)};
   }
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
-    if (NodeReason reason = restraint_reason(view, i); !reason.empty()) return reason;
+    if (NodeReason reason = withheld_fence_reason(view, i); !reason.empty()) return reason;
     if (view.pools[i].in(PoolState::fencing) && view.partner.went_down_without(i) && !view.fence.in_flight()) {
       return {fmt::format("{} is not taken over yet: {} has shut down cleanly and may be rebooting", name_of(view, i),
                           partner),
               fmt::format("wait for its boot, or run here: hapair takeover {} (this fences it)", name_of(view, i))};
     }
     if (NodeReason reason = uncommitted_claim_reason(view, i); !reason.empty()) return reason;
-    if (!view.source().withholds_fence(view.lifecycle.last_step(), i)) continue;
-    return {fmt::format(
-                "{} is not taken over: {} is silent, but Corosync {}", name_of(view, i), partner,
-                view.source().partner_is_member() ? "still lists it as a member" : "reports no quorum for this node"),
-            fmt::format("repair the links; if you know that {} is down, run here: hapair takeover {} (this fences it)",
-                        partner, name_of(view, i))};
   }
   return {};
 }
 
 // The partner cannot release the pool, and this node will not take it over automatically.
 NodeReason unserved_reason(const EngineState& view, PoolIndex pool) {
-  if (!view.pools[pool].in(PoolState::elsewhere, PoolState::released) ||
-      view.inhibitions.directed(pool, Directive::kStopped | Directive::kMaintenance)) {
-    return {};
-  }
+  if (view.inhibitions.directed(pool, Directive::kStopped | Directive::kMaintenance)) return {};
   const std::string_view partner = view.config.partner.view();
+  if (view.pools[pool].in(PoolState::unsettled) && view.partner.proven_down() && !view.partner.status().heard()) {
+    return {fmt::format("{} is not started: {} has not been heard", name_of(view, pool), partner),
+            fmt::format("if {} will stay down, {}", partner, manual_takeover(view, name_of(view, pool)))};
+  }
+  if (!view.pools[pool].in(PoolState::elsewhere, PoolState::released)) return {};
   const std::optional<PartnerView>& theirs = view.partner.view();
   if (view.partner.verdict() == Verdict::leaving) {
     const bool left_in_use = theirs && theirs->pools[pool].in_use;

@@ -4,7 +4,9 @@
 #include <string>
 #include <string_view>
 #include <utility>
+
 #include "agent/core/messages/copy_messages.h"
+#include "agent/core/status/fence_advisor.h"
 
 namespace hapair::agent {
 namespace {
@@ -17,7 +19,8 @@ NodeReason hold_reason(const EngineState& view, PoolIndex pool) {
                   view.config.pools[pool].name.view(), partner);
   if (view.partner.responds())
     return {std::move(why), fmt::format("repair the link, or run hapair status on {}", partner)};
-  why += fmt::format("; {} is {}", partner, heartbeat::text_of(verdict));
+  const NodeReason obstacle = fence_obstacle(view, view.rules.decide(view.lifecycle.last_step(), pool));
+  why += obstacle.empty() ? fmt::format("; {} is {}", partner, heartbeat::text_of(verdict)) : "; " + obstacle.why;
   if (verdict == heartbeat::Verdict::unreachable) {
     return {std::move(why),
             fmt::format("repair the link; or verify that {0} is powered off, then run here: hapair confirm-down {0}",
@@ -54,6 +57,10 @@ NodeReason ineligible_reason(const EngineState& view, PoolIndex pool) {
 NodeReason copy_reason(const EngineState& view) {
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     if (view.write_holds.request(i) != CopyRequest::none) return hold_reason(view, i);
+  }
+  // The advice about the claim comes first, because it does not give up any data.
+  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+    if (view.rules.decide(view.lifecycle.last_step(), i) == FenceRule::only_copy) return {};
   }
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     if (view.copies.eligible(i) || view.pools[i].in(PoolState::serving) || view.inhibitions.stopped(i)) continue;

@@ -29,8 +29,9 @@ void withhold_consent(const EngineState& view, PoolIndex pool, PublishedPool& en
 // Without the partner's status, only an owner that never gave the pool up can rule this out. Even the owner cannot if
 // the partner can take a pool from a running node: by lease, by Pacemaker's order or by disk reservation.
 bool may_run_on_partner(const EngineState& view, PoolIndex pool) {
-  if (view.partner.proven_down()) return false;
+  if (view.partner.proven_down() || view.partner.confirmed_down() || view.partner.went_down_without(pool)) return false;
   if (view.partner.responds() && view.partner.view()) return may_run(*view.partner.pool(pool));
+  if (view.pools[pool].in(PoolState::serving)) return false;  // its permit is the proof
   const PoolDurable& record = view.store.wanted(pool);
   const bool can_be_taken = view.config.policy.lease_arbiter != LeaseArbiter::none ||
                             view.config.policy.cluster_decides || view.config.pools[pool].reserves_disks;

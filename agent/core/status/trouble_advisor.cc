@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "agent/core/messages/fence_messages.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/status/node_status.h"
@@ -55,6 +56,10 @@ std::string next_step(const EngineState& view, PoolIndex pool) {
         "this node was already reset for it, and is not reset again; repair the cause, or run on {}: "
         "hapair takeover {} --force",
         view.config.partner.view(), name);
+  }
+  if (view.pools[pool].idle() && view.rules.needs_confirmation(pool)) {
+    return fmt::format("repair the cause; if {} will stay down, {}", view.config.partner.view(),
+                       view.out.render(pool, msg::HowToTakeOver{true}));
   }
   return fmt::format("repair the cause; hapair retries automatically, or run here: hapair takeover {}", name);
 }

@@ -78,6 +78,18 @@ bool DiskSigns::troubled() const {
          (watch_->reading && watch_->reading->reach == SignsRead::Reach::none);
 }
 
+// A late sign is as good as none to the partner, so it may have taken this node for dead since its own last sign.
+bool DiskSigns::signs_slow() const { return watch_ && watch_->overdue_at >= watch_->last_life_at; }
+
+void DiskSigns::check_own_sign(Instant now) {
+  if (!giving_.began_at || watch_->own == SignGiven::Result::no_disks) {
+    if (!wants_to_give()) watch_->signed_at = now;
+    return;
+  }
+  if (now - watch_->signed_at <= config_.policy.silence * 3 / 4) return;
+  if (!std::exchange(watch_->overdue_at, now)) out_.log(now, partner_.decision(), msg::SignsDisturbed{.slow = true});
+}
+
 void DiskSigns::follow_silence(Instant now) {
   const bool agreed = offered() && partner_.view() && partner_.view()->shows_life;
   if (std::exchange(agreed_, agreed) && !agreed) disagreed_at_ = now;
@@ -87,6 +99,7 @@ void DiskSigns::follow_silence(Instant now) {
   if (!watch_ || watch_->began_at != began_at) {
     watch_ = {.began_at = began_at,
               .last_life_at = began_at,
+              .signed_at = began_at,
               .may_skip_turn = agreed || disagreed_at_ >= began_at - kSkipAfterOffer,
               .must_yield = reserves() || agreed || disagreed_at_ >= began_at - kYieldAfterOffer};
     giving_.due = reading_.due = now;
@@ -95,6 +108,7 @@ void DiskSigns::follow_silence(Instant now) {
     watch_->late_beat_at.reset();
     if (!partner_lives()) out_.log(now, partner_.decision(), msg::LifeOnDisks{false});
   }
+  check_own_sign(now);
   const bool trouble = troubled();
   if (std::exchange(watch_->troubled, trouble) == trouble) return;
   if (trouble) watch_->disturbed_before = watch_->disturbed_at;
@@ -111,10 +125,11 @@ bool DiskSigns::wants_to_give() const {
 }
 
 bool DiskSigns::wants_to_read() const {
-  return watch_ && reserves() && any_in(pools_, PoolState::claiming, PoolState::fencing);
+  return watch_ && reserves() && (writes_wait_ || any_in(pools_, PoolState::claiming, PoolState::fencing));
 }
 
-void DiskSigns::run(Instant now) {
+void DiskSigns::run(Instant now, bool writes_wait) {
+  writes_wait_ = writes_wait;
   if (!watch_) tested_ &= reserved_pools_in_service();
   testing_ &= reserved_pools_in_service();
   follow_silence(now);
@@ -138,9 +153,11 @@ void DiskSigns::on_given(Instant now, const SignGiven& answer) {
   // succeeds, a takeover from this node must wait for the tie-break.
   const bool expected = watch_ || given || any_in(pools_, PoolState::starting, PoolState::stopping);
   give_pause_ = expected ? kGivePause : std::clamp(2 * give_pause_, kGivePause, kLongestRetestPause);
+  if (watch_) check_own_sign(now);
   const Instant began_at = giving_.end(now + give_pause_);
   if (given) tested_ |= testing_;
   if (!watch_ || began_at < watch_->began_at) return;
+  watch_->signed_at = began_at;
   if (std::exchange(watch_->own, answer.result) != answer.result && preempted())
     out_.log(now, partner_.decision(), msg::Preempted{});
 }
@@ -183,8 +200,9 @@ std::optional<Instant> DiskSigns::quiet_since() const {
 }
 
 std::optional<Instant> DiskSigns::disturbed_at() const {
-  if (!watch_ || !watch_->must_yield || !watch_->disturbed_at) return std::nullopt;
-  const bool outdated = !watch_->troubled && *watch_->disturbed_at < watch_->last_life_at;
+  if (!watch_ || !watch_->must_yield) return std::nullopt;
+  if (signs_slow()) return std::max(watch_->disturbed_at, std::optional(watch_->last_life_at));
+  const bool outdated = !watch_->troubled && watch_->disturbed_at < watch_->last_life_at;
   return outdated ? std::nullopt : watch_->disturbed_at;
 }
 

@@ -2,8 +2,8 @@
 //
 // During a silence, this node writes signs of life to its reserved disks and reads the partner's. ccmd's heartbeats do
 // the same on mailbox disks. If both nodes offered signs when the silence began, they keep two rules:
-//  1. A node that has reached the disks throughout, and sees no life there, fences without waiting for its turn.
-//  2. A node that cannot show life, or see it, lets such a fence pass before it begins one.
+//  1. A node whose own signs have been on time, and that sees no life, fences without waiting for its turn.
+//  2. A node that cannot show life in time, or see it, lets such a fence pass before it begins one.
 // So two nodes never both fence out of turn: the first rule needs a partner that is dead or bound by the second.
 // With reserved disks, the second rule holds beside any partner, because a node without them could serve nothing.
 #pragma once
@@ -33,8 +33,8 @@ class DiskSigns {
   void on_mailbox(Instant now, const MailboxSeen& seen);
   void on_given(Instant now, const SignGiven& answer);
   void on_read(Instant now, const SignsRead& answer);
-  // Called in every step, before a fence may start.
-  void run(Instant now);
+  // Called in every step, before a fence may start. `writes_wait`: held writes want the partner fenced.
+  void run(Instant now, bool writes_wait);
   void add_wakeups(Wakeup& wakeup) const;
 
   // True if this node's signs of life work. Published to the partner.
@@ -47,7 +47,8 @@ class DiskSigns {
   [[nodiscard]] bool undecided() const;
   // For rule 1: since when the partner has shown no sign of life. Empty if missing signs prove nothing.
   [[nodiscard]] std::optional<Instant> quiet_since() const;
-  // For the second rule: when this node lost or regained the disks or its clients.
+  // For the second rule: when this node lost or regained the disks or its clients. If its signs are slow, the
+  // partner's last sign of life.
   [[nodiscard]] std::optional<Instant> disturbed_at() const;
 
  private:
@@ -63,11 +64,13 @@ class DiskSigns {
   struct Watch {
     Instant began_at;
     Instant last_life_at;
+    Instant signed_at;  // when this node began its newest sign that has ended
     bool may_skip_turn = false;
     bool must_yield = false;
     bool partner_lives = false;
     bool troubled = false;
     std::optional<Instant> late_beat_at{};  // within the last silence timeout
+    std::optional<Instant> overdue_at{};    // when a sign of this node was last overdue
     std::optional<Instant> disturbed_at{};
     std::optional<Instant> disturbed_before{};  // disturbed_at before the current trouble began
     std::optional<SignGiven::Result> own{};
@@ -84,6 +87,8 @@ class DiskSigns {
   [[nodiscard]] bool wants_to_give() const;
   [[nodiscard]] bool wants_to_read() const;
   [[nodiscard]] std::uint32_t reserved_pools_in_service() const;
+  [[nodiscard]] bool signs_slow() const;
+  void check_own_sign(Instant now);
   void follow_silence(Instant now);
 
   const EngineConfig& config_;
@@ -95,6 +100,7 @@ class DiskSigns {
   Poll giving_;
   Poll reading_;
   Duration give_pause_{};
+  bool writes_wait_ = false;
   std::uint32_t testing_ = 0;  // a bit for each pool that the pending GiveSign tests
   std::uint32_t tested_ = 0;
   bool agreed_ = false;

@@ -79,6 +79,16 @@ PoolFacts EngineState::facts(Instant now, PoolIndex pool) const {
           .channel = partner.status().channel()};
 }
 
+bool EngineState::partner_unmounted(PoolIndex pool) const {
+  if (partner.proven_down())
+    return history.last() && history.last()->result == FenceResult::confirmed && !history.last()->by_disks;
+  if (ownership.reboot_awaited(pool) || partner.went_down_without(pool)) return true;
+  const PartnerPool* theirs = partner.responds() ? partner.pool(pool) : nullptr;
+  if (theirs == nullptr || theirs->in_use) return false;
+  return theirs->state == PoolState::unsettled || theirs->state == PoolState::elsewhere ||
+         theirs->state == PoolState::requesting || theirs->state == PoolState::released;
+}
+
 std::string EngineState::poison_obstacle() const {
   if (lifecycle.offline()) return lifecycle.offline_reason();
   if (!store.unlisted_pool().empty()) return out.render(msg::StartedPoolMissing{store.unlisted_pool().view()});

@@ -36,6 +36,8 @@ class EngineState : public PairState {
     return pools[pool].holds(guard, facts(lifecycle.last_step(), pool));
   }
   [[nodiscard]] bool may_take_automatically(PoolIndex pool) const { return holds(pool, Guard::automatic_may_take); }
+  // There is evidence that the partner's kernel does not have the pool in use.
+  [[nodiscard]] bool partner_unmounted(PoolIndex pool) const;
   // Why a poison order cannot be obeyed; otherwise empty.
   [[nodiscard]] std::string poison_obstacle() const;
 

@@ -13,24 +13,51 @@ namespace hapair::agent {
 
 using heartbeat::Verdict;
 
-bool FenceRules::needs_fence(Instant now, PoolIndex pool) const {
-  const PoolMachine& machine = view_.pools[pool];
-  if (!awaits_proof(pool) || !view_.placement().decides_takeovers() || view_.partner.confirmed_down()) return false;
-  if (!machine.in(PoolState::fencing)) return writes_need_fence(now, pool);
-  if (!view_.placement().claim_holds(now, pool) || view_.ownership.reboot_awaited(pool)) return false;
-  if (view_.lifecycle.shutting_down() && machine.claim().cause != ClaimCause::force) return false;
-  if (view_.source().withholds_fence(now, pool) || waits_for_proof(pool)) return false;
-  if (automatic(pool) && split() && view_.signs.undecided()) return false;
-  return !view_.partner_leases.expiry_possible(pool) || (view_.config.policy.fences && !machine.claim().fence_failed);
+FenceReason FenceRules::reason(Instant now, PoolIndex pool) const {
+  if (!awaits_proof(pool) || !view_.placement().decides_takeovers()) return FenceReason::none;
+  if (!view_.pools[pool].in(PoolState::fencing)) {
+    const std::optional<Instant> down_at = view_.partner.down_at();
+    return down_at && now >= *down_at && view_.config.policy.fences ? FenceReason::held_writes : FenceReason::none;
+  }
+  if (!view_.placement().claim_holds(now, pool)) return FenceReason::none;
+  switch (claim(pool).cause) {
+    case ClaimCause::verdict:
+      return FenceReason::takeover;
+    case ClaimCause::request:
+      return FenceReason::request;
+    case ClaimCause::operator_:
+      return FenceReason::operator_;
+    case ClaimCause::force:
+      break;
+  }
+  return FenceReason::force;
 }
 
-// The partner is fenced for held writes when it would be for a takeover.
-bool FenceRules::writes_need_fence(Instant now, PoolIndex pool) const {
+FenceRule FenceRules::decide(Instant now, PoolIndex pool) const {
+  const FenceReason why = reason(now, pool);
+  if (why == FenceReason::none) return FenceRule::not_needed;
   const EnginePolicy& policy = view_.config.policy;
-  const std::optional<Instant> down_at = view_.partner.down_at();
-  return down_at && now >= *down_at && policy.fences && policy.automatic_takeover &&
-         !view_.inhibitions.blocks_takeover(pool) && !view_.lifecycle.shutting_down() && !view_.poison.pending() &&
-         !view_.source().withholds_fence(now, pool) && !waits_for_proof(pool);
+  const PartnerTracker& partner = view_.partner;
+  const bool claims = why != FenceReason::held_writes;
+  return first_rule_against(
+      {.reason = why,
+       .proof_at_hand = partner.confirmed_down() || (claims && view_.ownership.reboot_awaited(pool)),
+       .shutting_down = view_.lifecycle.shutting_down(),
+       .takeover_off = !policy.automatic_takeover || view_.inhibitions.blocks_takeover(pool) || view_.poison.pending(),
+       .partner_harmless = partner.wants_fence(pool) || partner.proven_down(),
+       .never_heard = claim(pool).alone,
+       .preempted = view_.signs.preempted(),
+       .partner_lives = split() && view_.signs.partner_lives(),
+       .only_partner_has_clients = partner_may_be_serving() && view_.network.only_partner_reachable(pool),
+       .quorum_withholds = view_.source().withholds_fence(now),
+       .only_partner_has_copy = only_copy_on_partner().has_value(),
+       .signs_pending = split() && view_.signs.undecided(),
+       .only_lease_left =
+           claims && view_.partner_leases.expiry_possible(pool) && (!policy.fences || claim(pool).fence_failed),
+       .answer_pending = (view_.power.reads_off() && wants_power_state(now)) || view_.contact.pending(),
+       .turn_has_come = now >= fence_at(now, pool),
+       .devices_rest = view_.fence.phase() == FenceCoordinator::Phase::backing_off && view_.fence.failing(),
+       .limit_reached = !view_.fence.counted() && !partner.proven_down() && view_.limit.reached(now)});
 }
 
 const Claim& FenceRules::claim(PoolIndex pool) const {
@@ -52,15 +79,35 @@ bool FenceRules::split() const { return view_.partner.verdict() == Verdict::unre
 
 bool FenceRules::disks_decide() const { return split() && (view_.signs.agreed() || view_.signs.quiet_since()); }
 
-FenceRules::Restraint FenceRules::restraint(PoolIndex pool) const {
-  if (!awaits_proof(pool) || !automatic(pool)) return Restraint::none;
-  if (claim(pool).alone) return Restraint::never_heard;
-  if (view_.signs.preempted()) return Restraint::preempted;
-  if (split() && view_.signs.partner_lives()) return Restraint::partner_lives;
+bool FenceRules::partner_may_be_serving() const {
   const Verdict verdict = view_.partner.verdict();
-  const bool serves_nothing =
-      verdict == Verdict::hung || verdict == Verdict::panicked || verdict == Verdict::storage_stalled;
-  return !serves_nothing && view_.network.only_partner_reachable(pool) ? Restraint::no_clients : Restraint::none;
+  return verdict != Verdict::hung && verdict != Verdict::panicked && verdict != Verdict::storage_stalled;
+}
+
+std::optional<PoolIndex> FenceRules::only_copy_on_partner() const {
+  for (PoolIndex i = 0; partner_may_be_serving() && i < view_.pools.size(); ++i) {
+    if (view_.copies.may_be_only_on_partner(i) && !view_.inhibitions.stopped(i)) return i;
+  }
+  return std::nullopt;
+}
+
+bool FenceRules::wants_power_state(Instant now) const {
+  if (!view_.config.policy.queries_power || view_.partner.verdict() != Verdict::unreachable) return false;
+  if (!view_.placement().decides_takeovers()) return view_.placement().wants_power_state();
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    const std::optional<Instant> due = query_alone_at(i);
+    if (due && now >= *due && view_.may_take_automatically(i)) return true;
+  }
+  return query_helps_writes(view_.power.number() + 1) || view_.fence.phase() == FenceCoordinator::Phase::backing_off ||
+         any_in(view_.pools, PoolState::fencing) ||
+         (view_.power.reads_off() && any_in(view_.pools, PoolState::claiming));
+}
+
+bool FenceRules::query_helps_writes(std::uint64_t query) const {
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    if (view_.write_holds.depends_on_partner(i) && view_.down_proofs.query_counts(i, query)) return true;
+  }
+  return false;
 }
 
 bool FenceRules::only_daemon_lost(PoolIndex pool) const {
@@ -102,6 +149,11 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
       if (view_.partner.verdict() == Verdict::unknown)
         return std::max(view_.partner.silence_over_at(),
                         view_.lifecycle.started_at() + view_.partner.silence_timeout());
+      // The partner may have the quorum, so let its fence pass first.
+      if (const auto& theirs = view_.partner.view();
+          theirs && theirs->fence_timing && view_.source().withholds_fence(now))
+        return view_.partner.silence().turns_since() + theirs->fence_timing->wait + theirs->fence_timing->acting +
+               kSplitMargin;
       return is_silent(view_.partner.verdict()) ? automatic_fence_at() : view_.partner.silence_over_at();
     case ClaimCause::request:
     case ClaimCause::verdict:

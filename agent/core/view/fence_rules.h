@@ -1,9 +1,10 @@
-// Whether a claim or held writes need a fence, and when this node's turn comes.
+// Collects the facts for the decision in fencing/fence_rule.h, and works out when this node's turn comes.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 
+#include "agent/core/fencing/fence_rule.h"
 #include "agent/core/fencing/tie_break.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
@@ -18,14 +19,16 @@ class FenceRules {
  public:
   explicit FenceRules(const EngineState& view) : view_(view) {}
 
-  [[nodiscard]] bool needs_fence(Instant now, PoolIndex pool) const;
-  // Held writes count as an automatic claim.
-  [[nodiscard]] const Claim& claim(PoolIndex pool) const;
+  // Why this pool wants the partner fenced.
+  [[nodiscard]] FenceReason reason(Instant now, PoolIndex pool) const;
+  // Whether a round may start now for that reason, and if not, why.
+  [[nodiscard]] FenceRule decide(Instant now, PoolIndex pool) const;
   [[nodiscard]] bool awaits_proof(PoolIndex pool) const;
-  // Why a claim starts no fence.
-  enum class Restraint : std::uint8_t { none, never_heard, no_clients, partner_lives, preempted };
-  [[nodiscard]] Restraint restraint(PoolIndex pool) const;
-  [[nodiscard]] bool waits_for_proof(PoolIndex pool) const { return restraint(pool) != Restraint::none; }
+  // A pool that only the partner can serve, and may be serving.
+  [[nodiscard]] std::optional<PoolIndex> only_copy_on_partner() const;
+  [[nodiscard]] bool wants_power_state(Instant now) const;
+  // The answer to that power query could end a hold.
+  [[nodiscard]] bool query_helps_writes(std::uint64_t query) const;
   // The claim is automatic, and the partner's kernel and resources may be healthy.
   [[nodiscard]] bool only_daemon_lost(PoolIndex pool) const;
   // When this node begins to query the power of a partner that it has not heard. Nothing if the pool does not need
@@ -46,7 +49,9 @@ class FenceRules {
   [[nodiscard]] bool needs_confirmation(PoolIndex pool) const;
 
  private:
-  [[nodiscard]] bool writes_need_fence(Instant now, PoolIndex pool) const;
+  // Held writes count as an automatic claim.
+  [[nodiscard]] const Claim& claim(PoolIndex pool) const;
+  [[nodiscard]] bool partner_may_be_serving() const;
   [[nodiscard]] bool automatic(PoolIndex pool) const;
   [[nodiscard]] bool split() const;
   // The start of the extra turn that this node has because the partner shows no life on the disks.

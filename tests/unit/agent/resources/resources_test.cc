@@ -310,7 +310,8 @@ TEST_F(AResource, OfReservedDisksDoesNotPreemptWhenItIsResumed) {
   ResourceConfig disks = ocf("", "");
   disks.kind = ResourceKind::reservation;
   const PoolConfig pool{*PoolName::parse("pool-a"), *NodeName::parse("alpha"), {disks}};
-  EXPECT_THAT(call_of(pool, disks, ResourceAction::start, {}, places_, true).argv, testing::Contains("--no-preempt"));
+  EXPECT_THAT(call_of(pool, disks, ResourceAction::start, {}, places_, DiskCare::partner_may_serve).argv,
+              testing::Contains("--no-preempt"));
   EXPECT_THAT(call_of(pool, disks, ResourceAction::start, {}, places_).argv,
               testing::Not(testing::Contains("--no-preempt")));
 }

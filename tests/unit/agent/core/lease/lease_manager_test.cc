@@ -128,7 +128,7 @@ TEST_F(QuorumLeases, OnlyTheSideWithQuorumFencesAndNeverAMember) {
   claim();
   for (const auto& [quorate, member] : {std::pair{true, true}, {false, false}, {true, false}}) {
     check(milliseconds(1), quorate, member);
-    EXPECT_EQ(source_.withholds_fence(now_, 0), member || !quorate);
+    EXPECT_EQ(source_.withholds_fence(now_), member || !quorate);
   }
 }
 

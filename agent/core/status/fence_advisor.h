@@ -1,0 +1,12 @@
+// Explains why this node does not fence its partner.
+#pragma once
+
+#include "agent/core/fencing/fence_rule.h"
+#include "agent/core/view/engine_state.h"
+
+namespace hapair::agent {
+
+// What keeps the partner from being fenced, and what to repair. Empty unless waits_for_proof(rule).
+NodeReason fence_obstacle(const EngineState& view, FenceRule rule);
+
+}  // namespace hapair::agent
