@@ -6,6 +6,8 @@
 #include <gtest/gtest.h>
 
 #include <cstdlib>
+#include <set>
+#include <string>
 
 #include "tests/scenario/schedule.h"
 
@@ -36,6 +38,35 @@ TEST(RandomSchedules, never_break_a_promise_and_end_well) {
     ++failures;
     ADD_FAILURE() << "HAPAIR_SEED=" << seed << "\n" << schedule.story() << schedule.world().violations().front();
   }
+}
+
+// A configuration that is refused for an accidental reason would silently leave a feature out.
+TEST(CombinedSeeds, DrawEveryFeature) {
+  std::set<std::string> drawn;
+  for (std::uint64_t seed = kFirstCombinedSeed; seed < kFirstCombinedSeed + 300; ++seed) {
+    const Plan plan = draw_plan(seed);
+    drawn.insert(plan.features.begin(), plan.features.end());
+  }
+  const std::set<std::string> all{"storage=plain",
+                                  "storage=reserved",
+                                  "storage=drbd",
+                                  "arbiter=none",
+                                  "arbiter=mailbox",
+                                  "arbiter=corosync",
+                                  "devices=none",
+                                  "devices=bmc",
+                                  "devices=two-outlets",
+                                  "devices=bmc-then-outlets",
+                                  "devices=poison-then-bmc",
+                                  "devices=bmc-then-disks",
+                                  "action=off",
+                                  "action=cycle",
+                                  "action=reboot",
+                                  "watchdog",
+                                  "mailbox-disk",
+                                  "network",
+                                  "partner=0.2.0"};
+  EXPECT_EQ(drawn, all);
 }
 
 }  // namespace

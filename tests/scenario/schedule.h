@@ -30,6 +30,7 @@ struct Plan {
   std::uint64_t seed = 0;
   WorldOptions options;
   std::vector<Act> acts;
+  std::vector<std::string> features{};  // of a combination
 };
 Plan draw_plan(std::uint64_t seed);
 // Its part for a share of the seeds: rails with the shipped handshake and session, and what happens to them.
@@ -49,9 +50,9 @@ void add_disks(Plan& plan, std::uint64_t seed);
 // Likewise: several fence devices, slow BMCs and firmware, and stories about them.
 void add_room(Plan& plan, std::uint64_t seed);
 void add_signs(Plan& plan, std::uint64_t seed);
-// Likewise: replicated pools. Every seed from kFirstReplicatedSeed on has them.
-inline constexpr std::uint64_t kFirstReplicatedSeed = 1'000'000'000'000;
-void add_copies(Plan& plan, std::uint64_t seed);
+// Likewise: all features together. Every seed from kFirstCombinedSeed on is of this kind.
+inline constexpr std::uint64_t kFirstCombinedSeed = 1'000'000'000'000;
+void add_combination(Plan& plan, std::uint64_t seed);
 // The same, and where hours would pass it goes on as soon as all is well: many times as fast.
 Plan without_quiet(Plan plan);
 // What the seed drew besides the acts, in one line.

@@ -554,7 +554,7 @@ Plan draw_plan(std::uint64_t seed) {
   add_disks(plan, seed);
   add_room(plan, seed);
   add_signs(plan, seed);
-  add_copies(plan, seed);
+  add_combination(plan, seed);
   return plan;
 }
 

@@ -12,7 +12,7 @@ endif()
 
 # sim: two whole nodes' thinking through random schedules.
 hapair_library(hapair_simulator UNITY OPTIMISED
-  SOURCES program.cc coverage.cc crew.cc mutants.cc run.cc shrink.cc tally.cc
+  SOURCES program.cc coverage.cc crew.cc mutants.cc pair_coverage.cc run.cc shrink.cc tally.cc
   LINKS hapair_agent_core fmt::fmt hapair_arguments
   PUBLIC_LINKS hapair_test_world)
 target_compile_definitions(hapair_simulator PRIVATE

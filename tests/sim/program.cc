@@ -13,6 +13,7 @@
 #include "tests/sim/coverage.h"
 #include "tests/sim/crew.h"
 #include "tests/sim/mutants.h"
+#include "tests/sim/pair_coverage.h"
 #include "tests/sim/run.h"
 #include "tests/sim/shrink.h"
 
@@ -86,6 +87,7 @@ bool print_summary(const Tally& tally, double wall_s, double cpu_s) {
   print_counts(tally, "fences confirmed", "fence/");
   print_counts(tally, "refusals and what was told instead of an act, by reason", "refusal/");
   print_counts(tally, "verdicts", "verdict/");
+  hapair::sim::print_pairs(tally);
   return hapair::sim::print_coverage(tally);
 }
 

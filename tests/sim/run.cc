@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <memory>
 #include <string_view>
+#include "tests/sim/pair_coverage.h"
 
 namespace hapair::sim {
 namespace {
@@ -48,6 +49,7 @@ void count_run(Schedule& schedule, Tally& tally) {
     const Act& act = schedule.plan().acts[i];
     tally.add(fmt::format("{}/{}", text_of(act.sort), act.kind));
   }
+  count_pairs(schedule, tally);
   for (const Told& told : world.told()) count_record(told.record, tally);
   const std::vector<std::uint64_t> rows = world.rows_taken();
   for (std::size_t i = 0; i < rows.size(); ++i) tally.add(fmt::format("row/{}", i), rows[i]);
