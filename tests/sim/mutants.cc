@@ -12,6 +12,8 @@
 #include <memory>
 #include <optional>
 
+#include "tests/scenario/schedule.h"
+
 namespace hapair::sim {
 namespace {
 
@@ -71,6 +73,7 @@ std::expected<std::vector<Mutant>, std::string> read_mutants() {
     std::ifstream in(entry.path());
     auto head = head_of(in);
     Mutant mutant{entry.path().stem(), head["file"], head["mistake"], head["rule"], number_of(head["within"])};
+    mutant.combined = head["seeds"] == "combined";
     if (mutant.file.empty() || mutant.mistake.empty() || mutant.rule.empty() || mutant.within == 0) {
       return std::unexpected(entry.path().string() + ": its head must have file, mistake, rule and within (runs)");
     }
@@ -93,8 +96,9 @@ bool find_mutants(const std::vector<Mutant>& mutants, unsigned jobs) {
   }
   std::size_t found = 0;
   for (const Mutant& mutant : mutants) {
-    const Ended ran = call(fmt::format("'{}/tests/simulator/mutants/sim-{}' --runs {} --jobs {} --no-quiet --brief",
-                                       HAPAIR_BUILD, mutant.name, mutant.within, jobs));
+    const Ended ran = call(
+        fmt::format("'{}/tests/simulator/mutants/sim-{}' --first {} --runs {} --jobs {} --no-quiet --brief",
+                    HAPAIR_BUILD, mutant.name, mutant.combined ? world::kFirstCombinedSeed : 1, mutant.within, jobs));
     const std::optional<std::uint64_t> run = run_of(ran.printed);
     if (run) {
       ++found;

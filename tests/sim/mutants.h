@@ -14,6 +14,7 @@ struct Mutant {
   std::string mistake;       // in one sentence
   std::string rule;          // that it breaks
   std::uint64_t within = 0;  // runs
+  bool combined = false;     // "seeds: combined": the runs begin at kFirstCombinedSeed
 };
 // By their names; the error is a sentence about the folder or a file.
 std::expected<std::vector<Mutant>, std::string> read_mutants();
