@@ -349,6 +349,18 @@ class Replacement(Servers):
         self.hapair("beta", "join", "--partner-fence", f"{self.pair.folder}/fence_test ip=10.0.0.12")
         self.assert_applied("alpha")
 
+    def test_a_survivor_that_serves_needs_no_proof_by_power(self):
+        """As after a takeover by lease: hapaird serves the pool, and no device has told it that the partner is off."""
+        self.set_up_pair("alpha")
+        cables = self.pair.destroy("alpha")
+        wait_until(lambda: self.pools("beta") == {"pool-a": ("beta", "serving")}, "beta serves", self.details)
+        (self.pair.folder / "bmc-10.0.0.11").unlink()
+        self.pair.shell("beta", "systemctl kill --signal=SIGKILL hapaird; systemctl restart hapaird")
+        wait_until(lambda: self.pools("beta") == {"pool-a": ("beta", "serving")}, "beta serves again", self.details)
+        self.pair.replace("alpha", cables, "10.0.0.21")
+        self.hapair("beta", "join")
+        self.assert_applied("alpha")
+
     def test_a_server_that_is_not_proven_down_is_not_replaced(self):
         self.set_up_pair("alpha", home="beta")
         (self.pair.folder / "bmc-10.0.0.12").unlink()

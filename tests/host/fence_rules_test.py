@@ -18,6 +18,19 @@ from harness.local_pair import LocalPair, scripted  # noqa: E402
 from world import disks  # noqa: E402
 from world.layout import NODES, now_ns  # noqa: E402
 
+# This host has no SCSI disks. A sign of life takes as many seconds as the file "slow" says.
+RESERVE = """array=/dev/shm/hapair/array action=$1
+while [ $# -gt 0 ]; do
+  case $1 in --node) node=$2 ;; --partner) partner=$2 ;; --title) pool=${2%/*} ;; esac
+  shift
+done
+case $action in
+  start) echo "$node" >"$array/$pool" ;;
+  monitor) grep -qsx "$node" "$array/$pool" || exit 7 ;;
+  pulse) sleep "$(cat "$array/slow")"; echo >>"$array/$node.count" ;;
+  listen) stat -c %s "$array/$partner.count" >&2 ;;
+esac"""
+
 
 class Local(unittest.TestCase):
     def setUp(self):
@@ -161,6 +174,42 @@ class Nodes(fencing_test.Pair):
         self.wait_served("pool-a", "beta")
         self.assertEqual(disturbances.fenced(self.world, since_ns), ["alpha"])
         self.assertEqual(self.events("alpha", "fence-started", since_ns), [])
+        self.assert_safe()
+
+    def test_signs_of_life_that_become_slow_leave_a_survivor(self):
+        def reserve(_node, configuration):
+            for pool in configuration["pools"]:
+                for resource in pool["resources"]:
+                    if resource.get("after") == []:
+                        resource["after"] = ["disks"]
+                pool["resources"].insert(
+                    0, {"name": "disks", "type": "scsi:reservation", "devices": [f"/dev/disk/by-id/{pool['name']}"]})
+
+        def set_sign_time(seconds):
+            array = Path(self.world.layout.shm, "array")
+            array.mkdir(exist_ok=True)
+            (array / "slow").write_text(str(seconds))
+        self.start(change=reserve, prepare=lambda: (set_sign_time(0), self.install("hapair-reserve", RESERVE)))
+        self.wait_health("ok")
+        self.wait("beta needs no turn", lambda: self.status("beta")["tie_break_delay_ns"] == 0)
+        self.pair.pause(2)  # until alpha knows that too
+        at_once = self.world.power.handle
+
+        def late(action, node):
+            if action != "off":
+                return at_once(action, node)
+            threading.Timer(1.5, at_once, [action, node]).start()
+            return "ok off"
+        self.world.power.handle = late
+        since_ns = now_ns()
+        self.world.network.part()
+        for node in NODES:
+            self.wait_event(node, "disk-life", since_ns)
+        set_sign_time(6.5)
+        for node in NODES:
+            self.wait_event(node, "disk-life-unknown", since_ns)
+        self.pair.pause(20)  # without the rule, both nodes are off by now
+        self.assertTrue(any(machine.is_on for machine in self.nodes.values()))
         self.assert_safe()
 
     def test_a_node_that_hears_nothing_is_fenced(self):

@@ -274,6 +274,22 @@ class Released(Pair):
         self.assert_safe()
 
 
+class ReleasedSplit(Pair):
+    old_programs, release, install_release = Released.old_programs, Released.release, Released.install_release
+
+    def test_a_split_leaves_one_survivor(self):
+        self.start("fence_ipmilan", prepare=self.install_release)
+        self.wait_health("ok", "alpha")
+        since_ns = now_ns()
+        self.world.network.part()
+        self.wait("a node is fenced", lambda: disturbances.fenced(self.world, since_ns))
+        victim = disturbances.fenced(self.world, since_ns)[0]
+        for pool in POOLS:
+            self.wait_served(pool.name, partner_of(victim))
+        self.assertEqual(disturbances.fenced(self.world, since_ns), [victim])
+        self.assert_safe()
+
+
 class ReleasedCcmd(Released):
     old_programs = ["ccmd"]
 

@@ -113,7 +113,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
               packages=("tests", "demo"), root=True),
         Stage("upgrade", Tier.FULL, "mixed pairs and a rolling upgrade from each release",
               [["/usr/bin/python3", "-B", "tests/host/fencing_test.py", "build/dev",
-                "Released", "ReleasedCcmd", "ReleasedHapaird", "SecondRelease", "ThirdRelease"],
+                "Released", "ReleasedSplit", "ReleasedCcmd", "ReleasedHapaird", "SecondRelease", "ThirdRelease"],
                ["/usr/bin/python3", "-B", "tests/host/upgrade_test.py", "build/dev",
                 "FirstRelease", "SecondRelease", "ThirdRelease"]],
               packages=("tests", "demo"), root=True),

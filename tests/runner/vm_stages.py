@@ -5,7 +5,7 @@ from stage import Stage, Tier
 # By setup, and then by the end of the stage's name.
 FAILURES = {
     "reserved": {"links": "manual-mount split switch", "power": "mains alone", "hangs": "hang resume",
-                 "resets": "panic reset"},
+                 "resets": "panic reset", "stopped": "resume-stopped"},
     "leased": {"power": "mains alone switch", "hangs": "hang panic reset"},
     "layers": {"zfs": "layers replace resume"},
 }

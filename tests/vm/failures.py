@@ -19,7 +19,7 @@ HOMES = Pool("homes", "beta", "nfs", "disk", "10.9.1.102")
 TANK = Pool("tank", "alpha", "nfs", "zfs", "10.9.1.105")
 ROWS = ("mains", "hang", "panic", "reset", "alone", "switch")
 # The pools, the other disks, and the cases.
-SETUPS = {"reserved": ((FILES, HOMES), (), ("manual-mount", "split", "resume", *ROWS)),
+SETUPS = {"reserved": ((FILES, HOMES), (), ("manual-mount", "split", "resume", "resume-stopped", *ROWS)),
           "leased": ((FILES, HOMES), ("mailbox",), ROWS),
           "layers": ((TANK,), ("new", "one", "two"), ("layers", "replace", "resume"))}
 CASES = tuple(dict.fromkeys(case for _, _, cases in SETUPS.values() for case in cases))
@@ -176,6 +176,25 @@ class Failures:
         expect(re.match(rf"{pool.name}/ip\b", stops[0]), f"{victim.node} has dropped its address first")
         expect(not any(event["kind"] == "resource-failed" for event in later()), "the new owner was not disturbed")
         expect(power.boots == boots + (pool.storage == "zfs"), f"{victim.node} has rejoined, with a reset only for ZFS")
+
+    def resume_stopped(self, victim):
+        """The survivor has stopped the pool, and the victim wakes with its old mount and only the disks."""
+        power, pool, survivor = self.lab.power[victim], self.pool_of(victim), self.partner_of(victim)
+        digest = f"md5sum </dev/disk/by-id/virtio-{pool.name}"
+        power.stop_bmc()
+        victim.must(f"date >{pool.directory}/unwritten")
+        self.fail("pause", victim, lambda: self.pause(victim))
+        survivor.must(f"hapair pool stop {pool.name} --wait", LONG_S)
+        before = self.lab.client.must(digest, LONG_S)
+        victim.set_plugged(True, 2)
+        victim.fault("thaw")
+        victim.must(f"dd if={pool.disk} of=/dev/null bs=4k count=1 iflag=direct; sync; true", LONG_S)
+        expect(self.is_refused(victim, pool.disk), f"the disk still refuses a write by {victim.node}")
+        wait(f"{victim.node} has unmounted it", lambda: victim.run(f"mountpoint -q {pool.directory}")[0] != 0)
+        expect(self.lab.client.must(digest, LONG_S) == before, "the disk is unchanged")
+        victim.set_plugged(True)
+        power.start_bmc()
+        survivor.must(f"hapair pool start {pool.name}", LONG_S)
 
     def replace(self, owner):
         standby = self.partner_of(owner)
