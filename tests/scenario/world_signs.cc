@@ -54,7 +54,9 @@ bool World::act_on_reservation(NodeIndex node, const agent::RunResource& action)
     return reserved_disks_.take(node, pool, action.care == agent::DiskCare::none);
   if (action.action == agent::ResourceAction::monitor)
     return real(node, action.resource) == RealState::stopped || reserved_disks_.holds(node, pool);
-  const bool frees = options_.without_signs == node && action.care == agent::DiskCare::keep_fence;
+  // Release 0.2.0 frees the disks that it holds, and remembers those that it has lost.
+  const bool frees =
+      options_.without_signs == node && action.care == agent::DiskCare::keep_fence && reserved_disks_.holds(node, pool);
   reserved_disks_.stop(node, pool, frees ? agent::DiskCare::none : action.care);
   return true;
 }

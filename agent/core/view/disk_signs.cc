@@ -192,6 +192,9 @@ bool DiskSigns::undecided() const {
 std::optional<Instant> DiskSigns::quiet_since() const {
   if (!watch_ || !watch_->may_skip_turn || watch_->partner_lives || watch_->troubled || disturbed_at())
     return std::nullopt;
+  // A partner that has shown life, and gets no signs from this node, may be fencing in its own turn.
+  const bool gives_signs = config_.policy.has_mailbox || watch_->own != SignGiven::Result::no_disks;
+  if (!gives_signs && watch_->last_life_at > watch_->began_at) return std::nullopt;
   if (const auto& reading = watch_->reading) {
     const bool watches_partner = reading->count || config_.policy.has_mailbox;
     if (reading->reach != SignsRead::Reach::all || !watches_partner) return std::nullopt;
