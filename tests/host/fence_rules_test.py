@@ -21,11 +21,12 @@ from world.layout import NODES, now_ns  # noqa: E402
 # This host has no SCSI disks. A sign of life takes as many seconds as the file "slow" says.
 RESERVE = """array=/dev/shm/hapair/array action=$1
 while [ $# -gt 0 ]; do
-  case $1 in --node) node=$2 ;; --partner) partner=$2 ;; --title) pool=${2%/*} ;; esac
+  case $1 in --node) node=$2 ;; --partner) partner=$2 ;; --title) pool=${2%/*} ;; --keep) keep=1 ;; esac
   shift
 done
 case $action in
   start) echo "$node" >"$array/$pool" ;;
+  stop) [ -n "$keep" ] || rm -f "$array/$pool" ;;
   monitor) grep -qsx "$node" "$array/$pool" || exit 7 ;;
   pulse) sleep "$(cat "$array/slow")"; echo >>"$array/$node.count" ;;
   listen) stat -c %s "$array/$partner.count" >&2 ;;
@@ -74,6 +75,37 @@ class Local(unittest.TestCase):
 
 
 class Nodes(fencing_test.Pair):
+    def start_with_reserved_disks(self):
+        """Returns the folder in which a file for each reserved pool names its holder."""
+        def reserve(_node, configuration):
+            for pool in configuration["pools"]:
+                for resource in pool["resources"]:
+                    if resource.get("after") == []:
+                        resource["after"] = ["disks"]
+                pool["resources"].insert(
+                    0, {"name": "disks", "type": "scsi:reservation", "devices": [f"/dev/disk/by-id/{pool['name']}"]})
+
+        def prepare():
+            Path(self.world.layout.shm, "array").mkdir()
+            Path(self.world.layout.shm, "array/slow").write_text("0")
+            self.install("hapair-reserve", RESERVE)
+        self.start(change=reserve, prepare=prepare)
+        self.wait_health("ok")
+        return Path(self.world.layout.shm, "array")
+
+    def test_a_stop_frees_the_disks_only_on_the_partners_own_word(self):
+        array = self.start_with_reserved_disks()
+        self.assertEqual(self.hapair("alpha", "pool", "stop", "pool-a", "--wait").returncode, 0)
+        self.assertFalse((array / "pool-a").exists())
+        self.nodes["beta"].cut_power()
+        self.wait_served("pool-b", "alpha")
+        self.assertEqual(self.hapair("alpha", "pool", "stop", "pool-b", "--wait").returncode, 0)
+        self.assertEqual((array / "pool-b").read_text(), "alpha\n")
+        for pool in ("pool-a", "pool-b"):
+            self.hapair("alpha", "pool", "start", pool)
+            self.wait_served(pool, "alpha")
+        self.assert_safe()
+
     def test_a_bmc_that_both_files_name_is_not_used(self):
         def same(_node, configuration):
             configuration["fencing"]["devices"][0]["options"]["ipport"] = bmc.PORTS["alpha"]
@@ -177,20 +209,7 @@ class Nodes(fencing_test.Pair):
         self.assert_safe()
 
     def test_signs_of_life_that_become_slow_leave_a_survivor(self):
-        def reserve(_node, configuration):
-            for pool in configuration["pools"]:
-                for resource in pool["resources"]:
-                    if resource.get("after") == []:
-                        resource["after"] = ["disks"]
-                pool["resources"].insert(
-                    0, {"name": "disks", "type": "scsi:reservation", "devices": [f"/dev/disk/by-id/{pool['name']}"]})
-
-        def set_sign_time(seconds):
-            array = Path(self.world.layout.shm, "array")
-            array.mkdir(exist_ok=True)
-            (array / "slow").write_text(str(seconds))
-        self.start(change=reserve, prepare=lambda: (set_sign_time(0), self.install("hapair-reserve", RESERVE)))
-        self.wait_health("ok")
+        array = self.start_with_reserved_disks()
         self.wait("beta needs no turn", lambda: self.status("beta")["tie_break_delay_ns"] == 0)
         self.pair.pause(2)  # until alpha knows that too
         at_once = self.world.power.handle
@@ -205,7 +224,7 @@ class Nodes(fencing_test.Pair):
         self.world.network.part()
         for node in NODES:
             self.wait_event(node, "disk-life", since_ns)
-        set_sign_time(6.5)
+        (array / "slow").write_text("6.5")
         for node in NODES:
             self.wait_event(node, "disk-life-unknown", since_ns)
         self.pair.pause(20)  # without the rule, both nodes are off by now

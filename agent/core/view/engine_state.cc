@@ -79,9 +79,8 @@ PoolFacts EngineState::facts(Instant now, PoolIndex pool) const {
           .channel = partner.status().channel()};
 }
 
+// Only the partner itself can show that. A fence cannot: a hypervisor reports a suspended machine as off.
 bool EngineState::partner_unmounted(PoolIndex pool) const {
-  if (partner.proven_down())
-    return history.last() && history.last()->result == FenceResult::confirmed && !history.last()->by_disks;
   if (ownership.reboot_awaited(pool) || partner.went_down_without(pool)) return true;
   const PartnerPool* theirs = partner.responds() ? partner.pool(pool) : nullptr;
   if (theirs == nullptr || theirs->in_use) return false;
