@@ -1,6 +1,7 @@
 #include "agent/core/view/fence_rules.h"
 
 #include <algorithm>
+#include <chrono>
 #include <optional>
 
 #include "agent/core/model/partner_view.h"
@@ -12,6 +13,14 @@
 namespace hapair::agent {
 
 using heartbeat::Verdict;
+
+namespace {
+
+// A node that was paused with no timer pending cannot notice the pause, and its verdict may then be old. So a fence
+// waits this long after its claim, while queued heartbeats arrive.
+constexpr Duration kVerdictRefresh = std::chrono::milliseconds(300);
+
+}  // namespace
 
 FenceReason FenceRules::reason(Instant now, PoolIndex pool) const {
   if (!awaits_proof(pool) || !view_.placement().decides_takeovers()) return FenceReason::none;
@@ -161,6 +170,7 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
   }
   Instant due = std::max(now, automatic_fence_at());
   if (!automatic(pool)) return due;
+  due = std::max(due, claim(pool).written_at + std::min(kVerdictRefresh, view_.config.policy.silence));
   // After the client network recovers, wait: a link's carrier returns before its traffic does.
   due = std::max(due, view_.network.reconnected_at(pool) + view_.partner.silence_timeout());
   // The partner may be fencing out of turn (rule 2 in disk_signs.h), so wait until that fence would have ended.
