@@ -176,7 +176,8 @@ class Commands(Local):
         (self.pair.folder / "beta/running/pool-a.one").touch()
         self.run_on("alpha", "pool maintenance pool-a off")
         self.pair.wait("alpha reports it", lambda: "without hapair" in self.pair.hapair("alpha", "health").stdout)
-        self.assertIn("in use on beta without hapair", self.run_on("alpha", "pool stop pool-a --wait", 1))
+        # Both the probe and the release check find it, in either order.
+        self.assertRegex(self.run_on("alpha", "pool stop pool-a --wait", 1), "(runs|in use) on beta without hapair")
 
     def test_a_pool_that_the_partner_lacks_stays_here_and_leaves_no_settings(self):
         def set_second_pool(node, present):

@@ -32,6 +32,8 @@ def parse(usage, cases, short, argv):
 def tell(name, story, options, began):
     failed = [sentence for sentence, holds in story.points if not holds]
     told = story.told
+    for sentence in failed:
+        say(f"failed: {sentence}")
     say(f"\n{name} ({', '.join(options.cases)}): {told.get('acknowledged', 0)} writes acknowledged, {told.get('lost', 'not known how many')} "
         f"lost; {len(story.points) - len(failed)} of {len(story.points)} as they must be; {time.monotonic() - began:.0f} s")
     if options.json:

@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 from xml.etree import ElementTree
 
-TAIL_LINES = 60
+TAIL_LINES = 40
 # The words of the project's scripts, of unittest and of GoogleTest. The last two still exit with 0.
 SKIP = re.compile(r"^skipped: (.*)|^(test.* \.\.\. skipped .*)|^OK \(.*\b(skipped=\d+).*\)$|^\[  SKIPPED \] (\S+) \(",
                   re.MULTILINE)
