@@ -54,7 +54,7 @@ void PoolServices::run(const RunResource& command, Duration interval) {
   if (auto result = storage_.before_action(command.resource, command.action))
     return resources_.skip(command.resource, command.action, std::move(*result));
   resources_.run(command.resource, command.action, interval, command.care,
-                 storage_.corrections(command.resource, command.action));
+                 storage_.corrections(command.resource, command.action), command.timeout);
 }
 
 void PoolServices::reconfigure(bool pools_changed) {

@@ -47,7 +47,8 @@ ProcessSpec SignService::call(const char* action) const {
                    .environment = {"LC_ALL=C"},
                    .input = "",
                    .timeout = kSignTimeout,
-                   .what = "signs of life on the disks"};
+                   .what = "signs of life on the disks",
+                   .urgent = true};
   const std::vector<std::string> arguments = arguments_for_all_disks(config_);
   spec.argv.insert(spec.argv.end(), arguments.begin(), arguments.end());
   return spec;

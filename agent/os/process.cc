@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <csignal>
 #include <cstring>
@@ -72,7 +73,8 @@ std::expected<Spawned, int> spawn_with_pipes(const ProcessSpec& spec) {
                           .in = input->get(),
                           .out = out->write_end.get(),
                           .err = err->write_end.get(),
-                          .isolated = true});
+                          .isolated = true,
+                          .keep_priority = spec.urgent});
   if (!pid) return std::unexpected(pid.error());
   Spawned spawned;
   spawned.pid = *pid;
@@ -93,6 +95,8 @@ void signal_group(int pid, int signal) { ::kill(-pid, signal); }
 
 // The polling interval for a killed process group, which has no descriptor to wait on.
 constexpr Duration kRepollDelay = std::chrono::milliseconds(5);
+// How often a patient program is sampled in the time of one timeout.
+constexpr int kSamples = 20;
 
 }  // namespace
 
@@ -136,7 +140,8 @@ class SystemProcess final : public RunningProcess {
       stream->source = watch_fd(runner.loop_, stream->fd.get(), EPOLLIN, on_readable, stream);
     }
     ended_ = watch_fd(runner.loop_, pidfd_.get(), EPOLLIN, on_ended, this);
-    timer_ = call_at(runner.loop_, result_.started_at + spec_.timeout, on_timer, this);
+    sampled_at_ = result_.started_at;
+    timer_ = call_at(runner.loop_, next_check(), on_timer, this);
   }
 
   ~SystemProcess() override {
@@ -147,10 +152,11 @@ class SystemProcess final : public RunningProcess {
   }
 
   void end_within(Duration time) override {
-    const Duration timeout = runner_->clock_->now() + time - result_.started_at;
-    if (pid_ == 0 || stage_ != Stage::running || timeout >= spec_.timeout) return;
-    spec_.timeout = timeout;
-    call_again_at(timer_, result_.started_at + timeout);
+    if (pid_ == 0 || stage_ != Stage::running) return;
+    spec_.timeout = std::min(deadline(), runner_->clock_->now() + time) - result_.started_at;
+    spec_.patient = false;
+    excused_ = {};
+    call_again_at(timer_, deadline());
   }
 
  private:
@@ -161,6 +167,18 @@ class SystemProcess final : public RunningProcess {
     EventSource source;
     Capture capture{kCaptureBytes};
   };
+
+  [[nodiscard]] Instant deadline() const { return result_.started_at + spec_.timeout + excused_; }
+  [[nodiscard]] Instant next_check() const {
+    return spec_.patient ? std::min(deadline(), sampled_at_ + spec_.timeout / kSamples) : deadline();
+  }
+
+  // Returns whether the program has time left.
+  bool sample(Instant now) {
+    const Duration passed = now - std::exchange(sampled_at_, now);
+    if (wants_cpu(pid_)) excused_ = std::min(excused_ + passed, (kLongestPatience - 1) * spec_.timeout);
+    return now < deadline();
+  }
 
   // Returns true if more data may be available without waiting.
   static bool read_some(Stream& stream) {
@@ -238,8 +256,13 @@ class SystemProcess final : public RunningProcess {
   static int on_timer(sd_event_source*, std::uint64_t, void* context) {
     auto* self = static_cast<SystemProcess*>(context);
     const Instant now = self->runner_->clock_->now();
-    const std::string ran = self->spec_.argv[0] + " timed out after " +
-                            std::to_string(self->spec_.timeout / std::chrono::milliseconds(1)) + " ms";
+    if (self->stage_ == Stage::running && self->spec_.patient && self->sample(now)) {
+      self->timer_ = call_at(self->runner_->loop_, self->next_check(), on_timer, self);
+      return 0;
+    }
+    const Duration allowed = self->deadline() - self->result_.started_at;
+    const std::string ran =
+        self->spec_.argv[0] + " timed out after " + std::to_string(allowed / std::chrono::milliseconds(1)) + " ms";
     switch (self->stage_) {
       case Stage::running:
         self->stage_ = Stage::terminated;
@@ -292,6 +315,8 @@ class SystemProcess final : public RunningProcess {
   int pid_ = 0;    // 0: none, or reaped
   int group_ = 0;  // the process group that is still awaited after its leader has been reaped
   Instant give_up_at_;
+  Instant sampled_at_;
+  Duration excused_{};  // the time that does not count against the timeout
   Fd pidfd_;
   Stream out_;
   Stream err_;

@@ -30,6 +30,7 @@ namespace hapair::agent {
 inline constexpr std::size_t kCaptureBytes = std::size_t{64} * 1024;
 inline constexpr Duration kKillAfter = std::chrono::seconds(2);
 inline constexpr Duration kGiveUpAfter = std::chrono::seconds(2);
+inline constexpr int kLongestPatience = 10;
 
 struct ProcessSpec {
   std::vector<std::string> argv;         // argv[0] is the program's absolute path
@@ -42,6 +43,10 @@ struct ProcessSpec {
   bool may_hang = false;
   // Send SIGINT in place of SIGTERM at the timeout, and of SIGKILL on destruction. The program must then exit.
   bool interrupt = false;
+  // Time in which the program or a child runs, or waits for a CPU, does not count against the timeout. The program is
+  // still ended after kLongestPatience timeouts.
+  bool patient = false;
+  bool urgent = false;  // it keeps hapaird's raised priority
 };
 
 struct ProcessResult {

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <csignal>
 #include <cstring>
+#include <filesystem>
 #include <memory>
 #include <sstream>
 
@@ -16,25 +17,34 @@ namespace hapair::agent {
 namespace {
 
 constexpr std::size_t kMaxStatBytes = 4096;
+constexpr int kMostThreads = 256;
 constexpr std::size_t kMaxEnvironmentBytes = 8U << 20;
 
 struct CloseFolder {
   void operator()(DIR* folder) const { ::closedir(folder); }
 };
 
-// The process's group; 0 if the process is gone or is a zombie.
-int living_group_of(const std::string& pid) {
-  const auto stat = read_file("/proc/" + pid + "/stat", kMaxStatBytes);
-  if (!stat) return 0;
+struct TaskStat {
+  char state = 'X';
+  int group = 0;
+};
+
+TaskStat stat_in(const std::string& folder) {
+  const auto stat = read_file(folder + "/stat", kMaxStatBytes);
+  if (!stat) return {};
   // "12 (name) S parent group ...": the name may have blanks and parentheses of its own.
   const std::size_t name_end = stat->rfind(')');
-  if (name_end == std::string::npos) return 0;
+  if (name_end == std::string::npos) return {};
   std::istringstream rest(stat->substr(name_end + 1));
-  char state = 'X';
+  TaskStat task;
   int parent = 0;
-  int group = 0;
-  rest >> state >> parent >> group;
-  return !rest || state == 'Z' || state == 'X' ? 0 : group;
+  return rest >> task.state >> parent >> task.group ? task : TaskStat{};
+}
+
+// The process's group; 0 if the process is gone or is a zombie.
+int living_group_of(const std::string& pid) {
+  const TaskStat task = stat_in("/proc/" + pid);
+  return task.state == 'Z' || task.state == 'X' ? 0 : task.group;
 }
 
 }  // namespace
@@ -56,6 +66,22 @@ std::vector<ProcessEntry> living_processes() {
 bool group_exists(int group) {
   if (::kill(-group, 0) != 0 && errno == ESRCH) return false;
   return std::ranges::any_of(living_processes(), [group](const ProcessEntry& entry) { return entry.group == group; });
+}
+
+bool wants_cpu(int pid) {
+  std::vector<int> unseen{pid};
+  for (int threads = 0; !unseen.empty();) {
+    const std::string tasks = "/proc/" + std::to_string(unseen.back()) + "/task";
+    unseen.pop_back();
+    std::error_code error;
+    for (std::filesystem::directory_iterator task(tasks, error), end; !error && task != end; task.increment(error)) {
+      if (++threads > kMostThreads) return false;
+      if (stat_in(task->path()).state == 'R') return true;
+      std::istringstream children(read_file(task->path() / "children", kMaxStatBytes).value_or(""));
+      for (int child = 0; children >> child;) unseen.push_back(child);
+    }
+  }
+  return false;
 }
 
 bool carries(int pid, std::string_view setting) {

@@ -19,6 +19,9 @@ std::vector<ProcessEntry> living_processes();
 // Whether the group has a live or hung process. For a group that is gone, this takes one system call.
 bool group_exists(int group);
 
+// Whether a thread of the process or of a descendant is running or waiting for a CPU. It looks at 256 threads at most.
+bool wants_cpu(int pid);
+
 // Whether the process was started with `setting` ("NAME=value") in its environment.
 bool carries(int pid, std::string_view setting);
 

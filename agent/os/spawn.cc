@@ -66,7 +66,8 @@ std::expected<pid_t, int> spawn(const SpawnSpec& spec) {
   posix_spawnattr_destroy(&attributes);
   if (error != 0) return std::unexpected(error);
   // Lower the child's priority only after its exec, because the caller is blocked until then.
-  if (spec.isolated && ::getpriority(PRIO_PROCESS, 0) < 0) ::setpriority(PRIO_PGRP, static_cast<id_t>(pid), 0);
+  if (spec.isolated && !spec.keep_priority && ::getpriority(PRIO_PROCESS, 0) < 0)
+    ::setpriority(PRIO_PGRP, static_cast<id_t>(pid), 0);
   return pid;
 }
 

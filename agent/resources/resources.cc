@@ -23,17 +23,19 @@ Resources::Resources(sd_event* loop, ProcessRunner& runner, const std::vector<Po
     : loop_(loop), runner_(&runner), pools_(&pools), places_(std::move(places)), done_(std::move(done)) {}
 
 void Resources::run(ResourceId id, ResourceAction action, Duration interval, DiskCare care,
-                    const ParameterList& corrections) {
+                    const ParameterList& corrections, Duration timeout) {
   HAPAIR_CHECK(id.pool < pools_->size() && id.resource < (*pools_)[id.pool].resources.size(), "a configured resource");
   HAPAIR_CHECK(idle(id), "one action a resource at a time");
   // systemd-tmpfiles usually creates this folder, and agents give misleading errors without it. If mkdir fails, the
   // agent reports the problem.
   ::mkdir(places_.scratch_dir.c_str(), 0755);
-  running_[id] = {.action = action, .recurring = interval > Duration::zero()};
   const ResourceConfig& resource = config_of(id);
+  const Duration monitor_timeout = std::max(timeout, resource.monitor_timeout);
+  running_[id] = {.action = action, .recurring = interval > Duration::zero(), .monitor_timeout = monitor_timeout};
   if (resource.kind == ResourceKind::systemd && action == ResourceAction::stop && !places_.own_unit.empty())
     return stop_unit(id);
   ResourceConfig corrected = resource;
+  corrected.monitor_timeout = monitor_timeout;
   for (const auto& correction : corrections) {
     std::erase_if(corrected.parameters, [&correction](const auto& each) { return each.first == correction.first; });
     corrected.parameters.push_back(correction);
@@ -76,6 +78,8 @@ void Resources::renumber(PoolIndex pool, const std::vector<ResourceConfig>& befo
 void Resources::enqueue(ResourceId id, ProcessSpec spec, Next next) {
   Action& action = running_.at(id);
   spec.what = title_of((*pools_)[id.pool], config_of(id)) + " " + std::string(text_of(action.action));
+  spec.patient = true;
+  if (action.action == ResourceAction::monitor) spec.timeout = std::max(spec.timeout, action.monitor_timeout);
   action.spec = std::move(spec);
   action.next = std::move(next);
   queue_.push_back(id);

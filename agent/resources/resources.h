@@ -30,9 +30,9 @@ class Resources {
             Done done);
 
   // Call only while the resource is idle. `interval`: see call_of().
-  // `corrections` override an OCF agent's parameters.
+  // `corrections` override an OCF agent's parameters. `timeout` applies to a monitor if it exceeds the configured one.
   void run(ResourceId id, ResourceAction action, Duration interval = Duration::zero(), DiskCare care = DiskCare::none,
-           const ParameterList& corrections = {});
+           const ParameterList& corrections = {}, Duration timeout = {});
   // Answers the action with this result, and runs nothing.
   void skip(ResourceId id, ResourceAction action, ActionResult result);
   // Limits the resource's current monitor to one more second.
@@ -53,6 +53,7 @@ class Resources {
   struct Action {
     ResourceAction action = ResourceAction::monitor;
     bool recurring = false;
+    Duration monitor_timeout{};
     bool hurried = false;
     ProcessSpec spec{};  // the queued program
     Next next{};

@@ -46,7 +46,8 @@ void StorageChecker::check(const PoolName& pool, const std::vector<std::string>&
                    .environment = {"LC_ALL=C"},
                    .input = "",
                    .timeout = kCheckTimeout,
-                   .what = "storage check of " + check.pool};
+                   .what = "storage check of " + check.pool,
+                   .patient = true};
   spec.argv.insert(spec.argv.end(), items.begin(), items.end());
   check.process = runner_.run(std::move(spec), [this, name = check.pool](const ProcessResult& result) {
     blocked_[name] = result.left_behind;

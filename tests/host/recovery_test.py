@@ -46,6 +46,14 @@ class Agents(Local):
         pair.wait("the next monitor succeeds", lambda: pair.pool("alpha")["resources"][0]["last_result"] == "succeeded")
         self.assertEqual(pair.events("alpha", "resource-stopped"), [])
 
+    def test_monitors_that_always_exceed_their_timeout_stop_nothing(self):
+        pair = self.make([scripted("one", monitor_interval_ms=200, monitor_timeout_ms=3000)])
+        pair.start()
+        pair.wait_served("alpha")
+        pair.set_hook("alpha", '[ "$1" != monitor ] || sleep 4')
+        pair.wait("two timeouts are logged", lambda: len(pair.events("alpha", "resource-slow")) >= 2)
+        self.assertEqual(pair.events("alpha", "resource-stopped"), [])
+
     def test_a_node_without_the_software_is_only_passed_over(self):
         pair = self.make([scripted("one")])
         pair.set_hook("alpha", "echo 'ocf-exit-reason:no such program' >&2; exit 5")

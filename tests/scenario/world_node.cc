@@ -32,18 +32,6 @@ Duration time_of(const agent::ResourcePlan& plan, ResourceAction action) {
   return {};
 }
 
-Duration timeout_of(const agent::ResourcePlan& plan, ResourceAction action) {
-  switch (action) {
-    case ResourceAction::start:
-      return plan.start_timeout;
-    case ResourceAction::stop:
-      return plan.stop_timeout;
-    case ResourceAction::monitor:
-      return plan.monitor_timeout;
-  }
-  return {};
-}
-
 // The CCM's own rule: never back to a time before the storage.
 bool phase_allowed(BootPhase from, BootPhase to) {
   if (to >= from) return true;
@@ -444,7 +432,7 @@ void World::act(NodeIndex index, const agent::RunResource& asked) {
     resource.state = RealState::broken;
   }
   const bool hangs = resource.hangs[static_cast<std::size_t>(action.action)];
-  const Duration time = hangs ? timeout_of(plan, action.action) : vary(time_of(plan, action.action));
+  const Duration time = hangs ? action.timeout : vary(time_of(plan, action.action));
   const std::uint64_t life = node.agent_life;
   schedule(time, Scope::node, index, [this, index, asked, action, life, hangs, time] {
     if (nodes_[index].agent_life != life) return;

@@ -102,7 +102,12 @@ class Failures:
         self.is_cycled("hang", victim, lambda: self.pause(victim))
 
     def panic(self, victim):
-        self.is_cycled("panic", victim, lambda: victim.fault("panic"))
+        def fault():
+            victim.set_plugged(False)
+            victim.fault("panic")
+            wait(f"{victim.node} has panicked", lambda: "Kernel panic" in victim.console())
+            victim.fault("freeze")  # its QEMU would spin, and take half of the test machine
+        self.is_cycled("panic", victim, fault)
 
     def reset(self, victim):
         self.is_cycled("reset", victim, victim.power_off)

@@ -8,6 +8,15 @@
 #include "ccm/base/check.h"
 
 namespace hapair::agent {
+namespace {
+
+// A monitor that has timed out is repeated with three times as long. Both together get at most this long, unless the
+// timeout is more than half of it, so that a hung resource is still recovered within two minutes.
+constexpr Duration kLongestSilence = std::chrono::seconds(80);
+
+Duration repeated_timeout(Duration timeout) { return std::clamp(kLongestSilence - timeout, timeout, 3 * timeout); }
+
+}  // namespace
 
 std::string_view text_of(ResourceState state) {
   switch (state) {
@@ -560,7 +569,9 @@ void PoolSequence::run(Output& out, Instant now, std::size_t resource, ResourceA
       return;
     case ResourceAction::monitor:
       if (entries_[resource].doubt == Doubt::open) entries_[resource].doubt = Doubt::asked;
-      out.runs.push_back({resource, action, plan.monitor_timeout});
+      out.runs.push_back(
+          {resource, action,
+           entries_[resource].timed_out ? repeated_timeout(plan.monitor_timeout) : plan.monitor_timeout});
       return;
   }
 }

@@ -129,6 +129,43 @@ TEST_F(AChild, ThatHangsIsEndedWithItsWholeGroup) {
   EXPECT_TRUE(is_gone(grandchild)) << "no answer before the whole group has ended";
 }
 
+class PatientChild : public AChild {
+ protected:
+  std::unique_ptr<RunningProcess> start_patient(const std::string& body, Duration timeout) {
+    return runner_.run({.argv = {folder_.write_script("child", body)},
+                        .environment = {"PATH=/usr/bin:/bin"},
+                        .input = "",
+                        .timeout = timeout,
+                        .patient = true},
+                       [this](ProcessResult result) { result_ = std::move(result); });
+  }
+  End end() {
+    EXPECT_TRUE(loop_.run_until([this] { return result_.has_value(); }));
+    return result_.value_or(ProcessResult{}).end;
+  }
+};
+
+TEST_F(PatientChild, OutlastsItsTimeoutWhileADescendantComputes) {
+  const auto running = start_patient("timeout 2 sh -c 'while :; do :; done'; exit 0", std::chrono::seconds(1));
+  EXPECT_EQ(end(), End::exited);
+}
+
+TEST_F(PatientChild, TimesOutIfItOnlyWaits) {
+  const auto running = start_patient("sleep 600", milliseconds(300));
+  EXPECT_EQ(end(), End::timed_out);
+}
+
+TEST_F(PatientChild, TimesOutIfItComputesForever) {
+  const auto running = start_patient("while :; do :; done", milliseconds(100));
+  EXPECT_EQ(end(), End::timed_out);
+}
+
+TEST_F(PatientChild, CanBeHurried) {
+  const auto running = start_patient("timeout 10 sh -c 'while :; do :; done'; exit 0", std::chrono::seconds(5));
+  running->end_within(std::chrono::seconds(2));
+  EXPECT_EQ(end(), End::timed_out);
+}
+
 TEST_F(AChild, IsAnsweredForOnlyWhenItsWholeGroupHasEnded) {
   // The leader ends at SIGTERM; what it waited for does not.
   const auto running =
