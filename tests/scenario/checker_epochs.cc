@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 
 #include "tests/scenario/checker.h"
@@ -37,10 +38,19 @@ class Epochs final : public Checker {
     // What nobody can read, or what was thrown away, nobody can know.
     const bool reset = world.record_reset(0) || world.record_reset(1) || world.record_corrupt(1 - node);
     if (other != nullptr && other->owner.view() == world.name(1 - node) && other->epoch >= own->epoch && !reset &&
-        !world.fence_lied() && !world.taken_blindly()) {
+        !world.fence_lied() && !world.taken_blindly() && !missed_a_takeover_.at(node)) {
       world.violation(fmt::format("{} starts {} at epoch {}, and the disk of {} has epoch {} as its own",
                                   world.name(node), pool.view(), own->epoch.value(), world.name(1 - node),
                                   other->epoch.value()));
+    }
+  }
+
+  // A node that was fenced by the disks lives on, and knows nothing of its partner's epochs until it hears from it.
+  void after_event(World& world) override {
+    for (NodeIndex node = 0; node < World::kNodes; ++node) {
+      const agent::Engine* engine = world.engine(node);
+      if (!world.reserved_disks().preempted(node) && !missed_a_takeover_.at(node)) continue;
+      missed_a_takeover_.at(node) = engine == nullptr || !engine->hears_partner();
     }
   }
 
@@ -75,6 +85,9 @@ class Epochs final : public Checker {
       }
     }
   }
+
+ private:
+  std::array<bool, World::kNodes> missed_a_takeover_{};
 };
 
 }  // namespace

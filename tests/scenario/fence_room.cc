@@ -404,7 +404,8 @@ bool FenceRoom::can_fence(NodeIndex asker) const {
   std::map<int, bool> level_works;
   for (const Device& device : drivers_.at(asker)->wired) {
     const PowerState state = truth(asker, device);
-    const bool works = has_status(device.state.plan().status) && device.state.refusal().empty() &&
+    const bool locked_out = takes_disks(device) && world_.reserved_disks().preempted(asker);
+    const bool works = !locked_out && has_status(device.state.plan().status) && device.state.refusal().empty() &&
                        (state == PowerState::on || (state == PowerState::off && device.state.trust().off_is_proof()));
     level_works.try_emplace(device.state.plan().level, true).first->second &= works;
   }

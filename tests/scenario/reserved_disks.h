@@ -32,6 +32,10 @@ class ReservedDisks {
   [[nodiscard]] bool reached(NodeIndex node) const { return reached_.at(node); }
   [[nodiscard]] Duration sign_time(NodeIndex node) const { return sign_times_.at(node); }
   [[nodiscard]] bool holds(NodeIndex node, agent::PoolIndex pool) const;
+  // The partner has taken a disk that this node has on record.
+  [[nodiscard]] bool preempted(NodeIndex node) const {
+    return (recorded_.at(node)[0] && refuses_writes(node, 0)) || (recorded_.at(node)[1] && refuses_writes(node, 1));
+  }
   [[nodiscard]] bool holds_all(NodeIndex node) const { return holders_[0] == node && holders_[1] == node; }
   [[nodiscard]] bool refuses_writes(NodeIndex node, agent::PoolIndex pool) const {
     return pool < kPools && holders_.at(pool) == 1 - node;
