@@ -75,7 +75,7 @@ std::string lost_of(Disks& held, const Keyring& keys, const ReserveRules& rules)
 
 ReserveAnswer start_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules) {
   const Survey found = survey(disks, keys, rules);
-  if (found.refused) return {kReserveFailed, found.why};
+  if (found.refused) return {.code = kReserveFailed, .message = found.why, .untouched = true};
   ReserveAnswer answer = take_all(disks, keys, rules, found);
   for (const auto& disk : disks) append(answer.message, end_pause(*disk, keys));
   return answer;

@@ -22,7 +22,8 @@ inline constexpr int kReserveUsage = 64;
 
 struct ReserveAnswer {
   int code = kReserveFailed;
-  std::string message;  // one line; may be empty on success
+  std::string message;     // one line; may be empty on success
+  bool untouched = false;  // start: it failed before it changed any disk
 };
 
 struct ReserveRules {

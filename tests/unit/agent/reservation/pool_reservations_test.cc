@@ -87,6 +87,17 @@ TEST_F(FollowedPool, OnePreemptedDiskLosesThePool) {
   EXPECT_FALSE(disks_["two"].may_write("alpha"));
 }
 
+TEST_F(FollowedPool, AStartThatReachedNoDiskIsNotTakenForAPreemption) {
+  on(beta_).start(kTitle);
+  alpha_.silent = {"one", "two"};
+  ASSERT_EQ(on(alpha_).start(kTitle).code, kReserveFailed);
+  EXPECT_EQ(on(alpha_, {.keep = true}).stop(kTitle).code, kReserveDone);
+  alpha_.silent = {};
+  EXPECT_NE(on(alpha_).pulse().code, kReservePreempted);
+  EXPECT_EQ(on(alpha_).fence().code, kReserveDone);
+  EXPECT_FALSE(disks_["one"].may_write("beta"));
+}
+
 // alpha was paused just before its start, and was fenced meanwhile.
 TEST_F(FollowedPool, ASupersededOwnerDoesNotLetThePreemptedPartnerWriteAgain) {
   on(beta_).start(kTitle);
