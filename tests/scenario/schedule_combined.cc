@@ -19,6 +19,7 @@ struct Target {
   agent::PoolIndex pool = 0;
 
   void set_replication(bool up) const {
+    if (!up) world.fault();
     for (ReplicatedDisk& disk : world.replicated_disks()) disk.set_link(up);
   }
   void set_every_link(bool up) const {
@@ -32,7 +33,9 @@ struct Target {
     world.set_mailbox(node, 0, reached);
   }
   void on_copy(void (ReplicatedDisk::*change)(NodeIndex)) const {
-    if (pool < world.replicated_disks().size()) (world.replicated_disks()[pool].*change)(node);
+    if (pool >= world.replicated_disks().size()) return;
+    world.fault();
+    (world.replicated_disks()[pool].*change)(node);
   }
   void order(Kind kind) const {
     world.command(node, {.kind = kind, .pools = {pool}, .by = "root", .node = world.name(node)});

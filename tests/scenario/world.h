@@ -265,6 +265,7 @@ class World {
   [[nodiscard]] const Configuration& configuration(NodeIndex node) const { return nodes_[node].configuration; }
   [[nodiscard]] std::string name(NodeIndex node) const { return node == 0 ? "a" : "b"; }
   [[nodiscard]] std::uint64_t engine_steps(NodeIndex node) const { return nodes_[node].engine_steps; }
+  void fault() { fault_injected_ = true; }
   [[nodiscard]] bool fault_injected() const { return fault_injected_; }
   [[nodiscard]] bool fence_lied() const { return fence_lied_ || room_.lied(); }
   // An operator had a pool taken by a node that had not seen its partner: it cannot know the partner's epoch.
@@ -522,7 +523,6 @@ class World {
   void check();
   Duration vary(Duration nominal);
   void end_agent(NodeIndex node);
-  void fault() { fault_injected_ = true; }
 
   // world_node.cc: the parts of a node
   void ccm_tick(NodeIndex node, Incarnation incarnation);
