@@ -62,14 +62,16 @@ ReserveAnswer PoolReservations::start(const std::string& title) {
   const PoolDisks found =
       subject_.followed.empty() ? PoolDisks{subject_.listed} : hardware_.find(subject_.followed.begin()->second);
   if (found.disks.empty()) return {kReserveFailed, "there is no disk to reserve: " + found.gap};
-  const bool first_try = rules_.preempt && held_.devices_of(title).empty() && kept_.devices_of(title).empty();
+  const bool was_held = !held_.devices_of(title).empty();
+  const Names kept = kept_.devices_of(title);
   // Record the disks before touching any, so that they are known even if this start is killed half-way.
   if (const auto written = held_.write(title, found.disks); !written) return {kReserveFailed, written.error()};
   kept_.remove(title);
   Disks disks = open(found.disks);
   const ReserveAnswer answer = start_reservation(disks, keys_, rules_for(found.disks));
-  // With a record, the partner's key on disks that this node never held would look like a preemption.
-  if (first_try && answer.untouched) held_.remove(title);
+  // Restore the records, or the partner's key on disks that this node never held would look like a preemption.
+  if (answer.untouched && rules_.preempt && !was_held && (kept.empty() || kept_.write(title, kept)))
+    held_.remove(title);
   return {answer.code, both_sentences(answer.message, found.gap)};
 }
 

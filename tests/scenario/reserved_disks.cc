@@ -11,7 +11,7 @@ bool ReservedDisks::holds(NodeIndex node, PoolIndex pool) const {
 }
 
 bool ReservedDisks::take(NodeIndex node, PoolIndex pool, bool preempt) {
-  if (preempt && !reached(node) && !recorded_.at(node).at(pool) && !kept_.at(node).at(pool)) return false;
+  if (preempt && !reached(node) && !recorded_.at(node).at(pool)) return false;
   recorded_.at(node).at(pool) = true;
   kept_.at(node).at(pool) = false;
   if (!reached(node) || (!preempt && refuses_writes(node, pool))) return false;

@@ -32,7 +32,8 @@ class FollowedPool : public testing::Test {
       return disk;
     };
     return {{open, [&node](const auto&) { return node.found; }},
-            {.followed = {{kTitle, {"zfs:tank"}}}},
+            listed_ ? PoolReservations::Subject{.listed = node.found.disks}
+                    : PoolReservations::Subject{.followed = {{kTitle, {"zfs:tank"}}}},
             folder_ / node.name,
             node.keys,
             rules};
@@ -46,6 +47,7 @@ class FollowedPool : public testing::Test {
 
   std::filesystem::path folder_ = testing::TempDir() + "followed-pool-" + std::to_string(::getpid());
   std::map<std::string, test::MemoryDisk> disks_;
+  bool listed_ = false;  // the disks are named in the configuration instead
   Node alpha_{"alpha"};
   Node beta_{"beta"};
 };
@@ -96,6 +98,31 @@ TEST_F(FollowedPool, AStartThatReachedNoDiskIsNotTakenForAPreemption) {
   EXPECT_NE(on(alpha_).pulse().code, kReservePreempted);
   EXPECT_EQ(on(alpha_).fence().code, kReserveDone);
   EXPECT_FALSE(disks_["one"].may_write("beta"));
+}
+
+TEST_F(FollowedPool, RepeatedStartsThatReachNoListedDiskAreNotTakenForAPreemption) {
+  listed_ = true;
+  on(beta_).start(kTitle);
+  alpha_.silent = {"one", "two"};
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    ASSERT_EQ(on(alpha_).start(kTitle).code, kReserveFailed);
+    EXPECT_EQ(on(alpha_, {.keep = true}).stop(kTitle).code, kReserveDone);
+  }
+  alpha_.silent = {};
+  EXPECT_NE(on(alpha_).pulse().code, kReservePreempted);
+  EXPECT_EQ(on(alpha_).fence().code, kReserveDone);
+}
+
+TEST_F(FollowedPool, AStartThatReachedNoDiskKeepsAnEarlierFence) {
+  on(alpha_).start(kTitle);
+  on(alpha_, {.keep = true}).stop(kTitle);
+  alpha_.silent = {"one", "two"};
+  ASSERT_EQ(on(alpha_).start(kTitle).code, kReserveFailed);
+  on(alpha_, {.keep = true}).stop(kTitle);
+  alpha_.silent = {};
+  EXPECT_FALSE(disks_["one"].may_write("beta"));
+  on(alpha_).stop(kTitle);
+  EXPECT_TRUE(disks_["one"].registered.empty());
 }
 
 // alpha was paused just before its start, and was fenced meanwhile.
