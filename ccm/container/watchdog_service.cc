@@ -69,6 +69,8 @@ bool WatchdogService::read_holder() {
   for (int i = 0; i < kPacketsATurn && holder_.valid(); ++i) {
     const ssize_t got = ::recv(holder_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT);
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return true;
+    // The kernel reports this first if the holder has left an answer unread. Its last packets are still queued.
+    if (got < 0 && errno == ECONNRESET) continue;
     // After a close or an error, the timer keeps running.
     if (got <= 0) {
       holder_.reset();

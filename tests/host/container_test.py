@@ -130,6 +130,19 @@ class Container(unittest.TestCase):
         self.assertIsNone(self.process.poll())
         self.ends(since)
 
+    def test_a_stop_counts_although_the_holder_left_an_answer_unread(self):
+        self.start("echo up; sleep 1000")
+        holder = self.hold(2 * TIMEOUT_MS)
+        holder.recv(64, socket.MSG_PEEK)
+        os.kill(self.pid_1, signal.SIGSTOP)
+        while self.read(f"/proc/{self.pid_1}/stat").rpartition(") ")[2][0] != "T":
+            time.sleep(0.01)
+        holder.send(packet(STOP))
+        holder.close()
+        os.kill(self.pid_1, signal.SIGCONT)
+        time.sleep(3 * TIMEOUT_MS / 1000)
+        self.assertIsNone(self.process.poll())
+
     def test_ends_stopped_processes_too(self):
         self.start("sleep 1000 & sleep 1000 & echo up; sleep 1000")
         for pid in self.inside():
