@@ -38,17 +38,32 @@ bool writes_unopened(const BlockDevice& device) {
   });
 }
 
+std::string node_of(const BlockDevice& device) {
+  std::string node = "/dev/" + device.kernel_name();
+  return BlockDevice::at(node) == device ? node : device.display_name();
+}
+
 // The kernel refuses an exclusive open while the device is mounted in any namespace, or claimed in another way. A
 // device that is gone or offline takes no writes.
 Holder exclusive_holder(const BlockDevice& device) {
-  std::string node = "/dev/" + device.kernel_name();
-  if (BlockDevice::at(node) != device) node = device.display_name();
+  const std::string node = node_of(device);
   if (BlockDevice::at(node) != device) return mounted_anywhere(device);
   const Fd fd(::open(node.c_str(), O_RDONLY | O_EXCL | O_NONBLOCK | O_CLOEXEC));
   if (fd.valid()) return std::nullopt;
   if (errno == EBUSY) return name_exclusive_holder(device);
   const bool unknown = errno == EACCES || errno == EPERM || errno == ENOMEM || errno == EMFILE || errno == ENFILE;
   return unknown ? Holder(errno_text(node + " cannot be checked")) : std::nullopt;
+}
+
+// A writer that has closed the device leaves its data in the page cache for as long as anything has the device open.
+// This sends nothing to a disk without such data. Data that the disk refuses is dropped.
+void write_back(const BlockDevice& device) {
+  const std::string state = device.attribute("device/state");
+  const std::string node = node_of(device);
+  const bool reachable = state.empty() || state == "running" || state == "live";
+  if (!reachable || BlockDevice::at(node) != device) return;
+  const Fd fd(::open(node.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  ::sync_file_range(fd.get(), 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER);
 }
 
 class HolderSearch {
@@ -66,7 +81,9 @@ class HolderSearch {
         return device.display_name() + " is active on one of its disks";
       if (Holder holder = is_claimed_by_map(device) ? std::nullopt : exclusive_holder(device)) return holder;
     }
-    return find_unclaiming_writer(related_);
+    if (Holder holder = find_unclaiming_writer(related_)) return holder;
+    std::ranges::for_each(related_, write_back);
+    return std::nullopt;
   }
 
  private:

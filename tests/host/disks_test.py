@@ -290,6 +290,16 @@ class Checks(unittest.TestCase):
             warnings = " ".join(self.check(scripted("one"), group, lun, lvm=lvm)["warnings"])
             self.assertEqual("cannot tell how data/one caches writes" in warnings, unknown, warnings)
 
+    def test_the_kernel_check_writes_back_what_a_closed_writer_has_cached(self):
+        reader = os.open(self.device, os.O_RDONLY)
+        self.addCleanup(os.close, reader)
+        with open(self.device, "r+b") as writer:
+            writer.write(b"old owner".ljust(4096))
+        subprocess.run([f"{fencing_test.BUILD_FOLDER}/agent/daemon/hapaird", "--check-storage",
+                        f"device:{self.device}"], check=True)
+        image = Path(f"/sys/block/{Path(self.device).name}/loop/backing_file").read_text().strip()
+        self.assertEqual(Path(image).read_bytes()[:9], b"old owner")
+
     def test_the_kernel_check_names_a_writer_and_ignores_a_reader(self):
         def holder():
             done = subprocess.run([f"{fencing_test.BUILD_FOLDER}/agent/daemon/hapaird", "--check-storage",
