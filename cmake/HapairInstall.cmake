@@ -27,6 +27,7 @@ hapair_install_text(hapair lib/ocf/resource.d/hapair resource-agents/block-devic
 hapair_install_text(hapair lib/ocf/resource.d/hapair resource-agents/.file-server)
 install(PROGRAMS deploy/hapair-link DESTINATION lib/hapair COMPONENT source-only)
 install(FILES deploy/sysusers/hapair.conf DESTINATION lib/sysusers.d)
+hapair_install_text(hapair lib/udev/rules.d deploy/udev/90-hapair.rules)
 install(FILES deploy/journal/hapair.catalog DESTINATION lib/systemd/catalog)
 install(DIRECTORY deploy/prometheus deploy/grafana DESTINATION share/hapair)
 install(FILES deploy/config/hapair.schema.json DESTINATION share/hapair)

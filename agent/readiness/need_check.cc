@@ -16,6 +16,7 @@
 #include "agent/os/program_run.h"
 #include "agent/os/run_to_end.h"
 #include "agent/readiness/route_check.h"
+#include "agent/reservation/disk_refresh.h"
 #include "agent/reservation/member_search.h"
 #include "ccm/base/direct_io.h"
 
@@ -66,6 +67,8 @@ class NeedChecker {
       case Need::Kind::redundant_disk:
         if (const std::string problem = read_problem(need.name); !problem.empty())
           add({need.kind == Need::Kind::disk || ++missing_ > std::atoi(need.detail.c_str()), problem, kRepairPath});
+        else if (const auto device = BlockDevice::at(need.name))
+          check_size(*device);
         return;
       case Need::Kind::volume_group:
       case Need::Kind::zfs_pool:
@@ -85,6 +88,12 @@ class NeedChecker {
   void check_program(const Need& need) {
     if (program_named(need.name).empty())
       lack({true, need.name + " is not installed", "", "apt install " + need.detail});
+  }
+
+  // The partner may have grown the file system, which this node could then not mount.
+  static void check_size(const BlockDevice& device) {
+    if (const std::string problem = ::geteuid() == 0 ? follow_growth(device) : ""; !problem.empty())
+      add({false, problem, "check that all of its paths work, and that multipathd runs if it has several"});
   }
 
   static void check_file(const Need& need) {
@@ -144,6 +153,8 @@ class NeedChecker {
     for (const BlockDevice& device : members.devices) {
       if (const std::string problem = read_problem(device.display_name()); !problem.empty())
         add({needs_all || members.devices.size() == 1, problem, kRepairPath});
+      else
+        check_size(device);
     }
   }
 
@@ -160,7 +171,8 @@ ProcessSpec readiness_call(const std::string& program, const std::vector<Need>& 
                    .environment = usual_environment(),
                    .input = "",
                    .timeout = kDiskTimeout + (runs_tools ? 2 * kToolTimeout : Duration{}),
-                   .what = "a readiness check"};
+                   .what = "a readiness check",
+                   .patient = true};
   for (const Need& need : needs) spec.argv.push_back(need.text());
   return spec;
 }

@@ -18,6 +18,11 @@ bool is_scsi_disk(const BlockDevice& device) {
   return std::ranges::all_of(device.members(), is_scsi_disk);
 }
 
+bool accepts_commands(const BlockDevice& device) {
+  const std::string state = device.attribute("device/state");
+  return state.empty() || state == "running";
+}
+
 std::optional<BlockDevice> multipath_map_of(const BlockDevice& device) {
   const std::vector<BlockDevice> holders = device.holders();
   const auto map = std::ranges::find_if(holders, is_multipath_map);

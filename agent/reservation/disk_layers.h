@@ -11,6 +11,8 @@ namespace hapair::agent {
 
 // Also true for a multipath map of SCSI disks.
 bool is_scsi_disk(const BlockDevice& device);
+// False for a SCSI path that is blocked or offline. A command to it would wait for its recovery.
+bool accepts_commands(const BlockDevice& device);
 // The multipath map that has this device as a path, if any.
 std::optional<BlockDevice> multipath_map_of(const BlockDevice& device);
 // The disk or multipath map that has this device as a partition, if any.

@@ -1,5 +1,7 @@
 // hapair-reserve: takes, monitors and releases a pool's SCSI-3 persistent reservations. hapaird runs it like an
 // external agent, so that a hung disk blocks only this program.
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdio>
 #include <expected>
@@ -12,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "agent/reservation/new_path.h"
 #include "agent/reservation/pool_reservations.h"
 #include "agent/reservation/scsi_disk.h"
 #include "agent/reservation/storage_key.h"
@@ -24,6 +27,7 @@ namespace {
 
 constexpr Duration kSearchTimeout = std::chrono::seconds(30);
 constexpr Duration kMonitorSearchTimeout = std::chrono::seconds(5);
+constexpr useconds_t kAskAgainUs = 500'000;
 
 struct Arguments {
   std::string pair;
@@ -39,6 +43,7 @@ struct Arguments {
   bool keep = false;
   bool reserving = false;
   bool register_paths = false;
+  bool wait = false;
   std::vector<std::string> follow;
   std::vector<std::string> devices;
 };
@@ -104,6 +109,7 @@ ReserveAnswer run(const Arguments& given, const Order& order) {
   if (!ccm::start_crypto()) return {kReserveFailed, "cannot get random data; nothing was done"};
   const auto keys = keyring_of(given);
   if (!keys) return {kReserveFailed, keys.error()};
+  if (given.reserving) leave_key_for_new_paths(given.run_dir, keys->own());
   // A monitor gets a shorter limit for the disk search, so that it finishes within its own timeout.
   const Duration wait_limit = given.register_paths ? kMonitorSearchTimeout : kSearchTimeout;
   PoolReservations reservations(
@@ -115,7 +121,12 @@ ReserveAnswer run(const Arguments& given, const Order& order) {
        .find = [wait_limit](const std::vector<std::string>& storage) { return find_pool_disks(storage, wait_limit); }},
       subject_of(given), given.run_dir, *keys,
       {static_cast<std::size_t>(given.max_missing), !given.no_preempt, given.register_paths, given.keep});
-  return order(reservations, given.title);
+  // Arrays pause for a failover of their controllers. hapaird's timeouts decide when silence becomes a failure.
+  for (std::string shown;; ::usleep(kAskAgainUs)) {
+    ReserveAnswer answer = order(reservations, given.title);
+    if (!given.wait || !answer.unanswered) return answer;
+    if (std::exchange(shown, answer.message) != answer.message) std::fprintf(stderr, "%s\n", shown.c_str());
+  }
 }
 
 Order for_all_pools(ReserveAnswer (PoolReservations::*action)()) {
@@ -140,6 +151,7 @@ void add_options(arguments::Command app, Arguments& given) {
                "start: leave disks alone on which the partner is registered; stop: the partner may have taken them");
   app.add_flag("--keep", given.keep, "stop: leave the disks reserved, because the partner may have them mounted");
   app.add_flag("--register-paths", given.register_paths, "monitor: register multipath paths that have returned");
+  app.add_flag("--wait", given.wait, "monitor: keep asking while disks that this node has reserved do not answer");
   app.add_option("--follow", given.follow,
                  "TITLE=STORAGE: the disks below device:PATH, lvm:GROUP, zfs:POOL or md:ARRAY");
   app.add_option("devices", given.devices, "the whole disks");
@@ -179,8 +191,15 @@ int main(int argc, char** argv) {
   app.add_subcommand("probe", "check that unused storage suits reservations; changes nothing")
       .add_option("storage", given.follow, "device:PATH, lvm:GROUP or zfs:POOL")
       .required();
+  std::string new_path;
+  hapair::arguments::Command add = app.add_subcommand("add-path", "register a new path of a disk that this node holds");
+  add.add_option("--run-dir", given.run_dir, "the folder that records which disks this node has reserved")
+      .show_default();
+  add.add_option("path", new_path, "the path's device; udev passes it before multipathd sees it").required();
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : kReserveUsage;
-  const ReserveAnswer answer = chosen ? run(given, chosen) : probe(given);
+  const ReserveAnswer answer = chosen             ? run(given, chosen)
+                               : new_path.empty() ? probe(given)
+                                                  : add_path(new_path, given.run_dir);
   if (!answer.message.empty()) std::fprintf(stderr, "%s\n", answer.message.c_str());
   return answer.code;
 }

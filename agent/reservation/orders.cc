@@ -78,6 +78,14 @@ ReserveAnswer start_reservation(Disks& disks, const Keyring& keys, const Reserve
   if (found.refused) return {.code = kReserveFailed, .message = found.why, .untouched = true};
   ReserveAnswer answer = take_all(disks, keys, rules, found);
   for (const auto& disk : disks) append(answer.message, end_pause(*disk, keys));
+  if (answer.code != kReserveDone) return answer;
+  const auto refresh = [&found](ReservableDisk& disk) {
+    return found.missing.contains(&disk) || disk.paused() ? std::string() : disk.refresh();
+  };
+  for (const auto& refreshed : on_each(disks, refresh)) {
+    append(answer.message, refreshed ? *refreshed : refreshed.error());
+    if (!refreshed) answer.code = kReserveFailed;
+  }
   return answer;
 }
 
@@ -120,8 +128,11 @@ ReserveAnswer monitor_reservation(Disks& disks, const Keyring& keys, const Reser
     append(message, lost);
     return {message.empty() ? kReserveDone : kReserveDegraded, message};
   }
-  const std::size_t unclear = std::min(counts[DiskStatus::State::unclear], rules.max_missing);
-  return {counts[DiskStatus::State::not_held] + unclear == disks.size() ? kReserveNotHeld : kReserveFailed, lost};
+  const std::size_t unclear = counts[DiskStatus::State::unclear];
+  const bool none_held = counts[DiskStatus::State::not_held] + std::min(unclear, rules.max_missing) == disks.size();
+  return {.code = none_held ? kReserveNotHeld : kReserveFailed,
+          .message = lost,
+          .unanswered = !preempted && counts[DiskStatus::State::held] + unclear + rules.max_missing >= disks.size()};
 }
 
 ReserveAnswer check_reservation(Disks& disks, const Keyring& keys, const ReserveRules& rules) {

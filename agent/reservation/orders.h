@@ -22,8 +22,9 @@ inline constexpr int kReserveUsage = 64;
 
 struct ReserveAnswer {
   int code = kReserveFailed;
-  std::string message;     // one line; may be empty on success
-  bool untouched = false;  // start: it failed before it changed any disk
+  std::string message;      // one line; may be empty on success
+  bool untouched = false;   // start: it failed before it changed any disk
+  bool unanswered = false;  // monitor: it failed only because disks do not answer
 };
 
 struct ReserveRules {

@@ -94,7 +94,9 @@ ReserveAnswer PoolReservations::monitor(const std::string& title) {
     const Names names = own_disks(title);
     if (names.empty() || !kept_.devices_of(title).empty()) return {kReserveNotHeld, ""};
     Disks disks = open(names);
-    return monitor_reservation(disks, keys_, rules_for(names));
+    ReserveAnswer inspected = monitor_reservation(disks, keys_, rules_for(names));
+    inspected.unanswered &= !held_.devices_of(title).empty();
+    return inspected;
   };
   ReserveAnswer answer = inspect_disk();
   const bool holds = answer.code == kReserveDone || answer.code == kReserveDegraded;
@@ -103,7 +105,8 @@ ReserveAnswer PoolReservations::monitor(const std::string& title) {
   const std::string trouble = follow_changes(title, own_disks(title));
   answer = inspect_disk();
   if (answer.code == kReserveDone && !trouble.empty()) answer.code = kReserveDegraded;
-  return {answer.code, both_sentences(answer.message, trouble)};
+  answer.message = both_sentences(answer.message, trouble);
+  return answer;
 }
 
 // New disks come last in the record, because signs of life go to the first ones, which the partner already knows.

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <expected>
+#include <set>
 #include <string>
 
 #include "agent/reservation/persistent_reserve.h"
@@ -19,6 +20,13 @@ struct DiskProblem {
   };
   Kind kind = Kind::wrong;
   std::string text;  // a sentence that begins with the name of the disk or path
+};
+
+// The number of keys does not show which paths are registered. A path that returns by a new login leaves its old key
+// behind, and some arrays list one key for several paths.
+struct TestedPaths {
+  std::set<std::size_t> registered{};
+  std::size_t keys = 0;  // how often the disk listed this node's key at the time
 };
 
 class ReservableDisk {
@@ -39,6 +47,13 @@ class ReservableDisk {
   [[nodiscard]] virtual bool paused() const = 0;
   // True if the device is read-only on this node, regardless of reservations.
   [[nodiscard]] virtual bool read_only() const { return false; }
+  // True if paths can come and go, even if there is only one now.
+  [[nodiscard]] virtual bool multipath() const { return paths() > 1; }
+  // What set_tested() last stored, possibly in an earlier process. It omits a path that has been replaced since.
+  [[nodiscard]] virtual TestedPaths tested() const = 0;
+  virtual void set_tested(const TestedPaths& tested) = 0;
+  // Updates the kernel's view of the disk's size and write cache. Returns a warning, or fails if writes could be lost.
+  virtual std::expected<std::string, std::string> refresh() { return {}; }
 
  protected:
   ReservableDisk() = default;

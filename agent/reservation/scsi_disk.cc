@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <scsi/sg.h>
-#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
@@ -10,9 +9,11 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstdio>
 #include <filesystem>
 #include <utility>
+
+#include "agent/reservation/disk_layers.h"
+#include "agent/reservation/disk_refresh.h"
 
 namespace hapair::agent {
 namespace {
@@ -20,16 +21,7 @@ namespace {
 namespace fs = std::filesystem;
 using Kind = DiskProblem::Kind;
 
-constexpr std::uint8_t kStatusGood = 0x00;
-constexpr std::uint8_t kStatusCheckCondition = 0x02;
-constexpr std::uint8_t kStatusBusy = 0x08;
-constexpr std::uint8_t kStatusConflict = 0x18;
-constexpr std::uint8_t kStatusTaskSetFull = 0x28;
-// Each unit attention fails one command, and several may be queued.
-constexpr int kTries = 20;
-constexpr useconds_t kBusyUs = 20'000;
 constexpr std::size_t kAnswerBytes = 8192;  // 1023 registrations
-constexpr int kHostTimedOut = 3;            // DID_TIME_OUT of the kernel's scsi layer
 
 std::string first_line_of(const std::string& file) {
   const auto text = read_file(file, 4096);
@@ -39,18 +31,6 @@ std::string first_line_of(const std::string& file) {
 bool exists(const std::string& file) {
   std::error_code ignored;
   return fs::exists(file, ignored);
-}
-
-// Not ready, a medium or hardware error, or "logical unit not supported".
-bool means_dead(const Sense& sense) {
-  return sense.key == kSenseNotReady || sense.key == 3 || sense.key == 4 || (sense.key == 5 && sense.code == 0x25);
-}
-
-std::string host_status_text(const sg_io_hdr& header) {
-  std::array<char, 64> text{};
-  std::snprintf(text.data(), text.size(), "%s (host status 0x%02x)",
-                header.host_status == kHostTimedOut ? "timed out" : "cannot be reached", header.host_status);
-  return text.data();
 }
 
 }  // namespace
@@ -87,10 +67,19 @@ std::optional<DiskProblem> ScsiDisk::find_paths(const std::string& run_dir) {
                        device_ + ": is a device mapper volume (LVM, encryption); name its underlying disks"};
   }
   pause_.emplace(st.st_rdev, run_dir);
-  std::error_code error;
-  for (const auto& slave : fs::directory_iterator(folder + "/slaves", error)) {
-    const std::string name = slave.path().filename().string();
-    add_path(device_ + " over " + name, "/dev/" + name, "/sys/block/" + name);
+  record_.emplace(st.st_rdev, run_dir);
+  const std::optional<BlockDevice> map = BlockDevice::with_number(st.st_rdev);
+  const std::vector<BlockDevice> members = map ? map->members() : std::vector<BlockDevice>();
+  const bool any_runs = std::ranges::any_of(members, accepts_commands);
+  for (const BlockDevice& member : members) {
+    const std::string name = member.kernel_name();
+    const std::string title = device_ + " over " + name;
+    if (any_runs && !accepts_commands(member)) {
+      paths_.push_back({title, Fd(), DiskProblem{Kind::silent, title + ": is " + member.attribute("device/state")}});
+    } else {
+      add_path(title, "/dev/" + name, "/sys/block/" + name);
+    }
+    paths_.back().id = member.id();
   }
   if (paths_.empty()) return DiskProblem{Kind::silent, device_ + ": has no paths (multipath -ll)"};
   // Sort, so that the order is the same in every call.
@@ -111,55 +100,16 @@ void ScsiDisk::add_path(const std::string& title, const std::string& node, const
   paths_.push_back(std::move(path));
 }
 
-std::expected<std::size_t, DiskProblem> ScsiDisk::transfer(const Path& path, const Transfer& what) const {
+// A path that has not answered is not tried again while another may work, because each attempt can take 7 s or more.
+std::expected<std::size_t, DiskProblem> ScsiDisk::transfer(Path& path, const ScsiCommand& command) {
   if (path.problem) return std::unexpected(*path.problem);
-  const auto problem = [&path](Kind kind, const std::string& text) {
-    return std::unexpected(DiskProblem{kind, path.title + ": " + text});
-  };
-  std::string last;
-  for (int tries = 0; tries < kTries; ++tries) {
-    CommandBlock block = what.block;
-    std::array<std::uint8_t, 64> sense_bytes{};
-    sg_io_hdr header{};
-    header.interface_id = 'S';
-    header.dxfer_direction = what.direction;
-    header.cmd_len = static_cast<unsigned char>(block.size());
-    header.cmdp = block.data();
-    header.dxferp = what.data.data();
-    header.dxfer_len = static_cast<unsigned>(what.data.size());
-    header.sbp = sense_bytes.data();
-    header.mx_sb_len = static_cast<unsigned char>(sense_bytes.size());
-    header.timeout = static_cast<unsigned>(timeout_ / std::chrono::milliseconds(1));
-    if (::ioctl(path.fd.get(), SG_IO, &header) != 0) {
-      if (errno == EPERM || errno == EACCES) return problem(Kind::wrong, "reading reservations needs root");
-      return std::unexpected(DiskProblem{Kind::silent, errno_text(path.title + ": does not accept SCSI commands")});
-    }
-    if (header.status == kStatusConflict) return problem(Kind::conflict, "returned RESERVATION CONFLICT");
-    if (header.status == kStatusBusy || header.status == kStatusTaskSetFull) {
-      last = "is busy";
-      ::usleep(kBusyUs);
-      continue;
-    }
-    if (header.status == kStatusCheckCondition) {
-      const auto sense = parse_sense(std::span(sense_bytes).first(std::min<std::size_t>(header.sb_len_wr, 64)));
-      if (!sense) return problem(Kind::wrong, "rejected the command without sense data");
-      last = meaning_of(*sense);
-      if (sense->key == kSenseUnitAttention) continue;  // retry; a later read shows what has changed
-      if (sense->key == kSenseAbortedCommand) {
-        ::usleep(kBusyUs);
-        continue;
-      }
-      return problem(means_dead(*sense) ? Kind::silent : Kind::wrong, last);
-    }
-    if (header.status != kStatusGood)
-      return problem(Kind::wrong, "returned SCSI status " + std::to_string(header.status));
-    if (header.host_status != 0) return problem(Kind::silent, host_status_text(header));
-    return what.data.size() - std::min<std::size_t>(what.data.size(), static_cast<unsigned>(std::max(header.resid, 0)));
-  }
-  return problem(Kind::silent, last + ", " + std::to_string(kTries) + " times");
+  const auto sent = send_scsi_command(path.fd, path.title, command, timeout_);
+  const auto usable = std::ranges::count_if(paths_, [](const Path& each) { return !each.problem; });
+  if (!sent && sent.error().kind == Kind::silent && usable > 1) path.problem = sent.error();
+  return sent;
 }
 
-std::expected<DiskReservations, DiskProblem> ScsiDisk::read_over(const Path& path) const {
+std::expected<DiskReservations, DiskProblem> ScsiDisk::read_over(Path& path) {
   std::array<std::uint8_t, kAnswerBytes> bytes{};
   const auto ask = [&](ReserveInAction action) -> std::expected<std::span<const std::uint8_t>, DiskProblem> {
     const auto came = transfer(path, {command_block(action, bytes.size()), bytes, SG_DXFER_FROM_DEV});
@@ -186,7 +136,7 @@ std::expected<DiskReservations, DiskProblem> ScsiDisk::read_over(const Path& pat
 
 std::expected<DiskReservations, DiskProblem> ScsiDisk::read() {
   std::optional<DiskProblem> first;
-  for (const Path& path : paths_) {
+  for (Path& path : paths_) {
     auto disk_state = read_over(path);
     if (disk_state) return disk_state;
     if (!first) first = disk_state.error();
@@ -194,7 +144,7 @@ std::expected<DiskReservations, DiskProblem> ScsiDisk::read() {
   return std::unexpected(*first);
 }
 
-std::expected<bool, DiskProblem> ScsiDisk::keeps_through_power_loss(const Path& path) {
+std::expected<bool, DiskProblem> ScsiDisk::keeps_through_power_loss(Path& path) {
   if (through_power_loss_) return *through_power_loss_;
   std::array<std::uint8_t, 8> bytes{};
   const auto came =
@@ -220,13 +170,36 @@ std::expected<bool, DiskProblem> ScsiDisk::persists() {
 }
 
 std::expected<void, DiskProblem> ScsiDisk::send(std::size_t path, const ReserveOut& command) {
-  const Path& over = paths_.at(path);
+  Path& over = paths_.at(path);
   const auto keeps = keeps_through_power_loss(over);
   if (!keeps) return std::unexpected(keeps.error());
   ReserveOutParameters parameters = parameters_of(command, *keeps);
   const auto sent = transfer(over, {command_block(command), parameters, SG_DXFER_TO_DEV});
   if (!sent) return std::unexpected(sent.error());
   return {};
+}
+
+TestedPaths ScsiDisk::tested() const {
+  const PathRecord::Content stored = record_ ? record_->read() : PathRecord::Content();
+  TestedPaths tested{.keys = stored.keys};
+  for (std::size_t i = 0; i < paths_.size(); ++i) {
+    if (stored.ids.contains(paths_[i].id)) tested.registered.insert(i);
+  }
+  return tested;
+}
+
+void ScsiDisk::set_tested(const TestedPaths& tested) {
+  PathRecord::Content content{.keys = tested.keys};
+  for (const std::size_t path : tested.registered) content.ids.insert(paths_.at(path).id);
+  if (record_) record_->write(content);
+}
+
+std::expected<std::string, std::string> ScsiDisk::refresh() {
+  const std::optional<BlockDevice> disk = BlockDevice::at(device_);
+  if (!disk) return {};
+  std::string warning = follow_growth(*disk);
+  if (std::string problem = restore_flushes(*disk); !problem.empty()) return std::unexpected(std::move(problem));
+  return warning;
 }
 
 std::expected<void, DiskProblem> ScsiDisk::set_paused(bool paused) {

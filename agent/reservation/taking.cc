@@ -1,7 +1,7 @@
 #include "agent/reservation/taking.h"
 
 #include <algorithm>
-#include <optional>
+#include <set>
 
 #include "ccm/base/join.h"
 
@@ -22,8 +22,8 @@ bool held_by(const DiskReservations& disk_state, ReservationKey key) {
 }
 
 struct Registered {
-  std::optional<std::size_t> path;  // the first path that was registered
-  std::string missing;              // the errors on the other paths
+  std::set<std::size_t> paths;
+  std::string missing;  // the errors on the other paths
 };
 
 Registered register_paths(ReservableDisk& disk, const Keyring& keys) {
@@ -32,8 +32,8 @@ Registered register_paths(ReservableDisk& disk, const Keyring& keys) {
     const auto sent = disk.send(path, {ReserveOutAction::register_key, {}, keys.own()});
     if (!sent) {
       append(registered.missing, sent.error().text);
-    } else if (!registered.path) {
-      registered.path = path;
+    } else {
+      registered.paths.insert(path);
     }
   }
   return registered;
@@ -90,7 +90,7 @@ std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring
   if (std::string why = used_by_partner(disk.name(), *before, keys); !preempt && !why.empty())
     return std::unexpected(std::move(why));
   const Registered registered = register_paths(disk, keys);
-  if (!registered.path)
+  if (registered.paths.empty())
     return std::unexpected(disk.name() + ": registration failed on every path: " + registered.missing);
   std::string last;
   for (int round = 0; round < kRounds; ++round) {
@@ -104,6 +104,7 @@ std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring
     ReserveOut command{ReserveOutAction::reserve, keys.own(), {}};
     switch (step.kind) {
       case TakingStep::Kind::done:
+        disk.set_tested({registered.paths, disk_state->count(keys.own())});
         return registered.missing.empty()
                    ? std::string()
                    : disk.name() + ": reserved, but not registered on every path: " + registered.missing +
@@ -116,12 +117,17 @@ std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring
         command = {ReserveOutAction::preempt_and_abort, keys.own(), step.subject};
         break;
     }
-    const auto sent = disk.send(*registered.path, command);
+    const auto sent = disk.send(*registered.paths.begin(), command);
     if (!sent && sent.error().kind != DiskProblem::Kind::conflict) return std::unexpected(sent.error().text);
     if (!sent) last = sent.error().text;
   }
   return std::unexpected(disk.name() + ": its reservations keep changing; another node is reserving it too" +
                          (last.empty() ? "" : ". Last: " + last));
+}
+
+std::set<std::size_t> registered_paths(const ReservableDisk& disk, std::size_t keys) {
+  const TestedPaths tested = disk.tested();
+  return keys < tested.keys ? std::set<std::size_t>() : tested.registered;
 }
 
 DiskStatus inspect_disk(ReservableDisk& disk, const Keyring& keys) {
@@ -146,8 +152,9 @@ DiskStatus inspect_disk(ReservableDisk& disk, const Keyring& keys) {
   if (other != disk_state->keys.end()) {
     append(disk_status.message, disk.name() + ": " + keys.title_of(*other) + " is also registered and can write");
   }
-  if (registered < disk.paths()) {
-    append(disk_status.message, disk.name() + ": registered on " + std::to_string(registered) + " of " +
+  const std::size_t tested = registered_paths(disk, registered).size();
+  if (const std::size_t usable = tested > 0 ? tested : registered; usable < disk.paths()) {
+    append(disk_status.message, disk.name() + ": registered on " + std::to_string(usable) + " of " +
                                     std::to_string(disk.paths()) +
                                     " paths; the others are registered when they return");
   }
@@ -159,6 +166,11 @@ GivenUp give_up(ReservableDisk& disk, const Keyring& keys) {
   const auto before = disk.read();
   given.was_held = before && before->count(keys.own()) != 0 && held_by(*before, keys.own());
   if (before && before->count(keys.own()) == 0) return given;
+  // A key that an earlier login has left behind can only be removed by preempting it.
+  for (std::size_t path = 0; given.was_held && before->count(keys.own()) > disk.paths() && path < disk.paths();
+       ++path) {
+    if (disk.send(path, {ReserveOutAction::preempt_and_abort, keys.own(), keys.own()})) break;
+  }
   for (std::size_t path = 0; path < disk.paths(); ++path) {
     const auto tell = [&](const ReserveOut& command) {
       const auto sent = disk.send(path, command);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <expected>
+#include <set>
 #include <string>
 
 #include "agent/reservation/key.h"
@@ -34,6 +35,9 @@ std::string refusal(const std::string& disk, const DiskReservations& disk_state,
 std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring& keys, bool preempt = true);
 // Why the disk cannot be taken without preempting the partner; empty if it can.
 std::string used_by_partner(const std::string& disk, const DiskReservations& disk_state, const Keyring& keys);
+
+// The paths that are known to be registered, while the disk lists this node's key `keys` times.
+std::set<std::size_t> registered_paths(const ReservableDisk& disk, std::size_t keys);
 
 struct DiskStatus {
   enum class State : std::uint8_t {

@@ -226,6 +226,7 @@ ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, Reso
       if (care != DiskCare::none)
         spec.argv.insert(spec.argv.begin() + 2, care == DiskCare::keep_fence ? "--keep" : "--no-preempt");
       if (interval > Duration::zero()) spec.argv.insert(spec.argv.begin() + 2, "--register-paths");
+      if (action == ResourceAction::monitor) spec.argv.insert(spec.argv.begin() + 2, "--wait");
       break;
   }
   spec.what = title_of(pool, resource) + " " + std::string(text_of(action));

@@ -7,6 +7,7 @@ FAILURES = {
     "reserved": {"links": "manual-mount split switch", "power": "mains alone", "hangs": "hang resume",
                  "resets": "panic reset", "stopped": "resume-stopped"},
     "leased": {"power": "mains alone switch", "hangs": "hang panic reset"},
+    "array": {"paths": "array-pause new-login", "growth": "grow"},
     "layers": {"zfs": "layers replace resume"},
 }
 DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pause freeze", "moves": "move reboot",

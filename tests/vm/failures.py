@@ -6,6 +6,7 @@ import statistics
 import time
 from dataclasses import replace
 
+import failure_array
 from early_boot import show
 from failure_lab import FailureLab
 from failure_layers import check_layers
@@ -21,6 +22,7 @@ ROWS = ("mains", "hang", "panic", "reset", "alone", "switch")
 # The pools, the other disks, and the cases.
 SETUPS = {"reserved": ((FILES, HOMES), (), ("manual-mount", "split", "resume", "resume-stopped", *ROWS)),
           "leased": ((FILES, HOMES), ("mailbox",), ROWS),
+          "array": ((FILES, HOMES), (), ("array-pause", "new-login", "grow")),
           "layers": ((TANK,), ("new", "one", "two"), ("layers", "replace", "resume"))}
 CASES = tuple(dict.fromkeys(case for _, _, cases in SETUPS.values() for case in cases))
 # The test fails each node more often in an hour than hapair would put up with.
@@ -124,22 +126,45 @@ class Failures:
         expect(not self.lab.power[victim].on, f"{survivor.node} serves alone, and has left {victim.node} off")
         self.lab.power[victim].switch(True)
 
-    def is_harmless(self, what, first, ports):
-        servers = (first, self.partner_of(first))
-        events = [self.since(server) for server in servers]
-        for server in servers:
-            server.set_ports(False, *ports)
-        time.sleep(45)
-        for server in servers:
-            server.set_ports(True, *ports)
-            time.sleep(5)
+    def is_harmless(self, what, disturb):
+        events = [self.since(server) for server in self.lab.servers]
+        disturb()
         self.wait_redundant()
         harm = [event["text"] for each in events for event in each()
                 if event["kind"] in ("fence-started", "permit", "resource-stopped")]
         expect(not harm, f"{what} causes no fence and no move {harm or ''}".strip())
 
     def switch(self, first):
-        self.is_harmless("a reboot of the only switch", first, ("rail0", "rail1", "bmc"))
+        def reboot():
+            servers, ports = (first, self.partner_of(first)), ("rail0", "rail1", "bmc")
+            for server in servers:
+                server.set_ports(False, *ports)
+            time.sleep(45)
+            for server in servers:
+                server.set_ports(True, *ports)
+                time.sleep(5)
+        self.is_harmless("a reboot of the only switch", reboot)
+
+    def array_pause(self, _server):
+        """One pool has multipath, and the other a single path."""
+        self.is_harmless("a pause of the array", lambda: failure_array.pause(self.lab))
+
+    def new_login(self, server):
+        """The pool with multipath is moved to this server first."""
+        files = self.pools[0]
+        server.must(f"hapair pool move {files.name} {server.node} --wait", LONG_S)
+        events = self.since(server)
+        failure_array.log_in_again(self.pair, server, files.disk)
+        expect(not any(event["kind"] == "resource-stopped" for event in events()), "a new login stops nothing")
+        server.must(f"hapair pool move {files.name} {files.home} --wait; hapair pool clear {files.name}", LONG_S)
+
+    def grow(self, owner):
+        pool, standby = self.pool_of(owner), self.partner_of(owner)
+        self.is_harmless("a LUN that grows", lambda: failure_array.grow(self.lab, owner, pool))
+        failure_array.forget_write_cache(standby, pool.disk)
+        self.fail("mains loss", owner, self.lab.power[owner].pull_cord)
+        failure_array.expect_flushes(standby, pool.disk)
+        self.lab.power[owner].plug_in()
 
     def split(self, server):
         """The carriers stay up, and both BMCs answer."""
@@ -246,6 +271,8 @@ def scenario(lab, built, given):
         lab.machines = failure_lab.machines
         try:
             disks = failure_lab.start(given.preset, [*(pool.name for pool in pools), *spares], TANK in pools)
+            if setup == "array":
+                disks[FILES.name] = failure_array.add_second_path(failure_lab, FILES.name, disks[FILES.name])
             Failures(failure_lab, pools, disks).run([case for case in cases if case in (given.case or cases)],
                                                     given.node or ("alpha", "beta"))
         except MachineError:

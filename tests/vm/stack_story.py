@@ -156,7 +156,8 @@ class Story:
         for server in self.lab.servers:
             events = self.events_of(server)
             for number, event in enumerate(events):
-                if event["kind"].startswith("resource-") and event["severity"] not in ("info", "notice"):
+                harmless = event["severity"] in ("info", "notice") or event["kind"] == "resource-slow"
+                if event["kind"].startswith("resource-") and not harmless:
                     around = "\n".join(json.dumps(each) for each in events[max(0, number - 20):number + 10])
                     raise MachineError(f"a resource of {server.node} has failed: {event['text']}\n{around}")
         show("no resource has failed")

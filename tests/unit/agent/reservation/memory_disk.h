@@ -112,9 +112,11 @@ class DiskOfNode final : public ReservableDisk {
   DiskOfNode(MemoryDisk& disk, std::string node, std::size_t paths = 1)
       : disk_(&disk), node_(std::move(node)), paths_(paths) {}
 
-  std::set<std::size_t> silent;               // paths that do not answer
-  std::optional<DiskProblem> broken;          // what every question is answered with
-  std::function<void()> before_read = [] {};  // another node's doing, in between
+  std::set<std::size_t> silent;                 // paths that do not answer
+  std::optional<DiskProblem> broken;            // what every question is answered with
+  std::function<void()> before_read = [] {};    // another node's doing, in between
+  std::map<std::size_t, std::size_t> nexus_of;  // by path, where the two numbers differ
+  std::expected<std::string, std::string> refreshed;
 
   [[nodiscard]] const std::string& name() const override { return name_; }
   [[nodiscard]] std::size_t paths() const override { return paths_; }
@@ -127,7 +129,7 @@ class DiskOfNode final : public ReservableDisk {
   std::expected<void, DiskProblem> send(std::size_t path, const ReserveOut& command) override {
     if (broken) return std::unexpected(*broken);
     if (silent.contains(path)) return std::unexpected(silence(path));
-    if (disk_->carry_out({node_, path}, command)) return {};
+    if (disk_->carry_out({node_, nexus_of.contains(path) ? nexus_of[path] : path}, command)) return {};
     return std::unexpected(DiskProblem{DiskProblem::Kind::conflict, name_ + ": returned RESERVATION CONFLICT"});
   }
 
@@ -137,6 +139,15 @@ class DiskOfNode final : public ReservableDisk {
     return {};
   }
   [[nodiscard]] bool paused() const override { return paused_; }
+  [[nodiscard]] TestedPaths tested() const override { return tested_; }
+  void set_tested(const TestedPaths& tested) override { tested_ = tested; }
+  std::expected<std::string, std::string> refresh() override { return refreshed; }
+
+  // The path returns as a new nexus, and the disk keeps the key of the old one.
+  void log_in_again(std::size_t path) {
+    nexus_of[path] = kFirstNewNexus + logins_++;
+    tested_.registered.erase(path);
+  }
 
  private:
   [[nodiscard]] DiskProblem silence(std::size_t path) const {
@@ -148,6 +159,9 @@ class DiskOfNode final : public ReservableDisk {
   std::string name_ = "/dev/shared";
   std::size_t paths_;
   bool paused_ = false;
+  TestedPaths tested_;
+  static constexpr std::size_t kFirstNewNexus = 100;
+  std::size_t logins_ = 0;
 };
 
 inline ccm::Key pair_key() {

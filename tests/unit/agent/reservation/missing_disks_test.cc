@@ -5,6 +5,7 @@
 #include <array>
 
 #include "agent/reservation/orders.h"
+#include "agent/reservation/returning_paths.h"
 #include "tests/unit/agent/reservation/memory_disk.h"
 
 namespace hapair::agent {
@@ -72,6 +73,67 @@ TEST_F(RaidSet, AReturningPathIsRegistered) {
   EXPECT_EQ(monitor_reservation(alphas_, alpha_, kMending).code, kReserveDone);
   EXPECT_EQ(disks_[0].said().count(alpha_.own()), 2U);
   EXPECT_FALSE(alphas_[0]->paused());
+}
+
+TEST_F(RaidSet, SilenceIsNoAnswerButAPreemptionIs) {
+  start_reservation(alphas_, alpha_);
+  at(alphas_, 0).silent = {0, 1};
+  EXPECT_TRUE(monitor_reservation(alphas_, alpha_).unanswered);
+  disks_[1].carry_out({"beta", 0}, {ReserveOutAction::register_key, {}, beta_.own()});
+  disks_[1].carry_out({"beta", 0}, {ReserveOutAction::preempt_and_abort, beta_.own(), alpha_.own()});
+  EXPECT_FALSE(monitor_reservation(alphas_, alpha_).unanswered);
+}
+
+TEST_F(RaidSet, APathWithANewLoginIsRegisteredAndTheStopRemovesItsOldKey) {
+  start_reservation(alphas_, alpha_);
+  at(alphas_, 0).log_in_again(0);
+  EXPECT_EQ(monitor_reservation(alphas_, alpha_).code, kReserveDegraded);
+  EXPECT_EQ(monitor_reservation(alphas_, alpha_, kMending).code, kReserveDone);
+  EXPECT_TRUE(alphas_[0]->send(0, {ReserveOutAction::change_key, alpha_.own(), alpha_.own()}));
+  EXPECT_EQ(stop_reservation(alphas_, alpha_).answer.message, "");
+  EXPECT_TRUE(disks_[0].registered.empty());
+  EXPECT_FALSE(disks_[0].holder);
+}
+
+TEST_F(RaidSet, OneKeyForSeveralPathsNeedsNoWarningAndNoCommand) {
+  at(alphas_, 0).nexus_of[1] = 0;
+  start_reservation(alphas_, alpha_);
+  disks_[0].log.clear();
+  EXPECT_EQ(monitor_reservation(alphas_, alpha_, kMending).code, kReserveDone);
+  EXPECT_THAT(disks_[0].log, testing::IsEmpty());
+}
+
+TEST_F(RaidSet, ARegistrationThatTheDiskForgotIsRepeated) {
+  start_reservation(alphas_, alpha_);
+  disks_[0].registered.erase({"alpha", 1});
+  EXPECT_EQ(monitor_reservation(alphas_, alpha_, kMending).code, kReserveDone);
+  EXPECT_TRUE(disks_[0].registered.contains({"alpha", 1}));
+}
+
+TEST_F(RaidSet, ANewPathIsRegisteredOnlyWhileThisNodeHoldsTheDisk) {
+  DiskOfNode path(disks_[0], "alpha");
+  path.log_in_again(0);
+  EXPECT_TRUE(register_new_path(path, alpha_.own()));
+  EXPECT_TRUE(disks_[0].registered.empty());
+  start_reservation(alphas_, alpha_);
+  EXPECT_TRUE(register_new_path(path, alpha_.own()));
+  EXPECT_EQ(disks_[0].said().count(alpha_.own()), 3U);
+  path.log_in_again(0);
+  bool preempted = false;
+  disks_[0].before_command = [&](const ReserveOut& command) {
+    if (command.action == ReserveOutAction::register_key && !std::exchange(preempted, true))
+      start_reservation(betas_, beta_);
+  };
+  EXPECT_TRUE(register_new_path(path, alpha_.own()));
+  EXPECT_TRUE(preempted);
+  EXPECT_FALSE(disks_[0].may_write("alpha"));
+}
+
+TEST_F(RaidSet, DoesNotStartIfFlushesWouldBeDropped) {
+  at(alphas_, 2).refreshed = std::unexpected("/dev/mapper/above does not flush");
+  const ReserveAnswer answer = start_reservation(alphas_, alpha_);
+  EXPECT_EQ(answer.code, kReserveFailed);
+  EXPECT_EQ(answer.message, "/dev/mapper/above does not flush");
 }
 
 TEST_F(RaidSet, APreemptionJustBeforeThatRegistrationStands) {
