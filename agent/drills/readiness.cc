@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
 
 #include "agent/config/fence_type.h"
 #include "agent/config/limits.h"
@@ -20,23 +21,6 @@ void add(std::vector<Point>& points, std::string what, bool holds, std::string m
   points.push_back({std::move(what), holds ? std::string() : std::move(missing)});
 }
 
-// For example "rail shm is searching". Empty if all links work.
-std::string broken_link(const Json& ccm) {
-  for (const Json& rail : ccm.value("rails", Json::array())) {
-    if (text(rail, "handshake") != "connected") {
-      return fmt::format("rail {} is {}", text(rail, "name"), text(rail, "handshake"));
-    }
-    if (rail.value("late", false)) return fmt::format("rail {} is late", text(rail, "name"));
-  }
-  for (const Json& network : ccm.value("networks", Json::array())) {
-    if (text(network, "state") != "beats") {
-      return fmt::format("{} {} is {}", network.value("is_disk", false) ? "disk" : "network", text(network, "name"),
-                         text(network, "state"));
-    }
-  }
-  return {};
-}
-
 void check_node(const Json& status, std::vector<Point>& points) {
   const std::string node = text(status, "node");
   const std::string partner = text(status, "partner");
@@ -45,10 +29,6 @@ void check_node(const Json& status, std::vector<Point>& points) {
   add(points, fmt::format("{} sees {} as alive", node, partner), verdict == heartbeat::Verdict::alive,
       fmt::format("{} sees {} as {}; wait until it is alive, or run hapair status", node, partner,
                   verdict.empty() ? "unknown" : verdict));
-  const Json ccm = status.value("ccm", Json::object());
-  const std::string broken = ccm.is_object() ? broken_link(ccm) : "ccmd is not running";
-  add(points, fmt::format("every rail and network of {} works", node), broken.empty(),
-      fmt::format("on {}, {}; another fault could cause an outage", node, broken));
   for (const Json& forbidden : status.value("inhibitions", Json::array())) {
     const std::string what = text(forbidden, "what");
     if (what == "partner-maintenance") continue;  // the partner's own status reports it
@@ -56,19 +36,39 @@ void check_node(const Json& status, std::vector<Point>& points) {
         fmt::format("{} is set on {} ({}); run hapair {}", what == "maintenance" ? what : "disable " + what, node,
                     text(forbidden, "reason"), what == "maintenance" ? "maintenance off" : "enable " + what));
   }
-  for (const Json& trouble : status.value("mailbox_troubles", Json::array())) {
-    add(points, fmt::format("the mailbox disks of {} are healthy", node), false,
-        fmt::format("on {}: {}", node, trouble.get<std::string>()));
-  }
-  for (const Json& device : status.value("fence_health", Json::array())) {
-    const std::string name = text(device, "name");
-    const std::string health = text(device, "health");
-    add(points, fmt::format("fence device {} of {} is healthy", name, node), health == "ok" || health == "unmonitored",
-        fmt::format("fence device {} of {} is {}: run hapair fence test there", name, node, health));
-  }
   const std::string to_do = text(status, "to_do");
   add(points, fmt::format("{} needs no operator", node), to_do.empty(),
       fmt::format("{} needs an operator first: {}", node, to_do));
+}
+
+Json findings_of(const Json& status) {
+  const Json health = status.is_object() ? status.value("health", Json::object()) : Json();
+  return health.is_object() ? health.value("findings", Json::array()) : Json::array();
+}
+
+std::string sentence_of(const Json& finding) { return text(finding, "text") + "; " + text(finding, "next_step"); }
+
+// Both nodes usually report the same findings. An operator's holds are left to the checks that can name their reasons.
+void check_health(const PairView& view, std::vector<Point>& points) {
+  constexpr const char* kHealthy = "hapair health is ok on both nodes";
+  std::set<std::string> seen;
+  const bool held = !missing_of(points).empty();
+  for (const Json* status : {&view.here, &view.there}) {
+    for (const Json& finding : findings_of(*status)) {
+      if (seen.insert(text(finding, "text")).second && !(held && finding.value("planned", false)))
+        add(points, kHealthy, false, sentence_of(finding));
+    }
+  }
+  if (seen.empty())
+    add(points, kHealthy, view.here.contains("health"), "this hapaird reports no health; run hapair restart");
+}
+
+// If the partner is down, the failure of the command that asks it is only a symptom.
+std::string why_silent(const PairView& view) {
+  for (const Json& finding : findings_of(view.here)) {
+    if (text(finding, "check") == "partner" && !text(finding, "effect").empty()) return sentence_of(finding);
+  }
+  return view.silence;
 }
 
 const Json* pool_in(const Json& status, std::string_view name) {
@@ -136,13 +136,6 @@ void check_takeover(const Fault& fault, const agent::AgentConfig& config, const 
   add(points, fmt::format("{} has a pool to take over", partner),
       std::ranges::any_of(config.pools, [&](const auto& pool) { return pool.home.view() == partner; }),
       fmt::format("{0} is not the home of any pool; run the drill on {0} instead", partner));
-  for (const Json* status : {&view.here, &view.there}) {
-    if (!status->is_object()) continue;
-    for (const Json& trouble : status->value("quorum_troubles", Json::array())) {
-      add(points, "the survivor keeps its quorum", false,
-          fmt::format("on {}: {}", text(*status, "node"), trouble.get<std::string>()));
-    }
-  }
   if (fault.pools != Pools::taken) return;
   check_fences(view.here, 2, points);
   add(points, "automatic takeover is on", config.takeover.automatic,
@@ -173,7 +166,7 @@ std::vector<Point> protection(const agent::AgentConfig& config, const PairView& 
   const std::string partner = config.pair.partner.text();
   const bool both = view.here.is_object() && view.there.is_object();
   add(points, fmt::format("{} and {} answer", node, partner), both,
-      fmt::format("{} does not answer: {}", view.here.is_object() ? partner : node, view.silence));
+      fmt::format("{} does not answer: {}", view.here.is_object() ? partner : node, why_silent(view)));
   if (!both) return points;
   const std::string reached = fmt::format("{} of pair {}", text(view.there, "node"), text(view.there, "pair"));
   const std::string meant = fmt::format("{} of pair {}", partner, config.pair.pair.view());
@@ -182,12 +175,10 @@ std::vector<Point> protection(const agent::AgentConfig& config, const PairView& 
   if (reached != meant) return points;
   check_node(view.here, points);
   check_node(view.there, points);
+  check_health(view, points);
   check_fences(view.here, 1, points);
   check_fences(view.there, 1, points);
   observe_pools(config, view, points);
-  const bool differ =
-      view.here.value("configuration_differs", false) || view.there.value("configuration_differs", false);
-  add(points, "the configurations match", !differ, "the nodes' configurations differ; run hapair status");
   return points;
 }
 

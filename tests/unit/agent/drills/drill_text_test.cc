@@ -33,14 +33,12 @@ TEST_F(APairForDrills, PlansADrillWithItsOwnTimes) {
     ok   alpha and beta answer
     ok   drills.partner_command reaches beta
     ok   alpha sees beta as alive
-    ok   every rail and network of alpha works
     ok   alpha needs no operator
     ok   beta sees alpha as alive
-    ok   every rail and network of beta works
     ok   beta needs no operator
+    ok   hapair health is ok on both nodes
     ok   pool-a is served by alpha, its home
     ok   pool-b is served by beta, its home
-    ok   the configurations match
     ok   hapair controls failover
 
 hapair drill run agent-kill

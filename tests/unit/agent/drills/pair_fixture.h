@@ -33,7 +33,7 @@ class APairForDrills : public agent::AgentConfigFile {
             {"node", node},
             {"partner", partner},
             {"to_do", ""},
-            {"configuration_differs", false},
+            {"health", {{"findings", cli::Json::array()}}},
             {"partner_status", {{"verdict", "alive"}}},
             {"inhibitions", cli::Json::array()},
             {"ccm",

@@ -28,8 +28,6 @@ TEST_F(APairForDrills, IsNotReadyWhereAnythingIsMissingAndSaysWhat) {
   };
   view_.there["partner_status"]["verdict"] = "interconnect-lost";
   EXPECT_THAT(only(), HasSubstr("beta sees alpha as interconnect-lost"));
-  view_.here["ccm"]["rails"][0]["handshake"] = "searching";
-  EXPECT_THAT(only(), HasSubstr("on alpha, rail r0 is searching"));
   view_.there["inhibitions"].push_back({{"what", "takeover"}, {"reason", "tests"}});
   EXPECT_THAT(only(), HasSubstr("disable takeover is set on beta (tests); run hapair enable takeover"));
   view_.here["inhibitions"].push_back({{"what", "partner-maintenance"}, {"reason", "a new disk"}});
@@ -62,17 +60,28 @@ TEST_F(APairForDrills, KeepsAFenceForADeathThatIsNoDrill) {
   EXPECT_THAT(missing("agent-kill"), ElementsAre(HasSubstr("fences left for beta within fencing.limit_within_ms: 0;")));
 }
 
-TEST_F(APairForDrills, KeepsAQuorumItsMailboxDisksAndARestart) {
+TEST_F(APairForDrills, NeedsTheHealthOfBothNodes) {
+  const auto missing = [&] { return missing_of(readiness(*fault_named("power-off"), configured(), view_)); };
+  const cli::Json no_disk{{"check", "pool"}, {"text", "alpha cannot serve pool-b"}, {"next_step", "repair the disk"}};
+  view_.there["health"]["findings"].push_back(no_disk);
+  EXPECT_THAT(missing(), ElementsAre("alpha cannot serve pool-b; repair the disk"));
+  view_.here["health"]["findings"].push_back(no_disk);
+  EXPECT_THAT(missing(), ElementsAre("alpha cannot serve pool-b; repair the disk"));
+}
+
+TEST_F(APairForDrills, BlamesThePartnersPowerBeforeItsCommand) {
+  view_.there = nullptr;
+  view_.silence = "ssh failed";
+  view_.here["health"]["findings"].push_back(
+      {{"check", "partner"}, {"effect", "blocks"}, {"text", "beta is off"}, {"next_step", "switch beta on"}});
+  EXPECT_THAT(missing_of(protection(configured(), view_)),
+              ElementsAre("beta does not answer: beta is off; switch beta on"));
+}
+
+TEST_F(APairForDrills, KeepsARestart) {
   const auto missing = [&](const char* fault) {
     return missing_of(readiness(*fault_named(fault), configured(), view_));
   };
-  view_.here["quorum_troubles"] = {"a node that dies takes the quorum with it"};
-  EXPECT_THAT(missing("power-off"), ElementsAre(HasSubstr("on alpha: a node that dies takes the quorum with it")));
-  EXPECT_THAT(missing("agent-kill"), IsEmpty());
-  view_.here["quorum_troubles"] = nlohmann::json::array();
-  view_.there["mailbox_troubles"] = {"disk 1 does not answer"};
-  EXPECT_THAT(missing("agent-kill"), ElementsAre(HasSubstr("on beta: disk 1 does not answer")));
-  view_.there["mailbox_troubles"] = nlohmann::json::array();
   const auto pool =
       std::ranges::find_if(view_.there["pools"], [](const auto& each) { return each["name"] == "pool-b"; });
   const auto config = configured();
