@@ -16,9 +16,9 @@ using control::v1::Error;
 using control::v1::Reply;
 
 Failure not_running(const std::string& path) {
-  return {Exit::not_running,
-          "hapaird is not running on this node (no answer at " + path +
-              "). Start it with systemctl start hapaird, or see why it stopped: journalctl -u hapaird -n 50"};
+  return {Exit::not_running, "hapaird is not running on this node (no answer at " + path +
+                                 "). Unless it is just starting, start it with systemctl start hapaird, or see why it "
+                                 "stopped: journalctl -u hapaird -n 50"};
 }
 
 Failure closed_by_agent(const std::string& path) {
@@ -32,10 +32,11 @@ Failure failure_of(const Error& error) {
 }
 
 Failure hangs(const std::string& path, Duration wait_limit) {
-  return {Exit::failed, "hapaird at " + path + " accepted the connection but did not answer within " +
-                            std::to_string(wait_limit / std::chrono::seconds(1)) +
-                            " s. It appears hung, and systemd's watchdog should restart it. Try again, or run: "
-                            "journalctl -u hapaird -n 50"};
+  return {Exit::failed,
+          "hapaird at " + path + " accepted the connection but did not answer within " +
+              std::to_string(wait_limit / std::chrono::seconds(1)) +
+              " s. It is starting, overloaded or hung; systemd's watchdog restarts a hung one. Try again, or run: "
+              "journalctl -u hapaird -n 50"};
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "agent/config/uncovered.h"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
 
@@ -13,11 +14,13 @@ namespace {
 std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
   constexpr std::string_view kAutomatic = "add a fence device or leases, and set takeover.automatic to true";
   const bool manual = !config.takeover.automatic && config.arbiter != ArbiterKind::pacemaker;
+  const bool only_drbd = std::ranges::all_of(
+      config.pools, [&config](const PoolConfig& pool) { return drbd_of(config, pool).has_value(); });
   switch (kind) {
     case FailureKind::partner_down:
       return manual ? kAutomatic : "add a power switch, reserved disks, or a mailbox disk with watchdogs";
     case FailureKind::mains_lost:
-      if (has_drbd_pool(config)) return {};
+      if (only_drbd) return {};
       return manual ? "" : "add reserved disks as a fence level, switched outlets, or a mailbox disk with watchdogs";
     case FailureKind::partner_reboots:
       return kAutomatic;
@@ -33,7 +36,7 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
     case FailureKind::all_links_lost:
       return config.arbiter == ArbiterKind::pacemaker ? "set pacemaker.request_fence to false" : "";
     case FailureKind::returns_alone:
-      if (has_drbd_pool(config)) return {};
+      if (only_drbd) return {};
       return "add switched outlets; otherwise run hapair takeover or hapair confirm-down then";
     case FailureKind::stays_off:
       return R"(set "action": "cycle" for the fence device)";

@@ -20,7 +20,7 @@ hapair_library(hapair_agent_core OPTIMISED
           partner/partner_ownership.cc partner/partner_status.cc partner/partner_tracker.cc partner/publisher.cc
           partner/running_evidence.cc partner/shutdown_watch.cc partner/silence.cc placement/client_network.cc
           placement/cluster_notifier.cc placement/pacemaker_placement.cc placement/pair_placement.cc
-          placement/planned_moves.cc pool/pool_failures.cc pool/pool_machine.cc pool/pool_sequence.cc
+          placement/move_readiness.cc placement/planned_moves.cc pool/pool_failures.cc pool/pool_machine.cc pool/pool_sequence.cc
           replication/copy_outdater.cc replication/down_proofs.cc replication/write_holds.cc
           status/advisor.cc status/copy_advisor.cc status/fence_advisor.cc
           status/node_status.cc status/trouble_advisor.cc status/verdict_explainer.cc view/disk_signs.cc

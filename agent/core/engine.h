@@ -66,6 +66,7 @@ class Engine {
   [[nodiscard]] const EngineConfig& config() const { return state_.config; }
   [[nodiscard]] NodeState node_state() const { return agent::node_state(state_); }
   [[nodiscard]] NodeReason node_reason() const { return agent::node_reason(state_); }
+  [[nodiscard]] NodeReason pool_reason(PoolIndex pool) const { return agent::pool_reason(state_, pool); }
   [[nodiscard]] std::string implication() const { return verdict_implication(state_); }
   [[nodiscard]] std::string under_way() const { return agent::under_way(state_); }
   [[nodiscard]] PoolReport pool_report(PoolIndex pool) const { return agent::pool_report(state_, pool); }

@@ -160,8 +160,9 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   for (const std::string& sentence : programs_missing(config_))
     log_event(Severity::warning, "program-missing", sentence);
   fleet_.start(std::bind_front(&Agent::log_event, this));
-  sample_self();
+  poll_services();
   if (config_.arbiter == ArbiterKind::pacemaker) cluster_.take_up();
+  health_->announce_start();
   link_.start();
   Started started;
   started.boot_id = boot_id_;
@@ -454,12 +455,10 @@ bool Agent::partner_sighting_wanted() const { return engine_.wants_sighting(); }
 void Agent::poisoned(const ccm::PoisonOrder& order) { step(Poisoned{order}); }
 void Agent::poison_over(const ccm::PoisonOrder& order) { step(PoisonOver{order}); }
 
-void Agent::came_late() { sample_self(); }
+void Agent::came_late() { sample_load(); }
 
 // Samples this node's load. Call before assessing the partner, so that the timeouts suit that load.
-void Agent::sample_self() {
-  constexpr Duration kEvery = std::chrono::seconds(1);
-  const Instant now = clock_->now();
+void Agent::sample_load() {
   heartbeat::LocalSample sample = sample_local_state(*clock_);
   sample.latest = link_.take_latest();
   if (replication_.holds_writes()) sample.io_waits.reset();  // such waits say nothing about this node's health
@@ -470,28 +469,34 @@ void Agent::sample_self() {
   for (const heartbeat::ClockJump kind : clocks_.take(sample)) {
     log_event(Severity::notice, "clock-jump", heartbeat::sentence_of(kind, clocks_.jumps(kind)));
   }
+}
+
+// The pause counts from the end, so that a slow node has time left for its heartbeats.
+void Agent::poll_services() {
+  constexpr Duration kPause = std::chrono::seconds(1);
+  sample_load();
   arbiter_.poll();
   fleet_.publish();
   log_partner_problem();
-  if (next_self_sample_) {
+  if (next_poll_) {
     pools_.storage().poll();
     signs_.poll_mailbox();
     const control::v1::StatusReply status = status_without_health();
     holds_.poll(status);
-    health_->poll(status);
     bool settled = true;
     for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
       const PoolReport report = engine_.pool_report(i);
       settled &= report.state != PoolState::probing || (engine_.sequence(i).idle() && !report.checking_storage);
     }
+    health_->poll(status, settled);
     reloader_.poll(settled);
   }
   if (restarting_) exit_if_due();
-  if (next_self_sample_) return call_again_at(next_self_sample_, now + kEvery);
-  next_self_sample_ = call_at(
-      loop_, now + kEvery,
+  if (next_poll_) return call_again_at(next_poll_, clock_->now() + kPause);
+  next_poll_ = call_at(
+      loop_, clock_->now() + kPause,
       [](sd_event_source*, std::uint64_t, void* self) {
-        static_cast<Agent*>(self)->sample_self();
+        static_cast<Agent*>(self)->poll_services();
         return 0;
       },
       this);

@@ -126,7 +126,8 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   [[nodiscard]] control::v1::StatusReply status_without_health();
   void arm_wakeup();
   void take_leftovers();
-  void sample_self();
+  void sample_load();
+  void poll_services();
   void log_partner_problem();
   void exit_if_due();
   void step_for_lease(const Event& event);
@@ -159,7 +160,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   EventSource reset_;
   heartbeat::LocalHealth load_;
   heartbeat::ClockWatch clocks_;
-  EventSource next_self_sample_;
+  EventSource next_poll_;
   std::optional<CommandReply> reply_;
   std::string ccm_problem_;  // why ccmd is unavailable; otherwise empty
   Instant started_at_;

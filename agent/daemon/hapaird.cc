@@ -5,6 +5,7 @@
 #include <systemd/sd-event.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
@@ -36,6 +37,7 @@ namespace {
 
 // A killed process ends within milliseconds, or it hangs in the kernel.
 constexpr Duration kLeftoverTimeout = std::chrono::seconds(1);
+constexpr std::chrono::seconds kRestartInPlaceTimeout(90);  // systemd's default for a start
 constexpr int kNice = -10;
 constexpr int kExitRunning = 3;
 constexpr int kRunAgain = -1;
@@ -47,6 +49,14 @@ struct LoopRelease {
 using Loop = std::unique_ptr<sd_event, LoopRelease>;
 
 void complain(const std::string& line) { std::fprintf(stderr, "<3>hapaird: %s\n", escaped(line).c_str()); }
+
+// Sets the service manager's watchdog to its configured timeout, or to `at_least`. Does nothing if there is none.
+void set_watchdog_timeout(std::chrono::microseconds at_least) {
+  std::uint64_t configured_us = 0;
+  if (sd_watchdog_enabled(0, &configured_us) <= 0) return;
+  const std::uint64_t timeout_us = std::max(configured_us, static_cast<std::uint64_t>(at_least.count()));
+  sd_notify(0, ("WATCHDOG_USEC=" + std::to_string(timeout_us)).c_str());
+}
 
 int on_signal(sd_event_source* /*source*/, const signalfd_siginfo* info, void* agent) {
   static_cast<Agent*>(agent)->shut_down(info->ssi_signo == SIGINT);
@@ -125,14 +135,19 @@ int run(AgentConfig config, const StartNotes& notes) {
   sd_event_add_signal(loop.get(), nullptr, SIGINT, on_signal, &agent);
   sd_event_add_signal(loop.get(), nullptr, SIGHUP, on_hangup, &agent);
   sd_event_add_signal(loop.get(), nullptr, SIGUSR2, on_restart, &agent);
-  sd_event_set_watchdog(loop.get(), 1);  // does nothing unless the service manager requests it
   if (const auto started = agent.start(state, notes); !started) {
     complain(started.error());
     return 1;
   }
+  // The first ping starts the service manager's watchdog, so it must come after the start.
+  set_watchdog_timeout({});
+  sd_event_set_watchdog(loop.get(), 1);
   sd_notify(0, "READY=1\nSTATUS=running; see hapair status");
   const int status = sd_event_loop(loop.get());
-  if (status == 0 && agent.restarts_in_place()) return kRunAgain;
+  if (status == 0 && agent.restarts_in_place()) {
+    set_watchdog_timeout(kRestartInPlaceTimeout);
+    return kRunAgain;
+  }
   if (status == 0 && !agent.leaves_pools_running()) accepted.remove();
   return status < 0 ? 1 : status;
 }

@@ -1,7 +1,6 @@
 #include "agent/daemon/health_service.h"
 
 #include <algorithm>
-#include <tuple>
 #include <utility>
 #include "agent/core/model/event_kinds.h"
 #include "agent/daemon/service_summary.h"
@@ -21,6 +20,11 @@ HealthService::HealthService(sd_event* loop, const Clock& clock, ProcessRunner& 
               {[this] { update_faults(); }, outputs_.log_event}),
       reports_(outputs_.send_report) {}
 
+void HealthService::announce_start() {
+  faults_ = {.node = NodeFaults::kUnchecked};
+  outputs_.step(FaultsSeen{faults_});
+}
+
 void HealthService::configure() {
   checks_.configure();
   update_faults();
@@ -30,6 +34,7 @@ void HealthService::update_faults() {
   const auto& [config, engine, link, pools, fencing, holds] = sources_;
   NodeFaults faults = checks_.faults();
   faults.node = static_cast<std::uint16_t>(faults.node | fencing.faults() | extra_faults_);
+  if (!first_look_done_) faults.node |= NodeFaults::kUnchecked;
   if (state_disk_full_) faults.node |= NodeFaults::kStateDiskFull;
   for (PoolIndex i = 0; i < config.pools.size(); ++i) {
     if (engine.sequence(i).any_stray()) faults.node |= NodeFaults::kStrayResource;
@@ -44,9 +49,10 @@ void HealthService::update_faults() {
   if (std::exchange(faults_, faults) != faults) outputs_.step(FaultsSeen{faults});
 }
 
-void HealthService::poll(const control::v1::StatusReply& status) {
+void HealthService::poll(const control::v1::StatusReply& status, bool probed) {
   const Instant now = clock_.now();
   checks_.poll();
+  first_look_done_ |= probed && sources_.pools.storage().surveyed();
   update_faults();
   control::v1::NodeReport report = own_report(status, local_facts());
   if (std::exchange(extra_faults_, extra_faults(report)) != extra_faults(report)) update_faults();
@@ -55,8 +61,9 @@ void HealthService::poll(const control::v1::StatusReply& status) {
   if (heartbeat::answers(sources_.engine.assessment().verdict) && partner && partner->extended)
     reports_.offer(now, report);
   const control::v1::Health health = assess(status);
-  if (sources_.engine.assessment().verdict == heartbeat::Verdict::alive)
-    std::tie(last_, last_at_) = std::tie(health, now);
+  // Before a slow monitor counts as failed, both nodes should know whether they reach the pool's disks.
+  const bool slow = std::ranges::count(health.findings(), kSlowMonitorCheck, &control::v1::HealthFinding::check) > 0;
+  if (!std::exchange(monitor_slow_, slow) && slow) checks_.hurry();
   if (auto text = changes_.take(now, health))
     outputs_.log(
         {now, Severity::notice, event_kind::kHealthChanged, {}, 0, std::move(*text), {{"level", health.level()}}});
@@ -91,16 +98,24 @@ bool HealthService::briefly_silent(const control::v1::StatusReply& status) const
              });
 }
 
-control::v1::Health HealthService::assess(const control::v1::StatusReply& status) const {
+control::v1::Health HealthService::assess(const control::v1::StatusReply& status) {
   if (briefly_silent(status)) return last_;
   const auto& [config, engine, link, pools, fencing, holds] = sources_;
-  return assess_health(status, {.local = local_facts(),
-                                .automatic_takeover = config.takeover.automatic,
-                                .partner = engine.partner(),
-                                .partner_stays_off = fencing.partner_stays_off(),
-                                .partner_report = reports_.partner_report(clock_.now()),
-                                .hold_notes = holds.notes(),
-                                .services = describe_services(config.pools, pools.connections())});
+  std::vector<std::string> to_do;
+  for (PoolIndex i = 0; i < config.pools.size(); ++i) to_do.push_back(engine.pool_reason(i).to_do);
+  control::v1::Health health = assess_health(status, {.local = local_facts(),
+                                                      .automatic_takeover = config.takeover.automatic,
+                                                      .partner = engine.partner(),
+                                                      .partner_stays_off = fencing.partner_stays_off(),
+                                                      .partner_report = reports_.partner_report(clock_.now()),
+                                                      .hold_notes = holds.notes(),
+                                                      .services = describe_services(config.pools, pools.connections()),
+                                                      .to_do = std::move(to_do)});
+  if (engine.assessment().verdict == heartbeat::Verdict::alive) {
+    last_ = health;
+    last_at_ = clock_.now();
+  }
+  return health;
 }
 
 }  // namespace hapair::agent

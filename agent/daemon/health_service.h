@@ -34,17 +34,19 @@ class HealthService {
   HealthService(sd_event* loop, const Clock& clock, ProcessRunner& runner, Sources sources, std::string key_fingerprint,
                 Outputs outputs);
 
+  // Call before the first heartbeat. Until then, the partner sees the status of the previous hapaird.
+  void announce_start();
   // Call at the start, and after each reload.
   void configure();
   void set_state_disk_full(bool full) { state_disk_full_ = full; }
   void recheck() { checks_.hurry(); }
   // Gives the engine this node's faults, if they have changed.
   void update_faults();
-  // Call every second, with the status but for its health.
-  void poll(const control::v1::StatusReply& status);
+  // Call every second, with the status but for its health. `probed`: no probe is under way.
+  void poll(const control::v1::StatusReply& status, bool probed);
   void take_report(const control::v1::NodeReport& report) { reports_.take(clock_.now(), report); }
 
-  [[nodiscard]] control::v1::Health assess(const control::v1::StatusReply& status) const;
+  [[nodiscard]] control::v1::Health assess(const control::v1::StatusReply& status);
 
  private:
   [[nodiscard]] LocalFacts local_facts() const;
@@ -56,9 +58,11 @@ class HealthService {
   NodeChecks checks_;
   ReportExchange reports_;
   HealthChanges changes_;
-  control::v1::Health last_;  // at the last poll with a live partner
+  control::v1::Health last_;  // the last answer with a live partner
   Instant last_at_;
   bool state_disk_full_ = false;
+  bool first_look_done_ = false;  // at the resources and the storage
+  bool monitor_slow_ = false;
   std::uint16_t extra_faults_ = 0;
   NodeFaults faults_;  // as last sent to the engine
 };

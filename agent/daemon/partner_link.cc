@@ -21,6 +21,7 @@ constexpr Duration kWaitLimit = std::chrono::milliseconds(500);
 constexpr int kSilentTicks = 20;
 constexpr Duration kSilentFor = std::chrono::seconds(1);
 constexpr int kLateShare = 4;  // if ccmd does not wake hapaird, the heartbeat is sent 1/4 of an interval late
+constexpr Duration kLateReportPause = std::chrono::milliseconds(250);
 constexpr Duration kSlowestBeat = std::chrono::milliseconds(100);
 
 // Sends three heartbeats per timeout, assuming that the partner has the same timeout. More would only add wakeups,
@@ -86,10 +87,15 @@ void PartnerLink::beat_with_ccm() {
   call_again_at(tick_, next_tick_);
 }
 
-// A delay below the minimum timeout is not reported at once, because the assessment tolerates it.
+// A delay below the minimum timeout is not reported at once, because the assessment tolerates it. Neither is one
+// like the last, because each report takes time, and a slow node would never catch up.
 void PartnerLink::note_late(Duration late) {
   latest_ = std::max(latest_, late);
-  if (late >= limits_.floor) listener_->came_late();
+  if (late < limits_.floor || (late < 2 * reported_late_ && clock_->now() < reported_late_at_ + kLateReportPause))
+    return;
+  reported_late_ = late;
+  listener_->came_late();
+  reported_late_at_ = clock_->now();
 }
 
 void PartnerLink::on_tick() {

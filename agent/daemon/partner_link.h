@@ -134,6 +134,8 @@ class PartnerLink final : public Poisoner {
   bool reported_heard_ = false;
   int ticks_without_data_ = 0;
   Duration latest_{};
+  Duration reported_late_{};
+  Instant reported_late_at_;
   bool reported_lost_ = false;
   Instant next_tick_;
   Instant next_try_;

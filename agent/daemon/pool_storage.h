@@ -50,6 +50,8 @@ class PoolStorage {
   [[nodiscard]] std::vector<Conflict> conflicts_in(const AgentConfig& next) const;
   [[nodiscard]] std::vector<ChangePools::Move> moves_in(const AgentConfig& next) const;
 
+  // True if no query of LVM or ZFS is under way.
+  [[nodiscard]] bool surveyed() const { return survey_.idle(); }
   [[nodiscard]] const std::vector<Conflict>& conflicts() const { return guard_.conflicts(); }
   [[nodiscard]] const std::vector<VolatileCache>& volatile_caches() const { return caches_; }
 

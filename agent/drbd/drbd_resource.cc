@@ -5,12 +5,15 @@
 
 #include <chrono>
 #include <utility>
+#include "agent/core/model/health_level.h"
 #include "agent/os/run_to_end.h"
 #include "ccm/base/replace_file.h"
 
 namespace hapair::agent {
 namespace {
 
+// DRBD tries every 10 s, after LinkUpkeep's pause of up to 16 s.
+constexpr Duration kTimeToConnect = std::chrono::seconds(30);
 constexpr std::string_view kRefusedByDrbd =
     "DRBD has refused the connection, as it does if a disk is too small or holds other data; see journalctl --dmesg";
 
@@ -25,7 +28,8 @@ ProcessSpec drbd_call(const DrbdConfig& drbd, const std::string& action) {
           .environment = usual_environment(),
           .input = "",
           .timeout = std::chrono::seconds(60),
-          .what = "DRBD " + action + " of " + drbd.resource};
+          .what = "DRBD " + action + " of " + drbd.resource,
+          .patient = true};
 }
 
 DrbdResource::DrbdResource(ProcessRunner& runner, PoolIndex pool, DrbdConfig config, Step step)
@@ -47,6 +51,10 @@ void DrbdResource::on_event(const DrbdEvent& event) {
 void DrbdResource::refresh(Instant now, std::string_view proc_drbd, CopyState partner, bool hands_off) {
   const DrbdState before = std::exchange(state_, parse_drbd_state(proc_drbd, config_.minor));
   hands_off_ = hands_off;
+  const bool partner_changed = std::exchange(partner_copy_, partner) != partner;
+  if (partner_changed || !reported_ || state_.diskless() != before.diskless()) connecting_until_ = now + kTimeToConnect;
+  if (state_.linked) connecting_until_ = {};
+  connecting_ = now < connecting_until_ && may_connect(state_, partner) && !split_brain_;
   if (calls_.scan(now) || (state_.linked && !before.linked)) ++connections_;
   if (state_.linked) split_brain_ = false;
   if (state_.linked || state_.diskless() != before.diskless()) problem_.clear();
@@ -68,7 +76,8 @@ void DrbdResource::refresh(Instant now, std::string_view proc_drbd, CopyState pa
 std::string DrbdResource::problem() const {
   if (!state_.exists) return config_.device() + " does not exist; hapair prepare creates it";
   const bool waits = hands_off_ && state_.standalone() && !state_.diskless();
-  return waits ? "hapaird connects it only after the maintenance" : problem_;
+  if (waits) return "hapaird connects it only after the maintenance";
+  return problem_.empty() && connecting_ && !state_.diskless() ? kCopiesConnecting : problem_;
 }
 
 // If the file cannot be written, the next hapaird waits for the partner's confirmation.

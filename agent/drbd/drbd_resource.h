@@ -65,6 +65,9 @@ class DrbdResource {
   bool hands_off_ = false;
   bool listens_ = false;  // hapaird has asked for a connection, and DRBD has yet to make it
   bool awaits_outdating_ = false;
+  CopyState partner_copy_ = CopyState::none;
+  Instant connecting_until_;
+  bool connecting_ = false;
   std::string problem_;
   std::unique_ptr<RunningProcess> changing_link_;
   std::unique_ptr<RunningProcess> outdating_;

@@ -43,6 +43,7 @@ struct HealthFacts {
   control::v1::NodeReport partner_report{};  // empty unless it is recent
   HoldNoteMap hold_notes{};
   std::vector<control::v1::PoolSummary> services{};  // by pool: its service, addresses and clients
+  std::vector<std::string> to_do{};                  // by pool: what an operator can do for it; may be empty
 };
 
 // True if `facts.partner` is current.

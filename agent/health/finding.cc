@@ -3,6 +3,8 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include <utility>
+#include "ccm/base/enum_text.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::agent {
 
@@ -30,6 +32,13 @@ void Findings::add(HealthLevel level, Effect effect, Finding finding) {
 std::string run_on(std::string_view node, std::string_view command, std::string_view before) {
   return fmt::format("{}{}run{}{}: {}", before, before.empty() ? "" : ", then ", node.empty() ? "" : " on ", node,
                      command);
+}
+
+std::string repair_fence_device(const control::v1::StatusReply& status, const std::string& node) {
+  const bool may_lack_power =
+      node == status.node() && status.partner_status().verdict() == heartbeat::Verdict::unreachable;
+  return run_on(node, "hapair fence test",
+                may_lack_power ? "restore the power and network of " + status.partner() : "repair the device");
 }
 
 std::string with_detail(const std::string& text, const std::string& detail) {

@@ -44,6 +44,12 @@ class Findings {
 // A next step: "run on beta: hapair prepare". `before` is what to do first; it may be empty.
 std::string run_on(std::string_view node, std::string_view command, std::string_view before = {});
 
+// The next step if the nodes' files differ. Neither node can tell which one is outdated.
+inline std::string apply_right_file() { return run_on("", "hapair apply", "go to the node that has the right file"); }
+
+// The next step if a fence device of `node` fails. A BMC loses power with its server.
+std::string repair_fence_device(const control::v1::StatusReply& status, const std::string& node);
+
 // "TEXT: DETAIL", or only the text if there is no detail.
 std::string with_detail(const std::string& text, const std::string& detail);
 

@@ -25,14 +25,16 @@ struct PartnerTrouble {
 };
 
 constexpr const char* kIfItLasts = "wait; if this lasts";
+constexpr const char* kMayBeStarting = "wait, because it may be starting; if this lasts";
 constexpr auto kPartnerTroubles = std::to_array<PartnerTrouble>({
     {Verdict::unknown, "is in an unknown state", false, false, kIfItLasts, "hapair rails test"},
     {Verdict::alive, "is still starting", false, true, kIfItLasts, "systemctl status hapaird"},
     {Verdict::unproven, "is not authenticated", false, false,
      "give both nodes the same key and run hapair restart where it changed; to compare", "hapair key status"},
     {Verdict::storage_stalled, "is up, but its storage is stalled", false, false, "", "hapair clients"},
-    {Verdict::agent_hung, "is up, but its hapaird does not respond", true, true, "", "systemctl restart hapaird"},
-    {Verdict::ccm_gone, "is up, but its ccmd is not running", true, true, "", "systemctl restart ccmd"},
+    {Verdict::agent_hung, "is up, but its hapaird does not respond", true, true, kMayBeStarting,
+     "systemctl restart hapaird"},
+    {Verdict::ccm_gone, "is up, but its ccmd is not running", true, true, kMayBeStarting, "systemctl restart ccmd"},
     {Verdict::ccm_restarted, "has restarted its ccmd", false, true, kIfItLasts, "systemctl restart hapaird"},
     {Verdict::hung, "is hung", true, false, "", "hapair why"},
     {Verdict::panicked, "had a kernel panic", true, false, "wait for its reboot; for the details", "hapair why"},

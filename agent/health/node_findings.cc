@@ -30,11 +30,12 @@ struct FaultDetails {
   std::vector<std::string> caches{};
 };
 
-void check_faults(const std::string& node, unsigned faults, FaultDetails details, Findings& findings) {
+void check_faults(const StatusReply& status, const std::string& node, unsigned faults, FaultDetails details,
+                  Findings& findings) {
   const auto has = [faults](unsigned fault) { return (faults & fault) != 0; };
   if (has(NodeFaults::kFenceDevice))
     findings.warn({"fencing", node, with_detail("a fence device of " + node + " needs attention", details.fence),
-                   run_on(node, "hapair fence test", "repair the device")});
+                   repair_fence_device(status, node)});
   if (has(NodeFaults::kStateDiskFull))
     findings.warn(
         {"state-disk", node, "the state disk of " + node + " is full", "free some space in state_dir on " + node});
@@ -58,9 +59,7 @@ void check_faults(const std::string& node, unsigned faults, FaultDetails details
          with_detail("the configuration file on " + node + " differs from the active one", details.refused_reload),
          details.needs_restart ? run_on(node, "hapair restart")
                                : run_on(node, "hapair reload", details.refused_reload.empty() ? "" : "correct that")});
-  if (has(NodeFaults::kUnchecked))
-    findings.doubt(
-        {"readiness", node, node + " is still checking its disks, programs and fence devices", "wait a moment"});
+  if (has(NodeFaults::kUnchecked)) findings.doubt({"readiness", node, node + " " + kStillChecking, "wait a moment"});
   if (has(NodeFaults::kConflict) && details.conflicts.empty())
     details.conflicts.push_back(node + " reports a disk, mount point or address with two users");
   for (const std::string& conflict : details.conflicts | std::views::take(kMostOfOneKind))
@@ -196,6 +195,14 @@ void check_own_resources(const StatusReply& status, const PoolStatus& pool, Find
                              words == std::string::npos ? reason : reason.substr(words + 3)),
                  "repair that; the next monitor clears this warning", pool.name()});
   }
+  if (const ResourceStatus* slow = first([](const ResourceStatus& each) {
+        return each.state() == ResourceState::running && each.last_result() == ActionOutcome::timed_out;
+      })) {
+    extras.warn({kSlowMonitorCheck, node,
+                 fmt::format("the monitor of {}/{} on {} gets no answer: {}", pool.name(), slow->name(), node,
+                             slow->last_reason()),
+                 "wait for the next monitor; if this lasts, check the pool's disks", pool.name()});
+  }
   const auto is_down = [](const ResourceStatus& each) { return each.state() != ResourceState::running; };
   const ResourceStatus* failed = first([&](const ResourceStatus& each) {
     return is_down(each) && (each.restarts() > 0 || each.state() == ResourceState::failed);
@@ -235,14 +242,13 @@ Findings partner_flags(const StatusReply& status, const PartnerView& view) {
   Findings findings;
   const std::string& node = status.partner();
   const std::string details = run_on(node, "hapair health");
-  check_faults(node, view.faults, {}, findings);
+  check_faults(status, node, view.faults, {}, findings);
   if ((view.faults & NodeFaults::kStrayResource) != 0)
     findings.alarm({"stray", node, node + " runs a resource without hapair", details});
   for (int i = 0; i < status.pools_size(); ++i) {
     const PartnerPool& theirs = view.pools.at(static_cast<std::size_t>(i));
     PoolFindings found(status, status.pools(i), false, findings);
-    if (view.extended && !theirs.digest)
-      found.unready("it is not configured there", run_on(node, "hapair reload", "add it to the configuration"));
+    if (view.extended && !theirs.digest) found.unready("it is not configured there", apply_right_file());
     if (theirs.unready) found.unready("a disk or program is missing", details);
     if (theirs.failed_there) found.failed("it failed or cannot run there, or the state disk is unwritable");
     if (theirs.network.value_or(NetworkFaults{}) != NetworkFaults{}) found.unreachable("the client network is down");
@@ -301,7 +307,7 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
   if (status.state_disk() == "unwritable")
     details.block({"state-disk", node, node + " cannot take over: its state disk is unwritable",
                    "repair the disk that holds state_dir on " + node});
-  check_faults(node, facts.faults.node, std::move(faults), details);
+  check_faults(status, node, facts.faults.node, std::move(faults), details);
   for (std::size_t i = 0; const PoolStatus& pool : status.pools()) {
     check_own_pool(status, pool, i < facts.gaps.size() ? facts.gaps[i] : std::vector<ReadinessGap>(), details, extras);
     check_own_resources(status, pool, details, extras);

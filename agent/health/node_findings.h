@@ -7,6 +7,8 @@
 
 namespace hapair::agent {
 
+inline constexpr const char* kSlowMonitorCheck = "monitor";
+
 // This node's findings. The report has no holds.
 control::v1::NodeReport own_report(const control::v1::StatusReply& status, const LocalFacts& facts);
 // The bits of NodeFaults::node that tell the partner of the report's extras.

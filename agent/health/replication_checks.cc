@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 #include "agent/core/model/copy_state.h"
+#include "agent/core/model/health_level.h"
 #include "ccm/base/enum_text.h"
 
 namespace hapair::agent {
@@ -10,6 +11,11 @@ namespace {
 using control::v1::Replication;
 
 bool names_current_copy(const std::string& copy) { return copy == CopyState::current || copy == CopyState::sole; }
+
+std::string link_advice(const Replication& shown) {
+  if (shown.linked() || shown.problem() == kCopiesConnecting) return "wait while DRBD connects the copies";
+  return with_detail("repair the replication link", shown.problem());
+}
 
 void check_copy(const control::v1::PoolStatus& pool, const std::string& node, bool own, Findings& findings) {
   const Replication& shown = pool.replication();
@@ -22,15 +28,17 @@ void check_copy(const control::v1::PoolStatus& pool, const std::string& node, bo
   if (copy == CopyState::none) {
     block("is not replicated by its hapaird",
           run_on("", "hapair apply", "upgrade " + node + " to hapair 0.3.0 or later"));
+  } else if (copy == CopyState::absent && pool.highest_epoch() == 0 && !names_current_copy(other)) {
+    block("has not been created", run_on(node, "hapair drbd create " + name));
   } else if (copy == CopyState::absent) {
     block(own ? with_detail("has no working disk", shown.problem()) : "has no working disk",
-          run_on(node, "hapair drbd create " + name, "if the disk is good, use drbdadm attach; otherwise replace it"));
+          run_on(node, "hapair drbd create " + name, "replace the disk if it has failed"));
   } else if (shown.has_resync_percent() && copy == CopyState::stale) {
     block("is being resynchronized", "wait; hapair pool list shows the progress");
   } else if (!names_current_copy(copy) && !shown.split_brain()) {
     block(copy == CopyState::stale ? "is out of date" : "may have missed writes",
           names_current_copy(other)
-              ? with_detail("repair the replication link", shown.problem())
+              ? link_advice(shown)
               : "connect both copies. For a new pool, see hapair drbd first; if a copy is lost, hapair drbd accept");
   }
 }
@@ -52,8 +60,7 @@ void check_replication(const control::v1::StatusReply& status, Findings& finding
     check_copy(pool, status.node(), true, findings);
     if (shown.has_partner_copy()) check_copy(pool, status.partner(), false, findings);
     if (!shown.linked() && shown.copy() == CopyState::current && shown.partner_copy() == CopyState::current)
-      findings.doubt({"replication", "", "the replication link of " + name + " is down",
-                      with_detail("repair it", shown.problem()), name});
+      findings.doubt({"replication", "", "the replication link of " + name + " is down", link_advice(shown), name});
     if (!shown.eligible() && shown.copy() == CopyState::current) {
       findings.block({"replication", status.node(),
                       fmt::format("{} has not confirmed that the copy of {} on {} is current", status.partner(), name,

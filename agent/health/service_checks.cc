@@ -45,9 +45,10 @@ Service service_of(const StatusReply& status, const PoolStatus& pool, const Find
   return {pool.stopped() ? ServiceState::stopped : ServiceState::not_served};
 }
 
-void check_service(const StatusReply& status, const PoolStatus& pool, const Service& service, Findings& findings) {
+void check_service(const StatusReply& status, const PoolStatus& pool, const Service& service, const std::string& to_do,
+                   Findings& findings) {
   const std::string& name = pool.name();
-  const std::string advice = status.to_do().empty() ? run_on(status.node(), "hapair why") : status.to_do();
+  const std::string advice = to_do.empty() ? run_on(status.node(), "hapair why") : to_do;
   const std::string start = run_on("", "hapair pool start " + name);
   switch (service.state) {
     case ServiceState::serving:
@@ -80,8 +81,7 @@ void check_service(const StatusReply& status, const PoolStatus& pool, const Serv
                                fmt::format("{} is stopped here, but {} may still serve it", name, status.partner()),
                                run_on(status.partner(), "hapair pool stop " + name, "if it is up"), name});
       return findings.alarm({"pool", "", fmt::format("it is unknown whether {} serves {}", status.partner(), name),
-                             status.to_do().empty() ? run_on(status.partner(), "hapair status", "if it is up") : advice,
-                             name});
+                             to_do.empty() ? run_on(status.partner(), "hapair status", "if it is up") : advice, name});
   }
 }
 
@@ -93,25 +93,26 @@ void check_services(const StatusReply& status, const HealthFacts& facts, Finding
     const std::string& name = pool.name();
     const Service service = service_of(status, pool, findings);
     PoolSummary& summary = *health.add_pools();
-    if (i < facts.services.size()) summary = facts.services[i++];
+    if (i < facts.services.size()) summary = facts.services[i];
     summary.set_name(name);
     summary.set_home(pool.home());
     summary.set_replication(replication_summary(pool));
     summary.set_node(service.node);
     summary.set_state(std::string(text_of(service.state)));
     if (service.state != ServiceState::serving) summary.clear_clients();
-    check_service(status, pool, service, findings);
+    check_service(status, pool, service, i < facts.to_do.size() ? facts.to_do[i] : "", findings);
+    ++i;
     if (pool.maintenance() && !pool.stopped())
       findings.block({"policy", "", name + " is in maintenance", run_on("", "hapair pool maintenance " + name + " off"),
                       name, true});
     if (pool.configuration_differs())
       findings.warn({"configuration", "",
                      name + " is configured differently on the two nodes, so planned moves are blocked",
-                     "give both nodes the same pools, and run hapair reload on each", name});
+                     apply_right_file(), name});
   }
   if (status.configuration_differs() && std::ranges::none_of(status.pools(), &PoolStatus::configuration_differs))
     findings.doubt({"configuration", "", "the two nodes' configurations differ, for example in their lists of pools",
-                    run_on("", "hapair apply", "go to the node that has the right file")});
+                    apply_right_file()});
 }
 
 std::string service_sentence(const control::v1::Health& health) {

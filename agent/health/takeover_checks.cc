@@ -107,7 +107,7 @@ void check_proof(const StatusReply& status, const Taker& taker, Findings& findin
     repair = run_on(node, "hapair why", "wait until the limit's window has passed; to see the last fence");
   } else if ((taker.faults & NodeFaults::kCannotFence) != 0) {
     no_fence = "none of its fence devices can stop a dead node";
-    repair = run_on(node, "hapair fence test", "repair the device");
+    repair = repair_fence_device(status, node);
   }
   const bool mailbox = status.arbiter() == ArbiterKind::mailbox;
   if (!mailbox && status.arbiter() != ArbiterKind::corosync) {

@@ -5,7 +5,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <csignal>
 #include <memory>
 #include <sstream>
@@ -19,6 +21,8 @@ namespace {
 
 constexpr std::size_t kMaxEntryBytes = 4096;
 constexpr unsigned kRepollUs = 5'000;
+// The extra time for a killed process that waits for a CPU. It is well below takeover.agent_silent_ms.
+constexpr Duration kLongestSlowExit = std::chrono::seconds(10);
 
 void append(const Fd& fd, const std::string& line) {
   // If this write fails, the entry lacks its group, and end_leftovers() searches all processes for the token.
@@ -110,7 +114,9 @@ std::vector<Leftover> end_leftovers(const std::string& folder, Duration wait_lim
     // List them again each time, because a process may have forked.
     while (!living.empty()) {
       for (const ProcessEntry& process : living) ::kill(process.pid, SIGKILL);
-      if (clock.now() >= until) break;
+      const auto is_slow = [](const ProcessEntry& process) { return wants_cpu(process.pid); };
+      if (clock.now() >= until && (clock.now() >= until + kLongestSlowExit || std::ranges::none_of(living, is_slow)))
+        break;
       ::usleep(kRepollUs);
       living = processes_of(token, entry.leftover.group);
     }

@@ -234,9 +234,17 @@ class SystemProcess final : public RunningProcess {
       finish();
     } else if (now < give_up_at_) {
       timer_ = call_at(runner_->loop_, now + kRepollDelay, on_timer, this);
-    } else {
+    } else if (!waits_for_slow_exit(now, group_)) {
       leave_behind(group_);
     }
+  }
+
+  // Returns true if the killed group only lacks CPU time to exit, and checks it again later.
+  bool waits_for_slow_exit(Instant now, int group) {
+    if (++exit_waits_ >= kLongestPatience || !(wants_cpu(group) || group_wants_cpu(group))) return false;
+    give_up_at_ = now + kGiveUpAfter;
+    timer_ = call_at(runner_->loop_, stage_ == Stage::killed ? give_up_at_ : now + kRepollDelay, on_timer, this);
+    return true;
   }
 
   void leave_behind(int group) {
@@ -278,6 +286,7 @@ class SystemProcess final : public RunningProcess {
         self->timer_ = call_at(self->runner_->loop_, now + kGiveUpAfter, on_timer, self);
         return 0;
       case Stage::killed:
+        if (self->waits_for_slow_exit(now, self->pid_)) return 0;
         self->result_.reason = ran;
         self->ended_.reset();
         self->group_ = std::exchange(self->pid_, 0);
@@ -315,6 +324,7 @@ class SystemProcess final : public RunningProcess {
   int pid_ = 0;    // 0: none, or reaped
   int group_ = 0;  // the process group that is still awaited after its leader has been reaped
   Instant give_up_at_;
+  int exit_waits_ = 0;
   Instant sampled_at_;
   Duration excused_{};  // the time that does not count against the timeout
   Fd pidfd_;

@@ -84,6 +84,11 @@ bool wants_cpu(int pid) {
   return false;
 }
 
+bool group_wants_cpu(int group) {
+  return std::ranges::any_of(
+      living_processes(), [group](const ProcessEntry& entry) { return entry.group == group && wants_cpu(entry.pid); });
+}
+
 bool carries(int pid, std::string_view setting) {
   const auto environment = read_file("/proc/" + std::to_string(pid) + "/environ", kMaxEnvironmentBytes);
   if (!environment) return false;

@@ -22,6 +22,9 @@ bool group_exists(int group);
 // Whether a thread of the process or of a descendant is running or waiting for a CPU. It looks at 256 threads at most.
 bool wants_cpu(int pid);
 
+// The same for any process of the group. A killed process that only waits for a CPU is not blocked in the kernel.
+bool group_wants_cpu(int group);
+
 // Whether the process was started with `setting` ("NAME=value") in its environment.
 bool carries(int pid, std::string_view setting);
 

@@ -72,7 +72,8 @@ void Vetoes::run_next(PoolIndex pool) {
                                    "HAPAIR_PARTNER=" + partner_->text()},
                    .input = "",
                    .timeout = veto.timeout,
-                   .what = config.name.text() + " veto " + veto.name};
+                   .what = config.name.text() + " veto " + veto.name,
+                   .patient = true};
   round.running = runner_->run(std::move(spec), [this, pool](const ProcessResult& result) { answered(pool, result); });
 }
 

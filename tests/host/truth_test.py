@@ -9,6 +9,7 @@ import sys
 import fencing_test
 import health_faults
 from health_pair import HealthPair
+from health_samples import HealthSamples
 from world.layout import NODES, POOLS, now_ns, partner_of
 
 NO_TAKEOVER_S = 12  # three times takeover.silence_ms
@@ -37,7 +38,8 @@ class Truth(HealthPair):
             fault.repair()
         for _, node, command, _ in steps:
             if command and not command.startswith("apt "):
-                if command == "hapair restart":  # these nodes have no systemd; apply_test.py runs this step
+                # These nodes have no systemd and no ssh; apply_test.py runs these steps.
+                if command in ("hapair restart", "hapair apply"):
                     continue
                 done = self.nodes[node or fault.other].execute("sh", "-c", command)
                 self.assertIn(done.returncode, (0, 1) if command.startswith(DIAGNOSES) else (0, ),
@@ -109,6 +111,19 @@ class Truth(HealthPair):
         for pool in POOLS:
             self.wait(f"{pool.name} is written to", lambda: self.pair.writes_since(now_ns() - 10**9, pool.name))
         self.assert_safe()
+
+    def test_a_node_that_boots_with_a_fault_is_never_ok(self):
+        self.start_healthy()
+        fault = health_faults.WrongBmcPort(self, "beta")
+        self.reported(fault)
+        self.crash("beta")
+        with HealthSamples(self.health, ["alpha"]) as samples:
+            self.boot("beta", False)
+            self.wait("alpha names the fault", lambda: fault.expected() in self.hapair("alpha", "health").stdout)
+        self.assertEqual(samples.with_level("ok"), [])
+        self.assertNotEqual(samples.with_level("critical"), [])
+        self.wait_home()
+        self.follow_next_steps(fault)
 
 
 for number, (name, each) in enumerate(health_faults.FAULTS.items()):

@@ -264,6 +264,7 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"wipe-record", [](World& w, NodeIndex n) { w.wipe_record(n); }},
       {"carrier-lost", [](World& w, NodeIndex n) { w.set_carrier(n, false); }},
       {"unready", [](World& w, NodeIndex n) { w.set_unready(n, true); }},
+      {"unchecked", [](World& w, NodeIndex n) { w.set_unchecked(n); }},
       {"ready", [](World& w, NodeIndex n) { w.set_unready(n, false); }},
       {"path-lost", [](World& w, NodeIndex n) { w.lose_one_path(n); }},
       {"carrier-back", [](World& w, NodeIndex n) { w.set_carrier(n, true); }},

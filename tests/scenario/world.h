@@ -195,6 +195,7 @@ class World {
   void break_resource(NodeIndex node, agent::ResourceId resource);
   void set_carrier(NodeIndex node, bool up);       // of the client network
   void lose_one_path(NodeIndex node);              // of two that its clients use
+  void set_unchecked(NodeIndex node);              // until set_unready()
   void set_unready(NodeIndex node, bool unready);  // for every pool, until its hapaird or a fence device changes
   void set_disk_read_only(NodeIndex node);         // the state disk, until set_disk_fails(node, false)
   void wipe_record(NodeIndex node);

@@ -38,6 +38,12 @@ void World::set_unready(NodeIndex node, bool unready) {
   schedule(Duration{}, Scope::agent, node, [this, node, faults] { step(node, agent::FaultsSeen{faults}); });
 }
 
+void World::set_unchecked(NodeIndex node) {
+  fault();
+  schedule(Duration{}, Scope::agent, node,
+           [this, node] { step(node, agent::FaultsSeen{{.node = agent::NodeFaults::kUnchecked}}); });
+}
+
 void World::tell_carrier(NodeIndex node) {
   schedule(Duration{}, Scope::agent, node, [this, node] {
     const bool up = nodes_[node].carrier;

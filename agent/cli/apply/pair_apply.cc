@@ -90,6 +90,14 @@ class PairApply {
     return problems;
   }
 
+  // A reload that adds or removes a pool restarts it too.
+  [[nodiscard]] bool restarts_hapaird() const {
+    return std::ranges::any_of(plans_, [](const NodePlan& plan) {
+      return plan.activation == Activation::restart || !plan.removed_pools.empty() ||
+             std::ranges::any_of(plan.changes, [](const std::string& change) { return change.starts_with("add "); });
+    });
+  }
+
   // Why the plan may not be what the operator meant.
   [[nodiscard]] std::string find_conflict() const {
     const auto& [own, theirs] = plans_;
@@ -100,6 +108,9 @@ class PairApply {
     for (const NodePlan& plan : plans_) {
       if (!plan.ignored_hold.empty()) return plan.ignored_hold + "; end that hold, or add --force";
     }
+    if (const std::string obstacle = restarts_hapaird() ? obstacle_to_restart(optional_status(common_)) : "";
+        !obstacle.empty())
+      return "this change restarts hapaird, but " + obstacle + ". To apply it anyway, add --force";
     const std::string remedy =
         fmt::format("; run hapair apply on {} to keep its file, or add --force to replace it", partner);
     if (theirs.edited)

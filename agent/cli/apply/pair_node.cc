@@ -3,6 +3,8 @@
 #include <fmt/core.h>
 #include "agent/cli/apply/node_steps.h"
 #include "agent/os/printable.h"
+#include "ccm/base/enum_text.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::cli {
 namespace {
@@ -14,6 +16,21 @@ std::expected<Answer, std::string> read_answer(const std::expected<nlohmann::jso
   return convert(*answer);
 } catch (const nlohmann::json::exception&) {
   return std::unexpected("its answer is not understood; install the same version of hapair on both nodes");
+}
+
+// Empty unless the heartbeats explain why the partner's shell does not answer.
+std::string why_partner_is_down(const Common& common) {
+  using heartbeat::Verdict;
+  const OptionalStatus status = optional_status(common);
+  if (!status) return {};
+  const std::string& verdict = status->partner_status().verdict();
+  const bool down = verdict == Verdict::unreachable || verdict == Verdict::hung || verdict == Verdict::panicked ||
+                    verdict == Verdict::rebooted;
+  for (const auto& finding : status->health().findings()) {
+    if (down && finding.check() == "partner" && !finding.effect().empty())
+      return "no answer, because " + finding.text() + "; " + finding.next_step();
+  }
+  return {};
 }
 
 template <class Answer>
@@ -31,6 +48,7 @@ std::expected<nlohmann::json, std::string> PairNode::call(ApplyStep step, const 
   const nlohmann::json reply = decode_message(ran.out);
   if (reply.contains("answer")) return reply["answer"];
   if (reply.contains("error") && reply["error"].is_string()) return std::unexpected(reply["error"].get<std::string>());
+  if (const std::string down = why_partner_is_down(common_); !down.empty()) return std::unexpected(down);
   return std::unexpected(
       fmt::format("no answer ({}). It needs hapair 0.3 or later, and must accept ssh as root "
                   "without a password; see also --via",

@@ -5,6 +5,7 @@
 #include <utility>
 #include "agent/core/model/copy_state.h"
 #include "agent/core/model/health_level.h"
+#include "agent/core/model/transitions.h"
 #include "ccm/base/enum_text.h"
 #include "heartbeat/verdict.h"
 
@@ -57,6 +58,22 @@ OptionalStatus wait_until_settled(const Common& common) {
     const bool ok = status && (status->health().level() == agent::HealthLevel::ok || status->health().planned());
     if (clock.now() > end || clock.now() - since > (ok ? kSteadyIfOk : kSteady)) return status;
   }
+}
+
+std::string obstacle_to_restart(const OptionalStatus& status) {
+  if (!status) return {};
+  const auto is_stuck = [&status](const std::string& name) {
+    const auto pool = std::ranges::find(status->pools(), name, &control::v1::PoolStatus::name);
+    return pool != status->pools().end() &&
+           (pool->replication().writes_held() || pool->state() == agent::PoolState::failed ||
+            pool->partner_state() == agent::PoolState::failed);
+  };
+  for (const auto& finding : status->health().findings()) {
+    if (finding.level() != agent::HealthLevel::critical || finding.planned()) continue;
+    if (finding.check() == "state-disk" || finding.check() == "stray" || is_stuck(finding.pool()))
+      return finding.text() + "; " + finding.next_step();
+  }
+  return {};
 }
 
 std::string new_trouble(const OptionalStatus& before, const OptionalStatus& after) {

@@ -12,5 +12,8 @@ bool wait_until_connected(const Common& common, Duration limit = std::chrono::se
 OptionalStatus wait_until_settled(const Common& common);
 // Empty unless the pair is critical, for a reason that is neither a hold nor as old as `before`.
 std::string new_trouble(const OptionalStatus& before, const OptionalStatus& after);
+// A critical finding that a restart of the daemons could make worse, and that no new file repairs. Empty if there is
+// none.
+std::string obstacle_to_restart(const OptionalStatus& status);
 
 }  // namespace hapair::cli

@@ -5,6 +5,7 @@
 
 #include <cstdio>
 
+#include "agent/core/model/health_level.h"
 #include "agent/render/answer.h"
 #include "agent/render/record_text.h"
 
@@ -13,6 +14,10 @@ namespace {
 
 // Longer than the default veto timeout, giveback.bound_ms and the first retries.
 constexpr Duration kStandstill = std::chrono::seconds(20);
+
+bool is_too_early(const control::v1::CommandReply& answer) {
+  return !answer.accepted() && answer.reason().contains(agent::kStillChecking);
+}
 
 std::expected<Outcome, Failure> follow_decision(const Common& common, std::uint64_t decision, DecisionWatch& watch) {
   auto client = connect(common);
@@ -37,7 +42,12 @@ std::expected<Outcome, Failure> follow_decision(const Common& common, std::uint6
 }  // namespace
 
 Exit run_command(const Common& common, const control::v1::Request& request, const Wait& wait) {
-  const auto reply = ask(common, request);
+  constexpr int kTriesWhileChecking = 60;
+  auto reply = ask(common, request);
+  for (int tries = 1; tries < kTriesWhileChecking && reply && is_too_early(reply->command()); ++tries) {
+    ::sleep(1);
+    reply = ask(common, request);
+  }
   return reply ? report_command(common, reply->command(), wait) : complain(common, reply.error());
 }
 
@@ -94,7 +104,7 @@ std::expected<Outcome, Failure> poll_until(const Common& common, const Judge& ju
     if (anything_moves(reply->status())) moved_at = clock.now();
     if (clock.now() - moved_at > kStandstill)
       return Outcome{false, "nothing is moving: " + summary_of(reply->status()) +
-                                ". A veto may block a move; see hapair health and hapair events --both"};
+                                ". For the reason, see hapair health and hapair events --both"};
   }
 }
 

@@ -9,6 +9,7 @@
 #include "agent/core/messages/directive_messages.h"
 #include "agent/core/messages/message.h"
 #include "agent/core/partner/silence.h"
+#include "agent/core/placement/move_readiness.h"
 #include "heartbeat/verdict.h"
 
 namespace hapair::agent {
@@ -47,9 +48,10 @@ std::optional<msg::Obstacle> obstacle_to(const CommandCall& call, PoolIndex pool
   if (planned && command.kind == OperatorCommand::Kind::takeover &&
       view.inhibitions.pinned_to(pool) == view.config.partner)
     return msg::Obstacle::pool_pinned;
-  if (planned && !command.ignore_vetoes && view.partner.configuration_differs(pool)) return msg::Obstacle::pool_differs;
-  if (planned && !command.ignore_vetoes && view.publisher.unready(pool)) return msg::Obstacle::unready_here;
-  return std::nullopt;
+  if (!planned || command.ignore_vetoes) return std::nullopt;
+  if (view.partner.configuration_differs(pool)) return msg::Obstacle::pool_differs;
+  if (view.network.partner_better_since(pool)) return msg::Obstacle::unready_here;
+  return readiness_obstacle(view, pool, MoveTarget::this_node);
 }
 
 std::optional<std::string> takeover_refusal(const CommandCall& call, PoolIndex pool, bool force) {

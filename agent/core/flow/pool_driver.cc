@@ -46,7 +46,9 @@ bool PoolDriver::fire(Instant now, PoolIndex pool, std::optional<PoolEvent> even
 
 void PoolDriver::on_action_done(Instant now, const ActionDone& done) {
   const PoolIndex pool = done.resource.pool;
-  if (pool < pools_.size()) fire(now, pool, pools_[pool].on_action_done(now, done));
+  if (pool >= pools_.size()) return;
+  pools_[pool].set_stop_can_help(!view_.no_node_could_start(pool));
+  fire(now, pool, pools_[pool].on_action_done(now, done));
 }
 
 void PoolDriver::on_storage_checked(Instant now, const StorageChecked& result) {

@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include "agent/core/model/health_level.h"
+
 #include <algorithm>
 
 #include "agent/core/model/event_kinds.h"
@@ -47,7 +49,8 @@ std::string Obstructed::render(const Names& names) const {
           "{} is configured differently on {}; reload the same file on both nodes, or override with --ignore-vetoes",
           names.pool, names.partner);
     case Obstacle::pool_not_on_partner:
-      return fmt::format("{} is not configured on {}; add it there and run hapair reload", names.pool, names.partner);
+      return fmt::format("{} is not configured on {}; run hapair apply on the node that has the right file", names.pool,
+                         names.partner);
     case Obstacle::pool_pinned:
       return fmt::format("{0} is pinned to its current node; use hapair pool move, or first run: hapair pool clear {0}",
                          names.pool);
@@ -61,6 +64,10 @@ std::string Obstructed::render(const Names& names) const {
     case Obstacle::partner_unready:
       return fmt::format("{} is not ready to serve {}; see hapair health, or override with --ignore-vetoes",
                          obstacle == Obstacle::unready_here ? names.self : names.partner, names.pool);
+    case Obstacle::unchecked_here:
+    case Obstacle::partner_unchecked:
+      return fmt::format("{} {}; try again in a moment, or override with --ignore-vetoes",
+                         obstacle == Obstacle::unchecked_here ? names.self : names.partner, kStillChecking);
   }
   return {};
 }

@@ -37,6 +37,8 @@ enum class Obstacle : std::uint8_t {
   reloading,
   unready_here,
   partner_unready,
+  unchecked_here,
+  partner_unchecked,
 };
 
 struct Obstructed {

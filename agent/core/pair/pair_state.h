@@ -29,6 +29,12 @@ struct PairState {
   [[nodiscard]] bool partner_can_take(PoolIndex pool) const {
     return partner.can_take(pool) && copies.partner_eligible(pool);
   }
+  // As in an outage of the array. A stop would then only turn the clients' wait into errors.
+  [[nodiscard]] bool no_node_could_start(PoolIndex pool) const {
+    const PartnerPool* theirs = partner.responds() ? partner.pool(pool) : nullptr;
+    return publisher.unready(pool) &&
+           (partner.proven_down() || (theirs != nullptr && theirs->unready && holds_nothing(*theirs)));
+  }
 
   EngineConfig config;
   Outbox out;

@@ -24,6 +24,7 @@ class Publisher {
   void reset(PublishedView view) { shown_ = std::move(view); }
   void update(Instant now, PublishedView view);
   void set_faults(NodeFaults faults) { faults_ = faults; }
+  [[nodiscard]] std::uint16_t node_faults() const { return faults_.node; }
   [[nodiscard]] bool unready(PoolIndex pool) const { return (faults_.unready >> pool & 1U) != 0; }
   // The next update publishes even if the status is the same.
   void republish() { forced_ = true; }

@@ -8,6 +8,7 @@
 #include "agent/core/messages/directive_messages.h"
 #include "agent/core/messages/move_messages.h"
 #include "agent/core/model/partner_view.h"
+#include "agent/core/placement/move_readiness.h"
 #include "heartbeat/verdict.h"
 
 namespace hapair::agent {
@@ -211,8 +212,9 @@ std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
       !view_.partner.ready() || view_.partner.configuration_differs(pool) || !view_.copies.partner_eligible(pool)) {
     return std::nullopt;
   }
-  if (const PartnerPool& theirs = *view_.partner.pool(pool);
-      theirs.failed_there || theirs.unready || theirs.state != PoolState::elsewhere)
+  if (const PartnerPool& theirs = *view_.partner.pool(pool); theirs.failed_there ||
+                                                             theirs.state != PoolState::elsewhere ||
+                                                             readiness_obstacle(view_, pool, MoveTarget::partner))
     return std::nullopt;
   const auto reachable_since = network_.partner_no_worse_since(pool);
   if (!reachable_since) return std::nullopt;
@@ -253,8 +255,9 @@ std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool, bool i
     return out_.render(pool, msg::CopyIneligible{false, view_.copies.partners(pool).state});
   if (!ignore_vetoes && view_.partner.configuration_differs(pool))
     return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_differs});
-  if (!ignore_vetoes && view_.partner.pool(pool)->unready && machine.in(PoolState::serving))
-    return out_.render(pool, msg::Obstructed{msg::Obstacle::partner_unready});
+  if (const auto obstacle = readiness_obstacle(view_, pool, MoveTarget::partner);
+      obstacle && !ignore_vetoes && machine.in(PoolState::serving))
+    return out_.render(pool, msg::Obstructed{*obstacle});
   if (view_.partner.pool(pool)->failed_there) return out_.render(pool, msg::FailedOnPartner{});
   if (!network_.partner_no_worse_since(pool)) return out_.render(pool, msg::PartnerNetworkDown{});
   return std::nullopt;

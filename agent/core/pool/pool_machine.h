@@ -140,6 +140,7 @@ class PoolMachine {
   // Moves the pool to another decision, but keeps the start time of the current one.
   void join_decision(std::uint64_t decision) { decision_ = decision; }
   void set_monitored(bool monitored) { sequence_.set_watched(monitored); }
+  void set_stop_can_help(bool helps) { sequence_.set_stop_can_help(helps); }
   // The partner cannot mount the pool while this node holds it, so the evidence lasts while it `responds`.
   void set_partner_unmounted(bool seen, bool responds) {
     partner_unmounted_ = seen || (partner_unmounted_ && responds && held_here() && !claims());

@@ -319,7 +319,8 @@ void PoolSequence::monitored(Output& out, Instant now, std::size_t resource, con
   Entry& entry = entries_[resource];
   entry.monitor_due = now + plan_[resource].monitor_interval;
   if (std::exchange(entry.inspected, false)) return inspected(out, resource, result);
-  entry.timed_out = result.outcome == ActionOutcome::timed_out && !entry.timed_out;
+  const bool keeps_waiting = !entry.timed_out || (goal_ == Goal::up && !stop_can_help_);
+  entry.timed_out = result.outcome == ActionOutcome::timed_out && keeps_waiting;
   if (entry.doubt == Doubt::asked) entry.doubt = entry.timed_out ? Doubt::open : Doubt::none;
   if (goal_ == Goal::probed) return probed(out, now, resource, result);
   if (now - entry.restarted_at >= limits_.failure_timeout) entry.status.restarts_used = 0;
@@ -347,6 +348,7 @@ void PoolSequence::probed(Output& out, Instant now, std::size_t resource, const 
   entry.untouched =
       result.outcome == ActionOutcome::not_running || (entry.untouched && (result.unusable || entry.timed_out));
   if (entry.untouched) return set_state(resource, ResourceState::stopped, now);
+  if (entry.timed_out) return set_state(resource, ResourceState::unknown, now);
   set_state(resource, result.outcome == ActionOutcome::succeeded ? ResourceState::running : ResourceState::failed, now);
 }
 

@@ -95,6 +95,8 @@ class PoolSequence {
   [[nodiscard]] bool steady() const;
   // If false, no monitor starts, and the results of running ones are ignored.
   void set_watched(bool watched) { watched_ = watched; }
+  // If false, monitors that time out are repeated without a limit.
+  void set_stop_can_help(bool helps) { stop_can_help_ = helps; }
   Output tick(Instant now);  // starts the monitors that are due
   Output monitor_now(Instant now, std::string_view resource);
   // Applies new timeouts and limits to the same resources. Running actions keep their timeouts.
@@ -182,6 +184,7 @@ class PoolSequence {
   bool announced_up_ = false;
   bool failed_ = false;
   bool watched_ = true;
+  bool stop_can_help_ = true;
   bool retiring_ = false;
   bool addresses_first_ = false;
   bool stop_refused_ = false;

@@ -30,9 +30,9 @@ std::string manual_takeover(const EngineState& view, std::string_view pool) {
                      view.config.partner.view());
 }
 
-NodeReason promotion_reason(const EngineState& view) {
+NodeReason promotion_reason(const EngineState& view, PoolRange pools) {
   const std::string_view partner = view.config.partner.view();
-  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+  for (const PoolIndex i : pools) {
     const PoolMachine& pool = view.pools[i];
     if (view.placement().order(i) != ClusterOrder::promoted || pool.state() == PoolState::serving) continue;
     const std::string_view name = name_of(view, i);
@@ -106,9 +106,9 @@ std::string way_without_a_fence(const EngineState& view) {
       view.config.partner.view());
 }
 
-NodeReason takeover_reason(const EngineState& view) {
+NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
   const std::string_view partner = view.config.partner.view();
-  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+  for (const PoolIndex i : pools) {
     const PoolMachine& pool = view.pools[i];
     const bool failed = view.fence.failing() || (pool.in(PoolState::fencing) && view.fence.attempt() > 1);
     const bool retried = failed && view.may_take_automatically(i) && !view.partner_leases.expiry_possible(i);
@@ -124,7 +124,7 @@ NodeReason takeover_reason(const EngineState& view) {
             needs_confirmation ? "repair the cause (see hapair why), or " + way
                                : "repair the cause (see hapair why), then " + way + way_without_a_fence(view)};
   }
-  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+  for (const PoolIndex i : pools) {
     if (NodeReason reason = withheld_fence_reason(view, i); !reason.empty()) return reason;
     if (view.pools[i].in(PoolState::fencing) && view.partner.went_down_without(i) && !view.fence.in_flight()) {
       return {fmt::format("{} is not taken over yet: {} has shut down cleanly and may be rebooting", name_of(view, i),
@@ -163,7 +163,7 @@ NodeReason unserved_reason(const EngineState& view, PoolIndex pool) {
           fmt::format("if {} will stay down, {}", partner, way)};
 }
 
-NodeReason contact_reason(const EngineState& view) {
+NodeReason contact_reason(const EngineState& view, PoolRange pools) {
   const std::string_view partner = view.config.partner.view();
   const NodeState state = node_state(view);
   if (state == NodeState::isolated && view.partner.verdict() == Verdict::unproven) {
@@ -183,18 +183,19 @@ NodeReason contact_reason(const EngineState& view) {
             ? fmt::format("if {} will stay down, run: {}hapair takeover", partner, first)
             : fmt::format("if {0} is powered off and will stay down, run: {1}hapair confirm-down {0}", partner, first)};
   }
-  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+  for (const PoolIndex i : pools) {
     if (NodeReason reason = unserved_reason(view, i); !reason.empty()) return reason;
   }
   return {};
 }
 
-}  // namespace
-
-NodeReason node_reason(const EngineState& view) {
+NodeReason reason_for(const EngineState& view, PoolRange pools) {
   const std::string_view partner = view.config.partner.view();
-  if (view.lifecycle.pool_dropped())
-    return {view.lifecycle.offline_reason(), "add the pool to the configuration again and restart hapaird"};
+  if (view.lifecycle.pool_dropped()) {
+    return {view.lifecycle.offline_reason(),
+            fmt::format("restore the file that has the pool, from {} if it is current there, and restart hapaird",
+                        partner)};
+  }
   if (view.lifecycle.offline()) {
     return {view.lifecycle.offline_reason(),
             "find out which node serves the pools, then run: hapair reset-state --yes"};
@@ -210,11 +211,18 @@ NodeReason node_reason(const EngineState& view) {
     return {"in maintenance: automatic failover and resource monitoring are off",
             "when the work is done, run: hapair maintenance off"};
   }
-  NodeReason reason = copy_reason(view);
-  if (reason.empty()) reason = failure_reason(view);
-  if (reason.empty()) reason = view.placement().decides_takeovers() ? takeover_reason(view) : promotion_reason(view);
-  if (reason.empty() && view.placement().decides_takeovers()) reason = contact_reason(view);
-  return reason.empty() ? warning_reason(view) : reason;
+  NodeReason reason = copy_reason(view, pools);
+  if (reason.empty()) reason = failure_reason(view, pools);
+  if (reason.empty())
+    reason = view.placement().decides_takeovers() ? takeover_reason(view, pools) : promotion_reason(view, pools);
+  if (reason.empty() && view.placement().decides_takeovers()) reason = contact_reason(view, pools);
+  return reason.empty() ? warning_reason(view, pools) : reason;
 }
+
+}  // namespace
+
+NodeReason node_reason(const EngineState& view) { return reason_for(view, {0, view.pools.size()}); }
+
+NodeReason pool_reason(const EngineState& view, PoolIndex pool) { return reason_for(view, {pool, pool + 1}); }
 
 }  // namespace hapair::agent

@@ -6,5 +6,7 @@
 namespace hapair::agent {
 
 NodeReason node_reason(const EngineState& view);
+// The same, without what concerns only other pools.
+NodeReason pool_reason(const EngineState& view, PoolIndex pool);
 
 }  // namespace hapair::agent

@@ -45,8 +45,8 @@ NodeReason ineligible_reason(const EngineState& view, PoolIndex pool) {
   }
   std::string why =
       fmt::format("{} is not started here: {}", name, view.out.render(pool, msg::CopyIneligible{true, own}));
-  std::string to_do =
-      view.partner.responds() ? "repair the replication link or the disks" : fmt::format("bring {} back", partner);
+  std::string to_do = view.partner.responds() ? "if the copies do not connect, repair the replication link or the disks"
+                                              : fmt::format("bring {} back", partner);
   if (own != CopyState::absent)
     to_do += fmt::format("; if the other copy of {0} is lost for good, run here: hapair drbd accept {0}", name);
   return {std::move(why), std::move(to_do)};
@@ -54,15 +54,15 @@ NodeReason ineligible_reason(const EngineState& view, PoolIndex pool) {
 
 }  // namespace
 
-NodeReason copy_reason(const EngineState& view) {
-  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+NodeReason copy_reason(const EngineState& view, PoolRange pools) {
+  for (const PoolIndex i : pools) {
     if (view.write_holds.request(i) != CopyRequest::none) return hold_reason(view, i);
   }
   // The advice about the claim comes first, because it does not give up any data.
-  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+  for (const PoolIndex i : pools) {
     if (view.rules.decide(view.lifecycle.last_step(), i) == FenceRule::only_copy) return {};
   }
-  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+  for (const PoolIndex i : pools) {
     if (view.copies.eligible(i) || view.pools[i].in(PoolState::serving) || view.inhibitions.stopped(i)) continue;
     if (NodeReason reason = ineligible_reason(view, i); !reason.empty()) return reason;
   }

@@ -66,8 +66,8 @@ std::string next_step(const EngineState& view, PoolIndex pool) {
 
 }  // namespace
 
-NodeReason failure_reason(const EngineState& view) {
-  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+NodeReason failure_reason(const EngineState& view, PoolRange pools) {
+  for (const PoolIndex i : pools) {
     const PoolMachine& pool = view.pools[i];
     if (NodeReason reason = resource_trouble(view, i); !reason.empty()) return reason;
     if (!pool.in(PoolState::failed) && !pool.failed_here()) continue;
@@ -80,13 +80,13 @@ NodeReason failure_reason(const EngineState& view) {
   return {};
 }
 
-NodeReason warning_reason(const EngineState& view) {
+NodeReason warning_reason(const EngineState& view, PoolRange pools) {
   if (view.store.failing()) {
     return {"the ownership record cannot be written, so this node cannot take over or release a pool",
             "repair the disk that holds state_dir; the write is retried automatically"};
   }
   const std::string_view partner = view.config.partner.view();
-  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+  for (const PoolIndex i : pools) {
     const std::string_view name = view.config.pools[i].name.view();
     const PoolReport report = pool_report(view, i);
     if (report.partner_state == PoolState::failed || view.partner.wants_fence(i))

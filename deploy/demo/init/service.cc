@@ -9,6 +9,7 @@
 #include <array>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 
 namespace hapair::demo {
@@ -67,6 +68,7 @@ bool Service::start(Instant now) {
   start_at_.reset();
   kill_at_.reset();
   ready_ = false;
+  watchdog_limit_ = kWatchdogLimit;
   std::vector<std::string> environment;
   if (plan_.notifies) {
     if (!notify_.valid() && !open_notify_socket()) return false;
@@ -110,11 +112,16 @@ void Service::read_notifications(Instant now) {
   while (notify_.valid()) {
     const ssize_t n = ::recv(notify_.get(), message.data(), message.size() - 1, 0);
     if (n <= 0) return;
+    message.at(static_cast<std::size_t>(n)) = '\0';
     const std::string_view text(message.data(), static_cast<std::size_t>(n));
     if (pid_ == 0) continue;  // a late message from a process that has ended
     if (text.find("READY=1") != std::string_view::npos) {
       if (!ready_) console(plan_.name + " is ready");
       ready_ = true;
+      last_word_ = now;
+    }
+    if (constexpr std::string_view kLimit = "WATCHDOG_USEC="; text.starts_with(kLimit)) {
+      watchdog_limit_ = std::chrono::microseconds(std::strtoll(message.data() + kLimit.size(), nullptr, 10));
       last_word_ = now;
     }
     if (text.find("WATCHDOG=1") != std::string_view::npos) last_word_ = now;
@@ -128,7 +135,7 @@ void Service::turn(Instant now) {
     kill_at_.reset();
     kill_now();
   }
-  if (plan_.watchdog && pid_ > 0 && ready_ && wanted_ && !kill_at_ && now - last_word_ > kWatchdogLimit) {
+  if (plan_.watchdog && pid_ > 0 && ready_ && wanted_ && !kill_at_ && now - last_word_ > watchdog_limit_) {
     console(plan_.name + " has not answered its watchdog for " +
             std::to_string(static_cast<int>(ms_of(now - last_word_))) + " ms; killing it");
     ::kill(pid_, SIGABRT);

@@ -56,6 +56,7 @@ class Service {
   bool wanted_ = false;
   bool ready_ = false;
   Instant last_word_;
+  Duration watchdog_limit_ = kWatchdogLimit;
   std::optional<Instant> start_at_;
   std::optional<Instant> kill_at_;
 };

@@ -331,7 +331,7 @@ TEST_F(TheHapairCommand, GivesAnAgentThatHangsUpSoonWhenItHasAnAlert) {
   const auto running = runner.run(spec, [&](agent::ProcessResult got) { result = std::move(got); });
   ASSERT_TRUE(other.run_until([&] { return result.has_value(); }, std::chrono::seconds(40)));
   EXPECT_EQ(result->code, 1);
-  EXPECT_THAT(result->err, HasSubstr("did not answer within 3 s. It appears hung"));
+  EXPECT_THAT(result->err, HasSubstr("did not answer within 3 s. It is starting, overloaded or hung"));
 }
 
 TEST_F(TheHapairCommand, WaitsForTheEndOfADecision) {

@@ -2,6 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+
+#include "agent/core/model/health_level.h"
+
 namespace hapair::agent {
 namespace {
 
@@ -76,6 +80,37 @@ TEST_F(PairHealth, NeedsAStandbyThatCanStartThePool) {
   pool().set_stopped(true);
   pool().set_state("elsewhere");
   EXPECT_EQ(answer(), "warning pool");
+}
+
+TEST_F(PairHealth, IsNotOkWhileAMonitorGetsNoAnswer) {
+  control::v1::ResourceStatus& resource = *pool().add_resources();
+  resource.set_state("running");
+  resource.set_last_result("timed-out");
+  EXPECT_EQ(answer(), "warning monitor");
+}
+
+TEST_F(PairHealth, AdvisesWhatFitsANewCopyAndALinkThatConnects) {
+  const auto next_step = [this] { return assess_health(status_, {.partner = beta_}).findings(0).next_step(); };
+  control::v1::Replication& shown = *pool().mutable_replication();
+  shown.set_copy("absent");
+  EXPECT_EQ(next_step(), "run on alpha: hapair drbd create tank");
+  shown.set_copy("stale");
+  shown.set_partner_copy("sole");
+  EXPECT_EQ(next_step(), "repair the replication link");
+  shown.set_problem(kCopiesConnecting);
+  EXPECT_EQ(next_step(), "wait while DRBD connects the copies");
+}
+
+TEST_F(PairHealth, DoesNotBlameTheBmcOfAServerThatMayLackPower) {
+  status_.mutable_partner_status()->set_verdict("unreachable");
+  const NodeFaults faults{.node = NodeFaults::kFenceDevice | NodeFaults::kCannotFence};
+  const control::v1::Health health = assess_health(status_, {.local = {.faults = faults}});
+  std::set<std::string> steps;
+  for (const auto& finding : health.findings()) {
+    if (finding.check() == "fencing") steps.insert(finding.next_step());
+  }
+  EXPECT_EQ(steps,
+            std::set<std::string>{"restore the power and network of beta, then run on alpha: hapair fence test"});
 }
 
 TEST_F(PairHealth, WarnsOfALostRailAndAnOlderPartner) {
