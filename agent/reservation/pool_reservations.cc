@@ -15,7 +15,7 @@ namespace {
 // Monitors search for new disks at most this often, because a search reads every disk of the node.
 constexpr Duration kSearchInterval = std::chrono::seconds(25);
 // A status query this soon after a fence reuses the fence's list of disks.
-constexpr Duration kStatusAfterFence = std::chrono::seconds(2);
+constexpr Duration kStatusAfterFence = std::chrono::seconds(5);
 // A partner that holds no disk causes a search at most this often during a silence.
 constexpr Duration kSearchWhileSilent = std::chrono::seconds(5);
 
@@ -188,7 +188,13 @@ ReserveAnswer PoolReservations::fence() {
   if (!found || !found->gap.empty()) return {kReserveFailed, found ? found->gap : found.error()};
   Disks held = open(found->held);
   Disks others = open(disks_to_take(*found));
-  return fence_by_reservation(held, others, keys_, rules_for(found->held));
+  ReserveAnswer answer = fence_by_reservation(held, others, keys_, rules_for(found->held));
+  // Renew the lists, so that the status query does not repeat the search however long the fence took.
+  for (const auto& [title, storage] : subject_.followed) {
+    if (answer.code == kReserveDone && held_.devices_of(title).empty())
+      (void)seen_.write(title, seen_.devices_of(title));
+  }
+  return answer;
 }
 
 ReserveAnswer PoolReservations::fence_status() {

@@ -175,6 +175,17 @@ TEST_F(FollowedPool, APreemptedNodeDoesNotFenceAfterItsStop) {
   EXPECT_TRUE(disks_["one"].may_write("beta"));
 }
 
+TEST_F(FollowedPool, TheStatusAfterASlowFenceDoesNotSearchAgain) {
+  on(alpha_).start(kTitle);
+  const auto list = folder_ / "beta/partner-disks/tank+disks";
+  disks_["one"].before_command = [&list](const ReserveOut&) {
+    std::filesystem::last_write_time(list, std::filesystem::last_write_time(list) - std::chrono::minutes(1));
+  };
+  ASSERT_EQ(on(beta_).fence().code, kReserveDone);
+  beta_.found = {.gap = "the search timed out"};
+  EXPECT_EQ(on(beta_).fence_status().code, kFenceStatusOff);
+}
+
 TEST_F(FollowedPool, HalfAMirrorIsNoFence) {
   on(alpha_).start(kTitle);
   beta_.found = {{"two"}, "a disk is missing"};
