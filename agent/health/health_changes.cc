@@ -20,7 +20,9 @@ std::optional<std::string> HealthChanges::take(Instant now, const control::v1::H
   if (state == reported_ || now - pending_since_ < kSettleTime) return std::nullopt;
   reported_ = state;
   std::string text = "health is " + health.level() + ": " + health.summary();
-  for (int i = 0; i < health.findings_size() && i < kFindingsShown; ++i) text += "; " + health.findings(i).text();
+  for (int i = 0; i < health.findings_size() && i < kFindingsShown; ++i) {
+    if (!text.contains(health.findings(i).text())) text += "; " + health.findings(i).text();
+  }
   return text;
 }
 

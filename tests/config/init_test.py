@@ -138,6 +138,8 @@ class Replicated(Start):
             return {each["kind"] for each in answer["uncovered"]} - {"storage-stalled"}
         self.assertEqual(uncovered(), {"replication-lost", "standby-copy-lost"})
         self.assertEqual(uncovered("--link", "10.12.0.1=10.12.0.2"), {"standby-copy-lost"})
+        shared = "name=q,home=beta,device=/dev/sdc,directory=/srv/q,ip=192.0.2.77/24"
+        self.assertIn("mains-lost", uncovered("--pool", shared))
 
     def test_what_cannot_work_is_refused_with_its_cause(self):
         for storage, without, cause in (

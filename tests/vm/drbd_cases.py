@@ -72,6 +72,8 @@ class DrbdCases:
         self.pair.wait_home()
         for server in self.lab.servers:
             wait(f"{server.node} is healthy", lambda: server.run("hapair health", LONG_S)[0] == 0)
+            expect(server.must("cat /proc/drbd").count("ds:UpToDate/UpToDate") >= len(POOLS),
+                   f"health on {server.node} is ok only after the resynchronization")
             expect("Split-Brain" not in server.must("dmesg"), f"{server.node} has seen no split brain")
         self.pair.wait_writes()
 
@@ -199,6 +201,9 @@ class DrbdCases:
         survivor.must(f"drbdadm invalidate {pool.name}", LONG_S)
         wait("the status shows the progress", lambda: "resync" in victim.run("hapair pool list", LONG_S)[1])
         expect(victim.run(f"hapair pool move {pool.name} {survivor.node}", LONG_S)[0] != 0, "a move is refused")
+        for server in self.lab.servers:
+            status, said = server.run("hapair health", LONG_S)
+            expect(status == 2 and "being resynchronized" in said, f"health on {server.node} names the resynchronization")
         boots = self.lab.power[victim].boots
         victim.send("systemctl reboot")
         wait(f"{victim.node} boots", lambda: self.lab.power[victim].boots > boots)
