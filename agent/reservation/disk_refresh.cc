@@ -140,7 +140,7 @@ std::string follow_growth(const BlockDevice& device) {
   for (const BlockDevice& member : whole.members()) {
     if (std::string problem = follow_growth(member); !problem.empty()) return problem;
   }
-  return {};
+  return whole.attribute("dm/uuid").empty() ? follow_partitions(whole) : "";
 }
 
 std::string restore_flushes(const BlockDevice& disk) {

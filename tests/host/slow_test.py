@@ -2,6 +2,7 @@
 
 usage: slow_test.py BUILD_FOLDER [TEST...]"""
 
+import subprocess
 import sys
 from pathlib import Path
 
@@ -82,6 +83,21 @@ class GrownDisk(smb_test.WithPair):
             image.truncate(128 << 20)
         wait_until(lambda: int(pair.shell("beta", "blockdev --getsize64 /run/disks/office")) == 128 << 20,
                    "beta sees the new size")
+
+    def test_the_check_follows_a_partition_that_has_grown(self):
+        def partition(size):
+            subprocess.run(["sfdisk", "--quiet", image], input=f"label: gpt\n,{size}\n", text=True, check=True)
+        image = self.pair.folder / "parted.img"
+        self.pair.disk("parted", "64M")
+        subprocess.run(["wipefs", "--quiet", "--all", image], check=True)
+        partition("16M")
+        device = self.pair.shell("beta", "realpath /run/disks/parted").strip()
+        subprocess.run(["partx", "--add", device], check=True)
+        self.addCleanup(subprocess.run, ["partx", "--delete", device], check=False)
+        partition("48M")
+        subprocess.run(["blockdev", "--flushbufs", device], check=True)
+        self.pair.shell("beta", f"{self.pair.build}/agent/daemon/hapaird --check-readiness disk:{device}:")
+        self.assertEqual(int(Path(f"/sys/class/block/{Path(device).name}p1/size").read_text()) * 512, 48 << 20)
 
 
 if __name__ == "__main__":
