@@ -196,7 +196,8 @@ void check_own_resources(const StatusReply& status, const PoolStatus& pool, Find
                  "repair that; the next monitor clears this warning", pool.name()});
   }
   if (const ResourceStatus* slow = first([](const ResourceStatus& each) {
-        return each.state() == ResourceState::running && each.last_result() == ActionOutcome::timed_out;
+        return each.state() == ResourceState::running && each.last_result() == ActionOutcome::timed_out &&
+               !each.unmonitored();
       })) {
     extras.warn({kSlowMonitorCheck, node,
                  fmt::format("the monitor of {}/{} on {} gets no answer: {}", pool.name(), slow->name(), node,

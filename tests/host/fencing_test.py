@@ -166,7 +166,7 @@ class BadDevices(Pair):
         for shown in (tested, checked, self.hapair("alpha", "status"), self.hapair("alpha", "events")):
             self.assertIn(text, " ".join((shown.stdout + shown.stderr).split()))
             self.assertNotIn(bmc.PASSWORD, shown.stdout + shown.stderr)
-        self.assertIn(f"FAIL fence device power of alpha is {health}",
+        self.assertIn("FAIL a fence device of alpha needs attention: power: ",
                       self.hapair("alpha", "drill", "plan", "power-off").stdout)
         self.assertRegex(self.hapair("alpha", "metrics").stdout, r"hapair_fence_device_healthy\{.*\} 0\n")
 

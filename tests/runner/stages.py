@@ -102,7 +102,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         Stage("smb", Tier.FULL, "SMB pools with local users, named clients and a domain",
               [["/usr/bin/python3", "-B", "tests/host/smb_test.py", "build/dev"]],
               packages=("tests", "demo", "samba"), root=True),
-        Stage("slow-node", Tier.FULL, "a restart and a new pool on a node with a twentieth of one CPU, and a grown disk",
+        Stage("slow-node", Tier.FULL, "a restart and a new pool with a twentieth of one CPU, and a grown disk",
               [["/usr/bin/python3", "-B", "tests/host/slow_test.py", "build/dev"]],
               packages=("tests", "demo", "samba"), root=True),
         Stage("split", Tier.FULL, "every split-brain case", [["tests/host/run", "split"]],

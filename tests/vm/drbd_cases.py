@@ -203,7 +203,7 @@ class DrbdCases:
         expect(victim.run(f"hapair pool move {pool.name} {survivor.node}", LONG_S)[0] != 0, "a move is refused")
         for server in self.lab.servers:
             status, said = server.run("hapair health", LONG_S)
-            expect(status == 2 and "being resynchronized" in said, f"health on {server.node} names the resynchronization")
+            expect(status == 2 and "being resynchronized" in said, f"{server.node} reports the resynchronization")
         boots = self.lab.power[victim].boots
         victim.send("systemctl reboot")
         wait(f"{victim.node} boots", lambda: self.lab.power[victim].boots > boots)

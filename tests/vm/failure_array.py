@@ -88,7 +88,6 @@ def forget_write_cache(standby, disk):
 
 
 def expect_flushes(owner, disk):
-    modes = owner.must(f"cat {folder_of(disk)}/queue/write_cache; "
-                       f"cat {folder_of(disk)}/slaves/*/queue/write_cache {folder_of(disk)}/holders/*/queue/write_cache "
-                       "2>/dev/null; true")
+    modes = owner.must(f"cd {folder_of(disk)} && cat queue/write_cache && "
+                       "(cat slaves/*/queue/write_cache holders/*/queue/write_cache 2>/dev/null; true)")
     expect(set(modes.splitlines()) == {"write back"}, f"every layer on {owner.node} passes flushes on")

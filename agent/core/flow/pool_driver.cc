@@ -47,7 +47,9 @@ bool PoolDriver::fire(Instant now, PoolIndex pool, std::optional<PoolEvent> even
 void PoolDriver::on_action_done(Instant now, const ActionDone& done) {
   const PoolIndex pool = done.resource.pool;
   if (pool >= pools_.size()) return;
-  pools_[pool].set_stop_can_help(!view_.no_node_could_start(pool));
+  const bool keeps_pool =
+      pools_[pool].held_here() && !view_.lifecycle.shutting_down() && !view_.inhibitions.stopped(pool);
+  pools_[pool].set_stop_can_help(!keeps_pool || !view_.no_node_could_start(pool));
   fire(now, pool, pools_[pool].on_action_done(now, done));
 }
 

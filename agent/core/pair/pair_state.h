@@ -31,9 +31,13 @@ struct PairState {
   }
   // As in an outage of the array. A stop would then only turn the clients' wait into errors.
   [[nodiscard]] bool no_node_could_start(PoolIndex pool) const {
+    if (!publisher.unready(pool)) return false;
+    const heartbeat::Verdict verdict = partner.verdict();
+    if (partner.proven_down() || verdict == heartbeat::Verdict::leaving || verdict == heartbeat::Verdict::rebooted ||
+        verdict == heartbeat::Verdict::agent_hung)
+      return true;
     const PartnerPool* theirs = partner.responds() ? partner.pool(pool) : nullptr;
-    return publisher.unready(pool) &&
-           (partner.proven_down() || (theirs != nullptr && theirs->unready && holds_nothing(*theirs)));
+    return theirs != nullptr && !may_run(*theirs) && (theirs->unready || !partner_can_take(pool));
   }
 
   EngineConfig config;

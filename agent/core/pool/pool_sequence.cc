@@ -87,6 +87,7 @@ PoolSequence::Output PoolSequence::start(Instant now, const TakeoverPermit& /*pe
     entry.doubt = Doubt::none;
     entry.timed_out = false;
     entry.stop_hung = false;
+    entry.failed_probe.reset();
     entry.start_from.reset();
     entry.status.restarts_used = 0;
   }
@@ -300,6 +301,7 @@ void PoolSequence::stopped(Output& out, Instant now, std::size_t resource, const
     if (never_ran) set_unusable(out, resource, ResourceAction::stop, result);
     entry.must_stop = entry.requested = entry.alone = entry.status.stray = false;
     entry.untouched = true;
+    if (const auto probe = std::exchange(entry.failed_probe, std::nullopt)) entry.status.last = *probe;
     out.notes.push_back({ResourceNote::Kind::stopped, resource, ResourceAction::stop, result});
     return;
   }
@@ -319,8 +321,7 @@ void PoolSequence::monitored(Output& out, Instant now, std::size_t resource, con
   Entry& entry = entries_[resource];
   entry.monitor_due = now + plan_[resource].monitor_interval;
   if (std::exchange(entry.inspected, false)) return inspected(out, resource, result);
-  const bool keeps_waiting = !entry.timed_out || (goal_ == Goal::up && !stop_can_help_);
-  entry.timed_out = result.outcome == ActionOutcome::timed_out && keeps_waiting;
+  entry.timed_out = result.outcome == ActionOutcome::timed_out && (!entry.timed_out || !stop_can_help_);
   if (entry.doubt == Doubt::asked) entry.doubt = entry.timed_out ? Doubt::open : Doubt::none;
   if (goal_ == Goal::probed) return probed(out, now, resource, result);
   if (now - entry.restarted_at >= limits_.failure_timeout) entry.status.restarts_used = 0;
@@ -342,6 +343,8 @@ void PoolSequence::monitored(Output& out, Instant now, std::size_t resource, con
 void PoolSequence::probed(Output& out, Instant now, std::size_t resource, const ActionResult& result) {
   Entry& entry = entries_[resource];
   entry.probed = !entry.timed_out;
+  const bool answered = result.outcome == ActionOutcome::succeeded || result.outcome == ActionOutcome::not_running;
+  entry.failed_probe = answered ? std::nullopt : std::optional(result);
   entry.status.stray = false;
   out.notes.push_back({ResourceNote::Kind::probed, resource, ResourceAction::monitor, result});
   if (entry.untouched && !entry.timed_out) set_unusable(out, resource, ResourceAction::monitor, result);

@@ -130,8 +130,9 @@ class PoolSequence {
     bool alone = false;        // it stops although its dependents keep running
     bool parked = false;       // a reload keeps it from starting
     bool trial = false;
-    bool stop_hung = false;             // its last stop timed out
-    std::optional<Instant> start_from;  // the earliest time of the next restart
+    bool stop_hung = false;                    // its last stop timed out
+    std::optional<Instant> start_from;         // the earliest time of the next restart
+    std::optional<ActionResult> failed_probe;  // stays the last result after the stop that it causes
     Instant restarted_at;
     Doubt doubt = Doubt::none;
     Instant monitor_due;

@@ -494,6 +494,17 @@ TEST_F(Sequence, LiveSettingsAreAppliedAndUndoneWithoutAStop) {
   EXPECT_TRUE(sequence_.steady());
 }
 
+TEST(FailedProbe, StaysTheLastResultAfterTheStopThatItCauses) {
+  PoolSequence sequence({plan()[kDisk]});
+  sequence.probe(Instant());
+  sequence.done(Instant(), kDisk, ResourceAction::monitor, kTimedOut);
+  EXPECT_EQ(sequence.status(kDisk).state, ResourceState::unknown);
+  EXPECT_EQ(sequence.done(Instant(), kDisk, ResourceAction::monitor, kTimedOut).outcome, SequenceOutcome::some_running);
+  sequence.stop(Instant());
+  EXPECT_EQ(sequence.done(Instant(), kDisk, ResourceAction::stop, kOk).outcome, SequenceOutcome::all_stopped);
+  EXPECT_EQ(sequence.status(kDisk).last.outcome, ActionOutcome::timed_out);
+}
+
 }  // namespace
 
 }  // namespace hapair::agent
