@@ -102,6 +102,7 @@ control::v1::Health HealthService::assess(const control::v1::StatusReply& status
   if (briefly_silent(status)) return last_;
   const auto& [config, engine, link, pools, fencing, holds] = sources_;
   std::vector<std::string> to_do;
+  to_do.reserve(config.pools.size());
   for (PoolIndex i = 0; i < config.pools.size(); ++i) to_do.push_back(engine.pool_reason(i).to_do);
   control::v1::Health health = assess_health(status, {.local = local_facts(),
                                                       .automatic_takeover = config.takeover.automatic,
