@@ -51,8 +51,8 @@ def other(node):
     return "beta" if node == "alpha" else "alpha"
 
 
-def wait_until(condition, what, details=str):
-    until = time.monotonic() + PATIENCE_S
+def wait_until(condition, what, details=str, patience_s=PATIENCE_S):
+    until = time.monotonic() + patience_s
     while not condition():
         if time.monotonic() > until:
             raise AssertionError(f"timed out waiting until {what}\n{details()}")

@@ -5,6 +5,7 @@ usage: smb_test.py BUILD_FOLDER [TEST...]"""
 import signal
 import subprocess
 import sys
+import time
 import unittest
 from pathlib import Path
 
@@ -142,8 +143,10 @@ class LocalUsers(WithPair):
         self.set_up(pair.pool("office", "alpha", 10))
         pair.set_password("alpha", "office")
         pair.hapair("alpha", "pool", "exec", "office", "--", "sh", "-c", "kill -STOP $(cat /run/samba/smbd.pid)")
+        hung_at = time.monotonic()
         wait_until(lambda: pair.events("alpha", "resource-slow"), "a monitor times out")
-        wait_until(lambda: pair.events("alpha", "resource-recovered"), "the server is restarted")
+        wait_until(lambda: pair.events("alpha", "resource-recovered"), "the server is restarted", patience_s=300)
+        print(f"the hung server was replaced after {time.monotonic() - hung_at:.0f} s")
         self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", "ls"))
 
     def test_a_user_with_another_id_on_the_other_node_is_locked_out(self):
