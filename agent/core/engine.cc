@@ -26,6 +26,8 @@ EngineOutput Engine::step(Instant now, const Event& event) {
   if (state_.config.policy.silence > Duration{}) state_.partner.silence().on_step(now, next_wakeup());
   state_.lifecycle.begin_step(now);
   route(now, event);
+  // Before the record is loaded, a status would deny this node's epochs, leases and holds.
+  if (!state_.lifecycle.started()) return state_.out.take();
   if (state_.lifecycle.active()) settle(now);
   PublishedView view = published_view(state_, now);
   view.reloading = changer_.unpublished();

@@ -162,8 +162,6 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   fleet_.start(std::bind_front(&Agent::log_event, this));
   poll_services();
   if (config_.arbiter == ArbiterKind::pacemaker) cluster_.take_up();
-  health_->announce_start();
-  link_.start();
   Started started;
   started.boot_id = boot_id_;
   if (state) {
@@ -180,6 +178,9 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
                     config_.state_dir, config_.pair.run_dir));
   }
   pools_.storage().start(held_pools(started));
+  health_->announce_start();
+  // From the first heartbeat until the next line, the partner takes the previous hapaird's status for current.
+  link_.start();
   step(started);
   replication_.start();
   pools_.start();

@@ -34,7 +34,7 @@ class HealthService {
   HealthService(sd_event* loop, const Clock& clock, ProcessRunner& runner, Sources sources, std::string key_fingerprint,
                 Outputs outputs);
 
-  // Call before the first heartbeat. Until then, the partner sees the status of the previous hapaird.
+  // Call before the engine starts, so that its first status says that nothing has been checked yet.
   void announce_start();
   // Call at the start, and after each reload.
   void configure();

@@ -21,7 +21,7 @@ namespace {
 
 constexpr std::size_t kMaxEntryBytes = 4096;
 constexpr unsigned kRepollUs = 5'000;
-// The extra time for a killed process that waits for a CPU. It is well below takeover.agent_silent_ms.
+// The extra time for a killed process that waits for a CPU. It is shorter than takeover.agent_silent_ms.
 constexpr Duration kLongestSlowExit = std::chrono::seconds(10);
 
 void append(const Fd& fd, const std::string& line) {

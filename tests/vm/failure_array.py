@@ -68,7 +68,7 @@ def log_in_again(pair, owner, disk):
 
 
 def grow(lab, owner, pool):
-    """Only the owner is told."""
+    """Enlarges the LUN, and rescans it only on the owner."""
     lab.client.qmp("block_resize", device=pool.name, size=DISK_BYTES + (200 << 20))
     paths = paths_of(owner, pool.disk) or [f"$(basename $(realpath {pool.disk}))"]
     rescan = "; ".join(f"echo 1 >/sys/block/{path}/device/rescan" for path in paths)

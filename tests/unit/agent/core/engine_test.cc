@@ -17,6 +17,14 @@ TEST_F(EngineContract, asks_for_the_fence_only_after_it_was_told_that_the_claim_
   EXPECT_EQ(count<StartFence>(step(Durable{down.persist->generation})), 1);
 }
 
+TEST_F(EngineContract, publishes_nothing_before_the_record_is_loaded) {
+  settle();
+  Engine restarted(engine_->config());
+  EXPECT_FALSE(restarted.step(now_, FaultsSeen{{.node = NodeFaults::kUnchecked}}).publish);
+  EXPECT_TRUE(restarted.step(now_, Started{}).publish);
+  EXPECT_EQ(node_word(restarted.block(), NodeField::faults), NodeFaults::kUnchecked);
+}
+
 TEST_F(EngineContract, says_of_a_pool_whose_claim_may_be_withdrawn_when_it_is_claimed_again) {
   settle();
   const EngineOutput down = verdict(Verdict::unreachable);
