@@ -35,7 +35,7 @@ if(HAPAIR_DASHBOARD)
     set(HAPAIR_DASHBOARD OFF)
   endif()
 endif()
-pkg_check_modules(COROSYNC IMPORTED_TARGET libcpg libcmap libcorosync_common)  # agent/corosync does without
+pkg_check_modules(COROSYNC IMPORTED_TARGET libcpg libcmap libcorosync_common)  # agent/proof/corosync does without
 pkg_check_modules(VOTEQUORUM IMPORTED_TARGET libvotequorum)  # likewise
 if(VOTEQUORUM_FOUND)
   set_target_properties(PkgConfig::VOTEQUORUM PROPERTIES INTERFACE_COMPILE_OPTIONS "")  # as below

@@ -1,7 +1,7 @@
 # One target per folder. Links are private unless a public header of the folder shows the other folder's types.
 #
 #   hapair_library(NAME [OPTIMISED | FRONT_END] [UNITY [ALONE ...]] [HEADERS protobuf json] SOURCES ... LINKS ... PUBLIC_LINKS ...)
-#   hapair_program(NAME [FRONT_END] [UNITY] [HEADERS ...] SOURCES ... LINKS ...)
+#   hapair_program(NAME [IN FOLDER] [FRONT_END] [UNITY] [HEADERS ...] SOURCES ... LINKS ...)
 #   hapair_test(NAME [OPTIMISED] [UNITY [ALONE ...]] [HEADERS ...] SOURCES ... LINKS ... LABELS ...)
 #
 # OPTIMISED  Explorations and fuzzers call it millions of times, so it is optimized in every build.
@@ -9,6 +9,7 @@
 # UNITY      Its sources are compiled in batches, which share template instantiations. File-local names must be unique.
 #            Not for code that has simulator mutants, which replace single object files.
 # ALONE      Sources that stay out of the batches, because their file-local names are not unique.
+# IN         The program's folder in a build tree. It is the same in every release, so that tests can mix releases.
 # HEADERS    Large headers to precompile in addition to the standard library.
 include(HapairOptions)
 include(HapairPrecompiled)
@@ -61,8 +62,11 @@ function(hapair_library name)
 endfunction()
 
 function(hapair_program name)
-  cmake_parse_arguments(ARG "UNITY;FRONT_END" "" "HEADERS;SOURCES;LINKS" ${ARGN})
+  cmake_parse_arguments(ARG "UNITY;FRONT_END" "IN" "HEADERS;SOURCES;LINKS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
+  if(ARG_IN)
+    set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/${ARG_IN})
+  endif()
   hapair_compile(${name})
   target_link_libraries(${name} PRIVATE ${ARG_LINKS})
 endfunction()

@@ -1,4 +1,4 @@
-// "alerts": programs with the interface of Pacemaker's alert agents (agent/alerts/alert_agents.h).
+// "alerts": programs with the interface of Pacemaker's alert agents (agent/health/alerts/alert_agents.h).
 #pragma once
 
 #include <string>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <optional>
-#include "agent/block/target_settings.h"
 #include "agent/config/pool_config.h"
+#include "agent/types/block/target_settings.h"
 
 namespace hapair::agent {
 

@@ -1,5 +1,5 @@
-// "drills": which faults a drill (agent/drills) may inject on this node, and how it reaches the partner. `hapair check`
-// validates it, and hapaird ignores it.
+// "drills": which faults a drill (agent/tools/drills) may inject on this node, and how it reaches the partner. `hapair
+// check` validates it, and hapaird ignores it.
 #pragma once
 
 #include <array>
@@ -13,7 +13,7 @@
 
 namespace hapair::agent {
 
-// The faults of agent/drills/catalogue.h, in its order.
+// The faults of agent/tools/drills/catalogue.h, in its order.
 inline constexpr std::array<std::string_view, 25> kDrillFaults{
     "agent-kill", "agent-hang",  "ccmd-kill",  "ccmd-hang",     "planned",       "power-off",    "reset",
     "reboot",     "panic",       "rail-cut",   "rails-cut",     "one-way-cut",   "links-cut",    "packet-loss",

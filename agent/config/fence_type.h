@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
+#include "agent/base/os/process.h"
 #include "agent/config/agent_config.h"
 #include "agent/core/devices/device_plan.h"
-#include "agent/os/process.h"
 #include "ccm/config/document.h"
 
 namespace hapair::agent {

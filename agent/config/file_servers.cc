@@ -1,7 +1,7 @@
 #include "agent/config/file_servers.h"
 
-#include "agent/files/nfs_exports.h"
-#include "agent/files/smb_settings.h"
+#include "agent/types/nfs/nfs_exports.h"
+#include "agent/types/smb/smb_settings.h"
 
 namespace hapair::agent {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 #include "agent/config/pool_config.h"
-#include "agent/files/client_host.h"
-#include "agent/files/settings.h"
+#include "agent/types/files/client_host.h"
+#include "agent/types/files/settings.h"
 
 namespace hapair::agent {
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <variant>
 
+#include "agent/base/os/local_state.h"
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
 #include "agent/config/programs_missing.h"
@@ -17,8 +18,7 @@
 #include "agent/daemon/partner_problem.h"
 #include "agent/daemon/service_summary.h"
 #include "agent/daemon/status_report.h"
-#include "agent/os/local_state.h"
-#include "agent/reservation/held_record.h"
+#include "agent/types/reservation/held_record.h"
 #include "ccm/base/overloaded.h"
 #include "ccm/config/early_boot_note.h"
 #include "ccm/watchdog/sysrq.h"

@@ -5,13 +5,13 @@
 #include <memory>
 #include <vector>
 
-#include "agent/alerts/alert_agents.h"
-#include "agent/alerts/alert_book.h"
-#include "agent/alerts/pair_alerts.h"
+#include "agent/base/events/record_log.h"
 #include "agent/config/agent_config.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/daemon/log_event.h"
-#include "agent/events/record_log.h"
+#include "agent/health/alerts/alert_agents.h"
+#include "agent/health/alerts/alert_book.h"
+#include "agent/health/alerts/pair_alerts.h"
 #include "proto/control.pb.h"
 
 namespace hapair::agent {

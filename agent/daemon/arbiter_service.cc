@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "agent/os/printable.h"
+#include "agent/base/os/printable.h"
 
 namespace hapair::agent {
 

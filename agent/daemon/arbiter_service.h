@@ -6,9 +6,9 @@
 
 #include "agent/config/agent_config.h"
 #include "agent/core/engine.h"
-#include "agent/corosync/quorum_arbiter.h"
 #include "agent/daemon/log_event.h"
-#include "agent/mailbox/mailbox_arbiter.h"
+#include "agent/proof/corosync/quorum_arbiter.h"
+#include "agent/proof/mailbox/mailbox_arbiter.h"
 #include "proto/control.pb.h"
 
 namespace hapair::agent {

@@ -1,6 +1,6 @@
 #include "agent/daemon/beat_times.h"
 
-#include "agent/events/histogram.h"
+#include "agent/base/events/histogram.h"
 
 namespace hapair::agent {
 namespace {

@@ -9,7 +9,7 @@
 #include "agent/core/engine.h"
 #include "agent/daemon/log_event.h"
 #include "agent/daemon/partner_link.h"
-#include "agent/fencing/partner_fence.h"
+#include "agent/proof/fencing/partner_fence.h"
 #include "proto/control.pb.h"
 
 namespace hapair::agent {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include <map>
-#include "agent/address/connection_poll.h"
 #include "agent/config/pool_config.h"
+#include "agent/types/address/connection_poll.h"
 
 namespace hapair::agent {
 

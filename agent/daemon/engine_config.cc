@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/base/os/process.h"
 #include "agent/config/config_hash.h"
 #include "agent/config/drbd_config.h"
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
 #include "agent/config/live_parameters.h"
 #include "agent/config/usage.h"
-#include "agent/os/process.h"
 
 namespace hapair::agent {
 namespace {

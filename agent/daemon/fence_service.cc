@@ -8,7 +8,7 @@
 
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
-#include "agent/fencing/device_status.h"
+#include "agent/proof/fencing/device_status.h"
 
 namespace hapair::agent {
 

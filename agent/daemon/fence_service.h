@@ -5,8 +5,8 @@
 
 #include "agent/config/agent_config.h"
 #include "agent/daemon/partner_link.h"
-#include "agent/fencing/fence_monitor.h"
-#include "agent/fencing/fencer.h"
+#include "agent/proof/fencing/fence_monitor.h"
+#include "agent/proof/fencing/fencer.h"
 #include "proto/control.pb.h"
 
 namespace hapair::agent {

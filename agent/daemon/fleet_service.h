@@ -5,8 +5,8 @@
 
 #include "agent/config/agent_config.h"
 #include "agent/core/engine.h"
-#include "agent/corosync/fleet.h"
 #include "agent/daemon/log_event.h"
+#include "agent/proof/corosync/fleet.h"
 #include "proto/control.pb.h"
 
 namespace hapair::agent {

@@ -16,15 +16,15 @@
 #include <tuple>
 #include <utility>
 
-#include "agent/address/address_action.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/programs_missing.h"
-#include "agent/corosync/quorum_watch.h"
 #include "agent/daemon/agent.h"
+#include "agent/daemon/resources/io_check.h"
 #include "agent/daemon/startup.h"
-#include "agent/readiness/need_check.h"
-#include "agent/resources/io_check.h"
+#include "agent/health/readiness/need_check.h"
+#include "agent/proof/corosync/quorum_watch.h"
 #include "agent/storage/holders.h"
+#include "agent/types/address/address_action.h"
 #include "ccm/arguments/arguments.h"
 #include "ccm/base/escape.h"
 #include "ccm/config/accepted_config.h"

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <array>
 #include <utility>
+#include "agent/base/os/printable.h"
 #include "agent/health/hold_list.h"
-#include "agent/os/printable.h"
 #include "ccm/base/enum_text.h"
 #include "heartbeat/verdict.h"
 

@@ -4,12 +4,12 @@
 #include <functional>
 #include <optional>
 #include <set>
+#include "agent/base/state/state_store.h"
 #include "agent/config/agent_config.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/daemon/log_event.h"
-#include "agent/holds/hold_file.h"
-#include "agent/holds/hold_notes.h"
-#include "agent/state/state_store.h"
+#include "agent/health/holds/hold_file.h"
+#include "agent/health/holds/hold_notes.h"
 #include "proto/control.pb.h"
 
 namespace hapair::agent {

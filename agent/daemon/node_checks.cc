@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <memory>
 #include <utility>
-#include "agent/reachability/frame_probe.h"
+#include "agent/health/reachability/frame_probe.h"
 
 namespace hapair::agent {
 namespace {

@@ -5,13 +5,13 @@
 #include <optional>
 #include <string>
 #include <vector>
-#include "agent/address/address_guard.h"
+#include "agent/base/os/background_poll.h"
 #include "agent/config/agent_config.h"
 #include "agent/daemon/log_event.h"
 #include "agent/health/facts.h"
 #include "agent/health/file_watch.h"
-#include "agent/os/background_poll.h"
-#include "agent/readiness/readiness_watch.h"
+#include "agent/health/readiness/readiness_watch.h"
+#include "agent/types/address/address_guard.h"
 
 namespace hapair::agent {
 

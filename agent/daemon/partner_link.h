@@ -8,10 +8,10 @@
 #include <string>
 #include <utility>
 
+#include "agent/base/os/event_source.h"
 #include "agent/core/partner/partner_blocks.h"
 #include "agent/daemon/beat_times.h"
-#include "agent/fencing/poisoner.h"
-#include "agent/os/event_source.h"
+#include "agent/proof/fencing/poisoner.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
 #include "ccm/client/client.h"

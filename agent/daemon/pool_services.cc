@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "agent/config/reservation_config.h"
-#include "agent/resources/systemd_unit.h"
-#include "agent/resources/unit_order.h"
+#include "agent/daemon/resources/systemd_unit.h"
+#include "agent/daemon/resources/unit_order.h"
 
 namespace hapair::agent {
 namespace {

@@ -10,16 +10,16 @@
 #include <set>
 #include <string>
 
+#include "agent/base/os/process.h"
 #include "agent/config/agent_config.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
 #include "agent/daemon/connection_mirror.h"
 #include "agent/daemon/log_event.h"
 #include "agent/daemon/pool_storage.h"
-#include "agent/os/process.h"
-#include "agent/reachability/network_watch.h"
-#include "agent/resources/agent_advice.h"
-#include "agent/resources/resources.h"
+#include "agent/daemon/resources/agent_advice.h"
+#include "agent/daemon/resources/resources.h"
+#include "agent/health/reachability/network_watch.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {

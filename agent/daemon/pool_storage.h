@@ -9,14 +9,14 @@
 #include <string>
 #include <vector>
 
+#include "agent/base/os/process.h"
 #include "agent/config/agent_config.h"
 #include "agent/core/model/engine_events.h"
+#include "agent/daemon/conflict_guard.h"
 #include "agent/daemon/log_event.h"
-#include "agent/os/process.h"
-#include "agent/storage/conflict_guard.h"
+#include "agent/daemon/usage_records.h"
 #include "agent/storage/storage_checker.h"
 #include "agent/storage/storage_survey.h"
-#include "agent/storage/usage_records.h"
 #include "agent/storage/write_caches.h"
 #include "ccm/base/time.h"
 

@@ -9,12 +9,12 @@
 #include <string>
 #include <vector>
 
+#include "agent/base/os/event_source.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/reload_rules.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/daemon/pool_services.h"
 #include "agent/daemon/startup.h"
-#include "agent/os/event_source.h"
 #include "proto/control.pb.h"
 
 namespace hapair::agent {

@@ -5,8 +5,8 @@
 #include <map>
 #include "agent/config/agent_config.h"
 #include "agent/core/engine.h"
-#include "agent/drbd/drbd_events.h"
-#include "agent/drbd/drbd_resource.h"
+#include "agent/types/drbd/drbd_events.h"
+#include "agent/types/drbd/drbd_resource.h"
 #include "proto/control.pb.h"
 
 namespace hapair::agent {

@@ -3,10 +3,10 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include <set>
+#include "agent/base/os/printable.h"
 #include "agent/config/block_targets.h"
 #include "agent/config/file_servers.h"
 #include "agent/config/usage.h"
-#include "agent/os/printable.h"
 #include "ccm/base/escape.h"
 
 namespace hapair::agent {

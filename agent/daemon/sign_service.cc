@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "agent/config/reservation_config.h"
-#include "agent/reservation/orders.h"
+#include "agent/types/reservation/orders.h"
 
 namespace hapair::agent {
 namespace {

@@ -4,10 +4,10 @@
 #include <functional>
 #include <memory>
 
+#include "agent/base/os/process.h"
 #include "agent/config/agent_config.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/daemon/partner_link.h"
-#include "agent/os/process.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {

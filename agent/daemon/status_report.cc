@@ -7,10 +7,10 @@
 #include <cstring>
 #include <utility>
 
+#include "agent/base/os/printable.h"
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/uncovered.h"
 #include "agent/daemon/partner_problem.h"
-#include "agent/os/printable.h"
 #include "ccm/config/early_boot_note.h"
 #include "ccm/version/version.h"
 #include "ccm/wire/mailbox_disk.h"

@@ -6,8 +6,8 @@
 #include <vector>
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
-#include "agent/holds/hold_notes.h"
-#include "agent/readiness/need_check.h"
+#include "agent/health/holds/hold_notes.h"
+#include "agent/health/readiness/need_check.h"
 #include "proto/control.pb.h"
 
 namespace hapair::agent {

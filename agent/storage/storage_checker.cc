@@ -3,8 +3,8 @@
 #include <chrono>
 #include <utility>
 
-#include "agent/os/printable.h"
-#include "agent/os/process_table.h"
+#include "agent/base/os/printable.h"
+#include "agent/base/os/process_table.h"
 #include "agent/storage/holders.h"
 
 namespace hapair::agent {

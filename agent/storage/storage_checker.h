@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "agent/base/os/event_source.h"
+#include "agent/base/os/process.h"
 #include "agent/core/model/model.h"
-#include "agent/os/event_source.h"
-#include "agent/os/process.h"
 
 namespace hapair::agent {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "agent/os/process_table.h"
+#include "agent/base/os/process_table.h"
 
 namespace hapair::agent {
 

@@ -6,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-#include "agent/os/process.h"
+#include "agent/base/os/process.h"
 #include "agent/storage/tool_reports.h"
 
 namespace hapair::agent {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "agent/base/os/process.h"
 #include "agent/config/pool_config.h"
-#include "agent/os/process.h"
 #include "agent/storage/resolver.h"
 
 namespace hapair::agent {

@@ -8,7 +8,7 @@
 #include <optional>
 #include "agent/config/block_targets.h"
 #include "agent/config/file_servers.h"
-#include "agent/files/nfs_exports.h"
+#include "agent/types/nfs/nfs_exports.h"
 
 namespace hapair::agent {
 namespace {

@@ -6,7 +6,7 @@
 // Once process 1 has been reaped, no process of the container runs.
 //
 // Unlike a device that resets the machine, it does not cover the following. Keep this list in step with
-// agent/render/watchdog_text.cc and docs/arbitration.md.
+// agent/tools/render/watchdog_text.cc and docs/arbitration.md.
 //   - A container that is frozen together with process 1: by the cgroup freezer (`podman pause`), SIGSTOP from outside,
 //     or a paused VM. When it thaws, other processes may run briefly before process 1 ends it.
 //   - Services that resources set up in the host's kernel: LIO targets, nfsd, DRBD, md, LVM, device mapper and loop

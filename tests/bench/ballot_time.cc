@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/mailbox/ownership_disks.h"
+#include "agent/proof/mailbox/ownership_disks.h"
 
 namespace hapair::agent {
 namespace {

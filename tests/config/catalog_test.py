@@ -27,7 +27,7 @@ def read(path):
 
 
 def message_id(kind):
-    """As agent/events/record_text.cc makes it."""
+    """As agent/base/events/record_text.cc makes it."""
     key = hashlib.blake2b(b"hapair pair key 1\0hapair journal message ids, version 1\0", digest_size=32).digest()
     made = bytearray(hashlib.blake2b(kind.encode(), key=key, digest_size=16).digest())
     made[6] = made[6] & 0x0F | 0x40
@@ -43,7 +43,7 @@ class Catalog(unittest.TestCase):
         named = dict(re.findall(r'(k\w+) = (".*");', read(os.path.join(SOURCE, "agent/core/model/event_kinds.h"))))
         for folder in ("core", "alerts", "control", "events", "mailbox", "corosync", "pacemaker", "state", "daemon"):
             sources = glob.glob(os.path.join(SOURCE, "agent", folder, "**/*.cc"), recursive=True)
-            for path in set(sources) - {os.path.join(SOURCE, "agent/events/record_text.cc")}:
+            for path in set(sources) - {os.path.join(SOURCE, "agent/base/events/record_text.cc")}:
                 text = re.sub(r"event_kind::(\w+)", lambda found: named[found[1]], read(path))
                 made.update(*({found[1] for found in pattern.finditer(text)} for pattern in MADE))
         entries = re.findall(r"^# ([a-z-]+)\n-- ([0-9a-f]{32})$", read(CATALOG), flags=re.MULTILINE)

@@ -1,5 +1,5 @@
 // The headers and the body of a request to the dashboard. Byte 0 is the length of the Host header.
-#include "agent/dashboard/access.h"
+#include "agent/tools/dashboard/access.h"
 #include "tests/fuzz/fuzz.h"
 
 using namespace hapair;

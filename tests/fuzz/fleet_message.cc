@@ -1,6 +1,6 @@
 // What anybody in a Corosync process group can send.
 //   byte 0: bit 0 the sender knows how to make the checksum; the rest is the message
-#include "agent/corosync/fleet_message.h"
+#include "agent/proof/corosync/fleet_message.h"
 
 #include <cstring>
 #include <vector>

@@ -1,5 +1,5 @@
 // A disk's answers to PERSISTENT RESERVE IN, and its sense data.
-#include "agent/reservation/persistent_reserve.h"
+#include "agent/types/reservation/persistent_reserve.h"
 #include "tests/fuzz/fuzz.h"
 
 using namespace hapair;

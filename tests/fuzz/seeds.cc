@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "agent/base/state/state_format.h"
 #include "agent/core/model/partner_view.h"
-#include "agent/state/state_format.h"
 #include "ccm/fabric/iwarp/mpa.h"
 #include "ccm/wire/beat_datagram.h"
 #include "ccm/wire/connect_data.h"
@@ -18,7 +18,7 @@
 #include "ccm/wire/observation.h"
 #include "ccm/wire/ownership_slot.h"
 #include "ccm/wire/port_channel.h"
-#include "tests/unit/agent/corosync/fleet_reports.h"
+#include "tests/unit/agent/proof/corosync/fleet_reports.h"
 #include "tests/unit/ccm/fabric/iwarp/frames.h"
 #include "tests/unit/ccm/wire/golden.h"
 

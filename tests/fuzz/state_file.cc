@@ -1,7 +1,7 @@
 // The state file. Byte 0: bit 0 corrects its length and checksum. The rest is the file.
 #include <vector>
 
-#include "agent/state/state_format.h"
+#include "agent/base/state/state_format.h"
 #include "ccm/base/crc32c.h"
 #include "tests/fuzz/fuzz.h"
 

@@ -49,7 +49,7 @@ class Group:
 
 
 def message(pair, node, partner, version=1):
-    """By agent/corosync/fleet_message.h, of a node without pools."""
+    """By agent/proof/corosync/fleet_message.h, of a node without pools."""
     def whole(crc):
         names = b"".join(word.encode().ljust(32, b"\0") for word in (pair, node, partner))
         words = b"".join(word.encode().ljust(WORDS, b"\0") for word in ("standby", "alive"))

@@ -39,7 +39,7 @@ class QuorumTimes(Times):
 
     @property
     def slack(self):
-        """So long a node may count the device's vote: agent/corosync/quorum_standing.h."""
+        """So long a node may count the device's vote: agent/proof/corosync/quorum_standing.h."""
         return 2 * max(self.device * 0.8, 1000) + self.device
 
     @property

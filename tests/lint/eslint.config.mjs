@@ -8,6 +8,6 @@ export default [
   require("@eslint/js").configs.recommended,
   { languageOptions: { globals: globals.browser }, rules: { eqeqeq: "error", "no-var": "error", "prefer-const": "error" } },
   // The page's scripts are joined into one, and share their top-level names.
-  { files: ["agent/dashboard/page/js/**"], languageOptions: { sourceType: "script" } },
+  { files: ["agent/tools/dashboard/page/js/**"], languageOptions: { sourceType: "script" } },
   { files: ["tests/**"], languageOptions: { globals: globals.node } },
 ];

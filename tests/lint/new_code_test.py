@@ -23,7 +23,7 @@ class NewCode(unittest.TestCase):
     def test_each_linter_rejects_its_mistake(self):
         for name, text, rule in (("tests/host/new_test.py", UNUSED_IMPORT, "F401"),
                                  ("deploy/tool", "#!/usr/bin/python3\n" + UNTYPED, "no-untyped-def"),
-                                 ("agent/dashboard/page/view.js", "missing();\n", "no-undef")):
+                                 ("agent/tools/dashboard/page/view.js", "missing();\n", "no-undef")):
             with self.subTest(name):
                 done = lint({name: text})
                 self.assertEqual(done.returncode, 1)
@@ -31,7 +31,7 @@ class NewCode(unittest.TestCase):
 
     def test_tests_need_no_types_and_old_files_are_left_alone(self):
         done = lint({"tests/host/helper.py": UNTYPED, "deploy/demo/demonstration.py": UNUSED_IMPORT,
-                     "agent/dashboard/page/js/state.js": "missing();\n"})
+                     "agent/tools/dashboard/page/js/state.js": "missing();\n"})
         self.assertEqual(done.returncode, 0, done.stdout)
         self.assertIn("1 by flake8, 0 by mypy, 0 by ESLint", done.stdout)
 

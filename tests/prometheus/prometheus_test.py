@@ -28,7 +28,7 @@ def promtool(*arguments, text=None):
 
 def exposition():
     """What the exporter says, as [(name, labels)]."""
-    page = subprocess.run([f"{BUILD}/tests/unit/agent/metrics/example_metrics"], capture_output=True, text=True, check=True, timeout=60).stdout
+    page = subprocess.run([f"{BUILD}/tests/unit/agent/health/metrics/example_metrics"], capture_output=True, text=True, check=True, timeout=60).stdout
     series = [SELECTOR.match(line) for line in page.splitlines() if not line.startswith("#")]
     return page, [(each[1], {name: value for name, _, value in MATCHER.findall(each[2] or "")}) for each in series]
 

@@ -76,7 +76,7 @@ bool World::disk_answers(NodeIndex index, std::size_t disk) const {
 }
 
 // A write that was given up is still under way there: until it has come to pass the disk is silent, and whatever else
-// is asked of it fails (agent/mailbox/ownership_disk.h).
+// is asked of it fails (agent/proof/mailbox/ownership_disk.h).
 bool World::disk_stalls(NodeIndex index, std::size_t disk) const {
   return nodes_[index].mailbox_free_at.at(disk) > now_ + kDiskDeadline;
 }

@@ -8,7 +8,8 @@
 //   A3. After the device moves its vote to one ring, a node of the other counts that vote for at most `slack`.
 //
 // Terms
-//   check  A QuorumCheck (agent/corosync/ring_check.h). It proves that this node was in a ring whose token every member
+//   check  A QuorumCheck (agent/proof/corosync/ring_check.h). It proves that this node was in a ring whose token every
+//   member
 //          handled after `began`, and says whether that ring had quorum.
 //   wait   A QuorumWait. It starts at time V, when the claim is durable and a check with quorum and without the owner
 //          completes. It is broken by a new ring, a loss of quorum, a reconnection to Corosync (each changes

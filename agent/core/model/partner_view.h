@@ -161,7 +161,7 @@ enum class NodeField : std::uint8_t {
   own_standby = 2,
   partner_standby = 3,
   faults = 4,        // NodeFaults: `node` in the lower half
-  relay_wanted = 5,  // set by the daemon; see agent/relay/relay.h
+  relay_wanted = 5,  // set by the daemon; see agent/daemon/relay/relay.h
   // Words 6 and 7 are one 64-bit number. From its lowest bit: PartnerPool::in_use of each entry (16 bits), `reloading`
   // (1), and two FenceTargets (23 each).
   mixed_low = 6,

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/iscsi/session.h"
+#include "agent/tools/iscsi/session.h"
 #include "ccm/base/time.h"
 #include "deploy/demo/client/block.h"
 #include "deploy/demo/client/ledger.h"

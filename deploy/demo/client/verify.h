@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/iscsi/session.h"
+#include "agent/tools/iscsi/session.h"
 #include "deploy/demo/client/ledger.h"
 
 namespace hapair::demo {

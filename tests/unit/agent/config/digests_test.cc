@@ -5,7 +5,7 @@
 #include "agent/config/container_promise.h"
 #include "agent/config/live_parameters.h"
 #include "agent/config/usage.h"
-#include "agent/readiness/needs.h"
+#include "agent/health/readiness/needs.h"
 #include "agent/storage/write_caches.h"
 #include "ccm/base/join.h"
 #include "tests/unit/agent/config/agent_config_file.h"

@@ -1,4 +1,4 @@
-#include "agent/address/connection.h"
+#include "agent/types/address/connection.h"
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
 #include <fmt/core.h>
 #include <gtest/gtest.h>
 
-#include "agent/holds/hold_file.h"
-#include "agent/holds/hold_notes.h"
+#include "agent/health/holds/hold_file.h"
+#include "agent/health/holds/hold_notes.h"
 
 namespace hapair::agent {
 namespace {

@@ -15,7 +15,7 @@
 #include "ccm/server/client_registry.h"
 #include "ccm/wire/mac.h"
 #include "ccm/wire/status_page.h"
-#include "tests/unit/agent/os/event_loop.h"
+#include "tests/unit/agent/base/os/event_loop.h"
 #include "tests/unit/agent/temp_folder.h"
 
 namespace hapair::agent {

@@ -1,7 +1,7 @@
 #include <fmt/core.h>
 #include <gtest/gtest.h>
 
-#include "agent/relay/frame.h"
+#include "agent/daemon/relay/frame.h"
 
 namespace hapair::agent {
 namespace {

@@ -1,0 +1,102 @@
+#include "agent/base/os/process_table.h"
+
+#include <dirent.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <charconv>
+#include <csignal>
+#include <cstring>
+#include <filesystem>
+#include <memory>
+#include <sstream>
+
+#include "ccm/base/fd.h"
+
+namespace hapair::agent {
+namespace {
+
+constexpr std::size_t kMaxStatBytes = 4096;
+constexpr int kMostThreads = 256;
+constexpr std::size_t kMaxEnvironmentBytes = 8U << 20;
+
+struct CloseFolder {
+  void operator()(DIR* folder) const { ::closedir(folder); }
+};
+
+struct TaskStat {
+  char state = 'X';
+  int group = 0;
+};
+
+TaskStat stat_in(const std::string& folder) {
+  const auto stat = read_file(folder + "/stat", kMaxStatBytes);
+  if (!stat) return {};
+  // "12 (name) S parent group ...": the name may have blanks and parentheses of its own.
+  const std::size_t name_end = stat->rfind(')');
+  if (name_end == std::string::npos) return {};
+  std::istringstream rest(stat->substr(name_end + 1));
+  TaskStat task;
+  int parent = 0;
+  return rest >> task.state >> parent >> task.group ? task : TaskStat{};
+}
+
+// The process's group; 0 if the process is gone or is a zombie.
+int living_group_of(const std::string& pid) {
+  const TaskStat task = stat_in("/proc/" + pid);
+  return task.state == 'Z' || task.state == 'X' ? 0 : task.group;
+}
+
+}  // namespace
+
+std::vector<ProcessEntry> living_processes() {
+  std::vector<ProcessEntry> out;
+  const std::unique_ptr<DIR, CloseFolder> folder(::opendir("/proc"));
+  if (!folder) return out;
+  while (const dirent* entry = ::readdir(folder.get())) {
+    const char* const name = static_cast<const char*>(entry->d_name);
+    int pid = 0;
+    const auto [end, error] = std::from_chars(name, name + std::strlen(name), pid);
+    if (error != std::errc() || *end != '\0') continue;
+    if (const int group = living_group_of(name); group != 0) out.push_back({pid, group});
+  }
+  return out;
+}
+
+bool group_exists(int group) {
+  if (::kill(-group, 0) != 0 && errno == ESRCH) return false;
+  return std::ranges::any_of(living_processes(), [group](const ProcessEntry& entry) { return entry.group == group; });
+}
+
+bool wants_cpu(int pid) {
+  std::vector<int> unseen{pid};
+  for (int threads = 0; !unseen.empty();) {
+    const std::string tasks = "/proc/" + std::to_string(unseen.back()) + "/task";
+    unseen.pop_back();
+    std::error_code error;
+    for (std::filesystem::directory_iterator task(tasks, error), end; !error && task != end; task.increment(error)) {
+      if (++threads > kMostThreads) return false;
+      if (stat_in(task->path()).state == 'R') return true;
+      std::istringstream children(read_file(task->path() / "children", kMaxStatBytes).value_or(""));
+      for (int child = 0; children >> child;) unseen.push_back(child);
+    }
+  }
+  return false;
+}
+
+bool group_wants_cpu(int group) {
+  return std::ranges::any_of(
+      living_processes(), [group](const ProcessEntry& entry) { return entry.group == group && wants_cpu(entry.pid); });
+}
+
+bool carries(int pid, std::string_view setting) {
+  const auto environment = read_file("/proc/" + std::to_string(pid) + "/environ", kMaxEnvironmentBytes);
+  if (!environment) return false;
+  std::istringstream settings(*environment);
+  for (std::string each; std::getline(settings, each, '\0');) {
+    if (each == setting) return true;
+  }
+  return false;
+}
+
+}  // namespace hapair::agent

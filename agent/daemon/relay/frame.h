@@ -1,0 +1,41 @@
+// A request or reply between the two hapairds. Ports are not authenticated, so each frame has a MAC.
+//
+//    0  magic "HAPRELAY", version u16, kind u16, payload length u32
+//   16  sequence u64, which rises with each frame of the sender's run; ticket u64
+//   32  the payload, a message of proto/control.proto, or connections (agent/types/address/connection.h)
+//  end  MAC of the sender's run ID, the receiver's run ID and all bytes before
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "ccm/wire/link_keys.h"
+
+namespace hapair::agent {
+
+inline constexpr std::size_t kMaxRelayPayloadBytes = std::size_t{8} << 20U;
+inline constexpr std::size_t kRelayOverheadBytes = 64;
+
+struct RelayFrame {
+  enum class Kind : std::uint16_t { request = 1, reply = 2, connections = 3, report = 4 };
+  Kind kind = Kind::request;
+  std::uint64_t sequence = 0;
+  std::uint64_t ticket = 0;
+  std::string payload;
+  bool operator==(const RelayFrame&) const = default;
+};
+
+// The run IDs of both hapairds. A frame from an earlier run, or one that is reflected to its sender, fails
+// authentication.
+struct RelayRunIds {
+  std::uint64_t sender = 0;
+  std::uint64_t receiver = 0;
+};
+
+std::string seal_frame(const RelayFrame& frame, RelayRunIds run_ids, const ccm::Key& key);
+std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds run_ids, const ccm::LinkKeys& keys);
+
+}  // namespace hapair::agent

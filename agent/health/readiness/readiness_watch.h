@@ -1,0 +1,53 @@
+// Repeats each pool's readiness check in the background, and keeps the results.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+#include "agent/base/os/process.h"
+#include "agent/config/pool_config.h"
+#include "agent/core/model/model.h"
+#include "agent/health/readiness/need_check.h"
+#include "ccm/base/time.h"
+
+namespace hapair::agent {
+
+class ReadinessWatch {
+ public:
+  // The references outlive this. `program` is hapaird. `changed` is called from the loop.
+  ReadinessWatch(const Clock& clock, ProcessRunner& runner, std::string program, std::function<void()> changed);
+
+  // A pool whose needs are the same keeps its result.
+  void configure(const std::vector<PoolConfig>& pools);
+  // Starts the checks that are due. Call every second.
+  void poll();
+  void hurry();
+
+  [[nodiscard]] const std::vector<ReadinessGap>& gaps(PoolIndex pool) const { return pools_.at(pool).gaps; }
+  // A bit for each pool that cannot start.
+  [[nodiscard]] std::uint16_t unready() const;
+  [[nodiscard]] bool all_checked() const;
+
+ private:
+  struct Pool {
+    std::vector<Need> needs;
+    std::vector<ReadinessGap> gaps{};
+    bool checked = false;
+    bool suspect = false;  // the last check found a gap that a second one must confirm
+    Instant due{};
+    int blocked_group = 0;  // the process group of a check that hangs in the kernel
+    std::unique_ptr<RunningProcess> running{};
+  };
+
+  void on_result(PoolIndex index, const ProcessResult& result);
+
+  const Clock& clock_;
+  ProcessRunner& runner_;
+  std::string program_;
+  std::function<void()> changed_;
+  std::vector<Pool> pools_;
+};
+
+}  // namespace hapair::agent

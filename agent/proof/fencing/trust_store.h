@@ -1,0 +1,60 @@
+// Keeps the trust in fence devices across reboots, in state_dir/fence-trust. Little-endian:
+//
+//   8 bytes   "HAPFENCE"
+//   4         version, 1
+//   4         number of entries, at most 64
+//   36 each   digest of the device's program and options (32), Trust (1), whether the partner names the same device
+//             (1), and the measured time of a power-off in units of 10 ms (2). 0.2.0 writes zeros for the last two, and
+//             ignores them.
+//   4         CRC32C of everything before it
+//
+// Losing the file is safe: every device is then unverified until it reads "on" while the partner is alive.
+#pragma once
+
+#include <expected>
+#include <functional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "agent/base/state/state_store.h"
+#include "agent/config/pool_config.h"
+#include "agent/core/devices/device_state.h"
+#include "ccm/wire/mac.h"
+
+namespace hapair::agent {
+
+struct TrustEntry {
+  ccm::Digest device{};
+  Trust trust = Trust::unverified;
+  std::uint8_t shared = 0;
+  std::uint16_t off_10ms = 0;
+  bool operator==(const TrustEntry&) const = default;
+};
+static_assert(sizeof(TrustEntry) == 36);
+inline constexpr Duration kStoredOffUnit = std::chrono::milliseconds(10);
+
+std::vector<std::byte> encode_trust(const std::vector<TrustEntry>& entries);
+std::expected<std::vector<TrustEntry>, std::string> decode_trust(std::span<const std::byte> bytes);
+
+class TrustStore {
+ public:
+  using OnProblem = std::function<void(const std::string&)>;
+  TrustStore(sd_event* loop, const std::string& state_dir, const NodeName& partner, OnProblem on_problem);
+
+  [[nodiscard]] TrustEntry get(const FenceDeviceConfig& device) const;
+  // Never blocks. Also repeats a write that failed.
+  void set(const FenceDeviceConfig& device, const DeviceState& state);
+
+ private:
+  [[nodiscard]] ccm::Digest identity_of(const FenceDeviceConfig& device) const;
+
+  NodeName partner_;
+  OnProblem on_problem_;
+  std::vector<TrustEntry> entries_;  // oldest first; includes earlier configurations
+  std::uint64_t generation_ = 0;
+  bool write_failed_ = false;
+  StateWriter writer_;
+};
+
+}  // namespace hapair::agent

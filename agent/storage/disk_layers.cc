@@ -1,0 +1,63 @@
+#include "agent/storage/disk_layers.h"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <string_view>
+
+namespace hapair::agent {
+namespace {
+
+bool is_multipath_map(const BlockDevice& device) { return device.attribute("dm/uuid").starts_with("mpath-"); }
+
+}  // namespace
+
+bool is_scsi_disk(const BlockDevice& device) {
+  if (!is_multipath_map(device))
+    return device.attribute("device/type") == "0" && !device.attribute("device/scsi_level").empty();
+  return std::ranges::all_of(device.members(), is_scsi_disk);
+}
+
+bool accepts_commands(const BlockDevice& device) {
+  const std::string state = device.attribute("device/state");
+  return state.empty() || state == "running";
+}
+
+std::optional<BlockDevice> multipath_map_of(const BlockDevice& device) {
+  const std::vector<BlockDevice> holders = device.holders();
+  const auto map = std::ranges::find_if(holders, is_multipath_map);
+  return map == holders.end() ? std::nullopt : std::optional(*map);
+}
+
+std::optional<BlockDevice> partitioned_disk(const BlockDevice& device) {
+  if (!device.attribute("dm/uuid").starts_with("part")) return device.whole_disk();
+  const std::vector<BlockDevice> members = device.members();
+  return members.empty() ? std::nullopt : std::optional(members.front());
+}
+
+std::vector<BlockDevice> partitions_of(const BlockDevice& disk) {
+  std::vector<BlockDevice> devices = BlockDevice::all();
+  std::erase_if(devices, [&disk](const BlockDevice& device) { return partitioned_disk(device) != disk; });
+  return devices;
+}
+
+bool is_zfs_filler(const BlockDevice& partition) {
+  const bool ninth = partition.attribute("partition") == "9" || partition.attribute("dm/uuid").starts_with("part9-");
+  const std::string sectors = partition.attribute("size");
+  return ninth && (sectors == "16384" || sectors == "131072");  // 16384 blocks of 512 or 4096 bytes
+}
+
+std::string lasting_name(const BlockDevice& disk) {
+  constexpr std::array<std::string_view, 3> kUnique{"dm-uuid-mpath-", "wwn-", "scsi-"};
+  std::string best;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry("/dev/disk/by-id", error), end; !error && entry != end;
+       entry.increment(error)) {
+    const std::string name = entry->path().filename();
+    const bool unique = std::ranges::any_of(kUnique, [&name](std::string_view form) { return name.starts_with(form); });
+    if (unique && (best.empty() || name < best) && BlockDevice::at(entry->path()) == disk) best = name;
+  }
+  return best.empty() ? disk.display_name() : "/dev/disk/by-id/" + best;
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,21 @@
+// What the commands that change both nodes have in common.
+#pragma once
+
+#include <expected>
+#include <vector>
+#include "agent/tools/cli/apply/pair_apply.h"
+#include "agent/tools/cli/parser/command_line.h"
+
+namespace hapair::cli {
+
+void add_apply_options(arguments::Command command, ApplyOptions& options);
+std::vector<Ending> apply_endings();
+Exit apply_request(const Common& common, const PairContact& pair, const std::expected<ApplyRequest, Failure>& request,
+                   const ApplyOptions& options);
+
+void add_apply(CommandLine& line);
+void add_join(CommandLine& line);
+// Adds `add` and `remove` to the group `hapair pool`.
+void add_pool_edits(CommandLine& line, arguments::Command group);
+
+}  // namespace hapair::cli

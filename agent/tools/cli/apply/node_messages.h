@@ -1,0 +1,95 @@
+// What `hapair apply` asks of a node, and the answers. The partner gets each request on the standard input of
+// `hapair apply-step`. Every step can be repeated.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <string_view>
+#include <vector>
+#include "agent/tools/cli/setup/node_survey.h"
+
+namespace hapair::cli {
+
+inline constexpr int kApplyProtocol = 1;
+
+enum class ApplyStep : std::uint8_t {
+  identify,   // answers NodeIdentity
+  survey,     // answers NodeSurvey
+  plan,       // answers NodePlan, and changes nothing
+  prepare,    // as hapair prepare
+  verify,     // fails if a new or changed pool could not start
+  mailbox,    // initializes new mailbox disks
+  install,    // writes the files
+  activate,   // starts, reloads or restarts the daemons
+  hold,       // disables takeover
+  release,    // ends that hold
+  initramfs,  // rebuilds it
+};
+
+struct NodeIdentity {
+  std::string pair;  // empty if there is no readable configuration
+  std::string node;
+  std::string file_fingerprint;    // empty if there is no file
+  std::string own_text;            // its configuration as a file for this node alone, without the pools
+  std::vector<std::string> pools;  // that hapaird runs with
+  bool running = false;            // hapaird answers
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeIdentity, pair, node, file_fingerprint, own_text, pools, running)
+
+// What one node is to have.
+struct Delivery {
+  std::string node;
+  std::string text;
+  unsigned mode = 0;
+  std::string key_fingerprint;
+  std::string key;                             // the key file; sent only to a node that lacks it
+  std::map<std::string, std::string> secrets;  // password files by path; their content is sent likewise
+  std::string file_fingerprint;                // as identified; another value means a concurrent edit
+  int lock_wait_s = 0;
+  bool replaces_server = false;      // a stopped node's key and configuration may be replaced
+  bool links_change = false;         // the partner may be out of reach after a restart
+  bool restore_if_rejected = false;  // this run has replaced the file
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Delivery, node, text, mode, key_fingerprint, key, secrets, file_fingerprint,
+                                   lock_wait_s, replaces_server, links_change, restore_if_rejected)
+
+enum class Activation : std::uint8_t { none, reload, restart, start };
+
+struct NodePlan {
+  std::vector<std::string> problems;
+  std::vector<std::string> warnings;
+  std::vector<std::string> preparation;
+  bool writes_file = false;
+  bool records_file = false;  // the node's name or the file's fingerprint is not recorded yet
+  bool needs_key = false;
+  std::vector<std::string> needs_secrets;
+  bool has_state = false;    // hapaird has run here
+  bool was_applied = false;  // hapair apply has installed a file here before
+  bool edited = false;       // and that file has changed since
+  Activation activation = Activation::none;
+  std::vector<std::string> changes;  // for the running daemons
+  std::vector<std::string> removed_pools;
+  std::string ignored_hold;  // how the change would override an operator's hold; may be empty
+  std::vector<std::string> new_mailbox_disks;
+  int changed_pools_served = 0;
+  bool links_change = false;
+  bool held = false;  // by an earlier run
+  bool initramfs = false;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodePlan, problems, warnings, preparation, writes_file, records_file, needs_key,
+                                   needs_secrets, has_state, was_applied, edited, activation, changes, removed_pools,
+                                   ignored_hold, new_mailbox_disks, changed_pools_served, links_change, held, initramfs)
+
+nlohmann::json survey_to_json(const NodeSurvey& survey);
+// Throws nlohmann::json::exception for a malformed message.
+NodeSurvey survey_from_json(const nlohmann::json& json);
+
+// One line of Base64 behind a marker, so that other output of the remote shell does no harm.
+std::string encode_message(const nlohmann::json& message);
+// Discarded if `text` has no whole message.
+nlohmann::json decode_message(std::string_view text);
+
+}  // namespace hapair::cli

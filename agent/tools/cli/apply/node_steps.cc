@@ -1,0 +1,193 @@
+#include "agent/tools/cli/apply/node_steps.h"
+
+#include <sys/stat.h>
+#include <algorithm>
+#include <csignal>
+#include <cstdio>
+#include <iostream>
+#include <iterator>
+#include "agent/health/hold_list.h"
+#include "agent/tools/cli/apply/daemon_control.h"
+#include "agent/tools/cli/apply/initramfs.h"
+#include "agent/tools/cli/apply/node_files.h"
+#include "agent/tools/cli/apply/node_inspection.h"
+#include "agent/tools/cli/mailbox/mailbox_disk.h"
+#include "agent/tools/cli/setup/preparation.h"
+#include "ccm/base/join.h"
+#include "ccm/base/replace_file.h"
+#include "ccm/config/early_boot_note.h"
+#include "ccm/wire/mac.h"
+
+namespace hapair::cli {
+namespace {
+
+using StepResult = std::expected<void, std::string>;
+
+StepResult as_step_result(const std::expected<void, Failure>& result) {
+  return result ? StepResult() : std::unexpected(result.error().text);
+}
+
+StepResult record_file(const Common& common) {
+  return replace_file(applied_record(common), ccm::fingerprint_of_file(common.config), Durability::on_disk);
+}
+
+// The configuration comes last, because its presence lets the daemons start at a boot.
+StepResult install_files(const Common& common, const Delivery& delivery, const agent::AgentConfig& config) {
+  if (ccm::fingerprint_of_file(common.config) != delivery.file_fingerprint)
+    return std::unexpected(common.config + " was changed meanwhile");
+  for (const auto& [path, content] : delivery.secrets) {
+    if (auto done = install_file(path, content, 0600); !done) return done;
+  }
+  if (!delivery.key.empty()) {
+    if (auto done = install_file(config.pair.key_file, delivery.key, 0600); !done) return done;
+  }
+  if (auto done = install_file(node_name_file(common), delivery.node + "\n", 0644); !done) return done;
+  if (auto done = install_file(common.config, delivery.text, delivery.mode); !done) return done;
+  return record_file(common);
+}
+
+StepResult restore_previous_file(const Common& common) {
+  const std::string backup = common.config + "~";
+  struct stat info{};
+  const auto previous = read_file(backup, ccm::kMaxConfigBytes);
+  if (!previous || ::stat(backup.c_str(), &info) != 0) return std::unexpected(backup + " cannot be read");
+  if (auto done = install_file(common.config, *previous, info.st_mode & 0777U); !done) return done;
+  return record_file(common);
+}
+
+StepResult start_daemons(const Common& common) {
+  if (auto done = systemctl({"enable", "ccmd.service", "hapaird.service", "hapair-storage-stopping.service",
+                             "hapair-shutting-down.service"});
+      !done)
+    return as_step_result(done);
+  // A ccmd that already runs may have other settings or another key.
+  if (auto done = systemctl({"restart", "ccmd.service"}); !done) return as_step_result(done);
+  if (auto done = systemctl({"start", "hapaird.service", "hapair-storage-stopping.service"}); !done)
+    return as_step_result(done);
+  // If pools were left running, hapaird starts with their old settings, and then reloads.
+  const auto outcome = wait_for_reload(common);
+  if (!outcome) return std::unexpected(outcome.error().text);
+  return outcome->refused().empty() ? StepResult() : std::unexpected(outcome->refused());
+}
+
+StepResult activate_node(const Common& common, const Delivery& delivery, const agent::AgentConfig& config) {
+  if (read_file(common.config, ccm::kMaxConfigBytes) != delivery.text)
+    return std::unexpected(common.config + " was changed meanwhile");
+  NodePlan plan;
+  plan_activation(common, config, plan);
+  if (!plan.problems.empty()) return std::unexpected(plan.problems.front());
+  if (plan.activation == Activation::none) return {};
+  if (plan.activation == Activation::start) return start_daemons(common);
+  if (plan.activation == Activation::restart) return as_step_result(restart_daemons(common, !delivery.links_change));
+  const auto outcome = request_reload(common);
+  if (!outcome) return std::unexpected(outcome.error().text);
+  if (outcome->accepted) return {};
+  if (outcome->partly_applied || !delivery.restore_if_rejected) return std::unexpected(outcome->reason);
+  return std::unexpected(outcome->reason + (restore_previous_file(common) ? "; the previous file was restored" : ""));
+}
+
+// An operator's own hold is left as it is.
+StepResult set_takeover_hold(const Common& common, bool hold) {
+  const OptionalStatus status = optional_status(common);
+  if (!status) return std::unexpected(status.error());
+  const auto found = std::ranges::find(status->inhibitions(), "takeover", &control::v1::InhibitionStatus::what);
+  const bool disabled = found != status->inhibitions().end();
+  if (hold && disabled && found->has_left_ns())
+    return std::unexpected(
+        "it is disabled with a time limit, which could expire while the nodes have no contact; run "
+        "there: hapair enable takeover");
+  control::v1::Request request;
+  if (hold && !disabled) {
+    request.mutable_inhibit()->set_what("takeover");
+    request.mutable_inhibit()->set_reason(std::string(agent::kApplyHoldReason));
+  } else if (!hold && disabled && found->reason() == agent::kApplyHoldReason) {
+    request.mutable_allow()->set_what("takeover");
+  } else {
+    return {};
+  }
+  const auto reply = ask(common, request);
+  if (!reply) return std::unexpected(reply.error().text);
+  return reply->command().accepted() ? StepResult() : std::unexpected(reply->command().reason());
+}
+
+StepResult initialize_mailboxes(const Common& common, const agent::AgentConfig& config) {
+  for (const std::string& device : new_mailbox_disks(common, config)) {
+    const auto made = make_mailbox_area(device, {config.pair.pair, config.pair.node, config.pair.partner}, false);
+    if (!made) return std::unexpected(made.error());
+  }
+  return {};
+}
+
+StepResult change_node(const Common& common, ApplyStep step, const Delivery& delivery,
+                       const agent::AgentConfig& config) {
+  switch (step) {
+    case ApplyStep::prepare:
+      for (const PreparationStep& each : pending_preparation(config)) {
+        if (auto done = carry_out(each); !done) return done;
+      }
+      return {};
+    case ApplyStep::verify:
+      if (const auto reasons = unready_changed_pools(common, config); !reasons.empty())
+        return std::unexpected(joined(reasons, "; ") + ". Repair that, or add --force");
+      return {};
+    case ApplyStep::mailbox:
+      return initialize_mailboxes(common, config);
+    case ApplyStep::install:
+      return install_files(common, delivery, config);
+    case ApplyStep::activate:
+      return activate_node(common, delivery, config);
+    case ApplyStep::hold:
+    case ApplyStep::release:
+      return set_takeover_hold(common, step == ApplyStep::hold);
+    case ApplyStep::initramfs:
+      return rebuild_initramfs(config);
+    case ApplyStep::identify:
+    case ApplyStep::survey:
+    case ApplyStep::plan:
+      break;
+  }
+  return std::unexpected("unknown step; install the same version of hapair on both nodes");
+}
+
+std::expected<nlohmann::json, std::string> answer_request(const Common& common, const nlohmann::json& request) try {
+  if (request.at("protocol") != kApplyProtocol)
+    return std::unexpected("unknown request; install the same version of hapair on both nodes");
+  const auto step = request.at("step").get<ApplyStep>();
+  const auto delivery = request.at("delivery").get<Delivery>();
+  const auto lock =
+      step > ApplyStep::plan ? lock_configuration(common, std::chrono::seconds(delivery.lock_wait_s)) : Fd();
+  if (!lock) return std::unexpected(lock.error());
+  return run_step(common, step, delivery);
+} catch (const nlohmann::json::exception&) {
+  return std::unexpected("the request is incomplete; this command is only for hapair apply");
+}
+
+}  // namespace
+
+std::expected<nlohmann::json, std::string> run_step(const Common& common, ApplyStep step, const Delivery& delivery) {
+  if (!ccm::start_crypto()) return std::unexpected("cannot get random data");
+  if (step == ApplyStep::identify) return identify_node(common);
+  if (step == ApplyStep::survey) {
+    NodeSurvey survey = survey_node();
+    survey.bmc = own_bmc_address();
+    return survey_to_json(survey);
+  }
+  const StagedConfig staged(delivery.text, delivery.node, common.config);
+  if (!staged.config()) return std::unexpected(joined(staged.config().error(), "; "));
+  if (step == ApplyStep::plan) return plan_node(common, delivery, staged);
+  const StepResult done = change_node(common, step, delivery, *staged.config());
+  if (!done) return std::unexpected(staged.shown({done.error()}).front());
+  return nlohmann::json();
+}
+
+Exit serve_step(const Common& common) {
+  // A step that has begun is finished even if the connection ends.
+  std::signal(SIGHUP, SIG_IGN);
+  const auto answer = answer_request(common, decode_message(std::string(std::istreambuf_iterator<char>(std::cin), {})));
+  std::fputs(
+      encode_message(answer ? nlohmann::json{{"answer", *answer}} : nlohmann::json{{"error", answer.error()}}).c_str(),
+      stdout);
+  return answer ? Exit::ok : Exit::failed;
+}
+
+}  // namespace hapair::cli

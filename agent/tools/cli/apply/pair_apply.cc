@@ -1,0 +1,256 @@
+#include "agent/tools/cli/apply/pair_apply.h"
+
+#include <fmt/core.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <filesystem>
+#include <utility>
+#include "agent/tools/cli/apply/apply_order.h"
+#include "agent/tools/cli/apply/apply_report.h"
+#include "agent/tools/cli/apply/node_files.h"
+#include "agent/tools/cli/apply/pair_file.h"
+#include "agent/tools/cli/apply/settling.h"
+#include "agent/tools/cli/setup/value_check.h"
+#include "ccm/base/join.h"
+
+namespace hapair::cli {
+namespace {
+
+constexpr const char* kNothingChanged = "Nothing was changed";
+
+class PairApply {
+ public:
+  PairApply(const Common& common, const PairContact& pair, const ApplyRequest& request, const ApplyOptions& options)
+      : common_(common),
+        pair_(pair),
+        request_(request),
+        options_(options),
+        nodes_{PairNode(common, pair.config.pair.node.text()), pair.partner},
+        report_(common, {nodes_[0].name(), nodes_[1].name()}, options.dry_run, request.repeat_with) {}
+
+  ApplyOutcome run() {
+    const auto lock = options_.dry_run ? Fd() : lock_configuration(common_, std::chrono::seconds(20));
+    if (!lock) return report_.refuse(Exit::failed, {lock.error()});
+    if (const auto problems = plan_both(); !problems.empty()) return report_.refuse(Exit::configuration, problems);
+    if (const std::string conflict = find_conflict(); !conflict.empty())
+      return report_.refuse(Exit::failed, {conflict});
+    const std::vector<OrderedStep> steps = order_steps(plans_, common_.config, !options_.force);
+    report_.show_plan(request_.notes, plans_, steps);
+    if (options_.dry_run) return report_.finish(std::nullopt, {});
+    const OptionalStatus before = optional_status(common_);
+    for (const OrderedStep& step : steps) {
+      if (const auto done = take(step); !done) return report_.fail(step, done.error(), node_states());
+      report_.step_done(step);
+    }
+    // The merged file replaces the copy that init wrote, which would become stale.
+    const std::string copy = partner_file_of(common_, pair_.config);
+    std::rename(copy.c_str(), (copy + "~").c_str());
+    const bool activated = std::ranges::count(steps, ApplyStep::activate, &OrderedStep::step) > 0;
+    const OptionalStatus after = activated ? wait_until_settled(common_) : optional_status(common_);
+    return report_.finish(after ? std::optional(after->health()) : std::nullopt,
+                          activated ? new_trouble(before, after) : "");
+  }
+
+ private:
+  // Returns the problems of both nodes.
+  std::vector<std::string> plan_both() {
+    const StagedConfig own(request_.text, nodes_[kOwnNode].name(), common_.config);
+    const StagedConfig partner(request_.text, nodes_[kPartnerNode].name(), common_.config);
+    if (!own.config()) return own.config().error();
+    if (!partner.config()) return partner.config().error();
+    const std::string& key_file = own.config()->pair.key_file;
+    if (const auto keys = ccm::load_keys(key_file); !keys) return {keys.error()};
+    struct stat file{};
+    ::stat(common_.config.c_str(), &file);
+    const bool new_password = has_fence_password(request_.text) && !has_fence_password(pair_.text);
+    std::vector<std::string> problems;
+    for (const std::size_t node : {kOwnNode, kPartnerNode}) {
+      Delivery& delivery = deliveries_.at(node);
+      delivery.node = nodes_.at(node).name();
+      delivery.text = request_.text;
+      delivery.mode = file.st_mode & (new_password ? 0600U : 0666U);
+      delivery.key_fingerprint = key_file_fingerprint(key_file);
+      delivery.file_fingerprint = (node == kOwnNode ? pair_.own : pair_.theirs).file_fingerprint;
+      // Runs on both nodes at once wait for each other's lock, so one of them gives up first.
+      delivery.lock_wait_s = nodes_[kOwnNode].name() < nodes_[kPartnerNode].name() ? 30 : 10;
+      delivery.replaces_server = request_.replaces_server;
+      for (const std::string& path :
+           node == kOwnNode ? std::vector<std::string>() : password_files(*partner.config())) {
+        if (::access(path.c_str(), R_OK) == 0) delivery.secrets[path];
+      }
+      auto plan = nodes_.at(node).plan(delivery);
+      for (const std::string& problem : plan ? plan->problems : std::vector{plan.error()})
+        problems.push_back(delivery.node + ": " + problem);
+      if (plan) plans_.at(node) = std::move(*plan);
+    }
+    key_file_ = key_file;
+    return problems;
+  }
+
+  // A reload that adds or removes a pool restarts it too.
+  [[nodiscard]] bool restarts_hapaird() const {
+    return std::ranges::any_of(plans_, [](const NodePlan& plan) {
+      return plan.activation == Activation::restart || !plan.removed_pools.empty() ||
+             std::ranges::any_of(plan.changes, [](const std::string& change) { return change.starts_with("add "); });
+    });
+  }
+
+  // Why the plan may not be what the operator meant.
+  [[nodiscard]] std::string find_conflict() const {
+    const auto& [own, theirs] = plans_;
+    const std::string& partner = nodes_[kPartnerNode].name();
+    if (theirs.needs_key && theirs.activation == Activation::start && own.has_state && !request_.replaces_server)
+      return partner + " lacks the key, so it seems to be a new server; run: hapair join";
+    if (options_.force || request_.replaces_server) return {};
+    for (const NodePlan& plan : plans_) {
+      if (!plan.ignored_hold.empty()) return plan.ignored_hold + "; end that hold, or add --force";
+    }
+    if (const std::string obstacle = restarts_hapaird() ? obstacle_to_restart(optional_status(common_)) : "";
+        !obstacle.empty())
+      return "this change restarts hapaird, but " + obstacle + ". To apply it anyway, add --force";
+    const std::string remedy =
+        fmt::format("; run hapair apply on {} to keep its file, or add --force to replace it", partner);
+    if (theirs.edited)
+      return fmt::format("the file on {} was edited there since the last hapair apply{}", partner, remedy);
+    for (const std::string& pool : theirs.removed_pools) {
+      if (!theirs.was_applied && pool != request_.removed_pool && std::ranges::count(own.removed_pools, pool) == 0)
+        return fmt::format("only {} has the pool {}, which would be stopped{}", partner, pool, remedy);
+    }
+    return {};
+  }
+
+  // Secrets are sent only for the step that writes them.
+  [[nodiscard]] std::expected<Delivery, std::string> with_secrets(std::size_t node) const {
+    Delivery delivery = deliveries_.at(node);
+    delivery.secrets.clear();
+    std::vector<std::pair<std::string, std::string*>> wanted;
+    if (plans_.at(node).needs_key) wanted.emplace_back(key_file_, &delivery.key);
+    for (const std::string& path : plans_.at(node).needs_secrets) {
+      if (deliveries_.at(node).secrets.contains(path)) wanted.emplace_back(path, &delivery.secrets[path]);
+    }
+    for (const auto& [path, into] : wanted) {
+      auto content = read_file(path, ccm::kKeyFileBytes);
+      if (!content) return std::unexpected(content.error());
+      *into = std::move(*content);
+    }
+    return delivery;
+  }
+
+  std::expected<void, std::string> take(const OrderedStep& step) {
+    Delivery& delivery = deliveries_.at(step.node);
+    const PairNode& node = nodes_.at(step.node);
+    delivery.links_change =
+        std::ranges::any_of(plans_, [](const NodePlan& plan) { return plan.links_change || plan.held; });
+    if (step.step == ApplyStep::release && !wait_until_connected(common_))
+      return std::unexpected(
+          "the nodes do not connect, so takeover stays disabled; check the links with hapair rails test");
+    if (step.step == ApplyStep::install) {
+      const auto full = with_secrets(step.node);
+      if (!full) return std::unexpected(full.error());
+      delivery.restore_if_rejected = plans_.at(step.node).writes_file;
+      return node.change(step.step, *full);
+    }
+    if (auto done = node.change(step.step, delivery); !done) return done;
+    if (step.step != ApplyStep::activate) return {};
+    const bool first = !activated_.at(1 - step.node) && plans_.at(1 - step.node).activation != Activation::none;
+    activated_.at(step.node) = true;
+    // A reload can restart hapaird. Let it return before the other one does the same.
+    if (first && !delivery.links_change && plans_.at(1 - step.node).activation != Activation::start)
+      wait_until_connected(common_, std::chrono::seconds(20));
+    return {};
+  }
+
+  [[nodiscard]] std::array<std::string, 2> node_states() const {
+    std::array<std::string, 2> states;
+    for (const std::size_t node : {kOwnNode, kPartnerNode}) {
+      const auto now = nodes_.at(node).plan(deliveries_.at(node));
+      states.at(node) = !now                                   ? "does not answer; its daemons were not stopped"
+                        : now->activation == Activation::start ? "does not run hapaird"
+                        : !now->problems.empty()               ? "is in an unknown state: " + now->problems.front()
+                        : now->activation == Activation::none  ? "runs the new configuration"
+                        : now->writes_file                     ? "runs its previous configuration"
+                                           : "has the new file, but runs its previous configuration";
+      if (now && now->held) states.at(node) += ", with takeover disabled";
+    }
+    return states;
+  }
+
+  const Common& common_;
+  const PairContact& pair_;
+  const ApplyRequest& request_;
+  const ApplyOptions& options_;
+  std::array<PairNode, 2> nodes_;
+  ApplyReport report_;
+  std::array<Delivery, 2> deliveries_;
+  std::array<NodePlan, 2> plans_;
+  std::array<bool, 2> activated_{};
+  std::string key_file_;
+};
+
+}  // namespace
+
+std::expected<PairContact, Failure> contact_partner(const Common& common, const std::string& via) {
+  const auto refuse = [](Exit exit, const std::string& why) {
+    return std::unexpected(Failure{exit, why + ". " + kNothingChanged});
+  };
+  const auto own = PairNode(common, "").identify();
+  const auto text = read_file(common.config, ccm::kMaxConfigBytes);
+  if (!text)
+    return refuse(
+        Exit::configuration,
+        text.error() + "; run hapair init for a new pair, or hapair join on the other node of an existing one");
+  auto config = agent::load_agent_config(common.config);
+  if (!config) return refuse(Exit::configuration, joined(config.error().lines(), "\n"));
+  if (!own || parse_config_text(*text).is_discarded()) return refuse(Exit::failed, common.config + " cannot be read");
+  if (const std::string wrong = describes_partner(*config); !wrong.empty()) return refuse(Exit::configuration, wrong);
+  const std::string name = config->pair.partner.text();
+  PairNode partner(common, name, PartnerShell(common, via, name));
+  auto theirs = partner.identify();
+  if (!theirs) return refuse(Exit::failed, name + ": " + theirs.error());
+  return PairContact{std::move(*config), *text, *own, std::move(partner), std::move(*theirs)};
+}
+
+std::string partner_file_of(const Common& common, const agent::AgentConfig& config) {
+  return std::filesystem::path(common.config).replace_filename("hapair." + config.pair.partner.text() + ".json");
+}
+
+ApplyRequest merged_request(const Common& common, const PairContact& pair, const std::string& text,
+                            const std::string& partner_text) {
+  const auto active = pair.own.running ? active_config(common, "hapaird") : std::nullopt;
+  MergedFile merged = merge_files(text, partner_text, active ? *active->document : parse_config_text(text));
+  std::string note = "The two nodes' files become one.";
+  if (!merged.separate_keys.empty()) note += " Each node keeps its own " + joined(merged.separate_keys) + ".";
+  return {std::move(merged.text), {note}};
+}
+
+std::expected<ApplyRequest, Failure> request_for(const Common& common, const PairContact& pair,
+                                                 const std::string& text) {
+  const std::string& name = pair.partner.name();
+  const auto refuse = [](const std::string& why) {
+    return std::unexpected(Failure{Exit::failed, why + ". " + kNothingChanged});
+  };
+  if (!pair.theirs.pair.empty() && (pair.theirs.pair != pair.own.pair || pair.theirs.node != name))
+    return refuse(
+        fmt::format("the machine that answers for {} is configured as node {} of pair {}. If it is a new "
+                    "server, run: hapair join",
+                    name, pair.theirs.node, pair.theirs.pair));
+  if (pair.config.shared_file) return ApplyRequest{text};
+  std::string partner_text = pair.theirs.own_text;
+  if (pair.theirs.file_fingerprint.empty())
+    partner_text = read_file(partner_file_of(common, pair.config), ccm::kMaxConfigBytes).value_or("");
+  if (pair.theirs.file_fingerprint.empty() && partner_text.empty())
+    return refuse(name + " has no configuration; run: hapair join");
+  if (parse_config_text(partner_text).is_discarded())
+    return refuse("the file for " + name + " is invalid; correct it (see hapair check)");
+  return merged_request(common, pair, text, partner_text);
+}
+
+ApplyOutcome apply_to_pair(const Common& common, const PairContact& pair, const ApplyRequest& request,
+                           const ApplyOptions& options) {
+  return PairApply(common, pair, request, options).run();
+}
+
+}  // namespace hapair::cli

@@ -1,0 +1,53 @@
+// Takes one configuration to both nodes.
+#pragma once
+
+#include <expected>
+#include <string>
+#include <vector>
+#include "agent/config/agent_config.h"
+#include "agent/tools/cli/apply/pair_node.h"
+#include "agent/tools/render/json.h"
+
+namespace hapair::cli {
+
+struct ApplyOptions {
+  std::string via;
+  bool dry_run = false;
+  bool force = false;
+};
+
+// This node's configuration, and a partner that has answered.
+struct PairContact {
+  agent::AgentConfig config;
+  std::string text;
+  NodeIdentity own;
+  PairNode partner;
+  NodeIdentity theirs;
+};
+std::expected<PairContact, Failure> contact_partner(const Common& common, const std::string& via);
+
+struct ApplyRequest {
+  std::string text;                  // a file that describes both nodes
+  std::vector<std::string> notes{};  // shown with the plan
+  std::string removed_pool{};        // named by the operator
+  bool replaces_server = false;
+  std::string repeat_with = "repeat the command";
+};
+// The file that hapair init wrote for the partner.
+std::string partner_file_of(const Common& common, const agent::AgentConfig& config);
+// Returns `text` if it describes both nodes. Otherwise merges it with the partner's own file.
+std::expected<ApplyRequest, Failure> request_for(const Common& common, const PairContact& pair,
+                                                 const std::string& text);
+// Merges this node's file with `partner_text`.
+ApplyRequest merged_request(const Common& common, const PairContact& pair, const std::string& text,
+                            const std::string& partner_text);
+
+struct ApplyOutcome {
+  Exit exit = Exit::ok;
+  Json json;
+};
+// Prints the plan, the progress and any error. With --json, the caller prints the outcome's JSON.
+ApplyOutcome apply_to_pair(const Common& common, const PairContact& pair, const ApplyRequest& request,
+                           const ApplyOptions& options);
+
+}  // namespace hapair::cli

@@ -1,0 +1,148 @@
+// `hapair pool add` and `hapair pool remove`.
+#include <fmt/core.h>
+#include <unistd.h>
+#include <algorithm>
+#include <memory>
+#include "agent/config/drbd_config.h"
+#include "agent/tools/cli/apply/apply_commands.h"
+#include "agent/tools/cli/apply/pair_file.h"
+#include "agent/tools/cli/setup/client_commands.h"
+#include "agent/tools/cli/setup/drbd_setup.h"
+#include "agent/tools/cli/setup/pool_plan.h"
+#include "agent/tools/cli/setup/pool_recipe.h"
+#include "agent/tools/cli/setup/protection_plan.h"
+#include "agent/tools/render/answer.h"
+#include "ccm/base/fd.h"
+
+namespace hapair::cli {
+namespace {
+
+struct PoolEditOptions {
+  ApplyOptions apply;
+  std::string pool;
+  std::vector<std::string> without;
+};
+
+TextPath pool_path(const agent::AgentConfig& config, const std::string& name) {
+  const auto pool = std::ranges::find_if(config.pools, [&name](const auto& each) { return each.name.view() == name; });
+  return {"pools", std::to_string(pool - config.pools.begin())};
+}
+
+// Avoids the devices of pools that were removed, which may still be attached. A repeated command gets the same one.
+int drbd_minor_for(const agent::AgentConfig& config, const std::string& name, int lowest) {
+  for (const agent::PoolConfig& pool : config.pools) {
+    const auto drbd = agent::drbd_of(config, pool);
+    if (drbd && pool.name.view() == name) return drbd->minor;
+    if (drbd) lowest = std::max(lowest, drbd->minor + 1);
+  }
+  const auto is_own = [&name](int minor) {
+    return read_file("/etc/drbd.d/" + name + ".res", std::size_t{1} << 20U)
+        .value_or("")
+        .contains(fmt::format(" minor {};", minor));
+  };
+  while (::access(fmt::format("/sys/block/drbd{}", lowest).c_str(), F_OK) == 0 && !is_own(lowest)) ++lowest;
+  return lowest;
+}
+
+Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
+  const auto pair = contact_partner(common, options.apply.via);
+  if (!pair) return complain(common, pair.error());
+  PairPlan plan;
+  plan.pair = pair->own.pair;
+  plan.node = pair->own.node;
+  plan.partner = pair->partner.name();
+  const ccm::RailConfig& rail = pair->config.pair.rails.front();
+  plan.links.push_back({.name = rail.name.text(), .address = rail.address, .partner_address = rail.partner_address});
+  auto pool = take_pool(options.pool, plan);
+  if (pool && !pool->drbd.empty()) {
+    plan.first_drbd_minor = drbd_minor_for(pair->config, pool->name, plan.first_drbd_minor);
+    pool = take_pool(options.pool, plan);
+  }
+  if (!pool) return complain(common, {Exit::usage, pool.error()});
+  plan.pools.push_back(*pool);
+  std::vector<std::string> notes;
+  if (options.without.empty()) plan_reservations(system_probes(), plan, notes);
+  const std::string entry = pool_text(plan, plan.pools.front());
+  ConfigText file(pair->text);
+  // An interrupted run has added the same entry already.
+  if (const std::string old = file.value(pool_path(pair->config, pool->name)); old.empty()) {
+    file.append({"pools"}, entry);
+  } else if (parse_config_text(old) != parse_config_text(entry)) {
+    return complain(common,
+                    {Exit::failed, fmt::format("the pool {} exists with other settings. To change it, edit {} and "
+                                               "run: hapair apply",
+                                               pool->name, common.config)});
+  }
+  auto request = request_for(common, *pair, file.text());
+  if (pool->service != PoolService::none)
+    notes.push_back("To show the commands for a client, run: hapair pool connect " + pool->name);
+  for (const std::string& command : first_copy_commands(plan)) notes.push_back("Next, run: " + command);
+  if (request) request->notes.insert(request->notes.end(), notes.begin(), notes.end());
+  return apply_request(common, *pair, request, options.apply);
+}
+
+std::string identity_note(const agent::AgentConfig& config, const std::string& name) {
+  for (const agent::PoolConfig& old : config.pools) {
+    PlannedPool pool;
+    pool.service = old.name.view() == name ? access_to(old).service : PoolService::none;
+    keep_identity(old, pool);
+    if (!pool.serial.empty())
+      return fmt::format(" To show clients the same disk later, add it with target={},serial={}", pool.target,
+                         pool.serial);
+  }
+  return {};
+}
+
+// Either node may still have the pool after an interrupted run.
+bool is_known_pool(const Common& common, const PairContact& pair, const std::string& name) {
+  const OptionalStatus status = optional_status(common);
+  return ConfigText(pair.text).has(pool_path(pair.config, name)) || std::ranges::count(pair.theirs.pools, name) > 0 ||
+         (status && std::ranges::count(status->pools(), name, &control::v1::PoolStatus::name) > 0);
+}
+
+Exit remove_pool_from_pair(const Common& common, const PoolEditOptions& options) {
+  const auto pair = contact_partner(common, options.apply.via);
+  if (!pair) return complain(common, pair.error());
+  if (!is_known_pool(common, *pair, options.pool))
+    return complain(common, {Exit::failed, "there is no pool " + options.pool + "; see hapair pool list"});
+  ConfigText file(pair->text);
+  file.erase(pool_path(pair->config, options.pool));
+  auto request = request_for(common, *pair, file.text());
+  if (request) {
+    request->removed_pool = options.pool;
+    request->notes.push_back("The data of " + options.pool + " stays on its disks." +
+                             identity_note(pair->config, options.pool));
+  }
+  return apply_request(common, *pair, request, options.apply);
+}
+
+}  // namespace
+
+void add_pool_edits(CommandLine& line, arguments::Command group) {
+  const auto options = std::make_shared<PoolEditOptions>();
+  arguments::Command add = line.add(
+      "add",
+      {.what = "add a pool to both nodes, and start it",
+       .example = "hapair pool add name=pool-b,home=beta,lvm=vg1/data,directory=/srv/b,ip=192.0.2.11/24,service=nfs",
+       .endings = apply_endings(),
+       .notes = "It takes the settings of hapair init --pool, and never formats a disk."},
+      [&line, options] { return add_pool_to_pair(line.common(), *options); }, group);
+  add.add_option("settings", options->pool,
+                 "storage, its service and its address: name=,home=,device=,directory=,ip=,service=")
+      .type_name("KEY=VALUE,...")
+      .required();
+  add.add_option("--without", options->without, "do not reserve the pool's disks")
+      .type_name("reservations")
+      .one_of({"reservations"});
+  add_apply_options(add, options->apply);
+  arguments::Command remove = line.add(
+      "remove",
+      {.what = "stop a pool and remove it from both nodes; its data is kept",
+       .example = "hapair pool remove pool-b",
+       .endings = apply_endings()},
+      [&line, options] { return remove_pool_from_pair(line.common(), *options); }, group);
+  remove.add_option("pool", options->pool, "the pool's name").type_name("POOL").required();
+  add_apply_options(remove, options->apply);
+}
+
+}  // namespace hapair::cli

@@ -1,0 +1,57 @@
+#include "agent/tools/cli/commands/decision_watch.h"
+
+#include <algorithm>
+
+#include "agent/core/model/event_kinds.h"
+#include "agent/core/model/model.h"
+#include "agent/core/model/transitions.h"
+#include "agent/tools/render/record_text.h"
+#include "ccm/base/enum_text.h"
+#include "ccm/base/join.h"
+
+namespace hapair::cli {
+namespace {
+
+// The pool states in which nothing is in progress (agent/core/model/transitions.h).
+bool at_rest(const std::string& state) {
+  return state == agent::PoolState::serving || state == agent::PoolState::elsewhere ||
+         state == agent::PoolState::failed || state == agent::PoolState::unsettled || state == "held back";
+}
+
+}  // namespace
+
+void DecisionWatch::add(const control::v1::RecordEntry& record) {
+  if (record.kind() == event_kind::kVetoesAsked) pools_[record.pool()] = "asked";
+  if (record.kind() == event_kind::kVetoed) pools_[record.pool()] = "serving";
+  if (record.kind() == event_kind::kHeldBack) pools_[record.pool()] = "held back";
+  if (record.kind() == event_kind::kPoolState) pools_[record.pool()] = field_of(record, "to");
+  const bool kept = record.kind() == event_kind::kPoolState && field_of(record, "from") == agent::PoolState::stopping &&
+                    field_of(record, "to") == agent::PoolState::probing;
+  if (kept && goal_ == Goal::served_here) pools_[record.pool()] = "stopped";
+  if (record.severity() == agent::Severity::error || record.severity() == agent::Severity::warning)
+    trouble_ = record.text();
+}
+
+std::vector<std::string> DecisionWatch::pools() const {
+  std::vector<std::string> names;
+  names.reserve(pools_.size());
+  for (const auto& [pool, state] : pools_) names.push_back(pool);
+  return names;
+}
+
+std::optional<DecisionWatch::Outcome> DecisionWatch::outcome() const {
+  if (pools_.empty()) return std::nullopt;
+  const std::string wanted = goal_ == Goal::served_here ? "serving" : "elsewhere";
+  Outcome out{.succeeded = true, .text = ""};
+  for (const auto& [pool, state] : pools_) {
+    // A pool that failed to start is released, or kept if the partner cannot take it. Retries are not waited for.
+    const bool given_up = goal_ == Goal::served_here && (state == agent::PoolState::released || state == "stopped");
+    if (!at_rest(state) && !given_up) return std::nullopt;
+    out.succeeded = out.succeeded && state == wanted;
+    append_item(out.text, pool + " is " + (state == agent::PoolState::elsewhere ? "assigned to the partner" : state));
+  }
+  if (!out.succeeded && !trouble_.empty()) out.text += "; " + trouble_;
+  return out;
+}
+
+}  // namespace hapair::cli

@@ -1,0 +1,29 @@
+// Functions that add commands, with their options and help, to the command line.
+#pragma once
+
+#include "agent/tools/cli/parser/command_line.h"
+
+namespace hapair::cli {
+
+void add_status_commands(CommandLine& line);  // status, rails, clients, top, fleet, why, events, fsm
+void add_acting(
+    CommandLine& line);  // takeover, giveback, confirm-down, maintenance, disable, enable, reset-state, phase
+void add_mailbox(CommandLine& line);
+void add_drbd(CommandLine& line);
+void add_cluster(CommandLine& line);  // for Pacemaker's agents
+void add_others(CommandLine& line);   // check, version
+void add_fence(CommandLine& line);
+void add_init(CommandLine& line);
+void add_prepare(CommandLine& line);
+void add_health(CommandLine& line);
+void add_pool(CommandLine& line);
+void add_standby(CommandLine& line);
+void add_resource(CommandLine& line);
+void add_report(CommandLine& line);
+void add_reload(CommandLine& line);
+void add_restart(CommandLine& line);
+void add_key(CommandLine& line);
+void add_metrics(CommandLine& line);
+void add_hidden(CommandLine& line);  // used by the build and by shell completion
+
+}  // namespace hapair::cli

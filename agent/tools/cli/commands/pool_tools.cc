@@ -1,0 +1,90 @@
+#include "agent/tools/cli/commands/pool_tools.h"
+
+#include <unistd.h>
+#include <algorithm>
+#include <memory>
+#include "agent/base/os/run_to_end.h"
+#include "agent/config/agent_config.h"
+#include "agent/tools/cli/setup/client_commands.h"
+#include "agent/tools/render/answer.h"
+#include "ccm/base/escape.h"
+#include "ccm/base/fd.h"
+#include "ccm/base/join.h"
+
+namespace hapair::cli {
+namespace {
+
+struct ExecOptions {
+  std::string pool;
+  std::vector<std::string> words;
+};
+
+std::expected<agent::PoolConfig, Failure> configured_pool(const Common& common, const std::string& name) {
+  const auto config = agent::load_agent_config(common.config);
+  if (!config) return std::unexpected(Failure{Exit::configuration, config.error().lines().front()});
+  const auto pool = std::ranges::find_if(config->pools, [&name](const auto& each) { return each.name.view() == name; });
+  if (pool != config->pools.end()) return *pool;
+  return std::unexpected(Failure{Exit::failed, "there is no pool " + name + "; see hapair pool list"});
+}
+
+Exit show_client_commands(const Common& common, const std::string& name) {
+  const auto pool = configured_pool(common, name);
+  if (!pool) return complain(common, pool.error());
+  const ServiceAccess access = access_to(*pool);
+  const std::vector<std::string> commands = client_commands(access);
+  if (commands.empty()) return complain(common, {Exit::failed, name + " has no NFS, SMB, iSCSI or NVMe service"});
+  print(escaped(joined(commands, "\n"), "\n") + "\n" + client_advice(access));
+  return Exit::ok;
+}
+
+Exit exec_in_pool(const Common& common, const ExecOptions& options) {
+  const auto pool = configured_pool(common, options.pool);
+  if (!pool) return complain(common, pool.error());
+  const auto server = std::ranges::find_if(pool->resources, &agent::ResourceConfig::is_file_server);
+  if (server == pool->resources.end())
+    return complain(common, {Exit::failed, options.pool + " has no NFS or SMB server"});
+  const std::string netns = server->parameter("netns");
+  const std::string handle = (server->agent == "smb-server" ? "/run/hapair-smb/" : "/run/hapair-nfs/") + netns;
+  if (::access((handle + ".mnt").c_str(), F_OK) != 0)
+    return complain(common, {Exit::failed, options.pool + " does not run on this node; see hapair pool list"});
+  std::vector<std::string> words{agent::program_named("nsenter"), "--net=/run/netns/" + netns,
+                                 "--uts=" + handle + ".uts", "--mount=" + handle + ".mnt", "--"};
+  words.insert(words.end(), options.words.begin(), options.words.end());
+  std::vector<char*> argv;
+  argv.reserve(words.size() + 1);
+  for (std::string& word : words) argv.push_back(word.data());
+  argv.push_back(nullptr);
+  ::execv(argv.front(), argv.data());
+  return complain(common, {Exit::failed, errno_text("cannot run nsenter")});
+}
+
+}  // namespace
+
+void add_pool_tools(CommandLine& line, arguments::Command group) {
+  const auto options = std::make_shared<ExecOptions>();
+  line.add(
+          "connect",
+          {.what = "print the commands with which a Linux client uses a pool",
+           .example = "hapair pool connect luns",
+           .endings = {{0, "success"}, {1, "the pool has no service"}, {2, "usage error"}, {78, "configuration error"}},
+           .json = false},
+          [&line, options] { return show_client_commands(line.common(), options->pool); }, group)
+      .add_option("pool", options->pool, "the pool's name")
+      .type_name("POOL")
+      .required();
+  arguments::Command command = line.add(
+      "exec",
+      {.what = "run a tool such as smbpasswd or nfsstat for a pool's file server",
+       .example = "hapair pool exec office -- smbpasswd -a alice",
+       .endings = {{0, "the program has succeeded; otherwise its own status"},
+                   {1, "the pool has no file server on this node"},
+                   {2, "usage error"},
+                   {78, "configuration error"}},
+       .json = false,
+       .notes = "Run it as root on the node that serves the pool. The program is killed when the pool stops."},
+      [&line, options] { return exec_in_pool(line.common(), *options); }, group);
+  command.add_option("pool", options->pool, "the pool's name").type_name("POOL").required();
+  command.add_option("command", options->words, "the program and its arguments, after --").type_name("WORD").required();
+}
+
+}  // namespace hapair::cli

@@ -1,0 +1,43 @@
+// hapair: the command line.
+#include <csignal>
+
+#include "agent/tools/cli/apply/apply_commands.h"
+#include "agent/tools/cli/commands/definitions.h"
+#include "agent/tools/cli/commands/drill_commands.h"
+
+int main(int argc, char** argv) {
+  std::signal(SIGPIPE, SIG_DFL);  // `hapair events | head` ends quietly
+  hapair::cli::CommandLine line;
+  add_health(line);
+  add_status_commands(line);
+  add_acting(line);
+  add_pool(line);
+  add_resource(line);
+  add_standby(line);
+  add_mailbox(line);
+  add_drbd(line);
+  add_fence(line);
+  add_cluster(line);
+  add_others(line);
+  add_init(line);
+  add_apply(line);
+  add_join(line);
+  add_prepare(line);
+  add_reload(line);
+  add_restart(line);
+  add_key(line);
+  add_report(line);
+  add_metrics(line);
+  hapair::drills::add_commands(line);
+  line.add_help();
+  line.set_heading("Watch the pair",
+                   {"health", "status", "rails", "clients", "top", "fleet", "why", "events", "metrics"});
+  line.set_heading("Move and hold pools",
+                   {"takeover", "giveback", "maintenance", "disable", "enable", "pool", "resource", "standby"});
+  line.set_heading("Test and recover", {"confirm-down", "reset-state", "fence", "report", "drill"});
+  line.set_heading("Set up and change",
+                   {"mailbox", "drbd", "check", "init", "apply", "join", "prepare", "reload", "restart", "key"});
+  line.set_heading("Other commands", {"fsm", "phase", "cluster", "version", "help"});
+  add_hidden(line);
+  return line.run(argc, argv);
+}

@@ -1,0 +1,154 @@
+#include "agent/tools/cli/setup/resource_check.h"
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <optional>
+#include <string_view>
+
+#include "agent/base/os/run_to_end.h"
+#include "agent/base/os/secrets.h"
+#include "agent/daemon/resources/agent_advice.h"
+#include "agent/daemon/resources/agent_parameters.h"
+#include "agent/daemon/resources/resource_call.h"
+#include "agent/daemon/resources/systemd_unit.h"
+
+namespace hapair::cli {
+namespace {
+
+using agent::ResourceAction;
+using agent::ResourceConfig;
+
+// Agents whose validate-all action changes nothing, and does not need the pool to be running here.
+constexpr std::array<std::string_view, 4> kValidatedAgents{"ocf:heartbeat:IPaddr2", "ocf:heartbeat:Filesystem",
+                                                           "ocf:heartbeat:iSCSITarget", "ocf:heartbeat:portblock"};
+constexpr int kMaxValidations = 32;
+// Agents that control a node-wide service, which only one pool may use.
+constexpr std::array<std::string_view, 2> kNodeWideAgents{"ocf:heartbeat:nfsserver", "ocf:heartbeat:lvmlockd"};
+
+using Remedy = std::pair<std::string_view, std::string_view>;
+constexpr std::array<Remedy, 5> kPacemakerAgents{{
+    {"ocf:linbit:drbd", "use ocf:hapair:drbd"},
+    {"ocf:heartbeat:ethmonitor", "remove it; hapair watches the links of service addresses itself"},
+    {"ocf:heartbeat:storage-mon", "remove it; hapair checks the I/O of file systems itself"},
+    {"ocf:pacemaker:ping", "use the pool's ping_targets"},
+    {"ocf:heartbeat:sg_persist", "use a resource of type scsi:reservation"},
+}};
+
+class ResourceChecker {
+ public:
+  explicit ResourceChecker(const agent::AgentConfig& config) : config_(config) {
+    places_.ocf_root = config.places.ocf_root;
+  }
+
+  CheckFindings run() {
+    for (std::size_t p = 0; p < config_.pools.size(); ++p) {
+      for (std::size_t r = 0; r < config_.pools[p].resources.size(); ++r) {
+        key_ = fmt::format("pools[{}].resources[{}].", p, r);
+        const ResourceConfig& resource = config_.pools[p].resources[r];
+        if (resource.kind == agent::ResourceKind::ocf) check_agent(config_.pools[p], resource);
+        if (resource.kind == agent::ResourceKind::systemd) check_unit(resource);
+      }
+    }
+    return std::move(found_);
+  }
+
+ private:
+  struct Metadata {
+    std::optional<agent::AgentParameters> parameters;
+    agent::AdvisedTimeouts advice;
+  };
+
+  void problem(std::string_view key, const std::string& text) {
+    found_.problems.push_back(config_.source.remark(key_ + std::string(key), text));
+  }
+  void warn(std::string_view key, const std::string& text) {
+    found_.warnings.push_back(config_.source.remark(key_ + std::string(key), text));
+  }
+
+  const Metadata& metadata_of(const ResourceConfig& resource) {
+    if (const auto known = metadata_.find(resource.type); known != metadata_.end()) return known->second;
+    const std::string text = agent::run_to_end(agent::metadata_call(resource, places_)).out;
+    return metadata_[resource.type] = {agent::parse_parameters(text), agent::parse_advice(text)};
+  }
+
+  void check_agent(const agent::PoolConfig& pool, const ResourceConfig& resource) {
+    if (const auto* const known = std::ranges::find(kPacemakerAgents, resource.type, &Remedy::first);
+        known != kPacemakerAgents.end())
+      return problem("type", fmt::format("{} works only as a Pacemaker resource; {}", resource.type, known->second));
+    if (std::ranges::count(kNodeWideAgents, resource.type) > 0) {
+      if (const PoolName& first = node_wide_.try_emplace(resource.type, pool.name).first->second; first != pool.name)
+        problem("type",
+                fmt::format(
+                    "{} controls the whole node's service, so moving {} would stop it for {}; use it in one pool only",
+                    resource.type, pool.name.view(), first.view()));
+    }
+    const Metadata& metadata = metadata_of(resource);
+    if (!metadata.parameters) return;
+    const auto problems = agent::parameter_problems(resource, *metadata.parameters);
+    for (const agent::ParameterProblem& each : problems) problem(each.key, each.text);
+    if (metadata.parameters->promotable)
+      warn("type",
+           resource.type + " can be promoted, but hapair only starts and stops it; make sure that this is enough");
+    check_timeouts(resource, metadata.advice);
+    if (problems.empty() && std::ranges::count(kValidatedAgents, resource.type) > 0 &&
+        ++validations_ <= kMaxValidations)
+      validate(pool, resource);
+  }
+
+  // Agents advise generous timeouts, so warn only below 1/20 of the advice. Such a value was usually meant as seconds.
+  void check_timeouts(const ResourceConfig& resource, const agent::AdvisedTimeouts& advice) {
+    constexpr int kImplausibleShare = 20;
+    const std::array given{resource.start_timeout, resource.stop_timeout, resource.monitor_timeout};
+    for (std::size_t i = 0; i < given.size(); ++i) {
+      if (!resource.timeout_given.at(i) || given.at(i) * kImplausibleShare >= advice.at(i)) continue;
+      warn(fmt::format("{}_timeout_ms", text_of(static_cast<ResourceAction>(i))),
+           fmt::format("{:g} ms is far below the {:g} s that {} advises, so a slow action would count as a failure; "
+                       "raise it or remove the key",
+                       ms_of(given.at(i)), ms_of(advice.at(i)) / 1000, resource.type));
+    }
+  }
+
+  // A failed validate-all is only a warning, because the result depends on this node's current state.
+  void validate(const agent::PoolConfig& pool, const ResourceConfig& resource) {
+    if (::geteuid() != 0) return;
+    agent::ProcessSpec call = agent::call_of(pool, resource, ResourceAction::monitor, Duration{}, places_);
+    call.argv.back() = "validate-all";
+    call.timeout = std::chrono::seconds(20);
+    const agent::ProcessResult result =
+        agent::without_secrets(agent::run_to_end(std::move(call)), agent::secrets_among(resource.parameters));
+    if (result.end != agent::ProcessResult::End::exited || result.code != 0)
+      warn("parameters", fmt::format("{} could not start on this node now: {}", resource.type,
+                                     agent::objection_of(result, "validate-all")));
+  }
+
+  void check_unit(const ResourceConfig& resource) {
+    const agent::ProcessResult shown = agent::run_to_end(agent::systemctl_call(
+        {"show", "--property=LoadState,UnitFileState", "--", resource.unit}, std::chrono::seconds(20), places_));
+    const std::string state = agent::property_in(shown.out, "LoadState");
+    if (state.empty()) return warn("type", resource.unit + " was not checked, because systemd does not answer");
+    if (state != "loaded")
+      return problem("type",
+                     fmt::format("systemd reports {} as {}; install or correct the unit", resource.unit, state));
+    if (agent::property_in(shown.out, "UnitFileState") == "enabled")
+      warn("type", fmt::format("{0} is enabled, so it starts at boot on both nodes; run: systemctl disable {0}",
+                               resource.unit));
+  }
+
+  const agent::AgentConfig& config_;
+  agent::ResourcePlaces places_;
+  CheckFindings found_;
+  std::string key_;  // the configuration key of the current resource
+  std::map<std::string, Metadata> metadata_;
+  std::map<std::string, PoolName> node_wide_;  // by type: the first pool that uses it
+  int validations_ = 0;
+};
+
+}  // namespace
+
+CheckFindings check_resources(const agent::AgentConfig& config) { return ResourceChecker(config).run(); }
+
+}  // namespace hapair::cli

@@ -1,0 +1,27 @@
+// Finds values that are well-formed but cannot work.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+#include "agent/config/agent_config.h"
+#include "agent/tools/cli/setup/check_findings.h"
+
+namespace hapair::cli {
+
+// File systems, mount points, service addresses and client lists.
+CheckFindings check_values(const agent::AgentConfig& config);
+
+std::vector<std::string> password_files(const agent::AgentConfig& config);
+std::vector<std::string> missing_password_files(const agent::AgentConfig& config);
+CheckFindings check_password_files(const agent::AgentConfig& config, const std::vector<std::string>& expected = {});
+
+// This node's addresses on its rails and networks, normalized and without duplicates.
+std::vector<std::string> link_addresses(const agent::AgentConfig& config);
+// `present` is the result of own_addresses().
+std::vector<std::string> missing_link_addresses(const agent::AgentConfig& config,
+                                                const std::map<std::string, std::string>& present);
+// The message for a machine that has the partner's link addresses and none of its own; otherwise empty.
+std::string describes_partner(const agent::AgentConfig& config);
+
+}  // namespace hapair::cli

@@ -1,0 +1,111 @@
+// hapair-dashboard: this node's web page.
+#include <pthread.h>
+#include <sys/resource.h>
+#include <termios.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <cstdio>
+#include <iostream>
+#include <string>
+
+#include "agent/tools/dashboard/dashboard.h"
+#include "ccm/arguments/arguments.h"
+#include "ccm/base/core_dumps.h"
+#include "ccm/version/version.h"
+
+namespace {
+
+using hapair::agent::load_dashboard_config;
+using hapair::dashboard::Dashboard;
+using hapair::dashboard::Login;
+
+constexpr int kConfiguration = 78;
+constexpr int kNice = 10;  // heartbeats and decisions take priority
+
+// Reads without echo.
+std::string ask_password(const char* prompt) {
+  termios before{};
+  const bool terminal = ::tcgetattr(STDIN_FILENO, &before) == 0;
+  if (terminal) {
+    std::fputs(prompt, stderr);
+    termios silent = before;
+    silent.c_lflag &= ~static_cast<tcflag_t>(ECHO);
+    ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent);
+  }
+  std::string password;
+  std::getline(std::cin, password);
+  if (terminal) ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &before);
+  if (terminal) std::fputs("\n", stderr);
+  return password;
+}
+
+int hash_password() {
+  const std::string password = ask_password("Password: ");
+  if (password.empty()) {
+    std::fputs("hapair-dashboard: the password must not be empty\n", stderr);
+    return 1;
+  }
+  if (::isatty(STDIN_FILENO) == 1 && ask_password("Repeat the password: ") != password) {
+    std::fputs("hapair-dashboard: the passwords do not match\n", stderr);
+    return 1;
+  }
+  const std::string hash = ::sodium_init() < 0 ? "" : Login::hash_of(password);
+  if (hash.empty()) {
+    std::fputs("hapair-dashboard: there is not enough memory (64 MiB) for the hash\n", stderr);
+    return 1;
+  }
+  std::printf("%s\n", hash.c_str());
+  return 0;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  hapair::arguments::Parser parser{
+      "hapair-dashboard: this node's web dashboard, set up in the \"dashboard\" section of the configuration\n"
+      "exit status: 0 stopped by a signal, 1 failed, 2 usage error, 78 configuration error",
+      "hapair-dashboard"};
+  hapair::arguments::Command app = parser.root();
+  std::string config_file = "/etc/hapair/hapair.json";
+  std::string socket;
+  std::string state_dir;
+  bool hash = false;
+  app.add_option("--config", config_file, "this node's configuration file")
+      .from_environment("HAPAIR_CONFIG")
+      .show_default();
+  app.add_option("--socket", socket, "hapaird's control socket (default: from the configuration)");
+  app.add_option("--state-dir", state_dir,
+                 "the state_dir that holds the drill reports (default: from the configuration)");
+  app.add_flag("--hash-password", hash, "ask for a password and print its hash for dashboard.users");
+  parser.version(hapair::version_line("hapair-dashboard"));
+  if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
+  if (hash) return hash_password();
+
+  // Set the priority and the signal mask before any thread starts, so that all threads inherit them.
+  ::setpriority(PRIO_PROCESS, 0, kNice);
+  sigset_t ends;
+  sigemptyset(&ends);
+  for (const int number : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&ends, number);
+  ::pthread_sigmask(SIG_BLOCK, &ends, nullptr);
+  std::signal(SIGPIPE, SIG_IGN);  // OpenSSL writes without MSG_NOSIGNAL
+
+  hapair::forbid_core_dumps();
+  auto config = load_dashboard_config(config_file);
+  if (!config) {
+    for (const std::string& line : config.error().lines()) std::fprintf(stderr, "hapair-dashboard: %s\n", line.c_str());
+    return kConfiguration;
+  }
+  if (socket.empty()) socket = config->run_dir + "/hapair.sock";
+  if (!state_dir.empty()) config->state_dir = state_dir;
+  const auto dashboard = Dashboard::open(std::move(*config), socket);
+  if (!dashboard) {
+    std::fprintf(stderr, "hapair-dashboard: %s\n", dashboard.error().c_str());
+    return 1;
+  }
+  std::printf("hapair-dashboard: %s\n", (*dashboard)->url().c_str());
+  std::fflush(stdout);
+  int number = 0;
+  ::sigwait(&ends, &number);
+  return 0;
+}

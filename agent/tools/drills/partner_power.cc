@@ -1,0 +1,79 @@
+#include "agent/tools/drills/partner_power.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <ranges>
+#include <thread>
+#include <utility>
+
+#include "agent/base/os/run_to_end.h"
+#include "agent/proof/fencing/fence_call.h"
+
+namespace hapair::drills {
+namespace {
+
+using agent::FenceDeviceConfig;
+using agent::ProcessResult;
+
+constexpr Duration kAgainAfter = std::chrono::seconds(2);
+
+ProcessResult ask_device(const FenceDeviceConfig& device, std::string_view action) {
+  return agent::redacted(device, agent::run_to_end(agent::fence_call(device, action)));
+}
+
+bool reads_on(const FenceDeviceConfig& device) {
+  return agent::power_state_of(device, agent::run_to_end(agent::fence_call(device, "status"))) == agent::PowerState::on;
+}
+
+bool succeeded(const ProcessResult& result) { return result.end == ProcessResult::End::exited && result.code == 0; }
+
+std::expected<void, std::string> order(const FenceDeviceConfig& device, std::string_view action) {
+  const ProcessResult result = ask_device(device, action);
+  if (succeeded(result)) return {};
+  return std::unexpected(fmt::format("fence device {} failed to run \"{}\": {}", device.name, action,
+                                     agent::objection_of(result, device.program)));
+}
+
+}  // namespace
+
+PartnerPower::PartnerPower(const agent::FencingConfig& fencing) {
+  for (const FenceDeviceConfig& device : fencing.devices) {
+    if (!agent::switches_power(device)) continue;
+    devices_.insert(std::ranges::upper_bound(devices_, device.level, {}, &FenceDeviceConfig::level), device);
+  }
+}
+
+std::expected<void, std::string> PartnerPower::all(std::string_view action) const {
+  for (const FenceDeviceConfig& device : devices_) {
+    if (device.level != devices_.front().level) break;
+    if (auto done = order(device, action); !done) return done;
+  }
+  return {};
+}
+
+bool PartnerPower::first_level_is_on() const {
+  return std::ranges::all_of(devices_, [this](const FenceDeviceConfig& device) {
+    return device.level != devices_.front().level || reads_on(device);
+  });
+}
+
+std::expected<bool, std::string> PartnerPower::on_again(Duration wait_limit) const {
+  const SystemClock clock;
+  const Instant until = clock.now() + wait_limit;
+  bool switched = false;
+  while (true) {
+    std::expected<void, std::string> done;
+    for (const FenceDeviceConfig& device : devices_ | std::views::reverse) {
+      if (reads_on(device)) continue;
+      const auto on = order(device, "on");
+      switched |= on.has_value();
+      if (!on) done = on;
+    }
+    if (done || first_level_is_on()) return switched;
+    if (clock.now() + kAgainAfter >= until) return std::unexpected(done.error());
+    std::this_thread::sleep_for(kAgainAfter);
+  }
+}
+
+}  // namespace hapair::drills

@@ -1,0 +1,68 @@
+#include "agent/tools/drills/setting.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "agent/base/os/program_run.h"
+#include "agent/tools/render/answer.h"
+
+namespace hapair::drills {
+
+using cli::Common;
+using cli::Exit;
+using cli::Json;
+
+std::expected<Setting, cli::Failure> load(const Common& common) {
+  auto config = agent::load_agent_config(common.config);
+  if (!config) return std::unexpected(cli::Failure{Exit::configuration, config.error().lines().front()});
+  auto drills = agent::load_drill_config(common.config);
+  if (!drills) return std::unexpected(cli::Failure{Exit::configuration, drills.error().lines().front()});
+  return Setting{std::move(*config), std::move(*drills)};
+}
+
+std::expected<const Fault*, cli::Failure> find_fault(const std::string& name) {
+  if (const Fault* fault = fault_named(name); fault != nullptr) return fault;
+  const std::string near = nearest_fault(name);
+  return std::unexpected(
+      cli::Failure{Exit::usage, fmt::format("unknown fault \"{}\"{}; hapair drill list shows all faults", name,
+                                            near.empty() ? "" : fmt::format("; did you mean {}?", near))});
+}
+
+std::vector<std::string> on_partner(const agent::DrillConfig& drills, std::vector<std::string> words) {
+  words.insert(words.begin(), drills.partner_command.begin(), drills.partner_command.end());
+  return words;
+}
+
+Json status_here(const Common& common, std::string& silence) {
+  control::v1::Request request;
+  request.mutable_status();
+  const auto reply = cli::ask(common, request);
+  if (reply) return cli::json_of(reply->status());
+  silence = reply.error().text;
+  return nullptr;
+}
+
+PairView observe_pair(const Common& common, const agent::DrillConfig& drills) {
+  PairView view;
+  view.here = status_here(common, view.silence);
+  if (drills.partner_command.empty()) {
+    view.silence =
+        "drills.partner_command is not set; set it to a command such as [\"/usr/bin/ssh\", \"root@PARTNER\"]";
+    return view;
+  }
+  const auto ran =
+      cli::run_program(on_partner(drills, {"hapair", "status", "--json"}), cli::Output::words, kPartnerTimeout);
+  Json there = ran ? Json::parse(ran->output_text, nullptr, false) : Json();
+  if (there.is_object() && !there.contains("error")) {
+    view.there = std::move(there);
+  } else if (view.here.is_object()) {
+    view.silence = !ran                ? ran.error()
+                   : there.is_object() ? there.value("error", std::string())
+                   : !ran->ended       ? fmt::format("no answer within {:.0f} s", ms_of(kPartnerTimeout) / 1000)
+                                       : "running hapair status through drills.partner_command failed";
+  }
+  return view;
+}
+
+}  // namespace hapair::drills

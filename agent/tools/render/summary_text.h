@@ -1,0 +1,14 @@
+// The text of `hapair status`, `hapair pool list` and `hapair pool status`.
+#pragma once
+
+#include <string>
+#include "agent/tools/render/text.h"
+#include "proto/control.pb.h"
+
+namespace hapair::cli {
+
+std::string summary_text(const control::v1::StatusReply& status, const Style& style);
+std::string pool_table(const google::protobuf::RepeatedPtrField<control::v1::PoolSummary>& pools, const Style& style);
+std::string pool_details_text(const control::v1::PoolDetails& details, const Style& style);
+
+}  // namespace hapair::cli

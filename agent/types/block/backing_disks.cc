@@ -1,0 +1,91 @@
+#include "agent/types/block/backing_disks.h"
+
+#include <fcntl.h>
+#include <fmt/core.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+#include <cerrno>
+#include <cstring>
+#include <set>
+#include <utility>
+#include "agent/base/os/program_run.h"
+#include "agent/base/os/run_to_end.h"
+#include "ccm/base/direct_io.h"
+
+namespace hapair::block {
+namespace {
+
+constexpr int kOpenTries = 3000;
+constexpr useconds_t kOpenPauseUs = 10'000;
+constexpr int kTriesPerNaming = 100;
+
+Outcome run_tool(std::vector<std::string> words) {
+  const std::string name = std::exchange(words.front(), agent::program_named(words.front()));
+  const auto ran = cli::run_program(words, cli::Output::errors, std::chrono::seconds(30));
+  if (ran && ran->ended && ran->status == 0) return {};
+  return std::unexpected(name + " failed: " + (ran ? ran->output_text : ran.error()));
+}
+
+// udev leaves a volume unnamed if ZFS has refused to open it.
+void name_zfs_volumes() {
+  if (path_exists("/run/udev/queue")) return;
+  for (const std::string& name : links_in("/sys/block")) {
+    if (name.starts_with("zd")) Configfs().write("/sys/block/" + name + "/uevent", "change");
+  }
+}
+
+// After a boot, kpartx maps the partitions that a client has put on a multipath disk. The target cannot claim it then.
+Outcome remove_partition_maps(dev_t device) {
+  const std::string holders = fmt::format("/sys/dev/block/{}:{}/holders/", major(device), minor(device));
+  for (const std::string& holder : links_in(holders)) {
+    if (!value_in(holders + holder + "/dm/uuid").starts_with("part")) continue;
+    if (Outcome removed = run_tool({"dmsetup", "remove", "--retry", value_in(holders + holder + "/dm/name")}); !removed)
+      return removed;
+  }
+  return {};
+}
+
+}  // namespace
+
+std::expected<std::vector<Fd>, std::string> open_disks(const std::vector<Disk>& disks) {
+  std::vector<Fd> opened;
+  std::set<dev_t> devices;
+  int tries = 0;
+  for (const Disk& disk : disks) {
+    Fd& file = opened.emplace_back();
+    while (!(file = Fd(::open(disk.device.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC))).valid()) {
+      if (++tries >= kOpenTries) return std::unexpected(errno_text("cannot open " + disk.device));
+      if (tries % kTriesPerNaming == 0 && disk.device.starts_with("/dev/zvol/")) name_zfs_volumes();
+      ::usleep(kOpenPauseUs);
+    }
+    struct stat info{};
+    if (::fstat(file.get(), &info) != 0 || !S_ISBLK(info.st_mode))
+      return std::unexpected(disk.device + " is not a block device");
+    if (!devices.insert(info.st_rdev).second) return std::unexpected(disk.device + " is listed under two names");
+    if (const Outcome freed = remove_partition_maps(info.st_rdev); !freed) return std::unexpected(freed.error());
+  }
+  return opened;
+}
+
+Outcome read_disks(const std::vector<Disk>& disks) {
+  for (const Disk& disk : disks) {
+    const Fd file(::open(disk.device.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC));
+    if (const int error = file.valid() ? read_block(file, 0, DirectBlock()) : errno; error != 0)
+      return std::unexpected(disk.device + " cannot be read: " + std::strerror(error));
+  }
+  return {};
+}
+
+bool is_same_device(const std::string& one, const std::string& other) {
+  struct stat first{};
+  struct stat second{};
+  return one == other ||
+         (::stat(one.c_str(), &first) == 0 && ::stat(other.c_str(), &second) == 0 && first.st_rdev == second.st_rdev);
+}
+
+Outcome load_module(const std::string& name) {
+  return path_exists("/sys/module/" + name) ? Outcome() : run_tool({"modprobe", name});
+}
+
+}  // namespace hapair::block

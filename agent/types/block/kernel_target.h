@@ -1,0 +1,25 @@
+// What the agent needs of an object in the kernel's iSCSI or NVMe target.
+#pragma once
+
+#include <cstdint>
+#include "agent/types/block/configfs.h"
+
+namespace hapair::block {
+
+class KernelTarget {
+ public:
+  enum class State : std::uint8_t { absent, partial, serving };
+
+  KernelTarget() = default;
+  KernelTarget(const KernelTarget&) = delete;
+  KernelTarget& operator=(const KernelTarget&) = delete;
+  virtual ~KernelTarget() = default;
+
+  [[nodiscard]] virtual State state() const = 0;
+  // Makes the kernel match the settings, and touches only what differs.
+  [[nodiscard]] virtual Outcome apply() const = 0;
+  // Closes the connections first, so that no client sees a disk vanish.
+  [[nodiscard]] virtual Outcome remove() const = 0;
+};
+
+}  // namespace hapair::block

@@ -1,0 +1,81 @@
+// hapair-block: the actions of the resource agents iscsi-target, nvme-target and nvme-port. It reads the resource's
+// parameters from OCF_RESKEY_* in the environment, and exits with an OCF status.
+#include <cstdio>
+#include <cstdlib>
+#include <string>
+#include <vector>
+
+#include "agent/types/block/backing_disks.h"
+#include "agent/types/iscsi/lio_target.h"
+#include "agent/types/nvme/nvme_target.h"
+#include "ccm/base/escape.h"
+
+namespace hapair::block {
+namespace {
+
+constexpr int kFailed = 1;
+constexpr int kUnimplemented = 3;
+constexpr int kMisconfigured = 6;
+constexpr int kNotRunning = 7;
+constexpr int kDegraded = 190;
+
+std::string parameter(std::string_view name) {
+  const char* value = std::getenv(("OCF_RESKEY_" + std::string(name)).c_str());
+  return value == nullptr ? "" : value;
+}
+
+int report(const Outcome& outcome, int failure = kFailed) {
+  if (!outcome) std::fprintf(stderr, "ocf-exit-reason:%s\n", escaped(outcome.error()).c_str());
+  return outcome ? 0 : failure;
+}
+
+// A probe changes nothing. A recurring monitor also restores what was changed by hand, and takes a new secret or size.
+int monitor(const KernelTarget& target, const std::vector<Disk>& disks) {
+  const KernelTarget::State state = target.state();
+  if (state == KernelTarget::State::absent) return kNotRunning;
+  if (state == KernelTarget::State::partial) return report(std::unexpected("the target is only partly set up"));
+  if (std::atoi(parameter("CRM_meta_interval").c_str()) == 0) return 0;
+  if (const Outcome read = read_disks(disks); !read) return report(read);
+  return report(target.apply(), kDegraded);
+}
+
+// A stop needs only a name that is safe as a path.
+int act(const std::string& action, const KernelTarget& target, const std::vector<Disk>& disks,
+        const std::vector<SettingProblem>& problems) {
+  const bool has_name =
+      problems.empty() || (problems.front().parameter != "iqn" && problems.front().parameter != "nqn");
+  if (!has_name && (action == "stop" || action == "monitor")) return action == "stop" ? 0 : kMisconfigured;
+  if (action == "stop") return report(target.remove());
+  if (action == "monitor" && (problems.empty() || target.state() == KernelTarget::State::absent))
+    return monitor(target, disks);
+  if (!problems.empty())
+    return report(std::unexpected(problems.front().parameter + ": " + problems.front().text),
+                  target.state() == KernelTarget::State::absent ? kMisconfigured : kFailed);
+  if (action == "validate-all") return 0;
+  if (action == "start" || action == "reload-agent") return report(target.apply());
+  return report(std::unexpected("the action must be start, stop, monitor, reload-agent or validate-all"),
+                kUnimplemented);
+}
+
+int run(const std::string& agent, const std::string& action) {
+  if (agent == "iscsi-target") {
+    const Target target = parse_iscsi_target(parameter);
+    return act(action, LioTarget(target), target.disks, target.problems);
+  }
+  if (agent == "nvme-target") {
+    const Target target = parse_nvme_target(parameter);
+    return act(action, NvmeSubsystem(target), target.disks, target.problems);
+  }
+  if (agent == "nvme-port") {
+    const NvmePort port = parse_nvme_port(parameter);
+    return act(action, NvmeListener(port), {}, port.problems);
+  }
+  std::fputs("usage: hapair-block iscsi-target|nvme-target|nvme-port ACTION\nThese resource agents run this program.\n",
+             stderr);
+  return kUnimplemented;
+}
+
+}  // namespace
+}  // namespace hapair::block
+
+int main(int argc, char** argv) { return hapair::block::run(argc == 3 ? argv[1] : "", argc == 3 ? argv[2] : ""); }

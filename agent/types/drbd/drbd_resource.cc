@@ -1,0 +1,126 @@
+#include "agent/types/drbd/drbd_resource.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <chrono>
+#include <utility>
+#include "agent/base/os/run_to_end.h"
+#include "agent/core/model/health_level.h"
+#include "ccm/base/replace_file.h"
+
+namespace hapair::agent {
+namespace {
+
+// DRBD tries every 10 s, after LinkUpkeep's pause of up to 16 s.
+constexpr Duration kTimeToConnect = std::chrono::seconds(30);
+constexpr std::string_view kRefusedByDrbd =
+    "DRBD has refused the connection, as it does if a disk is too small or holds other data; see journalctl --dmesg";
+
+std::string problem_in(const ProcessResult& result) {
+  return result.end == ProcessResult::End::exited && result.code == 0 ? "" : objection_of(result, "the DRBD agent");
+}
+
+}  // namespace
+
+ProcessSpec drbd_call(const DrbdConfig& drbd, const std::string& action) {
+  return {.argv = {drbd.program, action, drbd.resource, std::to_string(drbd.minor)},
+          .environment = usual_environment(),
+          .input = "",
+          .timeout = std::chrono::seconds(60),
+          .what = "DRBD " + action + " of " + drbd.resource,
+          .patient = true};
+}
+
+DrbdResource::DrbdResource(ProcessRunner& runner, PoolIndex pool, DrbdConfig config, Step step)
+    : runner_(runner),
+      pool_(pool),
+      config_(std::move(config)),
+      step_(std::move(step)),
+      agreed_earlier_(::access(agreement_file_.c_str(), F_OK) == 0) {}
+
+void DrbdResource::on_event(const DrbdEvent& event) {
+  using Kind = DrbdEvent::Kind;
+  if (event.resource != config_.resource) return;
+  if (event.kind == Kind::connected) ++connections_;
+  if (event.kind == Kind::handler_called) calls_.on_called();
+  if (event.kind == Kind::handler_ended) calls_.on_ended();
+  if (event.kind == Kind::split_brain) split_brain_ = true;
+}
+
+void DrbdResource::refresh(Instant now, std::string_view proc_drbd, CopyState partner, bool hands_off) {
+  const DrbdState before = std::exchange(state_, parse_drbd_state(proc_drbd, config_.minor));
+  hands_off_ = hands_off;
+  const bool partner_changed = std::exchange(partner_copy_, partner) != partner;
+  if (partner_changed || !reported_ || state_.diskless() != before.diskless()) connecting_until_ = now + kTimeToConnect;
+  if (state_.linked) connecting_until_ = {};
+  connecting_ = now < connecting_until_ && may_connect(state_, partner) && !split_brain_;
+  if (calls_.scan(now) || (state_.linked && !before.linked)) ++connections_;
+  if (state_.linked) split_brain_ = false;
+  if (state_.linked || state_.diskless() != before.diskless()) problem_.clear();
+  if (listens_ && state_.standalone() && !outdating_) problem_ = kRefusedByDrbd;
+  listens_ &= !state_.standalone() && !state_.linked;
+  // Writes stay held between a handler that has given up and the next one.
+  const bool held = !state_.linked && (calls_.any() || (state_.suspended && reported_ && reported_->hold != 0));
+  const CopySeen seen{pool_,        copy_state_of(state_),      state_.linked,
+                      connections_, held ? calls_.number() : 0, agreed_earlier_};
+  if (std::exchange(reported_, seen) != seen) step_(seen);
+  // A disk that hangs blocks the command, but not the change of state. After a boot, no copy is current anyway.
+  if (outdating_ && !state_.linked && state_.disk == "Outdated") end_outdating("");
+  run_due_action();
+  if (changing_link_ || outdating_ || hands_off) return;
+  const Action action = upkeep_.next(now, state_, {partner, calls_.any() || calls_.expected(), split_brain_});
+  if (action != Action::none) change_link(action);
+}
+
+std::string DrbdResource::problem() const {
+  if (!state_.exists) return config_.device() + " does not exist; hapair prepare creates it";
+  const bool waits = hands_off_ && state_.standalone() && !state_.diskless();
+  if (waits) return "hapaird connects it only after the maintenance";
+  return problem_.empty() && connecting_ && !state_.diskless() ? kCopiesConnecting : problem_;
+}
+
+// If the file cannot be written, the next hapaird waits for the partner's confirmation.
+void DrbdResource::store_agreement(bool agreed) const {
+  ::unlink(agreement_file_.c_str());
+  if (!agreed) return;
+  ::mkdir(kDrbdFolder, 0700);
+  (void)replace_file(agreement_file_, "", Durability::until_reboot);
+}
+
+void DrbdResource::drop_link() {
+  drop_due_ = true;
+  run_due_action();
+}
+
+void DrbdResource::run_due_action() {
+  if (!changing_link_ && std::exchange(drop_due_, false)) change_link(Action::disconnect);
+}
+
+void DrbdResource::change_link(Action action) {
+  const char* name = action == Action::attach ? "attach" : action == Action::connect ? "connect" : "disconnect";
+  listens_ &= action == Action::attach;
+  changing_link_ = runner_.run(drbd_call(config_, name), [this, action](const ProcessResult& result) {
+    const auto ended = std::move(changing_link_);  // keeps this callback alive until it returns
+    const std::string problem = problem_in(result);
+    if (!problem.empty() || problem_ != kRefusedByDrbd) problem_ = problem;
+    listens_ |= action == Action::connect && problem.empty();
+    run_due_action();
+  });
+}
+
+void DrbdResource::outdate() {
+  awaits_outdating_ = true;
+  listens_ = false;
+  if (outdating_) return;
+  outdating_ = runner_.run(drbd_call(config_, "outdate"), [this](const ProcessResult& result) {
+    const auto ended = std::move(outdating_);
+    end_outdating(problem_in(result));
+  });
+}
+
+void DrbdResource::end_outdating(const std::string& problem) {
+  if (std::exchange(awaits_outdating_, false)) step_(CopyOutdated{pool_, problem});
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,39 @@
+#include "agent/types/iscsi/chap_file.h"
+
+#include <sys/stat.h>
+#include <algorithm>
+#include <vector>
+#include "agent/types/files/settings.h"
+#include "ccm/base/fd.h"
+
+namespace hapair::block {
+
+std::expected<ChapSecrets, std::string> read_chap_file(const std::string& path) {
+  constexpr std::size_t kShortestSecret = 12;  // RFC 7143, 9.2.1
+  constexpr std::size_t kLongestWord = 255;
+  if (path.empty()) return ChapSecrets();
+  const auto text = read_file(path, 4096);
+  if (!text) return std::unexpected(text.error());
+  if (struct stat info{}; ::stat(path.c_str(), &info) != 0 || (info.st_mode & (S_IRWXG | S_IRWXO)) != 0)
+    return std::unexpected(path + " can be read by other users; run: chmod 600 " + path);
+  const std::vector<std::string> lines = files::entries_of(*text);
+  std::vector<std::string> words;
+  bool valid = lines.size() == 1 || lines.size() == 2;
+  for (const std::string& line : lines) {
+    const std::vector<std::string> pair = files::split_trimmed(line, " \t");
+    // LIO takes a value that begins with NULL for none.
+    const auto fits = [](const std::string& word) {
+      return word.size() <= kLongestWord && !word.starts_with("NULL") && !word.contains('\0');
+    };
+    valid &= pair.size() == 2 && pair[1].size() >= kShortestSecret && std::ranges::all_of(pair, fits);
+    words.insert(words.end(), pair.begin(), pair.end());
+  }
+  words.resize(4);
+  if (!valid || words[1] == words[3])
+    return std::unexpected(path +
+                           " must have the line \"USER SECRET\", with a secret of 12 to 255 characters, and at "
+                           "most a second such line with another secret for the target");
+  return ChapSecrets{words[0], words[1], words[2], words[3]};
+}
+
+}  // namespace hapair::block

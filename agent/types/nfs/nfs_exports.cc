@@ -1,0 +1,242 @@
+#include "agent/types/nfs/nfs_exports.h"
+
+#include <fmt/core.h>
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <utility>
+#include "agent/types/files/stable_hash.h"
+#include "agent/types/nfs/nfs_options.h"
+#include "ccm/base/escape.h"
+#include "ccm/base/join.h"
+
+namespace hapair::files {
+namespace {
+
+constexpr std::string_view kDefaultOptions = "rw,sync,no_subtree_check,fsid=1";
+constexpr std::string_view kClientSeparators = " ,\t\r\n";
+constexpr std::size_t kLongestPath = 1000;   // exportfs allows 1024 bytes
+constexpr std::size_t kLongestClient = 450;  // with its options; exportfs allows 512 bytes
+constexpr const char* kSpaceBeforeOptions =
+    "options must directly follow their client, without a space, as in 192.0.2.0/24(ro)";
+
+std::string normal_path(const std::string& path) {
+  std::string normal = std::filesystem::path(path).lexically_normal();
+  if (normal.ends_with('/')) normal.pop_back();
+  return normal;
+}
+
+// The dash keeps exportfs from reading it as a number.
+std::string fsid_of(const std::string& folder) { return stable_hash(folder).insert(16, "-"); }
+
+std::string_view take_front(std::string_view& text, std::size_t length) {
+  const std::string_view front = text.substr(0, length);
+  text.remove_prefix(front.size());
+  return front;
+}
+
+std::string take_export_path(std::string_view& line) {
+  std::string path;
+  bool in_quotes = false;
+  for (; !line.empty() && (in_quotes || (line.front() != ' ' && line.front() != '\t')); line.remove_prefix(1)) {
+    in_quotes ^= line.front() == '"';
+    if (line.front() != '"') path += line.front();
+  }
+  return in_quotes ? "" : unescaped_path(path);
+}
+
+// A client with its options, or options alone.
+struct ClientWord {
+  std::string host;
+  std::string options;
+  bool has_dash = false;
+};
+
+std::expected<std::vector<ClientWord>, std::string> client_words(std::string_view text) {
+  std::vector<ClientWord> words;
+  while (take_front(text, text.find_first_not_of(kClientSeparators)), !text.empty() && !text.starts_with('#')) {
+    if (text.starts_with('-')) {
+      words.push_back({"", std::string(take_front(text, text.find_first_of(" \t\r\n")).substr(1)), true});
+      continue;
+    }
+    words.push_back({std::string(take_front(text, text.find_first_of(" ,\t\r\n("))), ""});
+    if (!text.starts_with('(')) continue;
+    if (!text.contains(')')) return std::unexpected("a \")\" is missing");
+    const std::string_view options = take_front(text, text.find(')') + 1);
+    words.back().options = options.substr(1, options.size() - 2);
+  }
+  return words;
+}
+
+class ExportParser {
+ public:
+  explicit ExportParser(const Settings& settings)
+      : directory_(normal_path(settings("directory"))),
+        options_(settings("options").empty() ? std::string(kDefaultOptions) : settings("options")) {}
+
+  // In `clients`, options that stand alone apply to the client before them.
+  void add_clients(const std::string& clients) {
+    if (split_trimmed(clients, kClientSeparators).empty()) return;
+    parameter_ = "options";
+    if (!accepts(options_, true)) return;
+    if (last_of(options_, "rw", "ro").empty())
+      tolerate("these options replace the default, so the export would be read-only; add rw or ro");
+    parameter_ = "clients";
+    const auto words = client_words(clients);
+    if (!words) return refuse(words.error());
+    std::vector<ClientWord> merged;
+    for (const ClientWord& word : *words) {
+      if (!word.host.empty()) {
+        merged.push_back({word.host, options_ + "," + word.options});
+      } else if (merged.empty()) {
+        return refuse(kSpaceBeforeOptions);
+      } else {
+        tolerate(kSpaceBeforeOptions);
+        merged.back().options += "," + word.options;
+      }
+    }
+    for (const ClientWord& word : merged) add_client(directory_, word, true);
+  }
+
+  void add_line(const std::string& line) {
+    parameter_ = "exports";
+    context_ = shown(line) + ": ";
+    std::string_view rest = line;
+    const std::string path = normal_path(take_export_path(rest));
+    if (!lies_in(path, directory_) || path.size() > kLongestPath || escaped(path) != path)
+      return refuse("an export must begin with " + shown(directory_) + " or a folder below it");
+    if (path.substr(directory_.size()).starts_with("/.hapair-")) return refuse("this folder belongs to hapair");
+    auto words = client_words(rest);
+    if (!words) return refuse(words.error());
+    std::string defaults;
+    if (!words->empty() && words->front().has_dash) {
+      defaults = words->front().options;
+      words->erase(words->begin());
+    }
+    if (words->empty()) return refuse("name its clients after the path, as in 192.0.2.0/24(rw), or * for anyone");
+    if (std::ranges::count(*words, "", &ClientWord::host) > 0) return refuse(kSpaceBeforeOptions);
+    for (const ClientWord& word : *words) add_client(path, {word.host, defaults + "," + word.options}, false);
+  }
+
+  NfsExports take() {
+    if (result_.exports.empty() && result_.problems.empty())
+      result_.problems.push_back({"clients", "nothing is exported; set clients or exports"});
+    return std::move(result_);
+  }
+
+ private:
+  void refuse(const std::string& text) { result_.problems.push_back({parameter_, context_ + text}); }
+  void tolerate(const std::string& text) { result_.problems.push_back({parameter_, context_ + text, true}); }
+
+  bool accepts(const std::string& options, bool lenient) {
+    const auto problem = option_problem(options);
+    if (!problem) return true;
+    const bool tolerated = lenient && problem->well_formed;
+    if (std::ranges::count(result_.problems, context_ + problem->text, &SettingProblem::text) == 0)
+      tolerated ? tolerate(problem->text) : refuse(problem->text);
+    return tolerated;
+  }
+
+  NfsExport& export_at(const std::string& path) {
+    const auto [known, is_new] = indexes_.try_emplace(path, result_.exports.size());
+    if (is_new) {
+      const std::string folder = path.substr(directory_.size());
+      result_.exports.push_back({path, folder, folder.empty() ? value_of(options_, "fsid") : fsid_of(folder), {}});
+    }
+    return result_.exports[known->second];
+  }
+
+  void add_client(const std::string& path, const ClientWord& word, bool lenient) {
+    const auto host = parse_client_host(word.host);
+    if (!host) return refuse(host.error());
+    if (!accepts(word.options, lenient)) return;
+    const std::string options = joined(split_trimmed(word.options, ","), ",");
+    if (host->text.size() + options.size() > kLongestClient) return refuse("the options are too long");
+    const std::string given = value_of(options, "fsid");
+    const std::string fsid = given.empty() && path == directory_ ? value_of(options_, "fsid") : given;
+    if (const std::string& first = fsids_.try_emplace(fsid, path).first->second; !fsid.empty() && first != path)
+      return refuse(fmt::format("{} has fsid={} too; remove the option, and hapair chooses one", shown(first), fsid));
+    std::vector<NfsClient>& clients = export_at(path).clients;
+    const auto same = std::ranges::find(clients, *host, &NfsClient::host);
+    if (same == clients.end()) return clients.push_back({*host, options});
+    if (same->options == options) return;
+    const std::string text = shown(host->text) + " is listed twice for this folder, with different options; keep one";
+    lenient ? tolerate(text) : refuse(text);
+    if (lenient) same->options = options;
+  }
+
+  std::string directory_;
+  std::string options_;
+  std::string parameter_;
+  std::string context_;
+  NfsExports result_;
+  std::map<std::string, std::size_t> indexes_;  // by path
+  std::map<std::string, std::string> fsids_;    // the path that has each
+};
+
+}  // namespace
+
+bool NfsClient::may_write() const { return last_of(options, "rw", "ro") == "rw"; }
+bool NfsClient::is_async() const { return last_of(options, "sync", "async") == "async"; }
+
+NfsExports parse_exports(const Settings& settings) {
+  ExportParser parser(settings);
+  parser.add_clients(settings("clients"));
+  for (const std::string& line : entries_of(settings("exports"))) parser.add_line(line);
+  return parser.take();
+}
+
+std::vector<std::string> export_warnings(const std::vector<NfsExport>& exports) {
+  std::map<std::string, const NfsExport*> by_path;
+  for (const NfsExport& entry : exports) by_path[entry.path] = &entry;
+  const auto opens = [](const NfsExport& outer, const NfsClient& inner) {
+    return !inner.may_write() && std::ranges::any_of(outer.clients, [&inner](const NfsClient& client) {
+      return client.may_write() && hosts_overlap(client.host, inner.host);
+    });
+  };
+  std::vector<std::string> warnings;
+  for (const NfsExport& entry : exports) {
+    for (std::string above = entry.path; above.contains('/');) {
+      above.erase(above.rfind('/'));
+      const auto outer = by_path.find(above);
+      if (outer == by_path.end() ||
+          std::ranges::none_of(entry.clients, std::bind_front(opens, std::cref(*outer->second))))
+        continue;
+      warnings.push_back(fmt::format(
+          "{} is read-only, but unless it is a separate file system, its clients can write to it through {}; export "
+          "folders that lie side by side",
+          shown(entry.path), shown(above)));
+    }
+  }
+  return warnings;
+}
+
+std::string export_text(const NfsExport& entry) {
+  std::string text = escaped_path(entry.path);
+  for (const NfsClient& client : entry.clients)
+    text += fmt::format(" {}({})", client.host.text, client.options.empty() ? "ro" : client.options);
+  return text;
+}
+
+std::string escaped_path(const std::string& path) {
+  std::string text;
+  for (const char c : path) {
+    const auto byte = static_cast<unsigned char>(c);
+    text +=
+        byte <= ' ' || std::string_view("\"#\\\x7f").contains(c) ? fmt::format("\\{:03o}", byte) : std::string(1, c);
+  }
+  return text;
+}
+
+std::string unescaped_path(std::string_view text) {
+  std::string path;
+  while (!text.empty()) {
+    const bool octal = text.size() >= 4 && text[0] == '\\' && text[1] <= '3' &&
+                       text.substr(1, 3).find_first_not_of("01234567") == std::string_view::npos;
+    path += octal ? static_cast<char>(std::stoi(std::string(text.substr(1, 3)), nullptr, 8)) : text[0];
+    text.remove_prefix(octal ? 4 : 1);
+  }
+  return path;
+}
+
+}  // namespace hapair::files

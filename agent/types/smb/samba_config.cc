@@ -1,0 +1,155 @@
+#include "agent/types/smb/samba_config.h"
+
+#include <fmt/core.h>
+#include <netdb.h>
+#include <sys/stat.h>
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include "agent/types/smb/smb_settings.h"
+#include "ccm/base/fd.h"
+#include "ccm/base/join.h"
+
+namespace hapair::files {
+namespace {
+
+// "sync always" is the only way to make a write durable that the client does not flush.
+constexpr std::string_view kGlobalSection = R"([global]
+netbios name = {}
+workgroup = {}
+sync always = {}
+strict sync = yes
+disable netbios = yes
+smb ports = 445
+server multi channel support = no
+durable handles = no
+load printers = no
+printcap name = /dev/null
+disable spoolss = yes
+usershare max shares = 0
+vfs objects = acl_xattr
+map acl inherit = yes
+logging = syslog@1
+include = /etc/samba/node.conf
+)";
+
+constexpr std::string_view kDomainSettings = R"(security = ads
+realm = {0}
+kerberos method = secrets only
+idmap config * : backend = tdb
+idmap config * : range = 3000-7999
+idmap config {1} : backend = {2}
+idmap config {1} : range = {3}
+)";
+
+// 127.0.0.1 keeps the list from being empty, which would admit anyone.
+std::string hosts_setting(const SmbServer& server, std::string& remarks) {
+  constexpr const char* kAnyone = "hosts allow =\n";  // a reload keeps a setting that is left out
+  if (server.clients.empty()) return kAnyone;
+  std::string hosts = "127.0.0.1";
+  bool needs_names = false;
+  for (const ClientHost& client : server.clients) {
+    if (client.kind == ClientHost::Kind::anyone) return kAnyone;
+    const bool wildcard = client.kind == ClientHost::Kind::wildcard;
+    needs_names |= wildcard;
+    if (client.kind != ClientHost::Kind::name) {
+      hosts += " " + client.text.substr(wildcard ? 1 : 0);
+    } else if (const auto addresses = addresses_of(client.text)) {
+      hosts += " " + joined(*addresses, " ");
+    } else {
+      remarks += fmt::format("# unresolved: the client {} has no access, because its name does not resolve: {}\n",
+                             client.text, addresses.error());
+    }
+  }
+  return fmt::format("hosts allow = {}\nhostname lookups = {}\n", hosts, needs_names ? "yes" : "no");
+}
+
+std::string reverse_name(const std::string& address) {
+  addrinfo hints{};
+  hints.ai_flags = AI_NUMERICHOST;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(address.c_str(), nullptr, &hints, &found) != 0) return {};
+  std::array<char, NI_MAXHOST> name{};
+  ::getnameinfo(found->ai_addr, found->ai_addrlen, name.data(), name.size(), nullptr, 0, NI_NAMEREQD);
+  ::freeaddrinfo(found);
+  return in_lower_case(name.data());
+}
+
+bool admits(const ClientHost& client, const ClientHost& address) {
+  if (client.kind == ClientHost::Kind::wildcard) return reverse_name(address.text).ends_with(client.text.substr(1));
+  if (client.kind != ClientHost::Kind::name) return hosts_overlap(client, address);
+  return std::ranges::count(addresses_of(client.text).value_or(std::vector<std::string>()), address.text) > 0;
+}
+
+// A new folder is like /tmp: each user of the share may create files, and remove their own.
+std::string make_share_folder(const std::string& directory, const std::string& folder) {
+  const std::string whole = directory + "/" + folder;
+  std::string path = directory;
+  for (const auto& part : std::filesystem::path(folder)) {
+    path += "/" + part.string();
+    struct stat info{};
+    if (::lstat(path.c_str(), &info) == 0) {
+      if (!S_ISDIR(info.st_mode)) return shown(path) + " is not a folder; a share cannot use a file or a symbolic link";
+    } else if (::mkdir(path.c_str(), path == whole ? 01777 : 0755) != 0) {
+      return errno_text("cannot create " + shown(path));
+    }
+  }
+  return {};
+}
+
+std::string name_list(const char* setting, const std::vector<std::string>& names) {
+  return names.empty() ? "" : fmt::format("{} = \"{}\"\n", setting, joined(names, "\" \""));
+}
+
+std::string share_section(const SmbShare& share, const std::string& directory) {
+  std::vector<std::string> admitted = share.users;
+  if (!admitted.empty()) admitted.insert(admitted.end(), share.writers.begin(), share.writers.end());
+  return fmt::format("[{}]\npath = {}/{}\nread only = {}\nbrowseable = {}\n{}{}", share.name, directory, share.folder,
+                     share.read_only ? "yes" : "no", share.hidden ? "no" : "yes", name_list("valid users", admitted),
+                     share.writers.empty() ? "write list =\n" : name_list("write list", share.writers));
+}
+
+}  // namespace
+
+std::expected<std::string, std::string> samba_config(const Settings& settings) {
+  const SmbServer server = parse_smb_server(settings);
+  std::string remarks;
+  for (const SettingProblem& problem : server.problems) {
+    if (problem.parameter != "shares") return std::unexpected(problem.parameter + ": " + problem.text);
+    remarks += "# refused: shares: " + problem.text + "\n";
+  }
+  std::string text = fmt::format(kGlobalSection, server.name, server.workgroup, server.durable ? "yes" : "no");
+  text += server.realm.empty()
+              ? "security = user\n"
+              : fmt::format(kDomainSettings, server.realm, server.workgroup, server.idmap, server.id_range);
+  text += hosts_setting(server, remarks);
+  std::error_code ignored;
+  if (!server.include.empty()) text += "include = " + server.include + "\n";
+  if (!server.include.empty() && !std::filesystem::is_regular_file(server.include, ignored))
+    return std::unexpected("include: " + shown(server.include) + " does not exist on this node; copy it here");
+  const std::string given = settings("directory");
+  const std::string directory = given.substr(0, given.find_last_not_of('/') + 1);
+  ::umask(0);
+  for (const SmbShare& share : server.shares) {
+    if (const std::string problem = make_share_folder(directory, share.folder); !problem.empty()) {
+      remarks += "# refused: " + problem + "\n";
+    } else {
+      text += share_section(share, directory);
+    }
+  }
+  return remarks + text;
+}
+
+std::string refused_addresses(const Settings& settings, const std::vector<std::string>& addresses) {
+  const std::vector<ClientHost> clients = parse_smb_server(settings).clients;
+  std::string lines;
+  for (const std::string& text : addresses) {
+    const auto address = parse_client_host(text);
+    if (address && !clients.empty() &&
+        std::ranges::none_of(clients, [&address](const ClientHost& client) { return admits(client, *address); }))
+      lines += address->text + "\n";
+  }
+  return lines;
+}
+
+}  // namespace hapair::files

@@ -1,0 +1,1 @@
+hapair_test(test_agent_storage SOURCES tool_output_test.cc LINKS hapair_agent_storage)
