@@ -105,7 +105,7 @@ std::string address_and_outlet(const FenceDeviceConfig& device) {
 
 ProcessSpec plain_fence_call(const FenceDeviceConfig& device, std::string program, std::string_view action) {
   return {.argv = {std::move(program)},
-          .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
+          .environment = usual_environment(),
           .input = "",
           .timeout = device.timeout,
           .what = fmt::format("fence by {}: {}", device.name, action)};

@@ -105,8 +105,7 @@ void PoolServices::order_units() {
   ProcessSpec reload = systemctl_call({"daemon-reload"}, std::chrono::seconds(90), places_);
   reload.what = "systemctl daemon-reload";
   reloading_units_ = runner_.run(std::move(reload), [warn](const ProcessResult& result) {
-    if (result.end != ProcessResult::End::exited || result.code != 0)
-      warn(objection_of(result, "systemctl daemon-reload"));
+    if (!result.succeeded()) warn(objection_of(result, "systemctl daemon-reload"));
   });
 }
 

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <linux/fs.h>
 #include <sys/ioctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -12,7 +11,7 @@
 #include <set>
 
 #include <array>
-#include "agent/base/os/program_run.h"
+#include "agent/base/os/run_to_end.h"
 #include "agent/storage/disk_layers.h"
 #include "agent/storage/tool_output.h"
 #include "ccm/base/fd.h"
@@ -25,15 +24,14 @@ constexpr int kBlkidFoundNothing = 2;
 
 using Answer = std::expected<std::string, std::string>;
 
-Answer ask(std::vector<std::string> message, Duration wait_limit) {
-  const std::string program = message.front();
-  message.insert(message.begin(),
-                 {"/usr/bin/env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"});
-  auto ran = cli::run_program(message, cli::Output::words, wait_limit);
-  if (!ran) return std::unexpected(ran.error());
-  if (!ran->ended) return std::unexpected(program + " waits for a disk that does not answer");
-  const int code = WIFEXITED(ran->status) ? WEXITSTATUS(ran->status) : -1;
-  if (code == 0 || (program == "blkid" && code == kBlkidFoundNothing)) return std::move(ran->output_text);
+Answer ask(const std::vector<std::string>& words, Duration wait_limit) {
+  const std::string& program = words.front();
+  ProcessResult ran = run_attached(words, wait_limit);
+  if (ran.end == ProcessResult::End::timed_out)
+    return std::unexpected(program + " waits for a disk that does not answer");
+  const bool found_nothing =
+      program == "blkid" && ran.end == ProcessResult::End::exited && ran.code == kBlkidFoundNothing;
+  if (ran.succeeded() || found_nothing) return std::move(ran.out);
   return std::unexpected(program + " failed or is not installed");
 }
 

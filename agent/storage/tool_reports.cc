@@ -51,7 +51,7 @@ std::set<std::string> containers_in(const std::vector<PoolConfig>& pools, const 
 
 ProcessSpec ToolQuery::call() const {
   ProcessSpec spec{.argv = {"/usr/bin/env"},
-                   .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
+                   .environment = usual_environment(),
                    .input = "",
                    .timeout = std::chrono::seconds(60),
                    .what = "a query of LVM or ZFS"};
@@ -73,7 +73,7 @@ ProcessSpec ToolQuery::call() const {
 }
 
 void ToolQuery::take(const ProcessResult& result, ToolReports& reports) const {
-  const bool answered = result.end == ProcessResult::End::exited && result.code == 0;
+  const bool answered = result.succeeded();
   if (kind == Kind::lvm_volumes || kind == Kind::zfs_sync) {
     const std::string subject = kind == Kind::lvm_volumes ? "lvm/" : "zfs/" + zfs_pool;
     reports.unanswered.erase(subject);

@@ -73,7 +73,7 @@ std::expected<Spawned, int> spawn_with_pipes(const ProcessSpec& spec) {
                           .in = input->get(),
                           .out = out->write_end.get(),
                           .err = err->write_end.get(),
-                          .isolated = true,
+                          .isolated = !spec.attached,
                           .keep_priority = spec.urgent});
   if (!pid) return std::unexpected(pid.error());
   Spawned spawned;
@@ -81,7 +81,7 @@ std::expected<Spawned, int> spawn_with_pipes(const ProcessSpec& spec) {
   spawned.pidfd = Fd(static_cast<int>(::syscall(SYS_pidfd_open, spawned.pid, 0)));
   if (!spawned.pidfd.valid()) {
     const int pidfd_error = errno;
-    ::kill(-spawned.pid, SIGKILL);
+    ::kill(spec.attached ? spawned.pid : -spawned.pid, SIGKILL);
     ::waitpid(spawned.pid, nullptr, 0);
     return std::unexpected(pidfd_error);
   }
@@ -99,6 +99,11 @@ constexpr Duration kRepollDelay = std::chrono::milliseconds(5);
 constexpr int kSamples = 20;
 
 }  // namespace
+
+std::vector<std::string> usual_environment(std::vector<std::string> more) {
+  more.insert(more.begin(), {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"});
+  return more;
+}
 
 std::string objection_of(const ProcessResult& result, std::string_view program) {
   std::string words = printable_line(last_line(result.err));
@@ -137,6 +142,7 @@ class SystemProcess final : public RunningProcess {
     out_.fd = std::move(spawned->out);
     err_.fd = std::move(spawned->err);
     for (Stream* stream : {&out_, &err_}) {
+      if (spec_.attached) stream->capture = Capture(SIZE_MAX);
       stream->source = watch_fd(runner.loop_, stream->fd.get(), EPOLLIN, on_readable, stream);
     }
     ended_ = watch_fd(runner.loop_, pidfd_.get(), EPOLLIN, on_ended, this);
@@ -254,6 +260,15 @@ class SystemProcess final : public RunningProcess {
     finish();
   }
 
+  int abandon(const std::string& reason) {
+    result_.reason = reason;
+    ::kill(pid_, SIGKILL);
+    ended_.reset();
+    runner_->linger(std::exchange(pid_, 0), std::move(pidfd_));
+    finish();
+    return 0;
+  }
+
   static int on_not_started(sd_event_source*, void* context) {
     static_cast<SystemProcess*>(context)->finish();
     return 0;
@@ -275,6 +290,7 @@ class SystemProcess final : public RunningProcess {
       case Stage::running:
         self->stage_ = Stage::terminated;
         self->result_.end = ProcessResult::End::timed_out;
+        if (self->spec_.attached) return self->abandon(ran);
         self->result_.reason = ran + " and was stopped with " + self->stop_signal_name();
         signal_group(self->pid_, self->spec_.interrupt ? SIGINT : SIGTERM);
         self->timer_ = call_at(self->runner_->loop_, now + kKillAfter, on_timer, self);

@@ -47,6 +47,9 @@ struct ProcessSpec {
   // still ended after kLongestPatience timeouts.
   bool patient = false;
   bool urgent = false;  // it keeps hapaird's raised priority
+  // It stays in this process's group and session, so whoever kills this process or waits for it does the same for the
+  // program. At the timeout it is killed and not awaited. Its whole output is kept.
+  bool attached = false;
 };
 
 struct ProcessResult {
@@ -64,7 +67,12 @@ struct ProcessResult {
   std::string err;
   Instant started_at;
   Duration took{};
+
+  [[nodiscard]] bool succeeded() const { return end == End::exited && code == 0; }
 };
+
+// The PATH of a system service and a locale with English messages, followed by `more`.
+std::vector<std::string> usual_environment(std::vector<std::string> more = {});
 
 // Why the program failed: its last output, or how it ended. `program` is its name in the message.
 std::string objection_of(const ProcessResult& result, std::string_view program);

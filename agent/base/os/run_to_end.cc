@@ -3,6 +3,7 @@
 #include <systemd/sd-event.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -26,10 +27,27 @@ ProcessResult run_to_end(ProcessSpec spec) {
   return std::move(*result);
 }
 
-const std::vector<std::string>& usual_environment() {
-  static const std::vector<std::string> kEnvironment{
-      "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"};
-  return kEnvironment;
+std::vector<std::string> inherited_environment() {
+  std::vector<std::string> environment;
+  for (char** entry = environ; *entry != nullptr; ++entry) environment.emplace_back(*entry);
+  return environment;
+}
+
+ProcessSpec tool_call(std::vector<std::string> words, Duration timeout) {
+  if (std::string& program = words.front(); !program.contains('/')) {
+    const std::string found = program_named(program);
+    program = found.empty() ? "/usr/sbin/" + program : found;
+  }
+  return {.argv = std::move(words), .environment = usual_environment(), .input = "", .timeout = timeout};
+}
+
+ProcessResult run_attached(std::vector<std::string> words, Duration timeout) {
+  ProcessSpec spec = tool_call(std::move(words), std::max(timeout, Duration(1)));
+  spec.attached = true;
+  spec.environment = inherited_environment();
+  std::erase_if(spec.environment, [](const std::string& entry) { return entry.starts_with("LC_ALL="); });
+  spec.environment.emplace_back("LC_ALL=C");
+  return run_to_end(std::move(spec));
 }
 
 std::string program_named(const std::string& name) {

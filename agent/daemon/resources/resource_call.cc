@@ -18,8 +18,6 @@
 namespace hapair::agent {
 namespace {
 
-constexpr std::string_view kPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-
 struct OcfCode {
   int code;
   std::string_view name;
@@ -64,9 +62,7 @@ ProcessSpec ocf_call(const PoolConfig& pool, const ResourceConfig& resource, Res
   ProcessSpec spec;
   spec.timeout = timeout_of(resource, action);
   spec.argv = {ocf_program(places.ocf_root, resource), std::string(text_of(action))};
-  spec.environment = {
-      std::string(kPath),
-      "LC_ALL=C",
+  spec.environment = usual_environment({
       "OCF_ROOT=" + places.ocf_root,
       "OCF_RA_VERSION_MAJOR=1",
       "OCF_RA_VERSION_MINOR=1",
@@ -78,20 +74,16 @@ ProcessSpec ocf_call(const PoolConfig& pool, const ResourceConfig& resource, Res
       "HA_RSCTMP=" + places.scratch_dir,
       "HA_LOGFACILITY=none",
       "HA_debug=0",
-  };
-  for (const auto& [name, value] : resource.parameters) {
-    std::string variable = "OCF_RESKEY_";
-    variable += name;
-    variable += '=';
-    spec.environment.push_back(variable + value);
-  }
+  });
+  for (const auto& [name, value] : resource.parameters)
+    spec.environment.push_back(std::string("OCF_RESKEY_").append(name).append("=").append(value));
   return spec;
 }
 
 ProcessSpec reserve_call(const PoolConfig& pool, const ResourceConfig& resource, ResourceAction action,
                          const ResourcePlaces& places) {
   ProcessSpec spec{.argv = {places.reserve_program, std::string(text_of(action))},
-                   .environment = {std::string(kPath), "LC_ALL=C"},
+                   .environment = usual_environment(),
                    .input = "",
                    .timeout = timeout_of(resource, action)};
   spec.argv.insert(spec.argv.end(), places.reserve_identity.begin(), places.reserve_identity.end());
@@ -235,8 +227,8 @@ ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, Reso
 
 ProcessSpec metadata_call(const ResourceConfig& resource, const ResourcePlaces& places) {
   return {.argv = {ocf_program(places.ocf_root, resource), "meta-data"},
-          .environment = {std::string(kPath), "LC_ALL=C", "OCF_ROOT=" + places.ocf_root, "OCF_RA_VERSION_MAJOR=1",
-                          "OCF_RA_VERSION_MINOR=1", "OCF_RESOURCE_TYPE=" + resource.agent},
+          .environment = usual_environment({"OCF_ROOT=" + places.ocf_root, "OCF_RA_VERSION_MAJOR=1",
+                                            "OCF_RA_VERSION_MINOR=1", "OCF_RESOURCE_TYPE=" + resource.agent}),
           .input = "",
           .timeout = std::chrono::seconds(20),
           .what = resource.type + " meta-data"};

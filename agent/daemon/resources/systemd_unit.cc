@@ -43,7 +43,7 @@ bool stop_command_failed(const std::string& output) {
 
 ProcessSpec systemctl_call(const std::vector<std::string>& words, Duration timeout, const ResourcePlaces& places) {
   ProcessSpec spec{.argv = {places.systemctl, "--no-ask-password", "--no-pager"},
-                   .environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", "SYSTEMD_COLORS=0"},
+                   .environment = usual_environment({"SYSTEMD_COLORS=0"}),
                    .input = "",
                    .timeout = timeout};
   spec.argv.insert(spec.argv.end(), words.begin(), words.end());

@@ -12,7 +12,7 @@ namespace {
 
 // The reason for a veto; empty if the program allows the move.
 std::string objection(const VetoConfig& veto, const ProcessResult& result) {
-  const bool none = result.end == ProcessResult::End::exited && result.code == 0;
+  const bool none = result.succeeded();
   return none ? "" : objection_of(without_secrets(result, secrets_in_command(veto.program)), "it");
 }
 
@@ -66,14 +66,14 @@ void Vetoes::run_next(PoolIndex pool) {
   if (round.next == vetoes.size()) return;
   const PoolConfig& config = (*pools_)[pool];
   const VetoConfig& veto = config.vetoes[round.next];
-  ProcessSpec spec{.argv = veto.program,
-                   .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C",
-                                   "HAPAIR_POOL=" + config.name.text(), "HAPAIR_NODE=" + node_->text(),
-                                   "HAPAIR_PARTNER=" + partner_->text()},
-                   .input = "",
-                   .timeout = veto.timeout,
-                   .what = config.name.text() + " veto " + veto.name,
-                   .patient = true};
+  ProcessSpec spec{
+      .argv = veto.program,
+      .environment = usual_environment(
+          {"HAPAIR_POOL=" + config.name.text(), "HAPAIR_NODE=" + node_->text(), "HAPAIR_PARTNER=" + partner_->text()}),
+      .input = "",
+      .timeout = veto.timeout,
+      .what = config.name.text() + " veto " + veto.name,
+      .patient = true};
   round.running = runner_->run(std::move(spec), [this, pool](const ProcessResult& result) { answered(pool, result); });
 }
 

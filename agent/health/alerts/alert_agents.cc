@@ -88,7 +88,7 @@ void AlertAgents::ended(std::size_t index, const ProcessResult& result) {
   Agent& agent = agents_[index];
   const auto over = std::move(agent.running);  // keeps the process object alive until this callback returns
   agent.left_behind = result.left_behind;
-  if (result.end == ProcessResult::End::exited && result.code == 0) {
+  if (result.succeeded()) {
     agent.reported = false;
   } else {
     fail(index, objection_of(without_secrets(result, secrets_of(configs_[index])), "it"));

@@ -168,7 +168,7 @@ ClusterAlert PairAlerts::resource_alert(std::string resource, std::string task, 
 
 std::vector<std::string> alert_environment(const ClusterAlert& alert, const AlertAgentConfig& agent,
                                            std::uint64_t sequence, const std::string& version) {
-  std::vector<std::string> out{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"};
+  std::vector<std::string> out = usual_environment();
   const auto set = [&](const char* name, const std::string& value) { out.push_back(std::string(name) + "=" + value); };
   set("CRM_alert_kind", std::string(text_of(alert.kind)));
   set("CRM_alert_version", version);

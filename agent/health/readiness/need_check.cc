@@ -12,7 +12,6 @@
 #include <cstring>
 #include <sstream>
 #include "agent/base/os/printable.h"
-#include "agent/base/os/program_run.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/health/readiness/route_check.h"
 #include "agent/storage/member_search.h"
@@ -113,10 +112,10 @@ class NeedChecker {
 
   // In lv_attr, the first letter is the volume's type, and the ninth is "p" if a disk of it is missing.
   static bool lacks_plain_volume(const std::string& group) {
-    const auto shown = cli::run_program(
-        {program_named("lvm"), "lvs", "--foreign", "--readonly", "--noheadings", "-o", "lv_attr", "--", group},
-        cli::Output::words, kToolTimeout);
-    std::istringstream words(shown ? shown->output_text : "");
+    std::istringstream words(
+        run_attached({"lvm", "lvs", "--foreign", "--readonly", "--noheadings", "-o", "lv_attr", "--", group},
+                     kToolTimeout)
+            .out);
     for (std::string flags; words >> flags;) {
       if (flags.size() == 10 && flags[8] == 'p' && flags[0] == '-') return true;
     }
@@ -125,9 +124,9 @@ class NeedChecker {
 
   void check_system_id() const {
     if (!tools_ready_ || ::geteuid() != 0) return;
-    const auto shown = cli::run_program({program_named("lvm"), "systemid"}, cli::Output::words, kToolTimeout);
-    if (!shown || !shown->ended || shown->status != 0) return;
-    const std::string& text = shown->output_text;
+    const ProcessResult shown = run_attached({"lvm", "systemid"}, kToolTimeout);
+    if (!shown.succeeded()) return;
+    const std::string& text = shown.out;
     if (text.find_first_not_of(" \n", text.find(':') + 1) == std::string::npos)
       add({true, "LVM has no system ID", "", kPrepareCommand});
   }
@@ -191,7 +190,7 @@ std::vector<ReadinessGap> gaps_in(const ProcessResult& result) {
   }
   if (result.end == ProcessResult::End::timed_out && !reading.empty()) {
     gaps.push_back({true, reading + " does not answer", kRepairPath});
-  } else if (result.end != ProcessResult::End::exited || result.code != 0) {
+  } else if (!result.succeeded()) {
     gaps.push_back(
         {false, "its disks and programs could not be checked: " + objection_of(result, "hapaird"), "", "hapair check"});
   }

@@ -48,7 +48,7 @@ void ClusterReporter::say(ClusterNotice word) {
   if (word == ClusterNotice::look) return;
   said_ = word;
   ProcessSpec spec{.argv = {config_->stonith_admin, word == ClusterNotice::down ? "--confirm" : "--reboot", node_},
-                   .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
+                   .environment = usual_environment(),
                    .input = "",
                    .timeout = config_->timeout,
                    .what = "telling the cluster"};
@@ -57,7 +57,7 @@ void ClusterReporter::say(ClusterNotice word) {
 
 void ClusterReporter::answered(ClusterNotice word, const ProcessResult& result) {
   const auto ended = std::move(running_);  // keeps the process object alive until this callback returns
-  const bool done = result.end == ProcessResult::End::exited && result.code == 0;
+  const bool done = result.succeeded();
   done_(ClusterReported{.word = word,
                         .done = done,
                         .output_text = done ? "" : objection_of(result, "stonith_admin"),

@@ -40,10 +40,6 @@ std::optional<std::uint32_t> number_in(std::string_view list, std::string_view n
   return number_of(value_in(list, name, "u32"));
 }
 
-bool exited_cleanly(const ProcessResult& result) {
-  return result.end == ProcessResult::End::exited && result.code == 0;
-}
-
 std::string not_lowered(const ProcessResult& result) {
   return "cannot lower Corosync's totem.consensus for the membership check, so the usual timeout applies: " +
          objection_of(result, "corosync-cmapctl");
@@ -57,7 +53,7 @@ MembershipCheck::MembershipCheck(const Parts& parts, Done done, Trouble trouble)
 void MembershipCheck::ask(std::vector<std::string> arguments, Answer answer) {
   arguments.insert(arguments.begin(), parts_.config->cmapctl);
   ProcessSpec spec{.argv = std::move(arguments),
-                   .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
+                   .environment = usual_environment(),
                    .input = "",
                    .timeout = std::min(parts_.config->timeout, kLongestAnswer),
                    .what = "asking Corosync"};
@@ -107,7 +103,7 @@ void MembershipCheck::found(const ProcessResult& result) {
     }
     return end("");
   }
-  if (!exited_cleanly(result)) return end(objection_of(result, "corosync-cmapctl"));
+  if (!result.succeeded()) return end(objection_of(result, "corosync-cmapctl"));
   const auto set = number_in(result.out, kConsensus);
   const auto in_force = set ? set : number_in(result.out, kInForce);
   const auto wanted = static_cast<std::uint32_t>(parts_.config->consensus / std::chrono::milliseconds(1));
@@ -119,7 +115,7 @@ void MembershipCheck::found(const ProcessResult& result) {
 }
 
 void MembershipCheck::noted(const ProcessResult& result) {
-  if (!exited_cleanly(result)) {  // without the note, a restarted hapaird could not restore the timeout
+  if (!result.succeeded()) {  // without the note, a restarted hapaird could not restore the timeout
     lowered_.reset();
     trouble_(not_lowered(result));
     return gather();
@@ -128,14 +124,14 @@ void MembershipCheck::noted(const ProcessResult& result) {
 }
 
 void MembershipCheck::lowered(const ProcessResult& result) {
-  if (!exited_cleanly(result)) trouble_(not_lowered(result));
+  if (!result.succeeded()) trouble_(not_lowered(result));
   gather();
 }
 
 void MembershipCheck::gather() { ask({"-s", "runtime.force_gather", "str", "yes"}, &MembershipCheck::gathered); }
 
 void MembershipCheck::gathered(const ProcessResult& result) {
-  end(exited_cleanly(result) ? "" : objection_of(result, "corosync-cmapctl"));
+  end(result.succeeded() ? "" : objection_of(result, "corosync-cmapctl"));
 }
 
 void MembershipCheck::end(const std::string& output_text) {
@@ -164,7 +160,7 @@ int MembershipCheck::on_put_back(sd_event_source*, std::uint64_t, void* context)
 }
 
 void MembershipCheck::put_back(const ProcessResult& result) {
-  if (!exited_cleanly(result)) return was_put_back(result);
+  if (!result.succeeded()) return was_put_back(result);
   // The note is gone if Corosync has restarted. If someone has changed the value meanwhile, keep theirs.
   if (value_in(result.out, kNote, "str").empty()) return forgotten(result);
   if (number_in(result.out, kConsensus) != lowered_->to_ms) return forget();
@@ -173,7 +169,7 @@ void MembershipCheck::put_back(const ProcessResult& result) {
 }
 
 void MembershipCheck::was_put_back(const ProcessResult& result) {
-  if (exited_cleanly(result)) return forget();
+  if (result.succeeded()) return forget();
   if (wanted_) return end("");
   if (++tries_ < kTries) return put_back_later();
   trouble_("cannot restore Corosync's totem.consensus after the membership check: " +

@@ -16,7 +16,7 @@
 #include <sstream>
 #include <thread>
 
-#include "agent/base/os/program_run.h"
+#include "agent/base/os/run_to_end.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/drill_config.h"
 #include "agent/tools/client/length.h"
@@ -433,11 +433,10 @@ class Drill {
   }
   [[nodiscard]] Json records_there() const {
     const std::int64_t since_s = (clock_.wall_us() - began_us_) / 1'000'000 + 2;
-    const auto ran =
-        cli::run_program(on_partner(drills_, {"hapair", "events", "--json", "--since", std::to_string(since_s) + "s"}),
-                         cli::Output::words, kRecordsTimeout);
+    const auto ran = agent::run_attached(
+        on_partner(drills_, {"hapair", "events", "--json", "--since", std::to_string(since_s) + "s"}), kRecordsTimeout);
     Json all = Json::array();
-    std::istringstream lines(ran ? ran->output_text : std::string());
+    std::istringstream lines(ran.out);
     for (std::string line; std::getline(lines, line);) {
       Json record = Json::parse(line, nullptr, false);
       if (record.is_object() && record.contains("when_ns")) all.push_back(std::move(record));

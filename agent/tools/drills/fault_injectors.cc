@@ -48,7 +48,7 @@ Done run_argv(std::vector<std::string> words, std::string input = "") {
                                                   .environment = agent::usual_environment(),
                                                   .input = std::move(input),
                                                   .timeout = kProgramTimeout});
-  if (result.end == ProcessResult::End::exited && result.code == 0) return {};
+  if (result.succeeded()) return {};
   return std::unexpected(fmt::format("{}: {}", program, agent::objection_of(result, program)));
 }
 
@@ -124,7 +124,7 @@ class CallInjector final : public FaultInjector {
   explicit CallInjector(ProcessSpec spec) : spec_(std::move(spec)) {}
   Done inject() override {
     const ProcessResult result = agent::run_to_end(spec_);
-    if (result.end == ProcessResult::End::exited && result.code == 0) return {};
+    if (result.succeeded()) return {};
     return std::unexpected(agent::objection_of(result, spec_.argv.front()));
   }
   Done undo() override { return {}; }

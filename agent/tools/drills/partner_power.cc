@@ -26,11 +26,9 @@ bool reads_on(const FenceDeviceConfig& device) {
   return agent::power_state_of(device, agent::run_to_end(agent::fence_call(device, "status"))) == agent::PowerState::on;
 }
 
-bool succeeded(const ProcessResult& result) { return result.end == ProcessResult::End::exited && result.code == 0; }
-
 std::expected<void, std::string> order(const FenceDeviceConfig& device, std::string_view action) {
   const ProcessResult result = ask_device(device, action);
-  if (succeeded(result)) return {};
+  if (result.succeeded()) return {};
   return std::unexpected(fmt::format("fence device {} failed to run \"{}\": {}", device.name, action,
                                      agent::objection_of(result, device.program)));
 }

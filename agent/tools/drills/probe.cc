@@ -92,8 +92,7 @@ std::string served(const ProbeTarget& target, const Fd& fd, Instant until) {
 
 std::string ended_well(const std::vector<std::string>& words) {
   using End = agent::ProcessResult::End;
-  const auto result = agent::run_to_end(
-      {.argv = words, .environment = agent::usual_environment(), .input = "", .timeout = kCommandTimeout});
+  const auto result = agent::run_tool(words, kCommandTimeout);
   if (result.end != End::exited) return "the command did not finish";
   return result.code == 0 ? std::string() : fmt::format("the command exited with status {}", result.code);
 }

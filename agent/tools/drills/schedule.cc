@@ -24,11 +24,8 @@ constexpr Duration kSystemctlTimeout = std::chrono::seconds(30);
 
 std::expected<void, std::string> run_systemd(std::vector<std::string> words) {
   const std::string program = words.front();
-  const auto result = agent::run_to_end({.argv = std::move(words),
-                                         .environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
-                                         .input = "",
-                                         .timeout = kSystemctlTimeout});
-  if (result.end == agent::ProcessResult::End::exited && result.code == 0) return {};
+  const auto result = agent::run_tool(std::move(words), kSystemctlTimeout);
+  if (result.succeeded()) return {};
   return std::unexpected(agent::objection_of(result, program));
 }
 

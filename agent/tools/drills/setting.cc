@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "agent/base/os/program_run.h"
+#include "agent/base/os/run_to_end.h"
 #include "agent/tools/render/answer.h"
 
 namespace hapair::drills {
@@ -51,16 +51,16 @@ PairView observe_pair(const Common& common, const agent::DrillConfig& drills) {
         "drills.partner_command is not set; set it to a command such as [\"/usr/bin/ssh\", \"root@PARTNER\"]";
     return view;
   }
-  const auto ran =
-      cli::run_program(on_partner(drills, {"hapair", "status", "--json"}), cli::Output::words, kPartnerTimeout);
-  Json there = ran ? Json::parse(ran->output_text, nullptr, false) : Json();
+  const auto ran = agent::run_attached(on_partner(drills, {"hapair", "status", "--json"}), kPartnerTimeout);
+  Json there = Json::parse(ran.out, nullptr, false);
   if (there.is_object() && !there.contains("error")) {
     view.there = std::move(there);
   } else if (view.here.is_object()) {
-    view.silence = !ran                ? ran.error()
-                   : there.is_object() ? there.value("error", std::string())
-                   : !ran->ended       ? fmt::format("no answer within {:.0f} s", ms_of(kPartnerTimeout) / 1000)
-                                       : "running hapair status through drills.partner_command failed";
+    using End = agent::ProcessResult::End;
+    view.silence = ran.end == End::could_not_start ? ran.reason
+                   : there.is_object()             ? there.value("error", std::string())
+                   : ran.end == End::timed_out ? fmt::format("no answer within {:.0f} s", ms_of(kPartnerTimeout) / 1000)
+                                               : "running hapair status through drills.partner_command failed";
   }
   return view;
 }

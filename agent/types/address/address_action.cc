@@ -138,10 +138,8 @@ Done create_namespace(const std::string& name) {
   for (const std::vector<std::string>& command :
        {std::vector<std::string>{program_named("ip"), "netns", "add", name},
         std::vector<std::string>{program_named("ip"), "-n", name, "link", "set", "lo", "up"}}) {
-    const ProcessResult result = run_to_end(
-        {.argv = command, .environment = usual_environment(), .input = "", .timeout = std::chrono::seconds(20)});
-    if (result.end != ProcessResult::End::exited || result.code != 0)
-      return std::unexpected(objection_of(result, "ip"));
+    const ProcessResult result = run_tool(command, std::chrono::seconds(20));
+    if (!result.succeeded()) return std::unexpected(objection_of(result, "ip"));
   }
   return {};
 }

@@ -9,7 +9,6 @@
 #include <cstring>
 #include <set>
 #include <utility>
-#include "agent/base/os/program_run.h"
 #include "agent/base/os/run_to_end.h"
 #include "ccm/base/direct_io.h"
 
@@ -20,11 +19,10 @@ constexpr int kOpenTries = 3000;
 constexpr useconds_t kOpenPauseUs = 10'000;
 constexpr int kTriesPerNaming = 100;
 
-Outcome run_tool(std::vector<std::string> words) {
-  const std::string name = std::exchange(words.front(), agent::program_named(words.front()));
-  const auto ran = cli::run_program(words, cli::Output::errors, std::chrono::seconds(30));
-  if (ran && ran->ended && ran->status == 0) return {};
-  return std::unexpected(name + " failed: " + (ran ? ran->output_text : ran.error()));
+Outcome run_tool(const std::vector<std::string>& words) {
+  const agent::ProcessResult ran = agent::run_attached(words, std::chrono::seconds(30));
+  if (ran.succeeded()) return {};
+  return std::unexpected(words.front() + " failed: " + ran.reason + ran.err);
 }
 
 // udev leaves a volume unnamed if ZFS has refused to open it.

@@ -18,7 +18,7 @@ constexpr std::string_view kRefusedByDrbd =
     "DRBD has refused the connection, as it does if a disk is too small or holds other data; see journalctl --dmesg";
 
 std::string problem_in(const ProcessResult& result) {
-  return result.end == ProcessResult::End::exited && result.code == 0 ? "" : objection_of(result, "the DRBD agent");
+  return result.succeeded() ? "" : objection_of(result, "the DRBD agent");
 }
 
 }  // namespace

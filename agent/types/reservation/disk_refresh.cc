@@ -15,7 +15,6 @@
 #include <sstream>
 #include <vector>
 
-#include "agent/base/os/program_run.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/storage/disk_layers.h"
 #include "agent/types/reservation/scsi_command.h"
@@ -35,12 +34,7 @@ Fd open_device(const BlockDevice& device) {
   return Fd(::open(device.display_name().c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
 }
 
-std::string run_tool(std::vector<std::string> words) {
-  words.front() = program_named(words.front());
-  if (words.front().empty()) return {};
-  const auto ran = cli::run_program(words, cli::Output::words, kRefreshTimeout);
-  return ran ? ran->output_text : "";
-}
+std::string output_of(std::vector<std::string> words) { return run_attached(std::move(words), kRefreshTimeout).out; }
 
 // The disk's own answer to READ CAPACITY (16). Zero if it lacks that command, and nothing if it does not answer.
 std::optional<std::uint64_t> real_sectors(const BlockDevice& disk) {
@@ -76,7 +70,7 @@ bool has_stale_partition(const BlockDevice& disk) {
   std::uint64_t used = kUsualSlack;
   for (const BlockDevice& partition : partitions_of(disk)) used += known.emplace_back(sectors_of(partition));
   if (known.empty() || used >= sectors_of(disk) || std::ranges::min(known) <= kExtendedPartition) return false;
-  std::istringstream table(run_tool({"partx", "--show", "--noheadings", "--output", "SECTORS", disk.display_name()}));
+  std::istringstream table(output_of({"partx", "--show", "--noheadings", "--output", "SECTORS", disk.display_name()}));
   std::uint64_t listed = kUsualSlack;
   for (std::uint64_t sectors = 0; table >> sectors;) listed += sectors;
   return listed > used;
@@ -88,8 +82,8 @@ std::string follow_partitions(const BlockDevice& disk) {
   for (int round = 0; has_stale_partition(disk); ++round) {
     if (round == 2)
       return "the partitions of " + disk.display_name() + " have changed, but the kernel has the old ones";
-    run_tool(map ? std::vector<std::string>{"kpartx", "-u", "-p", "-part", disk.display_name()}
-                 : std::vector<std::string>{"partx", "--update", disk.display_name()});
+    output_of(map ? std::vector<std::string>{"kpartx", "-u", "-p", "-part", disk.display_name()}
+                  : std::vector<std::string>{"partx", "--update", disk.display_name()});
   }
   return {};
 }
@@ -100,7 +94,7 @@ std::string follow_scsi_disk(const BlockDevice& disk) {
     if (sectors_of(path) < real) rescan(path);
   }
   if (const std::string map = disk.attribute("dm/name"); !map.empty() && sectors_of(disk) < real)
-    run_tool({"multipathd", "resize", "map", map});
+    output_of({"multipathd", "resize", "map", map});
   if (sectors_of(disk) < real) return disk.display_name() + " has grown, but the kernel still has its old size";
   return follow_partitions(disk);
 }
@@ -111,8 +105,8 @@ bool drops_flushes(const BlockDevice& device) { return device.attribute("queue/w
 void reload_table(const BlockDevice& map) {
   const std::string uuid = map.attribute("dm/uuid");
   if (!uuid.starts_with("mpath-") && !uuid.starts_with("part") && !uuid.starts_with("LVM-")) return;
-  run_tool({"sh", "-c", R"(t=$("$0" table "$1") && echo "$t" | "$0" reload "$1" && "$0" resume --noudevsync "$1")",
-            program_named("dmsetup"), map.attribute("dm/name")});
+  output_of({"sh", "-c", R"(t=$("$0" table "$1") && echo "$t" | "$0" reload "$1" && "$0" resume --noudevsync "$1")",
+             program_named("dmsetup"), map.attribute("dm/name")});
 }
 
 std::string pass_flushes_above(const BlockDevice& device) {

@@ -68,9 +68,8 @@ std::expected<ReloadOutcome, Failure> request_reload(const Common& common) {
 
 std::expected<void, Failure> systemctl(std::vector<std::string> words) {
   words.insert(words.begin(), "/usr/bin/systemctl");
-  const agent::ProcessResult ran = agent::run_to_end(
-      {.argv = words, .environment = agent::usual_environment(), .input = {}, .timeout = kRestartTimeout});
-  if (ran.end == agent::ProcessResult::End::exited && ran.code == 0) return {};
+  const agent::ProcessResult ran = agent::run_tool(words, kRestartTimeout);
+  if (ran.succeeded()) return {};
   return std::unexpected(
       Failure{Exit::failed, "systemctl " + words[1] + " failed: " + agent::printable_line(ran.reason + ran.err)});
 }

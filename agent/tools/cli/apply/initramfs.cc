@@ -41,10 +41,8 @@ bool initramfs_is_stale(const agent::AgentConfig& config, bool key_file_changes)
 std::expected<void, std::string> rebuild_initramfs(const agent::AgentConfig& config) {
   const std::vector<std::string> command = initramfs_command();
   if (command.empty()) return {};
-  const agent::ProcessResult result = agent::run_to_end(
-      {.argv = command, .environment = agent::usual_environment(), .input = "", .timeout = std::chrono::minutes(15)});
-  if (result.end != agent::ProcessResult::End::exited || result.code != 0)
-    return std::unexpected(agent::objection_of(result, command.front()));
+  const agent::ProcessResult result = agent::run_tool(command, std::chrono::minutes(15));
+  if (!result.succeeded()) return std::unexpected(agent::objection_of(result, command.front()));
   std::error_code ignored;
   std::filesystem::create_directories(config.state_dir, ignored);
   return replace_file(initramfs_record(config), initramfs_settings(config), Durability::on_disk);

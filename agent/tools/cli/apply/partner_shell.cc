@@ -23,10 +23,10 @@ PartnerShell::PartnerShell(const Common& common, const std::string& via, const s
 
 agent::ProcessResult PartnerShell::run(const std::vector<std::string>& arguments, std::string input,
                                        Duration timeout) const {
-  agent::ProcessSpec spec{.argv = words_, .environment = {}, .input = std::move(input), .timeout = timeout};
+  agent::ProcessSpec spec{
+      .argv = words_, .environment = agent::inherited_environment(), .input = std::move(input), .timeout = timeout};
   spec.argv.emplace_back("hapair");
   spec.argv.insert(spec.argv.end(), arguments.begin(), arguments.end());
-  for (char** variable = environ; *variable != nullptr; ++variable) spec.environment.emplace_back(*variable);
   return agent::run_to_end(std::move(spec));
 }
 

@@ -130,7 +130,7 @@ Exit change_copy(const Common& common, const DrbdOptions& options, Planner plann
   call.argv.push_back(change->argument);
   call.timeout = std::chrono::hours(1);
   const agent::ProcessResult result = agent::run_to_end(call);
-  if (result.end != agent::ProcessResult::End::exited || result.code != 0)
+  if (!result.succeeded())
     return complain(common, {Exit::failed, agent::printable_line(agent::objection_of(result, "the DRBD agent"))});
   print(change->done + "\n");
   return Exit::ok;

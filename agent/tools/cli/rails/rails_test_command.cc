@@ -24,17 +24,11 @@ constexpr Duration kRailWatch = std::chrono::seconds(3);
 constexpr useconds_t kRailPollUs = 5'000;
 
 // The probe needs the variables that select this node's configuration section and that configure the RDMA library.
-std::vector<std::string> inherited_environment() {
-  std::vector<std::string> environment;
-  for (char** entry = environ; *entry != nullptr; ++entry) environment.emplace_back(*entry);
-  return environment;
-}
-
 void add_device_facts(const Common& common, std::vector<RailFindings>& rails) {
   if (std::ranges::find(rails, "verbs", &RailFindings::fabric) == rails.end()) return;
   const agent::ProcessResult probe = agent::run_to_end(
       {.argv = {agent::AgentPlaces::from_environment().ccm_program, "--config", common.config, "--probe-rails"},
-       .environment = inherited_environment(),
+       .environment = agent::inherited_environment(),
        .input = {},
        .timeout = std::chrono::seconds(60)});
   std::istringstream lines(probe.out);

@@ -104,7 +104,7 @@ std::expected<void, std::string> write_archive(const ReportFiles& files, const s
   if (problem.empty()) {
     const agent::ProcessResult ran =
         run_for_report({agent::program_named("tar"), "--force-local", "-czf", path, "-C", folder, "hapair-report"});
-    if (ran.end != agent::ProcessResult::End::exited || ran.code != 0) problem = agent::objection_of(ran, "tar");
+    if (!ran.succeeded()) problem = agent::objection_of(ran, "tar");
   }
   std::filesystem::remove_all(folder, ignored);
   if (problem.empty()) return {};

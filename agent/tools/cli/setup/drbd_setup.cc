@@ -31,10 +31,8 @@ std::string wanted_resource_file(const agent::DrbdConfig& drbd) {
 }
 
 agent::ProcessResult dry_run(const char* command, const agent::DrbdConfig& drbd) {
-  return agent::run_to_end({.argv = {agent::program_named("drbdadm"), "--dry-run", command, drbd.resource},
-                            .environment = agent::usual_environment(),
-                            .input = "",
-                            .timeout = std::chrono::seconds(30)});
+  return agent::run_tool({agent::program_named("drbdadm"), "--dry-run", command, drbd.resource},
+                         std::chrono::seconds(30));
 }
 
 // A file that hapair has yet to write is checked once it is there.

@@ -221,11 +221,7 @@ std::map<std::string, std::string> own_addresses() {
 std::string own_bmc_address() {
   const std::string program = agent::program_named("ipmitool");
   if (program.empty()) return {};
-  std::istringstream lines(agent::run_to_end({.argv = {program, "lan", "print"},
-                                              .environment = agent::usual_environment(),
-                                              .input = "",
-                                              .timeout = std::chrono::seconds(20)})
-                               .out);
+  std::istringstream lines(agent::run_tool({program, "lan", "print"}, std::chrono::seconds(20)).out);
   constexpr std::string_view kLabel = "IPAddress:";
   for (std::string line; std::getline(lines, line);) {
     std::erase(line, ' ');

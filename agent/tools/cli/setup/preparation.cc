@@ -48,11 +48,8 @@ void add_needs(const agent::ResourceConfig& resource, StackNeeds& needs) {
 std::optional<std::string> answer_of(std::vector<std::string> command) {
   command.front() = agent::program_named(command.front());
   if (command.front().empty()) return std::nullopt;
-  agent::ProcessResult result = agent::run_to_end({.argv = std::move(command),
-                                                   .environment = agent::usual_environment(),
-                                                   .input = "",
-                                                   .timeout = std::chrono::seconds(30)});
-  if (result.end != agent::ProcessResult::End::exited || result.code != 0) return std::nullopt;
+  agent::ProcessResult result = agent::run_tool(std::move(command), std::chrono::seconds(30));
+  if (!result.succeeded()) return std::nullopt;
   std::erase_if(result.out, [](char c) { return c == ' ' || c == '\n'; });
   return result.out;
 }
@@ -189,9 +186,8 @@ std::expected<void, std::string> run_preparation(const PreparationStep& step) {
   std::vector<std::string> command = step.command;
   command.front() = agent::program_named(step.command.front());
   if (command.front().empty()) return std::unexpected(step.command.front() + " is not installed");
-  const agent::ProcessResult result = agent::run_to_end(
-      {.argv = command, .environment = agent::usual_environment(), .input = "", .timeout = std::chrono::minutes(2)});
-  if (result.end == agent::ProcessResult::End::exited && result.code == 0) return {};
+  const agent::ProcessResult result = agent::run_tool(command, std::chrono::minutes(2));
+  if (result.succeeded()) return {};
   return std::unexpected(agent::objection_of(result, step.command.front()));
 }
 

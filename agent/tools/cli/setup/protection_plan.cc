@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 #include <netdb.h>
-#include <sys/wait.h>
 
 #include <algorithm>
 #include <chrono>
@@ -10,7 +9,7 @@
 #include <optional>
 
 #include "agent/base/os/printable.h"
-#include "agent/base/os/program_run.h"
+#include "agent/base/os/run_to_end.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/fence_programs.h"
 #include "agent/tools/cli/setup/plan_text.h"
@@ -25,12 +24,11 @@ using Choices = std::vector<std::string>;
 std::string probe_reservations(const std::string& storage) {
   const std::string program = agent::AgentPlaces::from_environment().reserve_program;
   if (program.empty()) return "hapair-reserve is not installed";
-  const auto ran = run_program({program, "probe", "--", storage}, Output::errors, std::chrono::seconds(90));
-  if (!ran) return ran.error();
-  if (!ran->ended) return "a disk does not answer";
-  if (WIFEXITED(ran->status) && WEXITSTATUS(ran->status) == 0) return {};
-  return ran->output_text.empty() ? "hapair-reserve failed"
-                                  : agent::printable_line(ran->output_text.substr(0, ran->output_text.find('\n')));
+  const auto ran = agent::run_attached({program, "probe", "--", storage}, std::chrono::seconds(90));
+  if (ran.end == agent::ProcessResult::End::timed_out) return "a disk does not answer";
+  if (ran.succeeded()) return {};
+  return ran.err.empty() ? agent::objection_of(ran, "hapair-reserve")
+                         : agent::printable_line(ran.err.substr(0, ran.err.find('\n')));
 }
 
 std::vector<std::string> resolve_host(const std::string& host) {

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "agent/base/os/program_run.h"
+#include "agent/base/os/run_to_end.h"
 
 namespace hapair::cli {
 namespace {
@@ -18,10 +18,10 @@ QuorumCheck check_quorum(const agent::AgentConfig& config) {
   const std::string& agent = config.places.agent_program;
   if (agent.empty()) return std::unexpected("cannot query Corosync: hapaird is not in hapair's folder or in /usr/sbin");
   const auto lease = std::to_string(config.lease.duration / std::chrono::milliseconds(1));
-  const auto ran = run_program({agent, "--ask-corosync", config.pair.node.text(), config.pair.partner.text(), lease},
-                               Output::words, kQuorumTimeout);
-  if (!ran) return std::unexpected(ran.error());
-  const Json output_text = Json::parse(ran->output_text, nullptr, false);
+  const auto ran = agent::run_attached(
+      {agent, "--ask-corosync", config.pair.node.text(), config.pair.partner.text(), lease}, kQuorumTimeout);
+  if (ran.end == agent::ProcessResult::End::could_not_start) return std::unexpected(ran.reason);
+  const Json output_text = Json::parse(ran.out, nullptr, false);
   if (!output_text.is_object())
     return std::unexpected(fmt::format("{} gave no answer when asked to query Corosync", agent));
   if (output_text.contains("error")) return std::unexpected(output_text.value("error", ""));

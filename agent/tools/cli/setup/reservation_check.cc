@@ -1,12 +1,11 @@
 #include "agent/tools/cli/setup/reservation_check.h"
 
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <sstream>
 
-#include "agent/base/os/program_run.h"
+#include "agent/base/os/run_to_end.h"
 #include "agent/config/reservation_config.h"
 #include "ccm/base/time.h"
 
@@ -27,21 +26,16 @@ ReservationCheck inspect_reservations(const agent::AgentConfig& config) {
   look.asked = true;
   std::vector<std::string> words = agent::arguments_for_all_disks(config);
   words.insert(words.begin(), {config.places.reserve_program, "check"});
-  const auto ran = run_program(words, Output::errors, wait_limit);
-  if (!ran) {
-    look.problems.push_back(ran.error());
-    return look;
-  }
-  if (!ran->ended) {
+  const auto ran = agent::run_attached(words, wait_limit);
+  if (ran.end == agent::ProcessResult::End::timed_out) {
     look.problems.push_back(
         "a reserved disk does not respond, and hapair-reserve is blocked on it (state D in ps aux)");
     return look;
   }
-  const bool passed = WIFEXITED(ran->status) && WEXITSTATUS(ran->status) == 0;
-  std::istringstream lines(ran->output_text);
+  const bool passed = ran.succeeded();
+  std::istringstream lines(ran.err);
   for (std::string line; std::getline(lines, line);) (passed ? look.warnings : look.problems).push_back(line);
-  if (!passed && look.problems.empty())
-    look.problems.emplace_back("hapair-reserve check failed without an error message");
+  if (!passed && look.problems.empty()) look.problems.push_back(agent::objection_of(ran, "hapair-reserve check"));
   return look;
 }
 

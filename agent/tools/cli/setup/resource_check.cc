@@ -120,7 +120,7 @@ class ResourceChecker {
     call.timeout = std::chrono::seconds(20);
     const agent::ProcessResult result =
         agent::without_secrets(agent::run_to_end(std::move(call)), agent::secrets_among(resource.parameters));
-    if (result.end != agent::ProcessResult::End::exited || result.code != 0)
+    if (!result.succeeded())
       warn("parameters", fmt::format("{} could not start on this node now: {}", resource.type,
                                      agent::objection_of(result, "validate-all")));
   }
