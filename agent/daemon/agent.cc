@@ -212,7 +212,7 @@ void Agent::take_leftovers() {
     for (PoolIndex pool = 0; pool < config_.pools.size(); ++pool) {
       for (std::size_t i = 0; i < config_.pools[pool].resources.size(); ++i) {
         const std::string title = title_of(config_.pools[pool], config_.pools[pool].resources[i]);
-        if (leftover.what.starts_with(title + " ")) pools_.resources().left_behind({pool, i}, leftover.group);
+        if (leftover.subject() == title) pools_.resources().left_behind({pool, i}, leftover.group);
       }
     }
   }

@@ -13,13 +13,14 @@ struct ProbedLink {
   std::string title;
   std::string address;
   std::string partner_address;
+  bool is_rail = false;
 };
 
 std::vector<ProbedLink> links_to_probe(const ccm::PairConfig& pair) {
   std::vector<ProbedLink> links;
   links.reserve(pair.rails.size() + pair.networks.size());
   for (const ccm::RailConfig& rail : pair.rails)
-    links.push_back({"rail " + rail.name.text(), rail.address, rail.partner_address});
+    links.push_back({"rail " + rail.name.text(), rail.address, rail.partner_address, true});
   for (const ccm::NetworkConfig& network : pair.networks)
     links.push_back({network.title(), network.address, network.partner_address});
   std::erase_if(links, [](const ProbedLink& link) { return link.address.empty(); });
@@ -30,7 +31,7 @@ std::vector<LocalFacts::LossyLink> probe_links(const std::vector<ProbedLink>& li
   std::vector<LocalFacts::LossyLink> lossy;
   for (const ProbedLink& link : links) {
     if (const auto loss = probe_frames(link.address, link.partner_address, stop))
-      lossy.push_back({link.title, frame_loss_text(*loss), frame_loss_remedy(*loss)});
+      lossy.push_back({link.title, frame_loss_text(*loss), frame_loss_remedy(*loss), link.is_rail});
   }
   return lossy;
 }

@@ -282,7 +282,8 @@ void describe_pools(const Engine& engine, const std::vector<PoolConfig>& pools, 
       resource.set_stray(status.stray);
       resource.set_unmonitored(config.resources[r].monitor_interval == Duration{} || !engine.sequence(i).watched());
       resource.set_connections(static_cast<std::uint32_t>(connections.count(config.resources[r])));
-      resource.set_last_output(status.last.output);
+      const bool succeeded = status.last.outcome == ActionOutcome::succeeded;
+      *(succeeded ? resource.mutable_warning() : resource.mutable_last_output()) = status.last.output;
     }
   }
 }

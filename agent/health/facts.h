@@ -18,6 +18,7 @@ struct LocalFacts {
     std::string title;  // "rail main"
     std::string problem;
     std::string remedy;
+    bool is_rail = false;
   };
   struct TakenAddress {
     std::string pool;

@@ -160,10 +160,9 @@ void check_own_pool(const StatusReply& status, const PoolStatus& pool, const std
     found.in_use(pool.storage_holder());
 }
 
-// Its monitor has returned OCF_DEGRADED. Reserved disks are left out, because the readiness checks report them.
+// Reserved disks give no warning, because the readiness checks report them.
 bool is_degraded(const ResourceStatus& resource) {
-  return resource.state() == ResourceState::running && resource.last_result() == ActionOutcome::succeeded &&
-         resource.last_reason().contains("OCF_DEGRADED");
+  return resource.state() == ResourceState::running && !resource.warning().empty();
 }
 
 void check_own_resources(const StatusReply& status, const PoolStatus& pool, Findings& details, Findings& extras) {
@@ -188,11 +187,8 @@ void check_own_resources(const StatusReply& status, const PoolStatus& pool, Find
   }
   if (pool.state() != PoolState::serving) return;
   for (const auto& resource : pool.resources() | std::views::filter(is_degraded) | std::views::take(kMostOfOneKind)) {
-    const std::string& reason = resource.last_reason();
-    const std::size_t words = reason.find("): ");
     extras.warn({"resource", node,
-                 fmt::format("{}/{} on {}: {}", pool.name(), resource.name(), node,
-                             words == std::string::npos ? reason : reason.substr(words + 3)),
+                 fmt::format("{}/{} on {}: {}", pool.name(), resource.name(), node, resource.warning()),
                  "repair that; the next monitor clears this warning", pool.name()});
   }
   if (const ResourceStatus* slow = first([](const ResourceStatus& each) {
@@ -223,11 +219,10 @@ void check_own_network(const StatusReply& status, const LocalFacts& facts, Findi
                   fmt::format("the address {} of {} is also used by the host {}", address, pool, other_host),
                   "remove the address from that host; hapair then announces it again", pool});
   }
-  const auto rails =
-      std::ranges::count_if(facts.lossy_links, [](const auto& link) { return link.title.starts_with("rail "); });
-  for (const auto& [title, problem, remedy] : facts.lossy_links) {
+  const auto rails = std::ranges::count(facts.lossy_links, true, &LocalFacts::LossyLink::is_rail);
+  for (const auto& [title, problem, remedy, is_rail] : facts.lossy_links) {
     Finding finding{"frames", "", fmt::format("{} {}", title, problem), remedy};
-    const bool no_good_rail = title.starts_with("rail ") && rails >= status.ccm().rails_size();
+    const bool no_good_rail = is_rail && rails >= status.ccm().rails_size();
     no_good_rail ? extras.endanger(std::move(finding)) : extras.warn(std::move(finding));
   }
   for (const auto* troubles : {&status.mailbox_troubles(), &status.quorum_troubles()}) {

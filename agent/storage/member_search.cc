@@ -103,7 +103,8 @@ LabelledPool read_labels(const std::string& pool, const std::vector<Signature>& 
     wanted_vdevs = std::max(wanted_vdevs, label->top_level_vdevs);
     wanted.merge(label->leaves);
   }
-  if (!std::ranges::includes(present, wanted))
+  found.members.only_absent = !std::ranges::includes(present, wanted);
+  if (found.members.only_absent)
     found.members.gap = "a disk of the ZFS pool " + pool + " is missing on this node, or is not a SCSI disk";
   found.lacks_vdev = vdevs < wanted_vdevs;
   return found;
@@ -120,7 +121,8 @@ LabelledPool find_by_labels(const std::string& pool, const std::vector<Signature
     if (!each.destroyed && !each.members.devices.empty()) pools.push_back(std::move(each));
   }
   if (pools.size() == 1) return pools.front();
-  return {{.gap = (pools.empty() ? "no SCSI disk has the ZFS pool " : "several ZFS pools are called ") + pool}};
+  return {{.gap = (pools.empty() ? "no SCSI disk has the ZFS pool " : "several ZFS pools are called ") + pool,
+           .only_absent = pools.empty()}};
 }
 
 }  // namespace
@@ -171,8 +173,8 @@ Members members_of_array(const std::string& array, const std::string& configurat
     add_device(signature.device, members);
     examine.push_back(signature.device);
   }
-  if (members.devices.empty() || !lists_all_members(ask(examine, wait_limit).value_or("")))
-    members.gap = "a disk of " + array + " is missing on this node, or is not a SCSI disk";
+  members.only_absent = members.devices.empty() || !lists_all_members(ask(examine, wait_limit).value_or(""));
+  if (members.only_absent) members.gap = "a disk of " + array + " is missing on this node, or is not a SCSI disk";
   return members;
 }
 

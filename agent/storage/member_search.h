@@ -13,7 +13,8 @@ namespace hapair::agent {
 
 struct Members {
   std::vector<BlockDevice> devices{};
-  std::string gap{};  // why the list may lack a disk that the partner can write to; empty if it is complete
+  std::string gap{};         // why the list may lack a disk that the partner can write to; empty if it is complete
+  bool only_absent = false;  // the gap is that a disk was not found, and not that the search failed
 };
 
 enum class DiskScope : std::uint8_t { scsi, all };

@@ -5,7 +5,7 @@
 // its environment, and a file of that name exists while it runs. The next hapaird ends those programs before it probes
 // any resource.
 //
-//   run_dir/actions/TOKEN    "pool-a/fs start\n", then the program's process group
+//   run_dir/actions/TOKEN    "SUBJECT ACTION\n", such as "pool-a/fs start\n", then the program's process group
 #pragma once
 
 #include <cstdint>
@@ -44,6 +44,8 @@ struct Leftover {
   std::string what;
   int group = 0;
   bool ended = false;  // false: it hangs in the kernel despite SIGKILL
+
+  [[nodiscard]] std::string subject() const { return what.substr(0, what.find(' ')); }
 };
 // Kills all programs in the ledger, and waits at most `wait_limit`. Call before starting any program.
 std::vector<Leftover> end_leftovers(const std::string& folder, Duration wait_limit);

@@ -141,7 +141,9 @@ ActionResult ocf_meaning(const ResourceConfig& resource, ResourceAction action, 
   if (action == ResourceAction::monitor && result.code == kOcfNotRunning) {
     out.outcome = ActionOutcome::not_running;
     out.reason.clear();
-  } else if (action != ResourceAction::monitor || result.code != kOcfDegraded) {
+  } else if (action == ResourceAction::monitor && result.code == kOcfDegraded) {
+    out.output = words_of(result).empty() ? out.reason : words_of(result);
+  } else {
     out.outcome = ActionOutcome::failed;
     out.unusable = result.code >= kOcfErrArgs && result.code <= kOcfErrConfigured;
   }

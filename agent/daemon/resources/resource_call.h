@@ -36,6 +36,7 @@ ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, Reso
 ProcessSpec metadata_call(const ResourceConfig& resource, const ResourcePlaces& places);
 ProcessSpec io_check_call(const std::string& directory, Duration timeout, const ResourcePlaces& places);
 
+// A successful result has `output` only if an OCF agent warns of a coming failure.
 ActionResult meaning_of(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result);
 // Combines a successful monitor with the result of the I/O check that followed it.
 ActionResult after_io_check(ActionResult monitored, const ProcessResult& check);

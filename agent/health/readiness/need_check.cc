@@ -141,7 +141,7 @@ class NeedChecker {
                             : zfs ? members_of_zfs_pool(need.name, kToolTimeout, DiskScope::all)
                                   : members_of_array(need.name, need.detail, kToolTimeout, DiskScope::all);
     if (members.devices.empty()) {
-      const bool plain = members.gap.empty() || members.gap.contains("SCSI");
+      const bool plain = members.gap.empty() || members.only_absent;
       return add({true, title + " is not visible" + (plain ? "" : ": " + members.gap),
                   "connect its disks, or correct its name"});
     }
