@@ -21,6 +21,7 @@ add_custom_target(new-code-check COMMAND ${PROJECT_SOURCE_DIR}/tests/lint/new-co
 get_property(targets GLOBAL PROPERTY hapair_targets)
 file(WRITE ${PROJECT_BINARY_DIR}/targets.txt "${targets}")
 add_custom_target(layers-check COMMAND ${PROJECT_SOURCE_DIR}/tests/lint/layers ${PROJECT_BINARY_DIR}/targets.txt)
+add_custom_target(agent-names-check COMMAND ${PROJECT_SOURCE_DIR}/tests/lint/agent-names)
 if(CLANG_FORMAT AND SHELLCHECK)
-  add_custom_target(check DEPENDS format-check shell-check new-code-check layers-check)
+  add_custom_target(check DEPENDS format-check shell-check new-code-check layers-check agent-names-check)
 endif()

@@ -19,6 +19,7 @@ if(NOT HAPAIR_SANITIZER)
   add_test(NAME tools.runner COMMAND /usr/bin/python3 -B -E -s ${CMAKE_CURRENT_SOURCE_DIR}/runner/runner_test.py)
   add_test(NAME tools.lint COMMAND /usr/bin/python3 -B -E -s ${CMAKE_CURRENT_SOURCE_DIR}/lint/new_code_test.py)
   add_test(NAME tools.layers COMMAND /usr/bin/python3 -B -E -s ${CMAKE_CURRENT_SOURCE_DIR}/lint/layers_test.py)
+  add_test(NAME tools.agent_names COMMAND /usr/bin/python3 -B -E -s ${CMAKE_CURRENT_SOURCE_DIR}/lint/agent_names_test.py)
   add_test(NAME tools.negative-assertions
     COMMAND /usr/bin/python3 -B -E -s ${CMAKE_CURRENT_SOURCE_DIR}/lint/negative_assertions_test.py)
 endif()

@@ -11,11 +11,11 @@
 
 #include "agent/config/alert_config.h"
 #include "agent/config/container_promise.h"
-#include "agent/config/drbd_config.h"
 #include "agent/config/fence_config.h"
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/reservation_config.h"
 #include "agent/config/resource_config.h"
+#include "agent/types/drbd/drbd_config.h"
 #include "ccm/base/unix_socket.h"
 
 namespace hapair::agent {
@@ -246,6 +246,20 @@ void check_permits(ConfigObject& root, const AgentConfig& config) {
       "silent partner has stopped; add a fence device, or set takeover.automatic to false and use hapair confirm-down");
 }
 
+// Only a node that has lost power or rebooted has lost its current copy.
+void check_pair_can_replicate(ConfigObject& root, const AgentConfig& config) {
+  const auto& devices = config.fencing.devices;
+  if (config.arbiter == ArbiterKind::pacemaker) {
+    root.problems().add_sentence(root.path("arbiter"), kDrbdUnderPacemaker);
+  } else if (std::ranges::none_of(devices, switches_power) || !std::ranges::all_of(devices, [](const auto& device) {
+               return switches_power(device) || is_poison(device);
+             })) {
+    root.problems().add_sentence(
+        root.path("fencing"),
+        "pools on DRBD need a fence device that switches power, and none that only blocks disks or networks");
+  }
+}
+
 // Devices of one level keep the order of the file.
 void order_by_level(std::vector<FenceDeviceConfig>& devices) {
   for (auto it = devices.begin(); it != devices.end(); ++it) {
@@ -350,7 +364,7 @@ std::expected<AgentConfig, ccm::ConfigProblems> read_agent_config(ccm::Document 
   if (arbiter_known) check_permits(root, config);  // skipped if the arbiter is invalid
   check_pacemaker(root, config);
   check_container_promise(root, config);
-  check_drbd_pools(root, config);
+  if (has_drbd_pool(config.pools)) check_pair_can_replicate(root, config);
   // Sort last, because problems name a device by its index in the file.
   order_by_level(config.fencing.devices);
   if (!problems.empty()) return std::unexpected(problems);

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "ccm/config/pair_config.h"
 
 namespace hapair::agent {

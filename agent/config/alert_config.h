@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "ccm/config/document.h"
 
 namespace hapair::agent {

@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "agent/config/pacemaker_config.h"
+#include "agent/core/model/partner_view.h"
+#include "agent/types/pool_usages.h"
 
 namespace hapair::agent {
 namespace {
@@ -91,6 +93,16 @@ std::uint16_t pool_digest(const PoolConfig& pool) {
   hash_pool(pool, hash);
   const std::uint64_t folded = hash.value() ^ hash.value() >> 32U;
   return static_cast<std::uint16_t>(folded ^ folded >> 16U);
+}
+
+std::uint16_t usage_digest(const PoolConfig& pool) {
+  std::set<std::string> names;
+  for (const ResourceConfig& resource : pool.resources) {
+    const std::vector<Usage> usages = usages_of(resource);
+    for (const Usage& usage : usages) names.insert(usage.text());
+    if (usages.empty()) names.insert(std::to_string(definition_hash(resource)));
+  }
+  return static_cast<std::uint16_t>(names_digest(names, kUsageDigestBits));
 }
 
 std::uint32_t names_digest(const std::set<std::string>& names, unsigned bits) {

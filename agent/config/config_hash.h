@@ -16,6 +16,9 @@ std::uint64_t shared_config_hash(const AgentConfig& config);
 
 // Hashes one pool's name, home and resources. 16 bits suffice, because it only identifies which pool differs.
 std::uint16_t pool_digest(const PoolConfig& pool);
+// A hash that changes when the pool gains or loses a disk or an address. For an unknown agent, it covers all
+// parameters, because any of them may name one.
+std::uint16_t usage_digest(const PoolConfig& pool);
 // Hashes a set of names into `bits` bits. Never 0.
 std::uint32_t names_digest(const std::set<std::string>& names, unsigned bits);
 // A hash of a resource's type and parameters.

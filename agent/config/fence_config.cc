@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <iterator>
 
-#include "agent/config/config_words.h"
 #include "agent/config/resource_config.h"
+#include "agent/types/config_words.h"
 #include "ccm/base/join.h"
 
 namespace hapair::agent {

@@ -10,8 +10,8 @@
 #include <cctype>
 #include <utility>
 
-#include "agent/config/config_words.h"
 #include "agent/config/fence_config.h"
+#include "agent/types/config_words.h"
 
 namespace hapair::agent {
 namespace {

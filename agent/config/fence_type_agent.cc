@@ -3,10 +3,10 @@
 #include <array>
 #include <chrono>
 
-#include "agent/config/config_words.h"
 #include "agent/config/fence_config.h"
 #include "agent/config/fence_programs.h"
-#include "agent/config/resource_config.h"
+#include "agent/types/config_words.h"
+#include "agent/types/type_name.h"
 #include "ccm/base/join.h"
 
 namespace hapair::agent {

@@ -8,9 +8,9 @@
 #include <tuple>
 #include <utility>
 
-#include "agent/config/config_words.h"
 #include "agent/config/fence_config.h"
 #include "agent/config/fence_programs.h"
+#include "agent/types/config_words.h"
 #include "ccm/base/replace_file.h"
 
 namespace hapair::agent {

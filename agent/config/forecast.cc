@@ -8,7 +8,6 @@
 #include <string_view>
 #include <utility>
 
-#include "agent/config/drbd_config.h"
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
 #include "agent/core/arbiter/lease.h"
@@ -16,6 +15,7 @@
 #include "agent/core/fencing/tie_break.h"
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/view/disk_signs.h"
+#include "agent/types/drbd/drbd_config.h"
 #include "ccm/base/join.h"
 #include "ccm/wire/watchdog_layout.h"
 
@@ -581,7 +581,7 @@ std::vector<Forecast> forecast(const AgentConfig& given) {
          fmt::format("{} boots while {} stays down{}", node, partner, proves_power_off ? ", and its BMC too" : ""),
          "nothing is served, because this node cannot tell that from a split", false});
   }
-  if (has_drbd_pool(config)) add_replication(config, all);
+  if (has_drbd_pool(config.pools)) add_replication(config, all);
   return all;
 }
 

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "agent/config/resource_config.h"
+#include "agent/types/type_name.h"
 
 namespace hapair::agent {
 namespace {

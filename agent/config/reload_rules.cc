@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 #include <string_view>
-#include "agent/config/drbd_config.h"
+#include "agent/types/drbd/drbd_config.h"
 
 namespace hapair::agent {
 namespace {
@@ -66,7 +66,7 @@ ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next
                                                   ? "removing the last fence device requires a restart of hapaird"
                                                   : "adding the first fence device requires a restart of hapaird"));
   }
-  if (changes_replication(in_force, next)) {
+  if (changes_replication(in_force.pools, next.pools)) {
     change.by_restart.push_back(next.source.remark(
         "pools", "a pool cannot gain, lose or change its DRBD device; remove the pool, and add it again"));
   }

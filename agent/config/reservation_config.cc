@@ -1,7 +1,7 @@
 #include "agent/config/reservation_config.h"
 
 #include "agent/config/fence_type.h"
-#include "agent/config/usage.h"
+#include "agent/types/pool_usages.h"
 
 #include <unistd.h>
 
@@ -32,17 +32,6 @@ void check_time(ConfigObject& object, const ResourceConfig& resource, const char
                             "): the action would be killed before an unresponsive disk has timed out");
 }
 
-// Converts a usage to an item of ResourceConfig::storage. Empty if the usage involves no disk.
-std::string storage_item(const ResourceConfig& resource, const Usage& usage) {
-  using Kind = Usage::Kind;
-  if (usage.kind == Kind::device && usage.name.starts_with("/dev/")) return "device:" + usage.name;
-  if (usage.kind == Kind::volume_group || (usage.kind == Kind::active_volumes && !usage.name.contains('/')))
-    return "lvm:" + usage.name;
-  if (usage.kind == Kind::zfs_pool) return "zfs:" + usage.name;
-  if (usage.kind != Kind::md_array) return {};
-  return "md:" + usage.name + " " + resource.parameter(resource.agent == "Raid1" ? "raidconf" : "mdadm_conf");
-}
-
 }  // namespace
 
 void follow_pool_storage(ConfigObject& pool, std::vector<ResourceConfig>& resources) {
@@ -52,7 +41,7 @@ void follow_pool_storage(ConfigObject& pool, std::vector<ResourceConfig>& resour
   if (follower == resources.end() || !pool.problems().empty()) return;
   for (const ResourceConfig& resource : resources) {
     for (const Usage& usage : usages_of(resource)) {
-      const std::string item = storage_item(resource, usage);
+      const std::string item = usage.storage_item();
       if (!item.empty() && std::ranges::count(follower->storage, item) == 0) follower->storage.push_back(item);
     }
   }

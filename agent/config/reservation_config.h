@@ -9,8 +9,6 @@
 
 namespace hapair::agent {
 
-inline constexpr std::string_view kReservationType = "scsi:reservation";
-
 // Reads the keys that are specific to this resource type.
 void read_reservation(ccm::ConfigObject& object, const AgentPlaces& places, ResourceConfig& into);
 

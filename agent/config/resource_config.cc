@@ -1,20 +1,18 @@
 #include "agent/config/resource_config.h"
 
+#include <fmt/core.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <optional>
 #include <set>
 
-#include "agent/config/address_config.h"
-#include "agent/config/block_targets.h"
-#include "agent/config/config_words.h"
-#include "agent/config/ocf_program.h"
 #include "agent/config/reservation_config.h"
+#include "agent/types/config_words.h"
+#include "agent/types/drbd/drbd_config.h"
+#include "agent/types/pool_usages.h"
+#include "agent/types/type_name.h"
 #include "ccm/base/join.h"
 #include "ccm/wire/status_page.h"
 
@@ -24,53 +22,6 @@ namespace {
 using ccm::ConfigObject;
 
 std::string whole_ms(Duration d) { return std::to_string(d / std::chrono::milliseconds(1)); }
-
-bool is_systemd_unit(std::string_view unit) {
-  constexpr std::array<std::string_view, 7> kSuffixes{".service", ".socket", ".mount", ".automount",
-                                                      ".target",  ".timer",  ".path"};
-  const bool known = std::ranges::any_of(
-      kSuffixes, [unit](std::string_view suffix) { return unit.size() > suffix.size() && unit.ends_with(suffix); });
-  return known && unit.size() <= 255 && unit.front() != '-' && letters_and(unit, ":_.\\@-");
-}
-
-// Splits the type and checks that its agent exists.
-void read_type(ConfigObject& object, const AgentPlaces& places, ResourceConfig& into) {
-  into.type = object.text("type", std::nullopt);
-  if (into.type.empty()) return;
-  if (into.type == kReservationType) {
-    into.kind = ResourceKind::reservation;
-    return;
-  }
-  if (into.type == "address") {
-    into.kind = ResourceKind::address;
-    return;
-  }
-  static const std::string kForms =
-      "\"ocf:PROVIDER:AGENT\", \"systemd:UNIT\", \"address\" or \"scsi:reservation\", such as " +
-      std::string("\"ocf:heartbeat:Filesystem\" or \"systemd:nfs-server.service\"");
-  const std::size_t colon = into.type.find(':');
-  const std::string standard = into.type.substr(0, colon);
-  const std::string rest = colon == std::string::npos ? "" : into.type.substr(colon + 1);
-  if (standard == "systemd" && is_systemd_unit(rest)) {
-    into.kind = ResourceKind::systemd;
-    into.unit = rest;
-    return;
-  }
-  const std::size_t second = rest.find(':');
-  into.provider = rest.substr(0, second);
-  into.agent = second == std::string::npos ? "" : rest.substr(second + 1);
-  const auto plain = [](const std::string& part) { return letters_and(part, "._-") && part.front() != '.'; };
-  if (standard != "ocf" || !plain(into.provider) || !plain(into.agent)) {
-    object.problems().add(object.path("type"), in_quotes(into.type), kForms);
-    return;
-  }
-  const std::string program = ocf_program(places.ocf_root, into);
-  if (const std::string why = why_not_runnable(program); !why.empty()) {
-    object.problems().add(
-        object.path("type"), in_quotes(into.type) + ", whose agent " + program + " " + why,
-        "an installed agent (Debian's resource-agents provides ocf:heartbeat:*; OCF_ROOT=" + places.ocf_root + ")");
-  }
-}
 
 void check_parameters(ConfigObject& object, const ResourceConfig& resource) {
   if (resource.kind == ResourceKind::systemd && !resource.parameters.empty()) {
@@ -106,15 +57,17 @@ void read_times(ConfigObject& object, ResourceConfig& into) {
   }
 }
 
-ResourceConfig read_resource(ConfigObject& object, const AgentPlaces& places) {
+ResourceConfig read_resource(ConfigObject& object, const ccm::PairConfig& pair, const AgentPlaces& places) {
   ResourceConfig resource;
+  resource.node = pair.node;
+  resource.partner = pair.partner;
   resource.name = name_of<Name<struct ResourceNameTag>>(object, "name").text();
-  read_type(object, places, resource);
+  read_type(object, places.ocf_root, resource);
   const bool reserves = resource.kind == ResourceKind::reservation;
   if (!reserves) {
     resource.parameters = object.text_map("parameters", resource.provider == "hapair");
     check_parameters(object, resource);
-    if (resource.kind == ResourceKind::address) check_address(object, resource);
+    type_of(resource).check_parameters(resource, object);
     resource.builtin_check = object.boolean("builtin_check");
   }
   read_times(object, resource);
@@ -161,7 +114,7 @@ void read_after(std::vector<ConfigObject>& objects, std::vector<ResourceConfig>&
   }
 }
 
-std::vector<ResourceConfig> read_resources(ConfigObject& pool, const AgentPlaces& places) {
+std::vector<ResourceConfig> read_resources(ConfigObject& pool, const ccm::PairConfig& pair, const AgentPlaces& places) {
   std::vector<ConfigObject> objects = pool.objects("resources", true);
   const std::size_t most = pool.definition("resources").max_items();
   std::vector<ResourceConfig> resources;
@@ -172,7 +125,7 @@ std::vector<ResourceConfig> read_resources(ConfigObject& pool, const AgentPlaces
   }
   std::set<std::string> names;
   for (ConfigObject& object : objects) {
-    resources.push_back(read_resource(object, places));
+    resources.push_back(read_resource(object, pair, places));
     const std::string& name = resources.back().name;
     if (!name.empty() && !names.insert(name).second) {
       object.problems().add(object.path("name"), in_quotes(name) + " twice", "names that are unique within the pool");
@@ -180,6 +133,7 @@ std::vector<ResourceConfig> read_resources(ConfigObject& pool, const AgentPlaces
   }
   read_after(objects, resources);
   follow_pool_storage(pool, resources);
+  check_drbd_order(pool, resources);
   for (ConfigObject& object : objects) object.finish();
   if (const std::string circle = circle_in(resources); !circle.empty()) {
     pool.problems().add_sentence(pool.path("resources"), "\"after\" forms a cycle (" + circle +
@@ -190,50 +144,16 @@ std::vector<ResourceConfig> read_resources(ConfigObject& pool, const AgentPlaces
   return resources;
 }
 
-// Lists the known things that this resource uses exclusively. Pools cannot share them, because pools can be on
-// different nodes.
-std::vector<std::string> exclusive_of(const ResourceConfig& resource) {
-  if (resource.kind == ResourceKind::systemd) return {"systemd unit " + resource.unit};
-  if (resource.kind == ResourceKind::reservation) {
-    std::vector<std::string> disks = resource.devices;
-    for (std::string& disk : disks) disk.insert(0, "disk ");
-    return disks;
-  }
-  const std::string address = resource.parameter("ip");
-  if ((resource.kind == ResourceKind::address || resource.type == "ocf:heartbeat:IPaddr2") && !address.empty())
-    return {"address " + address};
-  if (resource.is_file_server()) return {"network namespace " + resource.parameter("netns")};
-  if (const auto target = target_of(resource)) {
-    std::vector<std::string> names{"target " + target->name};
-    for (const block::Disk& disk : target->disks) names.push_back("disk " + disk.device);
-    return names;
-  }
-  // Two pools may mount the same network file system.
-  const std::string device = resource.parameter("device");
-  const bool on_disk = resource.type == "ocf:heartbeat:Filesystem" || resource.type == "ocf:hapair:block-device";
-  if (!on_disk || !device.starts_with("/dev/")) return {};
-  return {"disk " + device};
-}
-
+// Pools can be on different nodes. `hapair check` and a reload also find conflicts under different names.
 void refuse_shared(ConfigObject& root, const std::vector<PoolConfig>& pools) {
-  std::map<std::string, std::string> first_use;
-  std::map<std::string, const PoolConfig*> first_pool;
-  for (std::size_t p = 0; p < pools.size(); ++p) {
-    const PoolConfig& pool = pools[p];
-    for (std::size_t r = 0; r < pool.resources.size(); ++r) {
-      const ResourceConfig& resource = pool.resources[r];
-      for (const std::string& exclusive : exclusive_of(resource)) {
-        const std::string here = pool.name.text() + "." + resource.name;
-        const auto [it, fresh] = first_use.emplace(exclusive, here);
-        const PoolConfig* first = first_pool.emplace(exclusive, &pool).first->second;
-        // One pool may mount two partitions of a disk that it has reserved.
-        if (fresh || (first == &pool && resource.kind != ResourceKind::systemd)) continue;
-        std::string sentence = exclusive;
-        sentence.append(" is a resource of ").append(it->second).append(" and of ").append(here);
-        sentence += ", so both nodes could use it at once; assign it to one resource only";
-        root.problems().add_sentence("pools[" + std::to_string(p) + "].resources[" + std::to_string(r) + "]", sentence);
-      }
-    }
+  const auto names = [](const ResourceConfig& resource) { return type_of(resource).exclusive_names(resource); };
+  for (const Conflict& conflict : find_conflicts(users_in(pools, names, "."))) {
+    const ResourceId id = *conflict.later.resource;
+    root.problems().add_sentence(
+        fmt::format("pools[{}].resources[{}]", id.pool, id.resource),
+        fmt::format(
+            "{} is a resource of {} and of {}, so both nodes could use it at once; assign it to one resource only",
+            conflict.later.usage.name, conflict.earlier.title, conflict.later.title));
   }
 }
 
@@ -277,14 +197,6 @@ std::vector<VetoConfig> read_vetoes(ConfigObject& pool) {
 }
 
 }  // namespace
-
-std::string why_not_runnable(const std::string& program) {
-  struct stat st{};
-  if (::stat(program.c_str(), &st) != 0) return "does not exist on this node";
-  if (!S_ISREG(st.st_mode)) return "is not a regular file";
-  if (::access(program.c_str(), X_OK) != 0) return "is not executable";
-  return "";
-}
 
 std::string circle_in(const std::vector<ResourceConfig>& resources) {
   // Repeatedly remove resources without remaining dependencies. The rest are in a cycle or depend on one.
@@ -332,7 +244,7 @@ std::vector<PoolConfig> read_pools(ConfigObject& root, const ccm::PairConfig& pa
       object.problems().add(object.path("home"), in_quotes(pool.home.view()),
                             in_quotes(pair.node.view()) + " or " + in_quotes(pair.partner.view()));
     }
-    pool.resources = read_resources(object, places);
+    pool.resources = read_resources(object, pair, places);
     pool.vetoes = read_vetoes(object);
     read_recovery(object, pool);
     object.finish();

@@ -10,9 +10,6 @@ namespace hapair::agent {
 
 std::vector<PoolConfig> read_pools(ccm::ConfigObject& root, const ccm::PairConfig& pair, const AgentPlaces& places);
 
-// Why `program` cannot be run; empty if it can.
-std::string why_not_runnable(const std::string& program);
-
 // A cycle in `after`, such as "a after b after a"; empty if there is none.
 std::string circle_in(const std::vector<ResourceConfig>& resources);
 

@@ -4,8 +4,8 @@
 #include <string_view>
 #include <utility>
 
-#include "agent/config/drbd_config.h"
 #include "agent/config/forecast.h"
+#include "agent/types/drbd/drbd_config.h"
 
 namespace hapair::agent {
 namespace {
@@ -14,8 +14,8 @@ namespace {
 std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
   constexpr std::string_view kAutomatic = "add a fence device or leases, and set takeover.automatic to true";
   const bool manual = !config.takeover.automatic && config.arbiter != ArbiterKind::pacemaker;
-  const bool only_drbd = std::ranges::all_of(
-      config.pools, [&config](const PoolConfig& pool) { return drbd_of(config, pool).has_value(); });
+  const bool only_drbd =
+      std::ranges::all_of(config.pools, [](const PoolConfig& pool) { return drbd_of(pool).has_value(); });
   switch (kind) {
     case FailureKind::partner_down:
       return manual ? kAutomatic : "add a power switch, reserved disks, or a mailbox disk with watchdogs";

@@ -23,7 +23,7 @@ ConflictGuard::ConflictGuard(const AgentConfig& config, const MemberDisks& membe
     : config_(config), members_(members), records_(records), may_run_on_partner_(std::move(may_run_on_partner)) {}
 
 void ConflictGuard::refresh(Instant now) {
-  conflicts_ = find_conflicts(config_, members_);
+  conflicts_ = find_conflicts(config_.pair, config_.pools, members_);
   refreshed_at_ = now;
 }
 
@@ -43,7 +43,8 @@ bool ConflictGuard::forbids_start(const Conflict& conflict, ResourceId id) {
 
 std::optional<ActionResult> ConflictGuard::intercept(Instant now, ResourceId id, ResourceAction action) {
   const PoolConfig& pool = config_.pools[id.pool];
-  const std::vector<Usage> usages = usages_of(pool.resources[id.resource]);
+  const ResourceConfig& resource = pool.resources[id.resource];
+  const Usages usages = action == ResourceAction::start ? all_usages_of(resource) : usages_of(resource);
   if (usages.empty()) return std::nullopt;
   if (action == ResourceAction::start) {
     if (!std::ranges::all_of(usages, is_plain_name))
@@ -63,10 +64,14 @@ bool ConflictGuard::is_foreign(PoolIndex pool, const Usage& usage) {
   const auto is_this = [&](const Conflict::User& user) {
     return user.resource && user.resource->pool == pool && user.usage == usage;
   };
+  // A replica holds its disk on both nodes.
+  const auto holds = [this](const Conflict::User& user) {
+    return user.usage.kind == Usage::Kind::replica || started(user);
+  };
   return std::ranges::any_of(conflicts_, [&](const Conflict& conflict) {
-    if (is_this(conflict.earlier)) return started(conflict.later) && !started(conflict.earlier);
+    if (is_this(conflict.earlier)) return holds(conflict.later) && !started(conflict.earlier);
     return is_this(conflict.later) &&
-           (!conflict.earlier.resource || (started(conflict.earlier) && !started(conflict.later)));
+           (!conflict.earlier.resource || (holds(conflict.earlier) && !started(conflict.later)));
   });
 }
 

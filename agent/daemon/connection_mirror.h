@@ -10,7 +10,7 @@
 #include <vector>
 
 #include <map>
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/types/address/connection_poll.h"
 
 namespace hapair::agent {

@@ -5,11 +5,11 @@
 
 #include "agent/base/os/process.h"
 #include "agent/config/config_hash.h"
-#include "agent/config/drbd_config.h"
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
-#include "agent/config/live_parameters.h"
-#include "agent/config/usage.h"
+#include "agent/types/drbd/drbd_config.h"
+#include "agent/types/pool_usages.h"
+#include "agent/types/resource_type.h"
 
 namespace hapair::agent {
 namespace {
@@ -55,7 +55,7 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t run_id, std:
     plan.digest = pool_digest(pool);
     plan.usage_digest = usage_digest(pool);
     plan.has_storage = has_usages(pool);
-    plan.replicated = drbd_of(config, pool).has_value();
+    plan.replicated = drbd_of(pool).has_value();
     plan.on_stop_failure = pool.on_stop_failure;
     plan.reserves_disks = std::ranges::count(pool.resources, ResourceKind::reservation, &ResourceConfig::kind) > 0;
     for (const VetoConfig& veto : pool.vetoes) {

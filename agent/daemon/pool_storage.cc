@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "agent/storage/filesystem_agent.h"
+#include "agent/config/config_hash.h"
 
 namespace hapair::agent {
 namespace {
@@ -22,6 +22,19 @@ Locations locations_in(const std::vector<PoolConfig>& pools, const PoolName& nam
   return locations;
 }
 
+// Everything that `pool` uses and that only one node may have, including the definitions of its resources.
+Locations pair_wide_locations(const PoolConfig& pool, Resolver& resolver) {
+  Locations locations;
+  for (const ResourceConfig& resource : pool.resources) {
+    // Skip an OCF resource without parameters. Its agent tells instances apart by name, which includes the pool's name.
+    if (resource.kind != ResourceKind::ocf || !resource.parameters.empty())
+      locations.insert("resource/" + std::to_string(definition_hash(resource)));
+    for (const Usage& usage : usages_of(resource)) locations.merge(resolver.locations_of(usage));
+  }
+  std::erase_if(locations, is_node_local);
+  return locations;
+}
+
 }  // namespace
 
 PoolStorage::PoolStorage(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config,
@@ -35,7 +48,7 @@ PoolStorage::PoolStorage(sd_event* loop, const Clock& clock, ProcessRunner& runn
       guard_(config, survey_.reports().members, records_, outputs_.may_run_on_partner) {}
 
 void PoolStorage::start(const std::vector<PoolName>& held) {
-  Resolver resolver(config_.pools);
+  Resolver resolver(usages_in(config_.pools));
   for (const PoolConfig& pool : config_.pools) {
     if (std::ranges::count(held, pool.name) > 0) records_.adopt(pool, resolver);
   }
@@ -45,7 +58,7 @@ void PoolStorage::start(const std::vector<PoolName>& held) {
 void PoolStorage::resources_replaced() {
   for (const PoolConfig& pool : config_.pools) records_.prune(pool);
   review();
-  survey_.ask(lvm_queries(config_.pools));
+  survey_.ask(disk_queries(usages_in(config_.pools)));
   surveyed_at_ = Instant::min();
 }
 
@@ -54,8 +67,8 @@ void PoolStorage::poll() {
   if (clock_.now() < surveyed_at_ + kSurveyInterval || !survey_.idle()) return;
   surveyed_at_ = clock_.now();
   survey_.forget_zfs_settings();
-  survey_.ask(zfs_queries(config_.pools));
-  if (survey_.reports().unanswered.contains("lvm/")) survey_.ask(lvm_queries(config_.pools));
+  survey_.ask(zfs_queries(usages_in(config_.pools)));
+  if (survey_.reports().unanswered.contains("lvm/")) survey_.ask(disk_queries(usages_in(config_.pools)));
   if (survey_.idle()) review();
 }
 
@@ -86,7 +99,7 @@ std::vector<Usage> PoolStorage::usages_to_check(PoolIndex pool) {
 
 void PoolStorage::check(const CheckStorage& command, const std::vector<PoolConfig>& next) {
   const PoolName name = config_.pools[command.pool].name;
-  Resolver resolver(config_.pools, survey_.reports().members);
+  Resolver resolver(usages_in(config_.pools), survey_.reports().members);
   const Locations kept = command.for_reload ? locations_in(next, name, resolver) : Locations();
   std::vector<std::string> items;
   for (const Usage& usage : usages_to_check(command.pool)) {
@@ -113,7 +126,7 @@ std::optional<ActionResult> PoolStorage::before_action(ResourceId id, ResourceAc
   if (action == ResourceAction::start) checker_.cancel(pool.name);
   std::optional<ActionResult> refusal = guard_.intercept(clock_.now(), id, action);
   if (!refusal && action == ResourceAction::start && !usages_of(pool.resources[id.resource]).empty()) {
-    Resolver resolver(config_.pools);
+    Resolver resolver(usages_in(config_.pools));
     records_.add(pool.name, pool.resources[id.resource], resolver);
   }
   return refusal;
@@ -124,23 +137,23 @@ ParameterList PoolStorage::corrections(ResourceId id, ResourceAction action) {
   const ResourceConfig& resource = pool.resources[id.resource];
   const std::vector<Usage> usages = usages_of(resource);
   if (usages.empty()) return {};
-  return filesystem_corrections(resource, action, records_.devices(pool.name, usages.front()), config_.pools);
+  return type_of(resource).corrections(resource, action, records_.devices(pool.name, usages.front()), config_.pools);
 }
 
 void PoolStorage::after_action(ResourceId id, ResourceAction action, const ActionResult& result) {
   const PoolConfig& pool = config_.pools[id.pool];
   if (action == ResourceAction::stop || result.outcome != ActionOutcome::succeeded) return;
   if (std::ranges::none_of(usages_of(pool.resources[id.resource]), &Usage::checkable)) return;
-  Resolver resolver(config_.pools);
+  Resolver resolver(usages_in(config_.pools));
   records_.add(pool.name, pool.resources[id.resource], resolver);
 }
 
 std::vector<Conflict> PoolStorage::conflicts_in(const AgentConfig& next) const {
-  return find_conflicts(next, survey_.reports().members);
+  return find_conflicts(next.pair, next.pools, survey_.reports().members);
 }
 
 std::vector<ChangePools::Move> PoolStorage::moves_in(const AgentConfig& next) const {
-  Resolver resolver(config_.pools, survey_.reports().members);
+  Resolver resolver(usages_in(config_.pools), survey_.reports().members);
   std::vector<Locations> before;
   before.reserve(config_.pools.size());
   for (const PoolConfig& pool : config_.pools) before.push_back(pair_wide_locations(pool, resolver));

@@ -17,7 +17,7 @@
 #include "agent/daemon/usage_records.h"
 #include "agent/storage/storage_checker.h"
 #include "agent/storage/storage_survey.h"
-#include "agent/storage/write_caches.h"
+#include "agent/types/pool_usages.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {

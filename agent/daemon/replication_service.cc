@@ -16,7 +16,7 @@ ReplicationService::ReplicationService(sd_event* loop, const Clock& clock, Proce
                                        const AgentConfig& config, const Engine& engine, const DrbdResource::Step& step)
     : loop_(loop), clock_(clock), engine_(engine), events_(loop, [this] { refresh(); }) {
   for (PoolIndex i = 0; i < config.pools.size(); ++i) {
-    if (const auto drbd = drbd_of(config, config.pools[i])) resources_.try_emplace(i, runner, i, *drbd, step);
+    if (const auto drbd = drbd_of(config.pools[i])) resources_.try_emplace(i, runner, i, *drbd, step);
   }
 }
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <vector>
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/daemon/connection_mirror.h"
 #include "proto/control.pb.h"
 

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "agent/config/pool_config.h"
-#include "agent/config/usage.h"
+#include "agent/config/policy_config.h"
 #include "agent/storage/resolver.h"
+#include "agent/types/pool_usages.h"
 
 namespace hapair::agent {
 

@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include <ranges>
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/pool/pool_sequence.h"
 #include "agent/health/file_watch.h"

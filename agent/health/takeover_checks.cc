@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 #include <algorithm>
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/model/inhibition.h"
 #include "agent/core/model/transitions.h"
 #include "agent/health/hold_list.h"

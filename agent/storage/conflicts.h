@@ -1,13 +1,10 @@
 // Finds disks, volume groups, mount points, addresses and namespaces that two pools, or a pool and a mailbox disk, both
-// use, under any names.
+// use, under any names. Every check for conflicts ends here.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <vector>
-
-#include "agent/config/agent_config.h"
-#include "agent/config/usage.h"
 #include "agent/core/model/model.h"
 #include "agent/storage/resolver.h"
 
@@ -17,6 +14,7 @@ struct Conflict {
   struct User {
     std::optional<ResourceId> resource;  // nothing for a mailbox disk
     Usage usage;
+    std::string title;
   };
   User earlier;             // the first of the two in the configuration; mailbox disks come before all pools
   User later;               // always a resource
@@ -24,10 +22,9 @@ struct Conflict {
   std::string text;         // a sentence with the remedy
 };
 
-// Returns the conflicts in the order of the configuration.
-std::vector<Conflict> find_conflicts(const AgentConfig& config, const MemberDisks& members = {});
-
-// Everything that `pool` uses and that only one node may have, including the definitions of its resources.
-Locations pair_wide_locations(const PoolConfig& pool, Resolver& resolver);
+// Returns the conflicts in the order of `users`.
+std::vector<Conflict> find_conflicts(const std::vector<Conflict::User>& users, Resolver resolver = Resolver());
+// Whether each node has its own thing at this location.
+bool is_node_local(const std::string& location);
 
 }  // namespace hapair::agent

@@ -14,6 +14,7 @@
 #include "agent/base/os/run_to_end.h"
 #include "agent/storage/disk_layers.h"
 #include "agent/storage/tool_output.h"
+#include "agent/storage/tool_reports.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::agent {
@@ -128,9 +129,7 @@ LabelledPool find_by_labels(const std::string& pool, const std::vector<Signature
 }  // namespace
 
 Members members_of_volume_group(const std::string& group, Duration wait_limit) {
-  const Answer output =
-      ask({"lvm", "pvs", "--readonly", "--foreign", "--noheadings", "--separator", "|", "-o", "vg_name,pv_name"},
-          wait_limit);
+  const Answer output = ask(ToolQuery{ToolQuery::Kind::lvm_disks}.words(), wait_limit);
   if (!output) return {.gap = output.error()};
   Members members;
   const std::vector<std::string> volumes = physical_volumes_in(*output, group);
@@ -142,7 +141,7 @@ Members members_of_volume_group(const std::string& group, Duration wait_limit) {
 
 Members members_of_zfs_pool(const std::string& pool, Duration wait_limit, DiskScope scope) {
   if (::access(("/proc/spl/kstat/zfs/" + pool).c_str(), F_OK) == 0) {
-    const Answer output = ask({"zpool", "list", "-H", "-P", "-v", "-o", "name", "--", pool}, wait_limit);
+    const Answer output = ask(ToolQuery{ToolQuery::Kind::zfs_disks, pool}.words(), wait_limit);
     if (!output) return {.gap = output.error()};
     Members members;
     for (const std::string& path : vdev_paths_in(*output)) add_device(path, members);

@@ -61,15 +61,11 @@ bool overlap(const Locations& one, const Locations& other) {
   });
 }
 
-Resolver::Resolver(const std::vector<PoolConfig>& pools, MemberDisks members) : members_(std::move(members)) {
-  for (const PoolConfig& pool : pools) {
-    for (const ResourceConfig& resource : pool.resources) {
-      for (const Usage& usage : usages_of(resource)) {
-        if (usage.kind != Usage::Kind::mount_point) continue;
-        pool_mount_points_.insert(follow(usage.name).path);
-        links_.clear();  // they must not be followed below it
-      }
-    }
+Resolver::Resolver(const Usages& usages, MemberDisks members) : members_(std::move(members)) {
+  for (const Usage& usage : usages) {
+    if (usage.kind != Usage::Kind::mount_point) continue;
+    pool_mount_points_.insert(follow(usage.name).path);
+    links_.clear();  // they must not be followed below it
   }
 }
 
@@ -147,14 +143,13 @@ std::optional<BlockDevice> Resolver::device_of(const Usage& usage) {
     return first ? mount->device() : std::nullopt;
   }
   const bool names_device = usage.kind == Usage::Kind::device || usage.kind == Usage::Kind::reserved_disk ||
-                            usage.kind == Usage::Kind::md_array;
+                            usage.kind == Usage::Kind::md_array || usage.kind == Usage::Kind::replica;
   if (!names_device) return std::nullopt;
   const Followed followed = follow(usage.name);
   return followed.complete ? BlockDevice::at(followed.path) : std::nullopt;
 }
 
 Locations Resolver::locations_of(const Usage& usage) {
-  Locations locations;
   switch (usage.kind) {
     case Usage::Kind::device:
     case Usage::Kind::reserved_disk:
@@ -167,15 +162,18 @@ Locations Resolver::locations_of(const Usage& usage) {
     case Usage::Kind::volume_group:
       return volume_locations(usage.name);
     case Usage::Kind::zfs_pool:
-      locations = {"zfs/" + usage.name};
-      add_members("zfs/" + usage.name, locations);
-      return locations;
+      return with_members("zfs/" + usage.name);
+    case Usage::Kind::replica:
+      return usage.name.starts_with('/') ? device_locations(usage) : with_members("drbd/" + usage.name);
+    case Usage::Kind::name:
+    case Usage::Kind::node_name:
+      return {"name/" + usage.name + "."};  // the dot keeps one name from containing another
     case Usage::Kind::address:
       return {"address/" + usage.name};
     case Usage::Kind::network_namespace:
       return {"netns/" + usage.name};
   }
-  return locations;
+  return {};
 }
 
 Locations Resolver::device_locations(const Usage& usage) {
@@ -184,17 +182,12 @@ Locations Resolver::device_locations(const Usage& usage) {
   const std::string followed = follow(usage.name).path;
   locations.insert("path" + (followed.starts_with("/dev/") ? with_partition_split(followed) : followed));
   const std::string volume = volume_location(std::filesystem::path(usage.name).lexically_normal());
-  if (volume.starts_with("zfs/") || (!volume.empty() && !device)) {
-    locations.insert(volume);
-    add_members(volume, locations);
-  }
+  if (volume.starts_with("zfs/") || (!volume.empty() && !device)) locations.merge(with_members(volume));
   return locations;
 }
 
 Locations Resolver::volume_locations(const std::string& name) {
-  const std::string own = "lvm/" + name;
-  Locations locations{own};
-  add_members(own, locations);
+  Locations locations = with_members("lvm/" + name);
   for (const BlockDevice& device : devices()) {
     if (!contains_location(name, device.volume_name())) continue;
     const Locations& below = locations_of(device);
@@ -203,11 +196,13 @@ Locations Resolver::volume_locations(const std::string& name) {
   return locations;
 }
 
-void Resolver::add_members(const std::string& location, Locations& locations) const {
+Locations Resolver::with_members(const std::string& location) const {
+  Locations locations{location};
   for (const auto& [container, disks] : members_) {
     if (!contains_location(container, location)) continue;
     for (const std::string& disk : disks) locations.insert(std::string(disk).append("/").append(location));
   }
+  return locations;
 }
 
 const Locations& Resolver::locations_of(const BlockDevice& device) {

@@ -3,7 +3,7 @@
 //   disk/ID                     a disk, over any of its paths and through its multipath map
 //   disk/ID/part2               a partition
 //   disk/ID/lvm/GROUP/VOLUME    a logical volume, once for each of its disks, and also as lvm/GROUP/VOLUME
-//   zfs/POOL/VOLUME, path/srv/a, address/192.0.2.1, netns/NAME
+//   zfs/POOL/VOLUME, drbd/RESOURCE, path/srv/a, address/192.0.2.1, netns/NAME
 //
 // Two things overlap if a location of one contains a location of the other. A Resolver caches what it reads, so create
 // a new one for each task. It opens no device and does not look into a file system that may hang.
@@ -16,15 +16,14 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/config/pool_config.h"
-#include "agent/config/usage.h"
 #include "agent/storage/block_device.h"
 #include "agent/storage/mount_table.h"
+#include "agent/storage/usage.h"
 
 namespace hapair::agent {
 
 using Locations = std::set<std::string>;
-// The disks of volume groups and ZFS pools, by the group's or pool's location. The kernel does not show all of them.
+// The disks of volume groups, ZFS pools and DRBD resources, by their locations. The kernel does not show all of them.
 using MemberDisks = std::map<std::string, Locations>;
 
 // Also true if the two locations are equal.
@@ -33,8 +32,8 @@ bool overlap(const Locations& one, const Locations& other);
 
 class Resolver {
  public:
-  // Paths are not followed below the mount points of `pools`.
-  explicit Resolver(const std::vector<PoolConfig>& pools = {}, MemberDisks members = {});
+  // Paths are not followed below the mount points among `usages`.
+  explicit Resolver(const Usages& usages = {}, MemberDisks members = {});
 
   Locations locations_of(const Usage& usage);
   const Locations& locations_of(const BlockDevice& device);
@@ -60,7 +59,7 @@ class Resolver {
   Locations device_locations(const Usage& usage);
   Locations volume_locations(const std::string& name);
   Locations locate(const BlockDevice& device);
-  void add_members(const std::string& location, Locations& locations) const;
+  [[nodiscard]] Locations with_members(const std::string& location) const;
 
   MemberDisks members_;
   std::set<std::string> pool_mount_points_;

@@ -34,22 +34,34 @@ std::string unescaped(std::string_view text) {
 
 }  // namespace
 
+std::vector<std::vector<std::string>> rows_in(const std::string& output, char separator) {
+  std::vector<std::vector<std::string>> rows;
+  std::istringstream lines(output);
+  for (std::string line; std::getline(lines, line);) {
+    std::vector<std::string>& row = rows.emplace_back();
+    std::istringstream fields(line);
+    for (std::string field; std::getline(fields, field, separator);) row.push_back(trimmed(field));
+    row.resize(3);
+  }
+  return rows;
+}
+
 std::vector<std::string> physical_volumes_in(const std::string& output, std::string_view group) {
   std::vector<std::string> volumes;
-  for (const auto& [name, volume] : pairs_in(output, '|')) {
-    if (name == group) volumes.push_back(volume);
+  for (const auto& row : rows_in(output, '|')) {
+    if (row[0] == group) volumes.push_back(row[1]);
   }
   return volumes;
 }
 
-std::vector<std::string> vdev_paths_in(const std::string& output) {
+std::vector<std::string> vdev_paths_in(const std::string& output, bool with_caches) {
   std::vector<std::string> paths;
   std::istringstream lines(output);
   std::string line;
   std::getline(lines, line);  // the pool itself, which may be called "cache"
   while (std::getline(lines >> std::ws, line)) {
     const std::string name = line.substr(0, line.find_first_of(line.starts_with('/') ? "\t" : " \t"));
-    if (name == "cache" || name == "spare") break;
+    if ((name == "cache" && !with_caches) || name == "spare") break;
     if (name.starts_with('/')) paths.push_back(name);
   }
   return paths;

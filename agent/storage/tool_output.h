@@ -10,11 +10,13 @@
 
 namespace hapair::agent {
 
+// Each line of `lvm` or `zfs get`, in at least three fields.
+std::vector<std::vector<std::string>> rows_in(const std::string& output, char separator);
 // Parses `lvm pvs -o vg_name,pv_name`. A missing physical volume is listed as "[unknown]".
 std::vector<std::string> physical_volumes_in(const std::string& output, std::string_view group);
 
-// Parses `zpool list -HPv`. Skips cache devices and unused spares, which hold no data.
-std::vector<std::string> vdev_paths_in(const std::string& output);
+// Parses `zpool list -HPv`. Skips unused spares, which pools may share, and usually cache devices, which hold no data.
+std::vector<std::string> vdev_paths_in(const std::string& output, bool with_caches = false);
 
 struct Signature {
   std::string device;

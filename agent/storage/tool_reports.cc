@@ -1,26 +1,12 @@
 #include "agent/storage/tool_reports.h"
 
 #include <unistd.h>
-
 #include <chrono>
-#include <sstream>
+#include "agent/base/os/run_to_end.h"
+#include "agent/storage/tool_output.h"
 
 namespace hapair::agent {
 namespace {
-
-using ReportRow = std::vector<std::string>;
-
-std::vector<ReportRow> rows_in(const std::string& output, char separator) {
-  std::vector<ReportRow> rows;
-  std::istringstream lines(output);
-  for (std::string line; std::getline(lines >> std::ws, line);) {
-    ReportRow& row = rows.emplace_back();
-    std::istringstream fields(line);
-    for (std::string field; std::getline(fields, field, separator);) row.push_back(field);
-    row.resize(3);
-  }
-  return rows;
-}
 
 // Resolves the path now, because the names of disks can change.
 void add_member(const std::string& path, Locations& disks, Resolver& resolver) {
@@ -30,18 +16,14 @@ void add_member(const std::string& path, Locations& disks, Resolver& resolver) {
   disks.insert(locations.begin(), locations.end());
 }
 
-// The names after `prefix` in the locations of all resources.
-std::set<std::string> containers_in(const std::vector<PoolConfig>& pools, const std::string& prefix) {
+// The names after `prefix` in the locations of `usages`.
+std::set<std::string> containers_in(const Usages& usages, const std::string& prefix) {
   std::set<std::string> names;
-  Resolver resolver(pools);
-  for (const PoolConfig& pool : pools) {
-    for (const ResourceConfig& resource : pool.resources) {
-      for (const Usage& usage : usages_of(resource)) {
-        for (const std::string& location : resolver.locations_of(usage)) {
-          if (location.starts_with(prefix))
-            names.insert(location.substr(prefix.size(), location.find('/', prefix.size()) - prefix.size()));
-        }
-      }
+  Resolver resolver(usages);
+  for (const Usage& usage : usages) {
+    for (const std::string& location : resolver.locations_of(usage)) {
+      if (location.starts_with(prefix))
+        names.insert(location.substr(prefix.size(), location.find('/', prefix.size()) - prefix.size()));
     }
   }
   return names;
@@ -49,33 +31,33 @@ std::set<std::string> containers_in(const std::vector<PoolConfig>& pools, const 
 
 }  // namespace
 
+std::vector<std::string> ToolQuery::words() const {
+  if (kind == Kind::zfs_disks) return {"zpool", "list", "-H", "-P", "-v", "-o", "name", "--", name};
+  if (kind == Kind::zfs_sync)
+    return {"zfs", "get", "-H", "-r", "-t", "filesystem,volume", "-o", "name,value", "sync", name};
+  if (kind == Kind::drbd_disk) return {"drbdadm", "sh-ll-dev", name};
+  const bool disks = kind == Kind::lvm_disks;
+  return {"lvm",
+          disks ? "pvs" : "lvs",
+          "--readonly",
+          "--foreign",
+          "--noheadings",
+          "--separator",
+          "|",
+          "-o",
+          disks ? "vg_name,pv_name" : "vg_name,lv_name,segtype"};
+}
+
 ProcessSpec ToolQuery::call() const {
-  ProcessSpec spec{.argv = {"/usr/bin/env"},
-                   .environment = usual_environment(),
-                   .input = "",
-                   .timeout = std::chrono::seconds(60),
-                   .what = "a query of LVM or ZFS"};
-  const auto add = [&spec](std::initializer_list<std::string> words) { spec.argv.insert(spec.argv.end(), words); };
-  switch (kind) {
-    case Kind::lvm_disks:
-    case Kind::lvm_volumes:
-      add({"lvm", kind == Kind::lvm_disks ? "pvs" : "lvs", "--readonly", "--foreign", "--noheadings", "--separator",
-           "|", "-o", kind == Kind::lvm_disks ? "vg_name,pv_name" : "vg_name,lv_name,segtype"});
-      break;
-    case Kind::zfs_disks:
-      add({"zpool", "list", "-H", "-P", "-v", "-o", "name", "--", zfs_pool});
-      break;
-    case Kind::zfs_sync:
-      add({"zfs", "get", "-H", "-r", "-t", "filesystem,volume", "-o", "name,value", "sync", zfs_pool});
-      break;
-  }
+  ProcessSpec spec = tool_call(words(), std::chrono::seconds(60));
+  spec.what = "a query of LVM, ZFS or DRBD";
   return spec;
 }
 
 void ToolQuery::take(const ProcessResult& result, ToolReports& reports) const {
   const bool answered = result.succeeded();
   if (kind == Kind::lvm_volumes || kind == Kind::zfs_sync) {
-    const std::string subject = kind == Kind::lvm_volumes ? "lvm/" : "zfs/" + zfs_pool;
+    const std::string subject = kind == Kind::lvm_volumes ? "lvm/" : "zfs/" + name;
     reports.unanswered.erase(subject);
     if (!answered) reports.unanswered.insert(subject);
   }
@@ -84,45 +66,57 @@ void ToolQuery::take(const ProcessResult& result, ToolReports& reports) const {
   switch (kind) {
     case Kind::lvm_disks:
       std::erase_if(reports.members, [](const auto& entry) { return entry.first.starts_with("lvm/"); });
-      for (const ReportRow& row : rows_in(result.out, '|')) {
+      for (const auto& row : rows_in(result.out, '|')) {
         if (!row[0].empty()) add_member(row[1], reports.members["lvm/" + row[0]], resolver);
       }
       return;
     case Kind::lvm_volumes:
       reports.thin_volumes.clear();
-      for (const ReportRow& row : rows_in(result.out, '|')) {
+      for (const auto& row : rows_in(result.out, '|')) {
         if (row[2] == "thin" || row[2] == "vdo") reports.thin_volumes.insert(row[0] + "/" + row[1]);
       }
       return;
     case Kind::zfs_disks:
-      reports.members.erase("zfs/" + zfs_pool);
-      for (const ReportRow& row : rows_in(result.out, '\t')) {
-        // Pools may share their spares, which are listed last.
-        if (row[0] == "spare" || row[0].starts_with("spare ")) return;
-        add_member(row[0], reports.members["zfs/" + zfs_pool], resolver);
-      }
+      reports.members.erase("zfs/" + name);
+      for (const std::string& path : vdev_paths_in(result.out, true))
+        add_member(path, reports.members["zfs/" + name], resolver);
+      return;
+    case Kind::drbd_disk:
+      reports.members.erase("drbd/" + name);
+      for (const auto& row : rows_in(result.out, '|')) add_member(row[0], reports.members["drbd/" + name], resolver);
       return;
     case Kind::zfs_sync:
-      for (const ReportRow& row : rows_in(result.out, '\t')) reports.zfs_sync[row[0]] = row[1];
+      for (const auto& row : rows_in(result.out, '\t')) reports.zfs_sync[row[0]] = row[1];
       return;
   }
 }
 
-std::vector<ToolQuery> lvm_queries(const std::vector<PoolConfig>& pools) {
-  if (containers_in(pools, "lvm/").empty()) return {};
-  return {{ToolQuery::Kind::lvm_disks}, {ToolQuery::Kind::lvm_volumes}};
+std::vector<ToolQuery> disk_queries(const Usages& usages) {
+  std::vector<ToolQuery> queries;
+  if (!containers_in(usages, "lvm/").empty()) queries = {{ToolQuery::Kind::lvm_disks}, {ToolQuery::Kind::lvm_volumes}};
+  for (const std::string& resource : containers_in(usages, "drbd/"))
+    queries.push_back({ToolQuery::Kind::drbd_disk, resource});
+  return queries;
 }
 
-std::vector<ToolQuery> zfs_queries(const std::vector<PoolConfig>& pools) {
+std::vector<ToolQuery> zfs_queries(const Usages& usages) {
   const std::string imported = "/proc/spl/kstat/zfs/";
   std::vector<ToolQuery> queries;
   if (::access(imported.c_str(), F_OK) != 0) return queries;
-  for (const std::string& pool : containers_in(pools, "zfs/")) {
+  for (const std::string& pool : containers_in(usages, "zfs/")) {
     if (::access((imported + pool).c_str(), F_OK) != 0) continue;
     queries.push_back({ToolQuery::Kind::zfs_disks, pool});
     queries.push_back({ToolQuery::Kind::zfs_sync, pool});
   }
   return queries;
+}
+
+ToolReports ask_tools(const Usages& usages) {
+  ToolReports reports;
+  for (const auto& queries : {disk_queries(usages), zfs_queries(usages)}) {
+    for (const ToolQuery& query : queries) query.take(run_to_end(query.call()), reports);
+  }
+  return reports;
 }
 
 }  // namespace hapair::agent

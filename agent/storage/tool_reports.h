@@ -1,4 +1,4 @@
-// What only LVM's and ZFS's own programs can tell: the disks of a group or pool, and how a volume caches writes.
+// What only the programs of LVM, ZFS and DRBD can tell: the disks below their storage, and how a volume caches writes.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "agent/base/os/process.h"
-#include "agent/config/pool_config.h"
 #include "agent/storage/resolver.h"
 
 namespace hapair::agent {
@@ -21,18 +20,22 @@ struct ToolReports {
 };
 
 struct ToolQuery {
-  enum class Kind : std::uint8_t { lvm_disks, lvm_volumes, zfs_disks, zfs_sync };
+  enum class Kind : std::uint8_t { lvm_disks, lvm_volumes, zfs_disks, zfs_sync, drbd_disk };
   Kind kind = Kind::lvm_disks;
-  std::string zfs_pool{};
+  std::string name{};  // of the ZFS pool or DRBD resource
 
   // The query changes nothing and takes no LVM lock.
+  [[nodiscard]] std::vector<std::string> words() const;
   [[nodiscard]] ProcessSpec call() const;
   // A query that failed leaves the earlier answers as they are.
   void take(const ProcessResult& result, ToolReports& reports) const;
 };
 
-// The queries for these pools' storage. ZFS queries cover only the ZFS pools that are imported on this node.
-std::vector<ToolQuery> lvm_queries(const std::vector<PoolConfig>& pools);
-std::vector<ToolQuery> zfs_queries(const std::vector<PoolConfig>& pools);
+// The queries for this storage. Those of LVM and DRBD have lasting answers. Those of ZFS cover only the ZFS pools that
+// are imported on this node.
+std::vector<ToolQuery> disk_queries(const Usages& usages);
+std::vector<ToolQuery> zfs_queries(const Usages& usages);
+// Runs all of those queries, and waits for them.
+ToolReports ask_tools(const Usages& usages);
 
 }  // namespace hapair::agent

@@ -1,22 +1,38 @@
-// Finds exports that acknowledge a write while it is only in this node's memory. Such a write is lost with the node,
+// Finds storage that acknowledges a write while it is only in this node's memory. Such a write is lost with the node,
 // and the client is not told: it reconnects to the partner, where its next flush succeeds.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
-
-#include "agent/config/pool_config.h"
-#include "agent/core/model/model.h"
 #include "agent/storage/tool_reports.h"
 
 namespace hapair::agent {
 
-struct VolatileCache {
-  ResourceId resource;
-  std::string text;                    // a sentence with the remedy
+struct CacheFinding {
+  std::string cause;                   // includes the remedy
   std::vector<std::string> command{};  // the remedy, if it is one command
+  bool certain = true;
 };
+using CacheRisk = std::optional<CacheFinding>;
 
-std::vector<VolatileCache> find_volatile_caches(const std::vector<PoolConfig>& pools, const ToolReports& reports);
+class CacheSearch {
+ public:
+  CacheSearch(const Usages& usages, const ToolReports& reports) : resolver_(usages), reports_(reports) {}
+
+  // Checks the device behind a target that flushes only when its client does.
+  CacheRisk of_device(const std::string& path);
+  // Checks the storage behind a server that flushes before it acknowledges a write.
+  CacheRisk of_flushed(const std::string& path);
+  // Checks a served directory, and the ZFS datasets below its own.
+  CacheRisk of_datasets(const std::string& directory);
+  bool is_device(const std::string& path);
+
+ private:
+  [[nodiscard]] bool zfs_unanswered(const std::string& dataset) const;
+
+  Resolver resolver_;
+  const ToolReports& reports_;
+};
 
 }  // namespace hapair::agent

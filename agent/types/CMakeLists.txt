@@ -1,3 +1,22 @@
+# What hapaird knows about the types. The file with the registry is compiled alone, so that a test can extend it.
+hapair_library(hapair_agent_types UNITY
+  ALONE resource_type.cc
+  SOURCES needs.cc pool_usages.cc resource_type.cc type_name.cc
+          address/address_type.cc drbd/drbd_config.cc files/file_server.cc filesystem/filesystem_type.cc iscsi/iscsi_type.cc
+          lvm/lvm_type.cc nfs/nfs_type.cc nvme/nvme_type.cc nvme/nvmet_check.cc other/other_type.cc
+          reservation/reservation_type.cc smb/smb_type.cc zfs/zfs_type.cc
+  PUBLIC_LINKS fmt::fmt hapair_agent_block hapair_agent_core hapair_agent_files hapair_agent_os hapair_agent_storage hapair_ccm_config)
+
+# What only hapair needs.
+hapair_library(hapair_agent_type_setup FRONT_END UNITY
+  ALONE setup/type_setup.cc
+  SOURCES setup/plan_text.cc setup/preparation.cc setup/recipe.cc setup/type_setup.cc
+          address/address_setup.cc block/block_setup.cc drbd/drbd_setup.cc files/file_server_setup.cc
+          filesystem/filesystem_setup.cc iscsi/iscsi_setup.cc lvm/lvm_setup.cc nfs/nfs_setup.cc nvme/nvme_setup.cc
+          other/other_setup.cc reservation/reservation_setup.cc smb/smb_setup.cc zfs/zfs_setup.cc
+  LINKS PkgConfig::SODIUM nlohmann_json::nlohmann_json
+  PUBLIC_LINKS hapair_agent_address hapair_agent_drbd hapair_agent_types)
+
 # The helper programs of the file servers and of the block targets.
 hapair_library(hapair_agent_files UNITY
   SOURCES files/client_host.cc files/name_relay.cc files/saved_answers.cc files/settings.cc

@@ -41,7 +41,7 @@ class Catalog(unittest.TestCase):
     def test_it_has_what_the_code_makes_and_nothing_else(self):
         made = {f"pacemaker-{alert}" for alert in ALERTS}
         named = dict(re.findall(r'(k\w+) = (".*");', read(os.path.join(SOURCE, "agent/core/model/event_kinds.h"))))
-        for folder in ("core", "alerts", "control", "events", "mailbox", "corosync", "pacemaker", "state", "daemon"):
+        for folder in ("core", "health/alerts", "base/events", "proof/mailbox", "proof/corosync", "proof/pacemaker", "base/state", "daemon"):
             sources = glob.glob(os.path.join(SOURCE, "agent", folder, "**/*.cc"), recursive=True)
             for path in set(sources) - {os.path.join(SOURCE, "agent/base/events/record_text.cc")}:
                 text = re.sub(r"event_kind::(\w+)", lambda found: named[found[1]], read(path))

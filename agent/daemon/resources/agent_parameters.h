@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 
 namespace hapair::agent {
 

@@ -10,10 +10,10 @@
 
 #include "agent/base/os/printable.h"
 #include "agent/base/os/secrets.h"
-#include "agent/config/ocf_program.h"
 #include "agent/config/reservation_config.h"
 #include "agent/daemon/resources/io_check.h"
 #include "agent/daemon/resources/systemd_unit.h"
+#include "agent/types/type_name.h"
 
 namespace hapair::agent {
 namespace {

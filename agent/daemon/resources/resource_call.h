@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "agent/base/os/process.h"
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
 

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "agent/base/os/process_table.h"
-#include "agent/daemon/resources/nvmet_check.h"
 #include "agent/daemon/resources/systemd_unit.h"
+#include "agent/types/resource_type.h"
 #include "ccm/base/check.h"
 
 namespace hapair::agent {
@@ -135,10 +135,11 @@ void Resources::on_result(ResourceId id, const ProcessResult& result) {
     if (action.action != ResourceAction::monitor && succeeded) return poll_unit(id, meaning);
   }
   const bool serves = succeeded && !action.hurried && (action.recurring || action.action == ResourceAction::start);
-  if (auto check = serves ? nvmet_check_call(resource) : std::nullopt) {
-    return enqueue(id, std::move(*check), [this, id, meaning](const ProcessResult& checked) {
-      finish(id, after_nvmet_check(config_of(id), meaning, checked));
-    });
+  if (auto check = serves ? type_of(resource).kernel_check(resource) : std::nullopt) {
+    return enqueue(id, std::move(check->first),
+                   [this, id, meaning, reason = check->second](const ProcessResult& checked) {
+                     finish(id, after_kernel_check(meaning, checked, reason));
+                   });
   }
   const std::string directory = succeeded && action.recurring && !action.hurried ? checked_directory(id, result) : "";
   if (directory.empty()) return finish(id, meaning);
@@ -164,7 +165,7 @@ std::string Resources::checked_directory(ResourceId id, const ProcessResult& mon
   const ResourceConfig& resource = config_of(id);
   if (!resource.builtin_check || places_.daemon_program.empty()) return {};
   if (resource.unit.ends_with(".mount")) return property_in(monitor.out, "Where");
-  return resource.type == "ocf:heartbeat:Filesystem" ? resource.parameter("directory") : "";
+  return resource.parameter(type_of(resource).traits.mount_parameter);
 }
 
 void Resources::finish(ResourceId id, ActionResult result) {

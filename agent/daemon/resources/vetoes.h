@@ -12,7 +12,7 @@
 
 #include "agent/base/os/event_source.h"
 #include "agent/base/os/process.h"
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/model/model.h"
 
 namespace hapair::agent {

@@ -13,7 +13,7 @@
 
 #include "agent/base/os/event_source.h"
 #include "agent/base/os/process.h"
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/health/alerts/cluster_alert.h"
 
 namespace hapair::agent {

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/model/model.h"
 #include "agent/health/alerts/cluster_alert.h"
 

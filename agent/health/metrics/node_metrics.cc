@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "agent/base/events/record_tally.h"
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/model/health_level.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"

@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/model/service_state.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/ownership/permit.h"

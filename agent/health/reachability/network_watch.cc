@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "agent/base/os/printable.h"
-#include "agent/config/block_targets.h"
+#include "agent/types/resource_type.h"
 #include "ccm/base/join.h"
 
 namespace hapair::agent {
@@ -15,7 +15,7 @@ NetworkWatch::NetworkWatch(sd_event* loop, const Clock& clock, ProcessRunner& ru
         report();
       }) {
   for (const PoolConfig& pool : config.pools) {
-    pools_.push_back({ServiceLinks(pool), pool.ping_targets, serves_blocks(pool)});
+    pools_.push_back({ServiceLinks(pool), pool.ping_targets, service_of(pool).serves_blocks});
     for (const std::string& target : pool.ping_targets)
       pingers_.try_emplace(target, loop, clock, runner, config.places.ping_program, target, [this] { report(); });
   }

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 #include "agent/base/os/process.h"
-#include "agent/health/readiness/needs.h"
+#include "agent/types/needs.h"
 
 namespace hapair::agent {
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 #include "agent/base/os/process.h"
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/model/model.h"
 #include "agent/health/readiness/need_check.h"
 #include "ccm/base/time.h"

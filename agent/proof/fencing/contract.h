@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/devices/device_plan.h"
 
 namespace hapair::agent {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/config/resource_config.h"
+#include "agent/types/type_name.h"
 #include "ccm/base/join.h"
 
 namespace hapair::agent {

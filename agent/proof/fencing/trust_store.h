@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "agent/base/state/state_store.h"
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/devices/device_state.h"
 #include "ccm/wire/mac.h"
 

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "agent/base/os/process.h"
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/proof/pacemaker/membership_check.h"
 #include "ccm/base/ids.h"

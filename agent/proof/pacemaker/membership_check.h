@@ -19,7 +19,7 @@
 
 #include "agent/base/os/event_source.h"
 #include "agent/base/os/process.h"
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {

@@ -16,13 +16,13 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           rails/rail_report.cc rails/rails_test_command.cc setup/early_boot_survey.cc
           report/redaction.cc report/report_command.cc setup/check_command.cc setup/fence_check.cc
           setup/node_survey.cc setup/pair_check.cc setup/pair_plan.cc setup/quorum_check.cc setup/reservation_check.cc
-          setup/plan_text.cc setup/pool_plan.cc setup/pool_recipe.cc setup/preparation.cc setup/resource_check.cc setup/stack_check.cc
-          setup/drbd_setup.cc setup/protection_plan.cc setup/readiness_check.cc setup/storage_check.cc setup/network_managers.cc
-          setup/client_commands.cc setup/file_server_check.cc setup/target_check.cc setup/option_list.cc setup/pair_questions.cc setup/value_check.cc
+          setup/pool_plan.cc setup/resource_check.cc
+          setup/protection_plan.cc setup/readiness_check.cc setup/storage_check.cc setup/network_managers.cc
+          setup/option_list.cc setup/pair_questions.cc setup/value_check.cc
   LINKS hapair_ccm_version Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
         hapair_agent_drbd hapair_agent_health hapair_agent_readiness PkgConfig::SODIUM
         hapair_agent_os hapair_agent_resources hapair_agent_state hapair_agent_storage hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog
-  PUBLIC_LINKS hapair_agent_client hapair_agent_config hapair_agent_reachability hapair_agent_render hapair_arguments hapair_ccm_base
+  PUBLIC_LINKS hapair_agent_client hapair_agent_config hapair_agent_reachability hapair_agent_render hapair_agent_type_setup hapair_arguments hapair_ccm_base
                hapair_ccm_wire hapair_proto nlohmann_json::nlohmann_json)
 
 hapair_program(hapair IN agent/cli FRONT_END HEADERS protobuf json SOURCES main.cc LINKS hapair_agent_cli)

@@ -6,7 +6,7 @@
 #include <map>
 #include <optional>
 
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/model/event_kinds.h"
 #include "agent/tools/render/record_text.h"
 #include "ccm/base/enum_text.h"

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/devices/device_plan.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"

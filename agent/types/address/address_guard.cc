@@ -6,10 +6,10 @@
 #include <netpacket/packet.h>
 #include <algorithm>
 #include <iterator>
-#include "agent/config/usage.h"
 #include "agent/types/address/interface_poll.h"
 #include "agent/types/address/netlink.h"
 #include "agent/types/address/network_namespace.h"
+#include "agent/types/pool_usages.h"
 #include "ccm/base/join.h"
 
 namespace hapair::agent {

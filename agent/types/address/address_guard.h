@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 #include "agent/base/os/background_poll.h"
-#include "agent/config/pool_config.h"
 #include "agent/types/address/claim_listener.h"
+#include "agent/types/pool_config.h"
 
 namespace hapair::agent {
 

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/types/resource_type.h"
+
 namespace hapair::agent {
 
 bool contains(const Subnet& subnet, const AddressBytes& address) {
@@ -47,14 +49,11 @@ std::pair<const Interface*, const Subnet*> subnet_of(const AddressBytes& address
 
 ServiceLinks::ServiceLinks(const PoolConfig& pool) {
   for (const ResourceConfig& resource : pool.resources) {
-    const bool ipv6addr = resource.type == "ocf:heartbeat:IPv6addr";
-    const bool is_address = ipv6addr || resource.kind == ResourceKind::address ||
-                            resource.type == "ocf:heartbeat:IPaddr2" || resource.type == "ocf:heartbeat:IPaddr";
-    if (!is_address || !resource.builtin_check) continue;
+    const std::string_view parameter = type_of(resource).traits.address_parameter;
+    if (parameter.empty() || !resource.builtin_check) continue;
     const std::string nic = resource.parameter("nic");  // may end in ":label"
-    addresses_.push_back({parse_address(resource.parameter(ipv6addr ? "ipv6addr" : "ip")), !nic.empty(),
-                          nic.substr(0, nic.find(':')), resource.name,
-                          resource.parameter(ipv6addr ? "ipv6addr" : "ip")});
+    const std::string address = resource.parameter(parameter);
+    addresses_.push_back({parse_address(address), !nic.empty(), nic.substr(0, nic.find(':')), resource.name, address});
   }
 }
 

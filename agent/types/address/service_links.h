@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/config/pool_config.h"
+#include "agent/types/pool_config.h"
 
 namespace hapair::agent {
 

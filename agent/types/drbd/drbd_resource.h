@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 #include "agent/base/os/process.h"
-#include "agent/config/drbd_config.h"
 #include "agent/core/model/engine_events.h"
+#include "agent/types/drbd/drbd_config.h"
 #include "agent/types/drbd/drbd_events.h"
 #include "agent/types/drbd/drbd_state.h"
 #include "agent/types/drbd/handler_calls.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
-#include "agent/config/drbd_config.h"
+#include "agent/types/drbd/drbd_config.h"
 
 namespace hapair::agent {
 

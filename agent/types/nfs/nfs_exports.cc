@@ -239,4 +239,12 @@ std::string unescaped_path(std::string_view text) {
   return path;
 }
 
+std::vector<ClientHost> client_hosts(const std::vector<NfsExport>& exports) {
+  std::vector<ClientHost> hosts;
+  for (const NfsExport& entry : exports) {
+    for (const NfsClient& client : entry.clients) hosts.push_back(client.host);
+  }
+  return hosts;
+}
+
 }  // namespace hapair::files

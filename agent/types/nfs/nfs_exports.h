@@ -37,5 +37,7 @@ std::string export_text(const NfsExport& entry);
 // Writes blanks, quotes and other special bytes as exports(5) does.
 std::string escaped_path(const std::string& path);
 std::string unescaped_path(std::string_view text);
+// The clients of all exports.
+std::vector<ClientHost> client_hosts(const std::vector<NfsExport>& exports);
 
 }  // namespace hapair::files

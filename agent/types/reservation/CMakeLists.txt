@@ -4,7 +4,7 @@ hapair_library(hapair_agent_reservation UNITY
   SOURCES disk_refresh.cc held_record.cc key.cc life_signs.cc multipath_pause.cc
           new_path.cc orders.cc path_record.cc persistent_reserve.cc pool_reservations.cc returning_paths.cc scsi_command.cc
           scsi_disk.cc storage_key.cc taking.cc
-  LINKS hapair_agent_os hapair_ccm_config
+  LINKS hapair_agent_os hapair_agent_types hapair_ccm_config
   PUBLIC_LINKS hapair_agent_storage hapair_ccm_base hapair_ccm_wire Threads::Threads)
 
 hapair_program(hapair-reserve IN agent/reservation SOURCES main.cc LINKS hapair_ccm_version hapair_agent_reservation hapair_ccm_config hapair_arguments)

@@ -1,5 +1,6 @@
 if(NOT threads_only)
-  foreach(folder core config storage types types/reservation proof/corosync health/metrics tools/render tools/cli tools/drills)
+  foreach(folder core config storage types types/example types/reservation proof/corosync
+                 health/metrics tools/render tools/cli tools/drills)
     add_subdirectory(${folder})
   endforeach()
   if(HAPAIR_DASHBOARD)

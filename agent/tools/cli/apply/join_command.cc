@@ -3,8 +3,8 @@
 #include <memory>
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/apply/pair_file.h"
-#include "agent/tools/cli/setup/plan_text.h"
 #include "agent/tools/render/answer.h"
+#include "agent/types/setup/plan_text.h"
 #include "ccm/base/enum_text.h"
 #include "heartbeat/verdict.h"
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <iterator>
 #include "agent/base/os/run_to_end.h"
-#include "agent/config/drbd_config.h"
 #include "agent/config/reload_rules.h"
 #include "agent/core/model/transitions.h"
 #include "agent/health/file_watch.h"
@@ -16,9 +15,9 @@
 #include "agent/tools/cli/apply/initramfs.h"
 #include "agent/tools/cli/apply/pair_file.h"
 #include "agent/tools/cli/setup/check_command.h"
-#include "agent/tools/cli/setup/preparation.h"
-#include "agent/tools/cli/setup/stack_check.h"
 #include "agent/tools/cli/setup/value_check.h"
+#include "agent/types/drbd/drbd_config.h"
+#include "agent/types/setup/type_setup.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/base/join.h"
 #include "ccm/config/early_boot_note.h"
@@ -123,7 +122,7 @@ void check_delivery(const Delivery& delivery, const agent::AgentConfig& next, No
   for (std::string& warning : found.warnings) {
     if (!warning.starts_with("run hapair prepare")) plan.warnings.push_back(std::move(warning));
   }
-  if (const std::set<std::string> packages = missing_packages(next); !packages.empty())
+  if (const std::set<std::string> packages = missing_packages(next.pools); !packages.empty())
     plan.problems.push_back("packages are missing; run there: apt install " + joined(packages, " "));
   check_link_addresses(next, plan);
 }
@@ -174,7 +173,7 @@ void plan_activation(const Common& common, const agent::AgentConfig& next, NodeP
   plan_pool_changes(*active, next, *status, plan);
   plan_holds(*active, next, *status, plan);
   const agent::ConfigChange change = agent::change_between(*active, next);
-  if (agent::moves_slots(*active, next) || agent::changes_replication(*active, next))
+  if (agent::moves_slots(*active, next) || agent::changes_replication(active->pools, next.pools))
     plan.problems.push_back(change.by_restart.back());
   // An adopted ccmd may have no accepted copy. It then has the settings that hapaird started with.
   plan.links_change =
@@ -192,7 +191,7 @@ NodePlan plan_node(const Common& common, const Delivery& delivery, const StagedC
   plan_activation(common, next, plan);
   plan_key(delivery, next, plan.activation != Activation::start, plan);
   check_delivery(delivery, next, plan);
-  for (const PreparationStep& step : pending_preparation(next)) plan.preparation.push_back(step.what);
+  for (const PreparationStep& step : pending_preparation(next.pools)) plan.preparation.push_back(step.what);
   const auto record = read_file(applied_record(common), 1024);
   plan.was_applied = record.has_value();
   const bool same_text = read_file(common.config, ccm::kMaxConfigBytes) == delivery.text;

@@ -12,7 +12,7 @@
 #include "agent/tools/cli/apply/node_files.h"
 #include "agent/tools/cli/apply/node_inspection.h"
 #include "agent/tools/cli/mailbox/mailbox_disk.h"
-#include "agent/tools/cli/setup/preparation.h"
+#include "agent/types/setup/type_setup.h"
 #include "ccm/base/join.h"
 #include "ccm/base/replace_file.h"
 #include "ccm/config/early_boot_note.h"
@@ -122,7 +122,7 @@ StepResult change_node(const Common& common, ApplyStep step, const Delivery& del
                        const agent::AgentConfig& config) {
   switch (step) {
     case ApplyStep::prepare:
-      for (const PreparationStep& each : pending_preparation(config)) {
+      for (const PreparationStep& each : pending_preparation(config.pools)) {
         if (auto done = carry_out(each); !done) return done;
       }
       return {};

@@ -7,7 +7,7 @@
 #include <set>
 #include "agent/base/os/secrets.h"
 #include "agent/tools/cli/setup/early_boot_survey.h"
-#include "agent/tools/cli/setup/plan_text.h"
+#include "agent/types/setup/plan_text.h"
 #include "ccm/base/join.h"
 #include "ccm/config/pair_config.h"
 #include "ccm/config/plain_json.h"

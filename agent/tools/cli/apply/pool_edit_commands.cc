@@ -1,18 +1,15 @@
 // `hapair pool add` and `hapair pool remove`.
 #include <fmt/core.h>
-#include <unistd.h>
 #include <algorithm>
 #include <memory>
-#include "agent/config/drbd_config.h"
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/apply/pair_file.h"
-#include "agent/tools/cli/setup/client_commands.h"
-#include "agent/tools/cli/setup/drbd_setup.h"
 #include "agent/tools/cli/setup/pool_plan.h"
-#include "agent/tools/cli/setup/pool_recipe.h"
 #include "agent/tools/cli/setup/protection_plan.h"
 #include "agent/tools/render/answer.h"
-#include "ccm/base/fd.h"
+#include "agent/types/drbd/drbd_setup.h"
+#include "agent/types/resource_type.h"
+#include "agent/types/setup/type_setup.h"
 
 namespace hapair::cli {
 namespace {
@@ -28,22 +25,6 @@ TextPath pool_path(const agent::AgentConfig& config, const std::string& name) {
   return {"pools", std::to_string(pool - config.pools.begin())};
 }
 
-// Avoids the devices of pools that were removed, which may still be attached. A repeated command gets the same one.
-int drbd_minor_for(const agent::AgentConfig& config, const std::string& name, int lowest) {
-  for (const agent::PoolConfig& pool : config.pools) {
-    const auto drbd = agent::drbd_of(config, pool);
-    if (drbd && pool.name.view() == name) return drbd->minor;
-    if (drbd) lowest = std::max(lowest, drbd->minor + 1);
-  }
-  const auto is_own = [&name](int minor) {
-    return read_file("/etc/drbd.d/" + name + ".res", std::size_t{1} << 20U)
-        .value_or("")
-        .contains(fmt::format(" minor {};", minor));
-  };
-  while (::access(fmt::format("/sys/block/drbd{}", lowest).c_str(), F_OK) == 0 && !is_own(lowest)) ++lowest;
-  return lowest;
-}
-
 Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
   const auto pair = contact_partner(common, options.apply.via);
   if (!pair) return complain(common, pair.error());
@@ -55,7 +36,7 @@ Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
   plan.links.push_back({.name = rail.name.text(), .address = rail.address, .partner_address = rail.partner_address});
   auto pool = take_pool(options.pool, plan);
   if (pool && !pool->drbd.empty()) {
-    plan.first_drbd_minor = drbd_minor_for(pair->config, pool->name, plan.first_drbd_minor);
+    plan.first_drbd_minor = drbd_minor_for(pair->config.pools, pool->name, plan.first_drbd_minor);
     pool = take_pool(options.pool, plan);
   }
   if (!pool) return complain(common, {Exit::usage, pool.error()});
@@ -74,9 +55,9 @@ Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
                                                pool->name, common.config)});
   }
   auto request = request_for(common, *pair, file.text());
-  if (pool->service != PoolService::none)
+  if (!pool->service.empty())
     notes.push_back("To show the commands for a client, run: hapair pool connect " + pool->name);
-  for (const std::string& command : first_copy_commands(plan)) notes.push_back("Next, run: " + command);
+  for (const std::string& command : first_copy_commands(plan.pools)) notes.push_back("Next, run: " + command);
   if (request) request->notes.insert(request->notes.end(), notes.begin(), notes.end());
   return apply_request(common, *pair, request, options.apply);
 }
@@ -84,11 +65,11 @@ Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
 std::string identity_note(const agent::AgentConfig& config, const std::string& name) {
   for (const agent::PoolConfig& old : config.pools) {
     PlannedPool pool;
-    pool.service = old.name.view() == name ? access_to(old).service : PoolService::none;
+    pool.service = old.name.view() == name ? agent::service_of(old).service : "";
     keep_identity(old, pool);
-    if (!pool.serial.empty())
-      return fmt::format(" To show clients the same disk later, add it with target={},serial={}", pool.target,
-                         pool.serial);
+    if (!pool.option("serial").empty())
+      return fmt::format(" To show clients the same disk later, add it with target={},serial={}", pool.option("target"),
+                         pool.option("serial"));
   }
   return {};
 }

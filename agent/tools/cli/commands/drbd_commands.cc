@@ -8,10 +8,13 @@
 
 #include "agent/base/os/printable.h"
 #include "agent/base/os/run_to_end.h"
-#include "agent/config/drbd_config.h"
+#include "agent/config/agent_config.h"
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/render/answer.h"
+#include "agent/types/drbd/drbd_config.h"
 #include "agent/types/drbd/drbd_resource.h"
+#include "agent/types/drbd/drbd_setup.h"
+#include "agent/types/pool_usages.h"
 #include "ccm/base/enum_text.h"
 
 namespace hapair::cli {
@@ -40,20 +43,30 @@ struct CopyChange {
 };
 using PlannedChange = std::expected<CopyChange, std::string>;
 
-std::expected<CopyFacts, Failure> copy_facts(const Common& common, const std::string& name) {
+// Who else uses the disk below the pool's DRBD device; empty if nothing does.
+std::string disk_conflict(const agent::AgentConfig& config, const agent::PoolConfig& pool) {
+  const agent::MemberDisks members = agent::ask_tools(agent::usages_in(config.pools)).members;
+  for (const agent::Conflict& conflict : agent::find_conflicts(config.pair, config.pools, members)) {
+    for (const agent::Conflict::User& user : {conflict.earlier, conflict.later}) {
+      if (user.usage.kind == agent::Usage::Kind::replica && &config.pools[user.resource->pool] == &pool)
+        return conflict.text;
+    }
+  }
+  return {};
+}
+
+std::expected<CopyFacts, Failure> copy_facts(const Common& common, const std::string& name, bool erases) {
   const auto config = agent::load_agent_config(common.config);
   if (!config) return std::unexpected(Failure{Exit::configuration, config.error().lines().front()});
   const auto pool = std::ranges::find_if(config->pools, [&name](const auto& each) { return each.name.view() == name; });
-  const auto drbd = pool == config->pools.end() ? std::nullopt : agent::drbd_of(*config, *pool);
+  const auto drbd = pool == config->pools.end() ? std::nullopt : agent::drbd_of(*pool);
   if (!drbd) return std::unexpected(Failure{Exit::failed, name + " is not a pool on DRBD; see hapair pool list"});
+  if (const std::string conflict = erases ? disk_conflict(*config, *pool) : ""; !conflict.empty())
+    return std::unexpected(Failure{Exit::configuration, conflict});
   CopyFacts facts{*drbd, agent::parse_drbd_state(agent::read_proc_drbd(), drbd->minor), config->pair.partner.text(),
-                  ""};
+                  file_system_on(drbd->device(), *pool)};
   if (!facts.state.exists)
     return std::unexpected(Failure{Exit::failed, drbd->device() + " does not exist; run: hapair prepare"});
-  for (const agent::ResourceConfig& resource : pool->resources) {
-    if (resource.agent == "Filesystem" && resource.parameter("device") == drbd->device())
-      facts.file_system = resource.parameter("fstype");
-  }
   facts.eligible = agent::is_current(agent::copy_state_of(facts.state));
   facts.partner_current = facts.state.peer_disk == "UpToDate";
   const OptionalStatus status = optional_status(common);
@@ -121,7 +134,7 @@ PlannedChange plan_discard(const CopyFacts& facts, const DrbdOptions& /*options*
 using Planner = PlannedChange (*)(const CopyFacts&, const DrbdOptions&);
 
 Exit change_copy(const Common& common, const DrbdOptions& options, Planner planner) {
-  const auto facts = copy_facts(common, options.pool);
+  const auto facts = copy_facts(common, options.pool, planner == plan_create || planner == plan_first);
   if (!facts) return complain(common, facts.error());
   const PlannedChange change = planner(*facts, options);
   if (!change) return complain(common, {Exit::failed, change.error()});

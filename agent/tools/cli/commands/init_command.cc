@@ -15,21 +15,19 @@
 
 #include "agent/base/os/secrets.h"
 #include "agent/config/pair_comparison.h"
-#include "agent/storage/conflicts.h"
 #include "agent/tools/cli/apply/pair_apply.h"
 #include "agent/tools/cli/commands/definitions.h"
-#include "agent/tools/cli/setup/client_commands.h"
-#include "agent/tools/cli/setup/drbd_setup.h"
 #include "agent/tools/cli/setup/node_survey.h"
 #include "agent/tools/cli/setup/pair_check.h"
 #include "agent/tools/cli/setup/pair_plan.h"
 #include "agent/tools/cli/setup/pair_questions.h"
-#include "agent/tools/cli/setup/pool_recipe.h"
 #include "agent/tools/cli/setup/protection_plan.h"
-#include "agent/tools/cli/setup/stack_check.h"
 #include "agent/tools/cli/setup/value_check.h"
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/forecast_text.h"
+#include "agent/types/drbd/drbd_setup.h"
+#include "agent/types/pool_usages.h"
+#include "agent/types/setup/type_setup.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/join.h"
 #include "ccm/wire/mac.h"
@@ -98,7 +96,7 @@ std::vector<std::string> next_of(const PairPlan& plan) {
   for (const std::string& disk : plan.mailboxes)
     next.push_back("hapair mailbox init " + disk + "   # on this node only");
   const auto has_stack = [](const PlannedPool& pool) {
-    return pool.service != PoolService::none || pool.device.empty() || !pool.drbd.empty();
+    return !pool.service.empty() || pool.device.empty() || !pool.drbd.empty();
   };
   if (std::ranges::any_of(plan.pools, has_stack))
     next.emplace_back("hapair prepare                      # on both nodes");
@@ -114,8 +112,7 @@ std::vector<std::string> next_of(const PairPlan& plan) {
 std::vector<std::string> client_lines(const agent::AgentConfig& config) {
   std::vector<std::string> lines;
   for (const agent::PoolConfig& pool : config.pools) {
-    if (const auto commands = client_commands(access_to(pool)); !commands.empty())
-      lines.push_back(joined(commands, " && "));
+    if (const auto commands = client_help(pool).commands; !commands.empty()) lines.push_back(joined(commands, " && "));
   }
   return lines;
 }
@@ -146,8 +143,10 @@ std::vector<std::string> problems_of(const std::string& one, const std::string& 
   }
   if (!first || !second) return problems;
   problems = agent::compare(*first, *second).problems;
-  for (const agent::Conflict& conflict : agent::find_conflicts(*first)) problems.push_back(conflict.text);
-  for (CheckFindings found : {check_stacks(*first), check_values(*first), check_password_files(*first)})
+  for (const agent::Conflict& conflict : agent::find_conflicts(first->pair, first->pools))
+    problems.push_back(conflict.text);
+  for (CheckFindings found :
+       {check_types(first->pair, first->pools, first->source, false), check_password_files(*first)})
     std::ranges::move(found.problems, std::back_inserter(problems));
   return problems;
 }
@@ -257,7 +256,7 @@ Exit initialise(Common common, const InitOptions& options) {
   Json json{{"written", {files[0].path, files[1].path, files[2].path}},
             {"copy", copies_of(*plan, options.folder)},
             {"next", next_of(*plan)},
-            {"drbd", first_copy_commands(*plan)},
+            {"drbd", first_copy_commands(plan->pools)},
             {"connect", connect},
             {"protection", protection},
             {"uncovered", config ? uncovered_json(*config) : Json::array()},
@@ -284,7 +283,7 @@ Exit initialise(Common common, const InitOptions& options) {
          {"hapair apply   # here, for a new pair",
           "hapair join    # on " + plan->partner + ", if it already serves this pair. Never replace its key."});
   }
-  show("For the pools on DRBD, after that:", first_copy_commands(*plan));
+  show("For the pools on DRBD, after that:", first_copy_commands(plan->pools));
   show("On a client:", connect);
   show("Correct these problems first (hapair check lists them too):", problems);
   if (common.json) print_json(json);

@@ -5,8 +5,9 @@
 #include <memory>
 #include "agent/base/os/run_to_end.h"
 #include "agent/config/agent_config.h"
-#include "agent/tools/cli/setup/client_commands.h"
 #include "agent/tools/render/answer.h"
+#include "agent/types/resource_type.h"
+#include "agent/types/setup/type_setup.h"
 #include "ccm/base/escape.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/join.h"
@@ -30,21 +31,23 @@ std::expected<agent::PoolConfig, Failure> configured_pool(const Common& common, 
 Exit show_client_commands(const Common& common, const std::string& name) {
   const auto pool = configured_pool(common, name);
   if (!pool) return complain(common, pool.error());
-  const ServiceAccess access = access_to(*pool);
-  const std::vector<std::string> commands = client_commands(access);
+  const auto [commands, advice] = client_help(*pool);
   if (commands.empty()) return complain(common, {Exit::failed, name + " has no NFS, SMB, iSCSI or NVMe service"});
-  print(escaped(joined(commands, "\n"), "\n") + "\n" + client_advice(access));
+  print(escaped(joined(commands, "\n"), "\n") + "\n" + advice);
   return Exit::ok;
 }
 
 Exit exec_in_pool(const Common& common, const ExecOptions& options) {
   const auto pool = configured_pool(common, options.pool);
   if (!pool) return complain(common, pool.error());
-  const auto server = std::ranges::find_if(pool->resources, &agent::ResourceConfig::is_file_server);
+  const auto folder_of = [](const ResourceConfig& each) {
+    return std::string(agent::type_of(each).traits.namespace_folder);
+  };
+  const auto server = std::ranges::find_if(pool->resources, [&](const auto& each) { return !folder_of(each).empty(); });
   if (server == pool->resources.end())
     return complain(common, {Exit::failed, options.pool + " has no NFS or SMB server"});
   const std::string netns = server->parameter("netns");
-  const std::string handle = (server->agent == "smb-server" ? "/run/hapair-smb/" : "/run/hapair-nfs/") + netns;
+  const std::string handle = folder_of(*server) + netns;
   if (::access((handle + ".mnt").c_str(), F_OK) != 0)
     return complain(common, {Exit::failed, options.pool + " does not run on this node; see hapair pool list"});
   std::vector<std::string> words{agent::program_named("nsenter"), "--net=/run/netns/" + netns,

@@ -4,9 +4,8 @@
 
 #include "agent/base/os/printable.h"
 #include "agent/tools/cli/commands/definitions.h"
-#include "agent/tools/cli/setup/preparation.h"
-#include "agent/tools/cli/setup/stack_check.h"
 #include "agent/tools/render/answer.h"
+#include "agent/types/setup/type_setup.h"
 
 namespace hapair::cli {
 namespace {
@@ -15,13 +14,13 @@ Exit prepare_node(const Common& common, bool dry_run) {
   const auto config = agent::load_agent_config(common.config);
   if (!config) return complain(common, {Exit::configuration, config.error().lines().front() + "; see hapair check"});
   std::string packages;
-  for (const std::string& package : missing_packages(*config)) packages += " " + package;
+  for (const std::string& package : missing_packages(config->pools)) packages += " " + package;
   if (!packages.empty() && !dry_run)
     return complain(common,
                     {Exit::failed, "nothing was changed, because packages are missing; run: apt install" + packages});
   std::vector<std::string> steps;
   if (!packages.empty()) steps.push_back("ask you to run: apt install" + packages);
-  for (const PreparationStep& step : pending_preparation(*config)) {
+  for (const PreparationStep& step : pending_preparation(config->pools)) {
     if (const auto done = dry_run ? std::expected<void, std::string>() : carry_out(step); !done)
       return complain(common, {Exit::failed, done.error()});
     steps.push_back(step.what);

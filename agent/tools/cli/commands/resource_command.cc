@@ -3,7 +3,7 @@
 #include <memory>
 #include <utility>
 
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/model/event_kinds.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/transitions.h"

@@ -15,7 +15,7 @@
 
 #include "agent/base/state/state_format.h"
 #include "agent/config/agent_config.h"
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
 #include "agent/tools/render/answer.h"

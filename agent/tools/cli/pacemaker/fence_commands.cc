@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "agent/config/pool_config.h"
+#include "agent/config/policy_config.h"
 #include "agent/proof/fencing/partner_fence.h"
 #include "agent/tools/cli/pacemaker/cluster_commands.h"
 #include "agent/tools/render/answer.h"

@@ -11,7 +11,6 @@
 #include "agent/config/drill_config.h"
 #include "agent/config/programs_missing.h"
 #include "agent/config/stop_times.h"
-#include "agent/tools/cli/setup/drbd_setup.h"
 #include "agent/tools/cli/setup/fence_check.h"
 #include "agent/tools/cli/setup/network_managers.h"
 #include "agent/tools/cli/setup/pair_check.h"
@@ -19,12 +18,12 @@
 #include "agent/tools/cli/setup/readiness_check.h"
 #include "agent/tools/cli/setup/reservation_check.h"
 #include "agent/tools/cli/setup/resource_check.h"
-#include "agent/tools/cli/setup/stack_check.h"
 #include "agent/tools/cli/setup/storage_check.h"
 #include "agent/tools/cli/setup/value_check.h"
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/forecast_text.h"
 #include "agent/tools/render/watchdog_text.h"
+#include "agent/types/setup/type_setup.h"
 #include "ccm/watchdog/configured_watchdog.h"
 
 namespace hapair::cli {
@@ -114,9 +113,9 @@ NodeCheck check_node(const agent::AgentConfig& config, const std::vector<std::st
   check_boot_id(config, problems);
   for (CheckFindings more :
        {check_fence_devices(config), CheckFindings{agent::programs_missing(config), check.reservations.warnings},
-        check_password_files(config, expected_files), check_values(config), check_resources(config),
-        check_readiness(config), check_stacks(config), check_drbd(config), check_storage(config),
-        check_network_managers(config), compare_sections(config)}) {
+        check_password_files(config, expected_files), check_types(config.pair, config.pools, config.source, true),
+        check_resources(config), check_readiness(config), check_storage(config), check_network_managers(config),
+        compare_sections(config)}) {
     std::ranges::move(more.problems, std::back_inserter(problems));
     std::ranges::move(more.warnings, std::back_inserter(warnings));
   }

@@ -4,9 +4,9 @@
 #include <string>
 
 #include <vector>
-#include "agent/tools/cli/setup/check_findings.h"
 #include "agent/tools/cli/setup/reservation_check.h"
 #include "agent/tools/client/contact.h"
+#include "agent/types/setup/check_findings.h"
 
 namespace hapair::cli {
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/tools/cli/setup/plan_text.h"
+#include "agent/types/setup/plan_text.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/join.h"
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "agent/config/agent_config.h"
-#include "agent/tools/cli/setup/check_findings.h"
+#include "agent/types/setup/check_findings.h"
 #include "proto/control.pb.h"
 
 namespace hapair::cli {

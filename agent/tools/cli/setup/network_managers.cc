@@ -8,7 +8,7 @@
 #include <sstream>
 #include <vector>
 #include "agent/tools/cli/setup/node_survey.h"
-#include "agent/tools/cli/setup/plan_text.h"
+#include "agent/types/setup/plan_text.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::cli {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string>
 #include "agent/config/agent_config.h"
-#include "agent/tools/cli/setup/check_findings.h"
+#include "agent/types/setup/check_findings.h"
 
 namespace hapair::cli {
 

@@ -22,7 +22,7 @@
 #include "agent/base/os/run_to_end.h"
 #include "agent/tools/cli/setup/early_boot_survey.h"
 #include "agent/tools/cli/setup/network_managers.h"
-#include "agent/tools/cli/setup/plan_text.h"
+#include "agent/types/setup/plan_text.h"
 #include "ccm/config/pair_config.h"
 
 namespace hapair::cli {

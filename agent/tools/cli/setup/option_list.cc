@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include "agent/base/os/secrets.h"
-#include "agent/config/config_words.h"
-#include "agent/tools/cli/setup/plan_text.h"
+#include "agent/types/config_words.h"
+#include "agent/types/setup/plan_text.h"
 
 namespace hapair::cli {
 namespace {

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "agent/config/agent_config.h"
-#include "agent/tools/cli/setup/check_findings.h"
 #include "agent/tools/client/contact.h"
+#include "agent/types/setup/check_findings.h"
 #include "ccm/wire/mac.h"
 
 namespace hapair::cli {

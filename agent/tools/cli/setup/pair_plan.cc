@@ -8,10 +8,10 @@
 #include <tuple>
 
 #include "agent/base/os/printable.h"
-#include "agent/config/resource_config.h"
 #include "agent/tools/cli/setup/option_list.h"
-#include "agent/tools/cli/setup/plan_text.h"
-#include "agent/tools/cli/setup/pool_recipe.h"
+#include "agent/tools/cli/setup/pool_plan.h"
+#include "agent/types/setup/plan_text.h"
+#include "agent/types/type_name.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/join.h"
 #include "ccm/config/pair_config.h"
@@ -171,12 +171,6 @@ Taken<std::string> take_address(std::string_view text) {
   std::string address(text);
   if (ccm::family_of(address) == AF_UNSPEC) return std::unexpected(not_allowed(text, "a numeric IPv4 or IPv6 address"));
   return address;
-}
-
-Taken<std::string> take_path(std::string_view text) {
-  const bool plain = text.starts_with('/') && text.find_first_of("\n\r") == std::string_view::npos;
-  if (!plain) return std::unexpected(not_allowed(text, "an absolute path"));
-  return std::string(text);
 }
 
 Taken<PlannedFence> take_fence(std::string_view text) {

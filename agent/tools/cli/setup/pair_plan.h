@@ -10,6 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "agent/types/setup/plan_text.h"
+#include "agent/types/setup/recipe.h"
+
 namespace hapair::cli {
 
 struct PlannedEarlyBoot {
@@ -37,41 +40,6 @@ struct PlannedFence {
 
 std::string options_json(const PlannedFence& fence);
 
-enum class PoolService : std::uint8_t { none, nfs, smb, iscsi, nvme };
-
-struct PlannedAddress {
-  std::string ip;
-  std::string prefix_length;  // may be empty
-  std::string gateway{};
-};
-
-struct PlannedPool {
-  std::string name;
-  std::string home;
-  std::string device;
-  std::string directory;
-  std::string file_system;
-  std::vector<PlannedAddress> addresses;
-  PoolService service = PoolService::none;
-  std::string lvm;                   // "GROUP/VOLUME", in place of a device
-  std::string zfs;                   // "POOL/DATASET" or "POOL", in place of a device
-  std::string clients;               // hosts, initiators or host NQNs, separated by spaces
-  std::string target;                // the IQN or NQN; empty: a generated one
-  std::vector<std::string> exports;  // NFS exports or SMB shares
-  std::string realm;                 // the Active Directory domain of an SMB server
-  std::string workgroup;
-  std::string serial;  // of the first LUN or namespace; empty: a generated one
-  std::vector<std::string> more_disks;
-  std::string chap_file;
-  std::string transport;
-  bool reserved = false;
-  std::string drbd;  // the local disks, or the name of an existing resource; `device` is then the DRBD device
-
-  // The first service address, by which clients know the pool; empty if there is none.
-  [[nodiscard]] std::string address() const { return addresses.empty() ? "" : addresses.front().ip; }
-  [[nodiscard]] bool is_block() const { return service == PoolService::iscsi || service == PoolService::nvme; }
-};
-
 struct PairPlan {
   std::string pair;
   std::string node;  // the node on which init runs
@@ -98,12 +66,8 @@ enum class Side : std::uint8_t { node, partner };
 // Returns the hapair.json of one node, with comments.
 std::string configuration_of(const PairPlan& plan, Side side);
 
-// The parsed value of a question or flag. The error is "found ...; allowed: ...".
-template <class T>
-using Taken = std::expected<T, std::string>;
 Taken<std::string> take_name(std::string_view text);
 Taken<std::string> take_address(std::string_view text);
-Taken<std::string> take_path(std::string_view text);    // absolute
 Taken<PlannedFence> take_fence(std::string_view text);  // "fence_ipmilan ip=10.0.0.12 lanplus=1"
 // Sets the pool's address from "192.0.2.10/24". The prefix length is optional.
 std::expected<void, std::string> take_service_address(std::string_view text, PlannedPool& into);

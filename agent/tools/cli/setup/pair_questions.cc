@@ -3,8 +3,8 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include "agent/tools/cli/setup/early_boot_survey.h"
-#include "agent/tools/cli/setup/plan_text.h"
 #include "agent/tools/cli/setup/pool_plan.h"
+#include "agent/types/setup/plan_text.h"
 #include "ccm/base/join.h"
 
 namespace hapair::cli {
@@ -208,22 +208,20 @@ void ask_pool(const std::string& home, const NodeSurvey& survey, Dialog& dialog,
   PlannedPool pool = **storage;
   pool.home = home;
   pool.name = dialog.ask("  Pool name", plan.pools.empty() ? "pool-a" : "pool-b", take_name).value_or("");
-  dialog.ask("  Service (nfs, smb, iscsi or nvme)", std::string(kNoneAnswer),
+  std::string services = service_names();
+  dialog.ask("  Service (" + services.replace(services.rfind(','), 1, " or") + ")", std::string(kNoneAnswer),
              [&pool](const std::string& text) -> Taken<bool> {
-               const auto service = take_service(text);
-               if (!service) return std::unexpected(service.error());
-               pool.service = *service;
-               if (!pool.is_block() || pool.zfs.empty() || pool.zfs.contains('/')) return true;
+               if (const Checked service = take_service(text, pool); !service) return std::unexpected(service.error());
+               if (!pool.is_block || pool.zfs.empty() || pool.zfs.contains('/')) return true;
                return std::unexpected(
                    "found a service that needs a ZFS volume; allowed for a whole ZFS pool: nfs, smb or none");
              });
-  if (!pool.is_block()) ask_file_system(survey, dialog, pool);
+  if (!pool.is_block) ask_file_system(survey, dialog, pool);
   dialog.ask("  Service address for its clients, such as 192.0.2.10/24",
-             pool.service == PoolService::none ? std::string(kNoneAnswer) : "",
-             [&pool](const std::string& text) -> Taken<bool> {
+             pool.service.empty() ? std::string(kNoneAnswer) : "", [&pool](const std::string& text) -> Taken<bool> {
                pool.addresses.clear();
                auto taken = is_none(text) ? std::expected<void, std::string>() : take_service_address(text, pool);
-               if (taken) taken = check_service_address(pool);
+               if (taken) taken = check_service(pool);
                if (!taken) return std::unexpected(taken.error());
                return true;
              });

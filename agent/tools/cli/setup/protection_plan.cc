@@ -12,8 +12,7 @@
 #include "agent/base/os/run_to_end.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/fence_programs.h"
-#include "agent/tools/cli/setup/plan_text.h"
-#include "agent/tools/cli/setup/pool_recipe.h"
+#include "agent/types/setup/plan_text.h"
 #include "ccm/wire/beat_datagram.h"
 
 namespace hapair::cli {
@@ -114,9 +113,8 @@ void plan_client_heartbeats(const NodeSurvey& survey, const ProtectionProbes& pr
 void plan_reservations(const ProtectionProbes& probes, PairPlan& plan, Choices& choices) {
   for (PlannedPool& pool : plan.pools) {
     if (!pool.drbd.empty()) continue;
-    const std::string why_not = probes.reservations(!pool.lvm.empty()   ? "lvm:" + container_of(pool.lvm)
-                                                    : !pool.zfs.empty() ? "zfs:" + container_of(pool.zfs)
-                                                                        : "device:" + pool.device);
+    const std::string why_not = probes.reservations(
+        pool.lvm.empty() && pool.zfs.empty() ? "device:" + pool.device : pool.storage().storage_item());
     pool.reserved = why_not.empty();
     choices.push_back(pool.reserved ? fmt::format("The disks of {} are reserved for its owner.", pool.name)
                                     : fmt::format("The disks of {} are not reserved: {}.", pool.name, why_not));

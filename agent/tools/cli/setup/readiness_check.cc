@@ -13,7 +13,7 @@ CheckFindings check_readiness(const agent::AgentConfig& config) {
     if (needs.empty() || config.places.daemon_program.empty()) continue;
     for (const agent::ReadinessGap& gap :
          agent::gaps_in(agent::run_to_end(agent::readiness_call(config.places.daemon_program, needs)))) {
-      if (gap.command == agent::kPrepareCommand) continue;  // check_stacks() lists each step of the preparation
+      if (gap.command == agent::kPrepareCommand) continue;  // check_types() lists each step of the preparation
       found.warnings.push_back(config.source.remark(
           fmt::format("pools[{}]", i), fmt::format("{} {} on this node: {}; {}", config.pools[i].name.view(),
                                                    gap.blocks ? "cannot start" : "has a problem", gap.text,

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "agent/config/agent_config.h"
-#include "agent/tools/cli/setup/check_findings.h"
+#include "agent/types/setup/check_findings.h"
 
 namespace hapair::cli {
 

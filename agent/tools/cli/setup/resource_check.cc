@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <map>
 #include <optional>
@@ -15,6 +14,8 @@
 #include "agent/daemon/resources/agent_parameters.h"
 #include "agent/daemon/resources/resource_call.h"
 #include "agent/daemon/resources/systemd_unit.h"
+#include "agent/types/other/other_setup.h"
+#include "agent/types/resource_type.h"
 
 namespace hapair::cli {
 namespace {
@@ -22,21 +23,7 @@ namespace {
 using agent::ResourceAction;
 using agent::ResourceConfig;
 
-// Agents whose validate-all action changes nothing, and does not need the pool to be running here.
-constexpr std::array<std::string_view, 4> kValidatedAgents{"ocf:heartbeat:IPaddr2", "ocf:heartbeat:Filesystem",
-                                                           "ocf:heartbeat:iSCSITarget", "ocf:heartbeat:portblock"};
 constexpr int kMaxValidations = 32;
-// Agents that control a node-wide service, which only one pool may use.
-constexpr std::array<std::string_view, 2> kNodeWideAgents{"ocf:heartbeat:nfsserver", "ocf:heartbeat:lvmlockd"};
-
-using Remedy = std::pair<std::string_view, std::string_view>;
-constexpr std::array<Remedy, 5> kPacemakerAgents{{
-    {"ocf:linbit:drbd", "use ocf:hapair:drbd"},
-    {"ocf:heartbeat:ethmonitor", "remove it; hapair watches the links of service addresses itself"},
-    {"ocf:heartbeat:storage-mon", "remove it; hapair checks the I/O of file systems itself"},
-    {"ocf:pacemaker:ping", "use the pool's ping_targets"},
-    {"ocf:heartbeat:sg_persist", "use a resource of type scsi:reservation"},
-}};
 
 class ResourceChecker {
  public:
@@ -76,10 +63,10 @@ class ResourceChecker {
   }
 
   void check_agent(const agent::PoolConfig& pool, const ResourceConfig& resource) {
-    if (const auto* const known = std::ranges::find(kPacemakerAgents, resource.type, &Remedy::first);
-        known != kPacemakerAgents.end())
-      return problem("type", fmt::format("{} works only as a Pacemaker resource; {}", resource.type, known->second));
-    if (std::ranges::count(kNodeWideAgents, resource.type) > 0) {
+    if (const std::string_view remedy = pacemaker_agent_remedy(resource); !remedy.empty())
+      return problem("type", fmt::format("{} works only as a Pacemaker resource; {}", resource.type, remedy));
+    const agent::TypeTraits& traits = agent::type_of(resource).traits;
+    if (traits.node_wide) {
       if (const PoolName& first = node_wide_.try_emplace(resource.type, pool.name).first->second; first != pool.name)
         problem("type",
                 fmt::format(
@@ -94,9 +81,7 @@ class ResourceChecker {
       warn("type",
            resource.type + " can be promoted, but hapair only starts and stops it; make sure that this is enough");
     check_timeouts(resource, metadata.advice);
-    if (problems.empty() && std::ranges::count(kValidatedAgents, resource.type) > 0 &&
-        ++validations_ <= kMaxValidations)
-      validate(pool, resource);
+    if (problems.empty() && traits.validates && ++validations_ <= kMaxValidations) validate(pool, resource);
   }
 
   // Agents advise generous timeouts, so warn only below 1/20 of the advice. Such a value was usually meant as seconds.

@@ -4,12 +4,10 @@
 #include <vector>
 
 #include "agent/config/agent_config.h"
-#include "agent/storage/tool_reports.h"
-#include "agent/tools/cli/setup/check_findings.h"
+#include "agent/types/setup/check_findings.h"
 
 namespace hapair::cli {
 
-agent::ToolReports ask_tools(const std::vector<agent::ToolQuery>& queries);
 CheckFindings check_storage(const agent::AgentConfig& config);
 
 }  // namespace hapair::cli

@@ -1,16 +1,13 @@
-// Finds values that are well-formed but cannot work.
+// Checks that this node has the password files and link addresses of its configuration.
 #pragma once
 
 #include <map>
 #include <string>
 #include <vector>
 #include "agent/config/agent_config.h"
-#include "agent/tools/cli/setup/check_findings.h"
+#include "agent/types/setup/check_findings.h"
 
 namespace hapair::cli {
-
-// File systems, mount points, service addresses and client lists.
-CheckFindings check_values(const agent::AgentConfig& config);
 
 std::vector<std::string> password_files(const agent::AgentConfig& config);
 std::vector<std::string> missing_password_files(const agent::AgentConfig& config);

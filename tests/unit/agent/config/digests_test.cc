@@ -3,10 +3,9 @@
 
 #include "agent/config/config_hash.h"
 #include "agent/config/container_promise.h"
-#include "agent/config/live_parameters.h"
-#include "agent/config/usage.h"
-#include "agent/health/readiness/needs.h"
-#include "agent/storage/write_caches.h"
+#include "agent/types/needs.h"
+#include "agent/types/pool_usages.h"
+#include "agent/types/resource_type.h"
 #include "ccm/base/join.h"
 #include "tests/unit/agent/config/agent_config_file.h"
 #include "tests/unit/golden_text.h"

@@ -2,7 +2,7 @@
 
 #include "agent/health/health.h"
 #include "agent/health/health_changes.h"
-#include "agent/health/readiness/needs.h"
+#include "agent/types/needs.h"
 
 namespace hapair::agent {
 namespace {

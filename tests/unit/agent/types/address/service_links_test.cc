@@ -14,7 +14,8 @@ using testing::IsEmpty;
 PoolConfig pool_with(ParameterList parameters) {
   PoolConfig pool;
   ResourceConfig& address = pool.resources.emplace_back();
-  address.type = "ocf:heartbeat:IPaddr2";
+  address.provider = "heartbeat";
+  address.agent = "IPaddr2";
   address.parameters = std::move(parameters);
   return pool;
 }

@@ -1,0 +1,88 @@
+#include "agent/types/address/address_setup.h"
+
+#include <fmt/core.h>
+#include <sys/socket.h>
+#include <algorithm>
+#include <charconv>
+#include <cstdlib>
+#include "agent/types/setup/type_setup.h"
+
+namespace hapair::cli {
+namespace {
+
+std::string service_address_problem(const ccm::PairConfig& pair, const ResourceConfig& resource) {
+  const std::string address = normal_address(resource.parameter("ip"));
+  for (const bool of_partner : {false, true}) {
+    if (addresses_on_links(pair, of_partner).contains(address))
+      return fmt::format("{} is the link address of {}; a pool needs an address of its own", address,
+                         (of_partner ? pair.partner : pair.node).view());
+  }
+  const std::string given = resource.parameter("cidr_netmask");
+  int length = 0;
+  const bool numeric =
+      std::from_chars(given.data(), given.data() + given.size(), length).ptr == given.data() + given.size();
+  const int family = ccm::family_of(address);
+  if (!numeric || length == 0 || family == AF_UNSPEC || length >= (family == AF_INET ? 31 : 127)) return {};
+  const std::string subnet = subnet_of(address, length);
+  const bool broadcast = family == AF_INET && address == broadcast_of(address, length);
+  if (!broadcast && !subnet.starts_with(address + "/")) return {};
+  return fmt::format("{} is the {} address of {}; choose a host address", address, broadcast ? "broadcast" : "network",
+                     subnet);
+}
+
+std::string gateway_problem(const ResourceConfig& resource) {
+  const std::string gateway = normal_address(resource.parameter("gateway"));
+  const int length = std::atoi(resource.parameter("cidr_netmask").c_str());
+  if (gateway.empty() || gateway.starts_with("fe80:") || length == 0) return {};
+  const std::string subnet = subnet_of(resource.parameter("ip"), length);
+  return subnet_of(gateway, length) == subnet ? "" : not_allowed(gateway, "a router in " + subnet);
+}
+
+class AddressSetup final : public TypeSetup {
+ public:
+  void check(const ResourceConfig& resource, Review& review) const override {
+    const bool own = resource.kind == agent::ResourceKind::address;
+    if (own || resource.is("IPaddr2")) review.problem("ip", service_address_problem(review.pair, resource));
+    if (own) review.problem("gateway", gateway_problem(resource));
+  }
+
+  // A service adds its addresses itself.
+  void add_resources(Recipe& recipe) const override {
+    if (recipe.pool.service.empty()) add_addresses(recipe);
+  }
+};
+
+}  // namespace
+
+void add_address(Recipe& recipe, std::size_t index, const std::string& after, const std::string& netns,
+                 bool creates_netns) {
+  const PlannedAddress& address = recipe.pool.addresses[index];
+  recipe.add(numbered("ip", index), "address",
+             {{"ip", in_json(address.ip)},
+              {"cidr_netmask", address.prefix_length},
+              {"gateway", in_json(address.gateway)},
+              {"netns", in_json(netns)},
+              {"create_netns", creates_netns ? "true" : ""}},
+             index == 0 ? "" : after);
+}
+
+void add_addresses(Recipe& recipe, const std::string& after, const std::string& netns, bool creates_netns) {
+  for (std::size_t i = 0; i < recipe.pool.addresses.size(); ++i) add_address(recipe, i, after, netns, creates_netns);
+}
+
+std::set<std::string> addresses_on_links(const ccm::PairConfig& pair, bool of_partner) {
+  std::set<std::string> addresses;
+  const auto add = [&](const auto& link) {
+    if (!link.address.empty()) addresses.insert(normal_address(of_partner ? link.partner_address : link.address));
+  };
+  std::ranges::for_each(pair.rails, add);
+  std::ranges::for_each(pair.networks, add);
+  return addresses;
+}
+
+const TypeSetup& address_setup() {
+  static const AddressSetup kSetup;
+  return kSetup;
+}
+
+}  // namespace hapair::cli

@@ -1,0 +1,57 @@
+#include "agent/types/block/block_setup.h"
+
+#include <fmt/core.h>
+#include <sodium.h>
+#include <algorithm>
+#include <array>
+
+namespace hapair::cli {
+
+Checked BlockSetup::check_plan(const PlannedPool& pool) const {
+  for (const std::string& disk : pool.values("lun")) {
+    if (const auto path = take_path(disk); !path) return about_key("lun", path);
+  }
+  return {};
+}
+
+std::string BlockSetup::uuid_of(const Recipe& recipe) {
+  const PlannedPool& pool = recipe.pool;
+  if (!pool.option("serial").empty()) return pool.option("serial");
+  const std::string source = fmt::format("{} {} {} {} {}{}{}", recipe.pair, pool.home, pool.name, pool.address(),
+                                         pool.device, pool.lvm, pool.zfs);
+  std::array<unsigned char, 16> bytes{};
+  ::crypto_generichash(bytes.data(), bytes.size(), reinterpret_cast<const unsigned char*>(source.data()), source.size(),
+                       nullptr, 0);
+  std::string text;
+  for (const unsigned char byte : bytes) text += fmt::format("{:02x}", byte);
+  // Version 8 of RFC 9562.
+  return fmt::format("{}-{}-8{}-a{}-{}", text.substr(0, 8), text.substr(8, 4), text.substr(13, 3), text.substr(17, 3),
+                     text.substr(20));
+}
+
+std::string BlockSetup::disk_list(const PlannedPool& pool, std::size_t number, const std::string& identity) {
+  std::vector<std::string> lines{fmt::format("{} {} {}", number, pool.block_device(), identity)};
+  for (const std::string& device : pool.values("lun")) lines.push_back(fmt::format("{} {}", ++number, device));
+  return list_text(lines);
+}
+
+std::string BlockSetup::host_list(const PlannedPool& pool) {
+  std::string hosts = pool.option("clients");
+  std::ranges::replace(hosts, ',', ' ');
+  return in_json(hosts);
+}
+
+void BlockSetup::keep(const std::string& name, const block::Target& own, const std::string& serial, PlannedPool& pool) {
+  if (pool.option("target").empty()) pool.options["target"] = {name};
+  if (pool.option("serial").empty()) pool.options["serial"] = {own.disks.empty() ? serial : own.disks.front().identity};
+}
+
+void BlockSetup::require_address_of_pool(const char* parameter, const std::string& address, Review& review) {
+  const auto has_it = [&address](const ResourceConfig& each) {
+    return each.agent != "nvme-port" && normal_address(each.parameter("ip")) == address;
+  };
+  if (std::ranges::none_of(review.pool->resources, has_it))
+    review.problem(parameter, address + " is not an address of this pool; add an address resource for it");
+}
+
+}  // namespace hapair::cli

@@ -1,0 +1,26 @@
+// What the setups of iSCSI and NVMe share.
+#pragma once
+
+#include "agent/types/block/target_settings.h"
+#include "agent/types/setup/type_setup.h"
+
+namespace hapair::cli {
+
+class BlockSetup : public TypeSetup {
+ public:
+  [[nodiscard]] Checked check_plan(const PlannedPool& pool) const override;
+
+ protected:
+  ~BlockSetup() = default;
+  // Clients identify the exported disk by this UUID, so it must be the same on both nodes and differ between pairs.
+  static std::string uuid_of(const Recipe& recipe);
+  // The first disk has the identity that Debian's agents would give it. The others derive theirs from their numbers.
+  static std::string disk_list(const PlannedPool& pool, std::size_t number, const std::string& identity);
+  static std::string host_list(const PlannedPool& pool);
+  // `own` has the disks if the resource is hapair's target. `serial` is the parameter of Debian's agent.
+  static void keep(const std::string& name, const block::Target& own, const std::string& serial, PlannedPool& pool);
+  // Otherwise a client could reach the old target after the pool has moved, or none at all.
+  static void require_address_of_pool(const char* parameter, const std::string& address, Review& review);
+};
+
+}  // namespace hapair::cli

@@ -1,0 +1,57 @@
+// The type of hapair's iSCSI and NVMe targets.
+#pragma once
+
+#include <fmt/core.h>
+#include "agent/types/block/target_settings.h"
+#include "agent/types/resource_type.h"
+
+namespace hapair::agent {
+
+class BlockTarget final : public ResourceType {
+ public:
+  using Parser = block::Target (*)(const block::Settings&);
+  BlockTarget(TypeTraits given, Parser parser) : ResourceType(std::move(given)), parser_(parser) {}
+
+  Usages usages(const ResourceConfig& resource) const override {
+    Usages usages;
+    for (const block::Disk& disk : target_of(resource).disks) usages.push_back({Usage::Kind::device, disk.device});
+    return usages;
+  }
+  bool in_kernel(const ResourceConfig&) const override { return true; }
+  CacheRisk cache_risk(const ResourceConfig& resource, CacheSearch& search) const override {
+    for (const block::Disk& disk : target_of(resource).disks) {
+      if (CacheRisk risk = search.of_device(disk.device)) return risk;
+    }
+    return {};
+  }
+  Usages exclusive_names(const ResourceConfig& resource) const override {
+    const block::Target target = target_of(resource);
+    Usages names{{Usage::Kind::name, "target " + target.name}};
+    for (const block::Disk& disk : target.disks) names.push_back({Usage::Kind::name, "disk " + disk.device});
+    return names;
+  }
+  void add_needs(const ResourceConfig& resource, const PoolConfig&, std::set<Need>& needs) const override {
+    if (!resource.parameter("chap_file").empty() && traits.service == "iscsi")
+      needs.insert({Need::Kind::file, resource.parameter("chap_file"), "chap"});
+  }
+  // Only a restart disconnects the hosts that an open target has let in.
+  void drop_live_parameters(ResourceConfig& resource) const override {
+    if (target_of(resource).hosts.empty()) resource.parameters.emplace_back("open", "");
+    ResourceType::drop_live_parameters(resource);
+  }
+  Lines exports(const ResourceConfig& resource) const override {
+    Lines lines;
+    for (const block::Disk& disk : target_of(resource).disks)
+      lines.push_back(fmt::format("{} {} ({})", disk.number, disk.device, disk.identity));
+    return lines;
+  }
+
+ private:
+  [[nodiscard]] block::Target target_of(const ResourceConfig& resource) const {
+    return resource.is_standard() ? parser_(resource.settings()) : block::Target();
+  }
+
+  Parser parser_;
+};
+
+}  // namespace hapair::agent

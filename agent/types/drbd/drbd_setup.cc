@@ -1,0 +1,174 @@
+#include "agent/types/drbd/drbd_setup.h"
+
+#include <fmt/core.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+#include <algorithm>
+#include <chrono>
+#include "agent/base/os/run_to_end.h"
+#include "agent/types/drbd/drbd_config.h"
+#include "agent/types/drbd/drbd_settings.h"
+#include "agent/types/drbd/drbd_state.h"
+
+namespace hapair::cli {
+namespace {
+
+constexpr const char* kDrbdUnit = "hapair-drbd.service";
+
+std::string resource_file_of(const agent::DrbdConfig& drbd) { return "/etc/drbd.d/" + drbd.resource + ".res"; }
+
+bool is_foreign_file(const agent::DrbdConfig& drbd) {
+  const std::string text = settings_in(resource_file_of(drbd));
+  return !drbd.disk.empty() && !text.empty() && !text.starts_with("# Written by hapair");
+}
+
+std::string wanted_resource_file(const agent::DrbdConfig& drbd) {
+  utsname names{};
+  ::uname(&names);
+  return agent::drbd_resource_file(drbd, names.nodename);
+}
+
+agent::ProcessResult dry_run(const char* command, const agent::DrbdConfig& drbd) {
+  return agent::run_tool({"drbdadm", "--dry-run", command, drbd.resource}, std::chrono::seconds(30));
+}
+
+// A file that hapair has yet to write is checked once it is there.
+std::vector<std::string> resource_problems(const agent::DrbdConfig& drbd) {
+  if (is_foreign_file(drbd))
+    return {resource_file_of(drbd) +
+            " was not written by hapair; to adopt it, remove the parameters disk and addresses"};
+  if (agent::program_named("drbdadm").empty() || ::geteuid() != 0 || ::access("/proc/drbd", F_OK) != 0) return {};
+  if (!agent::read_proc_drbd().starts_with("version: 8.4"))
+    return {"hapair needs DRBD 8.4, which is part of Debian's kernel"};
+  if (!drbd.disk.empty() && settings_in(resource_file_of(drbd)) != wanted_resource_file(drbd)) return {};
+  const agent::ProcessResult up = dry_run("up", drbd);
+  if (!up.out.contains("new-minor")) return {agent::objection_of(up, "drbdadm")};
+  return agent::unsafe_drbd_settings(drbd, up.out, dry_run("fence-peer", drbd).out);
+}
+
+// The unit stops after hapaird and before the network, so that a standby leaves its partner in good order.
+void plan_drbd(const agent::PoolList& pools, Steps& steps) {
+  std::string commands;
+  Steps devices;
+  for (const PoolConfig& pool : pools) {
+    const auto drbd = agent::drbd_of(pool);
+    if (!drbd || is_foreign_file(*drbd)) continue;
+    if (const std::string file = resource_file_of(*drbd);
+        !drbd->disk.empty() && settings_in(file) != wanted_resource_file(*drbd))
+      steps.push_back({.what = "write " + file, .file = file, .content = wanted_resource_file(*drbd), .urgent = true});
+    const std::string minor = std::to_string(drbd->minor);
+    commands += fmt::format("ExecStart=-{0} attach {1} {2}\nExecStop=-/sbin/drbdsetup down {1}\n", drbd->program,
+                            drbd->resource, minor);
+    if (agent::parse_drbd_state(agent::read_proc_drbd(), drbd->minor).exists) continue;
+    // A new disk cannot be attached until it has metadata.
+    devices.push_back({.what = "create " + drbd->device(),
+                       .command = {"sh", "-c", R"("$0" attach "$1" "$2" || grep -q "^ *$2: " /proc/drbd)",
+                                   drbd->program, drbd->resource, minor},
+                       .urgent = true});
+  }
+  if (commands.empty()) return;
+  steps.insert(steps.end(), devices.begin(), devices.end());
+  const std::string file = std::string("/etc/systemd/system/") + kDrbdUnit;
+  const std::string unit =
+      "# Written by hapair prepare.\n[Unit]\nDescription=DRBD resources of hapair's "
+      "pools\nWants=network-online.target\n"
+      "After=network-online.target\nBefore=hapaird.service\n[Service]\nType=oneshot\nRemainAfterExit=yes\n" +
+      commands + "[Install]\nWantedBy=hapaird.service\n";
+  const bool changed = settings_in(file) != unit;
+  if (changed)
+    steps.push_back(
+        {.what = "attach the DRBD disks at boot (" + file + ")", .file = file, .content = unit, .urgent = true});
+  if (changed || ::access((std::string("/etc/systemd/system/hapaird.service.wants/") + kDrbdUnit).c_str(), F_OK) != 0)
+    steps.push_back(
+        {.what = std::string("enable ") + kDrbdUnit, .command = {"systemctl", "enable", "--now", kDrbdUnit}});
+}
+
+// The number in "/dev/drbd0". Empty for any other path.
+std::string drbd_minor_of(const std::string& device) {
+  constexpr std::string_view kPrefix = "/dev/drbd";
+  const bool numbered =
+      device.starts_with(kPrefix) && device.find_first_not_of("0123456789", kPrefix.size()) == device.npos;
+  return numbered ? device.substr(kPrefix.size()) : "";
+}
+
+class DrbdSetup final : public TypeSetup {
+ public:
+  void check(const ResourceConfig& resource, Review& review) const override {
+    if (resource.type != agent::kDrbdType || !review.on_node) return;
+    const agent::DrbdConfig drbd = *agent::drbd_of(*review.pool);
+    for (const std::string& problem : resource_problems(drbd))
+      review.problem("", "DRBD resource " + drbd.resource + ": " + problem);
+    if (review.first_user("drbd.service", drbd.resource) == drbd.resource &&
+        ::access("/etc/systemd/system/multi-user.target.wants/drbd.service", F_OK) == 0)
+      review.found.problems.emplace_back(
+          "drbd.service would connect stale copies, and wait for the partner at boot; run: systemctl disable drbd");
+  }
+
+  void prepare(const agent::PoolList& pools, Steps& steps) const override { plan_drbd(pools, steps); }
+
+  void add_resources(Recipe& recipe) const override {
+    const PlannedPool& pool = recipe.pool;
+    if (pool.drbd.empty()) return;
+    const bool exists = !pool.drbd.contains('/');
+    recipe.add("drbd", agent::kDrbdType,
+               {{"resource", in_json(exists ? pool.drbd : pool.name)},
+                {"minor", drbd_minor_of(pool.device)},
+                {"disk", exists ? "" : in_json(pool.drbd)},
+                {"addresses", exists ? "" : in_json(recipe.first_link)}});
+  }
+};
+
+}  // namespace
+
+// The configuration's own check covers the names of the disks.
+Checked plan_drbd_device(int minor, PlannedPool& pool) {
+  if (pool.drbd.empty()) return {};
+  if (!pool.lvm.empty() || !pool.zfs.empty() || !pool.values("lun").empty())
+    return std::unexpected("drbd= does not work with lvm=, zfs= or lun=; its disk may be a logical volume");
+  if (!pool.drbd.contains('/')) {
+    if (!drbd_minor_of(pool.device).empty()) return {};
+    return std::unexpected("for an existing DRBD resource, also give its device, such as device=/dev/drbd0");
+  }
+  if (!pool.device.empty()) return std::unexpected("drbd= names the disk already; remove device=");
+  pool.device = "/dev/drbd" + std::to_string(minor);
+  return {};
+}
+
+// Avoids the devices of pools that were removed, which may still be attached. A repeated command gets the same one.
+int drbd_minor_for(const agent::PoolList& pools, const std::string& name, int lowest) {
+  for (const PoolConfig& pool : pools) {
+    const auto drbd = agent::drbd_of(pool);
+    if (drbd && pool.name.view() == name) return drbd->minor;
+    if (drbd) lowest = std::max(lowest, drbd->minor + 1);
+  }
+  const auto is_own = [&name](int minor) {
+    return settings_in("/etc/drbd.d/" + name + ".res").contains(fmt::format(" minor {};", minor));
+  };
+  while (::access(fmt::format("/sys/block/drbd{}", lowest).c_str(), F_OK) == 0 && !is_own(lowest)) ++lowest;
+  return lowest;
+}
+
+std::vector<std::string> first_copy_commands(const std::vector<PlannedPool>& pools) {
+  std::vector<std::string> commands;
+  for (const PlannedPool& pool : pools) {
+    if (!pool.drbd.contains('/')) continue;
+    commands.push_back(fmt::format("hapair drbd create {}   # on both nodes", pool.name));
+    commands.push_back(
+        fmt::format("hapair drbd first {}{}   # on one node", pool.name, pool.is_block ? "" : " --mkfs"));
+  }
+  return commands;
+}
+
+std::string file_system_on(const std::string& device, const PoolConfig& pool) {
+  for (const ResourceConfig& resource : pool.resources) {
+    if (resource.agent == "Filesystem" && resource.parameter("device") == device) return resource.parameter("fstype");
+  }
+  return {};
+}
+
+const TypeSetup& drbd_setup() {
+  static const DrbdSetup kSetup;
+  return kSetup;
+}
+
+}  // namespace hapair::cli

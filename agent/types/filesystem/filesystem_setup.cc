@@ -1,0 +1,67 @@
+// The checks and the recipe for mounts.
+#include <fmt/core.h>
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include "agent/base/os/run_to_end.h"
+#include "agent/types/setup/type_setup.h"
+#include "ccm/base/fd.h"
+
+namespace hapair::cli {
+namespace {
+
+std::string file_system_problem(const std::string& type) {
+  const std::vector<std::string> usual{"xfs",    "ext4",      "ext3",    "ext2", "btrfs", "zfs",   "f2fs",
+                                       "jfs",    "gfs2",      "ocfs2",   "nfs",  "nfs4",  "cifs",  "ceph",
+                                       "none",   "glusterfs", "auto",    "vfat", "exfat", "ntfs3", "bcachefs",
+                                       "lustre", "tmpfs",     "overlay", "bind"};
+  const std::string loaded = read_file("/proc/filesystems", 1U << 16U).value_or("");
+  if (type.empty() || type.starts_with("fuse") || std::ranges::count(usual, type) > 0 ||
+      loaded.contains("\t" + type + "\n") || !agent::program_named("mount." + type).empty() ||
+      !agent::program_named("mkfs." + type).empty())
+    return {};
+  const std::string nearest = ccm::nearest_word(type, usual);
+  return fmt::format("this node knows no file system {}; {}", in_json(type),
+                     nearest.empty() ? "correct it, or load its module" : "did you mean " + in_json(nearest) + "?");
+}
+
+std::string mount_point_problem(const std::string& directory) {
+  constexpr std::array<std::string_view, 14> kSystem{"/",     "/bin/",  "/boot/",    "/dev/",  "/etc/",
+                                                     "/lib/", "/proc/", "/run/",     "/sbin/", "/sys/",
+                                                     "/usr/", "/var/",  "/var/lib/", "/root/"};
+  if (directory.ends_with(' ')) return "the path ends with a space; remove it";
+  if (!directory.starts_with('/') ||
+      std::ranges::count(kSystem, std::filesystem::path("/." + directory + "/").lexically_normal().string()) == 0)
+    return {};
+  return not_allowed(directory, "a folder of the pool's own, such as /srv/pool-a; the system needs this one");
+}
+
+class FilesystemSetup final : public TypeSetup {
+ public:
+  void check(const ResourceConfig& resource, Review& review) const override {
+    if (!resource.is("Filesystem")) return;
+    review.problem("fstype", file_system_problem(resource.parameter("fstype")));
+    review.problem("directory", mount_point_problem(resource.parameter("directory")));
+  }
+
+  void add_resources(Recipe& recipe) const override {
+    const PlannedPool& pool = recipe.pool;
+    if (pool.is_block || !pool.zfs.empty()) return;
+    recipe.add("fs", "ocf:heartbeat:Filesystem",
+               {{"device", in_json(pool.block_device())},
+                {"directory", in_json(pool.directory)},
+                {"fstype", in_json(pool.file_system.empty() ? "xfs" : pool.file_system)},
+                // Samba does not flush a new, renamed or removed name.
+                {"options", pool.service == "smb" ? "\"dirsync\"" : ""},
+                {"force_unmount", "\"safe\""}});
+  }
+};
+
+}  // namespace
+
+const TypeSetup& filesystem_setup() {
+  static const FilesystemSetup kSetup;
+  return kSetup;
+}
+
+}  // namespace hapair::cli

@@ -1,0 +1,12 @@
+// The registry of types. A recipe lists its resources in this order, and `hapair prepare` its steps.
+HAPAIR_TYPES(drbd)
+HAPAIR_TYPES(reservation)
+HAPAIR_TYPES(lvm)
+HAPAIR_TYPES(zfs)
+HAPAIR_TYPES(filesystem)
+HAPAIR_TYPES(nfs)
+HAPAIR_TYPES(smb)
+HAPAIR_TYPES(iscsi)
+HAPAIR_TYPES(nvme)
+HAPAIR_TYPES(address)
+HAPAIR_TYPES(other)

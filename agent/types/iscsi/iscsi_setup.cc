@@ -1,0 +1,158 @@
+// The checks, the preparation, the recipe and the client commands for iSCSI.
+#include <fmt/core.h>
+#include <fnmatch.h>
+#include <unistd.h>
+#include <cctype>
+#include "agent/base/os/run_to_end.h"
+#include "agent/types/address/address_setup.h"
+#include "agent/types/block/block_setup.h"
+#include "agent/types/iscsi/chap_file.h"
+
+namespace hapair::cli {
+namespace {
+
+constexpr const char* kMultipathAdvice = R"(
+# Install multipath-tools, put this in /etc/multipath/conf.d/hapair.conf, run "multipathd reconfigure", and use the
+# device in /dev/mapper:
+#   defaults {
+#     find_multipaths yes
+#   }
+#   devices {
+#     device {
+#       vendor "LIO-ORG"
+#       product ".*"
+#       path_grouping_policy multibus
+#       no_path_retry queue
+#     }
+#   }
+)";
+
+// Applies LIO's naming rule, from rtslib. Without `implementation`, the agent prefers tgt, which accepts any name.
+std::string iqn_problem(const ResourceConfig& resource) {
+  const std::string implementation = resource.parameter("implementation");
+  const std::string iqn = resource.parameter("iqn");
+  const bool lio = implementation.empty() ? agent::program_named("tgtadm").empty() : implementation == "lio-t";
+  const bool valid =
+      ::fnmatch("iqn.[0-9][0-9][0-9][0-9]-[01][0-9].*.*", iqn.c_str(), 0) == 0 && iqn.find_first_of(" _") == iqn.npos;
+  if (!lio || valid || iqn.empty() || iqn.starts_with("eui.") || iqn.starts_with("naa.")) return {};
+  return "LIO rejects this name; use a reversed domain with a dot, and no spaces or underscores, such as "
+         "iqn.2026-01.org.example:pool-a";
+}
+
+std::string initiators_problem(const ResourceConfig& resource) {
+  if (resource.parameter("implementation") != "lio-t") return {};
+  for (const std::string& name : parts_of(resource.parameter("allowed_initiators"), ' ')) {
+    if (name.contains(',') || !(name.starts_with("iqn.") || name.starts_with("eui.") || name.starts_with("naa.")))
+      return not_allowed(name,
+                         "initiator names from /etc/iscsi/initiatorname.iscsi, separated by spaces; LIO cannot "
+                         "select clients by address");
+  }
+  return {};
+}
+
+// An interactive targetcli saves all running targets when it exits, and the next boot would restore them. A restart of
+// the same unit, as in an upgrade of its package, would remove all running targets.
+void plan_lio(const std::set<std::string>& targets, Steps& steps) {
+  const std::string folder = "/etc/systemd/system/rtslib-fb-targetctl.service.d/";
+  std::string list;
+  for (const std::string& iqn : targets) list += in_json(iqn) + "\n";
+  plan_file("list hapair's iSCSI targets", folder + "hapair-targets", list, steps);
+  const std::string drop_in = fmt::format(
+      "{0}[Service]\nExecStop=\n"
+      "ExecCondition=/bin/sh -c '! grep -qsFf {1}hapair-targets /etc/rtslib-fb-target/saveconfig.json'\n"
+      "ExecCondition=/bin/sh -c '! ls -Q /sys/kernel/config/target/iscsi 2>&1 | grep -qFf {1}hapair-targets'\n",
+      kWrittenByPrepare, folder);
+  if (plan_file("keep rtslib's service from starting or removing them", folder + "hapair.conf", drop_in, steps) &&
+      ::access("/run/systemd/system", F_OK) == 0)
+    steps.push_back({.what = "reload systemd", .command = {"systemctl", "daemon-reload"}});
+}
+
+class IscsiSetup final : public BlockSetup {
+ public:
+  void check(const ResourceConfig& resource, Review& review) const override {
+    if (resource.is("iSCSITarget")) {
+      review.problem("allowed_initiators", initiators_problem(resource));
+      review.require_single_pool(resource, "iqn");
+      review.problem("iqn", iqn_problem(resource));
+    }
+    if (!resource.is("iscsi-target")) return;
+    const block::Target target = block::parse_iscsi_target(resource.settings());
+    for (const files::SettingProblem& problem : target.problems) review.problem(problem.parameter, problem.text);
+    for (const std::string& portal : target.portals) {
+      std::string address = portal.substr(0, portal.rfind(':'));
+      std::erase_if(address, [](char c) { return c == '[' || c == ']'; });
+      require_address_of_pool("portals", address, review);
+    }
+    if (const auto chap = block::read_chap_file(target.chap_file); !chap && ::geteuid() == 0)
+      review.problem("chap_file", chap.error());
+  }
+
+  void prepare(const agent::PoolList& pools, Steps& steps) const override {
+    const auto targets = values_in(pools, "iqn", [](const ResourceConfig& each) {
+      return each.is("iscsi-target") || (each.is("iSCSITarget") && each.parameter("implementation") == "lio-t");
+    });
+    if (!targets.empty()) plan_lio(targets, steps);
+  }
+
+  ServiceKeys service() const override {
+    return {"iscsi", true, {"clients", "target", "lun", "serial", "chap_file"}, {"clients", "lun"}};
+  }
+
+  // The addresses come last: an initiator that logs in before a LUN exists fails its I/O.
+  void add_service(Recipe& recipe) const override {
+    const PlannedPool& pool = recipe.pool;
+    std::string portals;
+    for (const PlannedAddress& address : pool.addresses) append_item(portals, address.ip, " ");
+    // The naming authority is the one that targetcli uses.
+    std::string iqn =
+        fmt::format("iqn.2003-01.org.linux-iscsi.{}:{}.{}", recipe.pair, pool.name, uuid_of(recipe).substr(0, 8));
+    for (char& c : iqn) c = c == '_' ? '-' : static_cast<char>(std::tolower(c));
+    recipe.add("target", "ocf:hapair:iscsi-target",
+               {{"iqn", in_json(pool.option("target").empty() ? iqn : pool.option("target"))},
+                {"portals", in_json(portals)},
+                {"initiators", host_list(pool)},
+                {"chap_file", in_json(pool.option("chap_file"))},
+                {"luns", disk_list(pool, 0, fmt::format("serial={} model={}.lun", uuid_of(recipe), pool.name))}});
+    add_addresses(recipe, "target");
+  }
+
+  void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {
+    keep(old.parameter("iqn"), block::parse_iscsi_target(old.settings()), old.parameter("scsi_sn"), pool);
+  }
+
+  // Discovery would also log in to the other pools on that node.
+  ClientHelp client_help(const ResourceConfig& resource, const PoolConfig&,
+                         const std::vector<std::string>& addresses) const override {
+    if (resource.agent != "iscsi-target" && resource.agent != "iSCSITarget") return {};
+    std::vector<std::string> portals;
+    if (resource.is("iscsi-target")) portals = block::parse_iscsi_target(resource.settings()).portals;
+    for (const std::string& address : portals.empty() ? addresses : std::vector<std::string>())
+      portals.push_back(in_brackets(address) + ":3260");
+    const std::string node = "iscsiadm --mode node --targetname " + shell_quoted(resource.parameter("iqn"));
+    std::vector<std::string> commands;
+    commands.reserve(portals.size());
+    for (const std::string& portal : portals)
+      commands.push_back(fmt::format("{} --portal {} --op new", node, shell_quoted(portal)));
+    const auto update = [&](const char* name, const char* value) {
+      commands.push_back(fmt::format("{} --op update --name {} --value {}", node, name, value));
+    };
+    update("node.session.iscsi.DefaultTime2Wait", "0");
+    update("node.startup", "automatic");
+    if (!resource.parameter("chap_file").empty() || !resource.parameter("incoming_username").empty()) {
+      update("node.session.auth.authmethod", "CHAP");
+      update("node.session.auth.username", "USER");
+      update("node.session.auth.password", "SECRET");
+    }
+    commands.push_back(node + " --login");
+    return {commands, portals.size() > 1 ? kMultipathAdvice : ""};
+  }
+};
+
+}  // namespace
+
+const TypeSetup& iscsi_setup() {
+  static const IscsiSetup kSetup;
+  return kSetup;
+}
+
+}  // namespace hapair::cli

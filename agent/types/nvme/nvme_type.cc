@@ -1,0 +1,59 @@
+// hapair's NVMe target and port, and Debian's nvmet agents.
+#include "agent/types/block/block_target.h"
+#include "agent/types/nvme/nvmet_check.h"
+
+namespace hapair::agent {
+namespace {
+
+class NvmetNamespace final : public ResourceType {
+ public:
+  using ResourceType::ResourceType;
+  Usages usages(const ResourceConfig& resource) const override {
+    return {{Usage::Kind::device, resource.parameter("backing_path")}};
+  }
+  bool in_kernel(const ResourceConfig&) const override { return true; }
+  CacheRisk cache_risk(const ResourceConfig& resource, CacheSearch& search) const override {
+    const std::string path = resource.parameter("backing_path");
+    if (search.is_device(path)) return search.of_device(path);
+    return CacheFinding{"nvmet does not flush the blocks that it allocates in a file; export a block device"};
+  }
+  KernelCheck kernel_check(const ResourceConfig& resource) const override { return nvmet_check(resource); }
+};
+
+class NvmePort final : public ResourceType {
+ public:
+  using ResourceType::ResourceType;
+  Usages usages(const ResourceConfig&) const override { return {}; }
+  bool in_kernel(const ResourceConfig&) const override { return true; }
+  CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return {}; }
+  void add_needs(const ResourceConfig& resource, const PoolConfig&, std::set<Need>& needs) const override {
+    const bool own = resource.agent == "nvme-port";
+    const std::string transport = resource.parameter(own ? "transport" : "type");
+    needs.insert(
+        {Need::Kind::module, transport == "rdma" || (transport == "fc" && !own) ? "nvmet_" + transport : "nvmet_tcp"});
+  }
+  KernelCheck kernel_check(const ResourceConfig& resource) const override { return nvmet_check(resource); }
+  bool hides_clients(const ResourceConfig& resource) const override {
+    return resource.parameter("transport") == "rdma";
+  }
+};
+
+}  // namespace
+
+Types nvme_types() {
+  static const BlockTarget kOwn({.name = "nvme-target",
+                                 .service = "nvme",
+                                 .serves_blocks = true,
+                                 .software = {{Need::Kind::module, "nvmet"}},
+                                 .live_parameters = {"hosts", "namespaces"}},
+                                block::parse_nvme_target);
+  static const NvmePort kOwnPort({.name = "nvme-port"});
+  static const PlainType kSubsystem(
+      {.name = "nvmet-subsystem", .service = "nvme", .serves_blocks = true, .software = kOwn.traits.software},
+      PlainType::Runs::in_kernel, {});
+  static const NvmetNamespace kNamespace({.name = "nvmet-namespace", .software = kOwn.traits.software});
+  static const NvmePort kPort({.name = "nvmet-port", .software = kOwn.traits.software});
+  return {&kOwn, &kOwnPort, &kSubsystem, &kNamespace, &kPort};
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,108 @@
+// What hapaird knows about a type of resource. The questions that safety depends on have no default, so a new type
+// must answer them. What only `hapair` needs is in setup/type_setup.h.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+#include "agent/base/os/process.h"
+#include "agent/storage/usage.h"
+#include "agent/storage/write_caches.h"
+#include "agent/types/needs.h"
+#include "agent/types/pool_config.h"
+#include "ccm/config/document.h"
+
+namespace hapair::agent {
+
+using Lines = std::vector<std::string>;
+
+struct TypeTraits {
+  std::string_view name;       // of its agent
+  std::string_view service{};  // the protocol that it offers to clients: "nfs"
+  bool serves_blocks = false;
+  std::vector<Need> software{};  // the programs and modules that it always needs
+  // A reload applies these by running `start` again. The agent marks them as reloadable in its metadata.
+  std::vector<std::string_view> live_parameters{};
+  std::string_view address_parameter{};  // has the service address that it configures
+  std::string_view mount_parameter{};    // has the directory that it mounts, whose I/O is then checked
+  std::string_view namespace_folder{};   // has the handles of a file server's namespaces
+  bool creates_storage = true;           // later resources may use disks that exist only while it runs
+  bool validates = false;  // its action validate-all changes nothing, and works while the pool is elsewhere
+  bool node_wide = false;  // it controls a service of the whole node, so only one pool may have it
+};
+
+class ResourceType {
+ public:
+  explicit ResourceType(TypeTraits given) : traits(std::move(given)) {}
+  const TypeTraits traits;
+
+  // What it uses exclusively. Conflicts, reservations and the release check rest on this. The answer is hashed for the
+  // partner, so it must not change for a released type. A usage without a name is ignored.
+  [[nodiscard]] virtual Usages usages(const ResourceConfig& resource) const = 0;
+  // Whether it goes on running when all processes of a container have ended.
+  [[nodiscard]] virtual bool in_kernel(const ResourceConfig& resource) const = 0;
+  // Why it can acknowledge a write that a failure of the node would lose.
+  [[nodiscard]] virtual CacheRisk cache_risk(const ResourceConfig& resource, CacheSearch& search) const = 0;
+
+  // A problem here, or one of these names in two pools, keeps hapaird from starting. So neither may grow for a released
+  // type.
+  virtual void check_parameters(const ResourceConfig&, ccm::ConfigObject&) const {}
+  [[nodiscard]] virtual Usages exclusive_names(const ResourceConfig&) const { return {}; }
+  // What it needs beside its `software` and the devices among its usages.
+  virtual void add_needs(const ResourceConfig&, const PoolConfig&, std::set<Need>&) const {}
+  // Keeps only what cannot change without a restart.
+  virtual void drop_live_parameters(ResourceConfig& resource) const;
+  // The parameters to replace for this action. `recorded` has the IDs of the devices that its first usage has led to.
+  [[nodiscard]] virtual ParameterList corrections(const ResourceConfig&, ResourceAction,
+                                                  const std::set<std::string>& /*recorded*/, const PoolList&) const {
+    return {};
+  }
+  // A program that asks the kernel after a successful start or monitor, and the reason to report if it fails.
+  using KernelCheck = std::optional<std::pair<ProcessSpec, std::string>>;
+  [[nodiscard]] virtual KernelCheck kernel_check(const ResourceConfig&) const { return {}; }
+  // A line for each export, share, LUN or namespace.
+  [[nodiscard]] virtual Lines exports(const ResourceConfig&) const { return {}; }
+  // Whether its clients have no TCP connections, by which hapair counts them.
+  [[nodiscard]] virtual bool hides_clients(const ResourceConfig&) const { return false; }
+
+ protected:
+  ~ResourceType() = default;
+};
+
+// A type that caches no writes, and uses at most what one parameter names.
+class PlainType final : public ResourceType {
+ public:
+  enum class Runs : std::uint8_t { in_processes, in_kernel };
+  using Uses = std::optional<std::pair<Usage::Kind, std::string_view>>;
+  PlainType(TypeTraits given, Runs runs, Uses uses)
+      : ResourceType(std::move(given)), runs_(runs), uses_(std::move(uses)) {}
+
+  Usages usages(const ResourceConfig& resource) const override {
+    return uses_ ? Usages{{uses_->first, resource.parameter(uses_->second)}} : Usages();
+  }
+  bool in_kernel(const ResourceConfig&) const override { return runs_ == Runs::in_kernel; }
+  CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return {}; }
+
+ private:
+  Runs runs_;
+  Uses uses_;
+};
+
+// Combines the successful action `done` with the result of the kernel check that followed it.
+ActionResult after_kernel_check(ActionResult done, const ProcessResult& check, const std::string& reason);
+
+// What each folder in folders.inc returns from its function FOLDER_types().
+using Types = std::vector<const ResourceType*>;
+
+// An unknown agent has a type too: hapair assumes that any of its parameters may name a disk (see usage_digest()).
+const ResourceType& type_of(const ResourceConfig& resource);
+// Like type_of(), but another provider's agent counts as the one that has its name. For cautious answers only.
+const ResourceType& namesake_of(const ResourceConfig& resource);
+ResourceConfig without_live_parameters(ResourceConfig resource);
+// The traits of the first resource that offers a service. Their `service` is empty if there is none.
+const TypeTraits& service_of(const PoolConfig& pool);
+
+}  // namespace hapair::agent

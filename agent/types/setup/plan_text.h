@@ -1,0 +1,41 @@
+// Text helpers of `hapair init` and `hapair check`.
+#pragma once
+
+#include <expected>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hapair::cli {
+
+// The parsed value of a question or flag. The error is "found ...; allowed: ...".
+template <class T>
+using Taken = std::expected<T, std::string>;
+using Checked = Taken<void>;
+Taken<std::string> take_path(std::string_view text);  // absolute
+Checked about_key(const std::string& key, const auto& taken) {
+  return taken ? Checked() : std::unexpected(key + ": " + taken.error());
+}
+
+std::string shell_quoted(const std::string& text);
+// An IPv6 address in brackets. Other text is returned as it is.
+inline std::string in_brackets(const std::string& address) {
+  return address.contains(':') ? "[" + address + "]" : address;
+}
+// Quoted and escaped.
+std::string in_json(std::string_view text);
+std::string not_allowed(std::string_view found, std::string_view allowed);
+// Leaves out empty parts.
+std::vector<std::string> parts_of(std::string_view text, char at);
+std::string comma_lines(const std::vector<std::string>& lines);
+// Returns a subnet such as "192.0.2.0/24".
+std::string subnet_of(const std::string& address, int prefix_length);
+
+// The last address of an IPv4 subnet.
+std::string broadcast_of(const std::string& address, int prefix_length);
+// The canonical form of an IP address, without its zone. Other text is returned as it is.
+std::string normal_address(const std::string& address);
+// Removes blanks at both ends.
+std::string_view without_blanks(std::string_view text);
+
+}  // namespace hapair::cli

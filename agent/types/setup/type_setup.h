@@ -1,0 +1,72 @@
+// What only `hapair` needs to know about the types of one folder: their checks, their preparation, their recipe and the
+// commands for their clients. A folder overrides what it has.
+#pragma once
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+#include "agent/types/pool_config.h"
+#include "agent/types/setup/plan_text.h"
+#include "agent/types/setup/preparation.h"
+#include "agent/types/setup/recipe.h"
+#include "agent/types/setup/review.h"
+
+namespace hapair::cli {
+
+using agent::PoolConfig;
+using agent::ResourceConfig;
+
+// A value of service= in a planned pool.
+struct ServiceKeys {
+  std::string_view name{};
+  bool is_block = false;
+  std::vector<std::string_view> keys{};   // its own keys of a planned pool
+  std::vector<std::string_view> lists{};  // those that may be repeated
+};
+
+// How a Linux client uses a pool, with the settings that reconnect quickly.
+struct ClientHelp {
+  std::vector<std::string> commands{};
+  std::string advice{};  // what else it should set up
+};
+
+// What each folder in folders.inc returns from its function FOLDER_setup().
+class TypeSetup {
+ public:
+  // These three are called for every resource and pool, also those of other types.
+  virtual void check(const ResourceConfig&, Review&) const {}
+  virtual void prepare(const agent::PoolList&, Steps&) const {}  // adds the steps that this node still needs
+  virtual void add_resources(Recipe&) const {}                   // those that precede the service's
+
+  // The rest is called only for the pools of this service.
+  [[nodiscard]] virtual ServiceKeys service() const { return {}; }
+  [[nodiscard]] virtual Checked check_plan(const PlannedPool&) const { return {}; }
+  virtual void add_service(Recipe&) const {}
+  // Takes what clients know the pool by from a resource that it had before, unless the operator has given that.
+  virtual void keep_identity(const ResourceConfig&, PlannedPool&) const {}
+  // Called for each resource until one has commands. There is at least one address.
+  [[nodiscard]] virtual ClientHelp client_help(const ResourceConfig&, const PoolConfig&,
+                                               const std::vector<std::string>& /*addresses*/) const {
+    return {};
+  }
+
+ protected:
+  ~TypeSetup() = default;
+};
+
+const std::vector<const TypeSetup*>& type_setups();
+// The one whose service has this name. Null if there is none.
+const TypeSetup* setup_of(std::string_view service);
+
+// The following ask all types.
+CheckFindings check_types(const ccm::PairConfig& pair, const agent::PoolList& pools, const ccm::ConfigSource& source,
+                          bool on_node);
+// The steps that are still needed. Changes nothing.
+Steps pending_preparation(const agent::PoolList& pools);
+// The pool's entry in hapair.json.
+std::string pool_text(Recipe recipe);
+void keep_identity(const PoolConfig& old, PlannedPool& pool);
+ClientHelp client_help(const PoolConfig& pool);
+
+}  // namespace hapair::cli

@@ -1,0 +1,60 @@
+// The checks, the recipe and the client commands for SMB.
+#include <fmt/core.h>
+#include <algorithm>
+#include "agent/types/address/address_setup.h"
+#include "agent/types/files/file_server_setup.h"
+#include "agent/types/setup/type_setup.h"
+#include "agent/types/smb/smb_settings.h"
+
+namespace hapair::cli {
+namespace {
+
+class SmbSetup final : public TypeSetup {
+ public:
+  void check(const ResourceConfig& resource, Review& review) const override {
+    if (!resource.is("smb-server")) return;
+    const auto parsed = files::parse_smb_server(resource.settings());
+    check_file_server(resource, parsed.problems, parsed.clients, review);
+  }
+
+  ServiceKeys service() const override {
+    return {"smb", false, {"clients", "share", "realm", "workgroup"}, {"clients", "share"}};
+  }
+
+  // A domain member needs its address first, to reach a domain controller before clients log in.
+  void add_service(Recipe& recipe) const override {
+    const PlannedPool& pool = recipe.pool;
+    constexpr std::size_t kLongestServerName = 15;
+    const std::string netns = "smb-" + pool.name;
+    std::string name = pool.name.substr(0, kLongestServerName);
+    std::ranges::replace_if(name, [](char c) { return c == '_' || c == '.'; }, '-');
+    const bool member = !pool.option("realm").empty();
+    if (member) add_addresses(recipe, "", netns, true);
+    recipe.add("smb", "ocf:hapair:smb-server",
+               {{"directory", in_json(pool.served_directory())},
+                {"name", in_json(name)},
+                {"netns", in_json(netns)},
+                {"clients", in_json(pool.option("clients"))},
+                {"realm", in_json(pool.option("realm"))},
+                {"workgroup", in_json(pool.option("workgroup"))},
+                {"shares", list_text(pool.option("share").empty() ? std::vector{pool.name} : pool.values("share"))}});
+    if (!member) add_addresses(recipe, "smb", netns);
+  }
+
+  ClientHelp client_help(const ResourceConfig& resource, const PoolConfig& pool,
+                         const std::vector<std::string>& addresses) const override {
+    if (resource.agent != "smb-server") return {};
+    const auto shares = files::parse_smb_server(resource.settings()).shares;
+    const std::string path = "//" + addresses.front() + "/" + (shares.empty() ? "SHARE" : shares.front().name);
+    return {{fmt::format("mount -t cifs {} /mnt/{} -o username=USER,hard", shell_quoted(path), pool.name.view())}};
+  }
+};
+
+}  // namespace
+
+const TypeSetup& smb_setup() {
+  static const SmbSetup kSetup;
+  return kSetup;
+}
+
+}  // namespace hapair::cli

@@ -1,0 +1,76 @@
+// The preparation and the recipe for ZFS.
+#include <fmt/core.h>
+#include <unistd.h>
+#include <filesystem>
+#include "agent/types/pool_usages.h"
+#include "agent/types/setup/type_setup.h"
+
+namespace hapair::cli {
+namespace {
+
+// These steps are not marked urgent, because `hapair check` has its own warning for volatile caches.
+void plan_write_caches(const agent::PoolList& pools, Steps& steps) {
+  const agent::ToolReports reports = agent::ask_tools(agent::usages_in(pools));
+  for (const agent::VolatileCache& cache : agent::find_volatile_caches(pools, reports)) {
+    if (cache.command.empty()) continue;
+    steps.push_back(
+        {.what = fmt::format("make {} acknowledge only durable writes ({})", cache.command.back(), cache.command.at(2)),
+         .command = cache.command});
+  }
+}
+
+// The ZFS resource agent imports a ZFS pool without a cache file. So a pool with a cache file was imported manually.
+void plan_zfs_pool(const std::string& pool, Steps& steps) {
+  if (::access("/sys/module/zfs", F_OK) != 0) return;
+  if (answer_of({"zpool", "get", "-H", "-o", "value", "cachefile", "--", pool}).value_or("none") == "none") return;
+  steps.push_back({.what = "export the ZFS pool " + pool + ", which this node would import at boot",
+                   .command = {"zpool", "export", "--", pool},
+                   .remedy = "stop whatever uses the pool",
+                   .urgent = true});
+}
+
+// ZFS creates partitions 1 and 9 on a whole disk. The other node cannot import the pool until it rereads the table.
+void plan_zfs_partitions(Steps& steps) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator("/sys/block", ignored)) {
+    const fs::path& disk = entry.path();
+    const std::string name = disk.filename();
+    const bool unused = fs::exists(disk / "device", ignored) && fs::is_empty(disk / "holders", ignored);
+    if (!unused || fs::exists(disk / (name + "9"), ignored) || fs::exists(disk / (name + "p9"), ignored)) continue;
+    const std::string table = answer_of({"partx", "--noheadings", "-o", "NR,NAME", "/dev/" + name}).value_or("");
+    if (!table.starts_with("1zfs-") || !table.ends_with('9')) continue;
+    steps.push_back({.what = "read the ZFS partitions of /dev/" + name + ", which this node has not seen yet",
+                     .command = {"blockdev", "--rereadpt", "/dev/" + name},
+                     .remedy = "stop whatever uses the disk, or reboot this node",
+                     .urgent = true});
+  }
+}
+
+class ZfsSetup final : public TypeSetup {
+ public:
+  void prepare(const agent::PoolList& pools, Steps& steps) const override {
+    const auto names = values_in(pools, "pool", [](const ResourceConfig& each) { return each.is("ZFS"); });
+    if (names.empty()) return;
+    for (PreparationStep& step : steps) {
+      if (step.command == agent::Lines{"modprobe", "zfs"})
+        step.remedy = "install the packages zfs-dkms and linux-headers-amd64";
+    }
+    plan_write_caches(pools, steps);
+    for (const std::string& name : names) plan_zfs_pool(name, steps);
+    plan_zfs_partitions(steps);
+  }
+
+  void add_resources(Recipe& recipe) const override {
+    if (!recipe.pool.zfs.empty()) recipe.add("zfs", "ocf:hapair:ZFS", {{"pool", in_json(recipe.pool.storage().name)}});
+  }
+};
+
+}  // namespace
+
+const TypeSetup& zfs_setup() {
+  static const ZfsSetup kSetup;
+  return kSetup;
+}
+
+}  // namespace hapair::cli
