@@ -317,7 +317,6 @@ AgentPlaces AgentPlaces::from_environment() {
   if (const char* root = std::getenv("OCF_ROOT"); root != nullptr && *root != '\0') places.ocf_root = root;
   places.reserve_program = own_program("hapair-reserve", "reservation");
   places.daemon_program = own_program("hapaird", "daemon");
-  places.agent_program = own_program("hapaird", "daemon");
   places.ccm_program = own_program("ccmd", "../ccm/daemon");
   return places;
 }

@@ -19,7 +19,6 @@ struct AgentPlaces {
   std::vector<std::string> fence_path{"/usr/sbin", "/sbin"};  // for fence agents given by a bare name
   std::string reserve_program;                                // hapair-reserve; empty: it was not found
   std::string daemon_program;                                 // hapaird; empty if not found
-  std::string agent_program;                                  // hapaird; empty if not found
   std::string ccm_program;                                    // ccmd; empty if not found
   std::string ping_program = "/bin/ping";
 

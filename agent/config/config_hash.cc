@@ -1,11 +1,11 @@
 #include "agent/config/config_hash.h"
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "agent/base/os/text.h"
 #include "agent/config/pacemaker_config.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/types/pool_usages.h"
@@ -35,9 +35,7 @@ void hash_cluster_names(const AgentConfig& config, FieldHash& hash) {
   if (config.arbiter != ArbiterKind::pacemaker) return;
   std::map<std::string, std::string> others;  // by hapair's name; only those that differ
   for (const NodeName& node : {config.pair.node, config.pair.partner}) {
-    std::string name = name_in_cluster(config, node);
-    // Pacemaker ignores case.
-    std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+    const std::string name = in_lower_case(name_in_cluster(config, node));  // Pacemaker ignores case
     if (name != node.view()) others[node.text()] = name;
   }
   for (const auto& [node, name] : others) {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include "agent/base/os/text.h"
 
 namespace hapair::agent {
 namespace {
@@ -12,11 +13,6 @@ namespace {
 using ccm::ConfigObject;
 
 constexpr std::size_t kMaxNameBytes = 64;
-
-bool is_address(const std::string& text) {
-  in6_addr ignored{};
-  return ::inet_pton(AF_INET, text.c_str(), &ignored) == 1 || ::inet_pton(AF_INET6, text.c_str(), &ignored) == 1;
-}
 
 // A name that is safe in an HTTP login and in the event log.
 bool is_user_name(const std::string& name) {
@@ -86,6 +82,11 @@ void check_reach(ConfigObject& dashboard, const DashboardConfig& config) {
 
 }  // namespace
 
+bool is_address(const std::string& text) {
+  in6_addr ignored{};
+  return ::inet_pton(AF_INET, text.c_str(), &ignored) == 1 || ::inet_pton(AF_INET6, text.c_str(), &ignored) == 1;
+}
+
 bool is_loopback(const std::string& address) {
   in_addr four{};
   if (::inet_pton(AF_INET, address.c_str(), &four) == 1) return (ntohl(four.s_addr) >> 24U) == IN_LOOPBACKNET;
@@ -113,7 +114,7 @@ std::expected<DashboardConfig, ccm::ConfigProblems> load_dashboard_config(const 
     if (!is_host_name(host)) {
       problems.add(dashboard.path("hosts"), "\"" + host + "\"", "host names of this node, without scheme or port");
     }
-    std::ranges::transform(host, host.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+    host = in_lower_case(host);
   }
   config.certificate = dashboard.text("certificate");
   config.certificate_key = dashboard.text("certificate_key");

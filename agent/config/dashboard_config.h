@@ -37,5 +37,7 @@ struct DashboardConfig {
 bool is_loopback(const std::string& address);
 
 std::expected<DashboardConfig, ccm::ConfigProblems> load_dashboard_config(const std::string& file);
+// Whether the text is a numeric IP address, without a zone.
+bool is_address(const std::string& text);
 
 }  // namespace hapair::agent

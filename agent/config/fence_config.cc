@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <iterator>
 
-#include "agent/config/resource_config.h"
 #include "agent/types/config_words.h"
 #include "ccm/base/join.h"
 

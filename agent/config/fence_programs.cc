@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <utility>
 
 #include "agent/config/fence_config.h"
@@ -76,7 +75,7 @@ std::string comparable_address(std::string host) {
   for (const int family : {AF_INET, AF_INET6}) {
     if (::inet_pton(family, host.c_str(), &binary) == 1) return address_text(family, &binary);
   }
-  std::ranges::transform(host, host.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  host = in_lower_case(host);
   return address_in_hosts_file(host).value_or(host);
 }
 

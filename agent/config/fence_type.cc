@@ -1,7 +1,5 @@
 #include "agent/config/fence_type.h"
 
-#include <array>
-
 #include "agent/config/config_hash.h"
 #include "agent/core/model/fence_timing.h"
 

@@ -1,7 +1,6 @@
 // An agent of the fence-agents package, or a program of the same form.
 #include <algorithm>
 #include <array>
-#include <chrono>
 
 #include "agent/config/fence_config.h"
 #include "agent/config/fence_programs.h"

@@ -1,5 +1,4 @@
 // The poison fence device sends an order to the partner's ccmd. It runs no program and reports no power state.
-#include <chrono>
 
 #include "agent/config/fence_programs.h"
 #include "ccm/base/check.h"

@@ -1,5 +1,4 @@
 // Preempts the partner's reservations with hapair-reserve. complete_scsi_fencing() sets the program and its arguments.
-#include <chrono>
 
 #include "agent/config/fence_programs.h"
 

@@ -8,9 +8,7 @@
 #include <vector>
 
 #include "agent/config/fence_kinds.h"
-#include "agent/core/model/engine_events.h"
 #include "agent/types/pool_config.h"
-#include "ccm/base/ids.h"
 #include "ccm/base/time.h"
 #include "ccm/wire/names.h"
 

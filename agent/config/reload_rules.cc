@@ -1,10 +1,8 @@
 #include "agent/config/reload_rules.h"
 
 #include <algorithm>
-#include <array>
 #include <nlohmann/json.hpp>
 #include <set>
-#include <string_view>
 #include "agent/types/drbd/drbd_config.h"
 
 namespace hapair::agent {

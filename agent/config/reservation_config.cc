@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include "agent/base/os/text.h"
 
 namespace hapair::agent {
 namespace {
@@ -16,8 +17,6 @@ using ccm::ConfigObject;
 // An action's timeout allows for this many commands that each take their full timeout.
 constexpr int kCommandsOfMonitor = 2;
 constexpr int kCommandsOfAction = 4;
-
-std::string whole_ms(Duration d) { return std::to_string(d / std::chrono::milliseconds(1)); }
 
 std::size_t max_disks() { return ccm::definition_of("pools[].resources[].devices").max_items(); }
 

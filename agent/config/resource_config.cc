@@ -21,8 +21,6 @@ namespace {
 
 using ccm::ConfigObject;
 
-std::string whole_ms(Duration d) { return std::to_string(d / std::chrono::milliseconds(1)); }
-
 void check_parameters(ConfigObject& object, const ResourceConfig& resource) {
   if (resource.kind == ResourceKind::systemd && !resource.parameters.empty()) {
     object.problems().add_sentence(

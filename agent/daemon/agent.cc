@@ -10,7 +10,6 @@
 #include <variant>
 
 #include "agent/base/os/local_state.h"
-#include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
 #include "agent/config/programs_missing.h"
 #include "agent/core/model/event_kinds.h"

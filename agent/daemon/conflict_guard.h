@@ -15,7 +15,6 @@
 #include "agent/config/agent_config.h"
 #include "agent/core/model/model.h"
 #include "agent/daemon/usage_records.h"
-#include "agent/types/pool_usages.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {

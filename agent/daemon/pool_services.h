@@ -13,7 +13,6 @@
 #include "agent/base/os/process.h"
 #include "agent/config/agent_config.h"
 #include "agent/core/model/engine_events.h"
-#include "agent/core/model/model.h"
 #include "agent/daemon/connection_mirror.h"
 #include "agent/daemon/log_event.h"
 #include "agent/daemon/pool_storage.h"

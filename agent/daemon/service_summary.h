@@ -2,7 +2,6 @@
 #pragma once
 
 #include <vector>
-#include "agent/config/policy_config.h"
 #include "agent/daemon/connection_mirror.h"
 #include "proto/control.pb.h"
 

@@ -3,8 +3,6 @@
 #include <fmt/core.h>
 #include <sys/stat.h>
 
-#include <utility>
-
 #include "agent/config/reload_rules.h"
 #include "ccm/config/early_boot_note.h"
 

@@ -1,7 +1,6 @@
 #include "agent/health/health_changes.h"
 
 #include <set>
-#include <utility>
 #include "ccm/base/join.h"
 
 namespace hapair::agent {

@@ -8,12 +8,10 @@
 #include <filesystem>
 #include <sstream>
 
-#include "ccm/base/fd.h"
+#include "agent/base/os/folders.h"
 
 namespace hapair::agent {
 namespace {
-
-constexpr std::size_t kLargestAttributeBytes = 8192;
 
 // Each entry of these sysfs folders is one relative link.
 std::string link_target(const std::filesystem::path& link) {
@@ -52,9 +50,8 @@ std::optional<BlockDevice> BlockDevice::with_id(std::string_view id) {
 
 std::vector<BlockDevice> BlockDevice::listed_in(const std::string& folder) {
   std::vector<BlockDevice> devices;
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
-    if (std::string target = link_target(entry->path()); !target.empty())
+  for (const std::string& name : names_in(folder)) {
+    if (std::string target = link_target(std::filesystem::path(folder) / name); !target.empty())
       devices.push_back(BlockDevice(std::move(target)));
   }
   std::ranges::sort(devices, {}, &BlockDevice::folder_);
@@ -82,11 +79,7 @@ std::string BlockDevice::display_name() const {
   return map.empty() ? "/dev/" + kernel_name() : "/dev/mapper/" + map;
 }
 
-std::string BlockDevice::attribute(std::string_view name) const {
-  std::string value = read_file(folder_ + "/" + std::string(name), kLargestAttributeBytes).value_or("");
-  value.erase(value.find_last_not_of(" \n") + 1);
-  return value;
-}
+std::string BlockDevice::attribute(std::string_view name) const { return value_in(folder_ + "/" + std::string(name)); }
 
 std::optional<BlockDevice> BlockDevice::whole_disk() const {
   if (attribute("partition").empty()) return std::nullopt;

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <filesystem>
 #include <string_view>
+#include "agent/base/os/folders.h"
 
 namespace hapair::agent {
 namespace {
@@ -49,15 +49,11 @@ bool is_zfs_filler(const BlockDevice& partition) {
 
 std::string lasting_name(const BlockDevice& disk) {
   constexpr std::array<std::string_view, 3> kUnique{"dm-uuid-mpath-", "wwn-", "scsi-"};
-  std::string best;
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry("/dev/disk/by-id", error), end; !error && entry != end;
-       entry.increment(error)) {
-    const std::string name = entry->path().filename();
+  for (const std::string& name : names_in("/dev/disk/by-id")) {
     const bool unique = std::ranges::any_of(kUnique, [&name](std::string_view form) { return name.starts_with(form); });
-    if (unique && (best.empty() || name < best) && BlockDevice::at(entry->path()) == disk) best = name;
+    if (unique && BlockDevice::at("/dev/disk/by-id/" + name) == disk) return "/dev/disk/by-id/" + name;
   }
-  return best.empty() ? disk.display_name() : "/dev/disk/by-id/" + best;
+  return disk.display_name();
 }
 
 }  // namespace hapair::agent

@@ -1,9 +1,7 @@
 #include "agent/storage/holder_names.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <fmt/core.h>
-#include <glob.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
@@ -11,10 +9,10 @@
 #include <filesystem>
 #include <functional>
 #include <map>
-#include <memory>
 #include <set>
-#include <span>
 
+#include "agent/base/os/folders.h"
+#include "agent/base/os/text.h"
 #include "agent/storage/mount_table.h"
 #include "ccm/base/fd.h"
 
@@ -22,25 +20,9 @@ namespace hapair::agent {
 namespace {
 
 std::vector<std::string> entries_of(const std::string& folder) {
-  std::vector<std::string> names;
-  DIR* const listing = ::opendir(folder.c_str());
-  if (listing == nullptr) return names;
-  while (const dirent* entry = ::readdir(listing)) {
-    const std::string_view name = static_cast<const char*>(entry->d_name);
-    if (name.front() >= '0' && name.front() <= '9') names.emplace_back(name);
-  }
-  ::closedir(listing);
+  std::vector<std::string> names = names_in(folder);
+  std::erase_if(names, [](const std::string& name) { return !parse_number<int>(name); });
   return names;
-}
-
-std::vector<std::string> matches_of(const char* pattern) {
-  glob_t found{};
-  std::vector<std::string> paths;
-  if (::glob(pattern, 0, nullptr, &found) == 0) {
-    for (const char* path : std::span(found.gl_pathv, found.gl_pathc)) paths.emplace_back(path);
-  }
-  ::globfree(&found);
-  return paths;
 }
 
 std::string line_in(const std::string& file) {
@@ -86,13 +68,13 @@ bool is_open_for_writing(const OpenFile& file) {
 // Describes each nvmet namespace, LIO backstore and writable loop device, and maps it to its backing path.
 std::map<std::string, std::string> kernel_users() {
   std::map<std::string, std::string> users;
-  for (const std::string& folder : matches_of("/sys/kernel/config/nvmet/subsystems/*/namespaces/*")) {
+  for (const std::string& folder : paths_matching("/sys/kernel/config/nvmet/subsystems/*/namespaces/*")) {
     if (line_in(folder + "/enable") == "1")
       users["exported by nvmet (" + folder + ")"] = line_in(folder + "/device_path");
   }
-  for (const std::string& folder : matches_of("/sys/kernel/config/target/core/*_*/*/"))
+  for (const std::string& folder : paths_matching("/sys/kernel/config/target/core/*_*/*/"))
     users["exported by LIO (" + folder + ")"] = line_in(folder + "udev_path");
-  for (const std::string& folder : matches_of("/sys/block/loop*/loop")) {
+  for (const std::string& folder : paths_matching("/sys/block/loop*/loop")) {
     const std::filesystem::path loop = std::filesystem::path(folder).parent_path();
     if (line_in(loop / "ro") == "0")
       users["attached to /dev/" + loop.filename().string()] = line_in(folder + "/backing_file");

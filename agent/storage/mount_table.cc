@@ -1,9 +1,9 @@
 #include "agent/storage/mount_table.h"
 
-#include <charconv>
 #include <cstdint>
 #include <fstream>
 #include <sstream>
+#include "agent/base/os/text.h"
 
 namespace hapair::agent {
 namespace {
@@ -13,10 +13,10 @@ std::string unescaped_field(std::string_view field) {
   constexpr int kOctal = 8;
   std::string text;
   while (!field.empty()) {
-    std::uint8_t byte = 0;
-    const bool escape = field.size() >= 4 && field.front() == '\\' &&
-                        std::from_chars(field.data() + 1, field.data() + 4, byte, kOctal).ptr == field.data() + 4;
-    text += escape ? static_cast<char>(byte) : field.front();
+    const auto escape = field.size() >= 4 && field.front() == '\\'
+                            ? parse_number<std::uint8_t>(field.substr(1, 3), kOctal)
+                            : std::nullopt;
+    text += escape ? static_cast<char>(*escape) : field.front();
     field.remove_prefix(escape ? 4 : 1);
   }
   return text;
@@ -30,16 +30,16 @@ std::optional<BlockDevice> MountEntry::device() const {
 }
 
 // See proc(5) for the fields.
-std::vector<MountEntry> read_mount_table(const std::string& process) {
+std::vector<MountEntry> read_mount_table(const std::string& process, const std::string& proc) {
   std::vector<MountEntry> mounts;
-  std::ifstream table("/proc/" + process + "/mountinfo");
+  std::ifstream table(proc + "/" + process + "/mountinfo");
   for (std::string line; std::getline(table, line);) {
     std::istringstream fields(line);
     std::string skipped;
     MountEntry mount;
-    fields >> skipped >> skipped >> mount.number >> skipped >> mount.point;
+    fields >> mount.id >> skipped >> mount.number >> skipped >> mount.point >> mount.options;
     while (fields >> skipped && skipped != "-") continue;
-    fields >> mount.type >> mount.source;
+    fields >> mount.type >> mount.source >> mount.super_options;
     mount.point = unescaped_field(mount.point);
     mount.source = unescaped_field(mount.source);
     mounts.push_back(std::move(mount));

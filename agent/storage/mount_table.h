@@ -1,6 +1,7 @@
 // The mounts of one mount namespace.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,11 +15,14 @@ struct MountEntry {
   std::string point;
   std::string type;
   std::string source;
+  std::uint64_t id = 0;
+  std::string options{};
+  std::string super_options{};
 
   [[nodiscard]] std::optional<BlockDevice> device() const;
 };
 
 // Lists the mounts, oldest first. `process` is a PID or "self".
-std::vector<MountEntry> read_mount_table(const std::string& process = "self");
+std::vector<MountEntry> read_mount_table(const std::string& process = "self", const std::string& proc = "/proc");
 
 }  // namespace hapair::agent

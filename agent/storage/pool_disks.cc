@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <string_view>
-#include <utility>
 
 #include "agent/storage/disk_layers.h"
 #include "agent/storage/member_search.h"

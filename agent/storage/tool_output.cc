@@ -2,18 +2,13 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <map>
 #include <sstream>
 #include <utility>
+#include "agent/base/os/text.h"
 
 namespace hapair::agent {
 namespace {
-
-std::string trimmed(std::string text) {
-  text.erase(text.find_last_not_of(" \t") + 1);
-  return text.erase(0, text.find_first_not_of(" \t"));
-}
 
 // Each line, split at its first `separator`.
 std::vector<std::pair<std::string, std::string>> pairs_in(const std::string& output, char separator) {
@@ -40,7 +35,7 @@ std::vector<std::vector<std::string>> rows_in(const std::string& output, char se
   for (std::string line; std::getline(lines, line);) {
     std::vector<std::string>& row = rows.emplace_back();
     std::istringstream fields(line);
-    for (std::string field; std::getline(fields, field, separator);) row.push_back(trimmed(field));
+    for (std::string field; std::getline(fields, field, separator);) row.emplace_back(trimmed(field));
     row.resize(3);
   }
   return rows;
@@ -95,7 +90,7 @@ std::optional<ZfsLabel> zfs_label_in(const std::string& output) {
     if (!label) continue;
     if (name == "state") label->destroyed = value == "2";
     if (name == "txg") label->detached = value == "0";
-    if (name == "vdev_children") std::from_chars(value.data(), value.data() + value.size(), label->top_level_vdevs);
+    if (name == "vdev_children") label->top_level_vdevs = parse_number<std::size_t>(value).value_or(0);
     if (name == "type") is_leaf = value == "'disk'" || value == "'file'";
     if (name == "guid" && is_leaf) label->leaves.insert(guid = value);
     const bool out_of_service = name == "offline" || name == "faulted" || name == "removed" || name == "not_present";
@@ -124,11 +119,8 @@ std::string array_uuid_in(const std::string& configuration, std::string_view arr
 }
 
 std::string plain_uuid(std::string_view uuid) {
-  std::string digits;
-  for (const char character : uuid) {
-    const auto each = static_cast<unsigned char>(character);
-    if (std::isxdigit(each) != 0) digits += static_cast<char>(std::tolower(each));
-  }
+  std::string digits = in_lower_case(std::string(uuid));
+  std::erase_if(digits, [](unsigned char c) { return std::isxdigit(c) == 0; });
   return digits;
 }
 

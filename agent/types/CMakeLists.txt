@@ -22,7 +22,7 @@ hapair_library(hapair_agent_files UNITY
   SOURCES files/client_host.cc files/name_relay.cc files/saved_answers.cc files/settings.cc
           nfs/export_table.cc nfs/nfs_exports.cc nfs/nfs_options.cc smb/samba_config.cc smb/smb_settings.cc
   LINKS fmt::fmt hapair_ccm_config resolv Threads::Threads
-  PUBLIC_LINKS hapair_ccm_base)
+  PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
 hapair_program(hapair-files IN agent/files SOURCES files/program/main.cc LINKS hapair_agent_files)
 
 hapair_library(hapair_agent_block UNITY

@@ -1,10 +1,10 @@
 // Helpers for reading names from the configuration.
 #pragma once
 
-#include <algorithm>
 #include <string>
 #include <string_view>
 
+#include "agent/base/os/text.h"
 #include "ccm/config/document.h"
 #include "ccm/config/pair_config.h"
 
@@ -22,12 +22,6 @@ NameType name_of(ccm::ConfigObject& object, std::string_view key) {
   if (!name && !text.empty())
     object.problems().add(object.path(key), ccm::described_name(text), std::string(kNameRule));
   return name.value_or(NameType{});
-}
-
-inline bool letters_and(std::string_view text, std::string_view others) {
-  return !text.empty() && std::ranges::all_of(text, [others](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || others.contains(c);
-  });
 }
 
 }  // namespace hapair::agent

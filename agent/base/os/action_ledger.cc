@@ -1,6 +1,5 @@
 #include "agent/base/os/action_ledger.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -9,10 +8,10 @@
 #include <cerrno>
 #include <chrono>
 #include <csignal>
-#include <memory>
 #include <sstream>
 #include <utility>
 
+#include "agent/base/os/folders.h"
 #include "agent/base/os/process_table.h"
 #include "ccm/base/fd.h"
 
@@ -27,21 +26,6 @@ constexpr Duration kLongestSlowExit = std::chrono::seconds(10);
 void append(const Fd& fd, const std::string& line) {
   // If this write fails, the entry lacks its group, and end_leftovers() searches all processes for the token.
   [[maybe_unused]] const ssize_t n = ::write(fd.get(), line.data(), line.size());
-}
-
-struct CloseFolder {
-  void operator()(DIR* folder) const { ::closedir(folder); }
-};
-
-std::vector<std::string> names_in(const std::string& path) {
-  std::vector<std::string> names;
-  const std::unique_ptr<DIR, CloseFolder> folder(::opendir(path.c_str()));
-  if (!folder) return names;
-  while (const dirent* entry = ::readdir(folder.get())) {
-    std::string name = static_cast<const char*>(entry->d_name);
-    if (!name.starts_with('.')) names.push_back(std::move(name));
-  }
-  return names;
 }
 
 // The program's live processes. If its group is known, only that group counts, so that daemons that it started survive.
@@ -107,6 +91,7 @@ std::vector<Leftover> end_leftovers(const std::string& folder, Duration wait_lim
   const Instant until = clock.now() + wait_limit;
   std::vector<Leftover> out;
   for (const std::string& token : names_in(folder)) {
+    if (token.starts_with('.')) continue;
     Entry entry = read_entry(folder, token);
     auto living = processes_of(token, entry.leftover.group);
     const bool any = !living.empty();

@@ -2,7 +2,6 @@
 
 #include <time.h>
 
-#include <array>
 #include <charconv>
 #include <chrono>
 

@@ -5,20 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/base/os/text.h"
 #include "ccm/base/escape.h"
 
 namespace hapair::agent {
-namespace {
-
-constexpr std::string_view kBlank = " \t\r\n\v\f";
-
-std::string_view trimmed(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(kBlank);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlank) - first + 1);
-}
-
-}  // namespace
 
 std::string printable_line(std::string_view text, std::size_t max_bytes) {
   text = trimmed(text);

@@ -12,7 +12,6 @@
 #include <csignal>
 #include <cstring>
 #include <expected>
-#include <optional>
 #include <utility>
 
 #include "agent/base/os/capture.h"

@@ -1,16 +1,12 @@
 #include "agent/base/os/process_table.h"
 
-#include <dirent.h>
-
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <csignal>
-#include <cstring>
-#include <filesystem>
-#include <memory>
 #include <sstream>
 
+#include "agent/base/os/folders.h"
+#include "agent/base/os/text.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::agent {
@@ -19,10 +15,6 @@ namespace {
 constexpr std::size_t kMaxStatBytes = 4096;
 constexpr int kMostThreads = 256;
 constexpr std::size_t kMaxEnvironmentBytes = 8U << 20;
-
-struct CloseFolder {
-  void operator()(DIR* folder) const { ::closedir(folder); }
-};
 
 struct TaskStat {
   char state = 'X';
@@ -51,14 +43,9 @@ int living_group_of(const std::string& pid) {
 
 std::vector<ProcessEntry> living_processes() {
   std::vector<ProcessEntry> out;
-  const std::unique_ptr<DIR, CloseFolder> folder(::opendir("/proc"));
-  if (!folder) return out;
-  while (const dirent* entry = ::readdir(folder.get())) {
-    const char* const name = static_cast<const char*>(entry->d_name);
-    int pid = 0;
-    const auto [end, error] = std::from_chars(name, name + std::strlen(name), pid);
-    if (error != std::errc() || *end != '\0') continue;
-    if (const int group = living_group_of(name); group != 0) out.push_back({pid, group});
+  for (const std::string& name : names_in("/proc")) {
+    const auto pid = parse_number<int>(name);
+    if (const int group = pid ? living_group_of(name.c_str()) : 0; group != 0) out.push_back({*pid, group});
   }
   return out;
 }
@@ -71,13 +58,12 @@ bool group_exists(int group) {
 bool wants_cpu(int pid) {
   std::vector<int> unseen{pid};
   for (int threads = 0; !unseen.empty();) {
-    const std::string tasks = "/proc/" + std::to_string(unseen.back()) + "/task";
+    const std::string tasks = "/proc/" + std::to_string(unseen.back()) + "/task/";
     unseen.pop_back();
-    std::error_code error;
-    for (std::filesystem::directory_iterator task(tasks, error), end; !error && task != end; task.increment(error)) {
+    for (const std::string& task : names_in(tasks)) {
       if (++threads > kMostThreads) return false;
-      if (stat_in(task->path()).state == 'R') return true;
-      std::istringstream children(read_file(task->path() / "children", kMaxStatBytes).value_or(""));
+      if (stat_in(tasks + task).state == 'R') return true;
+      std::istringstream children(read_file(tasks + task + "/children", kMaxStatBytes).value_or(""));
       for (int child = 0; children >> child;) unseen.push_back(child);
     }
   }

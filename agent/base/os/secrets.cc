@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <functional>
 #include <ranges>
+#include "agent/base/os/text.h"
 
 namespace hapair::agent {
 namespace {
@@ -36,8 +36,7 @@ void add_parts(std::string_view value, std::vector<std::string>& secrets) {
 }  // namespace
 
 bool names_secret(std::string_view name) {
-  std::string key(name);
-  std::ranges::transform(key, key.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const std::string key = in_lower_case(std::string(name));
   if (key.ends_with("_file")) return false;
   constexpr std::array kWords{"pass",       "pwd",  "secret", "token",     "key",  "community",
                               "credential", "auth", "chap",   "recipient", "users"};

@@ -9,9 +9,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <string_view>
 
+#include "agent/base/os/folders.h"
+#include "agent/base/os/text.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::agent {
@@ -47,10 +48,7 @@ std::string name_of(uid_t uid) {
 
 // The process's login UID, which su and sudo do not change.
 uid_t logged_in_as(pid_t pid) {
-  const auto text = read_file("/proc/" + std::to_string(pid) + "/loginuid", 32);
-  uid_t uid = kNobodyLoggedIn;
-  if (text) std::from_chars(text->data(), text->data() + text->size(), uid);
-  return uid;
+  return parse_number<uid_t>(value_in("/proc/" + std::to_string(pid) + "/loginuid")).value_or(kNobodyLoggedIn);
 }
 
 std::string who_is(const ucred& peer) {

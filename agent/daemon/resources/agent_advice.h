@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "agent/base/os/process.h"
-#include "agent/config/policy_config.h"
 #include "agent/daemon/resources/agent_parameters.h"
 #include "agent/daemon/resources/resource_call.h"
 #include "ccm/base/time.h"

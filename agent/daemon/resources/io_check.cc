@@ -9,11 +9,9 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstdint>
-#include <fstream>
 #include <optional>
-#include <sstream>
 
+#include "agent/storage/mount_table.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::agent {
@@ -24,35 +22,18 @@ bool is_storage_error(int error) {
   return std::ranges::count(kErrors, error) > 0;
 }
 
-struct Mount {
-  std::string options;
-  std::string type;
-  std::string source;
-  std::string super_options;
-};
-
-// See proc(5) for the fields of mountinfo.
-std::optional<Mount> mount_of(const Fd& fd) {
+std::optional<MountEntry> mount_of(const Fd& fd) {
   struct statx found{};
   if (::statx(fd.get(), "", AT_EMPTY_PATH, STATX_MNT_ID, &found) != 0 || (found.stx_mask & STATX_MNT_ID) == 0)
     return std::nullopt;
-  std::ifstream table("/proc/self/mountinfo");
-  for (std::string line; std::getline(table, line);) {
-    std::istringstream fields(line);
-    std::uint64_t id = 0;
-    std::string skipped;
-    Mount mount;
-    fields >> id >> skipped >> skipped >> skipped >> skipped >> mount.options;
-    if (id != found.stx_mnt_id) continue;
-    while (fields >> skipped && skipped != "-") continue;
-    fields >> mount.type >> mount.source >> mount.super_options;
-    return mount;
+  for (MountEntry& mount : read_mount_table()) {
+    if (mount.id == found.stx_mnt_id) return std::move(mount);
   }
   return std::nullopt;
 }
 
 // Detects a switch to read-only after an error. That changes only the superblock; a remount also changes the mount.
-bool forced_read_only(const Fd& fd, const Mount& mount) {
+bool forced_read_only(const Fd& fd, const MountEntry& mount) {
   const bool super_read_only = mount.super_options.starts_with("ro") || mount.super_options.contains(",emergency_ro");
   if (!mount.options.starts_with("rw") || !super_read_only) return false;
   // A remount through another mount point looks the same. On ext4, fsync fails only after an error.
@@ -84,7 +65,7 @@ std::expected<void, std::string> check_io(const std::string& directory) {
                        (::fgetxattr(fd.get(), "user.hapair", nullptr, 0) >= 0 || !is_storage_error(errno));
   if (!answers && is_storage_error(errno))
     return std::unexpected(errno_text("the file system at " + directory + " has failed"));
-  const std::optional<Mount> mount = answers ? mount_of(fd) : std::nullopt;
+  const std::optional<MountEntry> mount = answers ? mount_of(fd) : std::nullopt;
   if (!mount) return {};
   if (forced_read_only(fd, *mount))
     return std::unexpected("the file system at " + directory + " became read-only after an error");

@@ -2,14 +2,13 @@
 
 #include <array>
 #include <cerrno>
-#include <cstring>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "agent/base/os/printable.h"
 #include "agent/base/os/secrets.h"
+#include "agent/base/os/text.h"
 #include "agent/config/reservation_config.h"
 #include "agent/daemon/resources/io_check.h"
 #include "agent/daemon/resources/systemd_unit.h"
@@ -55,8 +54,6 @@ Duration timeout_of(const ResourceConfig& resource, ResourceAction action) {
   return resource.monitor_timeout;
 }
 
-std::string ms_text(Duration d) { return std::to_string(d / std::chrono::milliseconds(1)); }
-
 ProcessSpec ocf_call(const PoolConfig& pool, const ResourceConfig& resource, ResourceAction action, Duration interval,
                      const ResourcePlaces& places) {
   ProcessSpec spec;
@@ -69,8 +66,8 @@ ProcessSpec ocf_call(const PoolConfig& pool, const ResourceConfig& resource, Res
       "OCF_RESOURCE_TYPE=" + resource.agent,
       "OCF_RESOURCE_PROVIDER=" + resource.provider,
       "OCF_RESOURCE_INSTANCE=" + pool.name.text() + "." + resource.name,
-      "OCF_RESKEY_CRM_meta_timeout=" + ms_text(spec.timeout),
-      "OCF_RESKEY_CRM_meta_interval=" + ms_text(interval),
+      "OCF_RESKEY_CRM_meta_timeout=" + whole_ms(spec.timeout),
+      "OCF_RESKEY_CRM_meta_interval=" + whole_ms(interval),
       "HA_RSCTMP=" + places.scratch_dir,
       "HA_LOGFACILITY=none",
       "HA_debug=0",
@@ -92,7 +89,7 @@ ProcessSpec reserve_call(const PoolConfig& pool, const ResourceConfig& resource,
   if (resource.max_missing_disks > 0)
     spec.argv.insert(spec.argv.end(), {"--max-missing", std::to_string(resource.max_missing_disks)});
   spec.argv.insert(spec.argv.end(), {"--title", title_of(pool, resource), "--command-timeout-ms",
-                                     ms_text(resource.command_timeout), "--"});
+                                     whole_ms(resource.command_timeout), "--"});
   spec.argv.insert(spec.argv.end(), resource.devices.begin(), resource.devices.end());
   return spec;
 }

@@ -14,7 +14,6 @@
 
 #include "agent/base/os/event_source.h"
 #include "agent/base/os/process.h"
-#include "agent/config/policy_config.h"
 #include "agent/core/model/model.h"
 #include "agent/daemon/resources/resource_call.h"
 

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "agent/base/os/printable.h"
 #include "agent/base/os/process_table.h"
 #include "agent/base/os/secrets.h"
 #include "ccm/base/check.h"

@@ -1,10 +1,10 @@
 #include "agent/health/alerts/cluster_alert.h"
 
 #include <array>
-#include <charconv>
 #include <utility>
 
 #include "agent/base/os/printable.h"
+#include "agent/base/os/text.h"
 
 namespace hapair::agent {
 namespace {
@@ -81,11 +81,9 @@ std::string unknown_kind(std::string_view word) {
 std::optional<std::int64_t> number_of(const AlertVariables& variables, const std::string& name, Checker& checker) {
   const std::string text = variables(name).value_or("");
   if (text.empty()) return std::nullopt;
-  std::int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error == std::errc{} && end == text.data() + text.size()) return value;
-  checker.fail(name, shown(text), "a number");
-  return std::nullopt;
+  const auto value = parse_number<std::int64_t>(text);
+  if (!value) checker.fail(name, shown(text), "a number");
+  return value;
 }
 
 std::int64_t wall_us_of(const AlertVariables& variables, Checker& checker) {

@@ -4,9 +4,9 @@
 #include <corosync/corotypes.h>
 
 #include <array>
-#include <charconv>
 #include <cstdlib>
 #include <map>
+#include "agent/base/os/text.h"
 
 namespace hapair::agent {
 namespace {
@@ -38,11 +38,7 @@ class Map {
       return cmap_get_uint32(handle_, key.c_str(), &value) == CS_OK ? std::optional(value) : std::nullopt;
     }
     if (std::uint8_t value = 0; cmap_get_uint8(handle_, key.c_str(), &value) == CS_OK) return value;
-    const std::string digits = text(key);
-    std::uint32_t value = 0;
-    const auto [end, problem] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
-    if (digits.empty() || problem != std::errc() || end != digits.data() + digits.size()) return std::nullopt;
-    return value;
+    return parse_number<std::uint32_t>(text(key));
   }
   [[nodiscard]] Duration time(const std::string& key, Duration otherwise) const {
     const auto value = number(key);

@@ -1,6 +1,5 @@
 #include "agent/proof/corosync/fleet.h"
 
-#include <fmt/core.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <unistd.h>

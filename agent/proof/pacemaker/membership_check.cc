@@ -1,12 +1,10 @@
 #include "agent/proof/pacemaker/membership_check.h"
 
 #include <algorithm>
-#include <charconv>
-#include <memory>
 #include <string_view>
 #include <utility>
 
-#include "agent/base/os/printable.h"
+#include "agent/base/os/text.h"
 
 namespace hapair::agent {
 namespace {
@@ -29,15 +27,8 @@ std::string_view value_in(std::string_view list, std::string_view name, std::str
   return {};
 }
 
-std::optional<std::uint32_t> number_of(std::string_view text) {
-  std::uint32_t number = 0;
-  const char* end = std::to_address(text.end());
-  const auto [stop, error] = std::from_chars(std::to_address(text.begin()), end, number);
-  return error == std::errc() && stop == end ? std::optional(number) : std::nullopt;
-}
-
 std::optional<std::uint32_t> number_in(std::string_view list, std::string_view name) {
-  return number_of(value_in(list, name, "u32"));
+  return parse_number<std::uint32_t>(value_in(list, name, "u32"));
 }
 
 std::string not_lowered(const ProcessResult& result) {
@@ -92,8 +83,8 @@ int MembershipCheck::on_refused(sd_event_source*, void* context) {
 void MembershipCheck::found(const ProcessResult& result) {
   const std::string_view note = value_in(result.out, kNote, "str");
   const std::size_t space = note.find(' ');
-  const auto before = number_of(note.substr(0, space));
-  const auto to = space == std::string_view::npos ? std::nullopt : number_of(note.substr(space + 1));
+  const auto before = parse_number<std::uint32_t>(note.substr(0, space));
+  const auto to = space == std::string_view::npos ? std::nullopt : parse_number<std::uint32_t>(note.substr(space + 1));
   if (before && to) lowered_ = Lowered{*before, *to};
   if (std::exchange(takes_up_, false)) {
     // Retry if Corosync hangs, because it may still have the lowered timeout. A stopped Corosync has lost it.

@@ -1,12 +1,12 @@
 #include "agent/tools/dashboard/access.h"
 
-#include <arpa/inet.h>
 #include <netinet/in.h>
 #include <sodium.h>
 
 #include <algorithm>
-#include <cctype>
 #include <nlohmann/json.hpp>
+#include "agent/base/os/text.h"
+#include "agent/config/dashboard_config.h"
 
 namespace hapair::dashboard {
 namespace {
@@ -24,14 +24,7 @@ std::string name_in(std::string_view host) {
     if (!behind.empty() && behind.front() != ':') return {};
     return std::string(host.substr(1, end - 1));
   }
-  std::string name(host.substr(0, end));
-  std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return name;
-}
-
-bool is_address(const std::string& name) {
-  in6_addr ignored{};
-  return ::inet_pton(AF_INET, name.c_str(), &ignored) == 1 || ::inet_pton(AF_INET6, name.c_str(), &ignored) == 1;
+  return in_lower_case(std::string(host.substr(0, end)));
 }
 
 }  // namespace
@@ -39,7 +32,7 @@ bool is_address(const std::string& name) {
 bool is_own_host(std::string_view host_header, const std::vector<std::string>& names) {
   const std::string name = name_in(host_header);
   if (name.empty()) return false;
-  return name == "localhost" || is_address(name) || std::ranges::find(names, name) != names.end();
+  return name == "localhost" || agent::is_address(name) || std::ranges::find(names, name) != names.end();
 }
 
 bool is_own_origin(std::string_view origin, std::string_view host_header, bool tls) {

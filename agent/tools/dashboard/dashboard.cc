@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <cstring>
 
+#include "agent/base/os/text.h"
 #include "agent/health/metrics/exporter.h"
 #include "agent/tools/dashboard/access.h"
 #include "agent/tools/dashboard/local_user.h"
@@ -153,9 +154,7 @@ void Dashboard::add_routes() {
               [this](const auto&, auto& response) { response.set_content(cli::line_of(fleet_->rows()), kJson); });
   server_.Get("/api/why/([0-9]{1,19})", [this](const httplib::Request& request, auto& response) {
     const std::string number = request.matches[1];
-    std::uint64_t decision = 0;
-    std::from_chars(number.data(), number.data() + number.size(), decision);
-    const auto line = live_.why(decision);
+    const auto line = live_.why(parse_number<std::uint64_t>(number).value_or(0));
     if (!line) return refuse(response, 404, "decision " + number + " is not in the event log");
     response.set_content(*line, kJson);
   });

@@ -1,6 +1,5 @@
 #include "agent/tools/dashboard/decisions.h"
 
-#include <algorithm>
 #include <set>
 #include <string>
 #include <string_view>

@@ -58,16 +58,6 @@ void Archive::share() const {
   if (group && ::chown(folder_.c_str(), static_cast<uid_t>(-1), *group) == 0) ::chmod(folder_.c_str(), 0750);
 }
 
-std::vector<std::string> Archive::names() const {
-  std::vector<std::string> names;
-  std::error_code error;
-  for (std::filesystem::directory_iterator at(folder_, error), end; !error && at != end; at.increment(error)) {
-    names.push_back(at->path().filename().string());
-  }
-  std::ranges::sort(names);
-  return names;
-}
-
 std::optional<Json> Archive::read(const std::string& name) const {
   const auto text = read_file(folder_ + "/" + name + "/report.json", kMaxReportBytes);
   if (!text) return std::nullopt;

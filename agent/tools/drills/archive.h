@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/base/os/folders.h"
 #include "agent/tools/render/json.h"
 
 namespace hapair::drills {
@@ -20,7 +21,7 @@ class Archive {
   // Returns the drill's folder.
   [[nodiscard]] std::expected<std::string, std::string> keep(const cli::Json& drill) const;
   // Oldest first; each name begins with the time.
-  [[nodiscard]] std::vector<std::string> names() const;
+  [[nodiscard]] std::vector<std::string> names() const { return names_in(folder_); }
   // Empty if the drill does not exist or its report is unreadable.
   [[nodiscard]] std::optional<cli::Json> read(const std::string& name) const;
   [[nodiscard]] std::optional<std::string> page(const std::string& name) const;

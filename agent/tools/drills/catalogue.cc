@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <vector>
 
 #include "agent/config/drill_config.h"
 #include "ccm/config/document.h"

@@ -11,7 +11,6 @@
 #include <array>
 #include <csignal>
 #include <memory>
-#include <optional>
 #include <thread>
 #include <utility>
 

@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <array>
-#include <csignal>
 #include <thread>
 
 #include "agent/base/os/printable.h"

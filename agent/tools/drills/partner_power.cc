@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <ranges>
 #include <thread>
-#include <utility>
 
 #include "agent/base/os/run_to_end.h"
 #include "agent/proof/fencing/fence_call.h"

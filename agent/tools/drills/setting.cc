@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "agent/base/os/run_to_end.h"
-#include "agent/tools/render/answer.h"
 
 namespace hapair::drills {
 

@@ -2,8 +2,6 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-
 #include "agent/config/forecast.h"
 #include "agent/config/limits.h"
 #include "agent/config/uncovered.h"

@@ -3,8 +3,6 @@
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/message.h>
 
-#include "agent/tools/render/record_text.h"
-
 #include "ccm/base/escape.h"
 
 namespace hapair::cli {

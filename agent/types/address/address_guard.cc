@@ -4,7 +4,6 @@
 #include <ifaddrs.h>
 #include <net/if_arp.h>
 #include <netpacket/packet.h>
-#include <algorithm>
 #include <iterator>
 #include "agent/types/address/interface_poll.h"
 #include "agent/types/address/netlink.h"

@@ -3,8 +3,8 @@
 #include <fmt/core.h>
 #include <sys/socket.h>
 #include <algorithm>
-#include <charconv>
 #include <cstdlib>
+#include "agent/base/os/text.h"
 #include "agent/types/setup/type_setup.h"
 
 namespace hapair::cli {
@@ -17,12 +17,9 @@ std::string service_address_problem(const ccm::PairConfig& pair, const ResourceC
       return fmt::format("{} is the link address of {}; a pool needs an address of its own", address,
                          (of_partner ? pair.partner : pair.node).view());
   }
-  const std::string given = resource.parameter("cidr_netmask");
-  int length = 0;
-  const bool numeric =
-      std::from_chars(given.data(), given.data() + given.size(), length).ptr == given.data() + given.size();
+  const int length = parse_number<int>(resource.parameter("cidr_netmask")).value_or(0);
   const int family = ccm::family_of(address);
-  if (!numeric || length == 0 || family == AF_UNSPEC || length >= (family == AF_INET ? 31 : 127)) return {};
+  if (length == 0 || family == AF_UNSPEC || length >= (family == AF_INET ? 31 : 127)) return {};
   const std::string subnet = subnet_of(address, length);
   const bool broadcast = family == AF_INET && address == broadcast_of(address, length);
   if (!broadcast && !subnet.starts_with(address + "/")) return {};

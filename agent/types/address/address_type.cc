@@ -3,7 +3,6 @@
 #include <net/if.h>
 #include <sys/socket.h>
 #include <array>
-#include <charconv>
 #include "agent/types/config_words.h"
 #include "agent/types/resource_type.h"
 #include "ccm/config/pair_config.h"
@@ -35,9 +34,7 @@ void check_address(ccm::ConfigObject& object, const ResourceConfig& resource) {
   const int longest = family == AF_INET ? 32 : 128;
   for (const auto& [name, value] : resource.parameters) {
     if (name == "cidr_netmask") {
-      int length = 0;
-      const char* end = value.data() + value.size();
-      if (std::from_chars(value.data(), end, length).ptr != end || length < 1 || length > longest)
+      if (const int length = parse_number<int>(value).value_or(0); length < 1 || length > longest)
         refuse(name, value, "a prefix length from 1 to " + std::to_string(longest));
     } else if (name == "nic") {
       if (value.size() >= IF_NAMESIZE || !letters_and(value, "._-") || value.starts_with('-'))

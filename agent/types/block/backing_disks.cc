@@ -8,7 +8,7 @@
 #include <cerrno>
 #include <cstring>
 #include <set>
-#include <utility>
+#include "agent/base/os/folders.h"
 #include "agent/base/os/run_to_end.h"
 #include "ccm/base/direct_io.h"
 

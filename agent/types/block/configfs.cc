@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <filesystem>
 #include <thread>
+#include "agent/base/os/folders.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::block {
@@ -26,17 +27,8 @@ std::vector<std::string> entries_in(const std::string& path, bool links) {
 
 }  // namespace
 
-std::string value_in(const std::string& path) {
-  constexpr std::size_t kPageBytes = 4096;
-  std::string value(kPageBytes, '\0');
-  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  value.resize(static_cast<std::size_t>(std::max<ssize_t>(::read(file.get(), value.data(), value.size()), 0)));
-  return value.erase(value.find_last_not_of(" \n") + 1);
-}
-
 std::vector<std::string> folders_in(const std::string& path) { return entries_in(path, false); }
 std::vector<std::string> links_in(const std::string& path) { return entries_in(path, true); }
-bool path_exists(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
 
 void Configfs::fail(const std::string& why) {
   if (ok()) error_ = why;

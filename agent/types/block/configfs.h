@@ -10,12 +10,9 @@ namespace hapair::block {
 
 using Outcome = std::expected<void, std::string>;
 
-// Without its line break. Empty if the file does not exist.
-std::string value_in(const std::string& path);
 // The sorted names of the folders, or of the links, in a folder.
 std::vector<std::string> folders_in(const std::string& path);
 std::vector<std::string> links_in(const std::string& path);
-bool path_exists(const std::string& path);
 
 class Configfs {
  public:

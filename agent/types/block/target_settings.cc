@@ -2,19 +2,17 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <expected>
 #include <optional>
 #include <set>
 #include <utility>
+#include "agent/base/os/text.h"
 #include "agent/types/files/client_host.h"
 #include "agent/types/files/stable_hash.h"
 
 namespace hapair::block {
 namespace {
 
-using files::in_lower_case;
-using files::is_made_of;
 using files::shown;
 using files::split_trimmed;
 
@@ -32,10 +30,8 @@ constexpr DiskRules kLunRules{"luns", 0, 16383, true};
 constexpr DiskRules kNamespaceRules{"namespaces", 1, 1024, false};
 
 std::optional<std::uint32_t> number_in(std::string_view text, std::uint32_t lowest, std::uint32_t highest) {
-  std::uint32_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool valid = error == std::errc() && end == text.data() + text.size() && number >= lowest && number <= highest;
-  return valid ? std::optional(number) : std::nullopt;
+  const auto number = parse_number<std::uint32_t>(text);
+  return number >= lowest && number <= highest ? number : std::nullopt;
 }
 
 bool is_uuid(const std::string& text) {
@@ -63,9 +59,9 @@ std::expected<void, std::string> apply_disk_option(const std::string& word, bool
   constexpr std::size_t kLongestSerial = 253;
   constexpr std::size_t kLongestModel = 16;
   const std::string value = word.substr(word.find('=') + 1);
-  if (is_lun && word.starts_with("serial=") && is_made_of(value, "._:-") && value.size() <= kLongestSerial) {
+  if (is_lun && word.starts_with("serial=") && letters_and(value, "._:-") && value.size() <= kLongestSerial) {
     disk.identity = value;
-  } else if (is_lun && word.starts_with("model=") && is_made_of(value, "._:-")) {
+  } else if (is_lun && word.starts_with("model=") && letters_and(value, "._:-")) {
     disk.model = value.substr(0, kLongestModel);
   } else if (!is_lun && word.starts_with("uuid=") && is_uuid(value)) {
     disk.identity = in_lower_case(value);
@@ -79,7 +75,7 @@ std::expected<void, std::string> apply_disk_option(const std::string& word, bool
 std::expected<Disk, std::string> parse_disk(const std::string& entry, const std::string& name, const DiskRules& rules) {
   const std::vector<std::string> words = split_trimmed(entry, " \t");
   const auto number = number_in(words.front(), rules.lowest, rules.highest);
-  if (!number || words.size() < 2 || !words[1].starts_with('/') || !is_made_of(words[1], "/._:+@#=-"))
+  if (!number || words.size() < 2 || !words[1].starts_with('/') || !letters_and(words[1], "/._:+@#=-"))
     return std::unexpected("write a number from " + std::to_string(rules.lowest) + " to " +
                            std::to_string(rules.highest) + " and a block device, as in \"1 /dev/vg0/data\"");
   const std::string uuid = uuid_for(name + " " + std::to_string(*number));
@@ -112,12 +108,12 @@ void parse_disks(const Settings& settings, const DiskRules& rules, Target& targe
 
 bool is_iscsi_name(const std::string& name) {
   return (name.starts_with("iqn.") || name.starts_with("eui.") || name.starts_with("naa.")) && name.size() > 4 &&
-         name.size() <= kLongestName && is_made_of(name, ".:_-");
+         name.size() <= kLongestName && letters_and(name, ".:_-");
 }
 
 // The name becomes a folder in configfs.
 bool is_nvme_name(const std::string& name) {
-  return name.size() <= kLongestName && is_made_of(name, ".:_-") && !name.starts_with('.');
+  return name.size() <= kLongestName && letters_and(name, ".:_-") && !name.starts_with('.');
 }
 
 std::optional<std::string> address_in(std::string_view text) {
@@ -177,7 +173,7 @@ Target parse_nvme_target(const Settings& settings) {
   if (!is_nvme_name(target.name))
     target.problems.push_back(refusal("nqn", target.name, "a name such as nqn.2026-01.org.example:pool-a"));
   if (target.serial.empty()) target.serial = digits_for(target.name).substr(0, 16);
-  if (!is_made_of(target.serial, "._-") || target.serial.size() > kLongestSerial)
+  if (!letters_and(target.serial, "._-") || target.serial.size() > kLongestSerial)
     target.problems.push_back(refusal("serial", target.serial, "1 to 20 letters and digits"));
   parse_disks(settings, kNamespaceRules, target);
   for (const std::string& name : split_trimmed(settings("hosts"), kListSeparators)) {

@@ -2,7 +2,6 @@
 
 #include <sys/socket.h>
 #include <algorithm>
-#include <charconv>
 #include <sstream>
 #include "agent/types/config_words.h"
 #include "agent/types/resource_type.h"
@@ -16,8 +15,7 @@ constexpr int kHighestMinor = 9999;
 
 // -1 unless the text is a plain decimal number.
 int number_in(const std::string& text) {
-  int number = -1;
-  std::from_chars(text.data(), text.data() + text.size(), number);
+  const int number = parse_number<int>(text).value_or(-1);
   return number >= 0 && std::to_string(number) == text ? number : -1;
 }
 

@@ -5,7 +5,6 @@
 
 #include <chrono>
 #include <utility>
-#include "agent/base/os/run_to_end.h"
 #include "agent/core/model/health_level.h"
 #include "ccm/base/replace_file.h"
 

@@ -4,8 +4,8 @@
 #include <unistd.h>
 #include <cerrno>
 #include <chrono>
-#include <filesystem>
 #include <string_view>
+#include "agent/base/os/folders.h"
 
 namespace hapair::agent {
 namespace {
@@ -32,12 +32,11 @@ bool HandlerCalls::scan(Instant now) {
   std::map<std::string, Fd> waiting;
   bool unannounced = false;
   bool postponed = false;
-  std::error_code error;
-  for (std::filesystem::directory_iterator it(folder_, error), end; !error && it != end; it.increment(error)) {
-    const std::string name = it->path().filename();
+  for (const std::string& name : names_in(folder_)) {
+    const std::string path = folder_ + "/" + name;
     if (!name.starts_with(prefix_) || name.find('.', prefix_.size()) != std::string::npos) continue;
-    Fd pipe(::open(it->path().c_str(), O_WRONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC));
-    if (!pipe.valid() && errno == ENXIO) ::unlink(it->path().c_str());  // its handler was killed
+    Fd pipe(::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC));
+    if (!pipe.valid() && errno == ENXIO) ::unlink(path.c_str());  // its handler was killed
     if (!pipe.valid()) continue;
     if (!pipes_.contains(name)) {
       if (announced_ > 0) {

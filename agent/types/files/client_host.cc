@@ -8,6 +8,7 @@
 #include <charconv>
 #include <optional>
 #include <set>
+#include "agent/base/os/text.h"
 #include "agent/types/files/settings.h"
 
 namespace hapair::files {
@@ -66,10 +67,10 @@ std::expected<ClientHost, std::string> parse_client_host(std::string_view text) 
   if (text.find_first_not_of("0123456789.*?") == std::string_view::npos || text.find_first_of(":/") != text.npos)
     return std::unexpected(shown(text) + " is not an address or network; write 192.0.2.5 or 192.0.2.0/24");
   if (text.size() <= kLongestName && text.find_first_of(".-") != 0) {
-    if (text.starts_with('@') && is_made_of(text.substr(1), "._-"))
+    if (text.starts_with('@') && letters_and(text.substr(1), "._-"))
       return ClientHost{HostKind::netgroup, std::string(text)};
-    if (is_made_of(text, "._-")) return ClientHost{HostKind::name, in_lower_case(std::string(text))};
-    if (is_made_of(text, "._-*?[]")) return ClientHost{HostKind::wildcard, in_lower_case(std::string(text))};
+    if (letters_and(text, "._-")) return ClientHost{HostKind::name, in_lower_case(std::string(text))};
+    if (letters_and(text, "._-*?[]")) return ClientHost{HostKind::wildcard, in_lower_case(std::string(text))};
   }
   return std::unexpected(shown(text) +
                          " is not a client; write an address, a network, a name, *.example.org, @netgroup or *");

@@ -6,10 +6,10 @@
 #include <resolv.h>
 #include <unistd.h>
 #include <algorithm>
-#include <cctype>
 #include <cstdio>
-#include <filesystem>
 #include <iterator>
+#include "agent/base/os/folders.h"
+#include "agent/base/os/text.h"
 #include "agent/types/files/settings.h"
 
 namespace hapair::files {
@@ -26,7 +26,7 @@ std::optional<ns_msg> parse_message(std::string_view message) {
 // Empty for a name that cannot be a file's name.
 std::string file_name(const DnsQuestion& question) {
   constexpr std::size_t kLongestName = 230;
-  if (!is_made_of(question.name, "._-") || question.name.size() > kLongestName) return {};
+  if (!letters_and(question.name, "._-") || question.name.size() > kLongestName) return {};
   return fmt::format("{}-{}", question.type, question.name);
 }
 
@@ -48,9 +48,7 @@ std::optional<DnsQuestion> question_in(std::string_view message) {
   ns_rr record{};
   if (!parsed || ns_msg_count(*parsed, ns_s_qd) != 1 || ::ns_parserr(&*parsed, ns_s_qd, 0, &record) != 0)
     return std::nullopt;
-  DnsQuestion question{static_cast<const char*>(record.name), record.type};
-  for (char& c : question.name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return question;
+  return DnsQuestion{in_lower_case(static_cast<const char*>(record.name)), record.type};
 }
 
 std::optional<std::string> SavedAnswers::find(const DnsQuestion& question) const {
@@ -64,9 +62,8 @@ void SavedAnswers::save(const DnsQuestion& question, std::string answer) const {
   std::fill_n(answer.begin(), 2, '\0');
   clear_lifetimes(answer);
   const std::optional<std::string> old = find(question);
-  std::error_code ignored;
-  const std::filesystem::directory_iterator files(fmt::format("/proc/self/fd/{}", folder_.get()), ignored);
-  if (old == answer || (!old && std::distance(begin(files), end(files)) >= kMostAnswers)) return;
+  const std::string folder = fmt::format("/proc/self/fd/{}", folder_.get());
+  if (old == answer || (!old && std::ssize(names_in(folder)) >= kMostAnswers)) return;
   const std::string temporary = fmt::format("{}~{}", name, ::gettid());
   const Fd file(::openat(folder_.get(), temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   if (::write(file.get(), answer.data(), answer.size()) != static_cast<ssize_t>(answer.size()) ||

@@ -21,10 +21,6 @@ struct SettingProblem {
 std::vector<std::string> entries_of(std::string_view list);
 // The trimmed parts that are not empty.
 std::vector<std::string> split_trimmed(std::string_view text, std::string_view separators);
-// Whether the text is not empty, and has only ASCII letters, digits and `others`.
-bool is_made_of(std::string_view text, std::string_view others);
-// Changes only ASCII letters.
-std::string in_lower_case(std::string text);
 // In quotes, with control characters escaped.
 std::string shown(std::string_view text);
 // Whether `path` is `folder` or lies below it. Both must be normalized.

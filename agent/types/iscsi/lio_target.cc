@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <set>
 #include <utility>
+#include "agent/base/os/folders.h"
 #include "agent/types/block/backing_disks.h"
 
 namespace hapair::block {

@@ -1,11 +1,11 @@
 #include "agent/types/nfs/export_table.h"
 
 #include <fmt/core.h>
-#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <set>
 #include <utility>
+#include "agent/base/os/text.h"
 #include "agent/types/nfs/nfs_options.h"
 
 namespace hapair::files {

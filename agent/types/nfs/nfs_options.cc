@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <utility>
-#include <vector>
+#include "agent/base/os/text.h"
 #include "agent/types/files/settings.h"
 #include "ccm/config/document.h"
 
@@ -19,7 +19,7 @@ constexpr std::string_view kWithValue =
     "anonuid anongid squash_uids squash_gids fsid mountpoint mp refer replicas sec xprtsec reexport ";
 
 bool is_listed(std::string_view names, const std::string& name) {
-  return is_made_of(name, "_") && (" " + std::string(names)).contains(" " + name + " ");
+  return letters_and(name, "_") && (" " + std::string(names)).contains(" " + name + " ");
 }
 
 bool is_option_number(std::string_view text) {
@@ -36,7 +36,7 @@ bool is_fsid(const std::string& value) {
 
 std::optional<OptionProblem> value_problem(const std::string& name, const std::string& value) {
   const std::string option = shown(name + "=" + value);
-  if (!is_made_of(value, "_./:@+-")) return OptionProblem{option + " needs a value, as in exports(5)"};
+  if (!letters_and(value, "_./:@+-")) return OptionProblem{option + " needs a value, as in exports(5)"};
   if (name.starts_with("anon") && !is_option_number(value.substr(value.starts_with('-') ? 1 : 0)))
     return OptionProblem{option + " needs a number, such as 65534"};
   if (name == "fsid" && !is_fsid(value))

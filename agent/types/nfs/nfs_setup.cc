@@ -1,7 +1,7 @@
 // The checks, the recipe and the client commands for NFS.
 #include <fmt/core.h>
-#include <charconv>
 #include <sstream>
+#include "agent/base/os/text.h"
 #include "agent/types/address/address_setup.h"
 #include "agent/types/files/file_server_setup.h"
 #include "agent/types/nfs/nfs_exports.h"
@@ -14,12 +14,10 @@ namespace {
 // agent counts upward from the given fsid.
 void check_fsids(const ResourceConfig& resource, Review& review) {
   const std::string given = resource.parameter("fsid") == "root" ? "0" : resource.parameter("fsid");
-  std::uint64_t number = 0;
-  const char* end = given.data() + given.size();
-  const bool numbered = std::from_chars(given.data(), end, number).ptr == end;
+  auto number = parse_number<std::uint64_t>(given);
   std::istringstream directories(resource.parameter("directory"));
-  for (std::string directory; !given.empty() && directories >> directory; ++number) {
-    const std::string fsid = numbered ? std::to_string(number) : given;
+  for (std::string directory; !given.empty() && directories >> directory;) {
+    const std::string fsid = number ? std::to_string((*number)++) : given;
     if (const std::string& first = review.first_user("fsid " + fsid, directory); first != directory)
       review.problem(
           "fsid",

@@ -4,6 +4,7 @@
 #include <unistd.h>
 #include <algorithm>
 #include <cerrno>
+#include "agent/base/os/folders.h"
 #include "agent/types/block/backing_disks.h"
 #include "ccm/base/fd.h"
 

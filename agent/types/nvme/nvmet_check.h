@@ -4,7 +4,6 @@
 
 #include <string>
 
-#include "agent/core/model/model.h"
 #include "agent/types/pool_config.h"
 #include "agent/types/resource_type.h"
 

@@ -1,8 +1,8 @@
 // systemd units, and the agents that have no recipe.
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <sstream>
+#include "agent/base/os/text.h"
 #include "agent/types/resource_type.h"
 
 namespace hapair::agent {
@@ -13,11 +13,11 @@ std::string mount_point_of_unit(std::string_view unit) {
   constexpr int kHexadecimal = 16;
   std::string path = "/";
   for (unit = unit.substr(0, unit.rfind('.')); !unit.empty();) {
-    std::uint8_t byte = 0;
-    const bool escape = unit.size() >= 4 && unit.starts_with("\\x") &&
-                        std::from_chars(unit.data() + 2, unit.data() + 4, byte, kHexadecimal).ptr == unit.data() + 4;
+    const auto escape = unit.size() >= 4 && unit.starts_with("\\x")
+                            ? parse_number<std::uint8_t>(unit.substr(2, 2), kHexadecimal)
+                            : std::nullopt;
     const char plain = unit.front() == '-' ? '/' : unit.front();
-    path += escape ? static_cast<char>(byte) : plain;
+    path += escape ? static_cast<char>(*escape) : plain;
     unit.remove_prefix(escape ? 4 : 1);
   }
   return path;

@@ -9,7 +9,6 @@
 #include <chrono>
 #include <filesystem>
 #include <sstream>
-#include <utility>
 
 #include "ccm/base/fd.h"
 #include "ccm/base/replace_file.h"

@@ -2,7 +2,6 @@
 // external agent, so that a hung disk blocks only this program.
 #include <unistd.h>
 
-#include <algorithm>
 #include <cstdio>
 #include <expected>
 #include <functional>

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "agent/types/reservation/life_signs.h"
-#include "agent/types/reservation/returning_paths.h"
 #include "agent/types/reservation/taking.h"
 
 namespace hapair::agent {

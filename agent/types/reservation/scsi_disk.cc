@@ -9,29 +9,18 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <filesystem>
 #include <utility>
 
+#include "agent/base/os/folders.h"
 #include "agent/storage/disk_layers.h"
 #include "agent/types/reservation/disk_refresh.h"
 
 namespace hapair::agent {
 namespace {
 
-namespace fs = std::filesystem;
 using Kind = DiskProblem::Kind;
 
 constexpr std::size_t kAnswerBytes = 8192;  // 1023 registrations
-
-std::string first_line_of(const std::string& file) {
-  const auto text = read_file(file, 4096);
-  return text ? text->substr(0, text->find('\n')) : "";
-}
-
-bool exists(const std::string& file) {
-  std::error_code ignored;
-  return fs::exists(file, ignored);
-}
 
 }  // namespace
 
@@ -54,15 +43,15 @@ std::optional<DiskProblem> ScsiDisk::find_paths(const std::string& run_dir) {
   if (!S_ISBLK(st.st_mode)) return DiskProblem{Kind::wrong, device_ + ": is not a block device; name a disk"};
   const std::string folder =
       "/sys/dev/block/" + std::to_string(major(st.st_rdev)) + ":" + std::to_string(minor(st.st_rdev));
-  if (exists(folder + "/partition")) {
+  if (path_exists(folder + "/partition")) {
     return DiskProblem{Kind::wrong, device_ + ": is a partition; name the whole disk"};
   }
-  read_only_ = first_line_of(folder + "/ro") == "1";
-  if (!exists(folder + "/dm")) {
+  read_only_ = value_in(folder + "/ro") == "1";
+  if (!path_exists(folder + "/dm")) {
     add_path(device_, device_, folder);
     return std::nullopt;
   }
-  if (!first_line_of(folder + "/dm/uuid").starts_with("mpath-")) {
+  if (!value_in(folder + "/dm/uuid").starts_with("mpath-")) {
     return DiskProblem{Kind::wrong,
                        device_ + ": is a device mapper volume (LVM, encryption); name its underlying disks"};
   }
@@ -89,7 +78,7 @@ std::optional<DiskProblem> ScsiDisk::find_paths(const std::string& run_dir) {
 
 void ScsiDisk::add_path(const std::string& title, const std::string& node, const std::string& folder) {
   Path path{title, Fd(), std::nullopt};
-  if (!exists(folder + "/device/scsi_level")) {
+  if (!path_exists(folder + "/device/scsi_level")) {
     path.problem = DiskProblem{Kind::wrong, title + ": is not a SCSI disk, so it has no SCSI-3 reservations"};
   } else {
     // Read-only, because udev probes a disk again when a writable descriptor is closed. Non-blocking, so that a

@@ -20,7 +20,7 @@ Taken<std::string> take_path(std::string_view text) {
 }
 
 std::string shell_quoted(const std::string& text) {
-  if (agent::letters_and(text, "/._:-")) return text;
+  if (letters_and(text, "/._:-")) return text;
   std::string quoted = "'";
   for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return quoted + "'";
@@ -74,12 +74,6 @@ std::string normal_address(const std::string& address) {
   std::array<char, INET6_ADDRSTRLEN> text{};
   return ::inet_pton(AF_INET6, bare.c_str(), &value) == 1 ? ::inet_ntop(AF_INET6, &value, text.data(), text.size())
                                                           : bare;
-}
-
-std::string_view without_blanks(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
-  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
 }
 
 }  // namespace hapair::cli

@@ -35,7 +35,5 @@ std::string subnet_of(const std::string& address, int prefix_length);
 std::string broadcast_of(const std::string& address, int prefix_length);
 // The canonical form of an IP address, without its zone. Other text is returned as it is.
 std::string normal_address(const std::string& address);
-// Removes blanks at both ends.
-std::string_view without_blanks(std::string_view text);
 
 }  // namespace hapair::cli

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include "agent/base/os/text.h"
 #include "agent/types/smb/smb_settings.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/join.h"

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <set>
 #include <utility>
+#include "agent/base/os/text.h"
 #include "ccm/base/escape.h"
 #include "ccm/base/join.h"
 
@@ -37,15 +38,13 @@ bool is_plain_for_samba(const std::string& text, std::string_view forbidden) {
          !text.starts_with(' ') && !text.ends_with(' ');
 }
 
-std::string trimmed(std::string_view text) { return joined(split_trimmed(text, "")); }
-
 std::string apply_share_option(const std::string& option, SmbShare& share) {
   if (option == "ro" || option == "rw") {
     share.read_only = option == "ro";
   } else if (option == "hidden") {
     share.hidden = true;
   } else if (option.starts_with("user=") || option.starts_with("writer=")) {
-    const std::string name = trimmed(option.substr(option.find('=') + 1));
+    const std::string name(trimmed(option.substr(option.find('=') + 1)));
     if (!is_plain_for_samba(name, "()=;/*") || name == "@") return shown(name) + " is not a user or @group";
     (option.starts_with("user=") ? share.users : share.writers).push_back(name);
   } else {
@@ -63,7 +62,7 @@ bool is_share_folder(const std::string& folder) {
 std::expected<SmbShare, std::string> parse_share(const std::string& entry) {
   const std::size_t open = std::min(entry.find('('), entry.size());
   const std::size_t colon = std::min(entry.find(':'), open);
-  SmbShare share{.name = trimmed(entry.substr(0, colon)), .folder = ""};
+  SmbShare share{.name = std::string(trimmed(entry.substr(0, colon))), .folder = ""};
   share.folder = colon == open ? share.name : trimmed(entry.substr(colon + 1, open - colon - 1));
   if (share.folder.ends_with('/')) share.folder.pop_back();
   if (!is_plain_for_samba(share.name, "\\/[]:|<>+=;,*?)") || share.name.size() > kLongestShareName)
@@ -108,7 +107,7 @@ void parse_smb_clients(const Settings& settings, SmbServer& server) {
       server.problems.push_back({"clients", host.error()});
     } else if (host->kind == ClientHost::Kind::netgroup ||
                (host->kind == ClientHost::Kind::wildcard &&
-                !(word.starts_with("*.") && is_made_of(word.substr(2), "._-")))) {
+                !(word.starts_with("*.") && letters_and(word.substr(2), "._-")))) {
       server.problems.push_back(
           {"clients", "Samba cannot match " + shown(word) + "; use addresses, networks, names or *.example.org"});
     } else {
@@ -148,12 +147,12 @@ SmbServer parse_smb_server(const Settings& settings) {
     if (!valid) server.problems.push_back({parameter, "found " + shown(settings(parameter)) + "; allowed: " + allowed});
   };
   require("directory", is_plain_for_samba(settings("directory"), "\\"), "a path without %, quotes or backslashes");
-  require("name", is_made_of(server.name, "-") && server.name.size() <= kLongestServerName && server.name[0] != '-',
+  require("name", letters_and(server.name, "-") && server.name.size() <= kLongestServerName && server.name[0] != '-',
           "1 to 15 letters, digits or '-'");
-  require("realm", server.realm.empty() || (is_made_of(server.realm, ".-") && server.realm.contains('.')),
+  require("realm", server.realm.empty() || (letters_and(server.realm, ".-") && server.realm.contains('.')),
           "the domain's DNS name, such as ad.example.org");
   require("workgroup",
-          is_made_of(server.workgroup, "-_") && server.workgroup.size() <= kLongestServerName &&
+          letters_and(server.workgroup, "-_") && server.workgroup.size() <= kLongestServerName &&
               server.workgroup != server.name,
           "the domain's short name, of at most 15 characters, which must differ from the server's name");
   require("idmap", server.idmap == "rid" || server.idmap == "ad", "rid or ad");

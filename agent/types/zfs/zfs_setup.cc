@@ -1,7 +1,7 @@
 // The preparation and the recipe for ZFS.
 #include <fmt/core.h>
 #include <unistd.h>
-#include <filesystem>
+#include "agent/base/os/folders.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
 
@@ -31,13 +31,10 @@ void plan_zfs_pool(const std::string& pool, Steps& steps) {
 
 // ZFS creates partitions 1 and 9 on a whole disk. The other node cannot import the pool until it rereads the table.
 void plan_zfs_partitions(Steps& steps) {
-  namespace fs = std::filesystem;
-  std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator("/sys/block", ignored)) {
-    const fs::path& disk = entry.path();
-    const std::string name = disk.filename();
-    const bool unused = fs::exists(disk / "device", ignored) && fs::is_empty(disk / "holders", ignored);
-    if (!unused || fs::exists(disk / (name + "9"), ignored) || fs::exists(disk / (name + "p9"), ignored)) continue;
+  for (const std::string& name : names_in("/sys/block")) {
+    const std::string disk = "/sys/block/" + name + "/";
+    const bool unused = path_exists(disk + "device") && names_in(disk + "holders").empty();
+    if (!unused || path_exists(disk + name + "9") || path_exists(disk + name + "p9")) continue;
     const std::string table = answer_of({"partx", "--noheadings", "-o", "NR,NAME", "/dev/" + name}).value_or("");
     if (!table.starts_with("1zfs-") || !table.ends_with('9')) continue;
     steps.push_back({.what = "read the ZFS partitions of /dev/" + name + ", which this node has not seen yet",

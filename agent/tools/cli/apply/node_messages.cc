@@ -1,7 +1,6 @@
 #include "agent/tools/cli/apply/node_messages.h"
 
 #include <sodium.h>
-#include <algorithm>
 #include <ranges>
 
 namespace hapair::cli {

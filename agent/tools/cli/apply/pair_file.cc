@@ -8,7 +8,6 @@
 #include "agent/base/os/secrets.h"
 #include "agent/tools/cli/setup/early_boot_survey.h"
 #include "agent/types/setup/plan_text.h"
-#include "ccm/base/join.h"
 #include "ccm/config/pair_config.h"
 #include "ccm/config/plain_json.h"
 

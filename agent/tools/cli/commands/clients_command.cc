@@ -1,4 +1,4 @@
-#include "agent/tools/cli/commands/clients_command.h"
+#include "agent/tools/cli/commands/definitions.h"
 
 #include <unistd.h>
 

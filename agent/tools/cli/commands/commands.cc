@@ -1,6 +1,5 @@
 #include "agent/tools/cli/commands/commands.h"
 
-#include <fmt/core.h>
 #include <unistd.h>
 
 #include <optional>
@@ -12,7 +11,6 @@
 #include "agent/tools/render/rails_text.h"
 #include "agent/tools/render/status_text.h"
 #include "agent/tools/render/summary_text.h"
-#include "ccm/client/client.h"
 #include "ccm/version/version.h"
 
 namespace hapair::cli {

@@ -1,7 +1,5 @@
 #include "agent/tools/cli/commands/decision_watch.h"
 
-#include <algorithm>
-
 #include "agent/core/model/event_kinds.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/transitions.h"

@@ -24,6 +24,13 @@ void add_reload(CommandLine& line);
 void add_restart(CommandLine& line);
 void add_key(CommandLine& line);
 void add_metrics(CommandLine& line);
-void add_hidden(CommandLine& line);  // used by the build and by shell completion
+void add_hidden(CommandLine& line);                                // used by the build and by shell completion
+void add_pool_tools(CommandLine& line, arguments::Command group);  // connect, exec
+void add_pool_views(CommandLine& line, arguments::Command group);  // list, status
+
+// It asks ccmd, so it works without hapaird. If hapaird runs, its assessment is added.
+Exit show_clients(const Common& common);
+// Runs until the user quits, even while hapaird is down.
+Exit show_top(const Common& common);
 
 }  // namespace hapair::cli

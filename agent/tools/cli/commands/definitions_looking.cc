@@ -1,10 +1,8 @@
 #include <memory>
 
-#include "agent/tools/cli/commands/clients_command.h"
 #include "agent/tools/cli/commands/commands.h"
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/cli/commands/history_commands.h"
-#include "agent/tools/cli/commands/top_command.h"
 #include "agent/tools/cli/rails/rails_test_command.h"
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/fsm_text.h"

@@ -2,7 +2,6 @@
 
 #include <memory>
 #include <string>
-#include <utility>
 
 #include "agent/tools/drills/drill_run.h"
 #include "agent/tools/drills/guardian.h"

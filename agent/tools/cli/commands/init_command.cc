@@ -11,14 +11,12 @@
 #include <cstdio>
 #include <filesystem>
 #include <memory>
-#include <span>
 
 #include "agent/base/os/secrets.h"
 #include "agent/config/pair_comparison.h"
 #include "agent/tools/cli/apply/pair_apply.h"
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/cli/setup/node_survey.h"
-#include "agent/tools/cli/setup/pair_check.h"
 #include "agent/tools/cli/setup/pair_plan.h"
 #include "agent/tools/cli/setup/pair_questions.h"
 #include "agent/tools/cli/setup/protection_plan.h"

@@ -1,6 +1,5 @@
 // hapair metrics: prints hapaird's state once, in Prometheus format.
 #include "agent/health/metrics/exporter.h"
-#include "agent/tools/cli/commands/commands.h"
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/render/answer.h"
 

@@ -5,8 +5,6 @@
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/cli/commands/hold_options.h"
 #include "agent/tools/cli/commands/outcome.h"
-#include "agent/tools/cli/commands/pool_tools.h"
-#include "agent/tools/cli/commands/pool_views.h"
 #include "agent/tools/render/answer.h"
 
 namespace hapair::cli {

@@ -1,4 +1,4 @@
-#include "agent/tools/cli/commands/pool_tools.h"
+#include "agent/tools/cli/commands/definitions.h"
 
 #include <unistd.h>
 #include <algorithm>

@@ -1,6 +1,5 @@
-#include "agent/tools/cli/commands/pool_views.h"
+#include "agent/tools/cli/commands/definitions.h"
 
-#include <algorithm>
 #include <memory>
 #include "agent/tools/cli/commands/goals.h"
 #include "agent/tools/render/answer.h"

@@ -1,4 +1,4 @@
-#include "agent/tools/cli/commands/top_command.h"
+#include "agent/tools/cli/commands/definitions.h"
 
 #include <optional>
 

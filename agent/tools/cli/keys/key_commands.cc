@@ -5,9 +5,7 @@
 #include <array>
 #include <cstdio>
 #include <memory>
-#include <span>
 #include <thread>
-#include <utility>
 
 #include "agent/base/os/printable.h"
 #include "agent/tools/cli/apply/partner_shell.h"

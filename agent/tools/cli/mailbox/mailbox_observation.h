@@ -10,7 +10,6 @@
 #include "ccm/base/time.h"
 #include "ccm/wire/beat_datagram.h"
 #include "ccm/wire/link_keys.h"
-#include "ccm/wire/mac.h"
 #include "ccm/wire/mailbox_disk.h"
 
 namespace hapair::cli {

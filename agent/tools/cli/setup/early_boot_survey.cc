@@ -4,11 +4,11 @@
 
 #include <array>
 #include <cstdlib>
-#include <fstream>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "agent/base/os/folders.h"
 #include "agent/types/setup/plan_text.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/join.h"
@@ -28,16 +28,9 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 10> kRdmaDri
                                                                                       {"qede", "qedr"},
                                                                                       {"vmxnet3", "vmw_pvrdma"}}};
 
-std::string attribute_in(const std::filesystem::path& file) {
-  std::string line;
-  std::ifstream stream(file);
-  std::getline(stream, line);
-  return line;
-}
-
 // The number after `label` in a file, in any base that C accepts; 0 if there is none.
 std::uint32_t number_after(const std::filesystem::path& file, std::string_view label) {
-  const std::string text = attribute_in(file);
+  const std::string text = value_in(file);
   const std::size_t at = text.find(label);
   if (at == std::string::npos) return 0;
   return static_cast<std::uint32_t>(std::strtoul(text.c_str() + at + label.size(), nullptr, 0));
@@ -60,8 +53,8 @@ std::vector<std::string> drivers_of(const std::filesystem::path& device) {
 void add_rdma_driver(const std::filesystem::path& rdma_device, ccm::EarlyBootConfig& config) {
   // Only soft-RoCE has a parent, and only soft-iWARP is an RNIC without firmware. node_desc cannot identify them,
   // because rdma-ndd overwrites it.
-  if (!attribute_in(rdma_device / "parent").empty()) config.soft_rdma = "rxe";
-  if (attribute_in(rdma_device / "node_type").ends_with("RNIC") && attribute_in(rdma_device / "fw_ver").empty())
+  if (!value_in(rdma_device / "parent").empty()) config.soft_rdma = "rxe";
+  if (value_in(rdma_device / "node_type").ends_with("RNIC") && value_in(rdma_device / "fw_ver").empty())
     config.soft_rdma = "siw";
   if (!config.soft_rdma.empty() || config.modules.empty()) return;
   const std::string driver = config.modules.back();
@@ -74,12 +67,10 @@ void add_rdma_driver(const std::filesystem::path& rdma_device, ccm::EarlyBootCon
 
 std::string port_of(const std::filesystem::path& root, const std::string& interface) {
   const std::filesystem::path folder = root / "sys/class/net" / interface;
-  if (std::string parent = attribute_in(folder / "parent"); !parent.empty()) return parent;
+  if (std::string parent = value_in(folder / "parent"); !parent.empty()) return parent;
   if (!read_file(folder / "uevent", 4096).value_or("").contains("DEVTYPE=vlan")) return interface;
   constexpr std::string_view kLower = "lower_";
-  std::error_code ignored;
-  for (const auto& entry : std::filesystem::directory_iterator(folder, ignored)) {
-    const std::string name = entry.path().filename();
+  for (const std::string& name : names_in(folder)) {
     if (name.starts_with(kLower)) return name.substr(kLower.size());
   }
   return interface;
@@ -95,7 +86,7 @@ std::expected<ccm::EarlyBootConfig, std::string> survey_early_boot(const std::fi
   if (std::filesystem::exists(net / port / "bonding", ignored)) return std::unexpected(port + " is a bond");
   if (!std::filesystem::exists(net / port / "device", ignored))
     return std::unexpected(port + " is a virtual interface");
-  ccm::EarlyBootConfig config{.interface = "mac:" + attribute_in(net / port / "address"),
+  ccm::EarlyBootConfig config{.interface = "mac:" + value_in(net / port / "address"),
                               .prefix_length = prefix_length,
                               .modules = drivers_of(net / port / "device"),
                               .name = port,

@@ -1,26 +1,18 @@
 #include "agent/tools/cli/setup/network_managers.h"
 
 #include <fmt/core.h>
-#include <glob.h>
 #include <algorithm>
 #include <fstream>
 #include <iterator>
 #include <sstream>
 #include <vector>
+#include "agent/base/os/folders.h"
 #include "agent/tools/cli/setup/node_survey.h"
 #include "agent/types/setup/plan_text.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::cli {
 namespace {
-
-std::vector<std::filesystem::path> files_matching(const std::filesystem::path& pattern) {
-  glob_t found{};
-  ::glob(pattern.c_str(), 0, nullptr, &found);  // NOLINT(concurrency-mt-unsafe): no other thread runs
-  std::vector<std::filesystem::path> files(found.gl_pathv, found.gl_pathv + found.gl_pathc);
-  ::globfree(&found);
-  return files;
-}
 
 struct IfupdownStanza {
   std::string file;
@@ -42,7 +34,7 @@ IfupdownStanza find_stanza(const std::filesystem::path& root, const std::string&
       if (words.size() < 2 || (words[0] != "source" && words[0] != "source-directory")) continue;
       const std::filesystem::path named =
           words[1].starts_with('/') ? root / words[1].substr(1) : file.parent_path() / words[1];
-      std::ranges::move(files_matching(words[0] == "source" ? named : named / "*"), std::back_inserter(files));
+      std::ranges::move(paths_matching(words[0] == "source" ? named : named / "*"), std::back_inserter(files));
     }
   }
   return {};
@@ -55,7 +47,7 @@ bool network_manager_needs_setting(const std::filesystem::path& root, const std:
   std::ifstream(root / "sys/class/net" / interface / "ifindex") >> index;
   const std::string state = read_file(root / "run/NetworkManager/devices" / index, kMostBytes).value_or("");
   if (!state.contains("managed=true")) return false;
-  std::vector<std::filesystem::path> files = files_matching(root / "etc/NetworkManager/conf.d/*.conf");
+  std::vector<std::string> files = paths_matching(root / "etc/NetworkManager/conf.d/*.conf");
   files.push_back(root / "etc/NetworkManager/NetworkManager.conf");
   return std::ranges::none_of(files, [&interface](const std::filesystem::path& file) {
     std::string text = read_file(file, kMostBytes).value_or("");

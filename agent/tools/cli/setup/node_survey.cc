@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <charconv>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -19,7 +18,10 @@
 
 #include <netdb.h>
 #include <sstream>
+#include "agent/base/os/folders.h"
 #include "agent/base/os/run_to_end.h"
+#include "agent/base/os/text.h"
+#include "agent/storage/mount_table.h"
 #include "agent/tools/cli/setup/early_boot_survey.h"
 #include "agent/tools/cli/setup/network_managers.h"
 #include "agent/types/setup/plan_text.h"
@@ -30,22 +32,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::vector<std::string> names_in(const fs::path& folder) {
-  std::vector<std::string> names;
-  std::error_code error;
-  for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error)) {
-    names.push_back(it->path().filename());
-  }
-  std::ranges::sort(names);
-  return names;
-}
-
-std::string first_word_of(const fs::path& file) {
-  std::string word;
-  std::ifstream(file) >> word;
-  return word;
-}
-
 // Maps each network interface to its RDMA device.
 std::map<std::string, std::string> rdma_devices(const fs::path& sys) {
   std::map<std::string, std::string> devices;
@@ -53,7 +39,7 @@ std::map<std::string, std::string> rdma_devices(const fs::path& sys) {
   for (const std::string& device : names_in(all)) {
     for (const std::string& interface : names_in(all / device / "device/net")) devices[interface] = device;
     // This exists for RoCE and iWARP devices, including soft ones.
-    const std::string interface = first_word_of(all / device / "ports/1/gid_attrs/ndevs/0");
+    const std::string interface = value_in(all / device / "ports/1/gid_attrs/ndevs/0");
     if (!interface.empty()) devices[interface] = device;
   }
   return devices;
@@ -118,16 +104,6 @@ std::vector<FoundInterface> interfaces_of(const fs::path& root) {
   return found;
 }
 
-std::set<std::string> mounted_devices(const fs::path& proc) {
-  std::set<std::string> numbers;  // "8:1"
-  std::ifstream mounts(proc / "self/mountinfo");
-  for (std::string line; std::getline(mounts, line);) {
-    std::size_t at = line.find(' ', line.find(' ') + 1);
-    if (at != std::string::npos) numbers.insert(line.substr(at + 1, line.find(' ', at + 1) - at - 1));
-  }
-  return numbers;
-}
-
 // Prefixes of /dev/disk/by-id names: those that mark a local disk, and the usable ones in order of preference.
 constexpr std::array<std::string_view, 3> kLocal{"ata-", "usb-", "nvme-"};
 constexpr std::array<std::string_view, 4> kNames{"dm-uuid-mpath-", "wwn-", "scsi-", "virtio-"};
@@ -143,16 +119,17 @@ std::string file_system_on(const fs::path& root, const std::string& number) {
 
 bool is_used(const fs::path& sys, const std::string& device, const std::set<std::string>& mounted) {
   const fs::path block = sys / "class/block" / device;
-  if (mounted.contains(first_word_of(block / "dev")) || !names_in(block / "holders").empty()) return true;
+  if (mounted.contains(value_in(block / "dev")) || !names_in(block / "holders").empty()) return true;
   // For a whole disk, check its partitions too.
   return std::ranges::any_of(names_in(block), [&](const std::string& part) {
-    return part.starts_with(device) && mounted.contains(first_word_of(block / part / "dev"));
+    return part.starts_with(device) && mounted.contains(value_in(block / part / "dev"));
   });
 }
 
 std::vector<FoundDisk> disks_of(const fs::path& root) {
   const fs::path by_id = root / "dev/disk/by-id";
-  const auto mounted = mounted_devices(root / "proc");
+  std::set<std::string> mounted;
+  for (const agent::MountEntry& mount : agent::read_mount_table("self", root / "proc")) mounted.insert(mount.number);
   struct Named {
     std::string name;
     std::size_t rank = kNames.size();
@@ -173,10 +150,8 @@ std::vector<FoundDisk> disks_of(const fs::path& root) {
   for (const auto& [device, named] : devices) {
     if (named.local || named.name.empty() || is_used(root / "sys", device, mounted)) continue;
     const fs::path block = root / "sys/class/block" / device;
-    const std::string sectors = first_word_of(block / "size");
-    std::uint64_t count = 0;
-    std::from_chars(sectors.data(), sectors.data() + sectors.size(), count);
-    disks.push_back({"/dev/disk/by-id/" + named.name, count * 512, file_system_on(root, first_word_of(block / "dev"))});
+    const std::uint64_t count = parse_number<std::uint64_t>(value_in(block / "size")).value_or(0);
+    disks.push_back({"/dev/disk/by-id/" + named.name, count * 512, file_system_on(root, value_in(block / "dev"))});
   }
   std::ranges::sort(disks, {}, &FoundDisk::path);
   return disks;
@@ -196,8 +171,8 @@ std::vector<std::string> fence_agents_of(const fs::path& root) {
 std::string hardware_watchdog_of(const fs::path& root) {
   const fs::path all = root / "sys/class/watchdog";
   for (const std::string& name : names_in(all)) {
-    const std::string identity = first_word_of(all / name / "identity");
-    if (!identity.empty() && identity != "Software") return "/dev/" + name;
+    const std::string identity = value_in(all / name / "identity");
+    if (!identity.empty() && !identity.starts_with("Software")) return "/dev/" + name;
   }
   return {};
 }

@@ -17,8 +17,8 @@ void skip_characters(std::string_view& text, std::string_view characters) {
 // Takes "NAME=" from the front. Returns an empty name, and takes nothing, if the text begins otherwise.
 std::string take_option_name(std::string_view& text) {
   const std::size_t equals = text.find('=');
-  std::string name(without_blanks(text.substr(0, equals)));
-  if (equals == std::string_view::npos || name.empty() || !agent::letters_and(name, "_-.")) return {};
+  std::string name(trimmed(text.substr(0, equals)));
+  if (equals == std::string_view::npos || name.empty() || !letters_and(name, "_-.")) return {};
   text.remove_prefix(equals + 1);
   return name;
 }
@@ -49,7 +49,7 @@ std::string take_pool_item(std::string_view& text, bool has_options) {
     text.remove_prefix(1);
     item += "," + take_until(text, ",");
   }
-  return std::string(without_blanks(item));
+  return std::string(trimmed(item));
 }
 
 // A comma is ambiguous only at the end of a password, unless the other options use commas too.

@@ -4,10 +4,10 @@
 #include <netinet/in.h>
 
 #include <algorithm>
-#include <array>
 #include <tuple>
 
 #include "agent/base/os/printable.h"
+#include "agent/base/os/text.h"
 #include "agent/tools/cli/setup/option_list.h"
 #include "agent/tools/cli/setup/pool_plan.h"
 #include "agent/types/setup/plan_text.h"
@@ -174,7 +174,7 @@ Taken<std::string> take_address(std::string_view text) {
 }
 
 Taken<PlannedFence> take_fence(std::string_view text) {
-  text = without_blanks(text);
+  text = trimmed(text);
   if (text.empty())
     return std::unexpected(not_allowed("", "an agent and its options: fence_ipmilan ip=10.0.0.12 lanplus=1"));
   PlannedFence fence{std::string(text.substr(0, text.find_first_of(" \t,"))), {}};

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 #include <algorithm>
+#include "agent/base/os/text.h"
 #include "agent/tools/cli/setup/early_boot_survey.h"
 #include "agent/tools/cli/setup/pool_plan.h"
 #include "agent/types/setup/plan_text.h"
@@ -40,8 +41,8 @@ std::string partner_address_on(const FoundInterface& interface, const PairSurvey
 
 std::expected<void, std::string> take_link(const std::string& given, const PairSurvey& survey, PairPlan& plan) {
   const std::size_t equals = std::min(given.find('='), given.size());
-  const auto own = take_address(without_blanks(given.substr(0, equals)));
-  const auto partner = take_address(without_blanks(given.substr(std::min(equals + 1, given.size()))));
+  const auto own = take_address(trimmed(given.substr(0, equals)));
+  const auto partner = take_address(trimmed(given.substr(std::min(equals + 1, given.size()))));
   if (!own || !partner || normal_address(*own) == normal_address(*partner))
     return std::unexpected("found \"" + given + "\"; allowed: OWN_ADDRESS=PARTNER_ADDRESS, both numeric");
   PlannedLink link{"link" + std::to_string(plan.links.size() + 1), *own, *partner, false, false};

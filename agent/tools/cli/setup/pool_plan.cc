@@ -16,9 +16,7 @@ namespace {
 // Allows only shell-safe characters, because the resource agents pass these names to commands without quotes.
 bool is_volume_path(std::string_view text, std::size_t least_parts, std::size_t most_parts) {
   const std::vector<std::string> parts = parts_of(text, '/');
-  const auto plain = [](const std::string& part) {
-    return agent::letters_and(part, "._+-") && part.find_first_of(".-") != 0;
-  };
+  const auto plain = [](const std::string& part) { return letters_and(part, "._+-") && part.find_first_of(".-") != 0; };
   return parts.size() == static_cast<std::size_t>(std::ranges::count(text, '/')) + 1 && parts.size() >= least_parts &&
          parts.size() <= most_parts && std::ranges::all_of(parts, plain);
 }

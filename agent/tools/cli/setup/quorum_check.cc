@@ -15,7 +15,7 @@ constexpr Duration kQuorumTimeout = std::chrono::seconds(5);  // longer than hap
 
 QuorumCheck check_quorum(const agent::AgentConfig& config) {
   if (config.arbiter != agent::ArbiterKind::corosync) return std::nullopt;
-  const std::string& agent = config.places.agent_program;
+  const std::string& agent = config.places.daemon_program;
   if (agent.empty()) return std::unexpected("cannot query Corosync: hapaird is not in hapair's folder or in /usr/sbin");
   const auto lease = std::to_string(config.lease.duration / std::chrono::milliseconds(1));
   const auto ran = agent::run_attached(

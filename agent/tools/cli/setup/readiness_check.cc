@@ -1,4 +1,4 @@
-#include "agent/tools/cli/setup/readiness_check.h"
+#include "agent/tools/cli/setup/pool_checks.h"
 
 #include <fmt/core.h>
 #include "agent/base/os/run_to_end.h"

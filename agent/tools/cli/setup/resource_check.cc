@@ -1,4 +1,4 @@
-#include "agent/tools/cli/setup/resource_check.h"
+#include "agent/tools/cli/setup/pool_checks.h"
 
 #include <fmt/core.h>
 #include <unistd.h>
