@@ -51,6 +51,7 @@ std::vector<std::string> ToolQuery::words() const {
 ProcessSpec ToolQuery::call() const {
   ProcessSpec spec = tool_call(words(), std::chrono::seconds(60));
   spec.what = "a query of LVM, ZFS or DRBD";
+  spec.whole_output = true;
   return spec;
 }
 
@@ -83,7 +84,10 @@ void ToolQuery::take(const ProcessResult& result, ToolReports& reports) const {
       return;
     case Kind::drbd_disk:
       reports.members.erase("drbd/" + name);
-      for (const auto& row : rows_in(result.out, '|')) add_member(row[0], reports.members["drbd/" + name], resolver);
+      for (const auto& row : rows_in(result.out, '|')) {
+        if (row[0].starts_with('/'))
+          reports.members["drbd/" + name].merge(resolver.locations_of({Usage::Kind::device, row[0]}));
+      }
       return;
     case Kind::zfs_sync:
       for (const auto& row : rows_in(result.out, '\t')) reports.zfs_sync[row[0]] = row[1];

@@ -44,14 +44,18 @@ std::vector<Conflict::User> users_in(const PoolList& pools, const std::function<
   return users;
 }
 
-std::vector<Conflict> find_conflicts(const ccm::PairConfig& pair, const PoolList& pools, const MemberDisks& members) {
+std::vector<Conflict::User> users_in(const ccm::PairConfig& pair, const PoolList& pools) {
   std::vector<Conflict::User> users;
   for (const ccm::NetworkConfig& network : pair.networks) {
     if (!network.device.empty())
       users.push_back({std::nullopt, {Usage::Kind::device, network.device}, network.title()});
   }
   std::ranges::move(users_in(pools, all_usages_of, "/"), std::back_inserter(users));
-  return find_conflicts(users, Resolver(usages_in(pools), members));
+  return users;
+}
+
+std::vector<Conflict> find_conflicts(const ccm::PairConfig& pair, const PoolList& pools, const MemberDisks& members) {
+  return find_conflicts(users_in(pair, pools), Resolver(usages_in(pools), members));
 }
 
 std::vector<VolatileCache> find_volatile_caches(const PoolList& pools, const ToolReports& reports) {

@@ -19,6 +19,8 @@ bool has_usages(const PoolConfig& pool);
 // Their titles have `separator` between the names of the pool and the resource.
 std::vector<Conflict::User> users_in(const PoolList& pools, const std::function<Usages(const ResourceConfig&)>& usages,
                                      const char* separator);
+// The mailbox disks, and then everything that the pools use.
+std::vector<Conflict::User> users_in(const ccm::PairConfig& pair, const PoolList& pools);
 // Among the pools and the mailbox disks, in the order of the configuration.
 std::vector<Conflict> find_conflicts(const ccm::PairConfig& pair, const PoolList& pools,
                                      const MemberDisks& members = {});

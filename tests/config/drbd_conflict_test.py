@@ -34,6 +34,10 @@ class DrbdDisk(recipes_test.WithAgents):
                     self.assertEqual(done.returncode, EX_CONFIG, done.stderr)
                     self.assertIn("each would overwrite the other", done.stdout + done.stderr)
 
+    def test_init_also_checks_the_partners_disk_and_the_pools_own_device(self):
+        for disk in (f"alpha=/dev/disk/by-id/own,drbd=beta={DISK}", "/dev/drbd100"):
+            self.assertEqual(next(self.commands(disk, OTHER_USERS["the mailbox"])).returncode, EX_CONFIG, disk)
+
     def test_a_disk_of_its_own_is_accepted(self):
         self.assertEqual(next(self.commands("/dev/disk/by-id/own", OTHER_USERS["a pool"])).returncode, 0)
 

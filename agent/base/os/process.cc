@@ -141,7 +141,7 @@ class SystemProcess final : public RunningProcess {
     out_.fd = std::move(spawned->out);
     err_.fd = std::move(spawned->err);
     for (Stream* stream : {&out_, &err_}) {
-      if (spec_.attached) stream->capture = Capture(SIZE_MAX);
+      if (spec_.whole_output) stream->capture = Capture(SIZE_MAX);
       stream->source = watch_fd(runner.loop_, stream->fd.get(), EPOLLIN, on_readable, stream);
     }
     ended_ = watch_fd(runner.loop_, pidfd_.get(), EPOLLIN, on_ended, this);
@@ -362,6 +362,7 @@ std::unique_ptr<RunningProcess> SystemProcessRunner::run(ProcessSpec spec, Done 
 void SystemProcessRunner::linger(int pid, Fd pidfd) {
   const int key = pidfd.get();
   HAPAIR_CHECK(pid > 0 && key >= 0, "a child that was not reaped yet");
+  if (::sd_event_get_state(loop_) == SD_EVENT_FINISHED) return;  // this process is about to end
   EventSource source = watch_fd(loop_, key, EPOLLIN, on_lingering_ended, this);
   lingering_.emplace(key, Lingering{std::move(pidfd), std::move(source)});
 }

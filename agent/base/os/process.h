@@ -48,8 +48,9 @@ struct ProcessSpec {
   bool patient = false;
   bool urgent = false;  // it keeps hapaird's raised priority
   // It stays in this process's group and session, so whoever kills this process or waits for it does the same for the
-  // program. At the timeout it is killed and not awaited. Its whole output is kept.
+  // program. At the timeout it is killed and not awaited.
   bool attached = false;
+  bool whole_output = false;  // it is parsed, so kCaptureBytes does not apply
 };
 
 struct ProcessResult {

@@ -43,7 +43,7 @@ ProcessSpec tool_call(std::vector<std::string> words, Duration timeout) {
 
 ProcessResult run_attached(std::vector<std::string> words, Duration timeout) {
   ProcessSpec spec = tool_call(std::move(words), std::max(timeout, Duration(1)));
-  spec.attached = true;
+  spec.attached = spec.whole_output = true;
   spec.environment = inherited_environment();
   std::erase_if(spec.environment, [](const std::string& entry) { return entry.starts_with("LC_ALL="); });
   spec.environment.emplace_back("LC_ALL=C");

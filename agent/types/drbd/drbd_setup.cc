@@ -94,8 +94,10 @@ std::string drbd_minor_of(const std::string& device) {
 class DrbdSetup final : public TypeSetup {
  public:
   void check(const ResourceConfig& resource, Review& review) const override {
-    if (resource.type != agent::kDrbdType || !review.on_node) return;
+    if (resource.type != agent::kDrbdType) return;
     const agent::DrbdConfig drbd = *agent::drbd_of(*review.pool);
+    if (drbd.disk == drbd.device()) review.problem("disk", "this is the pool's own DRBD device; name a local disk");
+    if (!review.on_node) return;
     for (const std::string& problem : resource_problems(drbd))
       review.problem("", "DRBD resource " + drbd.resource + ": " + problem);
     if (review.first_user("drbd.service", drbd.resource) == drbd.resource &&

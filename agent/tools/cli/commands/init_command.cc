@@ -131,6 +131,18 @@ std::string listed(const std::string& title, const std::vector<std::string>& lin
   return text;
 }
 
+// This node cannot resolve the names of the partner's own disks, so those are compared as text.
+std::vector<agent::Conflict> conflicts_in(const agent::AgentConfig& own, const agent::AgentConfig& partner) {
+  using Kind = agent::Usage::Kind;
+  auto conflicts = agent::find_conflicts(own.pair, own.pools, agent::ask_tools(agent::usages_in(own.pools)).members);
+  if (!conflicts.empty()) return conflicts;
+  std::vector<agent::Conflict::User> users = agent::users_in(partner.pair, partner.pools);
+  std::erase_if(users,
+                [](const auto& user) { return user.usage.kind != Kind::device && user.usage.kind != Kind::replica; });
+  for (agent::Conflict::User& user : users) user.usage.kind = Kind::name;
+  return agent::find_conflicts(users);
+}
+
 // Validates both files as `hapair check` would, except that agents need not be installed yet.
 std::vector<std::string> problems_of(const std::string& one, const std::string& other) {
   std::vector<std::string> problems;
@@ -141,8 +153,7 @@ std::vector<std::string> problems_of(const std::string& one, const std::string& 
   }
   if (!first || !second) return problems;
   problems = agent::compare(*first, *second).problems;
-  for (const agent::Conflict& conflict : agent::find_conflicts(first->pair, first->pools))
-    problems.push_back(conflict.text);
+  for (const agent::Conflict& conflict : conflicts_in(*first, *second)) problems.push_back(conflict.text);
   for (CheckFindings found :
        {check_types(first->pair, first->pools, first->source, false), check_password_files(*first)})
     std::ranges::move(found.problems, std::back_inserter(problems));

@@ -2,9 +2,11 @@
 #include <memory>
 #include <sstream>
 
+#include "agent/config/agent_config.h"
 #include "agent/tools/cli/apply/daemon_control.h"
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/render/answer.h"
+#include "agent/types/pool_usages.h"
 
 namespace hapair::cli {
 namespace {
@@ -16,7 +18,20 @@ Exit report_reload(const Common& common, bool accepted, const std::string& reaso
   return accepted ? Exit::ok : Exit::failed;
 }
 
+// hapaird cannot wait for drbdadm, so it does not know the disk of a resource that the file adopts.
+std::string adopted_disk_conflict(const Common& common) {
+  const auto config = agent::load_agent_config(common.config);
+  agent::Usages adopted = config ? agent::usages_in(config->pools) : agent::Usages();
+  std::erase_if(
+      adopted, [](const auto& each) { return each.kind != agent::Usage::Kind::replica || each.name.starts_with('/'); });
+  if (adopted.empty()) return {};
+  const auto conflicts = agent::find_conflicts(config->pair, config->pools, agent::ask_tools(adopted).members);
+  return conflicts.empty() ? "" : conflicts.front().text;
+}
+
 Exit reload(const Common& common) {
+  if (const std::string conflict = adopted_disk_conflict(common); !conflict.empty())
+    return report_reload(common, false, conflict);
   const auto outcome = request_reload(common);
   return outcome ? report_reload(common, outcome->accepted, outcome->reason) : complain(common, outcome.error());
 }
