@@ -134,14 +134,14 @@ Done set_routes(nl_sock* node, const AddressOrder& order, const Placement& place
   return NamespaceLink(order.netns, place.address).set_routes(node, inside->get(), inputs, place.node_addresses);
 }
 
+// Not `ip netns add`, which waits for a lock on /run/netns that any account can hold.
 Done create_namespace(const std::string& name) {
-  for (const std::vector<std::string>& command :
-       {std::vector<std::string>{program_named("ip"), "netns", "add", name},
-        std::vector<std::string>{program_named("ip"), "-n", name, "link", "set", "lo", "up"}}) {
-    const ProcessResult result = run_tool(command, std::chrono::seconds(20));
-    if (!result.succeeded()) return std::unexpected(objection_of(result, "ip"));
-  }
-  return {};
+  constexpr const char* kScript = R"(mkdir -p /run/netns
+mountpoint -q /run/netns || mount --rbind --make-rshared /run/netns /run/netns
+touch "$0"
+unshare --net="$0" ip link set lo up)";
+  const ProcessResult result = run_tool({"sh", "-ec", kScript, "/run/netns/" + name}, std::chrono::seconds(20));
+  return result.succeeded() ? Done() : std::unexpected(objection_of(result, "unshare"));
 }
 
 Done start_in_namespace(nl_sock* node, const AddressOrder& order, const Placement& place) {

@@ -1,12 +1,11 @@
 #include "agent/tools/cli/apply/node_files.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cstdlib>
 #include <filesystem>
 #include <utility>
+#include "ccm/base/lock_file.h"
 #include "ccm/base/replace_file.h"
 #include "ccm/config/accepted_config.h"
 #include "ccm/config/early_boot_note.h"
@@ -83,16 +82,8 @@ std::expected<void, std::string> install_file(const std::string& path, const std
 
 // An interrupted run may have left a step running here, so this waits for a while.
 std::expected<Fd, std::string> lock_configuration(const Common& common, Duration wait_limit) {
-  const SystemClock clock;
-  std::error_code ignored;
-  const std::filesystem::path folder = std::filesystem::absolute(common.config, ignored).parent_path();
-  std::filesystem::create_directories(folder, ignored);
-  Fd lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!lock.valid()) return std::unexpected(errno_text(folder));
-  for (const Instant end = clock.now() + wait_limit; clock.now() < end; ::usleep(100'000)) {
-    if (::flock(lock.get(), LOCK_EX | LOCK_NB) == 0) return lock;
-  }
-  return std::unexpected("another hapair apply is running on this node");
+  const std::string path = ::geteuid() == 0 ? "/run/hapair-apply.lock" : common.config + ".lock";
+  return lock_file(path, wait_limit, "another hapair apply is running on this node");
 }
 
 }  // namespace hapair::cli

@@ -1,13 +1,11 @@
 #include "agent/tools/cli/keys/local_keys.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
-
 #include <utility>
 
 #include "agent/config/agent_config.h"
 #include "agent/tools/cli/setup/pair_check.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/lock_file.h"
 #include "ccm/base/replace_file.h"
 
 namespace hapair::cli {
@@ -46,11 +44,9 @@ std::expected<void, Failure> LocalKeys::reload_ccmd() const {
 
 std::expected<void, Failure> LocalKeys::take(RotationStep step, const ccm::Key& next) {
   if (auto ready = reload_ccmd(); !ready) return ready;
-  const std::string lock_file = pair_.run_dir + "/key.lock";
-  const Fd lock(::open(lock_file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  if (!lock.valid() || ::flock(lock.get(), LOCK_EX) != 0) {
-    return std::unexpected(Failure{Exit::failed, errno_text(lock_file)});
-  }
+  const auto lock =
+      lock_file(pair_.run_dir + "/key.lock", std::chrono::seconds(30), "another key rotation is running on this node");
+  if (!lock) return std::unexpected(Failure{Exit::failed, lock.error()});
   auto keys = ccm::load_keys(pair_.key_file);
   if (keys) keys = after_step(*keys, step, next);
   if (!keys) return std::unexpected(Failure{Exit::failed, keys.error()});
