@@ -22,6 +22,7 @@ struct ControlPeer {
   bool may_act = false;
   std::string name;          // "root (pid 4711)", for the event log
   bool alerts_only = false;  // it connected to the socket for Pacemaker's alerts
+  bool is_root = false;
 };
 
 class ControlConnection {

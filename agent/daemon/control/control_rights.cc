@@ -78,7 +78,10 @@ ControlPeer peer_of(int fd, std::optional<gid_t> acting) {
   ucred credentials{};
   socklen_t bytes = sizeof credentials;
   if (::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &credentials, &bytes) != 0) return {false, "unknown user"};
-  return {credentials.uid == 0 || (acting && in_group(fd, credentials.gid, *acting)), who_is(credentials)};
+  const bool root = credentials.uid == 0;
+  return {.may_act = root || (acting && in_group(fd, credentials.gid, *acting)),
+          .name = who_is(credentials),
+          .is_root = root};
 }
 
 std::expected<void, std::string> open_to(const std::string& path, gid_t group) {

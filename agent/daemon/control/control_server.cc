@@ -191,22 +191,31 @@ int ControlServer::on_connect(sd_event_source*, int fd, std::uint32_t, void* con
   return 0;
 }
 
-std::size_t ControlServer::clients(bool alerts_only) const {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      connections_, [alerts_only](const auto& entry) { return entry.second->peer().alerts_only == alerts_only; }));
+// Each kind of client has its own limit. Root's commands also displace its own followers of events.
+bool ControlServer::make_room_for(const ControlPeer& peer) {
+  const auto same_kind = [&peer](const auto& entry) {
+    const ControlPeer& other = entry.second->peer();
+    return other.alerts_only == peer.alerts_only &&
+           (peer.alerts_only || (other.is_root == peer.is_root && other.may_act == peer.may_act));
+  };
+  if (std::cmp_less(std::ranges::count_if(connections_, same_kind),
+                    peer.alerts_only ? kMaxAlertClients : kMaxControlClients))
+    return true;
+  const auto follower =
+      std::ranges::find_if(connections_, [&](const auto& entry) { return same_kind(entry) && entry.second->followed; });
+  if (!peer.is_root || follower == connections_.end()) return false;
+  connections_.erase(follower);
+  return true;
 }
 
 void ControlServer::accept_one(int listening) {
   const bool alerts_only = listening == alert_socket_.get();
   Fd fd(::accept4(listening, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
   if (!fd.valid()) return;
-  if (clients(alerts_only) >= (alerts_only ? kMaxAlertClients : kMaxControlClients)) {
-    turn_away(fd, alerts_only);
-    return;
-  }
   const int key = fd.get();
   ControlPeer peer = peer_of(key, group_);
   peer.alerts_only = alerts_only;
+  if (!make_room_for(peer)) return turn_away(fd, alerts_only);
   connections_[key] = std::make_unique<ControlConnection>(
       loop_, *clock_, std::move(fd), std::move(peer),
       [this](ControlConnection& connection, const std::string& bytes) { return handle(connection, bytes); },
@@ -417,8 +426,20 @@ void ControlServer::operate(const control::v1::OperationRequest& request, const 
 void ControlServer::pass_on(const ControlConnection& connection, control::v1::PartnerRequest request, Reply& reply) {
   const bool is_read_only = request.ticket() != 0 || request.request().has_status() || request.request().has_records();
   if (!is_read_only && !may_act(connection, reply)) return;
+  // Readers get half of the relay's tickets, which last for at most this long.
+  constexpr std::size_t kMostReaderTickets = 16;
+  constexpr Duration kTicketTime = std::chrono::seconds(11);
+  const bool counts = !connection.peer().may_act && request.ticket() == 0;
+  std::erase_if(reader_tickets_, [now = clock_->now()](const auto& ticket) { return ticket.second <= now; });
+  if (counts && reader_tickets_.size() >= kMostReaderTickets)
+    return reply.mutable_partner()->set_problem("too many requests to the partner are pending; try again");
+  // A reader must not collect the reply to an operator's command.
+  if (!connection.peer().may_act && request.ticket() != 0 && !reader_tickets_.contains(request.ticket()))
+    return reply.mutable_partner()->set_problem("the partner did not answer; try again");
   request.mutable_request()->set_on_behalf(operator_of(connection) + " on " + options_.node.text());
   *reply.mutable_partner() = handler_->ask_partner(request);
+  if (counts && reply.partner().ticket() != 0) reader_tickets_[reply.partner().ticket()] = clock_->now() + kTicketTime;
+  if (reply.partner().has_reply()) reader_tickets_.erase(request.ticket());
 }
 
 Reply ControlServer::answer_partner(const Request& request) {

@@ -27,6 +27,7 @@
 
 namespace hapair::agent {
 
+// For each of root, the other operators, and the readers.
 inline constexpr std::size_t kMaxControlClients = 32;
 inline constexpr std::size_t kMaxAlertClients = 8;
 
@@ -97,7 +98,7 @@ class ControlServer {
   ControlServer(sd_event* loop, const Clock& clock, ControlOptions options, ControlHandler& handler,
                 const RecordLog& log);
   std::expected<Fd, std::string> listen(const std::string& path, std::optional<gid_t> group);
-  [[nodiscard]] std::size_t clients(bool alerts_only) const;
+  bool make_room_for(const ControlPeer& peer);
   static int on_connect(sd_event_source* source, int fd, std::uint32_t events, void* context);
   void accept_one(int listening);
   void turn_away(const Fd& fd, bool alerts_only);
@@ -126,6 +127,7 @@ class ControlServer {
   Fd alert_socket_;
   EventSource alert_source_;
   std::map<int, std::unique_ptr<ControlConnection>> connections_;
+  std::map<std::uint64_t, Instant> reader_tickets_;  // their requests to the partner, and when each has expired
   control::v1::ControlCounters counters_;
 };
 
