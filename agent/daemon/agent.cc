@@ -230,6 +230,7 @@ void Agent::apply(EngineOutput output) {
   if (output.publish) {
     ccm::AgentBlockLayout block = engine_.block();
     set_node_field(block, NodeField::relay_wanted, relay_.wanted() ? 1 : 0);
+    set_node_field(block, NodeField::mixed_high, node_word(block, NodeField::mixed_high) | kDecryptsRelay);
     link_.publish(block);
     fleet_.publish();
   }
@@ -424,7 +425,8 @@ void Agent::partner_published(const ccm::AgentBlockLayout& block, const BootId& 
                               bool heard) {
   step(PartnerBlock{block, boot_id, channel, heard});
   if (const auto& view = engine_.partner(); view && view->run_id == block.agent_life && view->serial == block.serial)
-    relay_.on_partner_status(view->run_id, node_word(block, NodeField::relay_wanted) != 0);
+    relay_.on_partner_status(view->run_id, node_word(block, NodeField::relay_wanted) != 0,
+                             (node_word(block, NodeField::mixed_high) & kDecryptsRelay) != 0);
   forget_reservations();
   compare_fence_targets();
 }

@@ -163,7 +163,7 @@ enum class NodeField : std::uint8_t {
   faults = 4,        // NodeFaults: `node` in the lower half
   relay_wanted = 5,  // set by the daemon; see agent/daemon/relay/relay.h
   // Words 6 and 7 are one 64-bit number. From its lowest bit: PartnerPool::in_use of each entry (16 bits), `reloading`
-  // (1), and two FenceTargets (23 each).
+  // (1), two FenceTargets (23 each), and the daemon's kDecryptsRelay (1).
   mixed_low = 6,
   mixed_high = 7,
   // Up to word 15, 16 bits for each entry, the first in the lower half: `usage_digest` (13 bits), then `unsynced` (3).

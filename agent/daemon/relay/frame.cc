@@ -1,5 +1,7 @@
 #include "agent/daemon/relay/frame.h"
 
+#include <sodium.h>
+
 #include <cstring>
 #include <span>
 
@@ -7,7 +9,8 @@ namespace hapair::agent {
 namespace {
 
 constexpr std::uint64_t kRelayMagic = 0x59414c4552504148;  // "HAPRELAY"
-constexpr std::uint16_t kRelayVersion = 1;
+constexpr std::uint16_t kSignedVersion = 1;
+constexpr std::uint16_t kEncryptedVersion = 2;
 
 struct HeaderLayout {
   std::uint64_t magic;
@@ -18,41 +21,92 @@ struct HeaderLayout {
   std::uint64_t ticket;
 };
 static_assert(sizeof(HeaderLayout) + ccm::kMacBytes == kRelayOverheadBytes);
+static_assert(sizeof(RelaySalt) + crypto_aead_xchacha20poly1305_ietf_ABYTES == ccm::kMacBytes);
 
 ccm::Mac frame_mac(std::string_view bytes, const RelayRunIds& run_ids, const ccm::Key& key) {
   return ccm::mac_of(key.derive("relay 1", {}),
                      {std::as_bytes(std::span(&run_ids, 1)), std::as_bytes(std::span(bytes))});
 }
 
+struct CipherInputs {
+  struct {
+    RelayRunIds run_ids;
+    HeaderLayout header;
+  } data;
+  struct {
+    RelaySalt salt;
+    std::uint64_t sequence;
+  } nonce;
+};
+static_assert(sizeof(CipherInputs::data) == 48 &&
+              sizeof(CipherInputs::nonce) == crypto_aead_xchacha20poly1305_ietf_NPUBBYTES);
+
+const unsigned char* raw(const void* bytes) { return static_cast<const unsigned char*>(bytes); }
+
+HeaderLayout header_of(const RelayFrame& frame, std::uint16_t version) {
+  return {kRelayMagic,
+          version,
+          static_cast<std::uint16_t>(frame.kind),
+          static_cast<std::uint32_t>(frame.payload.size()),
+          frame.sequence,
+          frame.ticket};
+}
+
+bool verify(std::string_view bytes, const RelayRunIds& run_ids, const ccm::Key& key, std::string& payload) {
+  const std::string_view signed_bytes = bytes.substr(0, bytes.size() - ccm::kMacBytes);
+  if (!ccm::same({raw(bytes.data() + signed_bytes.size()), ccm::kMacBytes}, frame_mac(signed_bytes, run_ids, key)))
+    return false;
+  payload = signed_bytes.substr(sizeof(HeaderLayout));
+  return true;
+}
+
+bool decrypt(std::string_view bytes, CipherInputs inputs, const ccm::Key& key, std::string& payload) {
+  std::memcpy(inputs.nonce.salt.data(), bytes.data() + sizeof(HeaderLayout), sizeof(RelaySalt));
+  bytes.remove_prefix(sizeof(HeaderLayout) + sizeof(RelaySalt));
+  payload.resize(inputs.data.header.payload_bytes);
+  return ::crypto_aead_xchacha20poly1305_ietf_decrypt(
+             reinterpret_cast<unsigned char*>(payload.data()), nullptr, nullptr, raw(bytes.data()), bytes.size(),
+             raw(&inputs.data), sizeof inputs.data, raw(&inputs.nonce), key.derive("relay 2", {}).bytes().data()) == 0;
+}
+
 }  // namespace
 
 std::string seal_frame(const RelayFrame& frame, RelayRunIds run_ids, const ccm::Key& key) {
-  const HeaderLayout header{kRelayMagic,
-                            kRelayVersion,
-                            static_cast<std::uint16_t>(frame.kind),
-                            static_cast<std::uint32_t>(frame.payload.size()),
-                            frame.sequence,
-                            frame.ticket};
+  const HeaderLayout header = header_of(frame, kSignedVersion);
   std::string bytes(reinterpret_cast<const char*>(&header), sizeof header);
   bytes += frame.payload;
   const ccm::Mac mac = frame_mac(bytes, run_ids, key);
   return bytes.append(mac.begin(), mac.end());
 }
 
+std::string encrypt_frame(const RelayFrame& frame, RelayRunIds run_ids, const ccm::Key& key, const RelaySalt& salt) {
+  const CipherInputs inputs{{run_ids, header_of(frame, kEncryptedVersion)}, {salt, frame.sequence}};
+  std::string bytes(kRelayOverheadBytes + frame.payload.size(), '\0');
+  std::memcpy(bytes.data(), &inputs.data.header, sizeof(HeaderLayout));
+  std::memcpy(bytes.data() + sizeof(HeaderLayout), salt.data(), salt.size());
+  ::crypto_aead_xchacha20poly1305_ietf_encrypt(
+      reinterpret_cast<unsigned char*>(bytes.data()) + sizeof(HeaderLayout) + salt.size(), nullptr,
+      raw(frame.payload.data()), frame.payload.size(), raw(&inputs.data), sizeof inputs.data, nullptr,
+      raw(&inputs.nonce), key.derive("relay 2", {}).bytes().data());
+  return bytes;
+}
+
 std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds run_ids, const ccm::LinkKeys& keys) {
   if (bytes.size() < kRelayOverheadBytes) return std::nullopt;
-  const std::string_view signed_bytes = bytes.substr(0, bytes.size() - ccm::kMacBytes);
-  ccm::Mac mac{};
-  std::memcpy(mac.data(), bytes.data() + signed_bytes.size(), mac.size());
-  if (keys.find([&](const ccm::Key& key) { return ccm::same(mac, frame_mac(signed_bytes, run_ids, key)); }) == nullptr)
-    return std::nullopt;
   HeaderLayout header{};
   std::memcpy(&header, bytes.data(), sizeof header);
-  const auto kind = static_cast<RelayFrame::Kind>(header.kind);
-  const bool known = header.magic == kRelayMagic && header.version == kRelayVersion &&
-                     kind >= RelayFrame::Kind::request && kind <= RelayFrame::Kind::report;
+  RelayFrame frame{static_cast<RelayFrame::Kind>(header.kind), header.sequence, header.ticket, ""};
+  const bool known = header.magic == kRelayMagic &&
+                     (header.version == kSignedVersion || header.version == kEncryptedVersion) &&
+                     frame.kind >= RelayFrame::Kind::request && frame.kind <= RelayFrame::Kind::report;
   if (!known || header.payload_bytes != bytes.size() - kRelayOverheadBytes) return std::nullopt;
-  return RelayFrame{kind, header.sequence, header.ticket, std::string(signed_bytes.substr(sizeof header))};
+  const auto opens = [&](const ccm::Key& key) {
+    return header.version == kSignedVersion
+               ? verify(bytes, run_ids, key, frame.payload)
+               : decrypt(bytes, {{run_ids, header}, {{}, header.sequence}}, key, frame.payload);
+  };
+  if (keys.find(opens) == nullptr) return std::nullopt;
+  return frame;
 }
 
 }  // namespace hapair::agent

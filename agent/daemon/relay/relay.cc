@@ -78,7 +78,8 @@ bool Relay::send_report(const control::v1::NodeReport& report) {
   return want_port(2 * kReplyTimeout) && port_->idle() && send(RelayFrame::Kind::report, 0, report.SerializeAsString());
 }
 
-void Relay::on_partner_status(std::uint64_t run_id, bool wants_relay) {
+void Relay::on_partner_status(std::uint64_t run_id, bool wants_relay, bool decrypts) {
+  partner_decrypts_ = decrypts;
   if (std::exchange(partner_run_id_, run_id) != run_id) partner_sequence_ = 0;
   if (std::exchange(partner_wants_, wants_relay) != wants_relay) call_again_at(timer_, clock_.now());
 }
@@ -97,7 +98,14 @@ std::expected<void, std::string> Relay::send(RelayFrame::Kind kind, std::uint64_
   const auto keys = ccm::load_keys(pair_.key_file);
   if (!keys) return std::unexpected(keys.error());
   if (payload.size() > kMaxRelayPayloadBytes) return std::unexpected("the message is too large");
-  port_->send(seal_frame({kind, ++sequence_, ticket, std::move(payload)}, {run_id_, partner_run_id_}, keys->current));
+  const RelayFrame frame{kind, ++sequence_, ticket, std::move(payload)};
+  const RelayRunIds run_ids{run_id_, partner_run_id_};
+  RelaySalt salt{};
+  ccm::SystemRandom().fill(salt);
+  // Without a status of the partner, nobody could open the frame anyway.
+  const bool encrypts = partner_decrypts_ || partner_run_id_ == 0;
+  port_->send(encrypts ? encrypt_frame(frame, run_ids, keys->current, salt)
+                       : seal_frame(frame, run_ids, keys->current));
   return {};
 }
 

@@ -20,6 +20,9 @@
 
 namespace hapair::agent {
 
+// The bit of NodeField::mixed_high by which a node says that it can open encrypted frames. Wire format.
+inline constexpr std::uint32_t kDecryptsRelay = 1U << 31U;
+
 class Relay {
  public:
   struct Hooks {
@@ -38,7 +41,7 @@ class Relay {
   bool send_connections(std::optional<std::string> encoded);
   bool send_report(const control::v1::NodeReport& report);
   // Call with the values from the partner's authenticated status.
-  void on_partner_status(std::uint64_t run_id, bool wants_relay);
+  void on_partner_status(std::uint64_t run_id, bool wants_relay, bool decrypts);
   [[nodiscard]] bool wanted() const { return wanted_until_.has_value(); }
 
  private:
@@ -67,6 +70,7 @@ class Relay {
   std::uint64_t partner_run_id_ = 0;
   std::uint64_t partner_sequence_ = 0;
   bool partner_wants_ = false;
+  bool partner_decrypts_ = false;
 };
 
 }  // namespace hapair::agent
