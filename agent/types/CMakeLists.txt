@@ -19,7 +19,7 @@ hapair_library(hapair_agent_type_setup FRONT_END UNITY
 
 # The helper programs of the file servers and of the block targets.
 hapair_library(hapair_agent_files UNITY
-  SOURCES files/client_host.cc files/name_relay.cc files/saved_answers.cc files/settings.cc
+  SOURCES files/client_host.cc files/name_relay.cc files/saved_answers.cc files/settings.cc files/state_folder.cc
           nfs/export_table.cc nfs/nfs_exports.cc nfs/nfs_options.cc smb/samba_config.cc smb/smb_settings.cc
   LINKS fmt::fmt hapair_ccm_config resolv Threads::Threads
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)

@@ -1,6 +1,9 @@
 #include "agent/types/nfs/export_table.h"
 
 #include <fmt/core.h>
+#include <linux/magic.h>
+#include <sys/vfs.h>
+#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <set>
@@ -57,6 +60,21 @@ class ClientResolver {
   std::map<std::string, std::vector<std::string>> addresses_;  // by name
 };
 
+// An empty file system covers the state for the clients of the whole pool, once root on one of them is root here.
+// Without an export of its own, nfsd would show what lies below it.
+void add_state_cover(const std::string& directory, ExportTable& table) {
+  const auto whole = std::ranges::find(table.exports, "", &NfsExport::folder);
+  NfsExport cover{directory + "/.hapair-nfs", "/.hapair-nfs", "", {}};
+  struct statfs info{};
+  if (whole == table.exports.end() || !folder_problem(cover.path).empty() || ::statfs(cover.path.c_str(), &info) != 0)
+    return;
+  if (info.f_type != TMPFS_MAGIC && std::ranges::none_of(whole->clients, &NfsClient::may_be_root)) return;
+  for (const NfsClient& client : whole->clients)
+    cover.clients.push_back(
+        {client.host, "sync,no_subtree_check,fsid=" + fsid_of(cover.folder) + ",ro,nohide,insecure,all_squash"});
+  table.exports.push_back(std::move(cover));
+}
+
 using Grant = std::pair<std::string, std::string>;  // a path and a client
 
 // The options of each grant in a table of "PATH CLIENT(OPTIONS)..." lines. exportfs ignores the case of a client.
@@ -100,10 +118,11 @@ ExportTable resolve_exports(const Settings& settings) {
     if (!problem.tolerated) table.problems.push_back(problem.parameter + ": " + problem.text);
   }
   std::error_code ignored;
-  const std::string directory = std::filesystem::weakly_canonical(settings("directory") + "/.", ignored);
+  std::string directory = std::filesystem::weakly_canonical(settings("directory") + "/.", ignored);
+  directory.erase(directory.find_last_not_of('/') + 1);
   ClientResolver resolver;
   for (NfsExport& entry : parsed.exports) {
-    entry.path = directory.substr(0, directory.find_last_not_of('/') + 1) + entry.folder;
+    entry.path = directory + entry.folder;
     if (std::string problem = folder_problem(entry.path); !problem.empty()) {
       table.problems.push_back(std::move(problem));
       continue;
@@ -111,6 +130,7 @@ ExportTable resolve_exports(const Settings& settings) {
     entry.clients = resolver.resolve(entry, table.unresolved);
     if (!entry.clients.empty()) table.exports.push_back(std::move(entry));
   }
+  add_state_cover(directory, table);
   return table;
 }
 

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <map>
 #include <utility>
+#include "agent/base/os/text.h"
 #include "agent/types/files/stable_hash.h"
 #include "agent/types/nfs/nfs_options.h"
 #include "ccm/base/escape.h"
@@ -25,9 +26,6 @@ std::string normal_path(const std::string& path) {
   if (normal.ends_with('/')) normal.pop_back();
   return normal;
 }
-
-// The dash keeps exportfs from reading it as a number.
-std::string fsid_of(const std::string& folder) { return stable_hash(folder).insert(16, "-"); }
 
 std::string_view take_front(std::string_view& text, std::size_t length) {
   const std::string_view front = text.substr(0, length);
@@ -177,7 +175,15 @@ class ExportParser {
 }  // namespace
 
 bool NfsClient::may_write() const { return last_of(options, "rw", "ro") == "rw"; }
+bool NfsClient::may_be_root() const {
+  const bool unsquashed = last_of(options, "root_squash", "no_root_squash") == "no_root_squash" &&
+                          last_of(options, "all_squash", "no_all_squash") != "all_squash";
+  return unsquashed || parse_number<int>(value_of(options, "anonuid")) == 0;
+}
 bool NfsClient::is_async() const { return last_of(options, "sync", "async") == "async"; }
+
+// The dash keeps exportfs from reading it as a number.
+std::string fsid_of(const std::string& folder) { return stable_hash(folder).insert(16, "-"); }
 
 NfsExports parse_exports(const Settings& settings) {
   ExportParser parser(settings);

@@ -13,6 +13,7 @@ struct NfsClient {
   std::string options;  // separated by commas; a later one overrides an earlier one
 
   [[nodiscard]] bool may_write() const;
+  [[nodiscard]] bool may_be_root() const;
   [[nodiscard]] bool is_async() const;
 };
 
@@ -29,6 +30,8 @@ struct NfsExports {
   std::vector<SettingProblem> problems;
 };
 
+// The ID in the file handles of an export; see NfsExport::folder.
+std::string fsid_of(const std::string& folder);
 NfsExports parse_exports(const Settings& settings);
 // Read-only exports that a client can write to through the export of a folder above them.
 std::vector<std::string> export_warnings(const std::vector<NfsExport>& exports);

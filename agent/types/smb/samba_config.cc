@@ -1,5 +1,6 @@
 #include "agent/types/smb/samba_config.h"
 
+#include <fcntl.h>
 #include <fmt/core.h>
 #include <netdb.h>
 #include <sys/stat.h>
@@ -86,14 +87,13 @@ bool admits(const ClientHost& client, const ClientHost& address) {
 std::string make_share_folder(const std::string& directory, const std::string& folder) {
   const std::string whole = directory + "/" + folder;
   std::string path = directory;
+  Fd above(::open(directory.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   for (const auto& part : std::filesystem::path(folder)) {
     path += "/" + part.string();
-    struct stat info{};
-    if (::lstat(path.c_str(), &info) == 0) {
-      if (!S_ISDIR(info.st_mode)) return shown(path) + " is not a folder; a share cannot use a file or a symbolic link";
-    } else if (::mkdir(path.c_str(), path == whole ? 01777 : 0755) != 0) {
+    if (::mkdirat(above.get(), part.c_str(), path == whole ? 01777 : 0755) != 0 && errno != EEXIST)
       return errno_text("cannot create " + shown(path));
-    }
+    above = Fd(::openat(above.get(), part.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+    if (!above.valid()) return shown(path) + " is not a folder; a share cannot use a file or a symbolic link";
   }
   return {};
 }

@@ -102,9 +102,14 @@ std::expected<void, std::string> write_archive(const ReportFiles& files, const s
   const Fd created(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
   std::string problem = !created.valid() ? errno_text(path) : written ? "" : "cannot write to " + folder;
   if (problem.empty()) {
-    const agent::ProcessResult ran =
-        run_for_report({agent::program_named("tar"), "--force-local", "-czf", path, "-C", folder, "hapair-report"});
+    const agent::ProcessResult ran = run_for_report(
+        {agent::program_named("tar"), "--force-local", "-czf", folder + "/archive", "-C", folder, "hapair-report"});
     if (!ran.succeeded()) problem = agent::objection_of(ran, "tar");
+    // Through the descriptor, because another account may own the folder and replace the name.
+    if (problem.empty() &&
+        !(std::ofstream("/proc/self/fd/" + std::to_string(created.get())) << std::ifstream(folder + "/archive").rdbuf())
+             .flush())
+      problem = errno_text(path);
   }
   std::filesystem::remove_all(folder, ignored);
   if (problem.empty()) return {};

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "agent/types/files/name_relay.h"
+#include "agent/types/files/state_folder.h"
 #include "agent/types/nfs/export_table.h"
 #include "agent/types/smb/samba_config.h"
 #include "ccm/base/fd.h"
@@ -39,13 +40,21 @@ Output run(const std::string& command, const std::vector<std::string>& words) {
   if (command == "verify-exports" && words.size() == 3) return verify_exports(words);
   if (command == "samba-config" && words.empty()) return samba_config(parameter);
   if (command == "refused-addresses") return refused_addresses(parameter, words);
+  if (command == "open-state" && words.size() == 2) {
+    const auto opened = open_state_folder(words[0], words[1]);
+    return opened ? Output() : std::unexpected(opened.error());
+  }
+  if ((command == "lock-state" || command == "unlock-state") && words.size() == 2) {
+    lock_state_folder(words[0], words[1], command == "lock-state");
+    return {};
+  }
   if (command == "relay-names" && words.size() == 3) {
     const auto started = start_name_relay({words[0], words[1], words[2]});
     return started ? Output() : std::unexpected(started.error());
   }
   return std::unexpected(
       "usage: hapair-files exports | verify-exports WANTED ETAB KERNEL | samba-config | refused-addresses ADDRESS... | "
-      "relay-names PROCESS ANSWERS "
+      "open-state|lock-state|unlock-state DIRECTORY NAME | relay-names PROCESS ANSWERS "
       "MARKS\nThe resource agents ocf:hapair:nfs-server and ocf:hapair:smb-server run this program.");
 }
 
