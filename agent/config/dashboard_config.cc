@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cctype>
 #include "agent/base/os/text.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 namespace {
@@ -109,6 +110,12 @@ std::expected<DashboardConfig, ccm::ConfigProblems> load_dashboard_config(const 
   }
   config.port = dashboard.integer<std::uint16_t>("port");
   config.actions = dashboard.boolean("actions");
+  dashboard.leave("operations");
+  if (dashboard.has("operations")) config.operations = dashboard.texts("operations");
+  for (const std::string& operation : config.operations.value_or(std::vector<std::string>())) {
+    if (std::ranges::count(kDashboardOperations, operation) == 0)
+      problems.add(dashboard.path("operations"), "\"" + operation + "\"", joined(kDashboardOperations));
+  }
   config.hosts = dashboard.texts("hosts");
   for (std::string& host : config.hosts) {
     if (!is_host_name(host)) {

@@ -1,8 +1,11 @@
 // The "dashboard" section. Only hapair-dashboard and `hapair check` read it, so an error there cannot stop a pool.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <expected>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,6 +15,10 @@
 namespace hapair::agent {
 
 inline constexpr std::uint16_t kDashboardPort = 7480;
+inline constexpr auto kDashboardOperations = std::to_array<std::string_view>(
+    {"takeover", "giveback", "pool-move", "pool-clear", "pool-stop", "pool-start", "pool-maintenance-on",
+     "pool-maintenance-off", "standby-on", "standby-off", "maintenance-on", "maintenance-off", "resource-restart",
+     "resource-cleanup", "fence-test"});
 
 // Other nodes' dashboards, whose state this one shows too.
 struct FleetPagesConfig {
@@ -26,12 +33,17 @@ struct DashboardConfig {
   std::string state_dir{};  // the reports of drills are there
   std::string address = "127.0.0.1";
   std::uint16_t port = kDashboardPort;  // 0: any free port, which is logged
-  bool actions = false;                 // allow takeover and giveback from the dashboard
+  bool actions = false;                 // allow changes from the dashboard
   std::vector<std::string> hosts{};     // allowed Host names, besides localhost and addresses
   std::string certificate{};            // with its chain; empty: no TLS
   std::string certificate_key{};
   std::vector<std::pair<std::string, std::string>> users{};  // name, hash of the password; empty: no login
   FleetPagesConfig fleet{};
+  std::optional<std::vector<std::string>> operations{};  // those that `actions` allows; not set: all
+
+  [[nodiscard]] bool allows(const std::string& operation) const {
+    return actions && (!operations || std::ranges::count(*operations, operation) > 0);
+  }
 };
 
 bool is_loopback(const std::string& address);

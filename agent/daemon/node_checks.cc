@@ -88,8 +88,10 @@ NodeFaults NodeChecks::faults() {
 }
 
 LocalFacts NodeChecks::facts() const {
-  LocalFacts facts{
-      .file_problem = files_.problem(), .file_needs_restart = files_.needs_restart(), .lossy_links = lossy_links_};
+  LocalFacts facts{.file_problem = files_.problem(),
+                   .file_needs_restart = files_.needs_restart(),
+                   .lossy_links = lossy_links_,
+                   .exposures = files_.exposures()};
   for (PoolIndex i = 0; i < config_.pools.size(); ++i) facts.gaps.push_back(readiness_.gaps(i));
   for (const AddressConflict& each : conflicts_)
     facts.taken_addresses.push_back({each.pool, each.address, each.other_host});

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include "agent/config/exposure.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/health/holds/hold_notes.h"
@@ -34,6 +35,7 @@ struct LocalFacts {
   std::vector<std::vector<ReadinessGap>> gaps{};  // by pool
   std::vector<LossyLink> lossy_links{};
   std::vector<TakenAddress> taken_addresses{};
+  std::vector<Exposure> exposures{};
 };
 
 struct HealthFacts {

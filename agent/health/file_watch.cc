@@ -9,20 +9,25 @@
 namespace hapair::agent {
 namespace {
 
-std::string signature_of(const std::string& file) {
+std::string signature_of(const std::string& file, bool with_content = true) {
   struct stat st{};
   if (::stat(file.c_str(), &st) != 0) return "missing;";
+  if (!with_content) return fmt::format("{} {} {};", st.st_mode, st.st_uid, st.st_gid);
   return fmt::format("{} {} {} {};", st.st_ino, st.st_size, st.st_ctim.tv_sec, st.st_ctim.tv_nsec);
 }
 
 }  // namespace
 
 void FileWatch::look(const AgentConfig& active) {
-  const std::string signature = signature_of(active.source.file()) + signature_of(active.pair.key_file);
+  const std::string& file = active.source.file();
+  std::string signature =
+      signature_of(file) + signature_of(active.pair.key_file) + signature_of(file.substr(0, file.rfind('/')), false);
+  for (const std::string& path : password_files(active)) signature += signature_of(path);
   if (signature == signature_ && compared_with_ == active.document) return;
   signature_ = signature;
   compared_with_ = active.document;
   const auto written = load_agent_config(active.source.file(), active.places);
+  exposures_ = exposures_of(written ? *written : active);
   const auto keys = ccm::load_keys(active.pair.key_file);
   problem_ = !written                                                 ? written.error().lines().front()
              : !keys                                                  ? keys.error()

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "agent/config/agent_config.h"
+#include "agent/config/exposure.h"
 
 namespace hapair::agent {
 
@@ -23,6 +23,7 @@ class FileWatch {
   [[nodiscard]] const std::string& problem() const { return problem_; }
   // The file has a change that a reload cannot apply.
   [[nodiscard]] bool needs_restart() const { return needs_restart_; }
+  [[nodiscard]] const std::vector<Exposure>& exposures() const { return exposures_; }
 
  private:
   std::string key_fingerprint_;
@@ -31,6 +32,7 @@ class FileWatch {
   std::uint16_t faults_ = 0;
   std::string problem_;
   bool needs_restart_ = false;
+  std::vector<Exposure> exposures_;
 };
 
 }  // namespace hapair::agent

@@ -15,13 +15,18 @@ constexpr KeyDefinition kKeys[] = {
 
 }  // namespace
 
-const KeyDefinition& definition_of(std::string_view path) {
+const KeyDefinition* find_definition(std::string_view path) {
   std::string general;
   for (const char c : path) {
     if (c == ']' || !general.ends_with('[')) general += c;
   }
   const auto* const found = std::ranges::find(kKeys, general, &KeyDefinition::path);
-  HAPAIR_CHECK(found != std::end(kKeys), "a key that the parser reads is missing from the schema");
+  return found == std::end(kKeys) ? nullptr : found;
+}
+
+const KeyDefinition& definition_of(std::string_view path) {
+  const KeyDefinition* found = find_definition(path);
+  HAPAIR_CHECK(found != nullptr, "a key that the parser reads is missing from the schema");
   return *found;
 }
 

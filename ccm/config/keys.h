@@ -23,6 +23,8 @@ struct KeyDefinition {
   [[nodiscard]] std::size_t max_items() const { return static_cast<std::size_t>(max); }
 };
 
+// Null if the schema has no such key.
+const KeyDefinition* find_definition(std::string_view path);
 // The path may have indexes, as in "pools[0].name". The key must be in the schema.
 const KeyDefinition& definition_of(std::string_view path);
 

@@ -38,9 +38,15 @@ void add_parts(std::string_view value, std::vector<std::string>& secrets) {
 bool names_secret(std::string_view name) {
   const std::string key = in_lower_case(std::string(name));
   if (key.ends_with("_file")) return false;
-  constexpr std::array kWords{"pass",       "pwd",  "secret", "token",     "key",  "community",
-                              "credential", "auth", "chap",   "recipient", "users"};
+  constexpr std::array kWords{"pass", "pwd",  "secret",    "token", "key", "community", "credential",
+                              "auth", "chap", "recipient", "users", "_kg", "-kg"};
   return std::ranges::any_of(kWords, [&key](const char* word) { return key.contains(word); });
+}
+
+bool names_password(std::string_view name) {
+  const std::string key = in_lower_case(std::string(name));
+  return std::ranges::any_of(std::array{"password", "passwd", "secret", "token", "community", "_kg", "-kg"},
+                             [&key](const char* word) { return key.ends_with(word); });
 }
 
 bool holds_secret(std::string_view value) {

@@ -12,6 +12,8 @@ namespace hapair::agent {
 
 // Whether a key or option with this name may hold a secret.
 bool names_secret(std::string_view name);
+// Whether it is certain to hold one.
+bool names_password(std::string_view name);
 // Whether the value contains a secret, such as "password=x" in a list of options or "//user:password@" in a URL.
 bool holds_secret(std::string_view value);
 // The values that are secret by their name or form, except those so short that they would match ordinary text.

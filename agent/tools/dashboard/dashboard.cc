@@ -24,6 +24,7 @@ namespace {
 using control::v1::Request;
 
 constexpr const char* kJson = "application/json";
+constexpr const char* kNotListed = "this operation is not among dashboard.operations";
 constexpr Duration kWaitLimit = std::chrono::seconds(2);
 
 std::string random_token() {
@@ -48,10 +49,12 @@ void answer(httplib::Response& response, const control::v1::CommandReply& reply)
 LiveOptions completed(LiveOptions live, const std::string& socket, const std::string& token,
                       const agent::DashboardConfig& config) {
   live.socket = socket;
-  live.greeting = cli::line_of({{"token", token},
-                                {"actions", config.actions},
-                                {"fleet_pages", !config.fleet.pages.empty()},
-                                {"version", hapair::version()}});
+  live.greeting = cli::line_of(
+      {{"token", token},
+       {"actions", config.actions},
+       {"operations", config.operations ? cli::Json(*config.operations) : cli::Json(agent::kDashboardOperations)},
+       {"fleet_pages", !config.fleet.pages.empty()},
+       {"version", hapair::version()}});
   return live;
 }
 
@@ -277,6 +280,7 @@ std::string Dashboard::actor(const httplib::Request& request) {
 }
 
 void Dashboard::act(const httplib::Request& request, httplib::Response& response, bool takeover) {
+  if (!config_.allows(takeover ? "takeover" : "giveback")) return refuse(response, 403, kNotListed);
   const PoolsAsked asked = pools_asked(request.body);
   if (!asked.problem.empty()) return refuse(response, 400, asked.problem);
   auto client = cli::ControlClient::connect(socket_, kWaitLimit);
@@ -293,6 +297,8 @@ void Dashboard::act(const httplib::Request& request, httplib::Response& response
 void Dashboard::operate(const httplib::Request& request, httplib::Response& response) {
   auto order = operation_asked(request.body);
   if (!order) return refuse(response, 400, order.error());
+  if (!config_.allows(nlohmann::json::parse(request.body).value("action", "")))
+    return refuse(response, 403, kNotListed);
   order->set_on_behalf(actor(request));
   const auto reply = run_operation(socket_, *order);
   if (!reply) return refuse(response, 503, reply.error().text);

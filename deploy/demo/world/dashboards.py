@@ -11,6 +11,8 @@ from .world import programs_below
 
 PROGRAM = "hapair-dashboard"
 FIRST_PORT = 7480  # hapair's own default
+OPERATIONS = ("takeover giveback pool-move pool-clear pool-stop pool-start pool-maintenance-on pool-maintenance-off "
+              "standby-on standby-off maintenance-on maintenance-off resource-restart resource-cleanup fence-test").split()
 
 
 def port_for(node):
@@ -27,7 +29,7 @@ def port_for(node):
 
 def configured(node, configuration):
     """Who reaches this machine's loopback may move the demonstration's pools."""
-    return {**configuration, "dashboard": {"port": port_for(node), "actions": True}}
+    return {**configuration, "dashboard": {"port": port_for(node), "actions": True, "operations": OPERATIONS}}
 
 
 class Dashboards:

@@ -73,7 +73,8 @@ std::expected<void, std::string> install_file(const std::string& path, const std
     const auto previous = read_file(path, ccm::kMaxConfigBytes);
     if (!previous) return std::unexpected(previous.error());
     if (*previous == content) return {};
-    if (auto kept = replace_file(path + "~", *previous, Durability::on_disk, old.st_mode & 0777U); !kept) return kept;
+    mode &= old.st_mode;
+    if (auto kept = replace_file(path + "~", *previous, Durability::on_disk, mode); !kept) return kept;
   }
   if (auto written = replace_file(path, content, Durability::on_disk, mode); !written) return written;
   if (existed && ::chown(path.c_str(), old.st_uid, old.st_gid) != 0) return std::unexpected(errno_text(path));

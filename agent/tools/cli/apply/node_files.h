@@ -41,7 +41,7 @@ std::string node_name_file(const Common& common);
 // Covers every key in the file; empty if the file is missing or invalid.
 std::string key_file_fingerprint(const std::string& file);
 
-// Keeps the previous content as FILE~, and the previous owner.
+// Keeps the previous content as FILE~, and the previous owner. The mode is never loosened.
 std::expected<void, std::string> install_file(const std::string& path, const std::string& content, unsigned mode);
 
 // Excludes other runs on this node for as long as the descriptor is open.

@@ -65,13 +65,13 @@ class PairApply {
     if (const auto keys = ccm::load_keys(key_file); !keys) return {keys.error()};
     struct stat file{};
     ::stat(common_.config.c_str(), &file);
-    const bool new_password = has_fence_password(request_.text) && !has_fence_password(pair_.text);
+    const bool new_password = has_password(request_.text) && !has_password(pair_.text);
     std::vector<std::string> problems;
     for (const std::size_t node : {kOwnNode, kPartnerNode}) {
       Delivery& delivery = deliveries_.at(node);
       delivery.node = nodes_.at(node).name();
       delivery.text = request_.text;
-      delivery.mode = file.st_mode & (new_password ? 0600U : 0666U);
+      delivery.mode = file.st_mode & (new_password ? 0600U : 0644U);
       delivery.key_fingerprint = key_file_fingerprint(key_file);
       delivery.file_fingerprint = (node == kOwnNode ? pair_.own : pair_.theirs).file_fingerprint;
       // Runs on both nodes at once wait for each other's lock, so one of them gives up first.

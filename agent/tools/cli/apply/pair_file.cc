@@ -196,10 +196,11 @@ std::expected<void, std::string> replace_power_device(ConfigText& file, const st
   return {};
 }
 
-bool has_fence_password(const std::string& text) {
+bool has_password(const std::string& text) {
   const nlohmann::json flat = parse_config_text(text).flatten();
   for (const auto& [pointer, value] : flat.items()) {
     const std::string name = pointer.substr(pointer.rfind('/') + 1);
+    if (agent::names_password(name)) return true;
     if (pointer.contains("/fencing/devices/") && agent::names_secret(name) && !name.ends_with("_script")) return true;
   }
   return false;

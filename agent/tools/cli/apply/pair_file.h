@@ -40,7 +40,7 @@ std::expected<TextPath, std::string> bmc_address_path(const ConfigText& file, co
 std::expected<void, std::string> replace_power_device(ConfigText& file, const std::string& node,
                                                       const PlannedFence& fence);
 
-// True if a fence device has a password in the file itself.
-bool has_fence_password(const std::string& text);
+// True if the file itself has a password.
+bool has_password(const std::string& text);
 
 }  // namespace hapair::cli

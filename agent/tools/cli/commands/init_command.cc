@@ -58,10 +58,12 @@ std::string new_key() {
 std::expected<void, std::string> write_file(const PlannedFile& file) {
   const std::string fresh = file.path + ".new";
   ::unlink(fresh.c_str());
-  const Fd fd(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, file.mode));
+  struct stat old{};
+  const mode_t mode = ::stat(file.path.c_str(), &old) == 0 ? file.mode & old.st_mode : file.mode;
+  const Fd fd(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
   if (!fd.valid()) return std::unexpected(errno_text(fresh + " cannot be written"));
   const bool written =
-      ::fchmod(fd.get(), file.mode) == 0 &&
+      ::fchmod(fd.get(), mode) == 0 &&
       ::write(fd.get(), file.content.data(), file.content.size()) == static_cast<ssize_t>(file.content.size()) &&
       ::fsync(fd.get()) == 0;
   const std::string failure = written ? "" : errno_text(fresh + " cannot be written");
@@ -155,7 +157,7 @@ std::vector<std::string> problems_of(const std::string& one, const std::string& 
   problems = agent::compare(*first, *second).problems;
   for (const agent::Conflict& conflict : conflicts_in(*first, *second)) problems.push_back(conflict.text);
   for (CheckFindings found :
-       {check_types(first->pair, first->pools, first->source, false), check_password_files(*first)})
+       {check_types(first->pair, first->pools, first->source, false), check_fence_options(*first)})
     std::ranges::move(found.problems, std::back_inserter(problems));
   return problems;
 }

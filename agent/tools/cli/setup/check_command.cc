@@ -109,9 +109,10 @@ NodeCheck check_node(const agent::AgentConfig& config, const std::vector<std::st
   for (const std::string& problem : check.reservations.problems)
     problems.push_back(config.source.file() + ": " + problem);
   check_boot_id(config, problems);
+  for (const agent::Exposure& each : agent::exposures_of(config)) warnings.push_back(each.text + "; " + each.remedy);
   for (CheckFindings more :
        {check_fence_devices(config), CheckFindings{agent::programs_missing(config), check.reservations.warnings},
-        check_password_files(config, expected_files), check_types(config.pair, config.pools, config.source, true),
+        check_fence_options(config, expected_files), check_types(config.pair, config.pools, config.source, true),
         check_resources(config), check_readiness(config), check_storage(config), check_network_managers(config),
         compare_sections(config)}) {
     std::ranges::move(more.problems, std::back_inserter(problems));

@@ -4,14 +4,13 @@
 #include <map>
 #include <string>
 #include <vector>
-#include "agent/config/agent_config.h"
+#include "agent/config/exposure.h"
 #include "agent/types/setup/check_findings.h"
 
 namespace hapair::cli {
 
-std::vector<std::string> password_files(const agent::AgentConfig& config);
 std::vector<std::string> missing_password_files(const agent::AgentConfig& config);
-CheckFindings check_password_files(const agent::AgentConfig& config, const std::vector<std::string>& expected = {});
+CheckFindings check_fence_options(const agent::AgentConfig& config, const std::vector<std::string>& expected = {});
 
 // This node's addresses on its rails and networks, normalized and without duplicates.
 std::vector<std::string> link_addresses(const agent::AgentConfig& config);

@@ -1,8 +1,10 @@
 // --- the operations that a node or a pool offers, each with what clients will notice ---
-/* global summaryOf */
+/* global greeting, summaryOf */
 /* exported moveOf, nodeOperations, poolOperations */
 
 const PAUSE = "Clients pause for a few seconds, and then continue.";
+
+const isAllowed = (each) => Boolean(each) && greeting.operations.includes(each.body.action ?? each.path);
 
 // The pool's main button; null while it moves.
 function moveOf(pool) {
@@ -44,7 +46,7 @@ function poolOperations(pool) {
     here && operation(`Restart a resource of ${name}`, `The resource and those that depend on it restart on ${here}. ${PAUSE}`, of("resource-restart"), { resources }),
     operation(`Clean up ${name}`, "Both nodes forget the pool's failures and retry now. A working pool keeps running, but a postponed giveback may follow.",
       of("resource-cleanup"), { resources }),
-  ].filter(Boolean);
+  ].filter(isAllowed);
 }
 
 function nodeOperations(node) {
@@ -61,5 +63,5 @@ function nodeOperations(node) {
         { hold: true, needsReason: true })),
     own && status.fence_devices.length > 0 && operation(`Test the fence devices of ${node}`,
       "Each device is asked for the partner's power state. Nothing is switched, and clients notice nothing.", { action: "fence-test" }),
-  ].filter(Boolean);
+  ].filter(isAllowed);
 }

@@ -66,7 +66,7 @@ function showPool(li, pool) {
   li.querySelector(".more").hidden = !offersMenus();
   const button = li.querySelector(".move");
   const move = moveOf(pool);
-  button.hidden = !greeting.actions || !move;
+  button.hidden = !greeting.actions || !isAllowed(move);
   if (move) say(button, move.label);
   // Of a pool that is elsewhere nothing runs here, and that is no news.
   const shown = HERE.includes(pool.state) ? pool.resources : [];

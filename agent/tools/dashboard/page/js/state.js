@@ -11,7 +11,7 @@ const EVENTS_MS = 5000;
 const MANY_POOLS = 6;
 const NS_PER_MS = 1e6;
 
-let greeting = { token: "", actions: false, fleet_pages: false, version: "" };
+let greeting = { token: "", actions: false, operations: [], fleet_pages: false, version: "" };
 let status = null;
 let lastEvent = 0;
 let opensNext = 0; // a decision that this page asked for

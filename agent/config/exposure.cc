@@ -1,0 +1,60 @@
+#include "agent/config/exposure.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "agent/base/os/secrets.h"
+#include "agent/config/dashboard_config.h"
+#include "agent/config/fence_config.h"
+
+namespace hapair::agent {
+namespace {
+
+bool has_passwords(const nlohmann::json& value) {
+  if (!value.is_structured()) return false;
+  for (const auto& [key, member] : value.items()) {
+    if (names_password(key) || has_passwords(member)) return true;
+  }
+  return false;
+}
+
+// Only an entry's owner can replace it in a sticky folder.
+void check_mode(const std::string& path, bool secret, std::vector<Exposure>& found) {
+  struct stat info{};
+  if (::stat(path.c_str(), &info) != 0 || (S_ISDIR(info.st_mode) && (info.st_mode & S_ISVTX) != 0)) return;
+  const bool group_writes = (info.st_mode & S_IWGRP) != 0 && info.st_gid != ::getegid();
+  if ((info.st_mode & S_IWOTH) != 0 || group_writes || (info.st_uid != 0 && info.st_uid != ::geteuid()))
+    found.push_back({"other accounts can change " + path, "run: chown root " + path + " && chmod go-w " + path});
+  if (secret && (info.st_mode & S_IROTH) != 0)
+    found.push_back({"every account can read the passwords in " + path, "run: chmod o-r " + path});
+}
+
+}  // namespace
+
+std::vector<std::string> password_files(const AgentConfig& config) {
+  std::vector<std::string> files;
+  for (const FenceDeviceConfig& device : config.fencing.devices) {
+    const auto file = fence_option(device, "password_file");
+    if (file && std::ranges::count(files, *file) == 0) files.push_back(*file);
+  }
+  return files;
+}
+
+std::vector<Exposure> exposures_of(const AgentConfig& config) {
+  std::vector<Exposure> found;
+  const std::string file = config.source.file();
+  check_mode(file, config.document && has_passwords(*config.document), found);
+  check_mode(std::filesystem::path(file).parent_path(), false, found);
+  for (const std::string& path : password_files(config)) check_mode(path, true, found);
+  if (const auto dashboard = load_dashboard_config(file);
+      dashboard && dashboard->actions && dashboard->users.empty() && !dashboard->operations)
+    found.push_back({"every local account can stop pools through the dashboard",
+                     "set dashboard.users, or list what anyone may do in dashboard.operations"});
+  return found;
+}
+
+}  // namespace hapair::agent

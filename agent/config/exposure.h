@@ -1,0 +1,20 @@
+// Finds files and settings through which an ordinary account could control the pair, or read its passwords.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "agent/config/agent_config.h"
+
+namespace hapair::agent {
+
+struct Exposure {
+  std::string text;
+  std::string remedy;
+};
+
+std::vector<std::string> password_files(const AgentConfig& config);
+// Reads the modes of this node's files.
+std::vector<Exposure> exposures_of(const AgentConfig& config);
+
+}  // namespace hapair::agent
