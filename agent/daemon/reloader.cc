@@ -8,6 +8,7 @@
 
 #include "agent/daemon/engine_config.h"
 #include "agent/daemon/reload_plan.h"
+#include "agent/types/resource_type.h"
 #include "ccm/base/join.h"
 #include "ccm/config/accepted_config.h"
 #include "ccm/config/early_boot_note.h"
@@ -70,6 +71,8 @@ std::expected<Reloader::Pending, std::string> Reloader::prepare(const std::strin
   }
   ConfigChange change = change_between(config_, *next);
   if (!change.by_restart.empty()) return std::unexpected(some_of(change.by_restart));
+  if (const Lines widened = widened_access(config_.pools, next->pools); !widened.empty())
+    return std::unexpected(some_of(widened));
   std::vector<std::string> conflicts;
   for (const Conflict& conflict : pools_.storage().conflicts_in(*next)) conflicts.push_back(conflict.text);
   if (!conflicts.empty()) return std::unexpected(some_of(conflicts, " (hapair check)"));

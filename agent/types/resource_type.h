@@ -26,6 +26,7 @@ struct TypeTraits {
   std::vector<Need> software{};  // the programs and modules that it always needs
   // A reload applies these by running `start` again. The agent marks them as reloadable in its metadata.
   std::vector<std::string_view> live_parameters{};
+  std::string_view access_parameter{};   // lists the clients, and admits every host if it is empty
   std::string_view address_parameter{};  // has the service address that it configures
   std::string_view mount_parameter{};    // has the directory that it mounts, whose I/O is then checked
   std::string_view namespace_folder{};   // has the handles of a file server's namespaces
@@ -102,6 +103,8 @@ const ResourceType& type_of(const ResourceConfig& resource);
 // Like type_of(), but another provider's agent counts as the one that has its name. For cautious answers only.
 const ResourceType& namesake_of(const ResourceConfig& resource);
 ResourceConfig without_live_parameters(ResourceConfig resource);
+// For each list of clients that `next` empties, why that is refused. Revoking the last client must not admit everyone.
+Lines widened_access(const PoolList& active, const PoolList& next);
 // The traits of the first resource that offers a service. Their `service` is empty if there is none.
 const TypeTraits& service_of(const PoolConfig& pool);
 

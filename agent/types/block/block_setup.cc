@@ -46,6 +46,22 @@ void BlockSetup::keep(const std::string& name, const block::Target& own, const s
   if (pool.option("serial").empty()) pool.options["serial"] = {own.disks.empty() ? serial : own.disks.front().identity};
 }
 
+void BlockSetup::review_access(const ResourceConfig& resource, const std::string& parameter, bool has_chap,
+                               Review& review) {
+  const std::vector<std::string> hosts = files::split_trimmed(resource.parameter(parameter), " ,\t\r\n");
+  const std::string list = joined(hosts);
+  const std::string who = list.empty() || list == "*" ? "every host" : list == "none" ? "no host" : list;
+  review.grant(who + " may read and write the disks" + (has_chap ? ", with CHAP" : ""));
+  if (!hosts.empty()) return;
+  if (resource.provider == "hapair" &&
+      std::ranges::count(resource.parameters, parameter, &agent::ParameterList::value_type::first) > 0)
+    return review.problem(parameter, R"(an empty list admits every host; write "none" for no host, or "*" for all)");
+  if (!has_chap)
+    review.warn("", fmt::format("every host that reaches {} can read and write its disks; list the clients in {}{}",
+                                review.pool->name.view(), parameter,
+                                resource.provider == "hapair" ? R"(, or write "*" there)" : ""));
+}
+
 void BlockSetup::require_address_of_pool(const char* parameter, const std::string& address, Review& review) {
   const auto has_it = [&address](const ResourceConfig& each) {
     return each.agent != "nvme-port" && normal_address(each.parameter("ip")) == address;

@@ -19,6 +19,9 @@ class BlockSetup : public TypeSetup {
   static std::string host_list(const PlannedPool& pool);
   // `own` has the disks if the resource is hapair's target. `serial` is the parameter of Debian's agent.
   static void keep(const std::string& name, const block::Target& own, const std::string& serial, PlannedPool& pool);
+  // Says who has access. `parameter` has the list of hosts.
+  static void review_access(const ResourceConfig& resource, const std::string& parameter, bool has_chap,
+                            Review& review);
   // Otherwise a client could reach the old target after the pool has moved, or none at all.
   static void require_address_of_pool(const char* parameter, const std::string& address, Review& review);
 };

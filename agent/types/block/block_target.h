@@ -36,7 +36,7 @@ class BlockTarget final : public ResourceType {
   }
   // Only a restart disconnects the hosts that an open target has let in.
   void drop_live_parameters(ResourceConfig& resource) const override {
-    if (target_of(resource).hosts.empty()) resource.parameters.emplace_back("open", "");
+    if (target_of(resource).open) resource.parameters.emplace_back("open", "");
     ResourceType::drop_live_parameters(resource);
   }
   Lines exports(const ResourceConfig& resource) const override {

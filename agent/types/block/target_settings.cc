@@ -138,6 +138,14 @@ void add_once(std::vector<std::string>& list, const std::string& item) {
   if (std::ranges::count(list, item) == 0) list.push_back(item);
 }
 
+// The whole list may be "*" or "none". Without it, the target is open too.
+std::vector<std::string> host_names(const std::string& list, Target& target) {
+  std::vector<std::string> names = split_trimmed(list, kListSeparators);
+  if (names.size() == 1 && names.front() == "none") return {};
+  target.open = names.empty() || (names.size() == 1 && names.front() == "*");
+  return target.open ? std::vector<std::string>() : names;
+}
+
 }  // namespace
 
 std::string digits_for(const std::string& text) { return files::stable_hash(text + "; hapair's disk identity"); }
@@ -147,7 +155,7 @@ Target parse_iscsi_target(const Settings& settings) {
   if (!is_iscsi_name(target.name))
     target.problems.push_back(refusal("iqn", target.name, "a name such as iqn.2026-01.org.example:pool-a"));
   parse_disks(settings, kLunRules, target);
-  for (const std::string& name : split_trimmed(settings("initiators"), kListSeparators)) {
+  for (const std::string& name : host_names(settings("initiators"), target)) {
     add_once(target.hosts, name);
     if (!is_iscsi_name(name))
       target.problems.push_back(refusal(
@@ -176,7 +184,7 @@ Target parse_nvme_target(const Settings& settings) {
   if (!letters_and(target.serial, "._-") || target.serial.size() > kLongestSerial)
     target.problems.push_back(refusal("serial", target.serial, "1 to 20 letters and digits"));
   parse_disks(settings, kNamespaceRules, target);
-  for (const std::string& name : split_trimmed(settings("hosts"), kListSeparators)) {
+  for (const std::string& name : host_names(settings("hosts"), target)) {
     add_once(target.hosts, name);
     if (!is_nvme_name(name) || !name.starts_with("nqn."))
       target.problems.push_back(

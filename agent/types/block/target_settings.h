@@ -22,11 +22,12 @@ struct Disk {
 struct Target {
   std::string name;  // the IQN or NQN
   std::vector<Disk> disks;
-  std::vector<std::string> hosts;      // empty: anyone
+  std::vector<std::string> hosts;      // empty if it is open, or closed to all
   std::vector<std::string> portals{};  // iSCSI only: "192.0.2.10:3260" or "[2001:db8::10]:3260"
   std::string chap_file{};             // iSCSI only
   std::string serial{};                // NVMe only
   std::vector<SettingProblem> problems{};
+  bool open = false;  // to every host
 };
 
 struct NvmePort {

@@ -45,7 +45,8 @@ DrbdConfig drbd_in(const ResourceConfig& resource) {
                     .partner_disk = disk.starts_with('/') ? disk : value_for(disk, resource.partner),
                     .address = value_for(addresses, resource.node),
                     .partner_address = value_for(addresses, resource.partner),
-                    .port = port.empty() ? kFirstDrbdPort + std::min(minor, kHighestMinor) : number_in(port)};
+                    .port = port.empty() ? kFirstDrbdPort + std::min(minor, kHighestMinor) : number_in(port),
+                    .verify_partner = resource.parameter("verify_partner") == "true"};
 }
 
 class Drbd final : public ResourceType {
@@ -97,8 +98,9 @@ class Drbd final : public ResourceType {
 }  // namespace
 
 Types drbd_types() {
-  static const Drbd kType(
-      {.name = "drbd", .software = {{Need::Kind::program, "drbdadm", "drbd-utils"}, {Need::Kind::module, "drbd"}}});
+  static const Drbd kType({.name = "drbd",
+                           .software = {{Need::Kind::program, "drbdadm", "drbd-utils"}, {Need::Kind::module, "drbd"}},
+                           .live_parameters = {"verify_partner"}});
   return {&kType};
 }
 

@@ -24,6 +24,7 @@ struct DrbdConfig {
   std::string address;
   std::string partner_address;
   int port = 0;
+  bool verify_partner = false;  // the link is authenticated with a secret that is derived from the pair's key
 
   [[nodiscard]] std::string device() const { return "/dev/drbd" + std::to_string(minor); }
 };

@@ -5,6 +5,7 @@
 #include <array>
 #include <map>
 #include <sstream>
+#include "agent/base/os/text.h"
 
 namespace hapair::agent {
 namespace {
@@ -39,7 +40,8 @@ std::string node_section(const std::string& name, const std::string& disk, const
 
 // The ping settings find a dead link in at most 4.5 s, and ride out a pause of 3 s. ko-count gives up on a
 // partner's disk that hangs after 18 s.
-std::string drbd_resource_file(const DrbdConfig& drbd, const std::string& host_name) {
+std::string drbd_resource_file(const DrbdConfig& drbd, const std::string& host_name,
+                               const std::string& authentication) {
   return fmt::format(R"(# Written by hapair prepare.
 resource "{}" {{
   device {} minor {};
@@ -51,7 +53,7 @@ resource "{}" {{
     connect-int 2;
     ko-count 3;
     verify-alg sha256;
-  }}
+{}  }}
   disk {{
     fencing resource-and-stonith;
     on-io-error detach;
@@ -64,9 +66,22 @@ resource "{}" {{
   }}
 {}{}}}
 )",
-                     drbd.resource, drbd.device(), drbd.minor, drbd.program,
+                     drbd.resource, drbd.device(), drbd.minor, authentication, drbd.program,
                      node_section(host_name, drbd.disk, drbd.address, drbd.port),
                      node_section("partner-of-" + host_name, drbd.partner_disk, drbd.partner_address, drbd.port));
+}
+
+std::string authentication_in(const std::string& file_text) {
+  std::string lines;
+  std::istringstream words(file_text);
+  for (std::string word, value; words >> word;) {
+    if (word.starts_with('#')) std::getline(words, value);
+    if (word != "cram-hmac-alg" && word != "shared-secret") continue;
+    const bool quoted = (words >> std::ws).peek() == '"';
+    std::getline(words.ignore(quoted ? 1 : 0), value, quoted ? '"' : ';');
+    lines += fmt::format("    {} \"{}\";\n", word, quoted ? value : trimmed(value));
+  }
+  return lines;
 }
 
 std::vector<std::string> unsafe_drbd_settings(const DrbdConfig& drbd, std::string_view up, std::string_view handler) {

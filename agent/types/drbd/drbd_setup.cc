@@ -5,6 +5,7 @@
 #include <unistd.h>
 #include <algorithm>
 #include <chrono>
+#include "agent/base/os/printable.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "agent/types/drbd/drbd_settings.h"
@@ -22,10 +23,21 @@ bool is_foreign_file(const agent::DrbdConfig& drbd) {
   return !drbd.disk.empty() && !text.empty() && !text.starts_with("# Written by hapair");
 }
 
-std::string wanted_resource_file(const agent::DrbdConfig& drbd) {
+// The storage key outlasts a key rotation. A secret that an administrator has added to the file is kept.
+std::string authentication_of(const agent::DrbdConfig& drbd, const std::string& key_file) {
+  const auto keys = ccm::load_keys(key_file);
+  if (!drbd.verify_partner || !keys) return agent::authentication_in(settings_in(resource_file_of(drbd)));
+  constexpr std::size_t kSecretBytes = 24;  // DRBD allows 63 characters
+  const ccm::Key secret = keys->storage.derive("drbd link 1", {std::as_bytes(std::span(drbd.resource))});
+  std::string digits;
+  for (const std::uint8_t byte : secret.bytes().first(kSecretBytes)) digits += fmt::format("{:02x}", byte);
+  return "    cram-hmac-alg \"sha256\";\n    shared-secret \"" + digits + "\";\n";
+}
+
+std::string wanted_resource_file(const agent::DrbdConfig& drbd, const std::string& key_file) {
   utsname names{};
   ::uname(&names);
-  return agent::drbd_resource_file(drbd, names.nodename);
+  return agent::drbd_resource_file(drbd, names.nodename, authentication_of(drbd, key_file));
 }
 
 agent::ProcessResult dry_run(const char* command, const agent::DrbdConfig& drbd) {
@@ -33,29 +45,31 @@ agent::ProcessResult dry_run(const char* command, const agent::DrbdConfig& drbd)
 }
 
 // A file that hapair has yet to write is checked once it is there.
-std::vector<std::string> resource_problems(const agent::DrbdConfig& drbd) {
+std::vector<std::string> resource_problems(const agent::DrbdConfig& drbd, const std::string& key_file) {
   if (is_foreign_file(drbd))
     return {resource_file_of(drbd) +
             " was not written by hapair; to adopt it, remove the parameters disk and addresses"};
   if (agent::program_named("drbdadm").empty() || ::geteuid() != 0 || ::access("/proc/drbd", F_OK) != 0) return {};
   if (!agent::read_proc_drbd().starts_with("version: 8.4"))
     return {"hapair needs DRBD 8.4, which is part of Debian's kernel"};
-  if (!drbd.disk.empty() && settings_in(resource_file_of(drbd)) != wanted_resource_file(drbd)) return {};
+  if (!drbd.disk.empty() && settings_in(resource_file_of(drbd)) != wanted_resource_file(drbd, key_file)) return {};
   const agent::ProcessResult up = dry_run("up", drbd);
-  if (!up.out.contains("new-minor")) return {agent::objection_of(up, "drbdadm")};
+  if (!up.out.contains("new-minor"))
+    return {up.err.empty() ? agent::objection_of(up, "drbdadm") : agent::last_lines(up.err)};
   return agent::unsafe_drbd_settings(drbd, up.out, dry_run("fence-peer", drbd).out);
 }
 
 // The unit stops after hapaird and before the network, so that a standby leaves its partner in good order.
-void plan_drbd(const agent::PoolList& pools, Steps& steps) {
+void plan_drbd(const std::string& key_file, const agent::PoolList& pools, Steps& steps) {
   std::string commands;
   Steps devices;
   for (const PoolConfig& pool : pools) {
     const auto drbd = agent::drbd_of(pool);
     if (!drbd || is_foreign_file(*drbd)) continue;
-    if (const std::string file = resource_file_of(*drbd);
-        !drbd->disk.empty() && settings_in(file) != wanted_resource_file(*drbd))
-      steps.push_back({.what = "write " + file, .file = file, .content = wanted_resource_file(*drbd), .urgent = true});
+    const std::string wanted = wanted_resource_file(*drbd, key_file);
+    const unsigned mode = agent::authentication_in(wanted).empty() ? 0644 : 0600;
+    if (const std::string file = resource_file_of(*drbd); !drbd->disk.empty() && settings_in(file) != wanted)
+      steps.push_back({.what = "write " + file, .file = file, .content = wanted, .urgent = true, .mode = mode});
     const std::string minor = std::to_string(drbd->minor);
     commands += fmt::format("ExecStart=-{0} attach {1} {2}\nExecStop=-/sbin/drbdsetup down {1}\n", drbd->program,
                             drbd->resource, minor);
@@ -97,8 +111,15 @@ class DrbdSetup final : public TypeSetup {
     if (resource.type != agent::kDrbdType) return;
     const agent::DrbdConfig drbd = *agent::drbd_of(*review.pool);
     if (drbd.disk == drbd.device()) review.problem("disk", "this is the pool's own DRBD device; name a local disk");
+    if (const std::string given = resource.parameter("verify_partner");
+        !given.empty() && (drbd.disk.empty() || (given != "true" && given != "false")))
+      review.problem("verify_partner", not_allowed(given, "true or false, and only together with disk"));
     if (!review.on_node) return;
-    for (const std::string& problem : resource_problems(drbd))
+    if (!drbd.disk.empty() && resource.parameter("verify_partner").empty() &&
+        agent::authentication_in(settings_in(resource_file_of(drbd))).empty())
+      review.warn("",
+                  "a host that takes the partner's address could read and write this pool; set verify_partner to true");
+    for (const std::string& problem : resource_problems(drbd, review.pair.key_file))
       review.problem("", "DRBD resource " + drbd.resource + ": " + problem);
     if (review.first_user("drbd.service", drbd.resource) == drbd.resource &&
         ::access("/etc/systemd/system/multi-user.target.wants/drbd.service", F_OK) == 0)
@@ -106,7 +127,14 @@ class DrbdSetup final : public TypeSetup {
           "drbd.service would connect stale copies, and wait for the partner at boot; run: systemctl disable drbd");
   }
 
-  void prepare(const agent::PoolList& pools, Steps& steps) const override { plan_drbd(pools, steps); }
+  void prepare(const ccm::PairConfig& pair, const agent::PoolList& pools, Steps& steps) const override {
+    plan_drbd(pair.key_file, pools, steps);
+  }
+
+  // The nodes must change this together, or their link stays down.
+  void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {
+    if (old.type == agent::kDrbdType) pool.verify_partner = old.parameter("verify_partner") == "true";
+  }
 
   void add_resources(Recipe& recipe) const override {
     const PlannedPool& pool = recipe.pool;
@@ -116,7 +144,8 @@ class DrbdSetup final : public TypeSetup {
                {{"resource", in_json(exists ? pool.drbd : pool.name)},
                 {"minor", drbd_minor_of(pool.device)},
                 {"disk", exists ? "" : in_json(pool.drbd)},
-                {"addresses", exists ? "" : in_json(recipe.first_link)}});
+                {"addresses", exists ? "" : in_json(recipe.first_link)},
+                {"verify_partner", exists || !pool.verify_partner ? "" : "true"}});
   }
 };
 

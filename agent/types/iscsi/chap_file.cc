@@ -8,15 +8,23 @@
 
 namespace hapair::block {
 
+bool ChapSecrets::has_quotes() const {
+  return std::ranges::any_of(std::vector{user, secret, target_user, target_secret}, [](const std::string& word) {
+    return word.find_first_of("\"'") == 0 && word.back() == word.front();
+  });
+}
+
 std::expected<ChapSecrets, std::string> read_chap_file(const std::string& path) {
   constexpr std::size_t kShortestSecret = 12;  // RFC 7143, 9.2.1
   constexpr std::size_t kLongestWord = 255;
+  constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
   if (path.empty()) return ChapSecrets();
   const auto text = read_file(path, 4096);
   if (!text) return std::unexpected(text.error());
   if (struct stat info{}; ::stat(path.c_str(), &info) != 0 || (info.st_mode & (S_IRWXG | S_IRWXO)) != 0)
     return std::unexpected(path + " can be read by other users; run: chmod 600 " + path);
-  const std::vector<std::string> lines = files::entries_of(*text);
+  const std::vector<std::string> lines =
+      files::entries_of(text->substr(text->starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0));
   std::vector<std::string> words;
   bool valid = lines.size() == 1 || lines.size() == 2;
   for (const std::string& line : lines) {

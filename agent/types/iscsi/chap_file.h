@@ -12,6 +12,8 @@ struct ChapSecrets {
   std::string secret;
   std::string target_user;  // empty: the target does not authenticate itself
   std::string target_secret;
+
+  [[nodiscard]] bool has_quotes() const;
 };
 
 // The file has the line "USER SECRET", and for mutual CHAP a second one for the target. An empty path means no CHAP.

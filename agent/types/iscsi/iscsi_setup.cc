@@ -74,6 +74,7 @@ class IscsiSetup final : public BlockSetup {
       review.problem("allowed_initiators", initiators_problem(resource));
       review.require_single_pool(resource, "iqn");
       review.problem("iqn", iqn_problem(resource));
+      review_access(resource, "allowed_initiators", !resource.parameter("incoming_username").empty(), review);
     }
     if (!resource.is("iscsi-target")) return;
     const block::Target target = block::parse_iscsi_target(resource.settings());
@@ -83,11 +84,15 @@ class IscsiSetup final : public BlockSetup {
       std::erase_if(address, [](char c) { return c == '[' || c == ']'; });
       require_address_of_pool("portals", address, review);
     }
-    if (const auto chap = block::read_chap_file(target.chap_file); !chap && ::geteuid() == 0)
-      review.problem("chap_file", chap.error());
+    const auto chap = block::read_chap_file(target.chap_file);
+    if (!chap && ::geteuid() == 0) review.problem("chap_file", chap.error());
+    if (chap && chap->has_quotes())
+      review.problem("chap_file",
+                     target.chap_file + " has quotes, which would be part of the credentials; remove them");
+    review_access(resource, "initiators", !target.chap_file.empty(), review);
   }
 
-  void prepare(const agent::PoolList& pools, Steps& steps) const override {
+  void prepare(const ccm::PairConfig&, const agent::PoolList& pools, Steps& steps) const override {
     const auto targets = values_in(pools, "iqn", [](const ResourceConfig& each) {
       return each.is("iscsi-target") || (each.is("iSCSITarget") && each.parameter("implementation") == "lio-t");
     });

@@ -71,10 +71,14 @@ Types iscsi_types() {
        .service = "iscsi",
        .serves_blocks = true,
        .software = {{Need::Kind::module, "iscsi_target_mod"}, {Need::Kind::module, "target_core_iblock"}},
-       .live_parameters = {"chap_file", "initiators", "luns", "portals"}},
+       .live_parameters = {"chap_file", "initiators", "luns", "portals"},
+       .access_parameter = "initiators"},
       block::parse_iscsi_target);
-  static const DebianIscsi kTarget(
-      {.name = "iSCSITarget", .service = "iscsi", .serves_blocks = true, .validates = true});
+  static const DebianIscsi kTarget({.name = "iSCSITarget",
+                                    .service = "iscsi",
+                                    .serves_blocks = true,
+                                    .access_parameter = "allowed_initiators",
+                                    .validates = true});
   static const DebianIscsi kLun({.name = "iSCSILogicalUnit"});
   return {&kOwn, &kTarget, &kLun};
 }

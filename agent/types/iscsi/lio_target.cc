@@ -131,7 +131,7 @@ void LioTarget::apply_initiators(Configfs& fs, const ChapSecrets& chap) const {
     }
     set_credentials(fs, folder + "/auth", chap);
   }
-  const bool open = target_.hosts.empty();
+  const bool open = target_.open;
   set_credentials(fs, group_ + "/auth", open ? chap : ChapSecrets());
   fs.set(group_ + "/attrib/authentication", chap.user.empty() ? "0" : "1");
   fs.set(group_ + "/attrib/demo_mode_write_protect", "0");

@@ -55,7 +55,7 @@ void plan_volume_group(const std::string& group, const std::string& own_id, Step
 
 class LvmSetup final : public TypeSetup {
  public:
-  void prepare(const agent::PoolList& pools, Steps& steps) const override {
+  void prepare(const ccm::PairConfig&, const agent::PoolList& pools, Steps& steps) const override {
     const auto groups = values_in(pools, "vgname", [](const ResourceConfig& each) {
       return each.is("LVM-activate") && each.parameter("vg_access_mode") == "system_id";
     });

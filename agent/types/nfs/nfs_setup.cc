@@ -39,15 +39,28 @@ class NfsSetup final : public TypeSetup {
     const auto parsed = files::parse_exports(resource.settings());
     check_file_server(resource, parsed.problems, files::client_hosts(parsed.exports), review);
     for (const std::string& warning : files::export_warnings(parsed.exports)) review.warn("exports", warning);
+    for (const files::NfsExport& entry : parsed.exports) {
+      std::string clients;
+      for (const files::NfsClient& client : entry.clients)
+        append_item(clients, client.host.text + (client.may_write() ? " (read and write" : " (read") +
+                                 (client.may_be_root() ? ", as root)" : ")"));
+      review.grant(entry.path + " is exported to " + clients);
+    }
   }
 
   ServiceKeys service() const override { return {"nfs", false, {"clients", "export"}, {"clients", "export"}}; }
 
   Checked check_plan(const PlannedPool& pool) const override {
     for (const PlannedAddress& address : pool.addresses) {
-      if (exports_to_subnets(pool) && address.prefix_length.empty())
+      if (!exports_to_subnets(pool)) continue;
+      if (address.prefix_length.empty())
         return std::unexpected("ip: " +
                                not_allowed(address.ip, "an address with its prefix, which says who may mount"));
+      const int length = std::stoi(address.prefix_length);
+      if (address.ip.contains(':') ? length < 32 || length == 128 : length < 8 || length == 32)
+        return std::unexpected(
+            fmt::format("ip: the pool would be exported to {}; correct the prefix length, or give clients=",
+                        subnet_of(address.ip, length)));
     }
     return {};
   }

@@ -23,6 +23,7 @@ class NvmeSetup final : public BlockSetup {
     std::vector<files::SettingProblem> problems;
     if (resource.is("nvme-target")) {
       problems = block::parse_nvme_target(resource.settings()).problems;
+      review_access(resource, "hosts", false, review);
     } else if (resource.is("nvme-port")) {
       const block::NvmePort port = block::parse_nvme_port(resource.settings());
       problems = port.problems;
@@ -30,6 +31,7 @@ class NvmeSetup final : public BlockSetup {
     } else if (resource.is("nvmet-subsystem")) {
       review.require_single_pool(resource, "nqn");
       check_nqn(resource.parameter("nqn"), review);
+      review_access(resource, "allowed_initiators", false, review);
     } else if (resource.is("nvmet-port")) {
       review.require_single_pool(resource, "port_id");
     }

@@ -82,7 +82,7 @@ void NvmeSubsystem::apply_hosts(Configfs& fs) const {
   for (const std::string& host : links_in(folder_ + "/allowed_hosts")) {
     if (std::ranges::count(target_.hosts, host) == 0) remove_host(fs, folder_, host);
   }
-  fs.set(folder_ + "/attr_allow_any_host", target_.hosts.empty() ? "1" : "0");
+  fs.set(folder_ + "/attr_allow_any_host", target_.open ? "1" : "0");
   for (const std::string& host : target_.hosts) {
     fs.make(kHosts + host);
     fs.link(kHosts + host, folder_ + "/allowed_hosts/" + host);

@@ -45,12 +45,16 @@ Types nvme_types() {
                                  .service = "nvme",
                                  .serves_blocks = true,
                                  .software = {{Need::Kind::module, "nvmet"}},
-                                 .live_parameters = {"hosts", "namespaces"}},
+                                 .live_parameters = {"hosts", "namespaces"},
+                                 .access_parameter = "hosts"},
                                 block::parse_nvme_target);
   static const NvmePort kOwnPort({.name = "nvme-port"});
-  static const PlainType kSubsystem(
-      {.name = "nvmet-subsystem", .service = "nvme", .serves_blocks = true, .software = kOwn.traits.software},
-      PlainType::Runs::in_kernel, {});
+  static const PlainType kSubsystem({.name = "nvmet-subsystem",
+                                     .service = "nvme",
+                                     .serves_blocks = true,
+                                     .software = kOwn.traits.software,
+                                     .access_parameter = "allowed_initiators"},
+                                    PlainType::Runs::in_kernel, {});
   static const NvmetNamespace kNamespace({.name = "nvmet-namespace", .software = kOwn.traits.software});
   static const NvmePort kPort({.name = "nvmet-port", .software = kOwn.traits.software});
   return {&kOwn, &kOwnPort, &kSubsystem, &kNamespace, &kPort};

@@ -9,6 +9,7 @@ namespace hapair::cli {
 struct CheckFindings {
   std::vector<std::string> problems;
   std::vector<std::string> warnings;
+  std::vector<std::string> access{};  // a sentence for each service, on who may use it
 };
 
 }  // namespace hapair::cli

@@ -1,5 +1,6 @@
 #include "agent/types/setup/preparation.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 #include <filesystem>
 #include "agent/base/os/run_to_end.h"
@@ -16,7 +17,9 @@ std::expected<void, std::string> run_preparation(const PreparationStep& step) {
   if (step.command.empty()) {
     std::error_code ignored;
     std::filesystem::create_directories(std::filesystem::path(step.file).parent_path(), ignored);
-    return replace_file(step.file, step.content, Durability::on_disk, 0644);
+    struct stat old{};
+    const unsigned mode = ::stat(step.file.c_str(), &old) == 0 ? step.mode & old.st_mode : step.mode;
+    return replace_file(step.file, step.content, Durability::on_disk, mode);
   }
   if (agent::program_named(step.command.front()).empty())
     return std::unexpected(step.command.front() + " is not installed");

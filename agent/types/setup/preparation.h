@@ -20,6 +20,7 @@ struct PreparationStep {
   std::string content{};
   std::string remedy{};  // shown if the step fails
   bool urgent = false;   // without it, the pool cannot start, or could be used by both nodes
+  unsigned mode = 0644;  // of the file; an existing one keeps a stricter mode
 };
 using Steps = std::vector<PreparationStep>;
 

@@ -12,7 +12,8 @@ namespace hapair::cli {
 struct Review {
   const ccm::PairConfig& pair;
   const ccm::ConfigSource& source;
-  bool on_node;  // this node's files and kernel are checked too, and not only the configuration
+  std::vector<std::string> own_files;  // those that hapair needs on this node
+  bool on_node;                        // this node's files and kernel are checked too, and not only the configuration
   const agent::PoolConfig* pool = nullptr;  // of the current resource
   std::string key{};                        // the configuration key of its parameters
   CheckFindings found{};
@@ -21,6 +22,7 @@ struct Review {
   // An empty `text` is ignored. An empty `parameter` means the whole resource.
   void problem(const std::string& parameter, const std::string& text) { add(found.problems, parameter, text); }
   void warn(const std::string& parameter, const std::string& text) { add(found.warnings, parameter, text); }
+  void grant(const std::string& text) { found.access.push_back(pool->name.text() + ": " + text); }
   // The `user` of the first call with this `thing`.
   const std::string& first_user(const std::string& thing, const std::string& user) {
     return first_users.try_emplace(thing, user).first->second;

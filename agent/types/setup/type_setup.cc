@@ -27,8 +27,8 @@ const TypeSetup* setup_of(std::string_view service) {
 }
 
 CheckFindings check_types(const ccm::PairConfig& pair, const agent::PoolList& pools, const ccm::ConfigSource& source,
-                          bool on_node) {
-  Review review{pair, source, on_node};
+                          const std::string& state_dir, bool on_node) {
+  Review review{pair, source, {source.file(), pair.key_file, pair.run_dir, state_dir}, on_node};
   for (std::size_t p = 0; p < pools.size(); ++p) {
     review.pool = &pools[p];
     for (std::size_t r = 0; r < pools[p].resources.size(); ++r) {
@@ -36,15 +36,15 @@ CheckFindings check_types(const ccm::PairConfig& pair, const agent::PoolList& po
       for (const TypeSetup* setup : type_setups()) setup->check(pools[p].resources[r], review);
     }
   }
-  for (const PreparationStep& step : on_node ? pending_preparation(pools) : Steps()) {
+  for (const PreparationStep& step : on_node ? pending_preparation(pair, pools) : Steps()) {
     if (step.urgent) review.found.warnings.push_back("run hapair prepare, to " + step.what);
   }
   return review.found;
 }
 
-Steps pending_preparation(const agent::PoolList& pools) {
+Steps pending_preparation(const ccm::PairConfig& pair, const agent::PoolList& pools) {
   Steps steps = module_steps(pools);
-  for (const TypeSetup* setup : type_setups()) setup->prepare(pools, steps);
+  for (const TypeSetup* setup : type_setups()) setup->prepare(pair, pools, steps);
   return steps;
 }
 
@@ -57,7 +57,9 @@ std::string pool_text(Recipe recipe) {
 
 void keep_identity(const PoolConfig& old, PlannedPool& pool) {
   for (const ResourceConfig& resource : old.resources) {
-    if (const TypeSetup* setup = setup_of(pool.service)) setup->keep_identity(resource, pool);
+    for (const TypeSetup* setup : type_setups()) {
+      if (setup->service().name.empty() || setup->service().name == pool.service) setup->keep_identity(resource, pool);
+    }
   }
 }
 

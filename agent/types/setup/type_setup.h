@@ -36,10 +36,11 @@ class TypeSetup {
  public:
   // These three are called for every resource and pool, also those of other types.
   virtual void check(const ResourceConfig&, Review&) const {}
-  virtual void prepare(const agent::PoolList&, Steps&) const {}  // adds the steps that this node still needs
-  virtual void add_resources(Recipe&) const {}                   // those that precede the service's
+  virtual void prepare(const ccm::PairConfig&, const agent::PoolList&, Steps&) const {
+  }                                             // adds the steps that this node still needs
+  virtual void add_resources(Recipe&) const {}  // those that precede the service's
 
-  // The rest is called only for the pools of this service.
+  // The rest is called only for the pools of this service; keep_identity() also for all pools, if it has none.
   [[nodiscard]] virtual ServiceKeys service() const { return {}; }
   [[nodiscard]] virtual Checked check_plan(const PlannedPool&) const { return {}; }
   virtual void add_service(Recipe&) const {}
@@ -61,9 +62,9 @@ const TypeSetup* setup_of(std::string_view service);
 
 // The following ask all types.
 CheckFindings check_types(const ccm::PairConfig& pair, const agent::PoolList& pools, const ccm::ConfigSource& source,
-                          bool on_node);
+                          const std::string& state_dir, bool on_node);
 // The steps that are still needed. Changes nothing.
-Steps pending_preparation(const agent::PoolList& pools);
+Steps pending_preparation(const ccm::PairConfig& pair, const agent::PoolList& pools);
 // The pool's entry in hapair.json.
 std::string pool_text(Recipe recipe);
 void keep_identity(const PoolConfig& old, PlannedPool& pool);

@@ -21,6 +21,7 @@ netbios name = {}
 workgroup = {}
 sync always = {}
 strict sync = yes
+restrict anonymous = 2
 disable netbios = yes
 smb ports = 445
 server multi channel support = no

@@ -15,6 +15,14 @@ class SmbSetup final : public TypeSetup {
     if (!resource.is("smb-server")) return;
     const auto parsed = files::parse_smb_server(resource.settings());
     check_file_server(resource, parsed.problems, parsed.clients, review);
+    std::string hosts;
+    for (const files::ClientHost& client : parsed.clients) append_item(hosts, client.text);
+    for (const files::SmbShare& share : parsed.shares)
+      review.grant(fmt::format("{} may {} the share {}{}, from {}",
+                               share.users.empty() ? "every user with a password" : joined(share.users),
+                               share.read_only ? "read" : "read and write", share.name,
+                               share.writers.empty() ? "" : ", and " + joined(share.writers) + " may write",
+                               hosts.empty() ? "every host" : hosts));
   }
 
   ServiceKeys service() const override {

@@ -35,6 +35,7 @@ Types smb_types() {
                                 .service = "smb",
                                 .software = {{Need::Kind::program, "smbd", "samba"}},
                                 .live_parameters = {"clients", "durable", "include", "shares"},
+                                .access_parameter = "clients",
                                 .namespace_folder = "/run/hapair-smb/"});
   return {&kType};
 }

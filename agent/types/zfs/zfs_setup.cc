@@ -46,7 +46,7 @@ void plan_zfs_partitions(Steps& steps) {
 
 class ZfsSetup final : public TypeSetup {
  public:
-  void prepare(const agent::PoolList& pools, Steps& steps) const override {
+  void prepare(const ccm::PairConfig&, const agent::PoolList& pools, Steps& steps) const override {
     const auto names = values_in(pools, "pool", [](const ResourceConfig& each) { return each.is("ZFS"); });
     if (names.empty()) return;
     for (PreparationStep& step : steps) {

@@ -17,6 +17,7 @@
 #include "agent/tools/cli/setup/check_command.h"
 #include "agent/tools/cli/setup/value_check.h"
 #include "agent/types/drbd/drbd_config.h"
+#include "agent/types/resource_type.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/base/join.h"
@@ -172,6 +173,7 @@ void plan_activation(const Common& common, const agent::AgentConfig& next, NodeP
   plan_key_changes(*active, next, plan);
   plan_pool_changes(*active, next, *status, plan);
   plan_holds(*active, next, *status, plan);
+  std::ranges::move(agent::widened_access(active->pools, next.pools), std::back_inserter(plan.problems));
   const agent::ConfigChange change = agent::change_between(*active, next);
   if (agent::moves_slots(*active, next) || agent::changes_replication(active->pools, next.pools))
     plan.problems.push_back(change.by_restart.back());
@@ -191,7 +193,7 @@ NodePlan plan_node(const Common& common, const Delivery& delivery, const StagedC
   plan_activation(common, next, plan);
   plan_key(delivery, next, plan.activation != Activation::start, plan);
   check_delivery(delivery, next, plan);
-  for (const PreparationStep& step : pending_preparation(next.pools)) plan.preparation.push_back(step.what);
+  for (const PreparationStep& step : pending_preparation(next.pair, next.pools)) plan.preparation.push_back(step.what);
   const auto record = read_file(applied_record(common), 1024);
   plan.was_applied = record.has_value();
   const bool same_text = read_file(common.config, ccm::kMaxConfigBytes) == delivery.text;

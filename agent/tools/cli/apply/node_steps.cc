@@ -31,6 +31,13 @@ StepResult record_file(const Common& common) {
   return replace_file(applied_record(common), ccm::fingerprint_of_file(common.config), Durability::on_disk);
 }
 
+StepResult prepare(const agent::AgentConfig& config) {
+  for (const PreparationStep& each : pending_preparation(config.pair, config.pools)) {
+    if (auto done = carry_out(each); !done) return done;
+  }
+  return {};
+}
+
 // The configuration comes last, because its presence lets the daemons start at a boot.
 StepResult install_files(const Common& common, const Delivery& delivery, const agent::AgentConfig& config) {
   if (ccm::fingerprint_of_file(common.config) != delivery.file_fingerprint)
@@ -40,6 +47,7 @@ StepResult install_files(const Common& common, const Delivery& delivery, const a
   }
   if (!delivery.key.empty()) {
     if (auto done = install_file(config.pair.key_file, delivery.key, 0600); !done) return done;
+    if (auto done = prepare(config); !done) return done;  // what is derived from the key
   }
   if (auto done = install_file(node_name_file(common), delivery.node + "\n", 0644); !done) return done;
   if (auto done = install_file(common.config, delivery.text, delivery.mode); !done) return done;
@@ -122,10 +130,7 @@ StepResult change_node(const Common& common, ApplyStep step, const Delivery& del
                        const agent::AgentConfig& config) {
   switch (step) {
     case ApplyStep::prepare:
-      for (const PreparationStep& each : pending_preparation(config.pools)) {
-        if (auto done = carry_out(each); !done) return done;
-      }
-      return {};
+      return prepare(config);
     case ApplyStep::verify:
       if (const auto reasons = unready_changed_pools(common, config); !reasons.empty())
         return std::unexpected(joined(reasons, "; ") + ". Repair that, or add --force");

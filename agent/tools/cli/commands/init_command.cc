@@ -157,7 +157,7 @@ std::vector<std::string> problems_of(const std::string& one, const std::string& 
   problems = agent::compare(*first, *second).problems;
   for (const agent::Conflict& conflict : conflicts_in(*first, *second)) problems.push_back(conflict.text);
   for (CheckFindings found :
-       {check_types(first->pair, first->pools, first->source, false), check_fence_options(*first)})
+       {check_types(first->pair, first->pools, first->source, first->state_dir, false), check_fence_options(*first)})
     std::ranges::move(found.problems, std::back_inserter(problems));
   return problems;
 }
@@ -264,12 +264,16 @@ Exit initialise(Common common, const InitOptions& options) {
   const std::vector<std::string> problems = problems_of(own, files.back().path);
   const auto config = agent::load_agent_config(own);
   const std::vector<std::string> connect = config ? client_lines(*config) : std::vector<std::string>();
+  const CheckFindings reviewed =
+      config ? check_types(config->pair, config->pools, config->source, config->state_dir, false) : CheckFindings();
   Json json{{"written", {files[0].path, files[1].path, files[2].path}},
             {"copy", copies_of(*plan, options.folder)},
             {"next", next_of(*plan)},
             {"drbd", first_copy_commands(plan->pools)},
             {"connect", connect},
             {"protection", protection},
+            {"access", reviewed.access},
+            {"warnings", reviewed.warnings},
             {"uncovered", config ? uncovered_json(*config) : Json::array()},
             {"problems", problems}};
   const auto show = [&common](const std::string& title, const std::vector<std::string>& lines) {
@@ -277,6 +281,8 @@ Exit initialise(Common common, const InitOptions& options) {
   };
   show("Written:", written);
   show("Protection (--without declines a part):", protection);
+  show("Access:", reviewed.access);
+  show("Warnings:", reviewed.warnings);
   if (config && !common.json) print(uncovered_text(*config, style_of_terminal()));
   Exit exit = problems.empty() ? Exit::ok : Exit::configuration;
   if (problems.empty() && wants_apply(options, survey, dialog)) {

@@ -20,7 +20,7 @@ Exit prepare_node(const Common& common, bool dry_run) {
                     {Exit::failed, "nothing was changed, because packages are missing; run: apt install" + packages});
   std::vector<std::string> steps;
   if (!packages.empty()) steps.push_back("ask you to run: apt install" + packages);
-  for (const PreparationStep& step : pending_preparation(config->pools)) {
+  for (const PreparationStep& step : pending_preparation(config->pair, config->pools)) {
     if (const auto done = dry_run ? std::expected<void, std::string>() : carry_out(step); !done)
       return complain(common, {Exit::failed, done.error()});
     steps.push_back(step.what);

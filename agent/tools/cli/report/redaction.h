@@ -7,8 +7,8 @@
 
 namespace hapair::cli {
 
-// Replaces secret values, and returns the originals. All options of alert agents and all arguments of configured
-// programs count as secret, because their meaning is unknown.
+// `config` is an object of configurations. Replaces every value that is not known to be harmless, and returns those
+// that other text must not contain.
 std::vector<std::string> redact(nlohmann::json& config);
 // Removes those values from other text, such as an agent's error output.
 std::string without_secrets(std::string text, const std::vector<std::string>& secrets);

@@ -22,6 +22,7 @@
 #include "agent/tools/render/forecast_text.h"
 #include "agent/tools/render/watchdog_text.h"
 #include "agent/types/setup/type_setup.h"
+#include "ccm/base/escape.h"
 #include "ccm/watchdog/configured_watchdog.h"
 
 namespace hapair::cli {
@@ -90,6 +91,12 @@ std::string verdict_text(const std::string& file, const std::vector<std::string>
   return text + "\n";
 }
 
+std::string access_text(const std::vector<std::string>& access, const Style& style) {
+  std::string text = access.empty() ? "" : "\nAccess:\n";
+  for (const std::string& line : access) text += "  " + wrapped(escaped(line), 2, style.width) + "\n";
+  return text;
+}
+
 std::string reservations_text(const ReservationCheck& look) {
   if (look.disks + look.pools == 0) return "";
   const std::string disks = look.pools > 0
@@ -102,7 +109,7 @@ std::string reservations_text(const ReservationCheck& look) {
 
 NodeCheck check_node(const agent::AgentConfig& config, const std::vector<std::string>& expected_files) {
   NodeCheck check;
-  auto& [problems, warnings] = check.found;
+  auto& [problems, warnings, access] = check.found;
   const auto id = ccm::load_boot_id(config.pair.boot_id_file);
   if (!id) problems.push_back(config.source.place("boot_id_file") + ": " + id.error());
   if (id && key_problems(config).empty()) check.reservations = inspect_reservations(config);
@@ -112,11 +119,12 @@ NodeCheck check_node(const agent::AgentConfig& config, const std::vector<std::st
   for (const agent::Exposure& each : agent::exposures_of(config)) warnings.push_back(each.text + "; " + each.remedy);
   for (CheckFindings more :
        {check_fence_devices(config), CheckFindings{agent::programs_missing(config), check.reservations.warnings},
-        check_fence_options(config, expected_files), check_types(config.pair, config.pools, config.source, true),
-        check_resources(config), check_readiness(config), check_storage(config), check_network_managers(config),
-        compare_sections(config)}) {
+        check_fence_options(config, expected_files),
+        check_types(config.pair, config.pools, config.source, config.state_dir, true), check_resources(config),
+        check_readiness(config), check_storage(config), check_network_managers(config), compare_sections(config)}) {
     std::ranges::move(more.problems, std::back_inserter(problems));
     std::ranges::move(more.warnings, std::back_inserter(warnings));
+    std::ranges::move(more.access, std::back_inserter(access));
   }
   return check;
 }
@@ -156,6 +164,7 @@ Exit check(const Common& common, const std::string& file) {
     if (problems.empty()) {
       const auto quorum = check_quorum(*config);
       json["warnings"] = warnings_of(*config, quorum, found);
+      json["access"] = found.access;
       add_watchdog(*config, json);
       json.update(forecast_json(*config));
       json.update(quorum_json(quorum));
@@ -166,8 +175,8 @@ Exit check(const Common& common, const std::string& file) {
     print(verdict_text(file, warnings_of(*config, quorum, found), style) +
           "Key fingerprint: " + key_fingerprint(config->pair.key_file) + ". Verify that it matches on the partner.\n" +
           (config->fencing.devices.empty() ? "" : "The fence devices were not contacted. Run: hapair fence test\n") +
-          reservations_text(reservations) + watchdog_limits_text(*config, file, style) + forecast_text(*config, style) +
-          quorum_text(quorum, style));
+          reservations_text(reservations) + access_text(found.access, style) +
+          watchdog_limits_text(*config, file, style) + forecast_text(*config, style) + quorum_text(quorum, style));
   }
   for (const std::string& problem : problems) print_error(problem);
   return problems.empty() ? Exit::ok : Exit::configuration;

@@ -109,6 +109,7 @@ TEST_F(RecipeDigests, StayTheSame) {
     nlohmann::json given = least();
     given.update(nlohmann::json::parse(std::ifstream(HAPAIR_SOURCE "/tests/config/recipes/" + name + ".json")));
     for (nlohmann::json& pool : given["pools"]) {
+      pool["resources"][0]["parameters"].erase("verify_partner");  // new in 0.4.0
       if (name != "drbd" && name != "adopted")
         pool["resources"].insert(pool["resources"].begin(),
                                  nlohmann::json{{"name", "disks"}, {"type", "scsi:reservation"}});
