@@ -79,7 +79,7 @@ class AsTyped(Start):
         for given, cause in (
                 ({"pool": "directory=/srv/p,fstype=xfs,fstype=ext4"}, "fstype= is given twice"),
                 ({"pool": "directory=/srv/p,fstype=etx4"}, 'no file system "etx4"'),
-                ({"pool": "directory=/"}, "the system needs this one"),
+                ({"pool": "directory=/"}, "the system needs"),
                 ({"pool": "directory=/srv/p,ip=192.0.2.0/24"}, "is the network address"),
                 ({"pool": "directory=/srv/p,ip=192.0.2.255/24"}, "is the broadcast address"),
                 ({"pool": "directory=/srv/p,ip=10.11.0.2/24"}, "is the link address of beta"),
@@ -87,7 +87,7 @@ class AsTyped(Start):
                 ({"pool": nfs + "10.1.0.0/24 (ro)"}, "without a space"),
                 ({"pool": nfs + "10.1.0.0/24 -ro"}, "without a space"),
                 ({"pool": nfs + "10.1.0.5(no_root_sqash)"}, 'did you mean "no_root_squash"'),
-                ({"pool": nfs + "10.1.0.*"}, "not an address or network"),
+                ({"pool": nfs + "10.1.0.*"}, "10.1.0.0/24; write that"),
                 ({"fence": "password_file=/nonexistent"}, "/nonexistent does not exist"),
                 ({"fence": "password=hunter2 hunter2"}, "in quotes"),
                 ({"fence": "ip=10.0.0.12 password=hunter2, username=u"}, "ends with a comma"),

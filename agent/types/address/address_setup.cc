@@ -12,6 +12,10 @@ namespace {
 
 std::string service_address_problem(const ccm::PairConfig& pair, const ResourceConfig& resource) {
   const std::string address = normal_address(resource.parameter("ip"));
+  if (const int first = std::atoi(address.c_str());
+      address.contains(':') ? address == "::1" || (address.starts_with("ff") && address.find(':') == 4)
+                            : first == 127 || first >= 224)
+    return address + " is a loopback, multicast or reserved address; choose one on the clients' network";
   for (const bool of_partner : {false, true}) {
     if (addresses_on_links(pair, of_partner).contains(address))
       return fmt::format("{} is the link address of {}; a pool needs an address of its own", address,

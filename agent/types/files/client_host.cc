@@ -76,16 +76,17 @@ std::expected<ClientHost, std::string> parse_client_host(std::string_view text) 
                          " is not a client; write an address, a network, a name, *.example.org, @netgroup or *");
 }
 
+std::string overlap_key(const ClientHost& host) {
+  const auto network = host.is_numeric() ? parse_network(host.text) : std::nullopt;
+  if (!network) return host.kind == HostKind::anyone ? "" : "name " + host.text + " ";
+  std::string key = network->family == AF_INET ? "4" : "6";
+  for (int bit = 0; bit < network->prefix_length; ++bit)
+    key += (network->bytes.at(static_cast<std::size_t>(bit / 8)) & (0x80 >> bit % 8)) != 0 ? '1' : '0';
+  return key;
+}
+
 bool hosts_overlap(const ClientHost& one, const ClientHost& other) {
-  if (one == other || one.kind == HostKind::anyone || other.kind == HostKind::anyone) return true;
-  const auto first = parse_network(one.text);
-  const auto second = parse_network(other.text);
-  if (!first || !second || first->family != second->family) return false;
-  for (int bit = 0; bit < std::min(first->prefix_length, second->prefix_length); ++bit) {
-    const auto byte = static_cast<std::size_t>(bit / 8);
-    if (((first->bytes.at(byte) ^ second->bytes.at(byte)) & (0x80 >> bit % 8)) != 0) return false;
-  }
-  return true;
+  return overlap_key(one).starts_with(overlap_key(other)) || overlap_key(other).starts_with(overlap_key(one));
 }
 
 std::expected<std::vector<std::string>, std::string> addresses_of(const std::string& name) {

@@ -21,6 +21,8 @@ struct ClientHost {
 std::expected<ClientHost, std::string> parse_client_host(std::string_view text);
 // Whether some client is certain to match both. Names are not looked up.
 bool hosts_overlap(const ClientHost& one, const ClientHost& other);
+// Two hosts overlap if the key of one begins with the key of the other.
+std::string overlap_key(const ClientHost& host);
 // The sorted addresses of a name. The error is the resolver's.
 std::expected<std::vector<std::string>, std::string> addresses_of(const std::string& name);
 

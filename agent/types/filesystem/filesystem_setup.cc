@@ -1,7 +1,6 @@
 // The checks and the recipe for mounts.
 #include <fmt/core.h>
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include "agent/base/os/run_to_end.h"
 #include "agent/types/setup/type_setup.h"
@@ -25,15 +24,22 @@ std::string file_system_problem(const std::string& type) {
                      nearest.empty() ? "correct it, or load its module" : "did you mean " + in_json(nearest) + "?");
 }
 
-std::string mount_point_problem(const std::string& directory) {
-  constexpr std::array<std::string_view, 14> kSystem{"/",     "/bin/",  "/boot/",    "/dev/",  "/etc/",
-                                                     "/lib/", "/proc/", "/run/",     "/sbin/", "/sys/",
-                                                     "/usr/", "/var/",  "/var/lib/", "/root/"};
+std::string mount_point_problem(const std::string& directory, const std::vector<std::string>& own_files) {
+  // A mount on one of these, or on a folder above it, would hide files that the node needs.
+  std::vector<std::string> needed{
+      "/bin",      "/boot",      "/dev",          "/etc/hapair",      "/etc/ssh",         "/etc/systemd",
+      "/lib",      "/lib64",     "/root",         "/run/netns",       "/run/systemd",     "/run/udev",
+      "/sbin",     "/tmp",       "/usr/bin",      "/usr/lib/ocf",     "/usr/lib/systemd", "/usr/local/sbin",
+      "/usr/sbin", "/usr/share", "/var/lib/dpkg", "/var/lib/systemd", "/var/log",         "/var/run"};
+  needed.insert(needed.end(), own_files.begin(), own_files.end());
   if (directory.ends_with(' ')) return "the path ends with a space; remove it";
-  if (!directory.starts_with('/') ||
-      std::ranges::count(kSystem, std::filesystem::path("/." + directory + "/").lexically_normal().string()) == 0)
-    return {};
-  return not_allowed(directory, "a folder of the pool's own, such as /srv/pool-a; the system needs this one");
+  if (!directory.starts_with('/')) return {};
+  const std::string folder = std::filesystem::path("/." + directory + "/").lexically_normal();
+  const auto hidden =
+      std::ranges::find_if(needed, [&folder](const std::string& path) { return (path + "/").starts_with(folder); });
+  if (hidden == needed.end() && !folder.starts_with("/proc/") && !folder.starts_with("/sys/")) return {};
+  return not_allowed(directory, "a folder of the pool's own, such as /srv/pool-a; the system needs " +
+                                    (hidden == needed.end() ? "this one" : *hidden));
 }
 
 class FilesystemSetup final : public TypeSetup {
@@ -41,7 +47,7 @@ class FilesystemSetup final : public TypeSetup {
   void check(const ResourceConfig& resource, Review& review) const override {
     if (!resource.is("Filesystem")) return;
     review.problem("fstype", file_system_problem(resource.parameter("fstype")));
-    review.problem("directory", mount_point_problem(resource.parameter("directory")));
+    review.problem("directory", mount_point_problem(resource.parameter("directory"), review.own_files));
   }
 
   void add_resources(Recipe& recipe) const override {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <set>
 #include <utility>
 #include "agent/base/os/text.h"
 #include "agent/types/files/stable_hash.h"
@@ -50,17 +51,41 @@ struct ClientWord {
   bool has_dash = false;
 };
 
+// An option that stands where a host should. Other options, such as "secure", could be the names of hosts.
+std::string stray_option(const std::string& host) {
+  const std::string word = in_lower_case(host);
+  if (word == "readonly" || word == "read-only" || word == "read_only") return "ro";
+  return word == "ro" || word == "rw" || (word.contains('_') && !option_problem(word)) ? word : "";
+}
+
+// "10.1.0.0/24" for "10.1.0.*", which 0.2.0 passed to exportfs. Empty for other text.
+std::string network_of_pattern(const std::string& host) {
+  std::vector<std::string> parts = split_trimmed(host, ".");
+  const std::size_t all = parts.size();
+  while (!parts.empty() && parts.back() == "*") parts.pop_back();
+  const std::size_t fixed = parts.size();
+  if (fixed == 0 || fixed == all || all > 4 || host.contains("..")) return {};
+  parts.resize(4, "0");
+  const std::string network = fmt::format("{}/{}", joined(parts, "."), 8 * fixed);
+  return parse_client_host(network) ? network : "";
+}
+
 std::expected<std::vector<ClientWord>, std::string> client_words(std::string_view text) {
   std::vector<ClientWord> words;
-  while (take_front(text, text.find_first_not_of(kClientSeparators)), !text.empty() && !text.starts_with('#')) {
+  while (take_front(text, text.find_first_not_of(kClientSeparators)), !text.empty()) {
+    if (text.starts_with('#')) {
+      take_front(text, text.find('\n'));
+      continue;
+    }
     if (text.starts_with('-')) {
       words.push_back({"", std::string(take_front(text, text.find_first_of(" \t\r\n")).substr(1)), true});
       continue;
     }
     words.push_back({std::string(take_front(text, text.find_first_of(" ,\t\r\n("))), ""});
     if (!text.starts_with('(')) continue;
-    if (!text.contains(')')) return std::unexpected("a \")\" is missing");
-    const std::string_view options = take_front(text, text.find(')') + 1);
+    const std::size_t close = text.find(')');
+    if (close == std::string_view::npos) return std::unexpected("a \")\" is missing");
+    const std::string_view options = take_front(text, close + 1);
     words.back().options = options.substr(1, options.size() - 2);
   }
   return words;
@@ -80,8 +105,9 @@ class ExportParser {
     if (last_of(options_, "rw", "ro").empty())
       tolerate("these options replace the default, so the export would be read-only; add rw or ro");
     parameter_ = "clients";
-    const auto words = client_words(clients);
+    auto words = client_words(clients);
     if (!words) return refuse(words.error());
+    apply_stray_options(*words);
     std::vector<ClientWord> merged;
     for (const ClientWord& word : *words) {
       if (!word.host.empty()) {
@@ -93,7 +119,11 @@ class ExportParser {
         merged.back().options += "," + word.options;
       }
     }
-    for (const ClientWord& word : merged) add_client(directory_, word, true);
+    for (ClientWord& word : merged) {
+      if (const std::string network = network_of_pattern(word.host); !network.empty())
+        tolerate(shown(std::exchange(word.host, network)) + " is taken for " + network + "; write that");
+      add_client(directory_, word, true);
+    }
   }
 
   void add_line(const std::string& line) {
@@ -106,6 +136,7 @@ class ExportParser {
     if (path.substr(directory_.size()).starts_with("/.hapair-")) return refuse("this folder belongs to hapair");
     auto words = client_words(rest);
     if (!words) return refuse(words.error());
+    apply_stray_options(*words);
     std::string defaults;
     if (!words->empty() && words->front().has_dash) {
       defaults = words->front().options;
@@ -125,6 +156,30 @@ class ExportParser {
  private:
   void refuse(const std::string& text) { result_.problems.push_back({parameter_, context_ + text}); }
   void tolerate(const std::string& text) { result_.problems.push_back({parameter_, context_ + text, true}); }
+
+  // Earlier releases took such a word for a host. It now restricts the clients since the previous one, or if it comes
+  // first, all of them. It never grants anything.
+  void apply_stray_options(std::vector<ClientWord>& words) {
+    std::vector<ClientWord> kept;
+    std::string for_all;
+    std::size_t first = 0;
+    bool after_option = false;
+    for (ClientWord& word : words) {
+      const std::string option = word.options.empty() ? stray_option(word.host) : "";
+      if (option.empty()) {
+        if (std::exchange(after_option, false)) first = kept.size();
+        kept.push_back(std::move(word));
+        continue;
+      }
+      tolerate(fmt::format("{} is an option, not a client; write it as in 192.0.2.0/24({})", shown(word.host), option));
+      after_option = true;
+      if (option != "ro" && option != "all_squash" && option != "root_squash") continue;
+      if (std::ranges::all_of(kept, &ClientWord::has_dash)) for_all += "," + option;
+      for (std::size_t i = first; i < kept.size(); ++i) kept[i].options += "," + option;
+    }
+    for (ClientWord& word : kept) word.options += for_all;
+    words = std::move(kept);
+  }
 
   bool accepts(const std::string& options, bool lenient) {
     const auto problem = option_problem(options);
@@ -155,8 +210,9 @@ class ExportParser {
     if (const std::string& first = fsids_.try_emplace(fsid, path).first->second; !fsid.empty() && first != path)
       return refuse(fmt::format("{} has fsid={} too; remove the option, and hapair chooses one", shown(first), fsid));
     std::vector<NfsClient>& clients = export_at(path).clients;
-    const auto same = std::ranges::find(clients, *host, &NfsClient::host);
-    if (same == clients.end()) return clients.push_back({*host, options});
+    const auto [place, is_new] = places_.try_emplace({path, host->text}, clients.size());
+    if (is_new) return clients.push_back({*host, options});
+    NfsClient* same = &clients[place->second];
     if (same->options == options) return;
     const std::string text = shown(host->text) + " is listed twice for this folder, with different options; keep one";
     lenient ? tolerate(text) : refuse(text);
@@ -168,8 +224,9 @@ class ExportParser {
   std::string parameter_;
   std::string context_;
   NfsExports result_;
-  std::map<std::string, std::size_t> indexes_;  // by path
-  std::map<std::string, std::string> fsids_;    // the path that has each
+  std::map<std::string, std::size_t> indexes_;                         // by path
+  std::map<std::pair<std::string, std::string>, std::size_t> places_;  // of the clients, by path and host
+  std::map<std::string, std::string> fsids_;                           // the path that has each
 };
 
 }  // namespace
@@ -193,20 +250,28 @@ NfsExports parse_exports(const Settings& settings) {
 }
 
 std::vector<std::string> export_warnings(const std::vector<NfsExport>& exports) {
-  std::map<std::string, const NfsExport*> by_path;
-  for (const NfsExport& entry : exports) by_path[entry.path] = &entry;
-  const auto opens = [](const NfsExport& outer, const NfsClient& inner) {
-    return !inner.may_write() && std::ranges::any_of(outer.clients, [&inner](const NfsClient& client) {
-      return client.may_write() && hosts_overlap(client.host, inner.host);
-    });
+  std::map<std::string, std::set<std::string, std::less<>>> writers;  // their overlap keys, by path
+  for (const NfsExport& entry : exports) {
+    for (const NfsClient& client : entry.clients) {
+      if (client.may_write()) writers[entry.path].insert(overlap_key(client.host));
+    }
+  }
+  const auto opens = [](const std::set<std::string, std::less<>>& keys, const NfsClient& inner) {
+    if (inner.may_write()) return false;
+    const std::string key = overlap_key(inner.host);
+    for (std::size_t length = 0; length < key.size(); ++length) {
+      if (keys.contains(std::string_view(key).substr(0, length))) return true;
+    }
+    const auto inside = keys.lower_bound(key);
+    return inside != keys.end() && inside->starts_with(key);
   };
   std::vector<std::string> warnings;
   for (const NfsExport& entry : exports) {
     for (std::string above = entry.path; above.contains('/');) {
       above.erase(above.rfind('/'));
-      const auto outer = by_path.find(above);
-      if (outer == by_path.end() ||
-          std::ranges::none_of(entry.clients, std::bind_front(opens, std::cref(*outer->second))))
+      const auto outer = writers.find(above);
+      if (outer == writers.end() ||
+          std::ranges::none_of(entry.clients, std::bind_front(opens, std::cref(outer->second))))
         continue;
       warnings.push_back(fmt::format(
           "{} is read-only, but unless it is a separate file system, its clients can write to it through {}; export "

@@ -82,6 +82,21 @@ std::expected<SmbShare, std::string> parse_share(const std::string& entry) {
   return share;
 }
 
+// Earlier releases took "docs ro" for a name. It stays one, and the share also gets the restriction.
+void apply_stray_options(const std::string& entry, SmbShare& share, SmbServer& server) {
+  const std::vector<std::string> words = split_trimmed(in_lower_case(entry), " \t,[]{}");
+  const auto has = [&words](std::initializer_list<std::string_view> options) {
+    return std::ranges::find_first_of(words.begin() + 1, words.end(), options.begin(), options.end()) != words.end();
+  };
+  const bool read_only = has({"ro", "-ro", "readonly", "read-only"});
+  if (entry.contains('(') || (!read_only && !has({"rw", "hidden", "#"}) && !entry.contains('='))) return;
+  share.read_only = read_only;
+  share.hidden = has({"hidden"});
+  server.problems.push_back(
+      {"shares",
+       shown(entry) + ": options belong in parentheses, as in docs(ro); if this is its name, add (rw) or (ro)", true});
+}
+
 void parse_shares(const Settings& settings, SmbServer& server) {
   std::set<std::u32string> names;
   for (const std::string& entry : entries_of(settings("shares"))) {
@@ -89,6 +104,7 @@ void parse_shares(const Settings& settings, SmbServer& server) {
     if (share && !names.insert(case_folded(share->name)).second)
       share = std::unexpected("another share has this name, and SMB ignores case; rename one");
     if (share) {
+      apply_stray_options(entry, *share, server);
       server.shares.push_back(std::move(*share));
     } else {
       server.problems.push_back({"shares", shown(entry) + ": " + share.error()});

@@ -80,8 +80,14 @@ std::expected<OptionList, std::string> split_pool_options(std::string_view text)
     const std::string name = take_option_name(text);
     skip_characters(text, kOptionBlanks);
     const bool has_options = name.empty() || name == "clients" || name == "export" || name == "share";
-    auto value = starts_with_quote(text) ? take_quoted_value(text, name) : take_pool_item(text, has_options);
+    const bool quoted = starts_with_quote(text);
+    auto value = quoted ? take_quoted_value(text, name) : take_pool_item(text, has_options);
     if (!value) return std::unexpected(value.error());
+    skip_characters(text, kOptionBlanks);
+    // An export's clients follow its quoted path.
+    if (std::string_view rest = text;
+        quoted && name == "export" && !text.empty() && !text.starts_with(',') && take_option_name(rest).empty())
+      value = "\"" + *value + "\" " + take_pool_item(text, true);
     if (name.empty() && !options.empty() && (options.back().first == "clients" || options.back().first == "export")) {
       options.back().second += "," + *value;
     } else {

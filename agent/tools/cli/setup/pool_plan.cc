@@ -47,6 +47,11 @@ Checked take_pool_key(const std::string& key, const std::string& value, PlannedP
   const std::map<std::string, std::string*, std::less<>> keys{
       {"name", &pool.name},          {"home", &pool.home}, {"device", &pool.device}, {"directory", &pool.directory},
       {"fstype", &pool.file_system}, {"lvm", &pool.lvm},   {"drbd", &pool.drbd},     {"zfs", &pool.zfs}};
+  for (const std::string& word : parts_of(value, ' ')) {
+    if (const std::size_t equals = word.find('=');
+        equals != word.npos && !value.starts_with(word) && allowed_keys().contains(" " + word.substr(0, equals + 1)))
+      return std::unexpected(key + ": separate the settings by commas, not by spaces, as before " + word);
+  }
   if (key == "gateway") return {};
   if (key == "ip") return about_key(key, take_service_address(value, pool));
   if (key == "service") return about_key(key, take_service(value, pool));
