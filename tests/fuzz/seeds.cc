@@ -217,6 +217,9 @@ void texts() {
   seed("config_text", "commented",
        bytes_of("{ // a\n# b\n\"pools\": [{\"name\": \"a\\n\", /* c */ \"x\": [1, 2.5e3,],},],}"));
   seed("config_text", "duration", bytes_of("1.5 min"));
+  seed("access_lists", "clients", bytes_of("10.1.0.0/24 ro, 10.2.*(rw,no_root_squash) # a\n@b [fd00::]/60 -rw *.c"));
+  seed("access_lists", "exports", bytes_of("/d -rw *(anonuid=0)\n\"/d/a b\" 10.1.0.5(ro,fsid=3) host"));
+  seed("access_lists", "shares", bytes_of("docs ro\nOld Files:old/a(ro,user=@staff,writer=alice,hidden)"));
   seed("dashboard_access", "login", join({14}, bytes_of("localhost:7480Basic YW5uYTpzZWNyZXQ=")));
   seed("dashboard_access", "origin", join({10}, bytes_of("[::1]:7480https://[::1]:7480")));
   seed("dashboard_access", "body", join({12}, bytes_of(R"(node.example{"pools": ["pool-a"]})")));

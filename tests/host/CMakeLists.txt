@@ -47,6 +47,7 @@ hapair_host_test(host.apply.short apply_test.py Changes.test_a_pair_is_set_up_an
 hapair_host_test(host.apply apply_test.py)
 set_tests_properties(host.apply PROPERTIES LABELS long-host TIMEOUT 3600)
 hapair_host_test(host.smb smb_test.py Recipe)
+hapair_host_test(host.access access_test.py)
 hapair_host_test(host.address address_test.py)
 hapair_host_test(host.routing routing_test.py)
 hapair_host_test(host.iwarp iwarp_test.py)
@@ -75,6 +76,6 @@ set_tests_properties(host.TheWatcher host.PowerOff host.TheClient host.Cleanup h
   PROPERTIES LABELS long-host)
 set_tests_properties(host.endurance PROPERTIES LABELS long-host TIMEOUT 1200)
 # The longest tests start first.
-set_tests_properties(host.split host.truth.short PROPERTIES COST 120)
+set_tests_properties(host.split host.truth.short host.access PROPERTIES COST 120)
 set_tests_properties(host.drills.Drills host.disks.Holders host.networks host.upgrade host.soak
   host.operations.TheManual host.health.local host.apply.short host.smb PROPERTIES COST 50)

@@ -112,14 +112,31 @@ class Nfs(Recipe):
         expect(self.machine.must("stat -c %U /srv/files/file /srv/files/new/file").split() == ["nobody", "root"],
                "the new export has its own options")
         self.wait_locks()
+        self.hide_state()
+
+    def hide_state(self):
+        """Root on the client becomes root on the whole pool."""
+        self.machine.must("echo kept >/etc/victim; ln -sf /etc/victim /srv/files/.hapair-nfs/state/snapshots")
+        self.machine.must("ln -s /etc/created /srv/files/.hapair-nfs/state/statd/state.new")
+        self.resources.parameters_of("nfs")["clients"] = f"{CLIENT_ADDRESS}(no_root_squash)"
+        self.resources.reload("nfs")
+        self.machine.must(f"{IN_CLIENT} mount -t nfs -o vers=3 {self.pool.address}:/srv/files /srv", LONG_S)
+        for point in ("/mnt", "/srv"):
+            self.machine.must(f"{IN_CLIENT} sh -c 'mkdir {point}/a && ls -l {point} && rmdir {point}/a'", LONG_S)
+            for attempt in ("ls .hapair-nfs/state", "touch .hapair-nfs/new", "mv .hapair-nfs moved"):
+                expect(not self.machine.holds(f"{IN_CLIENT} sh -c 'cd {point}; {attempt}'"),
+                       f"the client cannot run in {point}: {attempt}")
 
     def read_back(self):
         self.machine.must(f"{IN_CLIENT} stat --file-system /mnt", LONG_S)  # an idle client reconnects late
         self.wait_locks()
         super().read_back()
+        expect(self.machine.holds("test -s /etc/victim -a ! -e /etc/created")
+               and not self.machine.holds(f"{IN_CLIENT} ls /mnt/.hapair-nfs/state"),
+               "links in the state have led nowhere, and it is still hidden")
 
     def disconnect(self):
-        self.machine.script(f"kill $(cat /root/lockers)\n{IN_CLIENT} umount --lazy /mnt /media /opt")
+        self.machine.script(f"kill $(cat /root/lockers)\n{IN_CLIENT} umount --lazy /mnt /media /opt /srv")
 
 
 class Block(Recipe):
@@ -161,9 +178,26 @@ class Iscsi(Block):
         self.resources.reload("target")
         self.machine.must("iscsiadm -m session --rescan", LONG_S)
         self.write_disk(1)
+        self.authenticate_link()
+
+    def authenticate_link(self):
+        secret = self.machine.must("grep -o 'shared-secret \"[0-9a-f]*\"' /etc/drbd.d/luns.res").split()[1]
+        self.machine.must("drbdadm connect luns", LONG_S)
+        expect(secret in self.machine.must("drbdsetup show luns") and len(secret) > 32, "the kernel has DRBD's secret")
+        expect(self.machine.must("stat -c %a /etc/drbd.d/luns.res").strip() == "600", "only root can read it")
+        self.machine.script("""drbdadm disconnect luns
+            sed -i 's/, "verify_partner": true//' /etc/hapair/hapair.json
+            hapair prepare""")
+        expect(secret in self.machine.must("cat /etc/drbd.d/luns.res"), "prepare keeps a secret that it did not choose")
 
     def disconnect(self):
-        self.machine.must(f"iscsiadm -m node -p {self.pool.address} --logout", LONG_S)
+        node = f"iscsiadm -m node -p {self.pool.address}"
+        self.machine.must(f"{node} --logout", LONG_S)
+        self.resources.parameters_of("target")["initiators"] = "none"
+        self.resources.stop()
+        self.resources.start()
+        status, said = self.machine.run(f"{node} --login", LONG_S)
+        expect(status != 0 and "authorization" in said, f"a closed target refuses the client: {said.strip()}")
 
 
 class Nvme(Block):
@@ -188,6 +222,9 @@ class Nvme(Block):
 
     def disconnect(self):
         self.machine.must("nvme disconnect-all", LONG_S)
+        self.resources.parameters_of("subsystem")["hosts"] = "none"
+        self.resources.reload("subsystem")
+        expect(not self.machine.holds(self.connect_command), "a closed subsystem refuses the client")
 
 
 CASES = {"nfs": Nfs, "iscsi": Iscsi, "nvme": Nvme}

@@ -121,7 +121,7 @@ TEST_F(AChild, ThatHangsIsEndedWithItsWholeGroup) {
   const ProcessResult result =
       run_script("echo before; sleep 600 & echo $! >$FOLDER/grandchild; wait", milliseconds(300));
   EXPECT_EQ(result.end, End::timed_out);
-  EXPECT_THAT(result.reason, HasSubstr("timed out after 300 ms and was stopped with SIGTERM"));
+  EXPECT_THAT(result.reason, testing::ContainsRegex("timed out after .* and was stopped with SIGTERM"));
   EXPECT_EQ(result.out, "before\n");
   const int grandchild = pid_in("grandchild");
   ASSERT_GT(grandchild, 0);

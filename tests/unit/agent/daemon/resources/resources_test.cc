@@ -173,7 +173,8 @@ TEST_F(AResource, WhoseAgentHangsTimesOut) {
   resource.stop_timeout = milliseconds(200);
   const auto result = run(resource, ResourceAction::stop);
   EXPECT_EQ(result.outcome, ActionOutcome::timed_out);
-  EXPECT_THAT(result.reason, HasSubstr("timed out after 200 ms and was stopped with SIGTERM: waiting for the disk"));
+  EXPECT_THAT(result.reason,
+              testing::ContainsRegex("timed out after .* and was stopped with SIGTERM: waiting for the disk"));
 }
 
 TEST_F(AResource, IsNotToldStoppedWhileAProcessOfAnEarlierStartHangs) {

@@ -323,6 +323,16 @@ TEST_F(ThePage, OnlyLooksWhereTheConfigurationAllowsNoMore) {
   EXPECT_THAT(handler_.commands, IsEmpty());
 }
 
+TEST_F(ThePage, AllowsOnlyTheListedOperations) {
+  serve_agent();
+  open({.actions = true, .operations = {{"giveback"}}});
+  const httplib::Headers headers{{"Origin", own()}, {"X-Hapair-Token", token()}};
+  EXPECT_EQ(post("/api/takeover", headers, R"({"pools": ["pool-b"]})")->status, 403);
+  EXPECT_EQ(post("/api/operation", headers, R"({"action": "pool-stop", "pool": "pool-b"})")->status, 403);
+  EXPECT_THAT(handler_.commands, IsEmpty());
+  EXPECT_EQ(post("/api/giveback", headers, R"({"pools": ["pool-b"]})")->status, 200);
+}
+
 TEST_F(ThePage, AnswersWhatIsMalformedOrTooLargeAndGoesOn) {
   serve_agent();
   open({.actions = true});

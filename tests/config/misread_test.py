@@ -1,0 +1,74 @@
+"""Values that earlier releases accepted with another meaning than the user's.
+
+usage: misread_test.py BUILD_FOLDER"""
+
+import sys
+import unittest
+from pathlib import Path
+
+import recipes_test
+
+FILES = "device=/dev/sdx,directory=/srv/p"
+ISCSI = "device=/dev/sdx,ip=192.0.2.10/24,service=iscsi"
+USAGE, EX_CONFIG = 2, 78
+
+
+class Misread(recipes_test.WithAgents):
+    def said(self, pool, code, fence="ip=127.0.0.12 password=p"):
+        done = self.files.run("init", "--force", "--dir", self.file.parent, "--node", "alpha", "--partner", "beta",
+                              "--link", "127.0.0.1=127.0.0.2", "--without", "reservations", "--fence", f"ipmi {fence}",
+                              "--partner-fence", "ipmi ip=127.0.0.11 password=p", "--pool", f"name=p,home=alpha,{pool}",
+                              input="")
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def secret_file(self, content):
+        path = Path(self.files.folder, "secret")
+        path.write_bytes(content)
+        path.chmod(0o600)
+        return path
+
+    def test_pools_are_refused_with_the_right_spelling(self):
+        for pool, code, text in (
+                (f"{FILES} ip=192.0.2.10/24 service=nfs", USAGE, "by commas"),
+                (f"{FILES},ip=192.0.2.10/24,service=nfs,clients=10.1.0.0/24 ro", EX_CONFIG, "192.0.2.0/24(ro)"),
+                (f"{FILES},ip=192.0.2.10/24,service=smb,share=docs ro", EX_CONFIG, "docs(ro)"),
+                (f"{FILES},ip=192.0.2.10/32,service=nfs", USAGE, "give clients="),
+                (f"{FILES},ip=192.0.2.10/2,service=nfs", USAGE, "192.0.0.0/2"),
+                (f"{FILES},ip=127.0.0.9/8", EX_CONFIG, "loopback"),
+                (f"{FILES},ip=224.0.0.1/24", EX_CONFIG, "multicast"),
+                (f"{FILES},ip=ff02::1/64", EX_CONFIG, "multicast"),
+                *((f"device=/dev/sdx,directory={folder}", EX_CONFIG, "the system needs")
+                  for folder in ("/var/lib/hapair", "/run/hapair/", "/usr/lib", "/var/log", self.file.parent))):
+            with self.subTest(pool=pool):
+                self.assertIn(text, self.said(pool, code))
+
+    def test_a_quoted_export_keeps_its_clients(self):
+        said = self.said(f'{FILES},export="/srv/p/my files" 10.1.0.5(rw,sync),ip=192.0.2.10/24,service=nfs', 0)
+        self.assertIn("/srv/p/my files is exported to 10.1.0.5 (read and write)", said)
+
+    def test_an_open_target_is_named_unless_that_was_asked_for(self):
+        warning = "can read and write its disks"
+        self.assertIn(warning, self.said(ISCSI, 0))
+        self.assertNotIn(warning, self.said(f"{ISCSI},clients=*", 0))
+        self.assertIn("no host may", self.said(f"{ISCSI},clients=none", 0))
+        self.file.write_text(self.file.read_text().replace('"initiators": "none"', '"initiators": []'))
+        self.assertIn("an empty list admits every host", self.files.run("check", self.file).stderr)
+
+    def test_fence_options_that_cannot_work(self):
+        for address in ("https://127.0.0.12/", "127.0.0.12/24"):
+            self.assertIn("only the address", self.said(FILES, EX_CONFIG, f"ip={address} password=p"))
+        for content in (b"", b"\n", "secret".encode("utf-16"), "secret".encode("utf-8-sig")):
+            fence = f"ip=127.0.0.12 password_file={self.secret_file(content)}"
+            self.assertIn("in its first line", self.said(FILES, EX_CONFIG, fence))
+
+    def test_chap_files(self):
+        quoted = self.secret_file(b'user "a-long-random-secret"')
+        self.assertIn("has quotes", self.said(f"{ISCSI},chap_file={quoted}", EX_CONFIG))
+        marked = self.secret_file("# The first line is a comment\nuser a-long-random-secret".encode("utf-8-sig"))
+        self.assertIn("with CHAP", self.said(f"{ISCSI},chap_file={marked}", 0))
+
+
+if __name__ == "__main__":
+    recipes_test.BUILD_FOLDER = sys.argv.pop(1)
+    unittest.main()
