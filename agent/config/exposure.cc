@@ -10,6 +10,7 @@
 #include "agent/base/os/secrets.h"
 #include "agent/config/dashboard_config.h"
 #include "agent/config/fence_config.h"
+#include "ccm/base/fd.h"
 
 namespace hapair::agent {
 namespace {
@@ -48,6 +49,8 @@ std::vector<Exposure> exposures_of(const AgentConfig& config) {
   std::vector<Exposure> found;
   const std::string file = config.source.file();
   check_mode(file, config.document && has_passwords(*config.document), found);
+  const std::string backup = read_file(file + "~", ccm::kMaxConfigBytes).value_or("");
+  check_mode(file + "~", has_passwords(nlohmann::json::parse(backup, nullptr, false, true)), found);
   check_mode(std::filesystem::path(file).parent_path(), false, found);
   for (const std::string& path : password_files(config)) check_mode(path, true, found);
   if (const auto dashboard = load_dashboard_config(file);

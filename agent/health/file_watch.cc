@@ -22,6 +22,7 @@ void FileWatch::look(const AgentConfig& active) {
   const std::string& file = active.source.file();
   std::string signature =
       signature_of(file) + signature_of(active.pair.key_file) + signature_of(file.substr(0, file.rfind('/')), false);
+  signature += signature_of(file + "~");
   for (const std::string& path : password_files(active)) signature += signature_of(path);
   if (signature == signature_ && compared_with_ == active.document) return;
   signature_ = signature;

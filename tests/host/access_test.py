@@ -122,6 +122,15 @@ class Access(smb_test.WithPair):
         pair.shell("alpha", f"chmod 600 {FILE}")
         pair.wait_health("beta", "HEALTH OK")
 
+    def test_a_new_password_and_its_copy_are_kept_private(self):
+        pair = self.pair
+        self.start_pair()
+        pair.shell("alpha", f"""sed -i 's/"ip": "10.0.0.1[12]"/&, "password": "a-secret"/' {FILE}""")
+        pair.hapair("alpha", "apply", *pair.via)
+        self.assertEqual(pair.shell("beta", f"stat -c %a {FILE}"), "600\n")
+        pair.shell("alpha", f"cp {FILE} {FILE}~; chmod 644 {FILE}~; chmod 600 {FILE}")
+        pair.wait_health("beta", f"the passwords in {FILE}~")
+
     def test_dashboard_actions_without_users_are_flagged(self):
         self.start_pair()
         self.pair.shell("alpha", f"""sed -i 's/^  "pools"/"dashboard": {{"actions": true}}, &/' {FILE}""")
@@ -140,8 +149,9 @@ class Access(smb_test.WithPair):
                                    "enumdomusers"], capture_output=True, text=True, check=False, timeout=120).stdout
         self.assertIn("alice", users_for("alice%secret"))
         self.assertNotIn("alice", users_for("%"))
-        self.assertIn("from 10.88.2.0/24", pair.ask("alpha", "check")["access"][0])
+        self.assertRegex(pair.hapair("alpha", "check"), r"office: every user .* from\s+10.88.2.0/24")
         self.assertIn("every host would have access", pair.set_parameters("office", clients=[]).stderr)
+        self.assertIn("an empty list admits every host", pair.run("alpha", "hapair", "check").stderr)
 
     def test_links_in_the_state_lead_nowhere(self):
         pair = self.pair

@@ -135,7 +135,7 @@ class LocalUsers(WithPair):
             errors = len(writer.lines("error"))
             self.assertEqual(pair.set_parameters("office", **withdrawal).returncode, 0)
             wait_until(lambda: len(writer.lines("error")) > errors + 3, f"the writer is refused after {withdrawal}")
-        self.assertEqual(pair.set_parameters("office", clients="").returncode, 0)
+        self.assertEqual(pair.set_parameters("office", clients="*").returncode, 0)
         writer.wait_writes()
 
     def test_a_hung_server_is_restarted(self):

@@ -9,6 +9,8 @@
 
 namespace hapair::files {
 
+inline constexpr const char* kNoExceptions = "EXCEPT excludes nobody here; list only the clients that may connect";
+
 struct ClientHost {
   enum class Kind : std::uint8_t { anyone, address, network, name, wildcard, netgroup };
   Kind kind = Kind::anyone;

@@ -34,7 +34,9 @@ std::expected<void, std::string> open_state_folder(const std::string& directory,
   if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return {};
   const Fd folder(::open(path.c_str(), kFolderFlags));
   if (struct stat info{}; ::fstat(folder.get(), &info) != 0 || info.st_uid != ::geteuid())
-    return std::unexpected(path + " must be a folder that belongs to root; move it away");
+    return std::unexpected(
+        path +
+        " must be a folder that belongs to root; run chown -R root on it if it is hapair's, or else move it away");
   lock_state_folder(directory, name, false);
   ::fchmod(folder.get(), 0700);
   remove_special_files(folder, kDeepestLevel);

@@ -165,6 +165,7 @@ class ExportParser {
     std::size_t first = 0;
     bool after_option = false;
     for (ClientWord& word : words) {
+      if (in_lower_case(word.host) == "except") tolerate(kNoExceptions);
       const std::string option = word.options.empty() ? stray_option(word.host) : "";
       if (option.empty()) {
         if (std::exchange(after_option, false)) first = kept.size();

@@ -36,8 +36,8 @@ class TypeSetup {
  public:
   // These three are called for every resource and pool, also those of other types.
   virtual void check(const ResourceConfig&, Review&) const {}
-  virtual void prepare(const ccm::PairConfig&, const agent::PoolList&, Steps&) const {
-  }                                             // adds the steps that this node still needs
+  // Adds the steps that this node still needs.
+  virtual void prepare(const ccm::PairConfig&, const agent::PoolList&, Steps&) const {}
   virtual void add_resources(Recipe&) const {}  // those that precede the service's
 
   // The rest is called only for the pools of this service; keep_identity() also for all pools, if it has none.

@@ -117,8 +117,9 @@ std::expected<std::string, std::string> samba_config(const Settings& settings) {
   const SmbServer server = parse_smb_server(settings);
   std::string remarks;
   for (const SettingProblem& problem : server.problems) {
-    if (problem.parameter != "shares") return std::unexpected(problem.parameter + ": " + problem.text);
-    remarks += "# refused: shares: " + problem.text + "\n";
+    const std::string text = problem.parameter + ": " + problem.text;
+    if (problem.parameter != "shares" && !problem.tolerated) return std::unexpected(text);
+    remarks += "# refused: " + text + "\n";
   }
   std::string text = fmt::format(kGlobalSection, server.name, server.workgroup, server.durable ? "yes" : "no");
   text += server.realm.empty()

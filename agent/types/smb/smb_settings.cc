@@ -84,14 +84,17 @@ std::expected<SmbShare, std::string> parse_share(const std::string& entry) {
 
 // Earlier releases took "docs ro" for a name. It stays one, and the share also gets the restriction.
 void apply_stray_options(const std::string& entry, SmbShare& share, SmbServer& server) {
-  const std::vector<std::string> words = split_trimmed(in_lower_case(entry), " \t,[]{}");
-  const auto has = [&words](std::initializer_list<std::string_view> options) {
-    return std::ranges::find_first_of(words.begin() + 1, words.end(), options.begin(), options.end()) != words.end();
+  const std::string name = entry.substr(0, entry.find('('));
+  const std::vector<std::string> options = split_trimmed(entry.substr(name.size()), "(),");
+  if (std::ranges::count(options, "ro") + std::ranges::count(options, "rw") > 0) return;
+  const std::vector<std::string> words = split_trimmed(in_lower_case(name), " \t,[]{}");
+  const auto has = [&words](std::initializer_list<std::string_view> strays) {
+    return std::ranges::find_first_of(words.begin() + 1, words.end(), strays.begin(), strays.end()) != words.end();
   };
   const bool read_only = has({"ro", "-ro", "readonly", "read-only"});
-  if (entry.contains('(') || (!read_only && !has({"rw", "hidden", "#"}) && !entry.contains('='))) return;
+  if (!read_only && !has({"rw", "hidden", "#"}) && !name.contains('=')) return;
   share.read_only = read_only;
-  share.hidden = has({"hidden"});
+  share.hidden |= has({"hidden"});
   server.problems.push_back(
       {"shares",
        shown(entry) + ": options belong in parentheses, as in docs(ro); if this is its name, add (rw) or (ro)", true});
@@ -117,8 +120,12 @@ void parse_shares(const Settings& settings, SmbServer& server) {
 void parse_smb_clients(const Settings& settings, SmbServer& server) {
   for (const std::string& word : split_trimmed(settings("clients"), " ,\t\r\n")) {
     const auto host = parse_client_host(word);
+    const char* const no_options = "SMB clients take no options; give them to a share, as in docs(ro)";
+    const std::string lower = in_lower_case(word);
+    if (lower == "ro" || lower == "rw") server.problems.push_back({"clients", no_options, true});
+    if (lower == "except") server.problems.push_back({"clients", kNoExceptions, true});
     if (word.contains('(')) {
-      server.problems.push_back({"clients", "SMB clients take no options; give them to a share, as in docs(ro)"});
+      server.problems.push_back({"clients", no_options});
     } else if (!host) {
       server.problems.push_back({"clients", host.error()});
     } else if (host->kind == ClientHost::Kind::netgroup ||

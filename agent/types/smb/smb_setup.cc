@@ -15,6 +15,10 @@ class SmbSetup final : public TypeSetup {
     if (!resource.is("smb-server")) return;
     const auto parsed = files::parse_smb_server(resource.settings());
     check_file_server(resource, parsed.problems, parsed.clients, review);
+    if (parsed.clients.empty() && parsed.problems.empty() &&
+        std::ranges::count(resource.parameters, "clients", &agent::ParameterList::value_type::first) > 0)
+      review.problem("clients", R"(an empty list admits every host; name the clients, or write "*" for all)");
+    if (!parsed.include.empty()) review.grant(parsed.include + " may grant more");
     std::string hosts;
     for (const files::ClientHost& client : parsed.clients) append_item(hosts, client.text);
     for (const files::SmbShare& share : parsed.shares)

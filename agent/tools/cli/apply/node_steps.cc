@@ -11,6 +11,7 @@
 #include "agent/tools/cli/apply/initramfs.h"
 #include "agent/tools/cli/apply/node_files.h"
 #include "agent/tools/cli/apply/node_inspection.h"
+#include "agent/tools/cli/apply/pair_file.h"
 #include "agent/tools/cli/mailbox/mailbox_disk.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/join.h"
@@ -50,7 +51,9 @@ StepResult install_files(const Common& common, const Delivery& delivery, const a
     if (auto done = prepare(config); !done) return done;  // what is derived from the key
   }
   if (auto done = install_file(node_name_file(common), delivery.node + "\n", 0644); !done) return done;
-  if (auto done = install_file(common.config, delivery.text, delivery.mode); !done) return done;
+  const bool gets_password =
+      has_password(delivery.text) && !has_password(read_file(common.config, ccm::kMaxConfigBytes).value_or("{}"));
+  if (auto done = install_file(common.config, delivery.text, gets_password ? 0600 : delivery.mode); !done) return done;
   return record_file(common);
 }
 

@@ -118,7 +118,7 @@ complete -F _hapair hapair
 // ---- zsh ----------------------------------------------------------------------------------------------------------
 
 // Escapes text for the brackets and colons of _arguments.
-std::string escaped(std::string_view text) {
+std::string zsh_escaped(std::string_view text) {
   std::string out;
   for (const char c : text) {
     if (c == '[' || c == ']' || c == ':' || c == '\\') out += '\\';
@@ -147,14 +147,14 @@ void add_zsh_functions(const CommandDescription& command, std::string& out) {
   std::string specs;
   for (const OptionDescription& option : command.options) {
     for (const std::string& name : option.names) {
-      std::string spec = name + "[" + escaped(option.what) + "]";
-      if (!option.value.empty()) spec += ":" + escaped(option.value) + ":" + zsh_action(option.value);
+      std::string spec = name + "[" + zsh_escaped(option.what) + "]";
+      if (!option.value.empty()) spec += ":" + zsh_escaped(option.value) + ":" + zsh_action(option.value);
       specs += " \\\n    " + in_quotes(spec);
     }
   }
   for (const OptionDescription& argument : command.arguments) {
     specs += " \\\n    " + in_quotes((argument.many ? "*:" : (argument.required ? ":" : "::")) +
-                                     escaped(argument.names.front()) + ":" + zsh_action(argument.value));
+                                     zsh_escaped(argument.names.front()) + ":" + zsh_action(argument.value));
   }
   out += "\n" + zsh_function(command.name) + "() {\n";
   if (command.commands.empty()) {
