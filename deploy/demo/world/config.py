@@ -58,8 +58,10 @@ def write_configs(layout, nodes, giveback_stable_ms, configure):
     for node in nodes:
         folder = layout.node(node, "etc/hapair")
         with open(f"{folder}/hapair.json", "w", encoding="utf-8") as file:
-            json.dump(configure(node, node_config(node, giveback_stable_ms)), file, indent=2)
-            file.write("\n")
+            text = json.dumps(configure(node, node_config(node, giveback_stable_ms)), indent=2)
+            if '"password"' in text:
+                os.fchmod(file.fileno(), 0o600)
+            file.write(text + "\n")
         fd = os.open(f"{folder}/pair.key", os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
         with os.fdopen(fd, "wb") as file:
             file.write(secret)
