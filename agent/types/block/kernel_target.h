@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include "agent/types/block/configfs.h"
 
 namespace hapair::block {
@@ -18,6 +19,8 @@ class KernelTarget {
   [[nodiscard]] virtual State state() const = 0;
   // Makes the kernel match the settings, and touches only what differs.
   [[nodiscard]] virtual Outcome apply() const = 0;
+  // What would harm a client in a move. Empty if there is nothing.
+  [[nodiscard]] virtual std::string warning() const { return {}; }
   // Closes the connections first, so that no client sees a disk vanish.
   [[nodiscard]] virtual Outcome remove() const = 0;
 };

@@ -156,8 +156,8 @@ Target parse_iscsi_target(const Settings& settings) {
     target.problems.push_back(refusal("iqn", target.name, "a name such as iqn.2026-01.org.example:pool-a"));
   parse_disks(settings, kLunRules, target);
   for (const std::string& name : host_names(settings("initiators"), target)) {
-    add_once(target.hosts, name);
-    if (!is_iscsi_name(name))
+    add_once(target.hosts, in_lower_case(name));  // as LIO does with the name in a login
+    if (!is_iscsi_name(in_lower_case(name)))
       target.problems.push_back(refusal(
           "initiators", name, "names from /etc/iscsi/initiatorname.iscsi; LIO cannot select clients by address"));
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <map>
 #include <set>
 #include <utility>
 #include "agent/base/os/folders.h"
@@ -104,6 +105,10 @@ void LioTarget::add_lun(Configfs& fs, const Disk& disk) const {
     return fs.fail("LIO cannot use " + disk.device + ", which may be in use: " + claim.outcome().error());
   fs.write(store + "/wwn/vpd_unit_serial", disk.identity);
   fs.write(store + "/wwn/product_id", disk.model);
+  // LIO refuses this for a disk that cannot discard. It does not make sure that discarded blocks read as zeros.
+  Configfs discards;
+  discards.set(store + "/attrib/unmap_zeroes_data", "0");
+  discards.write(store + "/attrib/emulate_tpu", "1");
   fs.make(lun);
   fs.link(store, lun + "/disk");
 }
@@ -149,7 +154,10 @@ Outcome LioTarget::apply() const {
   if (!opened) return std::unexpected(opened.error());
   Configfs fs;
   for (const std::string& folder : {kLio + "/iscsi", folder_, group_}) fs.make(folder);
-  for (const Disk& disk : remove_old_luns(fs)) add_lun(fs, disk);
+  std::map<std::string, Disk> missing;
+  std::vector<std::string> numbers;
+  for (Disk& disk : remove_old_luns(fs)) missing[numbers.emplace_back(std::to_string(disk.number))] = std::move(disk);
+  fs.in_parallel(numbers, [&](Configfs& part, const std::string& number) { add_lun(part, missing.at(number)); });
   apply_initiators(fs, *chap);
   // LIO uses the larger of both sides' values, so the initiator needs this setting too.
   fs.set(group_ + "/param/DefaultTime2Wait", "0");
@@ -157,8 +165,32 @@ Outcome LioTarget::apply() const {
     if (std::ranges::count(target_.portals, portal) == 0) fs.remove(group_ + "/np/" + portal);
   }
   for (const std::string& portal : target_.portals) fs.make(group_ + "/np/" + portal);
-  fs.set(group_ + "/enable", "1");
+  enable(fs);
   return fs.outcome();
+}
+
+// Since Linux 6.4, the relative target port would depend on the order of the starts. It must be unique on the node.
+void LioTarget::enable(Configfs& fs) const {
+  constexpr unsigned long kFirstPort = 1024;
+  constexpr unsigned long kTries = 16;
+  const bool numbers_ports = path_exists(group_ + "/rtpi") && value_in(group_ + "/enable") != "1";
+  const unsigned long first = kFirstPort + std::stoul(digits_for(target_.name).substr(0, 4), nullptr, 16) / 2;
+  for (unsigned long port = first; numbers_ports && fs.ok() && port < first + kTries; ++port) {
+    Configfs attempt;
+    attempt.write(group_ + "/rtpi", std::to_string(port));
+    attempt.write(group_ + "/enable", "1");
+    if (attempt.ok()) return;
+  }
+  fs.set(group_ + "/enable", "1");
+}
+
+std::string LioTarget::warning() const {
+  for (const Disk& disk : target_.disks) {
+    const std::string number = std::to_string(disk.number);
+    if (value_in(store_of(number) + "/pr/res_holder").starts_with("SPC-3 Reservation:"))
+      return "a client has reserved LUN " + number + ", and would lose that in a move; release the reservation";
+  }
+  return {};
 }
 
 Outcome LioTarget::remove() const {

@@ -15,6 +15,7 @@ class LioTarget final : public KernelTarget {
 
   [[nodiscard]] State state() const override;
   [[nodiscard]] Outcome apply() const override;
+  [[nodiscard]] std::string warning() const override;
   [[nodiscard]] Outcome remove() const override;
 
  private:
@@ -25,6 +26,7 @@ class LioTarget final : public KernelTarget {
   std::vector<Disk> remove_old_luns(Configfs& fs) const;
   void remove_luns(Configfs& fs, const std::vector<std::string>& numbers) const;
   void add_lun(Configfs& fs, const Disk& disk) const;
+  void enable(Configfs& fs) const;
   void apply_initiators(Configfs& fs, const ChapSecrets& chap) const;
   void remove_initiator(Configfs& fs, const std::string& name) const;
 

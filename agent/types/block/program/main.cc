@@ -36,7 +36,9 @@ int monitor(const KernelTarget& target, const std::vector<Disk>& disks) {
   if (state == KernelTarget::State::partial) return report(std::unexpected("the target is only partly set up"));
   if (std::atoi(parameter("CRM_meta_interval").c_str()) == 0) return 0;
   if (const Outcome read = read_disks(disks); !read) return report(read);
-  return report(target.apply(), kDegraded);
+  if (const Outcome applied = target.apply(); !applied) return report(applied, kDegraded);
+  const std::string warning = target.warning();
+  return warning.empty() ? 0 : report(std::unexpected(warning), kDegraded);
 }
 
 // A stop needs only a name that is safe as a path.
