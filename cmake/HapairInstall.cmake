@@ -23,8 +23,7 @@ install(TARGETS hapair RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 hapair_install_text(hapair lib/systemd/system ${units})
 hapair_install_text(hapair lib/ocf/resource.d/hapair resource-agents/block-device resource-agents/nfs-server
   resource-agents/smb-server resource-agents/LVM-activate resource-agents/ZFS resource-agents/iscsi-target
-  resource-agents/nvme-target resource-agents/nvme-port resource-agents/drbd)
-hapair_install_text(hapair lib/ocf/resource.d/hapair resource-agents/.file-server)
+  resource-agents/nvme-target resource-agents/nvme-port resource-agents/drbd resource-agents/filesystem)
 install(PROGRAMS deploy/hapair-link DESTINATION lib/hapair COMPONENT source-only)
 install(FILES deploy/sysusers/hapair.conf DESTINATION lib/sysusers.d)
 hapair_install_text(hapair lib/udev/rules.d deploy/udev/90-hapair.rules)

@@ -57,6 +57,7 @@ void HealthService::poll(const control::v1::StatusReply& status, bool probed) {
   control::v1::NodeReport report = own_report(status, local_facts());
   if (std::exchange(extra_faults_, extra_faults(report)) != extra_faults(report)) update_faults();
   for (control::v1::Hold& hold : own_holds(status, sources_.holds.notes())) *report.add_holds() = std::move(hold);
+  checks_.compare_accounts(report, reports_.partner_report(now));
   const std::optional<PartnerView>& partner = sources_.engine.partner();
   if (heartbeat::answers(sources_.engine.assessment().verdict) && partner && partner->extended)
     reports_.offer(now, report);

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <memory>
 #include <utility>
+#include "agent/base/os/text.h"
 #include "agent/health/reachability/frame_probe.h"
+#include "agent/types/resource_type.h"
 
 namespace hapair::agent {
 namespace {
@@ -79,6 +81,28 @@ void NodeChecks::on_conflicts(std::vector<AddressConflict> conflicts) {
       log_event_(Severity::notice, "address-conflict", fmt::format("the conflict over {} has ended", each.address));
   }
   conflicts_ = std::move(conflicts);
+}
+
+void NodeChecks::compare_accounts(control::v1::NodeReport& own, const control::v1::NodeReport& partners) {
+  constexpr int kMostAccounts = 500;  // so that the report fits into one frame
+  for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
+    const PoolConfig& pool = config_.pools[i];
+    for (const ResourceConfig& resource : pool.resources) {
+      for (const std::string& line : type_of(resource).node_accounts(resource)) {
+        if (own.accounts_size() == kMostAccounts) break;
+        control::v1::PoolAccount& account = *own.add_accounts();
+        account.set_pool(pool.name.text());
+        account.set_name(line.substr(0, line.find(':')));
+        account.set_id(parse_number<std::uint32_t>(line.substr(line.find(':') + 1)).value_or(0));
+      }
+    }
+    std::vector<Need> needs;
+    for (const control::v1::PoolAccount& account : partners.accounts()) {
+      if (account.pool() == pool.name.view())
+        needs.push_back({Need::Kind::account, account.name(), std::to_string(account.id())});
+    }
+    readiness_.set_reported_needs(i, std::move(needs));
+  }
 }
 
 NodeFaults NodeChecks::faults() {

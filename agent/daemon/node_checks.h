@@ -30,6 +30,8 @@ class NodeChecks {
   void configure();
   // Call every second.
   void poll() { readiness_.poll(); }
+  // Adds the accounts that this node's pools use to `own`, and checks those in the partner's report.
+  void compare_accounts(control::v1::NodeReport& own, const control::v1::NodeReport& partners);
   void hurry() { readiness_.hurry(); }
   // Reads the configuration and key files again if they have changed.
   NodeFaults faults();

@@ -54,6 +54,23 @@ CacheRisk CacheSearch::of_datasets(const std::string& directory) {
   return std::nullopt;
 }
 
+CacheRisk CacheSearch::of_unflushed(const std::string& directory) {
+  const MountEntry* mount = directory.empty() ? nullptr : resolver_.mount_at(directory);
+  if (mount == nullptr) return std::nullopt;
+  if (mount->type != "zfs") {
+    if (!mount->device() || ("," + mount->super_options + ",").contains(",sync,")) return std::nullopt;
+    return CacheFinding{directory +
+                        " is mounted without the option sync; move or restart the pool, so that hapair "
+                        "adds it, or add it to your own mount"};
+  }
+  if (zfs_unanswered(mount->source)) return unknown(mount->source, "zfs get sync");
+  for (const auto& [dataset, sync] : reports_.zfs_sync) {
+    if (sync != "always" && (dataset + "/").starts_with(mount->source + "/"))
+      return set_sync(dataset, "always", "keeps changes in memory");
+  }
+  return std::nullopt;
+}
+
 bool CacheSearch::is_device(const std::string& path) {
   return path.starts_with("/dev/") || resolver_.device_of({Usage::Kind::device, path});
 }

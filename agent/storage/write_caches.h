@@ -26,6 +26,8 @@ class CacheSearch {
   CacheRisk of_flushed(const std::string& path);
   // Checks a served directory, and the ZFS datasets below its own.
   CacheRisk of_datasets(const std::string& directory);
+  // The same for a server that does not flush every change.
+  CacheRisk of_unflushed(const std::string& directory);
   bool is_device(const std::string& path);
 
  private:

@@ -19,11 +19,22 @@ hapair_library(hapair_agent_type_setup FRONT_END UNITY
 
 # The helper programs of the file servers and of the block targets.
 hapair_library(hapair_agent_files UNITY
-  SOURCES files/client_host.cc files/name_relay.cc files/saved_answers.cc files/settings.cc files/state_folder.cc
+  SOURCES files/client_host.cc files/name_relay.cc files/saved_answers.cc files/settings.cc
           nfs/export_table.cc nfs/nfs_exports.cc nfs/nfs_options.cc smb/samba_config.cc smb/smb_settings.cc
   LINKS fmt::fmt hapair_ccm_config resolv Threads::Threads
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
-hapair_program(hapair-files IN agent/files SOURCES files/program/main.cc LINKS hapair_agent_files)
+pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)
+hapair_library(hapair_agent_file_actions UNITY
+  ALONE files/state_folder.cc filesystem/mount_action.cc
+  SOURCES files/changes.cc files/child.cc files/local_request.cc files/server_agent.cc files/server_mounts.cc
+          files/server_names.cc files/server_namespaces.cc files/server_processes.cc files/state_folder.cc
+          filesystem/mount_action.cc filesystem/mount_users.cc nfs/live_exports.cc nfs/nfs_server.cc
+          smb/live_shares.cc smb/pool_accounts.cc smb/smb_server.cc smb/smb_users.cc
+  LINKS PkgConfig::MOUNT fmt::fmt
+  PUBLIC_LINKS hapair_agent_files hapair_agent_mounts)
+hapair_program(hapair-files IN agent/files SOURCES files/program/main.cc LINKS hapair_agent_file_actions)
+# Each monitor starts it, so it loads only the libraries that it calls.
+target_link_options(hapair-files PRIVATE -Wl,--as-needed)
 
 hapair_library(hapair_agent_block UNITY
   SOURCES block/backing_disks.cc block/configfs.cc block/target_settings.cc iscsi/chap_file.cc iscsi/lio_target.cc

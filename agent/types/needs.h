@@ -18,6 +18,8 @@ struct Need {
     system_id,  // LVM's system ID
     file,       // a settings file; `detail` is "chap" for CHAP credentials
     route,      // `name` is "CLIENT_NETWORK SERVICE_ADDRESS"
+    port,       // a TCP port that no other server may have on all addresses
+    account,    // a user, whose ID must be `detail`
     disk,
     redundant_disk,  // `detail` is how many of these may be missing
     volume_group,    // `detail` is "partial" if it may be activated with a missing disk, and "degraded" if only

@@ -54,6 +54,12 @@ class ResourceType {
   [[nodiscard]] virtual Usages exclusive_names(const ResourceConfig&) const { return {}; }
   // What it needs beside its `software` and the devices among its usages.
   virtual void add_needs(const ResourceConfig&, const PoolConfig&, std::set<Need>&) const {}
+  // Modules that a start would load. They are loaded at boot if the kernel has them, which shortens a takeover.
+  [[nodiscard]] virtual Lines early_modules(const ResourceConfig&) const { return {}; }
+  // A folder whose file system must put each change on disk before the call returns, because the server does not flush.
+  [[nodiscard]] virtual std::string synchronous_folder(const ResourceConfig&) const { return {}; }
+  // While it runs here, "NAME:ID" for each account of the node that its clients use. The partner needs the same.
+  [[nodiscard]] virtual Lines node_accounts(const ResourceConfig&) const { return {}; }
   // Keeps only what cannot change without a restart.
   virtual void drop_live_parameters(ResourceConfig& resource) const;
   // The parameters to replace for this action. `recorded` has the IDs of the devices that its first usage has led to.

@@ -7,7 +7,7 @@ import tempfile
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 BROKEN = os.path.join(HERE, "broken")
-AGENTS = ("Filesystem", "IPaddr2")
+AGENTS = ("heartbeat/Filesystem", "heartbeat/IPaddr2", "hapair/filesystem")
 
 # The test machine may be in the subnet of an example's service address, and init would then ask DNS for the partner.
 NO_NAME_LOOKUP = ("--without", "client-heartbeats")
@@ -20,7 +20,7 @@ class NodeFiles:
         self.key = self.write("pair.key", "k" * 32)
         os.chmod(self.key, 0o600)
         for agent in AGENTS:
-            os.chmod(self.write(f"ocf/resource.d/heartbeat/{agent}", "#!/bin/sh\n"), 0o755)
+            os.chmod(self.write(f"ocf/resource.d/{agent}", "#!/bin/sh\n"), 0o755)
 
     def remove(self):
         shutil.rmtree(self.folder)

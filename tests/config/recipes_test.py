@@ -26,6 +26,8 @@ class WithAgents(unittest.TestCase):
         agents = Path(self.files.folder, "ocf/resource.d")
         shutil.rmtree(agents / "heartbeat")
         (agents / "heartbeat").symlink_to("/usr/lib/ocf/resource.d/heartbeat")
+        (agents / "hapair/filesystem").unlink()
+        (agents / "hapair").rmdir()
         (agents / "hapair").symlink_to(ROOT / "resource-agents")
         (agents.parent / "lib").symlink_to("/usr/lib/ocf/lib")
         self.file = Path(self.files.folder, "etc/hapair.json")

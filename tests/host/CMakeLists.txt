@@ -47,6 +47,7 @@ hapair_host_test(host.apply.short apply_test.py Changes.test_a_pair_is_set_up_an
 hapair_host_test(host.apply apply_test.py)
 set_tests_properties(host.apply PROPERTIES LABELS long-host TIMEOUT 3600)
 hapair_host_test(host.smb smb_test.py Recipe)
+hapair_host_test(host.filesystem filesystem_test.py)
 hapair_host_test(host.access access_test.py)
 hapair_host_test(host.address address_test.py)
 hapair_host_test(host.routing routing_test.py)

@@ -1,6 +1,7 @@
 """Simulated BMCs (OpenIPMI's ipmi_sim) that switch the demo nodes, and the configuration that hapair init writes."""
 
 import json
+import os
 import re
 import subprocess
 import tempfile
@@ -58,13 +59,16 @@ def init_shape(build_folder, agent="ipmi", change=lambda node, configuration: No
     if hapair is None:
         raise WorldError(f"{build_folder} has no hapair program: build it first")
     with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "resource.d").mkdir()
+        Path(folder, "resource.d/hapair").symlink_to(Path(__file__).resolve().parents[2] / "resource-agents")
         done = subprocess.run(
             [hapair, "init", "--dir", folder, "--pair", "demo",
              "--node", "alpha", "--partner", "beta", "--link", f"{ADDRESSES['alpha']}={ADDRESSES['beta']}",
              "--fence", fence("beta"), "--partner-fence", fence("alpha"),
              "--pool", "name=pool-a,home=alpha,device=/dev/null,directory=/srv/pool-a",
              *["--without", "power-on"] * (not powers_on)],
-            stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+            stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
+            env=os.environ | {"OCF_ROOT": folder})
         if done.returncode != 0:
             raise WorldError(f"hapair init failed: {done.stdout}{done.stderr}")
         written = {node: re.sub(r"(?m)^\s*//.*$", "", Path(folder, name).read_text())

@@ -318,18 +318,19 @@ class Checks(unittest.TestCase):
 class NfsNamespace(unittest.TestCase):
     def test_the_server_drops_other_file_systems_that_arrive_late_or_lie_below_usr(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for name in ("own", "late", "early"):
+        for name in ("own", "early"):
             disks.make_blank(folder / f"{name}.img", 8 << 20)
             subprocess.run(["mkfs.ext4", "-q", folder / f"{name}.img"], check=True)
             (folder / name).mkdir()
-        # Another pool's mount arrives just before the namespace becomes private.
-        script = f"""mount -o loop {folder}/own.img {folder}/own && mount -o loop {folder}/early.img /usr/src
-            export OCF_RESKEY_directory={folder}/own; set -- meta-data; . "$0" >/dev/null
-            mount() {{ [[ $* != *"--make-private /" ]] || command mount -o loop {folder}/late.img {folder}/late
-                       command mount "$@"; }}
-            drop_other_mounts && cut -d' ' -f5 /proc/self/mountinfo"""
-        points = subprocess.check_output(["unshare", "--mount", "bash", "-c", script,
-                                          ROOT / "resource-agents/nfs-server"], text=True).split()
+        # Other pools' mounts arrive all through the start.
+        script = f"""mount -t tmpfs run /run; mount --make-rshared /
+            mount -o loop {folder}/own.img {folder}/own; mount -o loop {folder}/early.img /usr/src
+            export OCF_RESKEY_directory={folder}/own OCF_RESKEY_netns=a OCF_RESKEY_name=a OCF_RESKEY_shares=a
+            PATH={Path(fencing_test.BUILD_FOLDER).resolve()}/agent/files:$PATH; trap '"$0" stop' EXIT
+            for n in $(seq 100); do mount --mkdir -t tmpfs late {folder}/late/$n; done &
+            "$0" start; wait; nsenter --mount=/run/hapair-smb/a.mnt cut -d' ' -f5 /proc/self/mountinfo"""
+        points = subprocess.check_output(["unshare", "--mount", "--pid", "--kill-child", "--mount-proc", "bash", "-ec",
+                                          script, ROOT / "resource-agents/smb-server"], text=True).split()
         self.assertEqual([point for point in points if point == "/usr/src" or point.startswith(str(folder))],
                          [f"{folder}/own"])
 

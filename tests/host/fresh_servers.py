@@ -60,6 +60,8 @@ def wait_until(condition, what, details=str, patience_s=PATIENCE_S):
 
 
 class FreshServers:
+    agents = SOURCE / "resource-agents"
+
     def __init__(self, build_folder, add_cleanup):
         self.build, self.add_cleanup = build_folder, add_cleanup
         self.folder = Path(tempfile.mkdtemp(prefix="hapair-servers-"))
@@ -138,7 +140,9 @@ class FreshServers:
             echo {uuid.uuid4()} >/run/boot_id; mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
             mount -t tmpfs tmpfs /usr/local/bin; cd /usr/local/bin
             printf '#!/bin/sh\\necho "IP Address Source : Static"; echo "IP Address : {bmc}"\\n' >ipmitool
-            chmod +x ipmitool""")
+            chmod +x ipmitool; ln -s {self.build}/agent/files/hapair-files .
+            cp -a /usr/lib/ocf /run/ocf; mount --bind /run/ocf /usr/lib/ocf
+            rm -rf /run/ocf/resource.d/hapair; ln -s {self.agents} /run/ocf/resource.d/hapair""")
 
     def connect(self):
         for network in (0, 1):

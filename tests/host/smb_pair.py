@@ -53,9 +53,7 @@ class SmbPair(FreshServers):
 
     def boot(self, node, bmc):
         super().boot(node, bmc)
-        self.shell(node, f"""cp -a /usr/lib/ocf /run/ocf; mount --bind /run/ocf /usr/lib/ocf; mkdir /var/lib/samba
-            rm -rf /run/ocf/resource.d/hapair; ln -s {self.agents} /run/ocf/resource.d/hapair
-            ln -s {self.build}/agent/files/hapair-files /usr/local/bin; mount -t tmpfs tmpfs /var/log
+        self.shell(node, f"""mkdir /var/lib/samba; mount -t tmpfs tmpfs /var/log
             echo nameserver {CLIENT} >/etc/resolv.conf; useradd --no-log-init --uid 2001 alice""")
 
     def hapair(self, node, *words, data=""):

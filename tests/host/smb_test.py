@@ -2,6 +2,7 @@
 
 usage: smb_test.py BUILD_FOLDER [TEST...]"""
 
+import os
 import signal
 import subprocess
 import sys
@@ -60,6 +61,20 @@ class Recipe(WithPair):
         self.assertEqual(writer.finish(), 0)
         self.assertIn("folder", pair.smbclient(f"{OFFICE}/new", "ls"))
         self.assertEqual(pair.events("alpha", "resource-failed"), [])
+
+    def test_a_user_of_the_pool_and_a_server_side_copy_survive_a_power_loss(self):
+        pair, carol = self.pair, "carol%secret"
+        self.set_up(pair.pool("office", "alpha", 10, "share=office(user=@sales)"))
+        pair.hapair("alpha", "pool", "add-user", "office", "carol", "--group", "sales", data="secret\nsecret\n")
+        self.assertIn("account of a node", pair.run("alpha", "hapair", "pool", "add-user", "office", "alice").stderr)
+        pair.shell("beta", "useradd --no-log-init --uid 2005 carol")
+        data = pair.folder / "data"
+        data.write_bytes(os.urandom(1 << 20))
+        self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", f"put {data} a; scopy a copy; rm a", carol))
+        pair.cut_power("alpha", "office")
+        self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", f"get copy {data}.back; mkdir new", carol))
+        self.assertEqual(data.with_suffix(".back").read_bytes(), data.read_bytes())
+        self.assertEqual(pair.shell("beta", "stat -c %u /var/lib/office/office/*").split(), ["70000", "70000"])
 
     def test_a_pool_of_the_third_release_keeps_its_user_and_its_named_client(self):
         pair = self.pair
@@ -149,11 +164,40 @@ class LocalUsers(WithPair):
         print(f"the hung server was replaced after {time.monotonic() - hung_at:.0f} s")
         self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", "ls"))
 
+    def test_a_replaced_server_is_restarted(self):
+        pair = self.pair
+
+        def smbd():
+            return pair.run("alpha", "hapair", "pool", "exec", "office", "--", "cat", "/run/samba/smbd.pid").stdout
+        pair.shell("alpha", "cp /usr/sbin/smbd /usr/local/bin")
+        self.set_up(pair.pool("office", "alpha", 10))
+        pair.set_password("alpha", "office")
+        before = smbd()
+        pair.shell("alpha", "install /bin/false /usr/local/bin/smbd")
+        pair.wait_health("alpha", "Samba is partly updated")
+        self.assertEqual(smbd(), before)
+        pair.shell("alpha", "install /usr/sbin/smbd /usr/local/bin/smbd")
+        pair.wait_health("alpha", "HEALTH OK")
+        self.assertNotEqual(smbd(), before)
+        self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", "ls"))
+        self.assertEqual(pair.events("alpha", "resource-failed"), [])
+
+    def test_a_user_of_the_pool_outlasts_a_change_of_the_nodes_accounts(self):
+        pair = self.pair
+        self.set_up(pair.pool("office", "alpha", 10))
+        pair.hapair("alpha", "pool", "add-user", "office", "carol", data="secret\nsecret\n")
+        pair.shell("alpha", "useradd --no-log-init --uid 2003 dave")
+        pair.set_password("alpha", "office", "dave")
+        for user in ("carol", "dave"):
+            wait_until(lambda: "NT_STATUS" not in pair.smbclient(f"{OFFICE}/office", "ls", f"{user}%secret"), user)
+        pair.wait_health("alpha", "the user dave could not log in, because the account is missing")
+
     def test_a_user_with_another_id_on_the_other_node_is_locked_out(self):
         pair = self.pair
         self.set_up(pair.pool("office", "alpha", 10))
         pair.set_password("alpha", "office")
         pair.shell("beta", "usermod --uid 2002 alice")
+        pair.wait_health("alpha", "office on beta: the user alice could not log in, because the ID is 2002")
         pair.move("office", "beta")
         self.assertIn("NT_STATUS_ACCESS_DENIED", pair.smbclient(f"{OFFICE}/office", "ls"))
         self.pair.wait_health("alpha", "knows this user by the ID 2001")

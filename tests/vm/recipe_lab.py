@@ -12,7 +12,7 @@ from stack_lab import LONG_S, wait
 
 PACKAGES = ("kmod iproute2 procps psmisc busybox libibverbs1 librdmacm1 libsodium23 libfmt9 libprotobuf32 "
             "libprometheus-cpp-core1.0 libcpg4 libcmap4 libvotequorum8 libiscsi7 libnfs13 libpugixml1v5 "
-            "lvm2 xfsprogs nfs-kernel-server open-iscsi nvme-cli drbd-utils").split()
+            "lvm2 xfsprogs nfs-kernel-server open-iscsi nvme-cli drbd-utils sg3-utils").split()
 MODULES = ("nfsd nfsv3 nfsv4 xfs crc32c_generic ipvlan veth tcp_diag nvmet_tcp nvme_tcp iscsi_tcp sd_mod dm_mod drbd "
            "iscsi_target_mod target_core_iblock target_core_file configfs").split()
 DISKS = {"array": "400M", "replica": "16M", "volume": "16M", "lun": "16M", "namespace": "16M"}

@@ -14,6 +14,7 @@ from stack_pair import Pool, read_config
 
 SECOND_LUN, SECOND_NAMESPACE = "/dev/disk/by-id/virtio-lun", "/dev/disk/by-id/virtio-namespace"
 STORAGE_IN_USE = 4
+DEGRADED = 190
 PATIENCE_S = 90
 
 
@@ -179,6 +180,18 @@ class Iscsi(Block):
         self.machine.must("iscsiadm -m session --rescan", LONG_S)
         self.write_disk(1)
         self.authenticate_link()
+        self.expect_disk_features()
+
+    def expect_disk_features(self):
+        disk = self.written[1]
+        expect(self.machine.holds(f"grep -qvx 0 /sys/block/{disk[5:]}/queue/discard_max_bytes"), "a client can discard")
+        rtpi = self.machine.run("cat /sys/kernel/config/target/iscsi/*luns*/tpgt_1/rtpi 2>/dev/null")[1]
+        expect(not rtpi or int(rtpi) >= 1024, f"the relative target port does not depend on the order: {rtpi}")
+        monitor = [each for each in self.resources.resources if each["name"] == "target"]
+        self.machine.script(f"sg_persist -o --register -S 1 {disk}\nsg_persist -o --reserve -K 1 -T 1 {disk}")
+        self.resources.act("monitor", monitor, DEGRADED)
+        self.machine.must(f"sg_persist -o --clear -K 1 {disk}")
+        self.resources.act("monitor", monitor)
 
     def authenticate_link(self):
         secret = self.machine.must("grep -o 'shared-secret \"[0-9a-f]*\"' /etc/drbd.d/luns.res").split()[1]
@@ -197,7 +210,10 @@ class Iscsi(Block):
         self.resources.stop()
         self.resources.start()
         status, said = self.machine.run(f"{node} --login", LONG_S)
-        expect(status != 0 and "authorization" in said, f"a closed target refuses the client: {said.strip()}")
+        expect(status != 0 and "authorization" in said, "a closed target refuses the client")
+        self.resources.parameters_of("target")["initiators"] = "iqn.2026-01.lab:ALPHA"
+        self.resources.reload("target")
+        expect(self.machine.holds(f"{node} --login && {node} --logout"), "the case of an initiator's name is ignored")
 
 
 class Nvme(Block):
@@ -249,6 +265,8 @@ def scenario(lab, built, given):
     machine = start_machine(lab, given.preset, given.release)
     show(f"the machine is up: {time.monotonic() - began:.0f} s")
     config, connect_commands = set_up(machine)
+    for resource in config["pools"][0]["resources"] if given.release else ():
+        resource["type"] = resource["type"].replace("hapair:filesystem", "heartbeat:Filesystem")
     show(f"the pools are configured: {time.monotonic() - began:.0f} s")
     failed = []
     for case in given.case or CASES:

@@ -23,6 +23,7 @@ SMB_CONF = "[global]\ndisable netbios = yes\nsync always = yes\n[office]\npath =
 
 OFFICE = Pool("office", "alpha", "smb", "disk", "10.9.1.108")
 SUBJECTS = {
+    "nfs": Pool("files", "alpha", "nfs", "disk", "10.9.1.101"),
     "smb": OFFICE,
     "iscsi": Pool("luns", "alpha", "iscsi", "disk", "10.9.1.103"),
     "iscsi-64": Pool("many", "alpha", "iscsi", "disk", "10.9.1.109", partitions=64),
@@ -37,7 +38,7 @@ def spread(values):
 class Outages:
     def __init__(self, lab, pool, trials):
         self.lab, self.pool, self.trials = lab, pool, trials
-        self.pair = StackPair(lab, [pool])
+        self.pair = StackPair(lab, [pool], nfs_versions=("4.2",))
         self.system = "hapair"
         self.owner, self.standby = lab.servers
 
@@ -98,16 +99,28 @@ class Outages:
                                                         for trials in results) + " |" for name in self.pair.writers
         ]
 
+    def show_actions(self):
+        """The times of the last trials' steps."""
+        show(self.owner.must("hapair events --last 70", LONG_S))
+
     def rival_resources(self):
         """What Debian offers for the same service."""
         address = resource("ip", "IPaddr2", ip=self.pool.address, cidr_netmask=24)
         text = re.sub(r"(?m)^\s*//.*$", "", self.owner.must("cat /etc/hapair/hapair.json"))
         own = json.loads(text)["pools"][0]["resources"]
-        if self.pool.service != "smb":
+        if not self.pool.has_files:
             return with_debian_agents(own, address)
+        directory = self.pool.directory
+        mount = resource("fs", "Filesystem", **own[0]["parameters"], force_unmount="safe")
+        if self.pool.service == "nfs":
+            self.lab.on_servers(lambda server: server.must("systemctl disable --now nfs-server", LONG_S))
+            return [mount, resource("nfs", "nfsserver", nfs_shared_infodir=f"{directory}/info",
+                                    nfs_ip=self.pool.address, nfs_server_scope=self.pool.address),
+                    resource("export", "exportfs", directory=directory, clientspec="10.9.1.0/24", fsid=1,
+                             options="rw,sync,no_subtree_check"), address]
         self.lab.on_servers(lambda server: server.must(
             f"printf '{SMB_CONF}' >/etc/samba/smb.conf && printf 'secret\\nsecret\\n' | smbpasswd -s -a alice", LONG_S))
-        return [own[0], resource("smb", "systemd::smbd"), address]
+        return [mount, resource("smb", "systemd::smbd"), address]
 
     def connect_twice(self):
         """One session has the printed settings, and one the client's defaults. They write to different blocks."""
@@ -146,6 +159,7 @@ class Outages:
         self.pair.set_up(edits="""-e 's/"pools":/"giveback": {"automatic": false}, &/'""")
         self.pair.connect() if self.pool.has_files else self.connect_twice()
         rows = self.rows()
+        self.show_actions()
         # Debian's agents would take minutes for many LUNs.
         if not self.pool.partitions:
             self.hand_to_pacemaker()

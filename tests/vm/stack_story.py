@@ -92,7 +92,7 @@ class Story:
         self.beta.must(f"fsfreeze --freeze {leaving[0].directory}")
         yield
         pool = self.staying[0]
-        wait("the stop is blocked", lambda: self.beta.run("ps -eo stat,comm | grep -q '^D.*nfs-server'")[0] == 0, 40)
+        wait("the stop is blocked", lambda: self.beta.run("ps -eo stat,comm | grep -q '^D.*hapair-files'")[0] == 0, 40)
         # The agent may be blocked one step before this one.
         self.beta.must(f"{leaving[0].inside} sh -c 'echo 0 >/proc/fs/nfsd/threads' >/dev/null 2>&1 & true")
         wait("nfsd's lock is held", lambda: not self.ends_within(3, f"{pool.inside} cat /proc/fs/nfsd/threads"), 20)

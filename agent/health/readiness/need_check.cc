@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
+#include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <algorithm>
@@ -10,6 +11,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <fstream>
 #include <sstream>
 #include "agent/base/os/printable.h"
 #include "agent/base/os/run_to_end.h"
@@ -62,6 +64,10 @@ class NeedChecker {
         return check_file(need);
       case Need::Kind::route:
         return check_route(need);
+      case Need::Kind::port:
+        return check_port(need);
+      case Need::Kind::account:
+        return check_account(need);
       case Need::Kind::disk:
       case Need::Kind::redundant_disk:
         if (const std::string problem = read_problem(need.name); !problem.empty())
@@ -108,6 +114,28 @@ class NeedChecker {
     if (!has_route(network, address))
       add({false, fmt::format("there is no route from {} to the clients in {}", address, network),
            "add a route, or set the parameter gateway of that address"});
+  }
+
+  static void check_port(const Need& need) {
+    const std::string listener = fmt::format("00000000:{:04X} 0", std::atoi(need.name.c_str()));
+    for (const auto& [table, zeros] : {std::pair{"/proc/net/tcp", 0U}, {"/proc/net/tcp6", 24U}}) {
+      std::ifstream lines(table);
+      // Listeners come first.
+      for (std::string line; std::getline(lines, line) && (line.contains(" 0A ") || line.contains("sl "));) {
+        if (line.contains(": " + std::string(zeros, '0') + listener))
+          return add({true, "another server has the TCP port " + need.name + " on all addresses",
+                      "stop it, or limit it to the node's own address; ss -ltnp names it"});
+      }
+    }
+  }
+
+  static void check_account(const Need& need) {
+    const passwd* user = ::getpwnam(need.name.c_str());
+    if (user != nullptr && std::to_string(user->pw_uid) == need.detail) return;
+    add({false,
+         fmt::format("the user {} could not log in, because {}", need.name,
+                     user == nullptr ? "the account is missing" : fmt::format("the ID is {}", user->pw_uid)),
+         "give the user the ID " + need.detail});
   }
 
   // In lv_attr, the first letter is the volume's type, and the ninth is "p" if a disk of it is missing.

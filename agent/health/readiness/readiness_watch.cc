@@ -29,6 +29,12 @@ void ReadinessWatch::configure(const std::vector<PoolConfig>& pools) {
   poll();
 }
 
+void ReadinessWatch::set_reported_needs(PoolIndex pool, std::vector<Need> needs) {
+  if (pool >= pools_.size() || needs == pools_[pool].reported) return;
+  pools_[pool].reported = std::move(needs);
+  pools_[pool].due = {};
+}
+
 void ReadinessWatch::hurry() {
   for (Pool& pool : pools_) pool.due = {};
   poll();
@@ -40,8 +46,9 @@ void ReadinessWatch::poll() {
     Pool& pool = pools_[i];
     if (pool.needs.empty() || pool.running || clock_.now() < pool.due) continue;
     if (pool.blocked_group != 0 && group_exists(pool.blocked_group)) continue;
-    pool.running =
-        runner_.run(readiness_call(program_, pool.needs), std::bind_front(&ReadinessWatch::on_result, this, i));
+    std::vector<Need> needs = pool.needs;
+    needs.insert(needs.end(), pool.reported.begin(), pool.reported.end());
+    pool.running = runner_.run(readiness_call(program_, needs), std::bind_front(&ReadinessWatch::on_result, this, i));
     ++running;
   }
 }

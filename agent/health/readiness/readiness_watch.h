@@ -21,6 +21,8 @@ class ReadinessWatch {
 
   // A pool whose needs are the same keeps its result.
   void configure(const std::vector<PoolConfig>& pools);
+  // What the partner has found that the pool needs. It is checked with the rest.
+  void set_reported_needs(PoolIndex pool, std::vector<Need> needs);
   // Starts the checks that are due. Call every second.
   void poll();
   void hurry();
@@ -33,6 +35,7 @@ class ReadinessWatch {
  private:
   struct Pool {
     std::vector<Need> needs;
+    std::vector<Need> reported{};
     std::vector<ReadinessGap> gaps{};
     bool checked = false;
     bool suspect = false;  // the last check found a gap that a second one must confirm

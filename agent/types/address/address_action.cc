@@ -15,7 +15,7 @@
 #include <iterator>
 #include <memory>
 
-#include "agent/base/os/run_to_end.h"
+#include "agent/base/os/named_network.h"
 #include "agent/types/address/announce.h"
 #include "agent/types/address/interface_poll.h"
 #include "agent/types/address/namespace_link.h"
@@ -134,19 +134,9 @@ Done set_routes(nl_sock* node, const AddressOrder& order, const Placement& place
   return NamespaceLink(order.netns, place.address).set_routes(node, inside->get(), inputs, place.node_addresses);
 }
 
-// Not `ip netns add`, which waits for a lock on /run/netns that any account can hold.
-Done create_namespace(const std::string& name) {
-  constexpr const char* kScript = R"(mkdir -p /run/netns
-mountpoint -q /run/netns || mount --rbind --make-rshared /run/netns /run/netns
-touch "$0"
-unshare --net="$0" ip link set lo up)";
-  const ProcessResult result = run_tool({"sh", "-ec", kScript, "/run/netns/" + name}, std::chrono::seconds(20));
-  return result.succeeded() ? Done() : std::unexpected(objection_of(result, "unshare"));
-}
-
 Done start_in_namespace(nl_sock* node, const AddressOrder& order, const Placement& place) {
   if (order.create_netns && !open_namespace(order.netns).valid()) {
-    if (Done created = create_namespace(order.netns); !created) return created;
+    if (Done created = create_network_namespace(order.netns); !created) return created;
   }
   const auto inside = socket_in(order.netns);
   if (!inside) return std::unexpected(inside.error());

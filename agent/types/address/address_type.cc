@@ -68,6 +68,9 @@ class Address final : public ResourceType {
   }
   bool in_kernel(const ResourceConfig&) const override { return false; }
   CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return {}; }
+  Lines early_modules(const ResourceConfig& resource) const override {
+    return resource.parameter("netns").empty() ? Lines() : Lines{"ipvlan", "veth"};
+  }
   void check_parameters(const ResourceConfig& resource, ccm::ConfigObject& object) const override {
     if (resource.kind == ResourceKind::address) check_address(object, resource);
   }

@@ -33,6 +33,10 @@ class BlockTarget final : public ResourceType {
   void add_needs(const ResourceConfig& resource, const PoolConfig&, std::set<Need>& needs) const override {
     if (!resource.parameter("chap_file").empty() && traits.service == "iscsi")
       needs.insert({Need::Kind::file, resource.parameter("chap_file"), "chap"});
+    for (const std::string& portal : target_of(resource).portals) {
+      if (!portal.starts_with("0.0.0.0:") && !portal.starts_with("[::]:"))
+        needs.insert({Need::Kind::port, portal.substr(portal.rfind(':') + 1)});
+    }
   }
   // Only a restart disconnects the hosts that an open target has let in.
   void drop_live_parameters(ResourceConfig& resource) const override {

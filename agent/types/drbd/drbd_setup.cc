@@ -7,6 +7,7 @@
 #include <chrono>
 #include "agent/base/os/printable.h"
 #include "agent/base/os/run_to_end.h"
+#include "agent/base/os/text.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "agent/types/drbd/drbd_settings.h"
 #include "agent/types/drbd/drbd_state.h"
@@ -192,7 +193,8 @@ std::vector<std::string> first_copy_commands(const std::vector<PlannedPool>& poo
 
 std::string file_system_on(const std::string& device, const PoolConfig& pool) {
   for (const ResourceConfig& resource : pool.resources) {
-    if (resource.agent == "Filesystem" && resource.parameter("device") == device) return resource.parameter("fstype");
+    if (in_lower_case(resource.agent) == "filesystem" && resource.parameter("device") == device)
+      return resource.parameter("fstype");
   }
   return {};
 }

@@ -122,13 +122,14 @@ std::expected<void, std::string> start_name_relay(const RelayPlaces& places) {
     return std::unexpected(errno_text("cannot listen for DNS queries"));
   Fd answers = open_for_reading(places.answers);
   Fd marks = open_for_reading(places.marks);
-  Fd network = open_for_reading(places.node_process + "/ns/net");
-  if (!network.valid() || ::setns(open_for_reading(places.node_process + "/ns/mnt").get(), CLONE_NEWNS) != 0)
-    return std::unexpected(errno_text("cannot enter the node's namespaces"));
   const pid_t child = ::fork();
   if (child < 0) return std::unexpected(errno_text("cannot start the relay"));
   if (child > 0) return {};
   ::setsid();
+  const Fd nothing(::open("/dev/null", O_RDWR | O_CLOEXEC));
+  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::dup2(nothing.get(), stream);
+  if (::setns(places.node_mounts, CLONE_NEWNS) != 0) ::_exit(1);
+  Fd network(places.node_network);
   NameRelay(std::move(socket), std::move(network), std::move(answers), std::move(marks)).run();
 }
 

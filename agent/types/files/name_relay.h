@@ -8,8 +8,9 @@
 namespace hapair::files {
 
 struct RelayPlaces {
-  std::string node_process;  // "/proc/PID" of a process in the node's namespaces
-  std::string answers;       // the folder of SavedAnswers
+  int node_network;  // descriptors of the node's namespaces
+  int node_mounts;
+  std::string answers;  // the folder of SavedAnswers
   // A folder in which the file "unanswered" appears when a reverse lookup has failed. The kernel remembers a client
   // that was refused for that reason.
   std::string marks;

@@ -2,15 +2,18 @@
 // directory, so nothing here follows a symbolic link.
 #pragma once
 
-#include <expected>
 #include <string>
+#include <vector>
+#include "agent/types/files/server_mounts.h"
 
 namespace hapair::files {
 
-// Creates the folder if there is room, and unlocks it. Removes links, pipes and devices from it.
-std::expected<void, std::string> open_state_folder(const std::string& directory, const std::string& name);
-// While it is locked, not even root on a client can rename the folder or change its entries. Does nothing on a file
-// system without the immutable flag.
-void lock_state_folder(const std::string& directory, const std::string& name, bool locked);
+// Mounts it at `places.state`, with these folders in it. On a full file system, that is a copy in memory.
+void mount_state(const ServerPlaces& places, const std::vector<std::string>& folders, Changes& changes);
+bool is_state_in_memory();
+// From then on, not even root on a client can rename the folder, or make the server follow a link. A server that an
+// earlier release has started gets this at its next monitor.
+void confine_state(const ServerPlaces& places, Changes& changes);
+void unlock_state(const ServerPlaces& places);
 
 }  // namespace hapair::files

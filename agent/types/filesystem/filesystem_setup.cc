@@ -45,7 +45,7 @@ std::string mount_point_problem(const std::string& directory, const std::vector<
 class FilesystemSetup final : public TypeSetup {
  public:
   void check(const ResourceConfig& resource, Review& review) const override {
-    if (!resource.is("Filesystem")) return;
+    if (!resource.is("Filesystem") && !resource.is("filesystem")) return;
     review.problem("fstype", file_system_problem(resource.parameter("fstype")));
     review.problem("directory", mount_point_problem(resource.parameter("directory"), review.own_files));
   }
@@ -53,13 +53,10 @@ class FilesystemSetup final : public TypeSetup {
   void add_resources(Recipe& recipe) const override {
     const PlannedPool& pool = recipe.pool;
     if (pool.is_block || !pool.zfs.empty()) return;
-    recipe.add("fs", "ocf:heartbeat:Filesystem",
+    recipe.add("fs", "ocf:hapair:filesystem",
                {{"device", in_json(pool.block_device())},
                 {"directory", in_json(pool.directory)},
-                {"fstype", in_json(pool.file_system.empty() ? "xfs" : pool.file_system)},
-                // Samba does not flush a new, renamed or removed name.
-                {"options", pool.service == "smb" ? "\"dirsync\"" : ""},
-                {"force_unmount", "\"safe\""}});
+                {"fstype", in_json(pool.file_system.empty() ? "xfs" : pool.file_system)}});
   }
 };
 

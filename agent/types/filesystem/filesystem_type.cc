@@ -1,6 +1,7 @@
-// Debian's agent for mounts.
+// hapair's and Debian's agents for mounts.
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include "agent/types/pool_usages.h"
 
 namespace hapair::agent {
@@ -39,7 +40,7 @@ bool has_lookalike(const MountEntry& own, const PoolList& pools, Resolver& resol
   });
   return mounted || std::ranges::any_of(pools, [&](const PoolConfig& pool) {
            return std::ranges::any_of(pool.resources, [&](const ResourceConfig& other) {
-             if (other.agent != "Filesystem") return false;
+             if (namesake_of(other).traits.mount_parameter.empty()) return false;
              const auto device = resolver.device_of({Usage::Kind::device, other.parameter("device")});
              return device && device != own.device() && agent_would_match(own.source, device->display_name());
            });
@@ -57,6 +58,20 @@ std::optional<BlockDevice> earlier_path(const BlockDevice& named, const std::set
   return std::nullopt;
 }
 
+// Whether a resource serves a folder of this mount, and needs each change to be on disk when its call returns.
+bool must_be_synchronous(const ResourceConfig& mount, const PoolList& pools) {
+  const auto normal = [](const std::string& path) {
+    return std::filesystem::path(path + "/").lexically_normal().string();
+  };
+  const std::string directory = normal(mount.parameter("directory"));
+  return std::ranges::any_of(pools, [&](const PoolConfig& pool) {
+    return std::ranges::any_of(pool.resources, [&](const ResourceConfig& server) {
+      const std::string served = type_of(server).synchronous_folder(server);
+      return !served.empty() && directory.starts_with(normal(served));
+    });
+  });
+}
+
 class Filesystem final : public ResourceType {
  public:
   using ResourceType::ResourceType;
@@ -71,7 +86,8 @@ class Filesystem final : public ResourceType {
     const std::string device = resource.parameter("device");
     return device.starts_with("/dev/") ? Usages{{Usage::Kind::name, "disk " + device}} : Usages();
   }
-  // Corrects two faults of the agent in Debian 12 and 13.
+  Lines early_modules(const ResourceConfig& resource) const override { return {resource.parameter("fstype")}; }
+  // A start adds the option sync if a server needs it. The rest corrects two faults of Debian's agent.
   //
   //  - Debian 13's agent compares the mounted device with the one that `device` leads to now. If a link has moved to
   //    another path of the disk, a monitor fails, and a stop does not unmount. So hapair passes the mounted device.
@@ -86,12 +102,15 @@ class Filesystem final : public ResourceType {
     const MountEntry* mount = resolver.mount_at(resource.parameter("directory"));
     std::optional<BlockDevice> used = mount == nullptr ? std::nullopt : mount->device();
     if (mount == nullptr && named && action == ResourceAction::start) used = earlier_path(*named, recorded, resolver);
-    if (!used) return {};
     ParameterList corrections;
+    if (const std::string given = resource.parameter("options");
+        action == ResourceAction::start && must_be_synchronous(resource, pools))
+      corrections.emplace_back("options", given.empty() ? "sync" : given + ",sync");
+    if (!used) return corrections;
     const bool same_disk = named && resolver.locations_of(*named) == resolver.locations_of(*used);
     if (named != used && (same_disk || recorded.contains(used->id())) && resource.parameter("device").starts_with('/'))
       corrections.emplace_back("device", used->display_name());
-    if (action == ResourceAction::stop && has_lookalike(*mount, pools, resolver))
+    if (action == ResourceAction::stop && traits.name == "Filesystem" && has_lookalike(*mount, pools, resolver))
       corrections.emplace_back("options", "bind");
     return corrections;
   }
@@ -100,8 +119,9 @@ class Filesystem final : public ResourceType {
 }  // namespace
 
 Types filesystem_types() {
-  static const Filesystem kType({.name = "Filesystem", .mount_parameter = "directory", .validates = true});
-  return {&kType};
+  static const Filesystem kOwn({.name = "filesystem", .mount_parameter = "directory", .validates = true});
+  static const Filesystem kDebian({.name = "Filesystem", .mount_parameter = "directory", .validates = true});
+  return {&kOwn, &kDebian};
 }
 
 }  // namespace hapair::agent

@@ -23,6 +23,7 @@ class NfsServer final : public FileServer {
   void add_needs(const ResourceConfig& resource, const PoolConfig& pool, std::set<Need>& needs) const override {
     add_routes(resource, pool, files::client_hosts(files::parse_exports(resource.settings()).exports), needs);
   }
+  Lines early_modules(const ResourceConfig&) const override { return {"nfsd"}; }
   Lines exports(const ResourceConfig& resource) const override {
     Lines lines;
     for (const files::NfsExport& entry : files::parse_exports(resource.settings()).exports)

@@ -1,10 +1,12 @@
 #include "agent/types/setup/preparation.h"
 
 #include <sys/stat.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 #include <filesystem>
 #include "agent/base/os/run_to_end.h"
 #include "agent/types/needs.h"
+#include "agent/types/resource_type.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/replace_file.h"
 
@@ -26,6 +28,22 @@ std::expected<void, std::string> run_preparation(const PreparationStep& step) {
   const agent::ProcessResult result = agent::run_tool(step.command, std::chrono::minutes(2));
   if (result.succeeded()) return {};
   return std::unexpected(agent::objection_of(result, step.command.front()));
+}
+
+// Without those that the kernel lacks or has built in.
+std::set<std::string> early_modules(const agent::PoolList& pools) {
+  std::set<std::string> modules;
+  for (const agent::PoolConfig& pool : pools) {
+    for (const agent::ResourceConfig& resource : pool.resources) {
+      for (std::string& module : agent::type_of(resource).early_modules(resource)) modules.insert(std::move(module));
+    }
+  }
+  utsname system{};
+  ::uname(&system);
+  const std::string known =
+      modules.empty() ? "" : settings_in(std::string("/lib/modules/") + system.release + "/modules.dep");
+  std::erase_if(modules, [&known](const std::string& module) { return !known.contains("/" + module + ".ko"); });
+  return modules;
 }
 
 }  // namespace
@@ -58,7 +76,8 @@ Steps module_steps(const agent::PoolList& pools) {
                      .remedy = "use a kernel that has this module, such as Debian's",
                      .urgent = true});
   }
-  if (!modules.empty()) plan_file("load the modules at boot", "/etc/modules-load.d/hapair.conf", list, steps);
+  for (const std::string& module : early_modules(pools)) list += modules.contains(module) ? "" : module + "\n";
+  if (list != kWrittenByPrepare) plan_file("load the modules at boot", "/etc/modules-load.d/hapair.conf", list, steps);
   return steps;
 }
 

@@ -15,11 +15,11 @@
 namespace hapair::files {
 namespace {
 
-// "sync always" is the only way to make a write durable that the client does not flush.
+// "sync always" flushes each write. The mount option sync covers the other changes, and the flush at a close the rest.
 constexpr std::string_view kGlobalSection = R"([global]
-netbios name = {}
-workgroup = {}
-sync always = {}
+netbios name = {0}
+workgroup = {1}
+sync always = {2}
 strict sync = yes
 restrict anonymous = 2
 disable netbios = yes
@@ -30,7 +30,9 @@ load printers = no
 printcap name = /dev/null
 disable spoolss = yes
 usershare max shares = 0
-vfs objects = acl_xattr
+vfs objects = acl_xattr syncops
+syncops:onmeta = no
+syncops:onclose = {2}
 map acl inherit = yes
 logging = syslog@1
 include = /etc/samba/node.conf
@@ -132,7 +134,7 @@ std::expected<std::string, std::string> samba_config(const Settings& settings) {
     return std::unexpected("include: " + shown(server.include) + " does not exist on this node; copy it here");
   const std::string given = settings("directory");
   const std::string directory = given.substr(0, given.find_last_not_of('/') + 1);
-  ::umask(0);
+  const mode_t mask = ::umask(0);
   for (const SmbShare& share : server.shares) {
     if (const std::string problem = make_share_folder(directory, share.folder); !problem.empty()) {
       remarks += "# refused: " + problem + "\n";
@@ -140,6 +142,7 @@ std::expected<std::string, std::string> samba_config(const Settings& settings) {
       text += share_section(share, directory);
     }
   }
+  ::umask(mask);
   return remarks + text;
 }
 

@@ -2,6 +2,7 @@
 #include "agent/types/files/file_server.h"
 #include "agent/types/smb/smb_settings.h"
 #include "ccm/base/escape.h"
+#include "ccm/base/fd.h"
 
 namespace hapair::agent {
 namespace {
@@ -13,7 +14,15 @@ class SmbServer final : public FileServer {
   CacheRisk cache_risk(const ResourceConfig& resource, CacheSearch& search) const override {
     if (resource.parameter("durable") == "false")
       return CacheFinding{"Samba acknowledges writes from memory; remove the parameter durable"};
-    return search.of_datasets(resource.parameter("directory"));
+    return search.of_unflushed(resource.parameter("directory"));
+  }
+  std::string synchronous_folder(const ResourceConfig& resource) const override {
+    return resource.parameter("durable") == "false" ? "" : resource.parameter("directory");
+  }
+  Lines node_accounts(const ResourceConfig& resource) const override {
+    constexpr std::size_t kLargestBytes = std::size_t{1} << 20U;
+    const std::string file = std::string(traits.namespace_folder) + resource.parameter("netns") + ".accounts";
+    return files::entries_of(read_file(file, kLargestBytes).value_or(""));
   }
   void add_needs(const ResourceConfig& resource, const PoolConfig& pool, std::set<Need>& needs) const override {
     if (!resource.parameter("realm").empty()) needs.insert({Need::Kind::program, "winbindd", "winbind libnss-winbind"});

@@ -19,6 +19,17 @@ void plan_write_caches(const agent::PoolList& pools, Steps& steps) {
   }
 }
 
+// Samba maps Windows ACLs to POSIX ACLs, which ZFS does not store by default. Only the node with the pool can do this.
+void plan_acls(const agent::PoolList& pools, Steps& steps) {
+  const std::set<std::string> shared =
+      values_in(pools, "directory", [](const ResourceConfig& each) { return each.is("smb-server"); });
+  for (const agent::MountEntry& mount : agent::read_mount_table()) {
+    if (mount.type != "zfs" || !shared.contains(mount.point) || !mount.super_options.contains("noacl")) continue;
+    steps.push_back({.what = "let " + mount.source + " store ACLs",
+                     .command = {"zfs", "set", "acltype=posix", "xattr=sa", mount.source}});
+  }
+}
+
 // The ZFS resource agent imports a ZFS pool without a cache file. So a pool with a cache file was imported manually.
 void plan_zfs_pool(const std::string& pool, Steps& steps) {
   if (::access("/sys/module/zfs", F_OK) != 0) return;
@@ -54,6 +65,7 @@ class ZfsSetup final : public TypeSetup {
         step.remedy = "install the packages zfs-dkms and linux-headers-amd64";
     }
     plan_write_caches(pools, steps);
+    plan_acls(pools, steps);
     for (const std::string& name : names) plan_zfs_pool(name, steps);
     plan_zfs_partitions(steps);
   }

@@ -61,6 +61,37 @@ Exit exec_in_pool(const Common& common, const ExecOptions& options) {
   return complain(common, {Exit::failed, errno_text("cannot run nsenter")});
 }
 
+void add_user_command(CommandLine& line, arguments::Command group) {
+  struct Options {
+    std::string pool;
+    std::string user;
+    std::vector<std::string> groups;
+  };
+  const auto options = std::make_shared<Options>();
+  const auto run = [&line, options] {
+    ExecOptions exec{options->pool, {agent::program_named("hapair-files"), "add-user", options->user}};
+    if (exec.words.front().empty()) return complain(line.common(), {Exit::failed, "hapair-files is not installed"});
+    exec.words.insert(exec.words.end(), options->groups.begin(), options->groups.end());
+    return exec_in_pool(line.common(), exec);
+  };
+  arguments::Command command = line.add(
+      "add-user",
+      {.what = "create an SMB user whose account moves with the pool",
+       .example = "hapair pool add-user office alice --group sales",
+       .endings = {{0, "success"},
+                   {1, "the name is taken, or the pool has no SMB server on this node"},
+                   {2, "usage error"},
+                   {78, "configuration error"}},
+       .json = false,
+       .notes = "Run it as root on the node that serves the pool. It asks for the password, or reads it twice from "
+                "standard input. For an existing user, it sets the password and the groups anew."},
+      run, group);
+  command.add_option("pool", options->pool, "the pool's name").type_name("POOL").required();
+  command.add_option("user", options->user, "the user's name").type_name("USER").required();
+  command.add_option("--group", options->groups, "a group on the pool, which is created if needed; may be repeated")
+      .type_name("GROUP");
+}
+
 }  // namespace
 
 void add_pool_tools(CommandLine& line, arguments::Command group) {
@@ -75,6 +106,7 @@ void add_pool_tools(CommandLine& line, arguments::Command group) {
       .add_option("pool", options->pool, "the pool's name")
       .type_name("POOL")
       .required();
+  add_user_command(line, group);
   arguments::Command command = line.add(
       "exec",
       {.what = "run a tool such as smbpasswd or nfsstat for a pool's file server",

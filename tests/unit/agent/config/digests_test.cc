@@ -110,6 +110,12 @@ TEST_F(RecipeDigests, StayTheSame) {
     given.update(nlohmann::json::parse(std::ifstream(HAPAIR_SOURCE "/tests/config/recipes/" + name + ".json")));
     for (nlohmann::json& pool : given["pools"]) {
       pool["resources"][0]["parameters"].erase("verify_partner");  // new in 0.4.0
+      for (nlohmann::json& resource : pool["resources"]) {
+        if (resource["type"] != "ocf:hapair:filesystem") continue;  // 0.3.0 wrote Debian's agent
+        resource["type"] = "ocf:heartbeat:Filesystem";
+        resource["parameters"]["force_unmount"] = "safe";
+        if (pool.dump().contains("smb-server")) resource["parameters"]["options"] = "dirsync";
+      }
       if (name != "drbd" && name != "adopted")
         pool["resources"].insert(pool["resources"].begin(),
                                  nlohmann::json{{"name", "disks"}, {"type", "scsi:reservation"}});

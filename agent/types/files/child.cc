@@ -1,0 +1,47 @@
+#include "agent/types/files/child.h"
+
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <algorithm>
+#include <cstdlib>
+#include <cstring>
+#include "agent/base/os/text.h"
+#include "agent/types/files/settings.h"
+
+namespace hapair::files {
+
+Child::Child(std::vector<std::string> words) : name_(words.front()), output_(::memfd_create("output", MFD_CLOEXEC)) {
+  std::vector<char*> argv(words.size() + 1);
+  std::ranges::transform(words, argv.begin(), [](std::string& word) { return word.data(); });
+  posix_spawn_file_actions_t actions;
+  ::posix_spawn_file_actions_init(&actions);
+  ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  for (const int stream : {STDOUT_FILENO, STDERR_FILENO})
+    ::posix_spawn_file_actions_adddup2(&actions, output_.get(), stream);
+  start_error_ =
+      output_.valid() ? ::posix_spawnp(&pid_, argv.front(), &actions, nullptr, argv.data(), environ) : EMFILE;
+  ::posix_spawn_file_actions_destroy(&actions);
+}
+
+std::expected<std::string, std::string> Child::wait() {
+  constexpr std::size_t kLargestOutputBytes = std::size_t{16} << 20U;
+  if (start_error_ != 0) return std::unexpected("cannot run " + name_ + ": " + std::strerror(start_error_));
+  int status = 0;
+  if (::waitpid(pid_, &status, 0) == pid_ && WIFEXITED(status)) exit_status_ = WEXITSTATUS(status);
+  std::string said = read_file("/proc/self/fd/" + std::to_string(output_.get()), kLargestOutputBytes).value_or("");
+  if (exit_status_ == 0) return said;
+  std::ranges::replace(said, '\n', ' ');
+  return std::unexpected(name_ + " failed: " + std::string(trimmed(said)));
+}
+
+bool is_installed(const std::string& program) {
+  const char* path = std::getenv("PATH");
+  return std::ranges::any_of(split_trimmed(path == nullptr ? "" : path, ":"), [&program](const std::string& folder) {
+    return ::access((folder + "/" + program).c_str(), X_OK) == 0;
+  });
+}
+
+}  // namespace hapair::files

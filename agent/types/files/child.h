@@ -1,0 +1,30 @@
+// A program that an agent runs. It has no timeout, because hapaird ends the agent's whole process group.
+#pragma once
+
+#include <sys/types.h>
+#include <expected>
+#include <string>
+#include <vector>
+#include "ccm/base/fd.h"
+
+namespace hapair::files {
+
+class Child {
+ public:
+  // Starts it, so that several can run at once.
+  explicit Child(std::vector<std::string> words);
+  // Its output, or why it has failed. For a daemon, this returns once it has gone into the background.
+  std::expected<std::string, std::string> wait();
+  [[nodiscard]] int exit_status() const { return exit_status_; }
+
+ private:
+  std::string name_;
+  Fd output_;  // a file, because a daemon would keep a pipe open
+  pid_t pid_ = 0;
+  int start_error_ = 0;
+  int exit_status_ = -1;
+};
+
+bool is_installed(const std::string& program);
+
+}  // namespace hapair::files

@@ -1,0 +1,225 @@
+#include "agent/types/smb/smb_server.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+#include <algorithm>
+#include <filesystem>
+#include <optional>
+#include "agent/base/os/folders.h"
+#include "agent/base/os/text.h"
+#include "agent/types/files/local_request.h"
+#include "agent/types/files/server_agent.h"
+#include "agent/types/files/server_processes.h"
+#include "agent/types/files/state_folder.h"
+#include "agent/types/smb/live_shares.h"
+#include "agent/types/smb/samba_config.h"
+#include "agent/types/smb/smb_users.h"
+#include "ccm/base/replace_file.h"
+
+namespace hapair::files {
+namespace {
+
+constexpr const char* kSambaConfig = "/etc/samba/smb.conf";
+constexpr const char* kNodeSettings = "/etc/samba/node.conf";
+constexpr const char* kStartedMark = "/run/hapair/started";
+
+// Reading the table of sockets would take longer than the rest of a monitor.
+bool smbd_listens() { return listens_locally(445); }
+
+// If smbd hangs, so does this, until hapair ends the monitor.
+void negotiate() {
+  constexpr std::size_t kHeaderEnd = 4 + 64;
+  constexpr std::size_t kRequestBytes = kHeaderEnd + 38;
+  // The length, an SMB2 header, and a NEGOTIATE request with signing enabled and only the dialect 2.1 (MS-SMB2 2.2.3).
+  std::string request(kRequestBytes, '\0');
+  request.replace(3, 6, "\x66\xfeSMB\x40");
+  request[kHeaderEnd] = '\x24';
+  request[kHeaderEnd + 2] = request[kHeaderEnd + 4] = '\x01';
+  request.replace(kRequestBytes - 2, 2, "\x10\x02");
+  ask_local_port(445, request, -1);
+}
+
+// A domain controller that is down delays the start by a few seconds, and does not prevent it.
+void start_winbind(Changes& changes) {
+  constexpr int kTries = 10;
+  changes.run({"winbindd", "--daemon"});
+  for (int tries = 0; tries < kTries && changes.ok(); ++tries) {
+    Child ping({"timeout", "5", "wbinfo", "--ping-dc"});
+    if (ping.wait() || ping.exit_status() != 1) return;
+    ::usleep(100'000);
+  }
+}
+
+class SambaServer final : public PoolServer {
+ public:
+  explicit SambaServer(const ServerContext& context)
+      : context_(context), places_(context.places), realm_(context.settings("realm")) {}
+
+  std::string parameter_problem() const override { return context_.settings("name").empty() ? "name is required" : ""; }
+
+  std::string installation_problem() const override {
+    if (!is_installed("smbd")) return "install the package samba";
+    if (paths_matching("/usr/lib/*-linux-*/samba/vfs/syncops.so").empty())
+      return "install the package samba-vfs-modules";
+    if (realm_.empty()) return {};
+    if (!is_installed("winbindd")) return "install the package winbind";
+    const bool known = std::ranges::any_of(entries_of(content_of("/etc/nsswitch.conf")), [](const std::string& line) {
+      return line.starts_with("passwd:") && line.contains("winbind");
+    });
+    return known ? "" : "install libnss-winbind, and add winbind to passwd and group in /etc/nsswitch.conf";
+  }
+
+  void after_monitor() const override {
+    const std::string file = context_.namespaces.accounts_file();
+    if (users_ && content_of(file) != users_->node_accounts)
+      Changes().check(replace_file(file, users_->node_accounts, Durability::until_reboot));
+  }
+
+  // A domain member that has not joined yet starts without its daemons, so that it can be joined. The paths of Samba's
+  // files and of the winbind socket are compiled in, so the node's are covered.
+  OcfResult start() override {
+    Changes changes;
+    const std::string name = in_lower_case(context_.settings("name"));
+    changes.check(::sethostname(name.data(), name.size()), "set the host name");
+    drop_foreign_mounts(places_, changes);
+    mount_private_folders(places_, {}, changes);
+    changes.make_folder("/run/samba");
+    changes.make_folder(places_.memory + "/etc");
+    changes.bind(places_.memory + "/etc", "/etc/samba");
+    mount_state(places_, {"private"}, changes);
+    if (changes.ok()) changes.check(::chmod((places_.state + "/private").c_str(), 0700), "protect Samba's secrets");
+    context_.names.use_relay(false, changes);
+    if (!changes.ok()) return result_of(changes.problem());
+    Changes accounts;  // the monitor reports its problem
+    serve_pool_accounts(node_files_, accounts);
+    const auto wanted = wanted_config();
+    if (!wanted) return result_of(wanted.error());
+    changes.check(replace_file(kSambaConfig, *wanted, Durability::until_reboot, 0644));
+    write_node_settings(changes);
+    if (is_ready_to_serve()) start_daemons(changes);
+    return result_of(changes.problem());
+  }
+
+  OcfResult update() override {
+    if (!missing_daemon().empty()) return {OcfCode::not_running};
+    Changes changes;
+    context_.names.use_relay(processes_.contains(kRelayName), changes);
+    const auto wanted = wanted_config();
+    changes.check(wanted);
+    if (changes.ok()) changes.fail(new_refusal(content_of(kSambaConfig), *wanted));
+    if (changes.ok() && *wanted != content_of(kSambaConfig)) apply(*wanted, changes);
+    return result_of(changes.problem());
+  }
+
+  OcfResult monitor() override {
+    if (const std::string missing = missing_daemon(); !missing.empty()) return result_of(missing + " is not running");
+    if (OcfResult renewed = follow_update(); !renewed.ok()) return renewed;
+    Changes upkeep;
+    confine_state(places_, upkeep);
+    context_.names.use_relay(processes_.contains(kRelayName), upkeep);
+    serve_pool_accounts(node_files_, upkeep);
+    const auto wanted = wanted_config();
+    if (!wanted) return {OcfCode::degraded, wanted.error()};
+    record_users();
+    Changes changes;
+    const bool users_changed = write_node_settings(changes);
+    if (users_changed) Changes().run({"net", "cache", "flush"});  // Samba remembers a user's old ID
+    if (users_changed || *wanted != content_of(kSambaConfig)) apply(*wanted, changes);
+    if (!path_exists(kStartedMark)) {
+      if (!is_ready_to_serve()) return {OcfCode::degraded, join_advice()};
+      start_daemons(changes);
+    }
+    if (!changes.ok()) return result_of(changes.problem());
+    negotiate();
+    if (users_) upkeep.fail(users_->warning);
+    return upkeep.ok() ? remarks_on(*wanted, places_, "new passwords will not survive a move")
+                       : OcfResult{OcfCode::degraded, upkeep.problem()};
+  }
+
+  void stop(Changes& /*changes*/) override {
+    if (path_exists(kStartedMark)) record_users();
+  }
+
+ private:
+  [[nodiscard]] std::expected<std::string, std::string> wanted_config() const {
+    return samba_config(
+        [this](std::string_view name) { return name == "directory" ? places_.directory : context_.settings(name); });
+  }
+
+  void apply(const std::string& wanted, Changes& changes) const {
+    const std::string applied = content_of(kSambaConfig);
+    changes.check(replace_file(kSambaConfig, wanted, Durability::until_reboot, 0644));
+    if (path_exists(kStartedMark)) reload_samba(context_.settings, applied, wanted, changes);
+  }
+
+  // Returns whether they have changed. An empty list is written too, because a reload keeps a setting that is left out.
+  bool write_node_settings(Changes& changes) {
+    users_ = check_users();
+    std::string text = "invalid users =";
+    for (const std::string& name : users_->strangers) text += " \"" + name + "\"";
+    // A new password that is only in memory would be lost, and the domain membership with it.
+    text += is_state_in_memory() ? "\nmachine password timeout = 0\n" : "\n";
+    if (text == content_of(kNodeSettings)) return false;
+    changes.check(replace_file(kNodeSettings, text, Durability::until_reboot, 0644));
+    return true;
+  }
+
+  [[nodiscard]] bool is_ready_to_serve() const {
+    return realm_.empty() || content_of(places_.state + "/private/secrets.tdb").contains("SECRETS/MACHINE_PASSWORD");
+  }
+
+  [[nodiscard]] std::string join_advice() const {
+    const std::string pool = context_.resource.substr(0, context_.resource.rfind('.'));
+    return "nothing is served until it has joined " + realm_ + "; run: hapair pool exec " +
+           (pool.empty() ? "POOL" : pool) + " -- net ads join -U Administrator";
+  }
+
+  void start_daemons(Changes& changes) const {
+    if (!realm_.empty()) start_winbind(changes);
+    changes.run({"smbd", "--daemon"});
+    if (!changes.ok()) return;
+    eventually([] { return smbd_listens() || !server_processes().contains("smbd"); });
+    if (!smbd_listens()) changes.fail("smbd does not listen; see the journal");
+    changes.write(kStartedMark, "");
+  }
+
+  std::string missing_daemon() {
+    processes_ = server_processes();
+    if (!path_exists(kSambaConfig) || !path_exists(std::string(kMarks) + "/resolv.conf")) return "smbd";
+    if (!path_exists(kStartedMark)) return {};
+    if (!smbd_listens()) return "smbd";
+    return realm_.empty() || processes_.contains("winbindd") ? "" : "winbindd";
+  }
+
+  // After an update of Samba, the running smbd may be unable to load the modules for a new client. The new one starts
+  // only once its libraries have been unpacked too.
+  OcfResult follow_update() const {
+    std::error_code ignored;
+    const std::string process = "/proc/" + value_in("/run/samba/smbd.pid");
+    if (!std::filesystem::read_symlink(process + "/exe", ignored).string().ends_with(" (deleted)")) return {};
+    if (!installation_problem().empty() || !Child({"smbd", "--version"}).wait())
+      return {OcfCode::degraded, "Samba is partly updated, so new clients may be refused; finish the update"};
+    Changes changes;
+    if (!end_processes_with_these_mounts()) changes.fail("the replaced smbd does not end");
+    for (const char* file : {"/run/samba/smbd.pid", "/run/samba/winbindd.pid"}) ::unlink(file);
+    start_daemons(changes);
+    return result_of(changes.problem());
+  }
+
+  const ServerContext& context_;
+  const ServerPlaces& places_;
+  std::string realm_;
+  NodeAccountFiles node_files_;
+  std::multimap<std::string, pid_t> processes_;  // as missing_daemon() has found them
+  std::optional<UserCheck> users_;
+};
+
+}  // namespace
+
+OcfResult run_smb_action(const std::string& action, const Settings& settings, const std::string& resource) {
+  const ServerContext context(settings, resource, {"smb", "", "/var/cache/samba", kSambaState});
+  SambaServer server(context);
+  return run_server_action(action, context, server);
+}
+
+}  // namespace hapair::files

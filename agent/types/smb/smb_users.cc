@@ -1,0 +1,126 @@
+#include "agent/types/smb/smb_users.h"
+
+#include <fmt/core.h>
+#include <grp.h>
+#include <pwd.h>
+#include <sys/mount.h>
+#include <unistd.h>
+#include <filesystem>
+#include <map>
+#include "agent/base/os/folders.h"
+#include "agent/types/files/settings.h"
+#include "agent/types/files/state_folder.h"
+#include "agent/types/smb/pool_accounts.h"
+#include "ccm/base/lock_file.h"
+#include "ccm/base/replace_file.h"
+
+namespace hapair::files {
+namespace {
+
+constexpr const char* kPoolAccounts = "/var/lib/samba/accounts";
+constexpr const char* kRecordedUsers = "/var/lib/samba/users";
+
+std::expected<Fd, std::string> lock_accounts() {
+  return lock_file("/run/hapair/accounts.lock", std::chrono::seconds(10), "the accounts are being changed");
+}
+
+// A reader keeps the file that it has opened, so it never sees a part.
+void cover(const std::string& name, const std::string& content, Changes& changes) {
+  const std::string path = "/etc/" + name;
+  const std::string own = std::string(kMarks) + "/" + name;
+  if (content_of(path) == content) return;
+  if (is_same_file(path, own)) ::umount2(path.c_str(), MNT_DETACH);
+  changes.check(replace_file(own, content, Durability::until_reboot, 0644));
+  changes.bind(own, path);
+}
+
+// The node's nscd would answer from the node's files.
+void serve(const PoolAccounts& accounts, const NodeAccountFiles& node, Changes& changes) {
+  ::unlink("/run/nscd");
+  cover("passwd", accounts.passwd_with(node.passwd), changes);
+  cover("group", accounts.group_with(node.group), changes);
+}
+
+// The first two fields of each line.
+std::map<std::string, std::string> numbers_in(const std::string& text) {
+  std::map<std::string, std::string> numbers;
+  for (const std::string& line : split_trimmed(text, "\n")) {
+    const std::vector<std::string> fields = split_trimmed(line, ":");
+    if (fields.size() >= 2 && fields[1].find_first_not_of("0123456789") == std::string::npos)
+      numbers[fields[0]] = fields[1];
+  }
+  return numbers;
+}
+
+}  // namespace
+
+void serve_pool_accounts(const NodeAccountFiles& node, Changes& changes) {
+  if (!path_exists(kPoolAccounts)) return;
+  const auto lock = lock_accounts();
+  const auto accounts = PoolAccounts::parse(content_of(kPoolAccounts));
+  changes.check(lock);
+  changes.check(accounts);
+  if (changes.ok() && !accounts->empty()) serve(*accounts, node, changes);
+}
+
+std::expected<void, std::string> add_pool_account(const std::string& user, const std::vector<std::string>& groups) {
+  if (!path_exists("/etc/samba/node.conf")) return std::unexpected("this pool has no SMB server");
+  if (is_state_in_memory()) return std::unexpected("the pool is full; free some space, and restart its SMB resource");
+  const auto lock = lock_accounts();
+  if (!lock) return std::unexpected(lock.error());
+  auto accounts = PoolAccounts::parse(content_of(kPoolAccounts));
+  if (!accounts) return std::unexpected(accounts.error());
+  if (!accounts->has_user(user) && (::getpwnam(user.c_str()) != nullptr || ::getgrnam(user.c_str()) != nullptr ||
+                                    numbers_in(content_of(kRecordedUsers)).contains(user)))
+    return std::unexpected(shown(user) +
+                           " is an account of a node; choose another name, or give it a password with "
+                           "hapair pool exec POOL -- smbpasswd -a");
+  for (const std::string& group : groups) {
+    if (!accounts->has_group(group) && ::getgrnam(group.c_str()) != nullptr)
+      return std::unexpected(shown(group) + " is a group of this node; choose another name");
+  }
+  if (auto added = accounts->add(user, groups); !added) return added;
+  if (auto saved = replace_file(kPoolAccounts, accounts->text(), Durability::on_disk); !saved) return saved;
+  Changes changes;
+  serve(*accounts, NodeAccountFiles(), changes);
+  if (changes.ok()) return {};
+  return std::unexpected(changes.problem());
+}
+
+void record_users() {
+  constexpr const char* kNoAccount = "4294967295";
+  std::error_code no_passwords;
+  std::error_code no_record;
+  const auto changed = std::filesystem::last_write_time(std::string(kSambaState) + "/private/passdb.tdb", no_passwords);
+  const auto recorded = std::filesystem::last_write_time(kRecordedUsers, no_record);
+  if (no_passwords || (!no_record && changed <= recorded)) return;
+  const auto listed = Child({"pdbedit", "--list"}).wait();
+  if (!listed) return;
+  const std::map<std::string, std::string> known = numbers_in(content_of(kRecordedUsers));
+  std::string text;
+  for (const auto& [name, number] : numbers_in(*listed)) {
+    if (known.contains(name) || number != kNoAccount)
+      text += fmt::format("{}:{}\n", name, known.contains(name) ? known.at(name) : number);
+  }
+  Changes().check(replace_file(kRecordedUsers, text, Durability::on_disk, 0644));
+}
+
+UserCheck check_users() {
+  const PoolAccounts accounts = PoolAccounts::parse(content_of(kPoolAccounts)).value_or(PoolAccounts());
+  UserCheck check;
+  for (const auto& [name, number] : numbers_in(content_of(kRecordedUsers))) {
+    const passwd* here = ::getpwnam(name.c_str());
+    if (here != nullptr && std::to_string(here->pw_uid) == number) {
+      if (!accounts.has_user(name)) check.node_accounts += fmt::format("{}:{}\n", name, number);
+      continue;
+    }
+    if (check.strangers.empty())
+      check.warning = fmt::format(
+          "{} cannot log in, because the pool knows this user by the ID {}; give the user that ID on this node", name,
+          number);
+    check.strangers.push_back(name);
+  }
+  return check;
+}
+
+}  // namespace hapair::files

@@ -1,0 +1,158 @@
+"""ocf:hapair:filesystem on loop devices, in a mount namespace of its own.
+
+usage: filesystem_test.py BUILD_FOLDER [TEST...]"""
+
+import fcntl
+import os
+import signal
+import struct
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+AGENT = Path(__file__).resolve().parents[2] / "resource-agents/filesystem"
+NOT_RUNNING = 7
+SHUT_DOWN, WITHOUT_FLUSH = 0x8004587d, 2  # the same for ext4 and XFS
+
+
+def run(*words):
+    return subprocess.run(words, check=True, capture_output=True, text=True).stdout.strip()
+
+
+class WithDisk(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.point = self.folder / "my pool"
+
+    def make_disk(self, fstype="ext4"):
+        """The loop device ends with its last user."""
+        image = self.folder / f"{fstype}{len(list(self.folder.iterdir()))}.img"
+        run("truncate", "--size=320M", image)
+        run(f"mkfs.{fstype}", "-q", image)
+        device = run("losetup", "--find", "--show", image)
+        self.enterContext(open(device, "rb"))
+        run("losetup", "--detach", device)
+        self.settings = {"device": device, "directory": str(self.point), "fstype": fstype}
+        self.addCleanup(self.act, "stop", **self.settings)
+        return device
+
+    def begin(self, action, **more):
+        settings = {f"OCF_RESKEY_{key}": value for key, value in (self.settings | more).items()}
+        return subprocess.Popen([AGENT, action], env=os.environ | settings, stderr=subprocess.PIPE, text=True)
+
+    def act(self, action, **more):
+        agent = self.begin(action, **more)
+        self.said = agent.communicate()[1]
+        return agent.returncode
+
+    def must(self, action, **more):
+        self.assertEqual(self.act(action, **more), 0, self.said)
+
+    def start_user(self, script):
+        user = subprocess.Popen([sys.executable, "-c", f"import ctypes, os, signal, time\n{script}\n"
+                                 "print(flush=True); time.sleep(1000)"], stdout=subprocess.PIPE)
+        self.addCleanup(lambda: (user.kill(), user.communicate()))
+        self.assertEqual(user.stdout.readline(), b"\n")
+        return user
+
+
+class Actions(WithDisk):
+    def test_each_action_may_be_repeated(self):
+        self.make_disk()
+        codes = [self.act(action) for action in ("monitor", "stop", "start", "start", "monitor", "stop", "monitor")]
+        self.assertEqual(codes, [NOT_RUNNING, 0, 0, 0, 0, 0, NOT_RUNNING])
+
+    def test_a_start_waits_for_the_device_and_a_stop_does_without_it(self):
+        device, link = self.make_disk(), self.folder / "link"
+        self.assertEqual(self.act("start", device=str(link), CRM_meta_timeout="100"), 1)
+        agent = self.begin("start", device=str(link))
+        link.symlink_to(device)
+        self.assertEqual(agent.communicate()[1], "")
+        link.unlink()
+        self.must("monitor", device=str(link))
+        self.must("stop", device=str(link))
+        self.assertFalse(self.point.is_mount())
+
+    def test_a_failed_mount_names_its_cause(self):
+        self.make_disk()
+        self.assertEqual(self.act("start", options="no_such_option"), 1)
+        self.assertRegex(self.said, "ocf-exit-reason:cannot mount .*option")
+
+    def test_another_disk_on_the_directory_is_left_alone(self):
+        self.make_disk()
+        self.must("start")
+        self.make_disk()
+        self.assertEqual([self.act(action) for action in ("monitor", "start", "stop")], [NOT_RUNNING, 1, 0])
+        self.assertTrue(self.point.is_mount())
+
+    def test_a_stop_ends_only_the_users_and_removes_the_mounts_that_depend_on_it(self):
+        self.make_disk()
+        self.must("start")
+        bound, file = self.folder / "my pool 2", self.point / "file"
+        for folder in (bound, self.point / "child", self.folder / "my pool 3"):
+            folder.mkdir()
+        file.write_text("text")
+        run("mount", "--bind", self.point, bound)
+        run("mount", "-t", "tmpfs", "child", self.point / "child")
+        users = [self.start_user(script) for script in (
+            f"os.chdir('{bound}')", f"os.chdir('{self.point}/child')",
+            f"os.open('{file}', 0); signal.signal(signal.SIGTERM, signal.SIG_IGN)",
+            f"ctypes.CDLL(None).mmap(0, 1, 1, 1, fd := os.open('{file}', 0), 0); os.close(fd)")]
+        other = self.start_user(f"os.chdir('{self.folder}/my pool 3')")
+        self.must("stop")
+        self.assertEqual([-user.wait() for user in users],
+                         [signal.SIGTERM, signal.SIGTERM, signal.SIGKILL, signal.SIGTERM])
+        self.assertEqual((other.poll(), self.point.is_mount(), bound.is_mount()), (None, False, False))
+
+
+class SynchronousMount(WithDisk):
+    """The calls with which Samba changes data and names. The power fails before the file is closed."""
+    CHANGES = {
+        "write": lambda path, fd: os.pwrite(fd, b"new", 1 << 17),
+        "shrink": lambda path, fd: os.ftruncate(fd, 3),
+        "copy": lambda path, fd: os.copy_file_range(fd, fd, 1 << 16, 0, 1 << 16),
+        "zero": lambda path, fd: run("fallocate", "--punch-hole", "--length=8192", path),
+        "create": lambda path, fd: os.mknod(f"{path}2"),
+        "folder": lambda path, fd: os.mkdir(f"{path}2"),
+        "link": lambda path, fd: os.link(path, f"{path}2"),
+        "rename": lambda path, fd: os.rename(path, f"{path}2"),
+        "remove": lambda path, fd: os.unlink(path),
+    }
+
+    def content(self):
+        return {path.name: path.is_file() and path.read_bytes() for path in self.point.iterdir()}
+
+    def survives(self, name, options):
+        self.must("start", options=options)
+        path = self.point / f"{name}-{options}"
+        with open(path, "w+b", buffering=0) as file:
+            file.write(os.urandom(1 << 16))
+            run("sync", "--file-system", path)
+            self.CHANGES[name](path, file.fileno())
+            before = self.content()
+            fcntl.ioctl(file, SHUT_DOWN, struct.pack("I", WITHOUT_FLUSH))
+        self.must("stop")
+        self.must("start")
+        after = self.content()
+        self.must("stop")
+        return after == before
+
+    def test_each_change_survives_a_power_loss(self):
+        for fstype in ("ext4", "xfs"):
+            with self.subTest(fstype):
+                self.make_disk(fstype)
+                self.assertEqual([name for name in self.CHANGES if not self.survives(name, "sync,noatime")], [])
+                self.assertFalse(self.survives("copy", "dirsync"))
+
+
+if __name__ == "__main__":
+    if os.geteuid() != 0 or not os.path.exists("/dev/loop-control"):
+        print("skipped: it needs root and loop devices")
+        sys.exit(77)
+    if "HAPAIR_OWN_MOUNTS" not in os.environ:
+        os.execvpe("unshare", ["unshare", "--mount", sys.executable, "-B", *sys.argv],
+                   os.environ | {"HAPAIR_OWN_MOUNTS": "1"})
+    os.environ["PATH"] = f"{Path(sys.argv.pop(1)).resolve()}/agent/files:{os.environ['PATH']}"
+    unittest.main()
