@@ -7,7 +7,7 @@ import statistics
 from debian_agents import resource, with_debian_agents
 from early_boot import show
 from stack_figures import cib_of, start_pacemaker
-from stack_lab import LONG_S, wait
+from stack_lab import LONG_S, Server, wait
 from stack_pair import Pool, StackPair
 from stack_story import run_in_lab
 
@@ -83,6 +83,8 @@ class Outages:
         self.pair.wait_writes()
         pauses = self.longest_pauses(since)
         show(f"{self.system}, {fault} of {self.standby.node}: {pauses}")
+        if self.system == "hapair":
+            self.show_steps()
         self.owner.must("hapair pool clear " + self.pool.name if self.system == "hapair" else
                         "crm_resource --resource pool --clear", LONG_S)
         if fault == "power-off":
@@ -99,9 +101,9 @@ class Outages:
                                                         for trials in results) + " |" for name in self.pair.writers
         ]
 
-    def show_actions(self):
-        """The times of the last trials' steps."""
-        show(self.owner.must("hapair events --last 70", LONG_S))
+    def show_steps(self):
+        for server in filter(Server.pid, (self.standby, self.owner)):
+            show(server.must("hapair events --last 40 | grep -E ' (pool|resource)-' | tail -n 10", LONG_S))
 
     def rival_resources(self):
         """What Debian offers for the same service."""
@@ -113,7 +115,9 @@ class Outages:
         directory = self.pool.directory
         mount = resource("fs", "Filesystem", **own[0]["parameters"], force_unmount="safe")
         if self.pool.service == "nfs":
-            self.lab.on_servers(lambda server: server.must("systemctl disable --now nfs-server", LONG_S))
+            # nfsdcld must start after the agent has put the pool's folder on its database.
+            self.lab.on_servers(lambda server: server.must(
+                "systemctl disable --now nfs-server; systemctl stop nfsdcld", LONG_S))
             return [mount, resource("nfs", "nfsserver", nfs_shared_infodir=f"{directory}/info",
                                     nfs_ip=self.pool.address, nfs_server_scope=self.pool.address),
                     resource("export", "exportfs", directory=directory, clientspec="10.9.1.0/24", fsid=1,
@@ -157,9 +161,10 @@ class Outages:
 
     def run(self):
         self.pair.set_up(edits="""-e 's/"pools":/"giveback": {"automatic": false}, &/'""")
+        if self.pool.service == "nfs":
+            self.lab.client.must("touch /root/no-locks")  # a lock cannot pass from one system to the other
         self.pair.connect() if self.pool.has_files else self.connect_twice()
         rows = self.rows()
-        self.show_actions()
         # Debian's agents would take minutes for many LUNs.
         if not self.pool.partitions:
             self.hand_to_pacemaker()

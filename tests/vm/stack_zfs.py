@@ -4,6 +4,7 @@ from install import expect
 from stack_lab import LONG_S, wait
 from stack_pair import Pool
 from stack_story import Story
+from stack_zfs_faults import check_zfs_faults
 
 TANK = Pool("tank", "alpha", "nfs", "zfs", "10.9.1.105")
 MOUNTS = ("/mnt/tank-v3", "/mnt/tank-v4.2")
@@ -52,3 +53,7 @@ class ZfsStory(Story):
         wait("health says that the dataset is full",
              lambda: "was full at the start" in self.beta.run("hapair health")[1])
         super().check_events()
+
+    def run(self):
+        super().run()
+        check_zfs_faults(self.alpha)

@@ -1,0 +1,72 @@
+"""hapair's ZFS agent on a mirror that is being backed up, loses a disk, and then loses both. Also ZFS under SMB."""
+
+import json
+
+from install import expect
+from stack_lab import LONG_S, wait
+
+FAILED, NOT_RUNNING, DEGRADED = 1, 7, 190
+
+
+class ScratchMirror:
+    def __init__(self, server):
+        self.server = server
+        self.must("modprobe -a loop dm_mod && for n in 5 6; do truncate -s 80M /root/leg$n && losetup /dev/loop$n "
+                  "/root/leg$n && dmsetup create leg$n --table \"0 163840 linear /dev/loop$n 0\"; done && "
+                  "udevadm settle && zpool create -o cachefile=none spare mirror /dev/mapper/leg5 /dev/mapper/leg6 && "
+                  "head -c 4M /dev/urandom >/spare/file && zfs snapshot spare@backup")
+
+    def must(self, command):
+        return self.server.must(command, LONG_S)
+
+    def act(self, action):
+        return self.server.run("OCF_RESKEY_pool=spare OCF_RESKEY_importargs='-d /dev/mapper' "
+                               f"/usr/lib/ocf/resource.d/hapair/ZFS {action}", LONG_S)
+
+    def codes(self, *actions):
+        return [self.act(action)[0] for action in actions]
+
+    def connect(self, *legs):
+        for leg in (5, 6):
+            table = f"linear /dev/loop{leg} 0" if leg in legs else "error"
+            self.must(f"dmsetup load leg{leg} --table '0 163840 {table}' && dmsetup resume --nolockfs leg{leg}")
+
+    def wait_state(self, state):
+        self.must("(head -c 1M /dev/urandom >/spare/new; zpool sync spare) >/dev/null 2>&1 & true")
+        wait(f"the pool is {state}", lambda: state in self.must("cat /proc/spl/kstat/zfs/spare/state"), 120)
+
+    def check_smb(self):
+        resources = [{"name": "zfs", "type": "ocf:hapair:ZFS", "parameters": {"pool": "spare"}},
+                     {"name": "smb", "type": "ocf:hapair:smb-server",
+                      "parameters": {"directory": "/spare", "name": "a", "netns": "a", "shares": "a"}}]
+        config = {"pair": "spare", "node": "alpha", "partner": "beta", "takeover": {"automatic": False},
+                  "ccm": {"rails": [{"name": "shm", "fabric": "shm"}]},
+                  "pools": [{"name": "spare", "home": "alpha", "resources": resources}]}
+        self.must(f"echo '{json.dumps(config)}' >/tmp/spare.json && hapair --config /tmp/spare.json prepare")
+        found = self.must("zfs get -H -o value sync,acltype spare").split()
+        expect(found == ["always", "posix"], f"prepare makes an SMB dataset durable, and lets it store ACLs: {found}")
+
+    def check_backup(self):
+        self.must("systemd-run --unit backup sh -c 'zfs send spare@backup | sleep 1000'")
+        wait("the send waits for its reader", lambda: self.server.run(
+            "grep -qs pipe /proc/$(pgrep -f '^zfs send')/task/*/stack")[0] == 0, 60)
+        expect(self.codes("stop", "monitor", "start") == [0, NOT_RUNNING, 0], "a stop ends a running send")
+
+    def check_lost_disks(self):
+        self.connect(5)
+        self.wait_state("DEGRADED")
+        expect(self.codes("monitor", "stop", "start", "monitor") == [DEGRADED, 0, 0, DEGRADED],
+               "a degraded pool warns, stops and starts")
+        self.connect()
+        self.wait_state("SUSPENDED")
+        for action in ("monitor", "stop"):
+            status, said = self.act(action)
+            expect(status == FAILED and "suspended" in said.lower(), f"the {action} of a suspended pool fails: {said}")
+
+
+def check_zfs_faults(server):
+    """Leaves a suspended pool behind."""
+    mirror = ScratchMirror(server)
+    mirror.check_smb()
+    mirror.check_backup()
+    mirror.check_lost_disks()
