@@ -18,7 +18,7 @@ struct Need {
     system_id,  // LVM's system ID
     file,       // a settings file; `detail` is "chap" for CHAP credentials
     route,      // `name` is "CLIENT_NETWORK SERVICE_ADDRESS"
-    port,       // a TCP port that no other server may have on all addresses
+    port,       // a TCP port that no other server may have on all addresses; `detail` is "6" for IPv6
     account,    // a user, whose ID must be `detail`
     disk,
     redundant_disk,  // `detail` is how many of these may be missing

@@ -17,6 +17,12 @@ std::expected<void, std::string> replace_file(const std::string& path, std::stri
   std::error_code error;
   const std::filesystem::path target = std::filesystem::weakly_canonical(path, error);
   if (error) return std::unexpected(path + ": " + error.message());
+  return replace_entry(target, content, durability, mode);
+}
+
+std::expected<void, std::string> replace_entry(const std::string& path, std::string_view content, Durability durability,
+                                               unsigned mode) {
+  const std::filesystem::path target = path;
   std::string temporary = target.string() + ".XXXXXX~";
   const Fd file(::mkostemps(temporary.data(), 1, O_CLOEXEC));
   if (!file.valid()) return std::unexpected(errno_text("cannot write " + path));

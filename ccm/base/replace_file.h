@@ -13,5 +13,8 @@ enum class Durability : std::uint8_t { until_reboot, on_disk };
 // If `path` is a symbolic link, its target is replaced. The name of an unfinished file ends in '~'.
 [[nodiscard]] std::expected<void, std::string> replace_file(const std::string& path, std::string_view content,
                                                             Durability durability, unsigned mode = 0600);
+// Replaces a symbolic link itself, and reads none.
+[[nodiscard]] std::expected<void, std::string> replace_entry(const std::string& path, std::string_view content,
+                                                             Durability durability, unsigned mode = 0600);
 
 }  // namespace hapair

@@ -122,6 +122,17 @@ class Init(WithAgents):
                                   capture_output=True, text=True, check=True).stdout
             self.assertEqual(said.startswith("blocks"), refused and os.geteuid() == 0, said)
 
+    def test_a_node_is_not_ready_while_another_server_has_the_portals_port(self):
+        script = ("import socket, subprocess, sys; server = socket.create_server((sys.argv[1], 3260)); "
+                  "subprocess.run(sys.argv[2:], check=True)")
+        for address, need, refused in (("0.0.0.0", "port:3260:", True), ("127.0.0.1", "port:3260:", False),
+                                       ("0.0.0.0", "port:3261:", False), ("0.0.0.0", "port:3260:6", False)):
+            said = subprocess.check_output(
+                ["unshare", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh",
+                 sys.executable, "-c", script, address, f"{BUILD_FOLDER}/agent/daemon/hapaird", "--check-readiness",
+                 need], text=True)
+            self.assertEqual(said.startswith("blocks"), refused, (address, need))
+
     def test_the_client_commands_cover_each_address_of_one_pool(self):
         self.init("lvm=a/b,ip=192.0.2.1,ip=fd00::1,service=iscsi,target=iqn.2026-01.org.example:a",
                   "lvm=c/d,ip=192.0.2.2,service=nvme,transport=rdma")

@@ -75,6 +75,16 @@ class Actions(WithDisk):
         self.must("stop", device=str(link))
         self.assertFalse(self.point.is_mount())
 
+    def test_a_file_system_that_has_shut_down_is_unmounted_through_a_link(self):
+        self.make_disk("xfs")
+        (self.folder / "link").symlink_to(self.folder)
+        directory = f"{self.folder}/link/{self.point.name}/"
+        self.must("start", directory=directory)
+        with open(self.point / "file", "wb") as file:
+            fcntl.ioctl(file, SHUT_DOWN, struct.pack("I", WITHOUT_FLUSH))
+        self.must("stop", directory=directory)
+        self.assertNotIn(str(self.folder), Path("/proc/self/mountinfo").read_text())
+
     def test_a_failed_mount_names_its_cause(self):
         self.make_disk()
         self.assertEqual(self.act("start", options="no_such_option"), 1)

@@ -13,14 +13,14 @@ class ScratchMirror:
         self.server = server
         self.must("modprobe -a loop dm_mod && for n in 5 6; do truncate -s 80M /root/leg$n && losetup /dev/loop$n "
                   "/root/leg$n && dmsetup create leg$n --table \"0 163840 linear /dev/loop$n 0\"; done && "
-                  "udevadm settle && zpool create -o cachefile=none spare mirror /dev/mapper/leg5 /dev/mapper/leg6 && "
-                  "head -c 4M /dev/urandom >/spare/file && zfs snapshot spare@backup")
+                  "udevadm settle && zpool create -o cachefile=none extra mirror /dev/mapper/leg5 /dev/mapper/leg6 && "
+                  "head -c 4M /dev/urandom >/extra/file && zfs snapshot extra@backup")
 
     def must(self, command):
         return self.server.must(command, LONG_S)
 
     def act(self, action):
-        return self.server.run("OCF_RESKEY_pool=spare OCF_RESKEY_importargs='-d /dev/mapper' "
+        return self.server.run("OCF_RESKEY_pool=extra OCF_RESKEY_importargs='-d /dev/mapper' "
                                f"/usr/lib/ocf/resource.d/hapair/ZFS {action}", LONG_S)
 
     def codes(self, *actions):
@@ -32,22 +32,22 @@ class ScratchMirror:
             self.must(f"dmsetup load leg{leg} --table '0 163840 {table}' && dmsetup resume --nolockfs leg{leg}")
 
     def wait_state(self, state):
-        self.must("(head -c 1M /dev/urandom >/spare/new; zpool sync spare) >/dev/null 2>&1 & true")
-        wait(f"the pool is {state}", lambda: state in self.must("cat /proc/spl/kstat/zfs/spare/state"), 120)
+        self.must("(head -c 1M /dev/urandom >/extra/new; zpool sync extra) >/dev/null 2>&1 & true")
+        wait(f"the pool is {state}", lambda: state in self.must("cat /proc/spl/kstat/zfs/extra/state"), 120)
 
     def check_smb(self):
-        resources = [{"name": "zfs", "type": "ocf:hapair:ZFS", "parameters": {"pool": "spare"}},
+        resources = [{"name": "zfs", "type": "ocf:hapair:ZFS", "parameters": {"pool": "extra"}},
                      {"name": "smb", "type": "ocf:hapair:smb-server",
-                      "parameters": {"directory": "/spare", "name": "a", "netns": "a", "shares": "a"}}]
-        config = {"pair": "spare", "node": "alpha", "partner": "beta", "takeover": {"automatic": False},
+                      "parameters": {"directory": "/extra", "name": "a", "netns": "a", "shares": "a"}}]
+        config = {"pair": "extra", "node": "alpha", "partner": "beta", "takeover": {"automatic": False},
                   "ccm": {"rails": [{"name": "shm", "fabric": "shm"}]},
-                  "pools": [{"name": "spare", "home": "alpha", "resources": resources}]}
-        self.must(f"echo '{json.dumps(config)}' >/tmp/spare.json && hapair --config /tmp/spare.json prepare")
-        found = self.must("zfs get -H -o value sync,acltype spare").split()
+                  "pools": [{"name": "extra", "home": "alpha", "resources": resources}]}
+        self.must(f"echo '{json.dumps(config)}' >/tmp/extra.json && hapair --config /tmp/extra.json prepare")
+        found = self.must("zfs get -H -o value sync,acltype extra").split()
         expect(found == ["always", "posix"], f"prepare makes an SMB dataset durable, and lets it store ACLs: {found}")
 
     def check_backup(self):
-        self.must("systemd-run --unit backup sh -c 'zfs send spare@backup | sleep 1000'")
+        self.must("systemd-run --unit backup sh -c 'zfs send extra@backup | sleep 1000'")
         wait("the send waits for its reader", lambda: self.server.run(
             "grep -qs pipe /proc/$(pgrep -f '^zfs send')/task/*/stack")[0] == 0, 60)
         expect(self.codes("stop", "monitor", "start") == [0, NOT_RUNNING, 0], "a stop ends a running send")

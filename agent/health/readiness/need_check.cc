@@ -119,6 +119,7 @@ class NeedChecker {
   static void check_port(const Need& need) {
     const std::string listener = fmt::format("00000000:{:04X} 0", std::atoi(need.name.c_str()));
     for (const auto& [table, zeros] : {std::pair{"/proc/net/tcp", 0U}, {"/proc/net/tcp6", 24U}}) {
+      if (zeros == 0 && need.detail == "6") continue;
       std::ifstream lines(table);
       // Listeners come first.
       for (std::string line; std::getline(lines, line) && (line.contains(" 0A ") || line.contains("sl "));) {

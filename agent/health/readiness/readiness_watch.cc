@@ -46,8 +46,8 @@ void ReadinessWatch::poll() {
     Pool& pool = pools_[i];
     if (pool.needs.empty() || pool.running || clock_.now() < pool.due) continue;
     if (pool.blocked_group != 0 && group_exists(pool.blocked_group)) continue;
-    std::vector<Need> needs = pool.needs;
-    needs.insert(needs.end(), pool.reported.begin(), pool.reported.end());
+    std::vector<Need> needs = pool.reported;  // first, so that a hung user database is not taken for a hung disk
+    needs.insert(needs.end(), pool.needs.begin(), pool.needs.end());
     pool.running = runner_.run(readiness_call(program_, needs), std::bind_front(&ReadinessWatch::on_result, this, i));
     ++running;
   }

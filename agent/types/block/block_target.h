@@ -35,7 +35,7 @@ class BlockTarget final : public ResourceType {
       needs.insert({Need::Kind::file, resource.parameter("chap_file"), "chap"});
     for (const std::string& portal : target_of(resource).portals) {
       if (!portal.starts_with("0.0.0.0:") && !portal.starts_with("[::]:"))
-        needs.insert({Need::Kind::port, portal.substr(portal.rfind(':') + 1)});
+        needs.insert({Need::Kind::port, portal.substr(portal.rfind(':') + 1), portal.starts_with('[') ? "6" : ""});
     }
   }
   // Only a restart disconnects the hosts that an open target has let in.

@@ -22,6 +22,14 @@ namespace {
 
 using std::chrono::milliseconds;
 
+// A file system that has shut down answers nothing, not even for its own top.
+std::string real_mount_point(const std::string& directory) {
+  const std::filesystem::path given = directory.substr(0, directory.find_last_not_of('/') + 1);
+  std::error_code error;
+  const std::filesystem::path real = std::filesystem::canonical(given, error);
+  return error ? std::filesystem::weakly_canonical(given.parent_path(), error) / given.filename() : real;
+}
+
 class PoolMount {
  public:
   explicit PoolMount(const Settings& settings)
@@ -86,17 +94,16 @@ class PoolMount {
     return clock_.now() < deadline_ && ::usleep(kPauseUs) == 0;
   }
 
-  // Children first: the device's mount on the directory, its bind mounts, and what is mounted below those. While the
-  // device's name is missing, the mount on the directory counts as its own.
+  // Children first: the device's mount on the directory, its bind mounts, and what is mounted below those. If the
+  // named or the mounted disk has vanished, the mount on the directory counts as its own.
   [[nodiscard]] std::vector<agent::MountEntry> own_mounts() const {
-    std::error_code error;
-    const std::string real = std::filesystem::canonical(directory_, error);
-    const std::string point = error ? directory_.substr(0, directory_.find_last_not_of('/') + 1) : real;
+    const std::string point = real_mount_point(directory_);
     const std::optional<agent::BlockDevice> named = agent::BlockDevice::at(device_);
     const std::vector<agent::MountEntry> table = agent::read_mount_table();
     const auto own = std::ranges::find_if(table, [&](const agent::MountEntry& mount) {
       if (mount.point != point || mount.type == "autofs") return false;
-      return named ? mount.device() == named : mount.type == type_ || type_ == "auto";
+      const std::optional<agent::BlockDevice> mounted = mount.device();
+      return named && mounted ? mounted == named : mount.type == type_ || type_ == "auto";
     });
     std::vector<agent::MountEntry> mounts;
     for (auto each = own; each != table.end(); ++each) {

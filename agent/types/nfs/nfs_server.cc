@@ -15,6 +15,7 @@
 #include "agent/types/files/state_folder.h"
 #include "agent/types/nfs/export_table.h"
 #include "agent/types/nfs/live_exports.h"
+#include "ccm/base/replace_file.h"
 
 namespace hapair::files {
 namespace {
@@ -222,8 +223,7 @@ class NfsServer final : public PoolServer {
     for (const std::string& point : pool_mounts(places_)) points += is_snapshot(point) ? point + "\n" : "";
     const std::string file = places_.state + "/snapshots";
     if (points == content_of(file) || !is_mount_point(places_.state)) return;
-    Changes().write(file, points);
-    ::fsync(Fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC)).get());
+    Changes().check(replace_entry(file, points, Durability::on_disk));
   }
 
   void mount_snapshots() const {

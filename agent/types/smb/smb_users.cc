@@ -80,7 +80,7 @@ std::expected<void, std::string> add_pool_account(const std::string& user, const
       return std::unexpected(shown(group) + " is a group of this node; choose another name");
   }
   if (auto added = accounts->add(user, groups); !added) return added;
-  if (auto saved = replace_file(kPoolAccounts, accounts->text(), Durability::on_disk); !saved) return saved;
+  if (auto saved = replace_entry(kPoolAccounts, accounts->text(), Durability::on_disk); !saved) return saved;
   Changes changes;
   serve(*accounts, NodeAccountFiles(), changes);
   if (changes.ok()) return {};
@@ -102,7 +102,7 @@ void record_users() {
     if (known.contains(name) || number != kNoAccount)
       text += fmt::format("{}:{}\n", name, known.contains(name) ? known.at(name) : number);
   }
-  Changes().check(replace_file(kRecordedUsers, text, Durability::on_disk, 0644));
+  Changes().check(replace_entry(kRecordedUsers, text, Durability::on_disk, 0644));
 }
 
 UserCheck check_users() {
