@@ -310,8 +310,8 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
     ++i;
   }
   check_own_network(status, facts, extras);
-  for (const auto& [text, remedy] : facts.exposures)
-    extras.warn({"security", node, "on " + node + ", " + text, remedy});
+  const std::string place = "on " + node + ", ";
+  for (const auto& [text, remedy] : facts.exposures) extras.warn({"security", node, place + text, remedy});
   NodeReport report;
   report.mutable_details()->Add(details.all().begin(), details.all().end());
   report.mutable_extras()->Add(extras.all().begin(), extras.all().end());

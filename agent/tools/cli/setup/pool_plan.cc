@@ -1,5 +1,6 @@
 #include "agent/tools/cli/setup/pool_plan.h"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <map>
 
@@ -50,7 +51,8 @@ Checked take_pool_key(const std::string& key, const std::string& value, PlannedP
   for (const std::string& word : parts_of(value, ' ')) {
     if (const std::size_t equals = word.find('=');
         equals != word.npos && !value.starts_with(word) && allowed_keys().contains(" " + word.substr(0, equals + 1)))
-      return std::unexpected(key + ": separate the settings by commas, not by spaces, as before " + word);
+      return std::unexpected(
+          fmt::format("{}: separate the settings by commas, not by spaces, as before {}", key, word));
   }
   if (key == "gateway") return {};
   if (key == "ip") return about_key(key, take_service_address(value, pool));
