@@ -38,7 +38,9 @@ std::vector<MountEntry> read_mount_table(const std::string& process, const std::
     std::string skipped;
     MountEntry mount;
     fields >> mount.id >> skipped >> mount.number >> skipped >> mount.point >> mount.options;
-    while (fields >> skipped && skipped != "-") continue;
+    while (fields >> skipped && skipped != "-") {
+      if (skipped.starts_with("shared:")) mount.peer_group = skipped;
+    }
     fields >> mount.type >> mount.source >> mount.super_options;
     mount.point = unescaped_field(mount.point);
     mount.source = unescaped_field(mount.source);

@@ -18,6 +18,7 @@ struct MountEntry {
   std::uint64_t id = 0;
   std::string options{};
   std::string super_options{};
+  std::string peer_group{};  // "shared:7"; an unmount below one peer also happens below the others
 
   [[nodiscard]] std::optional<BlockDevice> device() const;
 };

@@ -14,6 +14,7 @@ from pathlib import Path
 
 AGENT = Path(__file__).resolve().parents[2] / "resource-agents/filesystem"
 NOT_RUNNING = 7
+NEW_MOUNTS = 0x20000  # CLONE_NEWNS
 SHUT_DOWN, WITHOUT_FLUSH = 0x8004587d, 2  # the same for ext4 and XFS
 
 
@@ -115,6 +116,32 @@ class Actions(WithDisk):
         self.assertEqual([-user.wait() for user in users],
                          [signal.SIGTERM, signal.SIGTERM, signal.SIGKILL, signal.SIGTERM])
         self.assertEqual((other.poll(), self.point.is_mount(), bound.is_mount()), (None, False, False))
+
+    def share(self, folder):
+        run("mount", "--bind", folder, folder)
+        self.addCleanup(run, "umount", "--lazy", folder)
+        run("mount", "--make-shared", folder)
+
+    def test_a_stop_ends_the_owner_of_a_socket_and_a_service_with_private_mounts(self):
+        self.share(self.folder)
+        self.make_disk()
+        self.must("start")
+        users = [self.start_user(script) for script in (
+            f"import socket; server = socket.socket(socket.AF_UNIX); server.bind('{self.point}/socket')",
+            f"ctypes.CDLL(None).unshare({NEW_MOUNTS}); os.system('mount --make-rslave /'); os.chdir('{self.point}')")]
+        self.must("stop")
+        self.assertEqual([-user.wait() for user in users], [signal.SIGTERM] * 2)
+
+    def test_a_stop_keeps_the_mounts_of_the_node_that_a_chroot_has_bound(self):
+        devices = self.folder / "dev"
+        (devices / "pts").mkdir(parents=True)
+        self.share(devices)
+        run("mount", "-t", "tmpfs", "terminals", devices / "pts")
+        self.make_disk()
+        self.must("start")
+        run("mount", "--mkdir", "--rbind", devices, self.point / "dev")
+        self.must("stop")
+        self.assertEqual((self.point.is_mount(), (devices / "pts").is_mount()), (False, True))
 
 
 class SynchronousMount(WithDisk):

@@ -30,6 +30,17 @@ std::string real_mount_point(const std::string& directory) {
   return error ? std::filesystem::weakly_canonical(given.parent_path(), error) / given.filename() : real;
 }
 
+// A chroot on the pool may have a recursive bind mount of /dev. Unmounting its children must not unmount the node's.
+void leave_outside_peers(const std::vector<agent::MountEntry>& mounts) {
+  for (const agent::MountEntry& other :
+       mounts.size() > 1 ? agent::read_mount_table() : std::vector<agent::MountEntry>()) {
+    if (other.peer_group.empty() || std::ranges::count(mounts, other.id, &agent::MountEntry::id) > 0) continue;
+    for (const agent::MountEntry& mount : mounts) {
+      if (mount.peer_group == other.peer_group) ::mount(nullptr, mount.point.c_str(), nullptr, MS_PRIVATE, nullptr);
+    }
+  }
+}
+
 class PoolMount {
  public:
   explicit PoolMount(const Settings& settings)
@@ -74,6 +85,7 @@ class PoolMount {
     std::set<pid_t> asked;
     if (::chdir("/") != 0) return result_of(errno_text("cannot leave the current folder"));
     for (auto mounts = own_mounts(); !mounts.empty(); mounts = own_mounts()) {
+      leave_outside_peers(mounts);
       const auto busy = std::ranges::find_if(
           mounts, [](const agent::MountEntry& mount) { return ::umount2(mount.point.c_str(), UMOUNT_NOFOLLOW) != 0; });
       if (busy == mounts.end()) continue;
