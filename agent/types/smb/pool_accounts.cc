@@ -73,6 +73,7 @@ std::expected<void, std::string> PoolAccounts::add(const std::string& user, cons
     return std::unexpected("a user and a group cannot have the same name");
   if (next_id() + groups.size() > kLastAccountId) return std::unexpected("the pool has too many accounts");
   users_.try_emplace(user, next_id());
+  if (groups.empty()) return {};
   for (auto& [name, group] : groups_) group.members.erase(user);
   for (const std::string& name : groups) groups_.try_emplace(name, Group{next_id()}).first->second.members.insert(user);
   return {};

@@ -44,6 +44,7 @@ TEST(ServerReload, ClosesOnlySharesWhoseRightsHaveChanged) {
 TEST(PoolAccounts, KeepTheirIdsAndHaveThisText) {
   PoolAccounts accounts;
   ASSERT_TRUE(accounts.add("bob", {"sales", "old"}) && accounts.add("al", {"sales"}) && accounts.add("bob", {"sales"}));
+  ASSERT_TRUE(accounts.add("al", {}));
   const std::string text = "al:70003\nbob:70000\n@old:70002:\n@sales:70001:al,bob\n";
   EXPECT_EQ(accounts.text(), text);
   EXPECT_EQ(PoolAccounts::parse(text)->text(), text);
