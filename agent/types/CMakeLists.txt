@@ -26,7 +26,7 @@ hapair_library(hapair_agent_files UNITY
 pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)
 hapair_library(hapair_agent_file_actions UNITY
   ALONE files/state_folder.cc filesystem/mount_action.cc
-  SOURCES files/changes.cc files/child.cc files/local_request.cc files/server_agent.cc files/server_mounts.cc
+  SOURCES files/changes.cc files/child.cc files/local_request.cc files/mount_watch.cc files/server_agent.cc files/server_mounts.cc
           files/server_names.cc files/server_namespaces.cc files/server_processes.cc files/state_folder.cc
           filesystem/mount_action.cc filesystem/mount_users.cc nfs/live_exports.cc nfs/nfs_server.cc
           smb/live_shares.cc smb/pool_accounts.cc smb/smb_server.cc smb/smb_users.cc

@@ -18,6 +18,8 @@ from smb_pair import CLIENT, SmbPair, Writer, dying_with_us
 BUILD_FOLDER = ""
 OFFICE = "//10.88.2.10"
 DOMAIN_PASSWORD = "A-long-passw0rd"
+HUNG_DATABASE = ("import socket, time; server = socket.socket(socket.AF_UNIX); "
+                 "server.bind('/run/systemd/userdb/org.example.Users'); server.listen(999); time.sleep(999)")
 RELEASED_POOL = Path(__file__).resolve().with_name("third-release-smb.tar.gz")  # written by save_fixtures.py
 
 
@@ -66,7 +68,11 @@ class Recipe(WithPair):
         pair, carol = self.pair, "carol%secret"
         self.set_up(pair.pool("office", "alpha", 10, "share=office(user=@sales)"))
         pair.hapair("alpha", "pool", "add-user", "office", "carol", "--group", "sales", data="secret\nsecret\n")
-        self.assertIn("account of a node", pair.run("alpha", "hapair", "pool", "add-user", "office", "alice").stderr)
+        self.assertIn("account of a node", pair.run(
+            "alpha", "hapair", "pool", "add-user", "office", "alice", input="secret\nsecret\n").stderr)
+        self.assertIn("nothing was changed", pair.run(
+            "alpha", "hapair", "pool", "add-user", "office", "carol", "--group", "other", input="a\nb\n").stderr)
+        self.assertIn("sales", pair.hapair("alpha", "pool", "exec", "office", "--", "id", "carol"))
         pair.shell("beta", "useradd --no-log-init --uid 2005 carol")
         data = pair.folder / "data"
         data.write_bytes(os.urandom(1 << 20))
@@ -176,8 +182,12 @@ class LocalUsers(WithPair):
         pair.shell("alpha", "install /bin/false /usr/local/bin/smbd")
         pair.wait_health("alpha", "Samba is partly updated")
         self.assertEqual(smbd(), before)
+        job = pair.shell("alpha", "systemd-run --quiet --unit job hapair pool exec office -- sleep 1000; "
+                                  "systemctl show --value --property MainPID job").strip()
         pair.shell("alpha", "install /usr/sbin/smbd /usr/local/bin/smbd")
+        pair.wait_health("alpha", "Samba was updated")
         pair.wait_health("alpha", "HEALTH OK")
+        self.assertEqual(pair.shell("alpha", f"cat /proc/{job}/comm").strip(), "sleep")
         self.assertNotEqual(smbd(), before)
         self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", "ls"))
         self.assertEqual(pair.events("alpha", "resource-failed"), [])
@@ -186,11 +196,30 @@ class LocalUsers(WithPair):
         pair = self.pair
         self.set_up(pair.pool("office", "alpha", 10))
         pair.hapair("alpha", "pool", "add-user", "office", "carol", data="secret\nsecret\n")
+        pair.hapair("alpha", "maintenance", "on", "--reason", "no monitors")
         pair.shell("alpha", "useradd --no-log-init --uid 2003 dave")
         pair.set_password("alpha", "office", "dave")
         for user in ("carol", "dave"):
             wait_until(lambda: "NT_STATUS" not in pair.smbclient(f"{OFFICE}/office", "ls", f"{user}%secret"), user)
+        pair.hapair("alpha", "maintenance", "off")
         pair.wait_health("alpha", "the user dave could not log in, because the account is missing")
+
+    def test_a_hung_user_database_stops_no_move(self):
+        pair = self.pair
+        self.set_up(pair.pool("office", "alpha", 10))
+        pair.set_password("alpha", "office")
+        pair.shell("alpha", "useradd --no-log-init --uid 2003 dave")
+        pair.set_password("alpha", "office", "dave")
+        pair.wait_health("alpha", "the user dave could not log in")
+        pair.shell("beta", "mkdir -p /run/systemd/userdb; sed -i 's/^passwd:.*/passwd: files systemd/' "
+                           f'/etc/nsswitch.conf; systemd-run --unit users /usr/bin/python3 -c "{HUNG_DATABASE}"')
+        wait_until(lambda: pair.run("beta", "timeout", "1", "getent", "passwd", "dave").returncode == 124, "it hangs")
+        pair.move("office", "beta")
+        pair.wait_health("beta", "a user database of this node does not answer")
+        pair.hapair("beta", "pool", "exec", "office", "--", "touch", "/var/lib/samba/private/passdb.tdb")
+        pair.move("office", "alpha")
+        self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", "ls"))
+        self.assertEqual(pair.events("beta", "resource-failed"), [])
 
     def test_a_user_with_another_id_on_the_other_node_is_locked_out(self):
         pair = self.pair

@@ -1,11 +1,14 @@
 #include "agent/types/files/child.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <spawn.h>
 #include <sys/mman.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <algorithm>
+#include <csignal>
 #include <cstdlib>
 #include <cstring>
 #include "agent/base/os/text.h"
@@ -26,12 +29,24 @@ Child::Child(std::vector<std::string> words) : name_(words.front()), output_(::m
   ::posix_spawn_file_actions_destroy(&actions);
 }
 
-std::expected<std::string, std::string> Child::wait() {
+bool Child::ends_within(std::chrono::milliseconds limit) const {
+  const Fd process(start_error_ == 0 ? static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0)) : -1);
+  pollfd ended{process.get(), POLLIN, 0};
+  if (!process.valid() || ::poll(&ended, 1, static_cast<int>(limit.count())) != 0) return true;
+  ::kill(pid_, SIGKILL);
+  return false;
+}
+
+std::string Child::output() const {
   constexpr std::size_t kLargestOutputBytes = std::size_t{16} << 20U;
+  return read_file("/proc/self/fd/" + std::to_string(output_.get()), kLargestOutputBytes).value_or("");
+}
+
+std::expected<std::string, std::string> Child::wait() {
   if (start_error_ != 0) return std::unexpected("cannot run " + name_ + ": " + std::strerror(start_error_));
   int status = 0;
   if (::waitpid(pid_, &status, 0) == pid_ && WIFEXITED(status)) exit_status_ = WEXITSTATUS(status);
-  std::string said = read_file("/proc/self/fd/" + std::to_string(output_.get()), kLargestOutputBytes).value_or("");
+  std::string said = output();
   if (exit_status_ == 0) return said;
   std::ranges::replace(said, '\n', ' ');
   return std::unexpected(name_ + " failed: " + std::string(trimmed(said)));

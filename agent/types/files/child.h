@@ -1,7 +1,8 @@
-// A program that an agent runs. It has no timeout, because hapaird ends the agent's whole process group.
+// A program that an agent runs. It needs no timeout, because hapaird ends the agent's whole process group.
 #pragma once
 
 #include <sys/types.h>
+#include <chrono>
 #include <expected>
 #include <string>
 #include <vector>
@@ -15,6 +16,10 @@ class Child {
   explicit Child(std::vector<std::string> words);
   // Its output, or why it has failed. For a daemon, this returns once it has gone into the background.
   std::expected<std::string, std::string> wait();
+  // Kills it if it does not end in time, and then returns false. Call wait() afterwards.
+  [[nodiscard]] bool ends_within(std::chrono::milliseconds limit) const;
+  // Also after a failure.
+  [[nodiscard]] std::string output() const;
   [[nodiscard]] int exit_status() const { return exit_status_; }
 
  private:

@@ -17,7 +17,7 @@ class ServerNames {
  public:
   // Call on the node. The references outlive this.
   ServerNames(const ServerPlaces& places, const ServerNamespaces& namespaces);
-  // Call in the namespaces. Each monitor repeats it, because replacing the node's resolv.conf removes a mount on it.
+  // Call in the namespaces. Repeat it, because replacing the node's resolv.conf removes a mount on it.
   void use_relay(bool runs, Changes& changes) const;
 
  private:

@@ -5,6 +5,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 #include <csignal>
+#include <filesystem>
 #include <functional>
 #include <vector>
 #include "agent/base/os/folders.h"
@@ -64,8 +65,15 @@ bool end_processes(const std::set<std::string>& names) {
   });
 }
 
-bool end_processes_with_these_mounts() {
-  return end_all([] { return processes_sharing("mnt"); });
+bool end_processes_with_these_mounts(const std::string& program) {
+  return end_all([&program] {
+    std::vector<pid_t> pids = processes_sharing("mnt");
+    std::erase_if(pids, [&program](pid_t pid) {
+      std::error_code ended;
+      return !std::filesystem::read_symlink("/proc/" + std::to_string(pid) + "/exe", ended).string().contains(program);
+    });
+    return pids;
+  });
 }
 
 }  // namespace hapair::files

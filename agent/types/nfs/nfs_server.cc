@@ -10,6 +10,7 @@
 #include "agent/base/os/folders.h"
 #include "agent/base/os/text.h"
 #include "agent/types/files/local_request.h"
+#include "agent/types/files/mount_watch.h"
 #include "agent/types/files/server_agent.h"
 #include "agent/types/files/server_processes.h"
 #include "agent/types/files/state_folder.h"
@@ -181,6 +182,7 @@ class NfsServer final : public PoolServer {
     mount_state(places_, {"nfsdcld", "statd/sm", "statd/sm.bak"}, changes);
     if (changes.ok()) give_to_statd(places_.state + "/statd", changes);
     context_.names.use_relay(false, changes);
+    keep_mounts(changes);
   }
 
   void export_at_start(Changes& changes) const {
@@ -195,6 +197,11 @@ class NfsServer final : public PoolServer {
   void keep_up(Changes& changes) const {
     confine_state(places_, changes);
     context_.names.use_relay(processes_.contains(kRelayName), changes);
+    if (!processes_.contains(kMountWatchName)) keep_mounts(changes);
+  }
+
+  void keep_mounts(Changes& changes) const {
+    watch_mounts([this](Changes& later) { context_.names.use_relay(true, later); }, changes);
   }
 
   [[nodiscard]] std::string wanted_exports() const { return exports_file(resolve_exports(context_.settings)); }

@@ -8,6 +8,7 @@
 #include "agent/base/os/folders.h"
 #include "agent/base/os/text.h"
 #include "agent/types/files/local_request.h"
+#include "agent/types/files/mount_watch.h"
 #include "agent/types/files/server_agent.h"
 #include "agent/types/files/server_processes.h"
 #include "agent/types/files/state_folder.h"
@@ -71,7 +72,7 @@ class SambaServer final : public PoolServer {
 
   void after_monitor() const override {
     const std::string file = context_.namespaces.accounts_file();
-    if (users_ && content_of(file) != users_->node_accounts)
+    if (users_ && users_->complete && content_of(file) != users_->node_accounts)
       Changes().check(replace_file(file, users_->node_accounts, Durability::until_reboot));
   }
 
@@ -79,6 +80,7 @@ class SambaServer final : public PoolServer {
   // files and of the winbind socket are compiled in, so the node's are covered.
   OcfResult start() override {
     Changes changes;
+    processes_.clear();
     const std::string name = in_lower_case(context_.settings("name"));
     changes.check(::sethostname(name.data(), name.size()), "set the host name");
     drop_foreign_mounts(places_, changes);
@@ -91,7 +93,7 @@ class SambaServer final : public PoolServer {
     context_.names.use_relay(false, changes);
     if (!changes.ok()) return result_of(changes.problem());
     Changes accounts;  // the monitor reports its problem
-    serve_pool_accounts(node_files_, accounts);
+    keep_accounts(accounts);
     const auto wanted = wanted_config();
     if (!wanted) return result_of(wanted.error());
     changes.check(replace_file(kSambaConfig, *wanted, Durability::until_reboot, 0644));
@@ -117,7 +119,7 @@ class SambaServer final : public PoolServer {
     Changes upkeep;
     confine_state(places_, upkeep);
     context_.names.use_relay(processes_.contains(kRelayName), upkeep);
-    serve_pool_accounts(node_files_, upkeep);
+    keep_accounts(upkeep);
     const auto wanted = wanted_config();
     if (!wanted) return {OcfCode::degraded, wanted.error()};
     record_users();
@@ -141,6 +143,15 @@ class SambaServer final : public PoolServer {
   }
 
  private:
+  void keep_accounts(Changes& changes) const {
+    const auto restore = [this](Changes& later) {
+      serve_pool_accounts(NodeAccountFiles(), later);
+      context_.names.use_relay(true, later);
+    };
+    if (!processes_.contains(kMountWatchName)) watch_mounts(restore, changes);
+    serve_pool_accounts(node_files_, changes);
+  }
+
   [[nodiscard]] std::expected<std::string, std::string> wanted_config() const {
     return samba_config(
         [this](std::string_view name) { return name == "directory" ? places_.directory : context_.settings(name); });
@@ -155,6 +166,7 @@ class SambaServer final : public PoolServer {
   // Returns whether they have changed. An empty list is written too, because a reload keeps a setting that is left out.
   bool write_node_settings(Changes& changes) {
     users_ = check_users();
+    if (!users_->complete && path_exists(kNodeSettings)) return false;
     std::string text = "invalid users =";
     for (const std::string& name : users_->strangers) text += " \"" + name + "\"";
     // A new password that is only in memory would be lost, and the domain membership with it.
@@ -200,10 +212,13 @@ class SambaServer final : public PoolServer {
     if (!installation_problem().empty() || !Child({"smbd", "--version"}).wait())
       return {OcfCode::degraded, "Samba is partly updated, so new clients may be refused; finish the update"};
     Changes changes;
-    if (!end_processes_with_these_mounts()) changes.fail("the replaced smbd does not end");
+    for (const char* program : {"bin/smbd", "bin/winbindd", "/libexec/samba/"}) {
+      if (!end_processes_with_these_mounts(program)) changes.fail("the replaced smbd does not end");
+    }
     for (const char* file : {"/run/samba/smbd.pid", "/run/samba/winbindd.pid"}) ::unlink(file);
     start_daemons(changes);
-    return result_of(changes.problem());
+    if (!changes.ok()) return result_of(changes.problem());
+    return {OcfCode::degraded, "Samba was updated, so the server has been restarted, and its clients reconnect"};
   }
 
   const ServerContext& context_;

@@ -7,7 +7,10 @@
 #include <unistd.h>
 #include <filesystem>
 #include <map>
+#include <optional>
+#include <sstream>
 #include "agent/base/os/folders.h"
+#include "agent/base/os/text.h"
 #include "agent/types/files/settings.h"
 #include "agent/types/files/state_folder.h"
 #include "agent/types/smb/pool_accounts.h"
@@ -19,6 +22,8 @@ namespace {
 
 constexpr const char* kPoolAccounts = "/var/lib/samba/accounts";
 constexpr const char* kRecordedUsers = "/var/lib/samba/users";
+// A user database that hangs must not make a start, a monitor or a stop time out.
+constexpr std::chrono::seconds kUserDatabaseWait{8};
 
 std::expected<Fd, std::string> lock_accounts() {
   return lock_file("/run/hapair/accounts.lock", std::chrono::seconds(10), "the accounts are being changed");
@@ -41,15 +46,26 @@ void serve(const PoolAccounts& accounts, const NodeAccountFiles& node, Changes& 
   cover("group", accounts.group_with(node.group), changes);
 }
 
-// The first two fields of each line.
-std::map<std::string, std::string> numbers_in(const std::string& text) {
+// By the first field of each line, the number in the field `index`.
+std::map<std::string, std::string> numbers_in(const std::string& text, std::size_t index = 1) {
   std::map<std::string, std::string> numbers;
   for (const std::string& line : split_trimmed(text, "\n")) {
-    const std::vector<std::string> fields = split_trimmed(line, ":");
-    if (fields.size() >= 2 && fields[1].find_first_not_of("0123456789") == std::string::npos)
-      numbers[fields[0]] = fields[1];
+    std::istringstream fields(line);
+    std::string number;
+    for (std::size_t field = 0; field <= index; ++field) std::getline(fields, number, ':');
+    if (fields && parse_number<unsigned>(number)) numbers.try_emplace(line.substr(0, line.find(':')), number);
   }
   return numbers;
+}
+
+// In the form of /etc/passwd. Returns nothing if a user database does not answer.
+std::optional<std::string> look_up(std::vector<std::string> names) {
+  if (names.empty()) return "";
+  names.insert(names.begin(), {"getent", "passwd", "--"});
+  Child getent(std::move(names));
+  const bool answered = getent.ends_within(kUserDatabaseWait);
+  const bool ran = getent.wait() || getent.exit_status() == 2;  // a name was not found
+  return answered && ran ? std::optional(getent.output()) : std::nullopt;
 }
 
 }  // namespace
@@ -94,8 +110,10 @@ void record_users() {
   const auto changed = std::filesystem::last_write_time(std::string(kSambaState) + "/private/passdb.tdb", no_passwords);
   const auto recorded = std::filesystem::last_write_time(kRecordedUsers, no_record);
   if (no_passwords || (!no_record && changed <= recorded)) return;
-  const auto listed = Child({"pdbedit", "--list"}).wait();
-  if (!listed) return;
+  Child pdbedit({"pdbedit", "--list"});
+  const bool answered = pdbedit.ends_within(kUserDatabaseWait);
+  const auto listed = pdbedit.wait();
+  if (!answered || !listed) return;
   const std::map<std::string, std::string> known = numbers_in(content_of(kRecordedUsers));
   std::string text;
   for (const auto& [name, number] : numbers_in(*listed)) {
@@ -107,14 +125,22 @@ void record_users() {
 
 UserCheck check_users() {
   const PoolAccounts accounts = PoolAccounts::parse(content_of(kPoolAccounts)).value_or(PoolAccounts());
+  const std::map<std::string, std::string> recorded = numbers_in(content_of(kRecordedUsers));
+  std::vector<std::string> of_node;
+  for (const auto& [name, number] : recorded) {
+    if (!accounts.has_user(name)) of_node.push_back(name);
+  }
+  const std::optional<std::string> found = look_up(of_node);
+  std::map<std::string, std::string> here = numbers_in(found.value_or("") + content_of("/etc/passwd"), 2);
   UserCheck check;
-  for (const auto& [name, number] : numbers_in(content_of(kRecordedUsers))) {
-    const passwd* here = ::getpwnam(name.c_str());
-    if (here != nullptr && std::to_string(here->pw_uid) == number) {
+  check.complete = found.has_value();
+  if (!found) check.warning = "a user database of this node does not answer, so its users may be unable to log in";
+  for (const auto& [name, number] : recorded) {
+    if ((here.contains(name) ? here[name] : here[in_lower_case(name)]) == number) {
       if (!accounts.has_user(name)) check.node_accounts += fmt::format("{}:{}\n", name, number);
       continue;
     }
-    if (check.strangers.empty())
+    if (check.warning.empty())
       check.warning = fmt::format(
           "{} cannot log in, because the pool knows this user by the ID {}; give the user that ID on this node", name,
           number);

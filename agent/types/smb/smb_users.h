@@ -16,7 +16,7 @@ struct NodeAccountFiles {
   std::string group = content_of("/etc/group");
 };
 
-// Makes the pool's accounts known. Each monitor repeats it, because a change on the node removes the mounts.
+// Makes the pool's accounts known. Repeat it, because a change on the node removes the mounts.
 void serve_pool_accounts(const NodeAccountFiles& node, Changes& changes);
 std::expected<void, std::string> add_pool_account(const std::string& user, const std::vector<std::string>& groups);
 
@@ -27,6 +27,7 @@ struct UserCheck {
   std::vector<std::string> strangers;  // they have another number here, and would get someone else's files
   std::string warning;                 // for the first of them
   std::string node_accounts;           // a line "NAME:NUMBER" for each other user whose account is not on the pool
+  bool complete = true;                // otherwise a user database has not answered, and its users are strangers
 };
 UserCheck check_users();
 

@@ -1,8 +1,10 @@
 // hapair-files: the actions of the resource agents filesystem, nfs-server and smb-server. It reads the resource's
 // parameters from OCF_RESKEY_* in the environment, and exits with an OCF status.
+#include <sys/mman.h>
 #include <unistd.h>
 #include <cstdio>
 #include <cstdlib>
+#include <iostream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -31,12 +33,30 @@ OcfResult act(const std::string& agent, const std::string& action) {
           "usage: hapair-files filesystem|nfs-server|smb-server ACTION; these resource agents run this program"};
 }
 
-// `hapair pool add-user` runs this in the server's namespaces. Without a terminal, smbpasswd reads standard input.
-int add_user(const std::string& user, const std::vector<std::string>& groups) {
-  const auto added = add_pool_account(user, groups);
-  if (added) ::execlp("smbpasswd", "smbpasswd", ::isatty(STDIN_FILENO) == 1 ? "-a" : "-sa", user.c_str(), nullptr);
-  std::fprintf(stderr, "%s\n", escaped(added ? errno_text("cannot run smbpasswd") : added.error()).c_str());
+std::string read_password(const char* prompt) {
+  std::string line;
+  if (::isatty(STDIN_FILENO) != 1) return std::getline(std::cin, line) ? line : "";
+  const char* typed = ::getpass(prompt);
+  return typed == nullptr ? "" : typed;
+}
+
+int refuse(const std::string& problem) {
+  std::fprintf(stderr, "%s\n", escaped(problem).c_str());
   return 1;
+}
+
+// `hapair pool add-user` runs this in the server's namespaces. The password comes first, so that a typo changes
+// nothing.
+int add_user(const std::string& user, const std::vector<std::string>& groups) {
+  const std::string password = read_password("Password: ");
+  if (password.empty() || password != read_password("Repeat it: "))
+    return refuse("give the same password twice; nothing was changed");
+  if (const auto added = add_pool_account(user, groups); !added) return refuse(added.error());
+  const std::string input = password + "\n" + password + "\n";
+  const Fd file(::memfd_create("password", MFD_CLOEXEC));
+  if (::pwrite(file.get(), input.data(), input.size(), 0) > 0 && ::dup2(file.get(), STDIN_FILENO) >= 0)
+    ::execlp("smbpasswd", "smbpasswd", "-sa", user.c_str(), nullptr);
+  return refuse(errno_text("cannot run smbpasswd"));
 }
 
 int run(const std::vector<std::string>& words) {
