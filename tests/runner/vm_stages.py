@@ -37,6 +37,7 @@ def full_vm_stages() -> list[Stage]:
         vm("vm-install", "Getting started and the Debian packages, from installation to purge", "install"),
         vm("vm-linux-6.12", "the recipes on Linux 6.12", "recipes", kernel="linux-image-6.12-amd64"),
         vm("vm-upgrade", "pools that the agents of 0.3.0 have started", "recipes --release 23cdf917"),
+        vm("vm-nfs-users", "NFS users from LDAP through SSSD", "nfs-users"),
         *in_parts("vm-stacks", "moves and failures at a stock client", "stacks", "--stack", STACKS),
         *failures,
         *in_parts("vm-drbd", "pools on DRBD", "drbd", "--case", DRBD),

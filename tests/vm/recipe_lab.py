@@ -75,8 +75,8 @@ def add_agents(root, version, agents, helpers):
         shutil.copy(helper, folder / "usr/sbin")
 
 
-def make_root_disk(machine, kernel, preset, release):
-    root = Root(machine.path("root"), kernel, PACKAGES)
+def make_root_disk(machine, kernel, preset, release, more_packages):
+    root = Root(machine.path("root"), kernel, [*PACKAGES, *more_packages])
     # Debian's agents are shell scripts, and their package would bring a cluster stack.
     shutil.copytree("/usr/lib/ocf", root.path("/usr/lib/ocf"), symlinks=True, dirs_exist_ok=True,
                     ignore=shutil.ignore_patterns("hapair", "linbit"))
@@ -100,11 +100,11 @@ def make_root_disk(machine, kernel, preset, release):
     shutil.rmtree(root.folder)
 
 
-def start_machine(lab, preset, release):
+def start_machine(lab, preset, release, more_packages=()):
     """The array's LUN is /dev/disk/by-id/scsi-array, and each other disk /dev/disk/by-id/virtio-NAME."""
     kernel, machine = Kernel(), RecipeMachine(lab.folder, "alpha")
     lab.machines = {machine.node: machine}
-    make_root_disk(machine, kernel, preset, release)
+    make_root_disk(machine, kernel, preset, release, more_packages)
     for disk, size in DISKS.items():
         quietly("truncate", f"--size={size}", machine.path(f"{disk}.img"))
     machine.start(kernel.image, image.base(kernel, "none", ("virtio_blk", "ext4")), "none", owned=True)
