@@ -115,9 +115,10 @@ class Outages:
         directory = self.pool.directory
         mount = resource("fs", "Filesystem", **own[0]["parameters"], force_unmount="safe")
         if self.pool.service == "nfs":
-            # nfsdcld must start after the agent has put the pool's folder on its database.
+            # nfsdcld must start after the agent has put the pool's folder on its database. With the init script, the
+            # agent would leave nfsdcld running, and so fail to stop.
             self.lab.on_servers(lambda server: server.must(
-                "systemctl disable --now nfs-server; systemctl stop nfsdcld", LONG_S))
+                "systemctl disable --now nfs-server; systemctl stop nfsdcld; rm /etc/init.d/nfs-kernel-server", LONG_S))
             return [mount, resource("nfs", "nfsserver", nfs_shared_infodir=f"{directory}/info",
                                     nfs_ip=self.pool.address, nfs_server_scope=self.pool.address),
                     resource("export", "exportfs", directory=directory, clientspec="10.9.1.0/24", fsid=1,
