@@ -186,7 +186,7 @@ class Iscsi(Block):
         disk = self.written[1]
         expect(self.machine.holds(f"grep -qvx 0 /sys/block/{disk[5:]}/queue/discard_max_bytes"), "a client can discard")
         rtpi = self.machine.run("cat /sys/kernel/config/target/iscsi/*luns*/tpgt_1/rtpi 2>/dev/null")[1]
-        expect(not rtpi or int(rtpi) >= 1024, f"the relative target port does not depend on the order: {rtpi}")
+        expect(not rtpi or int(rtpi, 0) >= 1024, f"the relative target port does not depend on the order: {rtpi}")
         monitor = [each for each in self.resources.resources if each["name"] == "target"]
         self.machine.script(f"sg_persist -o --register -S 1 {disk}\nsg_persist -o --reserve -K 1 -T 1 {disk}")
         self.resources.act("monitor", monitor, DEGRADED)
