@@ -132,6 +132,17 @@ class Actions(WithDisk):
         self.must("stop")
         self.assertEqual([-user.wait() for user in users], [signal.SIGTERM] * 2)
 
+    def test_a_stop_spares_a_socket_that_only_seems_to_be_on_the_mount(self):
+        self.make_disk()
+        self.point.mkdir()
+        bind = "import socket; server = socket.socket(socket.AF_UNIX); server.bind({!r})".format
+        covered = self.start_user(bind(f"{self.point}/covered"))
+        self.must("start")
+        outside = self.start_user(bind(f"{self.point}/../outside"))
+        user = self.start_user(f"os.chdir('{self.point}')")
+        self.must("stop")
+        self.assertEqual((user.wait(), covered.poll(), outside.poll()), (-signal.SIGTERM, None, None))
+
     def test_a_stop_keeps_the_mounts_of_the_node_that_a_chroot_has_bound(self):
         devices = self.folder / "dev"
         (devices / "pts").mkdir(parents=True)

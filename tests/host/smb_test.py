@@ -216,6 +216,7 @@ class LocalUsers(WithPair):
         wait_until(lambda: pair.run("beta", "timeout", "1", "getent", "passwd", "dave").returncode == 124, "it hangs")
         pair.move("office", "beta")
         pair.wait_health("beta", "a user database of this node does not answer")
+        self.assertNotIn("dave", pair.hapair("beta", "pool", "exec", "office", "--", "cat", "/etc/samba/node.conf"))
         pair.hapair("beta", "pool", "exec", "office", "--", "touch", "/var/lib/samba/private/passdb.tdb")
         pair.move("office", "alpha")
         self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", "ls"))

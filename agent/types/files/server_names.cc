@@ -41,18 +41,22 @@ ServerNames::ServerNames(const ServerPlaces& places, const ServerNamespaces& nam
       namespaces_(namespaces),
       resolv_conf_(relayed_resolv_conf(content_of("/etc/resolv.conf"), value_in("/proc/sys/kernel/hostname"))) {}
 
+void ServerNames::cover_resolv_conf(Changes& changes) {
+  const std::string own = std::string(kMarks) + "/resolv.conf";
+  if (is_same_file("/etc/resolv.conf", own)) return;
+  const std::string target = target_of("/etc/resolv.conf");
+  if (path_exists(target)) {
+    changes.bind(own, target);
+  } else if (target.starts_with("/run/")) {
+    changes.make_folder(target.substr(0, target.rfind('/')));
+    changes.link(own, target);
+  }
+}
+
 void ServerNames::use_relay(bool runs, Changes& changes) const {
   const std::string own = std::string(kMarks) + "/resolv.conf";
   if (content_of(own) != resolv_conf_) changes.write(own, resolv_conf_);
-  if (!is_same_file("/etc/resolv.conf", own)) {
-    const std::string target = target_of("/etc/resolv.conf");
-    if (path_exists(target)) {
-      changes.bind(own, target);
-    } else if (target.starts_with("/run/")) {
-      changes.make_folder(target.substr(0, target.rfind('/')));
-      changes.link(own, target);
-    }
-  }
+  cover_resolv_conf(changes);
   if (runs || !changes.ok()) return;
   changes.check(start_name_relay(
       {namespaces_.node_network().get(), namespaces_.node_mounts().get(), places_.state + "/names", kMarks}));

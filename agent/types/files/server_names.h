@@ -19,6 +19,8 @@ class ServerNames {
   ServerNames(const ServerPlaces& places, const ServerNamespaces& namespaces);
   // Call in the namespaces. Repeat it, because replacing the node's resolv.conf removes a mount on it.
   void use_relay(bool runs, Changes& changes) const;
+  // Only restores that mount, and keeps the content of the last use_relay().
+  static void cover_resolv_conf(Changes& changes);
 
  private:
   const ServerPlaces& places_;

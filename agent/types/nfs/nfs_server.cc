@@ -182,7 +182,7 @@ class NfsServer final : public PoolServer {
     mount_state(places_, {"nfsdcld", "statd/sm", "statd/sm.bak"}, changes);
     if (changes.ok()) give_to_statd(places_.state + "/statd", changes);
     context_.names.use_relay(false, changes);
-    keep_mounts(changes);
+    watch_mounts(ServerNames::cover_resolv_conf, changes);
   }
 
   void export_at_start(Changes& changes) const {
@@ -197,11 +197,7 @@ class NfsServer final : public PoolServer {
   void keep_up(Changes& changes) const {
     confine_state(places_, changes);
     context_.names.use_relay(processes_.contains(kRelayName), changes);
-    if (!processes_.contains(kMountWatchName)) keep_mounts(changes);
-  }
-
-  void keep_mounts(Changes& changes) const {
-    watch_mounts([this](Changes& later) { context_.names.use_relay(true, later); }, changes);
+    if (!processes_.contains(kMountWatchName)) watch_mounts(ServerNames::cover_resolv_conf, changes);
   }
 
   [[nodiscard]] std::string wanted_exports() const { return exports_file(resolve_exports(context_.settings)); }

@@ -122,7 +122,8 @@ class SambaServer final : public PoolServer {
     keep_accounts(upkeep);
     const auto wanted = wanted_config();
     if (!wanted) return {OcfCode::degraded, wanted.error()};
-    record_users();
+    if (!record_users())
+      upkeep.fail("the users' IDs cannot be recorded, because pdbedit fails or a user database is slow");
     Changes changes;
     const bool users_changed = write_node_settings(changes);
     if (users_changed) Changes().run({"net", "cache", "flush"});  // Samba remembers a user's old ID
@@ -144,9 +145,9 @@ class SambaServer final : public PoolServer {
 
  private:
   void keep_accounts(Changes& changes) const {
-    const auto restore = [this](Changes& later) {
+    const auto restore = [](Changes& later) {
       serve_pool_accounts(NodeAccountFiles(), later);
-      context_.names.use_relay(true, later);
+      ServerNames::cover_resolv_conf(later);
     };
     if (!processes_.contains(kMountWatchName)) watch_mounts(restore, changes);
     serve_pool_accounts(node_files_, changes);

@@ -103,17 +103,17 @@ std::expected<void, std::string> add_pool_account(const std::string& user, const
   return std::unexpected(changes.problem());
 }
 
-void record_users() {
+bool record_users() {
   constexpr const char* kNoAccount = "4294967295";
   std::error_code no_passwords;
   std::error_code no_record;
   const auto changed = std::filesystem::last_write_time(std::string(kSambaState) + "/private/passdb.tdb", no_passwords);
   const auto recorded = std::filesystem::last_write_time(kRecordedUsers, no_record);
-  if (no_passwords || (!no_record && changed <= recorded)) return;
+  if (no_passwords || (!no_record && changed <= recorded)) return true;
   Child pdbedit({"pdbedit", "--list"});
   const bool answered = pdbedit.ends_within(kUserDatabaseWait);
   const auto listed = pdbedit.wait();
-  if (!answered || !listed) return;
+  if (!answered || !listed) return false;
   const std::map<std::string, std::string> known = numbers_in(content_of(kRecordedUsers));
   std::string text;
   for (const auto& [name, number] : numbers_in(*listed)) {
@@ -121,6 +121,7 @@ void record_users() {
       text += fmt::format("{}:{}\n", name, known.contains(name) ? known.at(name) : number);
   }
   Changes().check(replace_entry(kRecordedUsers, text, Durability::on_disk, 0644));
+  return true;
 }
 
 UserCheck check_users() {
@@ -134,9 +135,11 @@ UserCheck check_users() {
   std::map<std::string, std::string> here = numbers_in(found.value_or("") + content_of("/etc/passwd"), 2);
   UserCheck check;
   check.complete = found.has_value();
-  if (!found) check.warning = "a user database of this node does not answer, so its users may be unable to log in";
+  if (!found) check.warning = "a user database of this node does not answer, so its users' IDs are not checked";
   for (const auto& [name, number] : recorded) {
-    if ((here.contains(name) ? here[name] : here[in_lower_case(name)]) == number) {
+    const std::string id = here.contains(name) ? here[name] : here[in_lower_case(name)];
+    if (id.empty() && !found) continue;  // a slow database must not lock out its users
+    if (id == number) {
       if (!accounts.has_user(name)) check.node_accounts += fmt::format("{}:{}\n", name, number);
       continue;
     }

@@ -20,14 +20,15 @@ struct NodeAccountFiles {
 void serve_pool_accounts(const NodeAccountFiles& node, Changes& changes);
 std::expected<void, std::string> add_pool_account(const std::string& user, const std::vector<std::string>& groups);
 
-// Files record their owner by number, so the pool remembers the number of each user who has a password.
-void record_users();
+// Files record their owner by number, so the pool remembers the number of each user who has a password. Returns false
+// if they cannot be listed.
+bool record_users();
 
 struct UserCheck {
   std::vector<std::string> strangers;  // they have another number here, and would get someone else's files
   std::string warning;                 // for the first of them
   std::string node_accounts;           // a line "NAME:NUMBER" for each other user whose account is not on the pool
-  bool complete = true;                // otherwise a user database has not answered, and its users are strangers
+  bool complete = true;                // otherwise a user database has not answered, and its users are unchecked
 };
 UserCheck check_users();
 
