@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <utility>
+#include "agent/types/pool_usages.h"
 
 namespace hapair::agent {
 namespace {
@@ -18,17 +19,17 @@ bool is_plain_name(const Usage& usage) {
 
 }  // namespace
 
-ConflictGuard::ConflictGuard(const AgentConfig& config, const MemberDisks& members, UsageRecords& records,
-                             MayRunOnPartner may_run_on_partner)
-    : config_(config), members_(members), records_(records), may_run_on_partner_(std::move(may_run_on_partner)) {}
+ConflictGuard::ConflictGuard(const AgentConfig& config, UsageRecords& records, MayRunOnPartner may_run_on_partner)
+    : config_(config), records_(records), may_run_on_partner_(std::move(may_run_on_partner)) {}
 
-void ConflictGuard::refresh(Instant now) {
-  conflicts_ = find_conflicts(config_.pair, config_.pools, members_);
-  refreshed_at_ = now;
+void ConflictGuard::refresh(Instant now, Resolver& resolver) {
+  take(now, find_conflicts(users_in(config_.pair, config_.pools), resolver));
 }
 
-void ConflictGuard::refresh_if_older(Instant now, Duration age) {
-  if (now - refreshed_at_ >= age) refresh(now);
+void ConflictGuard::take(Instant began, std::vector<Conflict> conflicts) {
+  if (began < refreshed_at_) return;
+  conflicts_ = std::move(conflicts);
+  refreshed_at_ = began;
 }
 
 bool ConflictGuard::started(const Conflict::User& user) {
@@ -41,14 +42,15 @@ bool ConflictGuard::forbids_start(const Conflict& conflict, ResourceId id) {
   return started(conflict.later) || (!conflict.node_local && may_run_on_partner_(conflict.later.resource->pool));
 }
 
-std::optional<ActionResult> ConflictGuard::intercept(Instant now, ResourceId id, ResourceAction action) {
+std::optional<ActionResult> ConflictGuard::intercept(Instant now, ResourceId id, ResourceAction action,
+                                                     Resolver& resolver) {
   const PoolConfig& pool = config_.pools[id.pool];
   const ResourceConfig& resource = pool.resources[id.resource];
   const Usages usages = action == ResourceAction::start ? all_usages_of(resource) : usages_of(resource);
   if (usages.empty()) return std::nullopt;
   if (action == ResourceAction::start) {
-    if (!std::ranges::all_of(usages, is_plain_name))
-      refresh_if_older(now, pool.resources.size() > kLargePoolResources ? kReusedSearch : Duration{});
+    const bool reused = pool.resources.size() > kLargePoolResources && now - refreshed_at_ < kReusedSearch;
+    if (!reused && !std::ranges::all_of(usages, is_plain_name)) refresh(now, resolver);
     const auto found = std::ranges::find_if(conflicts_, [&](const Conflict& each) { return forbids_start(each, id); });
     if (found == conflicts_.end()) return std::nullopt;
     return ActionResult{.outcome = ActionOutcome::failed, .reason = "hapair refused the start: " + found->text};

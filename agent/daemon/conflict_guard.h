@@ -24,14 +24,14 @@ class ConflictGuard {
   using MayRunOnPartner = std::function<bool(PoolIndex)>;
 
   // The references outlive this.
-  ConflictGuard(const AgentConfig& config, const MemberDisks& members, UsageRecords& records,
-                MayRunOnPartner may_run_on_partner);
+  ConflictGuard(const AgentConfig& config, UsageRecords& records, MayRunOnPartner may_run_on_partner);
 
   // Must be called when the pools change.
-  void refresh(Instant now);
-  void refresh_if_older(Instant now, Duration age);
+  void refresh(Instant now, Resolver& resolver);
+  // Takes the result of a search that began at `began`, unless it has a newer one.
+  void take(Instant began, std::vector<Conflict> conflicts);
   // If the action must not run, returns the result to report in its place.
-  std::optional<ActionResult> intercept(Instant now, ResourceId id, ResourceAction action);
+  std::optional<ActionResult> intercept(Instant now, ResourceId id, ResourceAction action, Resolver& resolver);
   // True if, on this node, `usage` resolves to something that belongs to a mailbox disk or to another pool.
   bool is_foreign(PoolIndex pool, const Usage& usage);
   [[nodiscard]] const std::vector<Conflict>& conflicts() const { return conflicts_; }
@@ -41,7 +41,6 @@ class ConflictGuard {
   bool forbids_start(const Conflict& conflict, ResourceId id);
 
   const AgentConfig& config_;
-  const MemberDisks& members_;
   UsageRecords& records_;
   MayRunOnPartner may_run_on_partner_;
   std::vector<Conflict> conflicts_;

@@ -11,6 +11,7 @@ namespace {
 
 constexpr Duration kSurveyInterval = std::chrono::seconds(30);
 constexpr std::size_t kMaxStorageEvents = 100;
+constexpr std::size_t kFewDisks = 8;
 
 Locations locations_in(const std::vector<PoolConfig>& pools, const PoolName& name, Resolver& resolver) {
   Locations locations;
@@ -39,13 +40,14 @@ Locations pair_wide_locations(const PoolConfig& pool, Resolver& resolver) {
 
 PoolStorage::PoolStorage(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config,
                          Outputs outputs)
-    : clock_(clock),
+    : loop_(loop),
+      clock_(clock),
       config_(config),
       outputs_(std::move(outputs)),
       records_(config.pair.run_dir + "/storage"),
       checker_(loop, runner, "/proc/self/exe"),
-      survey_(runner, [this] { review(); }),
-      guard_(config, survey_.reports().members, records_, outputs_.may_run_on_partner) {}
+      survey_(runner, [this] { review_in_background(); }),
+      guard_(config, records_, outputs_.may_run_on_partner) {}
 
 void PoolStorage::start(const std::vector<PoolName>& held) {
   Resolver resolver(usages_in(config_.pools));
@@ -57,24 +59,45 @@ void PoolStorage::start(const std::vector<PoolName>& held) {
 
 void PoolStorage::resources_replaced() {
   for (const PoolConfig& pool : config_.pools) records_.prune(pool);
-  review();
+  review_.reset();  // its results would refer to the old resources
+  awaits_review_ = false;
+  Resolver resolver(usages_in(config_.pools), survey_.reports().members);
+  guard_.refresh(clock_.now(), resolver);
+  caches_ = find_volatile_caches(config_.pools, survey_.reports());
+  log_findings();
   survey_.ask(disk_queries(usages_in(config_.pools)));
   surveyed_at_ = Instant::min();
 }
 
 // The LVM query is repeated only if it failed, because LVM's programs read every disk.
 void PoolStorage::poll() {
-  if (clock_.now() < surveyed_at_ + kSurveyInterval || !survey_.idle()) return;
+  if (clock_.now() < surveyed_at_ + kSurveyInterval || !surveyed()) return;
   surveyed_at_ = clock_.now();
   survey_.forget_zfs_settings();
   survey_.ask(zfs_queries(usages_in(config_.pools)));
   if (survey_.reports().unanswered.contains("lvm/")) survey_.ask(disk_queries(usages_in(config_.pools)));
-  if (survey_.idle()) review();
+  if (survey_.idle()) review_in_background();
 }
 
-void PoolStorage::review() {
-  guard_.refresh(clock_.now());
-  caches_ = find_volatile_caches(config_.pools, survey_.reports());
+// With many disks, this would hold up the event loop for longer than its heartbeat allows.
+void PoolStorage::review_in_background() {
+  awaits_review_ = true;
+  review_.emplace(
+      loop_,
+      [pair = config_.pair, pools = config_.pools, reports = survey_.reports()](const std::stop_token&) {
+        constexpr Duration kUntilReplaced = std::chrono::hours(24);
+        return BackgroundPoll<Review>::Round{
+            {find_conflicts(pair, pools, reports.members), find_volatile_caches(pools, reports)}, kUntilReplaced};
+      },
+      [this, began = clock_.now()](Review review) {
+        awaits_review_ = false;
+        guard_.take(began, std::move(review.conflicts));
+        caches_ = std::move(review.caches);
+        log_findings();
+      });
+}
+
+void PoolStorage::log_findings() {
   for (const Conflict& conflict : conflicts()) log_once(Severity::error, "storage-conflict", conflict.text);
   for (const VolatileCache& cache : caches_) log_once(Severity::warning, "volatile-cache", cache.text);
 }
@@ -124,11 +147,9 @@ std::optional<ActionResult> PoolStorage::before_action(ResourceId id, ResourceAc
   const PoolConfig& pool = config_.pools[id.pool];
   // Cancel the check: its exclusive open could make a mount fail, and its result would erase the new usage record.
   if (action == ResourceAction::start) checker_.cancel(pool.name);
-  std::optional<ActionResult> refusal = guard_.intercept(clock_.now(), id, action);
-  if (!refusal && action == ResourceAction::start && !usages_of(pool.resources[id.resource]).empty()) {
-    Resolver resolver(usages_in(config_.pools));
-    records_.add(pool.name, pool.resources[id.resource], resolver);
-  }
+  Resolver resolver(action == ResourceAction::start ? usages_in(config_.pools) : Usages(), survey_.reports().members);
+  std::optional<ActionResult> refusal = guard_.intercept(clock_.now(), id, action, resolver);
+  if (!refusal && action == ResourceAction::start) records_.add(pool.name, pool.resources[id.resource], resolver);
   return refusal;
 }
 
@@ -143,7 +164,11 @@ ParameterList PoolStorage::corrections(ResourceId id, ResourceAction action) {
 void PoolStorage::after_action(ResourceId id, ResourceAction action, const ActionResult& result) {
   const PoolConfig& pool = config_.pools[id.pool];
   if (action == ResourceAction::stop || result.outcome != ActionOutcome::succeeded) return;
-  if (std::ranges::none_of(usages_of(pool.resources[id.resource]), &Usage::checkable)) return;
+  const Usages usages = usages_of(pool.resources[id.resource]);
+  if (std::ranges::none_of(usages, &Usage::checkable)) return;
+  // Looking all of a large target's disks up again would delay the event loop. It keeps those that it has opened.
+  const auto recorded = [&](const Usage& usage) { return !records_.devices(pool.name, usage).empty(); };
+  if (usages.size() > kFewDisks && std::ranges::all_of(usages, recorded)) return;
   Resolver resolver(usages_in(config_.pools));
   records_.add(pool.name, pool.resources[id.resource], resolver);
 }

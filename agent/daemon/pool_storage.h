@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/base/os/background_poll.h"
 #include "agent/base/os/process.h"
 #include "agent/config/agent_config.h"
 #include "agent/core/model/engine_events.h"
@@ -50,16 +51,23 @@ class PoolStorage {
   [[nodiscard]] std::vector<Conflict> conflicts_in(const AgentConfig& next) const;
   [[nodiscard]] std::vector<ChangePools::Move> moves_in(const AgentConfig& next) const;
 
-  // True if no query of LVM or ZFS is under way.
-  [[nodiscard]] bool surveyed() const { return survey_.idle(); }
+  // True if no query of LVM or ZFS is under way, and their answers have been reviewed.
+  [[nodiscard]] bool surveyed() const { return survey_.idle() && !awaits_review_; }
   [[nodiscard]] const std::vector<Conflict>& conflicts() const { return guard_.conflicts(); }
   [[nodiscard]] const std::vector<VolatileCache>& volatile_caches() const { return caches_; }
 
  private:
+  struct Review {
+    std::vector<Conflict> conflicts;
+    std::vector<VolatileCache> caches;
+  };
+
   [[nodiscard]] std::vector<Usage> usages_to_check(PoolIndex pool);
-  void review();
+  void review_in_background();
+  void log_findings();
   void log_once(Severity severity, const std::string& kind, const std::string& text);
 
+  sd_event* loop_;
   const Clock& clock_;
   const AgentConfig& config_;
   Outputs outputs_;
@@ -70,6 +78,8 @@ class PoolStorage {
   std::vector<VolatileCache> caches_;
   Instant surveyed_at_;
   std::set<std::string> reported_;
+  bool awaits_review_ = false;
+  std::optional<BackgroundPoll<Review>> review_;
 };
 
 }  // namespace hapair::agent

@@ -34,7 +34,7 @@ bool is_node_local(const std::string& location) {
   return location.starts_with("netns/") || (location.starts_with("path/") && !location.starts_with("path/dev/"));
 }
 
-std::vector<Conflict> find_conflicts(const std::vector<Conflict::User>& users, Resolver resolver) {
+std::vector<Conflict> find_conflicts(const std::vector<Conflict::User>& users, Resolver& resolver) {
   std::vector<Locations> located;
   // For each location, the first user of each pool is enough to show a conflict with every other user.
   std::map<std::string, std::map<std::optional<ResourceId>, std::size_t>> at;

@@ -23,7 +23,11 @@ struct Conflict {
 };
 
 // Returns the conflicts in the order of `users`.
-std::vector<Conflict> find_conflicts(const std::vector<Conflict::User>& users, Resolver resolver = Resolver());
+std::vector<Conflict> find_conflicts(const std::vector<Conflict::User>& users, Resolver& resolver);
+inline std::vector<Conflict> find_conflicts(const std::vector<Conflict::User>& users,
+                                            Resolver&& resolver = Resolver()) {
+  return find_conflicts(users, resolver);
+}
 // Whether each node has its own thing at this location.
 bool is_node_local(const std::string& location);
 

@@ -12,10 +12,12 @@
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
+#include <set>
 #include <sstream>
 #include "agent/base/os/printable.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/health/readiness/route_check.h"
+#include "agent/storage/disk_layers.h"
 #include "agent/storage/member_search.h"
 #include "agent/types/iscsi/chap_file.h"
 #include "agent/types/reservation/disk_refresh.h"
@@ -96,8 +98,10 @@ class NeedChecker {
   }
 
   // The partner may have grown the file system, which this node could then not mount.
-  static void check_size(const BlockDevice& device) {
-    if (const std::string problem = ::geteuid() == 0 ? follow_growth(device) : ""; !problem.empty())
+  void check_size(const BlockDevice& device) {
+    const BlockDevice disk = partitioned_disk(device).value_or(device);
+    if (::geteuid() != 0 || !sized_.insert(disk.kernel_name()).second) return;
+    if (const std::string problem = follow_growth(disk); !problem.empty())
       add({false, problem, "check that all of its paths work, and that multipathd runs if it has several"});
   }
 
@@ -161,7 +165,7 @@ class NeedChecker {
   }
 
   // Arrays and ZFS pools may have redundancy, so only the loss of all their disks is certain to block a start.
-  static void check_members(const Need& need) {
+  void check_members(const Need& need) {
     const bool lvm = need.kind == Need::Kind::volume_group;
     const bool zfs = need.kind == Need::Kind::zfs_pool;
     const std::string title = (lvm ? "the volume group " : zfs ? "the ZFS pool " : "the array ") + need.name;
@@ -188,6 +192,7 @@ class NeedChecker {
 
   bool tools_ready_ = true;
   int missing_ = 0;
+  std::set<std::string> sized_;  // each disk is checked once, however many of its partitions the pool uses
 };
 
 }  // namespace

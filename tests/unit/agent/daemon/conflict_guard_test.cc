@@ -28,16 +28,29 @@ class DrbdDiskConflict : public AgentConfigFile, public testing::WithParamInterf
 
 TEST_P(DrbdDiskConflict, RefusesTheLaterStartAndNeverSkipsDrbdsStop) {
   const AgentConfig config = config_on("alpha", "beta");
-  const MemberDisks members;
+  Resolver resolver;
   UsageRecords records(folder_ / "records");
-  ConflictGuard guard(config, members, records, [](PoolIndex) { return false; });
-  guard.refresh({});
-  EXPECT_FALSE(guard.intercept({}, {0, 0}, ResourceAction::start));
-  EXPECT_EQ(guard.intercept({}, {1, 0}, ResourceAction::start).value().outcome, ActionOutcome::failed);
-  EXPECT_FALSE(guard.intercept({}, drbd_, ResourceAction::stop));
-  EXPECT_FALSE(guard.intercept({}, drbd_, ResourceAction::monitor));
+  ConflictGuard guard(config, records, [](PoolIndex) { return false; });
+  guard.refresh({}, resolver);
+  EXPECT_FALSE(guard.intercept({}, {0, 0}, ResourceAction::start, resolver));
+  EXPECT_EQ(guard.intercept({}, {1, 0}, ResourceAction::start, resolver).value().outcome, ActionOutcome::failed);
+  EXPECT_FALSE(guard.intercept({}, drbd_, ResourceAction::stop, resolver));
+  EXPECT_FALSE(guard.intercept({}, drbd_, ResourceAction::monitor, resolver));
   // DRBD holds the disk, so the release check of the other pool must not wait for it.
   EXPECT_TRUE(guard.is_foreign(mount_.pool, {Usage::Kind::device, "/dev/sda1"}));
+}
+
+TEST_P(DrbdDiskConflict, IsNotErasedByAnOlderSearch) {
+  const AgentConfig config = config_on("alpha", "beta");
+  Resolver resolver;
+  UsageRecords records(folder_ / "records");
+  ConflictGuard guard(config, records, [](PoolIndex) { return false; });
+  const Instant found_at(std::chrono::seconds(2));
+  guard.refresh(found_at, resolver);
+  guard.take(found_at - std::chrono::seconds(1), {});
+  EXPECT_EQ(guard.conflicts().size(), 1U);
+  guard.take(found_at + std::chrono::seconds(1), {});
+  EXPECT_TRUE(guard.conflicts().empty());
 }
 
 TEST_P(DrbdDiskConflict, ConcernsOnlyTheNodeThatHasThatDisk) {
