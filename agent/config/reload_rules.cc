@@ -66,7 +66,8 @@ ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next
   }
   if (changes_replication(in_force.pools, next.pools)) {
     change.by_restart.push_back(next.source.remark(
-        "pools", "a pool cannot gain, lose or change its DRBD device; remove the pool, and add it again"));
+        "pools",
+        "a pool cannot gain, lose or change its DRBD device, addresses or port; remove the pool, and add it again"));
   }
   if (moves_slots(in_force, next)) {
     change.by_restart.push_back(

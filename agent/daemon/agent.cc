@@ -554,7 +554,7 @@ control::v1::StatusReply Agent::status_without_health() {
   describe_local_health(load_.strain(), clocks_, reply);
   describe_partner(engine_, link_, config_, reply);
   describe_pools(engine_, config_.pools, pools_.connections(), reply);
-  replication_.describe(reply);
+  replication_.describe(reply, health_->partner_report());
   fencing_->describe(reply);
   cluster_fence_.describe(reply);
   arbiter_.describe(reply);

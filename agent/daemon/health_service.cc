@@ -57,6 +57,12 @@ void HealthService::poll(const control::v1::StatusReply& status, bool probed) {
   control::v1::NodeReport report = own_report(status, local_facts());
   if (std::exchange(extra_faults_, extra_faults(report)) != extra_faults(report)) update_faults();
   for (control::v1::Hold& hold : own_holds(status, sources_.holds.notes())) *report.add_holds() = std::move(hold);
+  for (const control::v1::PoolStatus& pool : status.pools()) {
+    if (pool.replication().size_bytes() == 0) continue;
+    control::v1::CopySize& copy = *report.add_copies();
+    copy.set_pool(pool.name());
+    copy.set_bytes(pool.replication().size_bytes());
+  }
   checks_.compare_accounts(report, reports_.partner_report(now));
   const std::optional<PartnerView>& partner = sources_.engine.partner();
   if (heartbeat::answers(sources_.engine.assessment().verdict) && partner && partner->extended)

@@ -44,6 +44,7 @@ class HealthService {
   void update_faults();
   // Call every second, with the status but for its health. `probed`: no probe is under way.
   void poll(const control::v1::StatusReply& status, bool probed);
+  [[nodiscard]] control::v1::NodeReport partner_report() const { return reports_.partner_report(clock_.now()); }
   void take_report(const control::v1::NodeReport& report) { reports_.take(clock_.now(), report); }
 
   [[nodiscard]] control::v1::Health assess(const control::v1::StatusReply& status);

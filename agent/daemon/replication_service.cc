@@ -58,7 +58,7 @@ bool ReplicationService::holds_writes() const {
   return std::ranges::any_of(resources_, [](const auto& each) { return each.second.state().suspended; });
 }
 
-void ReplicationService::describe(control::v1::StatusReply& status) const {
+void ReplicationService::describe(control::v1::StatusReply& status, const control::v1::NodeReport& partners) const {
   for (const auto& [pool, resource] : resources_) {
     const PoolReport report = engine_.pool_report(pool);
     control::v1::Replication& shown = *status.mutable_pools(static_cast<int>(pool))->mutable_replication();
@@ -71,6 +71,11 @@ void ReplicationService::describe(control::v1::StatusReply& status) const {
     shown.set_split_brain(resource.split_brain());
     if (resource.state().resync_percent) shown.set_resync_percent(*resource.state().resync_percent);
     shown.set_problem(resource.problem());
+    shown.set_unsupported(!resource.state().other_version.empty());
+    shown.set_size_bytes(resource.size_bytes());
+    for (const control::v1::CopySize& copy : partners.copies()) {
+      if (copy.pool() == status.pools(static_cast<int>(pool)).name()) shown.set_partner_size_bytes(copy.bytes());
+    }
   }
 }
 

@@ -23,7 +23,7 @@ class ReplicationService {
   void start();
   DrbdResource& of(PoolIndex pool) { return resources_.at(pool); }
   [[nodiscard]] bool holds_writes() const;
-  void describe(control::v1::StatusReply& status) const;
+  void describe(control::v1::StatusReply& status, const control::v1::NodeReport& partners) const;
 
  private:
   void poll();

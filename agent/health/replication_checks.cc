@@ -28,6 +28,9 @@ void check_copy(const control::v1::PoolStatus& pool, const std::string& node, bo
   if (copy == CopyState::none) {
     block("is not replicated by its hapaird",
           run_on("", "hapair apply", "upgrade " + node + " to hapair 0.3.0 or later"));
+  } else if (own && shown.unsupported()) {
+    block(with_detail("cannot be used", shown.problem()),
+          "remove the package drbd-dkms from " + node + ", and reboot it");
   } else if (copy == CopyState::absent && pool.highest_epoch() == 0 && !names_current_copy(other)) {
     block("has not been created", run_on(node, "hapair drbd create " + name));
   } else if (copy == CopyState::absent) {

@@ -275,16 +275,19 @@ class DrbdCases:
         pool = Pool("fast", "alpha", "nvme", "drbd", "10.9.1.104", disk="/dev/loop7")
         via = "--via '/root/partner_shell 10.9.0.2'"
         self.lab.on_servers(lambda server: server.must(
-            f"truncate -s 16M /root/disk && modprobe loop && losetup {pool.disk} /root/disk", LONG_S))
+            f"truncate -s {16 if server is alpha else 20}M /root/disk && modprobe loop && "
+            f"losetup {pool.disk} /root/disk", LONG_S))
         beta.must("systemd-run /root/partner_shell 10.9.0.2")
         show(alpha.must(f"hapair pool add {pool.option().removeprefix('--pool')} {via}", LONG_S))
         self.lab.on_servers(lambda server: server.must(f"hapair drbd create {pool.name} --yes", LONG_S))
+        wait("the larger disk is refused", lambda: "is smaller" in beta.run(f"hapair drbd first {pool.name}", LONG_S)[1])
         alpha.must(f"hapair drbd first {pool.name} --yes", LONG_S)
         self.pair.wait_served(alpha, [pool])
         wait("the new pool moves", lambda: alpha.run(f"hapair pool move {pool.name} beta --wait", LONG_S)[0] == 0)
         expect(pool.name in beta.serves(), "the new pool runs on its second copy")
         alpha.must(f"hapair pool remove {pool.name} {via}", LONG_S)
-        self.lab.on_servers(lambda server: server.must(f"drbdadm down {pool.name} && rm /etc/drbd.d/{pool.name}.res"))
+        self.lab.on_servers(lambda server: server.must(
+            f"test ! -e /etc/drbd.d/{pool.name}.res && ! drbdsetup status {pool.name}"))
 
     def adoption(self):
         """Without `disk`, the resource's file belongs to the operator."""

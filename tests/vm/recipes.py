@@ -7,7 +7,7 @@ import time
 from early_boot import show
 from install import expect
 from machine import MachineError
-from recipe_lab import CLIENT_ADDRESS, IN_CLIENT, start_machine
+from recipe_lab import AGENT_FOLDER, CLIENT_ADDRESS, IN_CLIENT, start_machine
 from recipe_pool import NOT_RUNNING, RUNNING, RecipePool
 from stack_lab import LONG_S, wait
 from stack_pair import Pool, read_config
@@ -172,6 +172,8 @@ class Iscsi(Block):
 
     def start(self):
         self.machine.script("hapair drbd create luns --yes\nhapair drbd first luns --yes")
+        largest_kib = int(self.machine.must("cat /sys/block/drbd101/queue/max_hw_sectors_kb"))
+        expect(largest_kib > 4 or self.machine.holds("test -d /root/released"), "a new device takes large writes")
         super().start()
 
     def reload(self):
@@ -181,6 +183,24 @@ class Iscsi(Block):
         self.write_disk(1)
         self.authenticate_link()
         self.expect_disk_features()
+        self.break_drbdadm()
+
+    def break_drbdadm(self):
+        """With a typo in another resource's file, the kernel must still reach the fence-peer handler."""
+        drbd = self.resources.resources[:1]
+        self.machine.must("echo 'resource other { typo; }' >/etc/drbd.d/other.res")
+        self.resources.act("monitor", drbd, DEGRADED)
+        self.machine.script(f"""hostname renamed
+            {AGENT_FOLDER}/drbd connect luns 101
+            grep -q cs:WFConnection /proc/drbd
+            {AGENT_FOLDER}/drbd disconnect luns 101
+            helper=$(cat /sys/module/drbd/parameters/usermode_helper)
+            $helper before-resync-target minor-101
+            ($helper fence-peer luns || echo $? >/root/answer) >/dev/null 2>&1 &""")
+        self.wait_until("the handler waits", "test -p /run/hapair-drbd/luns.call.*")
+        self.machine.must("echo 7 | tee /run/hapair-drbd/luns.call.*; hostname alpha; rm /etc/drbd.d/other.res")
+        self.wait_until("the handler returns the answer", "grep -qx 7 /root/answer")
+        self.resources.act("monitor", drbd)
 
     def expect_disk_features(self):
         disk = self.written[1]
@@ -214,6 +234,11 @@ class Iscsi(Block):
         self.resources.parameters_of("target")["initiators"] = "iqn.2026-01.lab:ALPHA"
         self.resources.reload("target")
         expect(self.machine.holds(f"{node} --login && {node} --logout"), "the case of an initiator's name is ignored")
+        self.resources.stop()
+        self.machine.script(f"{AGENT_FOLDER}/drbd remove luns 101")
+        expect(self.machine.holds("test ! -e /etc/drbd.d/luns.res -a ! -e /sys/block/drbd101 && "
+                                  "grep -qx /sbin/drbdadm /sys/module/drbd/parameters/usermode_helper"),
+               "a removed resource leaves nothing behind")
 
 
 class Nvme(Block):

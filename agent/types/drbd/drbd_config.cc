@@ -1,5 +1,6 @@
 #include "agent/types/drbd/drbd_config.h"
 
+#include <fmt/core.h>
 #include <sys/socket.h>
 #include <algorithm>
 #include <sstream>
@@ -116,7 +117,9 @@ bool has_drbd_pool(const PoolList& pools) {
 bool changes_replication(const PoolList& active, const PoolList& next) {
   const auto identity = [](const PoolConfig& pool) {
     const auto drbd = drbd_of(pool);
-    return drbd ? drbd->resource + drbd->device() : "";
+    return drbd ? fmt::format("{} {} {} {} {}", drbd->resource, drbd->minor, drbd->address, drbd->partner_address,
+                              drbd->port)
+                : "";
   };
   return std::ranges::any_of(active, [&](const PoolConfig& pool) {
     const auto same = std::ranges::find(next, pool.name, &PoolConfig::name);

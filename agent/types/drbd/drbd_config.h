@@ -32,7 +32,8 @@ struct DrbdConfig {
 // Empty for a pool on shared disks.
 std::optional<DrbdConfig> drbd_of(const PoolConfig& pool);
 bool has_drbd_pool(const PoolList& pools);
-// True if a pool that is in both lists gains, loses or changes its DRBD device.
+// True if a pool that is in both lists gains, loses or changes its DRBD device or link. The nodes could not
+// change a link one at a time.
 bool changes_replication(const PoolList& active, const PoolList& next);
 void check_drbd_order(ccm::ConfigObject& pool, const std::vector<ResourceConfig>& resources);
 

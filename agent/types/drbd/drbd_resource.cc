@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <utility>
+#include "agent/base/os/text.h"
 #include "agent/core/model/health_level.h"
 #include "ccm/base/replace_file.h"
 
@@ -61,18 +62,40 @@ void DrbdResource::refresh(Instant now, std::string_view proc_drbd, CopyState pa
   listens_ &= !state_.standalone() && !state_.linked;
   // Writes stay held between a handler that has given up and the next one.
   const bool held = !state_.linked && (calls_.any() || (state_.suspended && reported_ && reported_->hold != 0));
-  const CopySeen seen{pool_,        copy_state_of(state_),      state_.linked,
-                      connections_, held ? calls_.number() : 0, agreed_earlier_};
+  const bool accepting = is_being_accepted();
+  const CopySeen seen{pool_,
+                      accepting ? CopyState::stale : copy_state_of(state_),
+                      state_.linked,
+                      connections_,
+                      held ? calls_.number() : 0,
+                      agreed_earlier_};
   if (std::exchange(reported_, seen) != seen) step_(seen);
   // A disk that hangs blocks the command, but not the change of state. After a boot, no copy is current anyway.
   if (outdating_ && !state_.linked && state_.disk == "Outdated") end_outdating("");
   run_due_action();
-  if (changing_link_ || outdating_ || hands_off) return;
+  // Held writes need a handler even during maintenance, or no answer could end them.
+  if (changing_link_ || outdating_ || accepting || (hands_off && !state_.suspended)) return;
   const Action action = upkeep_.next(now, state_, {partner, calls_.any() || calls_.expected(), split_brain_});
   if (action != Action::none) change_link(action);
 }
 
+// `hapair drbd first` may still be creating the file system, so the pool must not start yet. The mark outlasts the
+// change.
+bool DrbdResource::is_being_accepted() const {
+  constexpr std::size_t kMarkBytes = 32;
+  const auto process = read_file(std::string(kDrbdFolder) + "/" + config_.resource + ".accepting", kMarkBytes);
+  return process && ::access(("/proc/" + std::string(trimmed(*process)) + "/stat").c_str(), F_OK) == 0 &&
+         !trimmed(*process).empty();
+}
+
+std::uint64_t DrbdResource::size_bytes() const {
+  constexpr std::uint64_t kSectorBytes = 512;
+  const auto sectors = read_file("/sys/block/drbd" + std::to_string(config_.minor) + "/size", kSectorBytes);
+  return parse_number<std::uint64_t>(trimmed(sectors.value_or(""))).value_or(0) * kSectorBytes;
+}
+
 std::string DrbdResource::problem() const {
+  if (!state_.other_version.empty()) return version_problem(state_);
   if (!state_.exists) return config_.device() + " does not exist; hapair prepare creates it";
   const bool waits = hands_off_ && state_.standalone() && !state_.diskless();
   if (waits) return "hapaird connects it only after the maintenance";

@@ -37,6 +37,8 @@ class DrbdResource {
 
   [[nodiscard]] const DrbdConfig& config() const { return config_; }
   [[nodiscard]] const DrbdState& state() const { return state_; }
+  // Of the device; 0 without a disk.
+  [[nodiscard]] std::uint64_t size_bytes() const;
   [[nodiscard]] bool split_brain() const { return split_brain_; }
   // Why the disk is not attached or the link is not up; may be empty.
   [[nodiscard]] std::string problem() const;
@@ -45,6 +47,7 @@ class DrbdResource {
  private:
   using Action = LinkUpkeep::Action;
 
+  [[nodiscard]] bool is_being_accepted() const;
   void run_due_action();
   void change_link(Action action);
   void end_outdating(const std::string& problem);

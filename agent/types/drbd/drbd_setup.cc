@@ -5,6 +5,8 @@
 #include <unistd.h>
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
+#include "agent/base/os/folders.h"
 #include "agent/base/os/printable.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/base/os/text.h"
@@ -17,6 +19,7 @@ namespace {
 
 constexpr const char* kDrbdUnit = "hapair-drbd.service";
 
+std::string drbd_unit_file() { return std::string("/etc/systemd/system/") + kDrbdUnit; }
 std::string resource_file_of(const agent::DrbdConfig& drbd) { return "/etc/drbd.d/" + drbd.resource + ".res"; }
 
 bool is_foreign_file(const agent::DrbdConfig& drbd) {
@@ -51,8 +54,9 @@ std::vector<std::string> resource_problems(const agent::DrbdConfig& drbd, const 
     return {resource_file_of(drbd) +
             " was not written by hapair; to adopt it, remove the parameters disk and addresses"};
   if (agent::program_named("drbdadm").empty() || ::geteuid() != 0 || ::access("/proc/drbd", F_OK) != 0) return {};
-  if (!agent::read_proc_drbd().starts_with("version: 8.4"))
-    return {"hapair needs DRBD 8.4, which is part of Debian's kernel"};
+  if (std::string problem = agent::version_problem(agent::parse_drbd_state(agent::read_proc_drbd(), drbd.minor));
+      !problem.empty())
+    return {std::move(problem)};
   if (!drbd.disk.empty() && settings_in(resource_file_of(drbd)) != wanted_resource_file(drbd, key_file)) return {};
   const agent::ProcessResult up = dry_run("up", drbd);
   if (!up.out.contains("new-minor"))
@@ -83,7 +87,7 @@ void plan_drbd(const std::string& key_file, const agent::PoolList& pools, Steps&
   }
   if (commands.empty()) return;
   steps.insert(steps.end(), devices.begin(), devices.end());
-  const std::string file = std::string("/etc/systemd/system/") + kDrbdUnit;
+  const std::string file = drbd_unit_file();
   const std::string unit =
       "# Written by hapair prepare.\n[Unit]\nDescription=DRBD resources of hapair's "
       "pools\nWants=network-online.target\n"
@@ -96,6 +100,33 @@ void plan_drbd(const std::string& key_file, const agent::PoolList& pools, Steps&
   if (changed || ::access((std::string("/etc/systemd/system/hapaird.service.wants/") + kDrbdUnit).c_str(), F_OK) != 0)
     steps.push_back(
         {.what = std::string("enable ") + kDrbdUnit, .command = {"systemctl", "enable", "--now", kDrbdUnit}});
+}
+
+// The text between `before` and the next `after`.
+std::string text_between(const std::string& text, std::string_view before, std::string_view after) {
+  const std::size_t found = text.find(before);
+  if (found == std::string::npos) return {};
+  const std::size_t start = found + before.size();
+  return text.substr(start, text.find(after, start) - start);
+}
+
+void plan_removal(const agent::PoolList& pools, Steps& steps) {
+  for (const std::string& file : paths_matching("/etc/drbd.d/*.res")) {
+    const std::string text = settings_in(file);
+    const std::string name = std::filesystem::path(file).stem();
+    const bool used = std::ranges::any_of(pools, [&name](const PoolConfig& pool) {
+      const auto drbd = agent::drbd_of(pool);
+      return drbd && drbd->resource == name;
+    });
+    if (used || !text.starts_with(kWrittenByPrepare)) continue;
+    steps.push_back({.what = "take down the DRBD resource " + name,
+                     .command = {"env", text_between(text, "fence-peer \"", " fence-peer\""), "remove", name,
+                                 text_between(text, " minor ", ";")},
+                     .remedy = fmt::format("free it, run drbdadm down {}, and delete {}", name, file)});
+  }
+  if (agent::has_drbd_pool(pools) || !settings_in(drbd_unit_file()).starts_with(kWrittenByPrepare)) return;
+  steps.push_back({.what = std::string("disable ") + kDrbdUnit, .command = {"systemctl", "disable", kDrbdUnit}});
+  steps.push_back({.what = "remove " + drbd_unit_file(), .command = {"rm", drbd_unit_file()}});
 }
 
 // The number in "/dev/drbd0". Empty for any other path.
@@ -131,6 +162,8 @@ class DrbdSetup final : public TypeSetup {
   void prepare(const ccm::PairConfig& pair, const agent::PoolList& pools, Steps& steps) const override {
     plan_drbd(pair.key_file, pools, steps);
   }
+
+  void clean_up(const agent::PoolList& pools, Steps& steps) const override { plan_removal(pools, steps); }
 
   // The nodes must change this together, or their link stays down.
   void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {

@@ -33,6 +33,10 @@ void read_device_line(std::istringstream& words, DrbdState& state) {
 DrbdState parse_drbd_state(std::string_view text, int minor) {
   constexpr std::string_view kProgress = "sync'ed:";
   DrbdState state;
+  if (constexpr std::string_view kVersion = "version: "; text.starts_with(kVersion)) {
+    const std::string_view rest = text.substr(kVersion.size());
+    if (!rest.starts_with("8.4.")) state.other_version = rest.substr(0, rest.find_first_of(" \n"));
+  }
   std::istringstream lines{std::string(text)};
   for (std::string line; std::getline(lines, line);) {
     if (line.contains(": cs:")) {
@@ -50,6 +54,12 @@ DrbdState parse_drbd_state(std::string_view text, int minor) {
 }
 
 std::string read_proc_drbd() { return read_file("/proc/drbd", kLargestProcBytes).value_or(""); }
+
+std::string version_problem(const DrbdState& state) {
+  return state.other_version.empty() ? ""
+                                     : "this kernel has DRBD " + state.other_version +
+                                           ", and hapair supports only DRBD 8.4 from Debian's kernel";
+}
 
 CopyState copy_state_of(const DrbdState& state) {
   if (state.disk == "UpToDate") {

@@ -9,6 +9,7 @@
 namespace hapair::agent {
 
 struct DrbdState {
+  std::string other_version{};  // of a module that is not DRBD 8.4
   bool exists = false;
   std::string link = "StandAlone";
   bool linked = false;
@@ -27,6 +28,9 @@ struct DrbdState {
 DrbdState parse_drbd_state(std::string_view text, int minor);
 // Empty if the module is not loaded.
 std::string read_proc_drbd();
+
+// Empty for DRBD 8.4.
+std::string version_problem(const DrbdState& state);
 
 CopyState copy_state_of(const DrbdState& state);
 

@@ -48,6 +48,12 @@ Steps pending_preparation(const ccm::PairConfig& pair, const agent::PoolList& po
   return steps;
 }
 
+Steps pending_cleanup(const agent::PoolList& pools) {
+  Steps steps;
+  for (const TypeSetup* setup : type_setups()) setup->clean_up(pools, steps);
+  return steps;
+}
+
 std::string pool_text(Recipe recipe) {
   for (const TypeSetup* setup : type_setups()) setup->add_resources(recipe);
   if (const TypeSetup* setup = setup_of(recipe.pool.service)) setup->add_service(recipe);

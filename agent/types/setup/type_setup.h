@@ -34,10 +34,12 @@ struct ClientHelp {
 // What each folder in folders.inc returns from its function FOLDER_setup().
 class TypeSetup {
  public:
-  // These three are called for every resource and pool, also those of other types.
+  // These four are called for every resource and pool, also those of other types.
   virtual void check(const ResourceConfig&, Review&) const {}
   // Adds the steps that this node still needs.
   virtual void prepare(const ccm::PairConfig&, const agent::PoolList&, Steps&) const {}
+  // Adds the steps that undo what was prepared for pools that no longer exist.
+  virtual void clean_up(const agent::PoolList&, Steps&) const {}
   virtual void add_resources(Recipe&) const {}  // those that precede the service's
 
   // The rest is called only for the pools of this service; keep_identity() also for all pools, if it has none.
@@ -65,6 +67,8 @@ CheckFindings check_types(const ccm::PairConfig& pair, const agent::PoolList& po
                           const std::string& state_dir, bool on_node);
 // The steps that are still needed. Changes nothing.
 Steps pending_preparation(const ccm::PairConfig& pair, const agent::PoolList& pools);
+// Carry these out only once hapaird runs with `pools`.
+Steps pending_cleanup(const agent::PoolList& pools);
 // The pool's entry in hapair.json.
 std::string pool_text(Recipe recipe);
 void keep_identity(const PoolConfig& old, PlannedPool& pool);

@@ -32,11 +32,15 @@ StepResult record_file(const Common& common) {
   return replace_file(applied_record(common), ccm::fingerprint_of_file(common.config), Durability::on_disk);
 }
 
-StepResult prepare(const agent::AgentConfig& config) {
-  for (const PreparationStep& each : pending_preparation(config.pair, config.pools)) {
+StepResult carry_out_all(const Steps& steps) {
+  for (const PreparationStep& each : steps) {
     if (auto done = carry_out(each); !done) return done;
   }
   return {};
+}
+
+StepResult prepare(const agent::AgentConfig& config) {
+  return carry_out_all(pending_preparation(config.pair, config.pools));
 }
 
 // The configuration comes last, because its presence lets the daemons start at a boot.
@@ -143,7 +147,8 @@ StepResult change_node(const Common& common, ApplyStep step, const Delivery& del
     case ApplyStep::install:
       return install_files(common, delivery, config);
     case ApplyStep::activate:
-      return activate_node(common, delivery, config);
+      if (auto done = activate_node(common, delivery, config); !done) return done;
+      return carry_out_all(pending_cleanup(config.pools));
     case ApplyStep::hold:
     case ApplyStep::release:
       return set_takeover_hold(common, step == ApplyStep::hold);

@@ -33,6 +33,7 @@ struct CopyFacts {
   std::string file_system;
   bool eligible = false;
   bool partner_current = false;
+  bool partner_smaller = false;
 };
 
 struct CopyChange {
@@ -65,6 +66,8 @@ std::expected<CopyFacts, Failure> copy_facts(const Common& common, const std::st
     return std::unexpected(Failure{Exit::configuration, conflict});
   CopyFacts facts{*drbd, agent::parse_drbd_state(agent::read_proc_drbd(), drbd->minor), config->pair.partner.text(),
                   file_system_on(drbd->device(), *pool)};
+  if (!facts.state.other_version.empty())
+    return std::unexpected(Failure{Exit::failed, agent::version_problem(facts.state)});
   if (!facts.state.exists)
     return std::unexpected(Failure{Exit::failed, drbd->device() + " does not exist; run: hapair prepare"});
   facts.eligible = agent::is_current(agent::copy_state_of(facts.state));
@@ -74,6 +77,7 @@ std::expected<CopyFacts, Failure> copy_facts(const Common& common, const std::st
     if (status->pools(i).name() != name) continue;
     const control::v1::Replication& shown = status->pools(i).replication();
     facts.eligible = shown.eligible();
+    facts.partner_smaller = shown.has_partner_size_bytes() && shown.partner_size_bytes() < shown.size_bytes();
     facts.partner_current |=
         shown.partner_copy() == agent::CopyState::current || shown.partner_copy() == agent::CopyState::sole;
   }
@@ -98,6 +102,12 @@ PlannedChange plan_create(const CopyFacts& facts, const DrbdOptions& /*options*/
 PlannedChange plan_first(const CopyFacts& facts, const DrbdOptions& options) {
   if (facts.state.diskless()) return std::unexpected("this node has no copy; run: hapair drbd create " + options.pool);
   if (facts.state.has_data() || facts.partner_current) return std::unexpected("the pool has a copy with data already");
+  if (facts.partner_smaller) {
+    return std::unexpected(
+        fmt::format("the disk on {0} is smaller, so it could not hold this copy; run this command on {0}, or "
+                    "give it a larger disk",
+                    facts.partner));
+  }
   if (options.mkfs && facts.file_system.empty())
     return std::unexpected("the pool has no file system; leave out --mkfs");
   return CopyChange{"accept",

@@ -56,6 +56,13 @@ TEST(Drbd, EventsNameTheirResource) {
   EXPECT_EQ(parse_drbd_event("exists -").kind, DrbdEvent::Kind::other);
 }
 
+TEST(Drbd, AnotherVersionIsNamed) {
+  EXPECT_EQ(version_problem(device(1)), "");
+  EXPECT_EQ(version_problem(parse_drbd_state("", 1)), "");
+  EXPECT_TRUE(
+      version_problem(parse_drbd_state("version: 9.2.8 (api:2/proto:86-122)\n", 1)).contains("has DRBD 9.2.8,"));
+}
+
 TEST(Drbd, ANodeWithoutDataConnectsOnlyToACurrentCopy) {
   EXPECT_EQ(LinkUpkeep().next(at(0), device(2), {CopyState::stale}), Action::none);
   EXPECT_EQ(LinkUpkeep().next(at(0), device(2), {CopyState::current}), Action::connect);
