@@ -38,13 +38,19 @@ bool Shutdown::may_exit() const {
   if (!view_.store.flushed() && !view_.store.failing()) return false;
   if (poisoning_.busy() || view_.leases.delays_exit(lifecycle_.last_step())) return false;
   if (!view_.inhibitions.hands_over()) return true;
+  // A partner that is busy with one pool may miss a heartbeat, and would then never see the release of the next.
+  const bool briefly_silent =
+      view_.partner.ready() && !view_.partner.proven_down() &&
+      lifecycle_.last_step() < view_.partner.assessment().since + view_.partner.silence_timeout();
+  const bool may_take = view_.partner.can_take() || briefly_silent;
   return !stops_.delays_exit() &&
-         std::ranges::all_of(std::views::iota(PoolIndex{0}, view_.pools.size()), [this](PoolIndex index) {
+         std::ranges::all_of(std::views::iota(PoolIndex{0}, view_.pools.size()), [&](PoolIndex index) {
            const PoolMachine& pool = view_.pools[index];
            if (!view_.inhibitions.hands_over(index) && pool.in(PoolState::serving, PoolState::probing)) return true;
            // The partner gets time to take the pool, so that its status says so before this node goes silent.
            if (pool.in(PoolState::released))
-             return !view_.partner.can_take() || !view_.copies.partner_eligible(index) || !pool.has_timeout();
+             return !may_take || (view_.partner.responds() && !view_.copies.partner_eligible(index)) ||
+                    !pool.has_timeout();
            if (partner_promotes(index)) return false;
            return pool.in(PoolState::unsettled, PoolState::elsewhere, PoolState::failed);
          });
