@@ -4,8 +4,10 @@ import json
 import time
 
 from debian_agents import with_debian_agents
+from early_boot import show
 from install import expect
 from stack_lab import LONG_S, NETWORKS, Client, Server, StackLab, wait
+from stack_outage import longest_pauses, spread, write_times
 from stack_pair import CHAP_SECRET, Pool
 from stack_story import Story
 
@@ -76,9 +78,23 @@ class BlockStory(Story):
             self.change_luns()
             self.alpha.must("systemctl restart rtslib-fb-targetctl", LONG_S)
             self.pair.wait_writes()
+            self.compare_moves()
         if FAST in self.pair.pools:
             self.change_namespaces()
         self.cut_one_network()
+
+    def compare_moves(self):
+        """Prints the client's pause for a pool of 64 LUNs, and for a pool of one."""
+        pauses = {"many": [], "old-luns": []}
+        for node in ("beta", "alpha") * 2:
+            for name, values in pauses.items():
+                since = write_times(self.pair)
+                self.beta.must(f"hapair pool move {name} {node} --wait", LONG_S)
+                self.pair.wait_writes()
+                values.append(longest_pauses(self.pair, since)[f"{name}-0"])
+        for name, values in pauses.items():
+            self.beta.must(f"hapair pool clear {name}", LONG_S)
+            show(f"a move of {name} pauses its client for {spread(values)} s (min / median / max, n = {len(values)})")
 
     def before_connecting(self):
         """Sets multipath up as `hapair pool connect` says."""
@@ -107,6 +123,9 @@ class BlockStory(Story):
 
         def to_own(resources):
             resources[:] = own
+        # Under emulation, Debian's iSCSI agents can take longer than open-iscsi waits.
+        self.lab.client.must(f"for s in $(grep -l :{pool.name}[.] /sys/class/iscsi_session/*/targetname); do "
+                             "echo 3600 >${s%/*}/recovery_tmo; done")
         identities = []
         for work in (to_debian, to_own):
             self.pair.change(pool.name, work)

@@ -35,6 +35,18 @@ def spread(values):
     return f"{min(values):.2f} / {statistics.median(values):.2f} / {max(values):.2f}"
 
 
+def write_times(pair):
+    return {name: float(words[2]) for name, words in pair.last_lines().items()}
+
+
+def longest_pauses(pair, since):
+    def pause(name):
+        lines = pair.lab.client.must(f"cut -d ' ' -f 3 /root/load/{name} | tail -n 2000").split()
+        times = [when for when in map(float, lines) if when >= since[name]]
+        return max(later - earlier for earlier, later in zip(times, times[1:]))
+    return {name: pause(name) for name in pair.writers}
+
+
 class Outages:
     def __init__(self, lab, pool, trials):
         self.lab, self.pool, self.trials = lab, pool, trials
@@ -63,25 +75,18 @@ class Outages:
         self.owner.power_off()
         self.standby.must("echo off >/tmp/partner-power")
 
-    def longest_pauses(self, since):
-        def pause(name):
-            lines = self.lab.client.must(f"cut -d ' ' -f 3 /root/load/{name} | tail -n 2000").split()
-            times = [when for when in map(float, lines) if when >= since[name]]
-            return max(later - earlier for earlier, later in zip(times, times[1:]))
-        return {name: pause(name) for name in self.pair.writers}
-
     def has_pool(self, server):
         address = self.pool.address
         return address in server.run("ip -o address; ip -all netns exec ip -o address")[1]
 
     def trial(self, fault):
-        since = {name: float(words[2]) for name, words in self.pair.last_lines().items()}
+        since = write_times(self.pair)
         self.move() if fault == "planned move" else self.power_off()
         self.owner, self.standby = self.standby, self.owner
         self.pair.wait_writes()
         wait(f"{self.owner.node} has the pool", lambda: self.has_pool(self.owner))
         self.pair.wait_writes()
-        pauses = self.longest_pauses(since)
+        pauses = longest_pauses(self.pair, since)
         show(f"{self.system}, {fault} of {self.standby.node}: {pauses}")
         if self.system == "hapair":
             self.show_steps()
